@@ -57,7 +57,9 @@ export default defineConfig({
           ...PATIENT,
           setupFiles: LOGS,
           globalSetup: [BUNDLE, "test/cluster/vitest-setup.ts"],
-          include: ["test/{kube,controller,chaos,crd,chart,conformance,ui,fleet}/**/*.test.ts"],
+          include: [
+            "test/{kube,controller,chaos,crd,chart,conformance,ui,fleet,upgrade,compat}/**/*.test.ts",
+          ],
           exclude: ["**/*.unit.test.ts"],
           isolate: false,
           // They wait for the next tick, mostly.
