@@ -13,6 +13,6 @@ export type { NodeOptions, QuorumLockOptions, SentinelNodeOptions } from "./opti
 export { LockConfigError, LockLostError, NotAcquiredError } from "./errors.ts";
 export { describeHealth } from "./health.ts";
 export type { AcquireOptions } from "./hold/acquisition.ts";
-export type { LockHandle } from "./hold/hold.ts";
+export type { LockHandle } from "./hold/handle.ts";
 export type { Locker } from "./hold/locker.ts";
 export type * from "./types.ts";

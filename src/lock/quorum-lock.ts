@@ -98,6 +98,7 @@ export function createQuorumLock(options: QuorumLockOptions): QuorumLock {
       clock,
       alarms,
       random,
+      observer,
     }),
     async inspect(key) {
       checkKey(key);

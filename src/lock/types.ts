@@ -163,4 +163,18 @@ export interface LockAttempt extends PerNode {
 export interface LockObserver {
   attempt?(attempt: LockAttempt): void;
   nodeReply?(reply: { readonly node: string; readonly rttMs: number }): void;
+  /** The wait of `acquire`, `tryLock` or `using` has ended, with the lock or without it. */
+  waited?(wait: {
+    readonly outcome: "acquired" | NotAcquiredReason;
+    readonly waitMs: number;
+    readonly tries: number;
+  }): void;
+  /** A lock with a handle has ended. It is reported once, however often it was entered. */
+  held?(hold: {
+    readonly end: LockLostReason;
+    readonly holdMs: number;
+    readonly leaseMs: number;
+    /** `holdMs / leaseMs`. Near 1, the lease is too short for a lock without renewal. */
+    readonly shareOfLease: number;
+  }): void;
 }

@@ -7,9 +7,16 @@ import { LockConfigError, NotAcquiredError } from "../errors.ts";
 import { isClosed } from "../node/reasons.ts";
 import { checkEntry, checkMs, checkOptions, type OptionTypes } from "../options/checks.ts";
 import { quorumOf } from "../quorum.ts";
-import type { AcquireResult, Grant, NodeVerdict, NotAcquiredReason } from "../types.ts";
+import type {
+  AcquireResult,
+  Grant,
+  LockObserver,
+  NodeVerdict,
+  NotAcquiredReason,
+} from "../types.ts";
 import type { Alarms } from "./alarms.ts";
-import { Hold, type HoldPort, type LockHandle } from "./hold.ts";
+import { Handle, type LockHandle } from "./handle.ts";
+import { Hold, type HoldPort } from "./hold.ts";
 
 /** One key or several. Several are locked together or not at all. They share one deadline, and are lost together. */
 export type Keys = string | readonly string[];
@@ -46,6 +53,7 @@ export interface AcquireParts {
   readonly clock: Clock;
   readonly alarms: Alarms;
   readonly random: () => number;
+  readonly observer?: LockObserver;
 }
 
 /** Long enough for new nodes, which do not vote for the first `maxLeaseMs` (default 10 s). */
@@ -80,7 +88,7 @@ export async function acquireAll(
 ): Promise<LockHandle> {
   checkOptions(options, OPTIONS);
   const keys = parseKeys(given);
-  const { port, clock, alarms, random } = parts;
+  const { port, clock, alarms, random, observer } = parts;
   const {
     leaseMs = parts.defaultLeaseMs,
     autoRenew = defaults.autoRenew ?? options.leaseMs === undefined,
@@ -109,7 +117,9 @@ export async function acquireAll(
       throw notAcquired(parts, wait, "aborted", signal?.reason);
     }
     if (isGranted(got)) {
-      return new Hold({ port, clock, alarms, grants: got, autoRenew });
+      const { began, tries } = wait;
+      observer?.waited?.({ outcome: "acquired", waitMs: clock.monotonic() - began, tries });
+      return new Handle(new Hold({ port, clock, alarms, observer, grants: got, autoRenew }));
     }
     wait.failure = got;
     refuseOtherType(got);
@@ -161,12 +171,13 @@ async function tryAll(
 }
 
 function notAcquired(
-  { clock }: AcquireParts,
+  { clock, observer }: AcquireParts,
   { keys, began, tries, failure }: Wait,
   reason: NotAcquiredReason,
   cause?: unknown,
 ): NotAcquiredError {
   const waitedMs = clock.monotonic() - began;
+  observer?.waited?.({ outcome: reason, waitMs: waitedMs, tries });
   const key = failure?.key ?? keys[0] ?? "";
   const holder = failure?.result.outcome === "held" ? failure.result.holder : null;
   const perNode = failure?.result.perNode ?? [];

@@ -3,33 +3,16 @@ import type { Clock } from "../../clock.ts";
 import { LockLostError } from "../errors.ts";
 import { isClosed } from "../node/reasons.ts";
 import { checkLease } from "../options/checks.ts";
-import type { ExtendResult, Grant, LockLostReason, NodeVerdict, ReleaseResult } from "../types.ts";
+import type {
+  ExtendResult,
+  Grant,
+  LockLostReason,
+  LockObserver,
+  NodeVerdict,
+  ReleaseResult,
+} from "../types.ts";
 import { elapsedSince, type Stamp, stampOf } from "../validity.ts";
 import type { Alarm, Alarms } from "./alarms.ts";
-
-/** A held lock. Pass this object to the code that works under the lock. */
-export interface LockHandle extends AsyncDisposable {
-  readonly keys: readonly string[];
-  /** The value that the nodes store. Any process that knows it can renew and release the lock. */
-  readonly value: string;
-  /** Aborts with a LockLostError when the lock is lost, at the local deadline. Does not abort at a release. */
-  readonly signal: AbortSignal;
-  /** Milliseconds; 0 when the lock is not held. Check it before each effect, and again after each pause. */
-  remainingMs(): number;
-  /** Checks the deadline, so the answer is right even after the process slept. */
-  isHeld(): boolean;
-  /** @throws LockLostError when the lock is lost or was released */
-  assertHeld(): void;
-  /** The lock lasts for at least `leaseMs` from now. Resolves when a majority has renewed it. @throws LockLostError */
-  extend(leaseMs: number): Promise<void>;
-  /**
-   * A fencing token: it is larger than all tokens that earlier holders got for this key (docs/lock.md). Default: the first key.
-   * @throws LockLostError; Error when no majority answers
-   */
-  token(key?: string): Promise<bigint>;
-  /** Does not throw for a lost lock. */
-  release(): Promise<ReleaseResult["outcome"]>;
-}
 
 /** The functions of the quorum lock that a hold needs. */
 export interface HoldPort {
@@ -42,6 +25,7 @@ export interface HoldOptions {
   readonly port: HoldPort;
   readonly clock: Clock;
   readonly alarms: Alarms;
+  readonly observer?: LockObserver | undefined;
   /** One per key. All of them are held, or none. */
   readonly grants: readonly Grant[];
   /** Renew every third of the lease. */
@@ -58,7 +42,7 @@ const RETRY_SHARE = 1 / 15;
  * Keys that are held under one value. Once lost or released, a hold stays so. A class, because there is one for each lock,
  * and closures would be created each time.
  */
-export class Hold implements LockHandle {
+export class Hold {
   readonly keys: readonly string[];
   readonly value: string;
   readonly #options: HoldOptions;
@@ -146,10 +130,6 @@ export class Hold implements LockHandle {
     return this.#released;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.release();
-  }
-
   #heldMs(): number {
     return elapsedSince(this.#began, this.#options.clock);
   }
@@ -232,6 +212,14 @@ export class Hold implements LockHandle {
     // What is left of the lock on a node that hung would only block the next holder.
     const { port } = this.#options;
     for (const key of this.keys) void port.release(key, this.value, this.#longestMs);
+    this.#report(reason);
+  }
+
+  #report(end: LockLostReason): void {
+    const { observer } = this.#options;
+    if (observer?.held === undefined) return;
+    const [holdMs, leaseMs] = [this.#heldMs(), this.#leaseMs];
+    observer.held({ end, holdMs, leaseMs, shareOfLease: holdMs / leaseMs });
   }
 
   #end(reason: LockLostReason): void {
@@ -247,6 +235,7 @@ export class Hold implements LockHandle {
     if (this.#state !== "held") return "expired";
     const isLate = this.#leftMs() <= 0;
     this.#end("released");
+    this.#report(isLate ? "deadline" : "released");
     const { port } = this.#options;
     const [only] = this.keys;
     // A single key needs no Promise.all, which matters for speed.

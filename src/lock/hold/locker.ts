@@ -1,6 +1,6 @@
 import { NotAcquiredError } from "../errors.ts";
 import { acquireAll, type AcquireOptions, type AcquireParts, type Keys } from "./acquisition.ts";
-import type { LockHandle } from "./hold.ts";
+import type { LockHandle } from "./handle.ts";
 
 type Work<T> = (signal: AbortSignal, lock: LockHandle) => Promise<T>;
 

@@ -1,0 +1,2 @@
+/** @deprecated `lockedcron/lock`: use the package `lockedcron-lock`. */
+export * from "../index.ts";
