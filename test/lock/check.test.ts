@@ -15,6 +15,24 @@ async function refusal(nodes: QuorumLockOptions["nodes"]): Promise<LockConfigErr
   throw new Error("was accepted", { cause: error });
 }
 
+describe("new nodes", () => {
+  it("are no error while most of them are away, and the others say what they wait for", async () => {
+    await bed.all("FLUSHALL");
+    await Promise.all(bed.servers.slice(1).map((server) => server.kill()));
+    const { nodes } = await (await bed.lock()).check();
+    expect(nodes[0]).toMatchObject({ state: "unsafe", reason: "WAITING" });
+  });
+
+  it.each([1, 3])("report no trouble at a correct first start, %i of them", async (count) => {
+    await bed.all("FLUSHALL");
+    await using lock = createQuorumLock({ ...PATIENT, nodes: urls().slice(0, count) });
+    const states = new Set<string>();
+    lock.onHealth(({ nodes }) => nodes.forEach(({ state }) => states.add(state)));
+    await until("all vote", () => lock.health().up === count);
+    expect([...states].filter((state) => state !== "connecting")).toEqual(["up"]);
+  });
+});
+
 describe("check", () => {
   it.each([
     ["a cluster-mode node", ["--cluster-enabled", "yes"], "", /CLUSTER: it runs in cluster mode/],

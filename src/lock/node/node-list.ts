@@ -40,6 +40,18 @@ export interface NodeList {
   trouble(node: string): NodeFailure | undefined;
 }
 
+/** The other nodes answer or fail in a moment. Until then there is nothing to report. */
+export const SEATING: NodeFailure = { reason: "CONNECTING", message: "not ready yet" };
+const TOO_FEW: NodeFailure = {
+  reason: "WAITING",
+  message: "it is new, and waits until a majority of the nodes answers",
+};
+const CHANGING: NodeFailure = {
+  reason: "WAITING",
+  message:
+    "the list of nodes changes: waiting for a majority of the previous nodes, and for their locks to end",
+};
+
 export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
   const seats = new Map<string, Seat | undefined>();
   const all = new Set([...nodes, ...(previous?.nodes ?? [])]);
@@ -89,10 +101,10 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
       if (other !== undefined) return { reason: "NODELIST", message: `see ${other}` };
       const seat = seats.get(node);
       if (seat?.failure !== undefined) return seat.failure;
-      if (seat !== undefined && seat.list !== list) return waitsFor(list, "the other nodes");
-      return seat?.waitMs === Infinity
-        ? waitsFor(list, "a majority of the previous nodes")
-        : undefined;
+      if (seat !== undefined && seat.list !== list) {
+        return isComplete() && !isReached() && !isInForce() ? TOO_FEW : SEATING;
+      }
+      return seat?.waitMs === Infinity ? CHANGING : undefined;
     },
   };
 }
@@ -111,10 +123,5 @@ function servesOther(node: string, its: string, ours: string): NodeFailure {
       "If only their addresses differ, give all processes the same `listId`";
   }
   const message = `${node} is used ${what}. If no process uses the other one, delete ${PROBE_KEY}:seat there`;
-  return { reason: "NODELIST", message };
-}
-
-function waitsFor(list: string, what: string): NodeFailure {
-  const message = `the list of nodes ${list} is not in force yet: waiting for ${what}`;
   return { reason: "NODELIST", message };
 }

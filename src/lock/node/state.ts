@@ -4,7 +4,7 @@ import { elapsedSince, type Stamp } from "../validity.ts";
 import type { ReadyClient } from "./client.ts";
 import type { NodeContext } from "./context.ts";
 import { concernOf, evictionConcern, unsafety } from "./facts.ts";
-import type { Seat } from "./node-list.ts";
+import { type Seat, SEATING } from "./node-list.ts";
 import { CLOSED, type NodeFailure } from "./reasons.ts";
 import { TRUST_MS } from "./sentinel.ts";
 
@@ -57,6 +57,7 @@ interface Known {
 function stateOf(known: Known, now: number): NodeHealth["state"] {
   if (known.link !== "up") return known.link;
   if (known.silent) return "down";
+  if (known.unsafe === SEATING) return "connecting";
   if ((known.unsafe ?? known.full) !== undefined) return "unsafe";
   return known.quarantineEnds > now ? "quarantined" : "up";
 }
