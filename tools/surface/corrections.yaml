@@ -1,0 +1,16 @@
+# Entries of list/ that were removed or changed on purpose. See "Compatibility" in CONTRIBUTING.md.
+#
+# - why: What was wrong, or why no program is harmed.
+#   entries:
+#     - "the old line, as list/ had it"
+
+- why: A node may also be a Sentinel group. Each address is still accepted.
+  entries:
+    - 'values.externalRedis.nodes[] = string, pattern "^rediss?://[^\\s,]+$"'
+    - 'values.externalRedis.previousNodes[] = string, pattern "^rediss?://[^\\s,]+$"'
+- why: Tools took a LockedCronJob without a status for ready. A new one has observedGeneration 0.
+  entries:
+    - "v1alpha1 LockedCronJob.status = object"
+- why: The command line also runs on an older Node.js.
+  entries:
+    - "package.json node = >=24"

@@ -1,0 +1,61 @@
+/** The JSON that commands print and the operator sends. `status --output json` prints the status of the CRD. */
+import { DAY_COLUMNS } from "../../src/domain/history.ts";
+import { isRecord } from "../../src/domain/is-record.ts";
+import { COLUMNS, OUTCOMES } from "../../src/domain/past-run.ts";
+import { cloudEventOf, type Notice } from "../../src/operator/notifier/messages.ts";
+import { aLockedCronJob, NOON } from "../../test/builders/objects.ts";
+import { call } from "../../test/cli/call.ts";
+import { brief, entry, foundIn } from "./entry.ts";
+import type { Types } from "./types.ts";
+
+export async function jsonEntries(types: Types): Promise<string[]> {
+  const { out } = await call(["next", "--jsonl"], '{"schedule":"@daily"}\n{}\n');
+  const about = foundIn("src/cli/**/*.ts", /const about = \{(.+)\};/g).join();
+  return [
+    ...types.ofType("fleet status: report", "src/cli/fleet/report.ts", "Report"),
+    ...types.ofType(
+      "annotation lockedcron.io/health: health",
+      "src/domain/replica.ts",
+      "ReplicaHealth",
+    ),
+    ...COLUMNS.map((name, i) => entry(`history: ${name}`, `column ${i + 1}`)),
+    ...DAY_COLUMNS.map((name, i) => entry(`history --days: ${name}`, `column ${i + 1}`)),
+    ...foundIn("src/cli/**/*.ts", /= take\("(\w+)"/g).map((field) => `next: question.${field}`),
+    ...(out.match(/.+/g) ?? []).flatMap((line) =>
+      fieldsOf("next: answer", JSON.parse(line), (value) => typeof value),
+    ),
+    ...(about.match(/(?<=^ |, )\w+/g) ?? []).map((field) => `/about: ${field}`),
+    ...fieldsOf("CloudEvent: example", eventOf("Failed"), brief),
+    ...(["Started", ...OUTCOMES] as const).map(
+      (what) => `CloudEvent: type can be ${eventOf(what).type}`,
+    ),
+  ];
+}
+
+/** `Required`: a new field of a run does not compile until it is here. */
+const RUN: Required<Notice["run"]> = {
+  tick: NOON,
+  reason: "BackoffLimitExceeded",
+  startedAt: NOON + 1_000,
+  seconds: 5,
+  exitCode: 137,
+  exitReason: "OOMKilled",
+  attempt: 1,
+  token: 7,
+  replica: "a",
+  job: "report-1",
+  count: 2,
+};
+
+function eventOf(what: Notice["what"]): { type: string } {
+  const notice = { owner: aLockedCronJob(), at: NOON + 6_000, what, run: RUN };
+  return JSON.parse(cloudEventOf("https://example.com", "east", notice).body ?? "") as {
+    type: string;
+  };
+}
+
+function fieldsOf(name: string, value: unknown, tell: (value: unknown) => string): string[] {
+  if (Array.isArray(value)) return value.flatMap((one) => fieldsOf(`${name}[]`, one, tell));
+  if (!isRecord(value)) return [entry(name, tell(value))];
+  return Object.entries(value).flatMap(([field, one]) => fieldsOf(`${name}.${field}`, one, tell));
+}
