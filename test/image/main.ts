@@ -8,6 +8,7 @@ import { openCluster } from "../cluster/cluster.ts";
 import { linkBinaries } from "../cluster/lifecycle.ts";
 import { ensureTools } from "../cluster/tools.ts";
 import { buildImage } from "./build.ts";
+import { partsOf } from "./name.ts";
 import { REDIS_IMAGE, standIn } from "./stand-ins.ts";
 
 const { values } = parseArgs({
@@ -27,7 +28,8 @@ if (stages !== "offline" && stages !== "all") {
 const { version } = JSON.parse(await readFile(join(ROOT, "package.json"), "utf8")) as {
   version: string;
 };
-const name = values.name ?? `${LOCAL_IMAGE}:${version}`;
+const { registry, repository, tag } = partsOf(values.name ?? `${LOCAL_IMAGE}:${version}`);
+const name = `${registry}/${repository}:${tag}`;
 const file = await buildImage({ name, stages, version, log: console.error });
 console.log(`${name}: ${file}`);
 if (values.into !== undefined) {
@@ -35,7 +37,6 @@ if (values.into !== undefined) {
   for (const image of [file, await standIn("valkey", REDIS_IMAGE)]) await cluster.loadImage(image);
   const { helm } = await ensureTools(["helm"], console.error);
   await linkBinaries(cluster.dir, [helm]);
-  const [, registry, repository, tag] = /^([^/]+)\/(.+):(.+)$/.exec(name) ?? [];
   console.log(`The nodes of cluster ${values.into} have it, and Redis. To install the chart there:
   export KUBECONFIG=${cluster.kubeconfigPath} PATH=${join(cluster.dir, "bin")}:$PATH
   helm upgrade --install lockedcron charts/lockedcron --namespace lockedcron-system --create-namespace \\
