@@ -74,6 +74,8 @@ export interface Owners {
 
 export type ElectionOutcome = "won" | "held" | "noQuorum";
 
+export type HoldEnd = "released" | "maxHold" | "taken";
+
 export interface LockAttempt {
   outcome: ElectionOutcome;
   isValid(): boolean;
@@ -193,7 +195,13 @@ export interface Observer {
     error?: unknown;
     ms: number;
   }): void;
-  elected(o: { key: string; tick: number; outcome: ElectionOutcome; ms: number }): void;
+  elected(o: {
+    key: string;
+    runId: string;
+    tick: number;
+    outcome: ElectionOutcome;
+    ms: number;
+  }): void;
   launched(o: {
     key: string;
     tick: number;
@@ -212,14 +220,14 @@ export interface Observer {
   claimConflict(): void;
   takeover(): void;
   jobCreate(outcome: "created" | "exists" | "foreign" | "refused" | "unknown"): void;
-  /** A run has all its mutexes, or has given up. */
-  mutexWait(o: { key: string; outcome: "taken" | "gaveUp"; ms: number }): void;
+  /** A run has all its mutexes, or has given up for a reason. */
+  mutexWait(o: { key: string; outcome: "taken" | "gaveUp"; ms: number; reason?: Reason }): void;
   /** A run waits for a mutex. */
   mutexBusy(o: { key: string; mutex: string }): void;
   /** This replica now renews the lock of a run that another replica renewed before. */
   lockTakenOver(): void;
-  /** A run has ended; how long it was locked. */
-  lockHeld(o: { ms: number }): void;
+  /** A run has ended, or one of its locks was `taken` from it; how long it was locked. `maxHold`: lock.atMostSeconds ended it. */
+  lockHeld(o: { ms: number; leaseMs: number; end: HoldEnd }): void;
   /** `lost`: another value holds the lock of a live run. Each renewal counts, so that the alert lasts until the run has it again. */
   lockRenewal(o: { outcome: "renewed" | "lost" | "noQuorum" | "regained"; count: number }): void;
 }

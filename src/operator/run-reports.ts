@@ -1,11 +1,13 @@
 /** What happens to runs, as log lines, metrics, events and readiness checks. */
 import { EventReason, Reason } from "../api/reasons.ts";
+import { systemClock, type Clock } from "../clock.ts";
 import type { EventSink, Observer } from "../controller/interfaces.ts";
 import { clockSkewMessage, isClockWrong } from "../domain/decide/index.ts";
 import { clusterPausedMessage, type Suspension } from "../domain/suspension.ts";
 import type { SkewMeter } from "../kube/clock-skew.ts";
 import { isKubeError, type KubeError } from "../kube/index.ts";
 import type { Health, Logger, LogLevel, Metrics } from "../telemetry/index.ts";
+import { createLockWaits } from "./lock-waits.ts";
 import { WAY_OUT, type Troubles } from "./troubles.ts";
 
 /**
@@ -77,7 +79,10 @@ export function createObserver(
   metrics: Metrics,
   troubles: Troubles,
   notifier: Pick<Observer, "started" | "past">,
+  clock: Pick<Clock, "monotonic"> = systemClock,
 ): Observer {
+  const waits = createLockWaits(metrics, clock);
+
   /** A missing right shows in readiness until the same action works, or is not tried any more. */
   function noteRights(action: string, error: unknown): void {
     if (isKubeError(error) && lacksRight(error)) {
@@ -97,11 +102,13 @@ export function createObserver(
       else if (outcome === "created" || outcome === "claimed ahead") log.debug(message, fields);
       else log.info(message, fields);
     },
-    elected({ key, tick, outcome, ms }) {
+    elected({ key, runId, tick, outcome, ms }) {
+      waits.elected(runId, outcome, ms);
       metrics.election({ outcome, seconds: ms / 1000 });
       log.info(`election ${outcome}`, { event: "Elected", key, tick: new Date(tick), outcome, ms });
     },
     launched({ key, tick, latencyMs, rank, ...run }) {
+      waits.launched(run.runId);
       if (latencyMs !== undefined) {
         metrics.tickLaunched({ latencySeconds: latencyMs / 1000, rank });
       }
@@ -122,7 +129,9 @@ export function createObserver(
     claimConflict: metrics.claimConflict,
     takeover: metrics.takeover,
     jobCreate: (outcome) => metrics.jobCreate({ outcome }),
-    mutexWait({ key, outcome, ms }) {
+    mutexWait({ key, outcome, ms, reason }) {
+      const failure = reason === Reason.NoQuorum ? "noQuorum" : "held";
+      metrics.lockWait({ outcome: outcome === "taken" ? "acquired" : failure, seconds: ms / 1000 });
       metrics.mutexWait({ outcome, seconds: ms / 1000 });
       const message =
         outcome === "taken" ? "mutexes taken" : "run missed: its mutexes were not free in time";
@@ -133,7 +142,10 @@ export function createObserver(
       log.info("a run waits for a mutex", { event: "MutexBusy", key, mutex });
     },
     lockTakenOver: metrics.lockTakenOver,
-    lockHeld: ({ ms }) => metrics.lockHeld({ seconds: ms / 1000 }),
+    lockHeld({ ms, leaseMs, end }) {
+      metrics.lockHold({ end, seconds: ms / 1000, shareOfLease: ms / leaseMs });
+      if (end !== "taken") metrics.lockHeld({ seconds: ms / 1000 });
+    },
     lockRenewal: metrics.lockRenewal,
   };
 }

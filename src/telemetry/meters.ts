@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
+import { DEPRECATED_METRICS } from "./deprecated.ts";
 
 /** A label may have this many different values. Further values count as "other". */
 const MAX_VALUES = 100;
@@ -37,15 +38,27 @@ export function createMeters(registry: Registry) {
     registers: [registry],
   });
 
+  /** The metric, and the same under its deprecated name. */
+  function withAlias<L extends string>(
+    name: string,
+    help: string,
+    labelNames: L[],
+  ): ReturnType<typeof describe<L>>[] {
+    const own = describe(name, help, labelNames);
+    const alias = DEPRECATED_METRICS.get(name);
+    if (alias === undefined) return [own];
+    return [own, describe(alias, `Deprecated. The same as \`${own.name}\`.`, labelNames)];
+  }
+
   function distribution<L extends string = never>(
     name: string,
     buckets: number[],
     help: string,
     ...names: L[]
   ) {
-    const metric = new Histogram({ ...describe(name, help, names), buckets });
+    const all = withAlias(name, help, names).map((one) => new Histogram({ ...one, buckets }));
     return (value: number, labels = {} as Labels<L>): void =>
-      metric.observe(labelsOf(names, labels), value);
+      all.forEach((metric) => metric.observe(labelsOf(names, labels), value));
   }
 
   return {
@@ -56,13 +69,13 @@ export function createMeters(registry: Registry) {
     },
     /** Counts its calls. */
     calls(name: string, help: string): () => void {
-      const metric = new Counter(describe(name, help, []));
-      return () => metric.inc();
+      const all = withAlias(name, help, []).map((one) => new Counter(one));
+      return () => all.forEach((metric) => metric.inc());
     },
     counter<L extends string>(name: string, help: string, ...names: L[]) {
-      const metric = new Counter(describe(name, help, names));
+      const all = withAlias(name, help, names).map((one) => new Counter(one));
       return (o: Labels<L> & { readonly count?: number }): void =>
-        metric.inc(labelsOf(names, o), o.count);
+        all.forEach((metric) => metric.inc(labelsOf(names, o), o.count));
     },
     gauge<L extends string = never>(name: string, help: string, ...names: L[]) {
       const metric = new Gauge(describe(name, help, names));

@@ -29,6 +29,8 @@ type Meters = ReturnType<typeof createMeters>;
 const LATENCY = [0.005, 0.01, 0.015, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300];
 const NETWORK = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const WAITS = [0.01, 0.05, 0.25, 1, 5, 15, 60, 300, 900, 3_600, 14_400];
+const HOLDS = [0.01, 0.1, 1, 10, 60, 600, 3_600, 21_600, 86_400];
+const SHARES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 1, 2, 10, 100, 1_000];
 const RANKS = [0, 1, 2, 3, 5, 8];
 
 /** The metrics have their own registry, so two operators in one process do not disturb each other. */
@@ -130,8 +132,30 @@ function defineRuns({ calls, counter, distribution, duration }: Meters) {
   };
 }
 
-function defineLocks({ calls, counter, duration, gauge }: Meters) {
+function defineLocks({ calls, counter, distribution, duration, gauge }: Meters) {
+  const hold = duration(
+    "lock_hold_seconds",
+    HOLDS,
+    "How long runs held their locks, by how that ended: `released`, `maxHold` or `taken`.",
+    "end",
+  );
+  const share = distribution(
+    "lock_hold_lease_ratio",
+    SHARES,
+    "The holding time divided by the lease. Above 1, the lock lasted only because it was renewed.",
+    "end",
+  );
   return {
+    lockWait: duration(
+      "lock_wait_seconds",
+      [...NETWORK, 60, 300, 900, 3_600, 14_400, 86_400],
+      "How long runs waited for their lock or for their mutexes, by outcome: `acquired`, `held` or `noQuorum`.",
+      "outcome",
+    ),
+    lockHold(o: { end: string; seconds: number; shareOfLease: number }): void {
+      hold(o);
+      share(o.shareOfLease, o);
+    },
     mutexWait: duration(
       "mutex_wait_seconds",
       WAITS,

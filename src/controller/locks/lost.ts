@@ -3,6 +3,7 @@ import { splitKey, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { Run } from "../../domain/ledger.ts";
 import { tell, type Context } from "../context.ts";
+import { reportHold } from "./held.ts";
 
 const THEN = {
   Ended: "The Job has ended",
@@ -17,7 +18,19 @@ export async function lockLost(c: Context, key: Key, run: Run, lockKey: string):
   const lock = lockKey === run.lockKey ? "the lock" : `mutex ${lockKey.split(":").at(-1)}`;
   const message = `Job ${run.jobName} has lost ${lock}: Redis lost the key, and another program took it. ${THEN[onLost]}`;
   tell(c, { owner: c.owners.cached(key) }, "Warning", EventReason.LockLost, message);
-  if (onLost === "Continue" || onLost === "Ended") return;
+  const since =
+    run.lockedAt ?? c.jobs.cached(key).find(({ runId }) => runId === run.runId)?.createdAt;
+  if (onLost === "Suspend" || onLost === "Delete") await stopJob(c, key, run, onLost);
+  // ORDER: last. After a failure this function is called again for the same loss.
+  reportHold(c, run, since, "taken");
+}
+
+async function stopJob(
+  c: Context,
+  key: Key,
+  run: Run,
+  onLost: "Suspend" | "Delete",
+): Promise<void> {
   // A live read: the lock may be lost before our copy of the Jobs has it.
   const job = await c.jobs.read(splitKey(key).namespace, run.jobName);
   if (job?.runId !== run.runId || job.outcome !== undefined) return;

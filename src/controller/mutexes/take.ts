@@ -175,7 +175,7 @@ async function keptWaiting(
   const { mutex, reason } = busy;
   if (now >= waiting.until) {
     const waitedMs = now - waiting.since;
-    c.observe.mutexWait({ key: s.key, outcome: "gaveUp", ms: waitedMs });
+    c.observe.mutexWait({ key: s.key, outcome: "gaveUp", ms: waitedMs, reason });
     const message = `${busy.message}; gave up after ${Math.round(waitedMs / 1000)} s, as lock.waitSeconds says`;
     // A manual run belongs to no scheduled time, so none is missed.
     return abandon(c, s, { do: "abandon", run, missed: run.manual === undefined, reason, message });

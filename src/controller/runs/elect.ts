@@ -28,7 +28,8 @@ export async function elect(
   const begun = c.clock.monotonic();
   const election = await c.elections.elect(candidate);
   const { outcome } = election;
-  c.observe.elected({ key: candidate.key, tick, outcome, ms: c.clock.monotonic() - begun });
+  const { key, runId } = candidate;
+  c.observe.elected({ key, runId, tick, outcome, ms: c.clock.monotonic() - begun });
   return election;
 }
 

@@ -16,7 +16,9 @@ import {
   type StepResult,
   type Subject,
 } from "../context.ts";
+import type { HoldEnd } from "../interfaces.ts";
 import { entryOf, writeLedger } from "../ledger/cas.ts";
+import { reportHold } from "../locks/held.ts";
 import { replicaOf } from "../membership/lease.ts";
 import type { Exit } from "./pods.ts";
 import { putLabel } from "./record.ts";
@@ -56,7 +58,8 @@ async function runEnded(
   const { lost } = await writeLedger(c, s, next);
   if (lost !== undefined) return lost;
   if (exit !== undefined) c.history.addFailed(s.key, next, { job: run.jobName, ...exit });
-  if (keptUntil === undefined) await releaseLocks(c, s, run);
+  const end = reason === Reason.AtMostExceeded ? "maxHold" : "released";
+  if (keptUntil === undefined) await releaseLocks(c, s, run, end);
   if (ended.missed === true) {
     c.observe.missed({ key: s.key, reason, count: 1 });
     tell(c, s, "Warning", EventReason.MissSchedule, message);
@@ -102,10 +105,11 @@ function createdAt(c: Context, { key, ledger }: Subject, run: Run): number | und
   return c.jobs.cached(key).find(({ uid }) => uid === run.jobUID)?.createdAt ?? launched?.at;
 }
 
-async function releaseLocks(c: Context, s: Subject, run: Run): Promise<void> {
+async function releaseLocks(c: Context, s: Subject, run: Run, end: HoldEnd): Promise<void> {
   const { key } = s;
   const since = run.lockedAt ?? createdAt(c, s, run);
-  if (since !== undefined) c.observe.lockHeld({ ms: Math.max(0, c.clock.now() - since) });
+  // A run without a Job may have spent all its time waiting for a mutex.
+  if (run.jobUID !== undefined) reportHold(c, run, since, end);
   await c.onStep("ended", key);
   // A run that was rebuilt from a Job without these annotations has no lock that we know of.
   if (run.lockKey === "" || run.lockValue === "") return;
@@ -219,7 +223,7 @@ export async function releaseLock(
 ): Promise<StepResult> {
   const { lost } = await writeLedger(c, s, releaseKept(s.ledger, run.runId));
   if (lost !== undefined) return lost;
-  await releaseLocks(c, s, run);
+  await releaseLocks(c, s, run, "released");
   return decideAgain("its lock is released");
 }
 

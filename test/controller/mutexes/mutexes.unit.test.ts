@@ -248,6 +248,7 @@ describe("a lock that somebody else has taken", () => {
     const context = aContext({
       owners: { cached: () => aLockedCronJob() },
       jobs: {
+        cached: () => [],
         read: async () => aJobView(),
         suspend: async ({ name }) => void done.push(`suspend ${name}`),
         delete: async ({ name }) => void done.push(`delete ${name}`),
