@@ -2962,6 +2962,8 @@ spec:
             type: array
             items: {type: string}
             x-kubernetes-list-type: atomic
+           renewedBy: {description: A live replica that renews it., type: string}
+           validUntil: {description: "Deprecated. The operator removes it, because each renewal makes it wrong. Use lockedcron locks.", type: string, format: date-time}
          decisions:
           description: The last ten decisions about runs, newest last. They say why a run started, waits or was missed.
           type: array
@@ -2973,6 +2975,7 @@ spec:
            properties:
             time: {description: When it was made., type: string, format: date-time}
             scheduledTime: {description: The scheduled time that it is about., type: string, format: date-time}
+            tick: {description: Deprecated. The same as scheduledTime., type: string, format: date-time}
             decision: {description: "Launched, Waiting, Finished or Missed.", type: string}
             reason: {description: "Why, in one word.", type: string}
             message: {description: "Why, in a sentence.", type: string}

@@ -4,6 +4,9 @@
  */
 
 import type { FleetSpec } from "./fleet.ts";
+import type { ActiveJobReference, DecisionRecord, LockStatus } from "./run-status.ts";
+
+export type { ActiveJobReference, DecisionRecord, LockStatus };
 
 export interface OwnerReference {
   apiVersion: string;
@@ -143,32 +146,6 @@ export interface LockSpec {
   onLost?: OnLost;
   /** Without a Redis majority: start runs by the ledger alone, or wait for the majority. */
   onQuorumLoss?: "Proceed" | "Wait";
-}
-
-/** One entry of status.decisions: what happened to a run, and why. Times are RFC 3339. */
-export interface DecisionRecord {
-  time: string;
-  scheduledTime: string;
-  decision: "Launched" | "Missed" | "Finished" | "Waiting";
-  reason: string;
-  message: string;
-  replica: string;
-}
-
-export interface ActiveJobReference {
-  apiVersion: string;
-  kind: string;
-  namespace: string;
-  name: string;
-  uid?: string;
-}
-
-/** The lock of the newest run that is active. */
-export interface LockStatus {
-  key?: string;
-  holder?: string;
-  /** Mutexes that the run holds or waits for, `namespace/name`. */
-  mutexes?: string[];
 }
 
 export interface LockedCronJobStatus {

@@ -1,4 +1,5 @@
 /** `lockedcron status`: one LockedCronJob in full: next times, lock, conditions, runs, decisions. */
+import { decisionsOf } from "../api/deprecated.ts";
 import { keyOf, NAME_LABEL } from "../api/names.ts";
 import type { Job, LockedCronJob } from "../api/types.ts";
 import { conditionOf } from "../domain/condition-of.ts";
@@ -78,7 +79,7 @@ export function describe(object: LockedCronJob, found: Found, now: number): stri
       : "",
     section(
       "Decisions",
-      (s.decisions ?? [])
+      decisionsOf(s)
         .toReversed()
         .map((d) => [d.time, d.scheduledTime, d.decision, d.reason, d.message]),
       ["DECIDED AT", "SCHEDULED FOR", "DECISION", "REASON", "MESSAGE"],

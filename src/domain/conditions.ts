@@ -43,6 +43,8 @@ export interface StatusFacts {
   template?: TemplateVerdict | undefined;
   /** Default: this process's. */
   tzdata?: string | undefined;
+  /** The live replicas that run it. */
+  replicas?: readonly string[];
   /** Absent: the spec has none. */
   mutexes?: Mutexes;
   /** An administrator has paused the whole cluster. */

@@ -1,4 +1,5 @@
 /** When a run last succeeded or was missed, for the status, the metrics, the reports and the command line. */
+import { decisionsOf } from "../api/deprecated.ts";
 import { ConditionType, Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
@@ -18,8 +19,8 @@ export function lastSuccessOf({ owner, ledger, jobs }: Facts): number {
 
 /** In a fleet: the newest run started in another cluster, and how it ended is not known here. */
 export function endsElsewhere({ spec, status = {} }: LockedCronJob): boolean {
-  const { decisions = [], lastScheduleTime, lastFailureTime } = status;
-  const isHere = decisions.some(
+  const { lastScheduleTime, lastFailureTime } = status;
+  const isHere = decisionsOf(status).some(
     ({ decision, scheduledTime }) => decision === "Launched" && scheduledTime === lastScheduleTime,
   );
   const isOpen = parseTime(lastFailureTime) < parseTime(lastScheduleTime);
@@ -33,8 +34,8 @@ const WANTED: readonly string[] = [Reason.JobAlreadyActive, Reason.ScheduleChang
 export function missedAt(owner: LockedCronJob): number | undefined {
   // A later run is in another cluster.
   if (conditionOf(owner, ConditionType.Ready)?.reason === Reason.OtherCluster) return undefined;
-  const { decisions = [], lastScheduleTime, lastSuccessfulTime } = owner.status ?? {};
-  const missed = decisions.findLast(
+  const { lastScheduleTime, lastSuccessfulTime } = owner.status ?? {};
+  const missed = decisionsOf(owner.status).findLast(
     ({ decision, reason }) => decision === "Missed" && !WANTED.includes(reason),
   );
   if (missed === undefined) return undefined;

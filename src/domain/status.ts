@@ -1,3 +1,4 @@
+import { keyOf } from "../api/names.ts";
 import type {
   ActiveJobReference,
   LockedCronJob,
@@ -5,6 +6,7 @@ import type {
   LockStatus,
 } from "../api/types.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
+import { rankOf } from "./election.ts";
 import { lastClusterOf } from "./fleet.ts";
 import { lastSuccessOf } from "./last-runs.ts";
 import { activeRuns, ticksFrom, type Ledger, type Run } from "./ledger.ts";
@@ -48,7 +50,7 @@ export function buildStatus(o: StatusFacts): LockedCronJobStatus {
     nextScheduleTimes: next.length === 0 ? undefined : next,
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
     tzdata: o.tzdata ?? tzdataVersion,
-    ...(ledger === undefined ? {} : { lock: lockOf(runs) }),
+    ...(ledger === undefined ? {} : { lock: lockOf(o, runs) }),
   });
 }
 
@@ -97,6 +99,7 @@ function factsOf({ owner, fleet }: StatusFacts, ledger: Ledger, runs: readonly R
     decisions: ledger.decisions.map(({ at, tick, decision, reason, message, replica }) => ({
       time: new Date(at).toISOString(),
       scheduledTime: rfc3339(tick),
+      tick: rfc3339(tick),
       decision,
       reason,
       message: cut(message),
@@ -110,14 +113,26 @@ function resolvedIn({ spec }: LockedCronJob, { resolved }: Schedule) {
   return resolved.every((one) => one.schedule === spec.schedule) ? undefined : [...resolved];
 }
 
-function lockOf(runs: readonly Run[]): LockStatus | undefined {
+function lockOf(o: StatusFacts, runs: readonly Run[]): LockStatus | undefined {
   const newest = runs.at(-1);
   if (newest === undefined) return undefined;
   return present({
     key: newest.lockKey,
     holder: newest.runId,
     mutexes: newest.lock?.mutexes,
+    renewedBy: newest.waiting === undefined ? renewerOf(o, newest) : undefined,
   });
+}
+
+/**
+ * All replicas renew a lock, the first in rank most often. A name stays while its replica lives. Else replicas that disagree on
+ * the ranks would overwrite each other.
+ */
+function renewerOf({ owner, replicas = [] }: StatusFacts, { runId }: Run): string | undefined {
+  const { holder, renewedBy = "" } = owner.status?.lock ?? {};
+  if (holder === runId && replicas.includes(renewedBy)) return renewedBy;
+  const key = keyOf(owner.metadata.namespace, owner.metadata.name);
+  return replicas.find((replica) => rankOf(replica, replicas, key) === 0);
 }
 
 function activeReference({ metadata }: LockedCronJob, run: Run): ActiveJobReference {

@@ -6,6 +6,7 @@ import type { Standing } from "../../src/domain/fleet.ts";
 import { manualJobName } from "../../src/domain/manual.ts";
 import { lineOf, type PastRun } from "../../src/domain/past-run.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
+import { runsOfStatus } from "../../src/ui/runs/from-status.ts";
 import { runIn, runsOf } from "../../src/ui/runs/runs.ts";
 import {
   aDecision,
@@ -128,4 +129,10 @@ it("without the right to read the ledger, the status tells the newest runs", () 
     { state: "Missed" },
     { state: "Planned" },
   ]);
+});
+
+it("a decision that has only the deprecated tick is a run at that time", () => {
+  const why = { time: at(NOON + MINUTE), reason: Reason.TooLate, message: "", replica: "a" };
+  const status = { decisions: [{ ...why, tick: at(NOON), decision: "Missed" as const }] };
+  expect(runsOfStatus({ ...aLockedCronJob(), status }, [])).toMatchObject([{ tick: NOON }]);
 });

@@ -136,6 +136,10 @@ export function statusFields(document: OpenApiDocument): Fields {
         items: { type: "string" },
         "x-kubernetes-list-type": "atomic",
       },
+      renewedBy: text("A live replica that renews it."),
+      validUntil: time(
+        "Deprecated. The operator removes it, because each renewal makes it wrong. Use lockedcron locks.",
+      ),
     }),
     decisions: decisionsField(),
   };
@@ -188,6 +192,7 @@ function decisionsField(): Field {
     items: object("One decision.", {
       time: { ...time("When it was made."), mandatory: true },
       scheduledTime: time("The scheduled time that it is about."),
+      tick: time("Deprecated. The same as scheduledTime."),
       decision: { ...text("Launched, Waiting, Finished or Missed."), mandatory: true },
       reason: { ...text("Why, in one word."), mandatory: true },
       message: text("Why, in a sentence."),

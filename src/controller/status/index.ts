@@ -4,6 +4,7 @@ import type { Context } from "../context.ts";
 import type { ControllerOptions } from "../options.ts";
 import { createReports } from "../queue/reports.ts";
 import type { ScheduleCache } from "../schedule-cache.ts";
+import { watchRenewers } from "./renewers.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { createStatusWriter } from "./writer.ts";
 
@@ -38,9 +39,13 @@ export function createStatusReports(
     ...more,
     templates: createTemplateCheck(corrected),
   });
+  const renewers = watchRenewers(context, o.timers, (key) => queue.addAfter(key, RUN_MS));
   const queue = createReports(corrected, {
     ...more,
-    reconcile,
+    reconcile(key) {
+      renewers.note(key);
+      return reconcile(key);
+    },
     failed: (key, error) => o.hooks.statusFailed(key, error),
   });
   return {
@@ -49,6 +54,6 @@ export function createStatusReports(
     allChanged(keys) {
       for (const key of keys) queue.addAfter(key, 2_000 + o.random() * 3_000);
     },
-    stop: queue.drain,
+    stop: (graceMs) => queue.drain(graceMs).finally(renewers.stop),
   };
 }

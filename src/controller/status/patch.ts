@@ -3,6 +3,7 @@
  * stay as they are. Else replicas of two versions would remove each other's fields for ever.
  */
 import { isDeepStrictEqual } from "node:util";
+import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType } from "../../api/reasons.ts";
 import type { Condition, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
 import { isRecord } from "../../domain/is-record.ts";
@@ -15,6 +16,8 @@ const LOCK = {
   key: true,
   holder: true,
   mutexes: true,
+  renewedBy: true,
+  validUntil: true,
 } satisfies Record<keyof LockStatus, true>;
 
 /** All that this version writes. */
@@ -51,7 +54,13 @@ export function difference(
     conditions === undefined
       ? wanted
       : { ...wanted, conditions: withForeign(old.conditions ?? [], conditions) };
-  return patchOf({ ...old }, { ...whole }, FIELDS);
+  // A replica that does not know `tick` removes it from the list. To add it again would start a contest without an end.
+  const lacksOnlyTick = isDeepStrictEqual(old.decisions, decisionsOf(wanted));
+  return patchOf(
+    { ...old },
+    { ...whole, ...(lacksOnlyTick && { decisions: old.decisions }) },
+    FIELDS,
+  );
 }
 
 /** A merge patch also merges nested objects, so a field that is gone has to be set to null. */

@@ -106,6 +106,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const { owner } = known;
     return buildStatus({
       ...known,
+      replicas: o.members.live(owner.metadata.namespace),
       clusterPause: o.clusterPause(),
       fleet: standingOf(o.fleet, key, owner),
       schedule: o.schedules.of(key, owner),

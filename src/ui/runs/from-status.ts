@@ -1,4 +1,5 @@
 /** Runs as the status of a LockedCronJob tells them. It has the newest ten decisions, and needs no other right. */
+import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord, LockedCronJob } from "../../api/types.ts";
 import { finishedText } from "../../domain/job.ts";
@@ -9,7 +10,7 @@ import type { Run, State } from "./run.ts";
 /** @param known what the history has already */
 export function runsOfStatus({ status }: LockedCronJob, known: readonly Run[]): Run[] {
   const runs = new Map<string, Run>();
-  for (const told of status?.decisions ?? []) {
+  for (const told of decisionsOf(status)) {
     const { scheduledTime, reason, message, replica, time, decision } = told;
     const hasJob = decision === "Launched" || decision === "Finished";
     const job = hasJob ? /Job ([^\s:]+)/.exec(message)?.[1] : undefined;

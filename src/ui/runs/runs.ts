@@ -1,4 +1,5 @@
 /** All that is known of the runs of one LockedCronJob, the oldest first: those that are over, active or waiting, and the next one. */
+import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
@@ -66,7 +67,7 @@ function pastRun(object: LockedCronJob, { outcome, ...run }: PastRun): Run {
 
 /** What the operator said last of this run. The status keeps only the newest decisions. */
 const saidOf = ({ status }: LockedCronJob, { tick, job }: Pick<PastRun, "tick" | "job">) =>
-  status?.decisions?.findLast(
+  decisionsOf(status).findLast(
     ({ scheduledTime, message, decision }) =>
       Date.parse(scheduledTime) === tick &&
       // Runs of a backfill have the scheduled time of an earlier run.

@@ -32,8 +32,8 @@ it("looks at no LockedCronJob while runs are due, however many wait for their re
   expect([looks, time.pendingTimers()]).toEqual([[], 1]);
   busy = false;
   await time.pass(1_000);
-  await until("all are looked at", () => looks.length >= keys.length);
-  expect(looks).toEqual(keys);
+  await until("all are looked at", () => new Set(looks).size >= keys.length);
+  expect([...new Set(looks)]).toEqual(keys);
   busy = true;
   reports.ran("team/0");
   await time.pass(1_000);

@@ -1,5 +1,6 @@
 import { NO_FLEET } from "../../../src/controller/fleet/none.ts";
 import { describe, expect, it } from "vitest";
+import { decisionsOf } from "../../../src/api/deprecated.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../../src/api/types.ts";
 import { createScheduleCache } from "../../../src/controller/schedule-cache.ts";
 import { difference } from "../../../src/controller/status/patch.ts";
@@ -312,4 +313,30 @@ describe("the difference between two statuses", () => {
       });
     });
   });
+});
+
+it("a replica does not add the tick again that another version has removed", async () => {
+  const entry = { at: NOON, tick: NOON, reason: "Due", message: "", replica: "a" };
+  const { world, writes, writerOf } = setUp({
+    ledger: aLedger({ decisions: [{ ...entry, decision: "Launched" }] }),
+  });
+  await writerOf(first).reconcile(KEY);
+  const { status } = world.owner;
+  expect(status?.decisions).toMatchObject([{ tick: at(NOON), scheduledTime: at(NOON) }]);
+  world.owner.status = { ...status, decisions: decisionsOf(status) };
+  await writerOf(first).reconcile(KEY);
+  expect(writes).toHaveLength(1);
+});
+
+it.each([
+  ["stays while it lives", second, {}],
+  ["is replaced when it is gone", "gone", { renewedBy: first }],
+])("the replica that renews a lock %s, and validUntil goes", async (_, renewedBy, change) => {
+  const run = aRun();
+  const { world, writes, writerOf } = setUp({ ledger: aLedger({ runs: [run] }) });
+  world.owner.status = {
+    lock: { key: run.lockKey, holder: run.runId, renewedBy, validUntil: at(NOON) },
+  };
+  await writerOf(first).reconcile(KEY);
+  expect(writes[0]?.status.lock).toEqual({ ...change, validUntil: null });
 });

@@ -1,0 +1,34 @@
+/** What the status of a LockedCronJob says of its runs. */
+
+/** One entry of status.decisions: what happened to a run, and why. Times are RFC 3339. */
+export interface DecisionRecord {
+  time: string;
+  /** A stored status may have only `tick`. `decisionsOf` reads both. */
+  scheduledTime?: string;
+  /** @deprecated The same as `scheduledTime`. */
+  tick?: string;
+  decision: "Launched" | "Missed" | "Finished" | "Waiting";
+  reason: string;
+  message: string;
+  replica: string;
+}
+
+export interface ActiveJobReference {
+  apiVersion: string;
+  kind: string;
+  namespace: string;
+  name: string;
+  uid?: string;
+}
+
+/** The lock of the newest run that is active. */
+export interface LockStatus {
+  key?: string;
+  holder?: string;
+  /** Mutexes that the run holds or waits for, `namespace/name`. */
+  mutexes?: string[];
+  /** A live replica that renews it. */
+  renewedBy?: string;
+  /** @deprecated The operator removes it, because each renewal makes it wrong. */
+  validUntil?: string;
+}
