@@ -102,6 +102,8 @@ rbac:
   create: true
   # -- Lets everybody with the built-in roles `view`, `edit` and `admin` use LockedCronJobs in the same way.
   aggregate: true
+  # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade from release 75173a8 needs it.
+  leaseMigration: true
 
 # -- Requests and limits of the operator. A higher memory limit also gives it a larger heap.
 resources:
@@ -178,6 +180,8 @@ monitoring:
     enabled: auto
     # -- Labels by which Prometheus selects it.
     labels: {}
+    # -- Severity of the deprecated alert `LockedCronTicksMissed`. If empty: the alert is left out.
+    ticksMissedSeverity: none
   dashboards:
     # -- Creates a ConfigMap with a dashboard for Grafana.
     enabled: false

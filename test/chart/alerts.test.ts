@@ -9,6 +9,7 @@ import { ensureProgram } from "../cluster/packages.ts";
 import { run, RunError } from "../cluster/run.ts";
 
 const RULES = path.resolve(import.meta.dirname, "../../charts/lockedcron/files/alerts.yaml");
+const STATE_RULES = path.resolve(import.meta.dirname, "../../deploy/kube-state-metrics/rules.yaml");
 const POD = 'namespace="lockedcron-system",pod="lockedcron-0"';
 const LOST = `lockedcron_lock_renewals_total{${POD},outcome="lost"}`;
 const REDIS = (node: string): string => `lockedcron_redis_node_up{${POD},node="${node}"}`;
@@ -18,6 +19,8 @@ const SILENT = (cluster: string): string =>
   `lockedcron_fleet_cluster_silent_seconds{${POD},fleet_cluster="${cluster}"}`;
 const JOB = (gauge: string, labels = ""): string =>
   `lockedcron_job_${gauge}{${POD},job_namespace="team",lockedcronjob="report"${labels}}`;
+const STATE = (gauge: string, labels = ""): string =>
+  `kube_lockedcronjob_${gauge}{namespace="team",lockedcronjob="report"${labels}}`;
 
 let dir: string;
 let promtool: string;
@@ -203,6 +206,24 @@ test.each<Row>([
     1,
     ["LockedCronJobSuspended"],
   ],
+  [
+    "the deprecated alert for missed runs fires",
+    { ...FINE, [`lockedcron_ticks_missed_total{${POD},reason="TooLate"}`]: "1x4 2x9" },
+    6,
+    ["LockedCronTicksMissed"],
+  ],
+  [
+    "the deprecated alerts of kube-state-metrics fire, and none of the chart comes twice",
+    {
+      ...FINE,
+      [JOB("not_ready_timestamp_seconds")]: "0x60",
+      [STATE("status_condition", ',type="Ready"')]: "0x60",
+      [STATE("status_condition", ',type="ClockChangeSafe"')]: "0x60",
+      [STATE("status_consecutive_failures")]: "3x60",
+    },
+    20,
+    ["LockedCronJobClockChange", "LockedCronJobFails", "LockedCronJobNotReady"],
+  ],
 ])("%s", async (_, series, minute, firing) => {
   const exp_samples = firing.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 }));
   const expr = 'count by (alertname) (ALERTS{alertstate="firing"})';
@@ -226,6 +247,9 @@ async function evaluated(series: Series, asked: object): Promise<unknown> {
   const file = path.join(dir, `${randomUUID()}.yaml`);
   const input = Object.entries(series).map(([name, values]) => ({ series: name, values }));
   const tests = [{ interval: "1m", input_series: input, promql_expr_test: [asked] }];
-  await writeFile(file, stringify({ rule_files: [RULES], evaluation_interval: "30s", tests }));
+  await writeFile(
+    file,
+    stringify({ rule_files: [RULES, STATE_RULES], evaluation_interval: "30s", tests }),
+  );
   return run(promtool, ["test", "rules", file]).catch((error: unknown) => error);
 }

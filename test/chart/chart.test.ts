@@ -183,6 +183,13 @@ describe("what is rendered", () => {
     expect(await kinds({ monitoring: off }, MONITORING)).toEqual([]);
   });
 
+  it("the deprecated alert has the severity of its value, and is left out without one", async () => {
+    const rules = (ticksMissedSeverity: string): Promise<string> =>
+      render(helms.helm, { monitoring: { prometheusRule: { ticksMissedSeverity } } }, MONITORING);
+    expect(await rules("page")).toMatch(/alert: LockedCronTicksMissed\n.*\n.*severity: "page"/);
+    expect((await rules("")).match(/(?<=alert: )\w+/g)?.at(-1)).toBe("LockedCronJobsLeftOut");
+  });
+
   it("no secret, and a Job for each one that the chart has to create", async () => {
     const made = async (values: object) => {
       const all = manifests(await textOf("helm", values));

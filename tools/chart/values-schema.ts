@@ -141,7 +141,7 @@ export const valuesSchema: Schema = {
     extraInitContainers: list(anything),
     extraObjects: list(anything),
     serviceAccount: object({ create: flag, name, annotations: words }),
-    rbac: object({ create: flag, aggregate: flag }),
+    rbac: object({ create: flag, aggregate: flag, leaseMigration: flag }),
     resources,
     heapPercent: whole(20, 90),
     terminationGracePeriodSeconds: whole(6, 3_600),
@@ -158,7 +158,7 @@ export const valuesSchema: Schema = {
     monitoring: object({
       serviceMonitor: object({ enabled: auto, labels: words, interval: duration }),
       podMonitor: object({ enabled: auto, labels: words, interval: duration }),
-      prometheusRule: object({ enabled: auto, labels: words }),
+      prometheusRule: object({ enabled: auto, labels: words, ticksMissedSeverity: text() }),
       dashboards: object({ enabled: flag, labels: words }),
     }),
     networkPolicy: object({ enabled: flag, metricsFrom: list(anything) }),

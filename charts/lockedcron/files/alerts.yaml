@@ -148,3 +148,14 @@ groups:
         annotations:
           summary: "{{ $value }} LockedCronJobs have no alerts, because there are too many."
           runbook_url: docs/on-call.md#lockedcronjobsleftout
+  # Deprecated. It serves routes by its name. Routes by severity get LockedCronJobMissed, and no second message.
+  # This group stays the last one: the chart cuts the file at the line above.
+  - name: lockedcron-deprecated
+    rules:
+      - alert: LockedCronTicksMissed
+        expr: sum by (namespace, reason) (increase(lockedcron_ticks_missed_total[15m])) > 0
+        labels: {severity: none}
+        annotations:
+          summary: Scheduled times passed without a Job ({{ $labels.reason }}).
+          description: This alert is deprecated. LockedCronJobMissed names the LockedCronJob.
+          runbook_url: docs/on-call.md#lockedcronticksmissed

@@ -36,7 +36,12 @@ kind: PrometheusRule
 metadata:
   {{- include "lockedcron.metadata" (merge (dict "labels" $m.prometheusRule.labels) $o) | nindent 2 }}
 spec:
-  {{- .Files.Get "files/alerts.yaml" | nindent 2 }}
+  {{- $alerts := .Files.Get "files/alerts.yaml" }}
+  {{- with dig "ticksMissedSeverity" "none" $m.prometheusRule }}
+  {{- $alerts | replace "{severity: none}" (printf "{severity: %q}" .) | nindent 2 }}
+  {{- else }}
+  {{- $alerts | splitList "  # Deprecated." | first | nindent 2 }}
+  {{- end }}
 {{- end }}
 {{- if $m.dashboards.enabled }}
 ---
