@@ -4,6 +4,7 @@ import { OPERATOR_NAMESPACE } from "./api/names.ts";
 import { readArguments, readVariables } from "./config/arguments.ts";
 import type { ConfigProblem, Given } from "./config/arguments.ts";
 import { checkFiles, passwordOf, type ReadFile } from "./config/files.ts";
+import { deprecatedIn } from "./config/deprecated.ts";
 import type { Option, Parsed } from "./config/option-kinds.ts";
 import { FIELDS, OPTIONS } from "./config/options.ts";
 import type { Field, Values } from "./config/options.ts";
@@ -74,7 +75,11 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
       env.POD_NAME !== "" &&
       env.POD_UID === replica && { podName: env.POD_NAME }),
   };
-  return { kind: "config", config, warnings: variables.warnings };
+  return {
+    kind: "config",
+    config,
+    warnings: [...variables.warnings, ...deprecatedIn(lists.redis)],
+  };
 }
 
 /** Other parts of a path, such as `/jobs/`, are also in ordinary texts. */

@@ -253,3 +253,11 @@ describe("what is wrong in the file has one message, with the way out:", () => {
     ]);
   });
 });
+
+it("the deprecated waitReplicas is accepted, with a warning", () => {
+  const file = "nodes: [{ masterName: m, sentinels: [redis://s], waitReplicas: 1 }]";
+  expect(load(file).loaded).toMatchObject({
+    kind: "config",
+    warnings: [expect.stringContaining("waitReplicas of the Redis node m is deprecated")],
+  });
+});

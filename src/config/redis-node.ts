@@ -10,7 +10,7 @@ const SENTINEL_LOGIN = ["sentinelUsername", "sentinelPassword", "sentinelPasswor
 const ADDRESS = ["url", ...LOGIN, "tls"];
 const SENTINEL = ["sentinels", "masterName", "name", ...LOGIN, "tls", "db"].concat(
   [...SENTINEL_LOGIN, "sentinelTls"],
-  ["natMap"],
+  ["natMap", "waitReplicas"],
 );
 const TLS = ["caFile", "certFile", "keyFile", "serverName"];
 const HOST_AND_PORT = /^[^\s/@]+:\d{1,5}$/;
@@ -79,6 +79,7 @@ function sentinelNode(read: Fields, place: Place): SentinelNode | undefined {
     tls: readTls(read, place, "tls"),
     sentinelTls,
     natMap: readNatMap(read, place),
+    waitReplicas: read.whole(place, "waitReplicas", 100),
   };
   const name = read.word(place, "name") ?? masterName;
   if (masterName === undefined || name === undefined) return undefined;
