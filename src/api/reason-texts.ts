@@ -45,8 +45,12 @@ export const TROUBLE: Rows = {
     "Remove the finalizer that the message names.",
   ],
   LedgerUnreadable: [
-    "The records of the runs are from a newer version, or corrupt. No run starts.",
+    "The records of the runs are from a newer version, or corrupt. While a condition says so, no run starts.",
     "Upgrade this replica, or follow the message.",
+  ],
+  MigrationFailed: [
+    "The operator cannot move a ledger or mutex out of its Lease. Runs that need it wait.",
+    "Remove the cause that the message names. See [Upgrade](../upgrade.md#from-75173a8).",
   ],
   LockLost: [
     "Another program holds the lock of an active run in Redis. The cluster still prevents a second run.",
@@ -191,8 +195,17 @@ export const WELL: Rows = {
   Triggered: ["You asked for this run."],
 };
 
+/** The operator does not give these. */
+export const DEPRECATED: Rows = {
+  LockHeld: ["Another replica is elected. It starts the run."],
+  MutexClash: [
+    "A Lease of another program had the name of a mutex. Mutexes have their own kind, so this cannot happen.",
+  ],
+  MutexesTaken: ["The run holds all its mutexes. The condition says `MutexesFree`."],
+};
+
 const ROWS = new Map(
-  [TROUBLE, LATE, WELL]
+  [TROUBLE, LATE, WELL, DEPRECATED]
     .flatMap((rows) => Object.entries(rows))
     .flatMap(([names, row]) => names.split(" ").map((name) => [name, row] as const)),
 );

@@ -2,6 +2,8 @@
  * Every reason of an event, a condition or a decision. The documentation explains each of them, and a test checks that.
  */
 
+export { DeprecatedReason } from "./deprecated.ts";
+
 /** Reasons of events. CronJob has the first block as well, so its alerts still work. */
 export const EventReason = {
   SuccessfulCreate: "SuccessfulCreate",
@@ -30,6 +32,7 @@ export const EventReason = {
   MutexBusy: "MutexBusy",
   MutexNotAllowed: "MutexNotAllowed",
   LedgerUnreadable: "LedgerUnreadable",
+  MigrationFailed: "MigrationFailed",
   LedgerBlocked: "LedgerBlocked",
   HeartbeatFailed: "HeartbeatFailed",
   NoFleet: "NoFleet",

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { ConditionType, EventReason, Reason } from "../../src/api/reasons.ts";
+import { ConditionType, DeprecatedReason, EventReason, Reason } from "../../src/api/reasons.ts";
 import {
   lengthViolations,
   machineViolations,
@@ -76,7 +76,9 @@ describe("no test depends on how fast the machine is", () => {
 
 describe("every reason is documented", () => {
   it("in the project", () => {
-    const reasons = [EventReason, ConditionType, Reason].flatMap((table) => Object.values(table));
+    const reasons = [EventReason, ConditionType, Reason, DeprecatedReason].flatMap((table) =>
+      Object.values(table),
+    );
     const page = readFileSync(path.join(DOCS, "reference/reasons.md"), "utf8");
     expect(reasonViolations(reasons, page)).toEqual([]);
   });

@@ -1,4 +1,4 @@
-import { LATE, TROUBLE, WELL } from "../../src/api/reason-texts.ts";
+import { DEPRECATED, LATE, TROUBLE, WELL } from "../../src/api/reason-texts.ts";
 
 /** docs/reference/reasons.md: every reason, from the texts that the page of `lockedcron ui` shows, too. */
 export function reasonsPage(): string {
@@ -13,6 +13,7 @@ export function reasonsPage(): string {
     "- [A run is late or missed](#a-run-is-late-or-missed)",
     "- [All is well](#all-is-well)",
     "- [Conditions](#conditions)",
+    "- [Deprecated](#deprecated)",
     "",
     "Where CronJob has a reason for the same thing, the word is the same. So your alerts keep working.",
     "",
@@ -33,6 +34,12 @@ export function reasonsPage(): string {
     "`kubectl describe lcj NAME` shows them. They follow the rules of kstatus, so Flux understands them. [Argo CD needs a health check](../install.md#gitops).",
     "",
     ...table(["condition", "`True` means", "`False` means"], CONDITIONS),
+    "",
+    "## Deprecated",
+    "",
+    "The operator does not give these reasons. A rule that names one stays valid.",
+    "",
+    ...table(["reason", "meaning"], DEPRECATED),
     "",
   ].join("\n");
 }
