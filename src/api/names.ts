@@ -24,6 +24,11 @@ export const REPLICA_COMPONENT = "replica";
 /** A Lease beside them, set by people: while it exists, no replica starts a run. */
 export const PAUSE_LEASE = "lockedcron-pause";
 export const PAUSE_COMPONENT = "pause";
+/** On Leases of release 75173a8: the ledger, and how far the migration is (upgrade/leases.ts). */
+export const LEDGER_ANNOTATION = `${GROUP}/ledger`;
+export const MIGRATION_LABEL = `${GROUP}/migration`;
+/** What the operator has replaced: the contents of such a Lease, or of a Ledger that it could not read. */
+export const ORIGINAL_ANNOTATION = `${GROUP}/original`;
 /** On ConfigMaps in the namespace of the operator, with the value `true`: it is a calendar of spec.excludes. */
 export const CALENDAR_LABEL = `${GROUP}/calendar`;
 

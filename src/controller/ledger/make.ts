@@ -1,4 +1,5 @@
 /** How a ledger is created: for a new LockedCronJob, for one that had a deleted namesake, and after a loss. */
+import { ORIGINAL_ANNOTATION } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { ledgerOf, ledgerTroubleOf, type LedgerState } from "../../domain/decide/index.ts";
@@ -10,10 +11,14 @@ import { LONGEST_LEASE_MS } from "../../domain/lock-terms.ts";
 import { againIn, decideAgain, tell, type Context, type StepResult } from "../context.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 import { casLost } from "./cas.ts";
+import { isCorrupt } from "./object.ts";
 
 /** Between looks at a ledger that a person has to fix, ms. */
 const TROUBLE_MS = 30_000;
 const OWNER_GONE = "the LockedCronJob is gone";
+const REBUILT =
+  "spec.contents of its Ledger could not be read. The operator has rebuilt it, so check the next runs. " +
+  `The Ledger keeps the old text in its annotation ${ORIGINAL_ANNOTATION}, which you can remove`;
 
 /**
  * Creates the ledger. After a loss it is rebuilt from the status, the Jobs, and what this process knows.
@@ -61,6 +66,7 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
   } catch (error) {
     return casLost(c, key, error);
   }
+  if (isCorrupt(contents)) tell(c, { owner }, "Warning", EventReason.LedgerUnreadable, REBUILT);
   // Runs of a deleted namesake exclude no run here. Their locks must not delay the first runs until they expire.
   for (const run of withClaims(old)) {
     if (run.lockKey !== "") void c.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);

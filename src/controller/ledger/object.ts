@@ -1,6 +1,6 @@
 /** The Ledger object of the API server, which stores a ledger. Pure. */
 import { isHeld, otherFinalizers } from "../../api/finalizer.ts";
-import { API_VERSION, KIND, LAUNCH_FINALIZER } from "../../api/names.ts";
+import { API_VERSION, KIND, LAUNCH_FINALIZER, ORIGINAL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, OwnerReference, StoredRecord } from "../../api/types.ts";
 import type { LedgerState } from "../../domain/decide/index.ts";
 import { newestToken } from "../../domain/ahead.ts";
@@ -47,6 +47,20 @@ export function withLedger(
     },
   };
 }
+
+/** All annotations of an object may have 256 KiB. */
+const MAX_ORIGINAL_BYTES = 240_000;
+
+/** Saves contents that cannot be read, before a rebuilt ledger replaces them. */
+export function withOriginal(object: StoredRecord): StoredRecord {
+  const { metadata, spec } = object;
+  const text = Buffer.from(spec.contents ?? "").toString("utf8", 0, MAX_ORIGINAL_BYTES);
+  const annotations = { ...metadata.annotations, [ORIGINAL_ANNOTATION]: text };
+  return { ...object, metadata: { ...metadata, annotations } };
+}
+
+export const isCorrupt = (contents: LedgerState): boolean =>
+  contents.state === "orphan" && contents.why === "corrupt";
 
 export function contentsOf(object: StoredRecord): LedgerState {
   const parsed = parseLedger(object.spec.contents);

@@ -10,7 +10,7 @@ import { resources } from "../../kube/kinds.ts";
 import { createRecordStore, type RecordStore } from "../records.ts";
 import type { LedgerRecord, Ledgers } from "../interfaces.ts";
 import { UNTRACKED } from "../untracked.ts";
-import { contentsOf, emptyObject, withLedger } from "./object.ts";
+import { contentsOf, emptyObject, isCorrupt, withLedger, withOriginal } from "./object.ts";
 
 /** We wrote all of it: the server need not decode it again to find unknown fields. */
 const LEAN_PUT = { priority: "high", fieldValidation: "Ignore" } as const;
@@ -64,7 +64,9 @@ export function createLedgerStore(o: {
       return store.written(o.client.create(type, body));
     },
     write(record, ledger, owner) {
-      return put(withLedger((record as Known).object, ledger, o.clock.now(), owner));
+      const { object, contents } = record as Known;
+      const before = isCorrupt(contents) ? withOriginal(object) : object;
+      return put(withLedger(before, ledger, o.clock.now(), owner));
     },
     async release(record) {
       const { object, contents } = record as Known;
