@@ -18,6 +18,7 @@ import { createBackend, type Telemetry } from "./operator/lock-backend.ts";
 import { clusterId } from "./operator/cluster-id.ts";
 import { connectFleet, type FleetConnection } from "./operator/fleet.ts";
 import { createHooks } from "./operator/controller-reports.ts";
+import { runMigration } from "./operator/migration.ts";
 import { createNotifier, type Notifier } from "./operator/notifier/index.ts";
 import { lockObserver } from "./operator/redis-lock.ts";
 import {
@@ -78,13 +79,15 @@ export function createOperator(o: OperatorOptions): Operator {
     const unsubscribe = backend.report(o, () => controller?.lockBackendChanged());
     signal.addEventListener("abort", unsubscribe, { once: true });
     const cluster = config.clusterId ?? (await clusterId(client, troubles, log, signal));
+    const settings = { ...withoutSecrets(config), lockPrefix: `${config.lockPrefix}:${cluster}` };
+    const migrated = await runMigration({ ...settings, client, log, events, troubles, signal });
     notifier = createNotifier({ config, cluster, log, metrics, events, busy });
     // ORDER: unique before the process writes anything. A replica that restarts is another process.
     const process = `${config.replica}/${randomBytes(6).toString("hex")}`;
     const specs = () => controller?.fleetSpecs();
     fleet = connectFleet({ ...config, clusterId: cluster, process, log, metrics, specs });
     const running = createController({
-      ...withoutSecrets(config),
+      ...settings,
       ...present({ onStep: o.onStep, requestBoundMs: o.requestBoundMs, fleet }),
       clock: systemClock,
       timers: systemTimers,
@@ -93,8 +96,7 @@ export function createOperator(o: OperatorOptions): Operator {
       podName: config.podName,
       locks: backend.locks,
       lockBackend: backend.state,
-      lockPrefix: `${config.lockPrefix}:${cluster}`,
-      client,
+      client: migrated,
       events: eventsAtLevel(events, config.logLevel),
       observe: createObserver(log, metrics, troubles, notifier),
       clockSkewMs: skew.skewMs,

@@ -171,15 +171,18 @@ function runOf(job: JobView, remains: Remains): Run | undefined {
 }
 
 /** As the election makes it: the id of the run, and a random number. */
-const isLockValue = (text: string, runId: string): boolean =>
+export const isLockValue = (text: string, runId: string): boolean =>
   text.startsWith(runId) && /^#[\da-z]{1,10}$/.test(text.slice(runId.length));
 
 function ownLockKey({ lockKey = "" }: JobView, { owner, lockPrefix }: Remains): string {
   const { namespace, name } = owner.metadata;
-  const own = runLockKey(lockPrefix, keyOf(namespace, name));
-  return lockKey.startsWith(own) && /^(@[-.\da-z]{1,63})?$/.test(lockKey.slice(own.length))
-    ? lockKey
-    : "";
+  return isLockKeyOf(lockKey, lockPrefix, keyOf(namespace, name)) ? lockKey : "";
+}
+
+/** Whether a run of the LockedCronJob `key` can have this lock. */
+export function isLockKeyOf(lockKey: string, lockPrefix: string, key: string): boolean {
+  const own = runLockKey(lockPrefix, key);
+  return lockKey.startsWith(own) && /^(@[-.\da-z]{1,63})?$/.test(lockKey.slice(own.length));
 }
 
 function allowedTerms(

@@ -82,7 +82,7 @@ test.each([
   ["work", "lockedcron.io/ledgers", "get list watch create update delete"],
   ["work", "lockedcron.io/histories", "get create update delete"],
   ["work", "lockedcron.io/mutexes", "get list watch create update"],
-  ["work", "coordination.k8s.io/leases", ""],
+  ["work", "coordination.k8s.io/leases", "get list watch create update delete"],
   ["work", "/events", "create patch"],
   ["lockedcron-system", "coordination.k8s.io/leases", "get list watch create update delete"],
   ["lockedcron-system", "/pods", "get list watch"],

@@ -56,7 +56,9 @@ interface Rendered {
 }
 
 async function rolesOfChart(): Promise<ReadonlyMap<string, Rule[]>> {
-  const text = await render(await openHelm(), { keepFailedLogs: 1 });
+  // The rights of the migration: test/upgrade.
+  const values = { keepFailedLogs: 1, rbac: { leaseMigration: false } };
+  const text = await render(await openHelm(), values);
   const all = parseAllDocuments(text).map((document) => document.toJS() as Rendered | null);
   return new Map(
     all.flatMap((each) =>
@@ -133,10 +135,12 @@ async function startTrial(missing: Right | undefined, number: number): Promise<T
     if (!abort.signal.aborted) throw error;
   });
   const uses = () => audit.uses(user);
+  const looksForOldLeases = ({ verb, resource, namespace }: Use) =>
+    verb === "list" && resource.endsWith("/leases") && namespace === served;
   return {
     uses,
     async refused() {
-      const all = (await uses()).filter(({ refused }) => refused);
+      const all = (await uses()).filter((use) => use.refused && !looksForOldLeases(use));
       return [...new Set(all.map(({ verb, resource }) => `${verb} ${resource}`))];
     },
     log: () => said,

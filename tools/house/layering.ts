@@ -18,13 +18,15 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   telemetry: ["api", "domain"],
   calendars: ["api", "domain"],
   fleet: ["api", "domain", "kube"],
+  upgrade: ["api", "domain", "kube"],
   controller: ["api", "domain", "kube", "lock", "telemetry", "calendars"],
   config: ["api", "domain", "telemetry"],
-  operator: ["api", "domain", "kube", "lock", "telemetry", "fleet", "controller", "config"],
+  // oxfmt-ignore
+  operator: ["api", "domain", "kube", "lock", "telemetry", "fleet", "upgrade", "controller", "config"],
   process: ["api", "domain", "telemetry", "config", "operator"],
   ui: ["api", "domain", "kube"],
   // oxfmt-ignore
-  cli: ["api", "domain", "kube", "lock", "telemetry", "calendars", "fleet", "config", "operator", "process"],
+  cli: ["api", "domain", "kube", "lock", "telemetry", "calendars", "fleet", "upgrade", "config", "operator", "process"],
   main: ["process"],
 };
 

@@ -71,6 +71,7 @@ rules:
   - apiGroups: [lockedcron.io]
     resources: [mutexes]
     verbs: [get, list, watch, create, update]
+  {{- include "lockedcron.migrationRules" $ | nindent 2 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -173,4 +174,14 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch]
+{{ include "lockedcron.migrationRules" . }}
+{{- end -}}
+{{- define "lockedcron.migrationRules" -}}
+{{- /* With --reuse-values, a release from before this value does not have it. */ -}}
+{{- if dig "leaseMigration" true .Values.rbac -}}
+# Release 75173a8 keeps ledgers and mutexes in Leases. Its replicas work until a new one has migrated them.
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [get, list, watch, create, update, delete]
+{{- end -}}
 {{- end -}}

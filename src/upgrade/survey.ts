@@ -1,0 +1,137 @@
+/** Finds out whether release 75173a8 has run in this cluster, what it has left, and whether the operator can move that. */
+import { MIGRATION_LABEL, WATCH_NAMESPACES_ANNOTATION } from "../api/names.ts";
+import type { Lease, LockedCronJob } from "../api/types.ts";
+import { REPLICAS } from "../domain/replica.ts";
+import { hasReason, KubeError, undefinedIfGone, type KubeClient } from "../kube/index.ts";
+import { resources } from "../kube/kinds.ts";
+import { isAllowed } from "../kube/rights.ts";
+import { NOT_RETIRED, recordNameOf, type RecordName } from "./leases.ts";
+
+export interface Scope {
+  client: KubeClient;
+  /** Of the operator. */
+  namespace: string;
+  watchNamespaces: readonly string[];
+  sharedMutexNamespaces: readonly string[];
+}
+
+/**
+ * SECURITY: it follows only from what tenants cannot write: statuses, and Leases in the namespace of the operator.
+ *
+ * `none`: the old release has not run here, or the administrator has ended the migration.
+ */
+export type Phase = "none" | "begun" | "done";
+
+export interface Survey {
+  phase: Phase;
+  left: RecordName[];
+}
+
+/** A Lease in the namespace of the operator. It keeps the phase when the other signs of the old release are gone. */
+const MARKER = "lockedcron.migration";
+const LEASE_VERBS = ["get", "list", "create", "update", "delete"];
+/** Without the right to list Leases, each start looks at so many LockedCronJobs. */
+const SAMPLE = 500;
+
+/** @throws KubeError while the operator must not start */
+export async function survey(scope: Scope): Promise<Survey> {
+  const { client, namespace } = scope;
+  const members = await client.list(resources.leases, { ...REPLICAS, namespace });
+  const left = await leasesLeft(scope);
+  const hasRun =
+    members.items.some(isOldReplica) ||
+    (left?.length !== 0 && (await hasOldStatus(scope, left === undefined ? SAMPLE : Infinity)));
+  // ORDER: the marker last. Another replica writes it before it removes the other signs.
+  const marker = await undefinedIfGone(client.get(resources.leases, { namespace, name: MARKER }));
+  if (marker?.metadata.labels?.[MIGRATION_LABEL] === "done") {
+    return left === undefined ? { phase: "none", left: [] } : { phase: "done", left };
+  }
+  if (marker === undefined && !hasRun) return { phase: "none", left: left ?? [] };
+  // ORDER: before the first seal. Until then the old replicas go on.
+  await checkInstallation(scope);
+  if (left === undefined) throw lacks("list", "every namespace that it serves");
+  await mark(scope, "begun");
+  return { phase: "begun", left };
+}
+
+export async function mark({ client, namespace }: Scope, phase: "begun" | "done"): Promise<void> {
+  const key = { namespace, name: MARKER };
+  const old = await undefinedIfGone(client.get(resources.leases, key));
+  const labels: Record<string, string> = { [MIGRATION_LABEL]: phase };
+  const marker = { metadata: { ...old?.metadata, ...key, labels } } as Lease;
+  try {
+    if (old === undefined) await client.create(resources.leases, marker);
+    else if (phase === "done") await client.update(resources.leases, marker);
+  } catch (error) {
+    if (!hasReason(error, "AlreadyExists", "Conflict")) throw error;
+  }
+}
+
+/** undefined stands for all namespaces. */
+const ofJobs = ({ watchNamespaces }: Scope): readonly (string | undefined)[] =>
+  watchNamespaces.length === 0 ? [undefined] : watchNamespaces;
+
+const ofLeases = ({ watchNamespaces, sharedMutexNamespaces }: Scope): Set<string | undefined> =>
+  new Set(
+    watchNamespaces.length === 0 ? [undefined] : [...watchNamespaces, ...sharedMutexNamespaces],
+  );
+
+/** undefined when the operator may not list them. */
+async function leasesLeft(scope: Scope): Promise<RecordName[] | undefined> {
+  const map = ({ metadata: { namespace, name, labels } }: Lease): Lease =>
+    ({ metadata: { namespace, name, labels } }) as Lease;
+  const lists = [...ofLeases(scope)].map(async (namespace) => {
+    const { items } = await scope.client.list(resources.leases, { ...NOT_RETIRED, namespace, map });
+    // The ledgers beside shared mutexes may be those of another installation.
+    const hasJobs = ofJobs(scope).includes(namespace);
+    return items
+      .flatMap((lease) => recordNameOf(lease) ?? [])
+      .filter(({ component }) => hasJobs || component === "mutex");
+  });
+  try {
+    return (await Promise.all(lists)).flat();
+  } catch (error) {
+    if (hasReason(error, "Forbidden")) return undefined;
+    throw error;
+  }
+}
+
+const isOldReplica = ({ metadata }: Lease): boolean =>
+  metadata.annotations?.[WATCH_NAMESPACES_ANNOTATION] === undefined;
+
+/** Each later release writes status.decisions[].scheduledTime. */
+async function hasOldStatus(scope: Scope, atMost: number): Promise<boolean> {
+  let found = false;
+  const map = ({ status }: LockedCronJob): LockedCronJob => {
+    found ||= status?.decisions?.some((one) => !("scheduledTime" in one)) === true;
+    return {} as LockedCronJob;
+  };
+  for (const namespace of ofJobs(scope)) {
+    await scope.client.list(resources.lockedCronJobs, { namespace, map, atMost });
+  }
+  return found;
+}
+
+/** What the controller and the migration need beyond the installation of the old release. */
+async function checkInstallation(scope: Scope): Promise<void> {
+  const { client } = scope;
+  const one = { atMost: 1, pageSize: 1, metadataOnly: true };
+  await client.list(resources.configMaps, { ...one, namespace: scope.namespace });
+  for (const namespace of ofJobs(scope))
+    await client.list(resources.ledgers, { ...one, namespace });
+  for (const namespace of ofLeases(scope)) {
+    await client.list(resources.mutexes, { ...one, namespace });
+    for (const verb of LEASE_VERBS) {
+      const right = { verb, group: "coordination.k8s.io", resource: "leases" };
+      if (await isAllowed(client, { ...right, namespace: namespace ?? "" })) continue;
+      throw lacks(verb, namespace === undefined ? "all namespaces" : `namespace ${namespace}`);
+    }
+  }
+}
+
+function lacks(verb: string, where: string): KubeError {
+  const message =
+    `an earlier release keeps ledgers and mutexes in Leases, and the operator may not ${verb} Leases in ${where}. ` +
+    `Set the chart value rbac.leaseMigration to true, or allow it these verbs: ${LEASE_VERBS.join(", ")}`;
+  return new KubeError({ status: 403, reason: "Forbidden", outcome: "rejected", message });
+}
