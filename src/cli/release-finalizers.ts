@@ -14,7 +14,10 @@ import {
   undefinedIfGone,
   type KubeClient,
   type KubeObject,
+  type ResourceType,
+  type Selection,
 } from "../kube/index.ts";
+import { OLD_LEASES } from "../upgrade/leases.ts";
 import {
   clusterCommand,
   jobs,
@@ -28,10 +31,11 @@ import type { Command, Io } from "./command.ts";
 
 /** How often to look whether the last replica has ended, ms. */
 const LOOK_MS = 1_000;
+const OTHER_OPERATORS = "With --operator-namespace, only the replicas there count. ";
 
 export const releaseFinalizers: Command = clusterCommand(async ({ client }, call, io) => {
   const { values, switches } = call;
-  const operatorNamespace = values["operator-namespace"] ?? "";
+  const operatorNamespace = values["operator-namespace"];
   const dryRun = switches.has("dry-run");
   const waitMs = Number(values["wait-seconds"] ?? 0) * 1000;
   const members = await afterTheLast(client, io, operatorNamespace, waitMs);
@@ -39,6 +43,7 @@ export const releaseFinalizers: Command = clusterCommand(async ({ client }, call
   if (running.length > 0 && !switches.has("force") && !dryRun) {
     io.error(
       `lockedcron release-finalizers: nothing was released, because the operator still runs: ${running.map(processOf).join(", ")}. ` +
+        (operatorNamespace === undefined ? OTHER_OPERATORS : "") +
         "Stop every replica first. To release anyway, add --force.\n",
     );
     return 1;
@@ -47,11 +52,7 @@ export const releaseFinalizers: Command = clusterCommand(async ({ client }, call
   const namespaces = values.namespace?.split(",") ?? [undefined];
   const labelled = { labelSelector: NAME_LABEL, metadataOnly: true };
   const held = (await listIn(client, jobs, namespaces, labelled)).filter(isHeld);
-  // Their CRDs may be deleted already.
-  const lists = [ledgers, mutexes].map((type) =>
-    undefinedIfGone(listIn(client, type, namespaces, {})),
-  );
-  const records = (await Promise.all(lists)).flatMap((some = []) => some.filter(isHeld));
+  const { records, old } = await heldRecords(client, io, namespaces);
   let failed = 0;
   const one = async (object: KubeObject, kind: string, drop: () => Promise<unknown>) => {
     try {
@@ -66,23 +67,57 @@ export const releaseFinalizers: Command = clusterCommand(async ({ client }, call
   // ORDER: Jobs first. If the ledger went first, nothing would record that its Job may go.
   for (const job of held) await one(job, "Job", () => releaseJob(client, job));
   for (const record of records) {
-    await one(record, record.kind, () => releaseRecord(client, record));
+    const type = record.kind === MUTEX_KIND ? mutexes : ledgers;
+    await one(record, record.kind, () => releaseRecord(client, type, record));
   }
-  if (!dryRun) {
+  for (const lease of old) await one(lease, "Lease", () => releaseRecord(client, leases, lease));
+  if (!dryRun && operatorNamespace !== undefined) {
     for (const lease of members) if (!isLive(lease, io.now())) await deleteLease(client, lease);
   }
-  const total = `${held.length} Jobs, ${records.length} Ledgers and Mutexes`;
+  const total = `${held.length} Jobs, ${records.length} Ledgers and Mutexes${old.length > 0 ? `, ${old.length} Leases` : ""}`;
   await io.out(
     `${dryRun ? "To be released" : "Released"}: ${total}${failed > 0 ? `; ${failed} failed` : ""}\n`,
   );
   return failed > 0 ? 1 : 0;
 });
 
+/** Ledgers and Mutexes, and the Leases of release 75173a8. A role that was written for one release may list only its own kinds. */
+async function heldRecords(
+  client: KubeClient,
+  io: Io,
+  namespaces: readonly (string | undefined)[],
+): Promise<{ records: StoredRecord[]; old: Lease[] }> {
+  const refusals = new Map<ResourceType, unknown>();
+  async function heldOf<T extends KubeObject>(
+    type: ResourceType<T>,
+    selection: Selection = {},
+  ): Promise<T[]> {
+    try {
+      // Their CRD may be deleted already.
+      return (
+        (await undefinedIfGone(listIn(client, type, namespaces, selection)))?.filter(isHeld) ?? []
+      );
+    } catch (error) {
+      if (!hasReason(error, "Forbidden")) throw error;
+      refusals.set(type, error);
+      return [];
+    }
+  }
+  const records = [...(await heldOf(ledgers)), ...(await heldOf(mutexes))];
+  const old = await heldOf(leases, OLD_LEASES);
+  const hasOldRole = refusals.size === 2 && !refusals.has(leases);
+  for (const [type, error] of refusals) {
+    if (type !== leases && !hasOldRole) throw error;
+    io.error(`Left out: ${messageOf(error)}\n`);
+  }
+  return { records, old };
+}
+
 /** Waits for the replicas to stop, as long as the user allows. @returns their Leases */
 async function afterTheLast(
   client: KubeClient,
   io: Io,
-  namespace: string,
+  namespace: string | undefined,
   waitMs: number,
 ): Promise<Lease[]> {
   const until = io.now() + waitMs;
@@ -119,9 +154,12 @@ async function releaseJob(client: KubeClient, { metadata }: KubeObject): Promise
 }
 
 /** By PUT, because the role of the operator has no patch on them. */
-async function releaseRecord(client: KubeClient, { kind, metadata }: StoredRecord): Promise<void> {
+async function releaseRecord<T extends StoredRecord | Lease>(
+  client: KubeClient,
+  type: ResourceType<T>,
+  { metadata }: T,
+): Promise<void> {
   const { namespace, name, uid } = metadata;
-  const type = kind === MUTEX_KIND ? mutexes : ledgers;
   // A list of one needs no right beyond those that the command has.
   const fieldSelector = `metadata.name=${name}`;
   await retryConflicts(async () => {

@@ -134,4 +134,9 @@ spec:
 - apiGroups: [lockedcron.io]
   resources: [ledgers, mutexes]
   verbs: [list, update]
+{{- if dig "leaseMigration" true .Values.rbac }}
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [list, update]
+{{- end }}
 {{- end -}}

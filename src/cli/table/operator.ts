@@ -96,7 +96,7 @@ const releaseFinalizers: Row = {
   summary: "remove finalizers left by an uninstalled operator",
   example: "lockedcron release-finalizers --operator-namespace lockedcron-system",
   details:
-    "Removes the finalizer lockedcron.io/launch from Jobs, Ledgers and Mutexes, so that you can delete them without the operator. Stop every replica first. While a replica works, the finalizer prevents a second run of the same scheduled time.",
+    "Removes the finalizer lockedcron.io/launch from Jobs, Ledgers, Mutexes and the Leases of release 75173a8, so that you can delete them without the operator. Stop every replica first. While a replica works, the finalizer prevents a second run of the same scheduled time.",
   flags: [
     {
       name: "namespace",
@@ -109,7 +109,7 @@ const releaseFinalizers: Row = {
       name: "operator-namespace",
       value: "NAME",
       help: "Namespace of the operator. Expired Leases of its replicas are deleted there.",
-      required: true,
+      fallback: "look for replicas in all",
       suggest: "namespace",
     },
     {
