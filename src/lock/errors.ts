@@ -8,11 +8,14 @@ import type { Holder, LockLostReason, NodeVerdict, NotAcquiredReason } from "./t
  */
 export class LockConfigError extends Error {
   readonly field: string;
+  /** What each node said, if nodes were asked. */
+  readonly perNode: readonly NodeVerdict[];
 
-  constructor(field: string, message: string) {
+  constructor(field: string, message: string, perNode: readonly NodeVerdict[] = []) {
     super(`${field}: ${message}`);
     this.name = "LockConfigError";
     this.field = field;
+    this.perNode = perNode;
   }
 }
 
@@ -52,7 +55,11 @@ export class NotAcquiredError extends Error implements FailedWait {
   readonly waitedMs: number;
   readonly tries: number;
 
-  constructor(reason: NotAcquiredReason, wait: FailedWait, cause?: unknown) {
+  constructor(
+    reason: NotAcquiredReason,
+    wait: FailedWait & ErrorOptions,
+    cause: unknown = wait.cause,
+  ) {
     const { holder, perNode } = wait;
     const forever = holder?.pttlMs === -1 ? ", which has no expiry, so no lock has written it" : "";
     let noQuorum = "too few nodes answered";
@@ -97,6 +104,7 @@ export class LockLostError extends Error {
     const why = {
       deadline: "its lease ran out before a majority renewed it",
       taken: "a majority of the nodes does not have it any more",
+      maxHold: "it was held for maxHoldMs",
       released: "it was released before",
     }[reason];
     const nodes = perNode.length === 0 ? "" : ` (${describeNodes(perNode)})`;

@@ -2,9 +2,11 @@ import { type Clock, systemTimers } from "../clock.ts";
 import { deferred } from "./deferred.ts";
 import { healthOf } from "./health.ts";
 import type { NodeContext } from "./node/context.ts";
+import { createOtherLeases, type OtherLeases } from "./node/marker.ts";
 import { isClosed } from "./node/reasons.ts";
 import { createNodeList } from "./node/node-list.ts";
 import { createNode, type LockNode } from "./node/node.ts";
+import { createSeating, type Seating } from "./node/seating.ts";
 import { checkMs, DEFAULT_LEASE_MS, MIN_LEASE_MS, parseTiming } from "./options/checks.ts";
 import { parseLists } from "./options/list.ts";
 import { parseNodes } from "./options/node-config.ts";
@@ -24,20 +26,32 @@ export interface LockNodes {
   /** No lease may be longer, milliseconds. 0: not limited. */
   readonly mostMs: number;
   readonly defaultLeaseMs: number;
+  readonly otherLeases: OtherLeases;
   health(): LockHealth;
   /** @returns the function that removes the listener */
   onHealth(listener: (health: LockHealth) => void): () => void;
   close(): Promise<void>;
 }
 
+/** What compat/ does in another way. */
+interface Rules {
+  readonly seating: Seating;
+  /** Leases above `maxLeaseMs` are accepted. */
+  readonly anyLease: boolean;
+}
+
 /** Connects in the background. @throws LockConfigError for a configuration that cannot work */
-export function connectNodes(options: QuorumLockOptions, clock: Clock): LockNodes {
+export function connectNodes(
+  options: QuorumLockOptions,
+  clock: Clock,
+  { seating, anyLease }: Rules = { seating: createSeating(), anyLease: false },
+): LockNodes {
   const configs = parseNodes(options.nodes);
   const timing = parseTiming(options);
   const maxLeaseMs = checkMs("maxLeaseMs", options.maxLeaseMs ?? DEFAULT_LEASE_MS, MIN_LEASE_MS);
   const { names, retiring: retired, longestMs } = parseLists(options, configs, maxLeaseMs);
   const { observer, timers = systemTimers, fenced = false } = options;
-  const mostMs = fenced ? 0 : maxLeaseMs;
+  const mostMs = fenced || anyLease ? 0 : maxLeaseMs;
   const listeners = new Set<(health: LockHealth) => void>();
 
   const context: NodeContext = {
@@ -46,6 +60,8 @@ export function connectNodes(options: QuorumLockOptions, clock: Clock): LockNode
     timers,
     names,
     nodeList: createNodeList(names),
+    seating,
+    otherLeases: createOtherLeases(clock, timing.factsMs),
     mostMs,
     waitMs: longestMs,
     fenced,
@@ -74,6 +90,7 @@ export function connectNodes(options: QuorumLockOptions, clock: Clock): LockNode
     started: () => waitForQuorum(group, timing.nodeTimeoutMs * 2),
     mostMs,
     defaultLeaseMs: Math.min(maxLeaseMs, DEFAULT_LEASE_MS),
+    otherLeases: context.otherLeases,
     health: () => healthOf(nodes),
     onHealth(listener) {
       listeners.add(listener);

@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from "../clock.ts";
 import { refuseMisconfigured } from "./health.ts";
-import { createAlarms } from "./hold/alarms.ts";
+import { type Alarms, createAlarms } from "./hold/alarms.ts";
 import { createCounter } from "./hold/fencing.ts";
 import { createLocker, type Locker } from "./hold/locker.ts";
 import { connectNodes, type LockNodes, waitForQuorum } from "./nodes.ts";
@@ -77,10 +77,13 @@ const OPTIONS: OptionTypes<QuorumLockOptions> = {
 /** Connects in the background. @throws LockConfigError for a configuration that cannot work */
 export function createQuorumLock(options: QuorumLockOptions): QuorumLock {
   checkOptions(options, OPTIONS);
+  return lockOn(connectNodes(options, options.clock ?? systemClock), options, createAlarms());
+}
+
+/** The lock owns the nodes and the alarms, and closes them. */
+export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Alarms): QuorumLock {
   const { clock = systemClock, random = Math.random, observer = {} } = options;
-  const group = connectNodes(options, clock);
   const { nodes, health, onHealth } = group;
-  const alarms = createAlarms();
   const port = createOperations(group, clock, observer);
 
   async function close(): Promise<void> {
@@ -95,6 +98,7 @@ export function createQuorumLock(options: QuorumLockOptions): QuorumLock {
     ...createLocker({
       port,
       defaultLeaseMs: group.defaultLeaseMs,
+      hasOthers: () => group.otherLeases.longestMs() > 0,
       clock,
       alarms,
       random,

@@ -6,7 +6,8 @@ import { createHash } from "node:crypto";
  * For `acquire` and `extend`, which are votes:
  *   KEYS[1]            key of the seat (see `takeSeat`)
  *   ARGV[1]            the seat that the client knows
- *   ARGV[2]            the number of evicted keys when the seat was taken; '' when the script need not or cannot look
+ *   ARGV[2]            the number of evicted keys when the seat was taken; '' when the script need not or cannot look.
+ *                      For a marker (compat/markers.ts): '=', and the replication ID if scripts can read it
  *   ARGV[3]            the longest lease of all clients, milliseconds; 0 when it is not limited
  *   KEYS[i+1]          lock key
  *   ARGV[2i+2], [2i+3] value of the attempt, lease in milliseconds
@@ -46,10 +47,14 @@ return #out == 1 and out[1] or out`;
 
 /** A vote counts only on a server that still has the seat. */
 const CHECK_SEAT = `
-if redis.call('GET', KEYS[1]) ~= ARGV[1] or redis.call('OBJECT', 'ENCODING', KEYS[1]) ~= 'raw'
-  or ARGV[2] ~= '' and string.match(redis.call('INFO', 'stats'), 'evicted_keys:(%d+)') ~= ARGV[2] then
-  return redis.error_reply('SEAT the server may have lost votes')
-end`;
+local lost = redis.call('GET', KEYS[1]) ~= ARGV[1]
+if ARGV[2] ~= '' and string.sub(ARGV[2], 1, 1) == '=' then
+  lost = lost or ARGV[2] ~= '=' and string.match(redis.call('INFO', 'replication'), 'master_replid:(%x+)') ~= string.sub(ARGV[2], 2)
+else
+  lost = lost or redis.call('OBJECT', 'ENCODING', KEYS[1]) ~= 'raw'
+    or ARGV[2] ~= '' and string.match(redis.call('INFO', 'stats'), 'evicted_keys:(%d+)') ~= ARGV[2]
+end
+if lost then return redis.error_reply('SEAT the server may have lost votes') end`;
 
 /** Never makes the time shorter: the client may not hear of it, and still rely on the longer one. */
 const RENEW = `answer = 1
@@ -96,6 +101,7 @@ const sources = {
    *   ARGV[4]   a new random number
    *   ARGV[5]   how long a new seat waits, milliseconds
    *   ARGV[6]   0: only a server of our list may get a seat; 1: any server but those of unknown lists; 2: and our list is in force
+   *   ARGV[7]   a seat that still waits, and began with fewer milliseconds, is replaced: its client did not know of longer leases
    * Returns the seat ('' for none), its list, its number of evicted keys ('' when scripts cannot read it), its wait (-2: none,
    * -1: until our list is in force), and why the server refuses new keys, if it does.
    */
@@ -117,6 +123,7 @@ local isUnknown = list and not mine and list ~= ARGV[2]
 if isUnknown or not mine and stage == 0 then return {seat, list or '', counted or '', -2} end
 local left = mine and redis.call('PTTL', KEYS[2]) or -1
 local kept = mine and epoch == ARGV[3] and evicted == now and redis.call('OBJECT', 'ENCODING', KEYS[1]) == 'raw'
+if left > 0 and (tonumber(redis.call('GET', KEYS[2])) or 0) < tonumber(ARGV[7]) then kept = false end
 local inForce = stage == 2 or left ~= -1
 if not kept then
   seat = ARGV[4]
@@ -138,11 +145,12 @@ return {seat, ARGV[1], counted or '', redis.call('PTTL', KEYS[2]), written.err}`
    * was lost.
    *   KEYS[1]   counter
    *   ARGV[1]   the smallest number to return
+   *   ARGV[2]   if given, the clock is not used
    */
   counter: `
 local time = redis.call('TIME')
 local last = tonumber(redis.call('GET', KEYS[1]) or '0')
-local next = math.max(last + 1, time[1] * 1000000 + time[2])
+local next = math.max(last + 1, ARGV[2] and 0 or time[1] * 1000000 + time[2])
 if ARGV[1] ~= '' then next = math.max(last, tonumber(ARGV[1])) end
 next = string.format('%.0f', next)
 redis.call('SET', KEYS[1], next)

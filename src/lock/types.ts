@@ -126,6 +126,10 @@ export interface NodeFacts {
   readonly evictionPolicy: string;
   /** User and system time of the process. */
   readonly cpuSeconds: number;
+  readonly replicationId?: string;
+  readonly connectedReplicas?: number;
+  /** It was a replica before it became the master. */
+  readonly promoted?: boolean;
   /** The node's wall clock minus ours, milliseconds. */
   readonly clockOffsetMs?: number;
 }

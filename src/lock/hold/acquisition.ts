@@ -54,10 +54,17 @@ export interface AcquireParts {
   readonly alarms: Alarms;
   readonly random: () => number;
   readonly observer?: LockObserver;
+  /** Users of a marker are on the nodes, so a quarantine is longer. */
+  readonly hasOthers?: () => boolean;
+  /** For compat/: the value of the next try, and when renewals stop. */
+  readonly nextValue?: () => string;
+  readonly maxHoldMs?: number | undefined;
 }
 
 /** Long enough for new nodes, which do not vote for the first `maxLeaseMs` (default 10 s). */
 const DEFAULT_WAIT_MS = 15_000;
+/** The same beside users of a marker, where they do not vote for 30 s. */
+const LONG_WAIT_MS = 35_000;
 const DEFAULT_RETRY_MS = 100;
 /** When clients share the votes, each tries again after a random part of this time. So one of them is first. */
 const SPLIT_RETRY_MS = 20;
@@ -88,7 +95,7 @@ export async function acquireAll(
 ): Promise<LockHandle> {
   checkOptions(options, OPTIONS);
   const keys = parseKeys(given);
-  const { port, clock, alarms, random, observer } = parts;
+  const { port, clock, alarms, random, observer, maxHoldMs } = parts;
   const {
     leaseMs = parts.defaultLeaseMs,
     autoRenew = defaults.autoRenew ?? options.leaseMs === undefined,
@@ -106,7 +113,7 @@ export async function acquireAll(
     if (signal?.aborted === true) throw notAcquired(parts, wait, "aborted", signal.reason);
     wait.tries += 1;
     // A new value for each try, so that the deletes of the last try cannot hit this one.
-    const value = `${OWNER}/${randomUUID()}`;
+    const value = parts.nextValue?.() ?? `${OWNER}/${randomUUID()}`;
     const attempt = tryAll(port, keys, value, leaseMs);
     const got = await (signal === undefined ? attempt : unlessAborted(attempt, signal));
     if (got === "aborted") {
@@ -119,7 +126,9 @@ export async function acquireAll(
     if (isGranted(got)) {
       const { began, tries } = wait;
       observer?.waited?.({ outcome: "acquired", waitMs: clock.monotonic() - began, tries });
-      return new Handle(new Hold({ port, clock, alarms, observer, grants: got, autoRenew }));
+      return new Handle(
+        new Hold({ port, clock, alarms, observer, grants: got, autoRenew, maxHoldMs }),
+      );
     }
     wait.failure = got;
     refuseOtherType(got);
@@ -129,7 +138,11 @@ export async function acquireAll(
       await sleep(SPLIT_RETRY_MS * random());
       continue;
     }
-    const leftMs = waitMs - (clock.monotonic() - wait.began);
+    const isLong =
+      (options.waitMs ?? defaults.waitMs) === undefined &&
+      result.outcome === "noQuorum" &&
+      parts.hasOthers?.() === true;
+    const leftMs = (isLong ? LONG_WAIT_MS : waitMs) - (clock.monotonic() - wait.began);
     if (leftMs <= 0 || isClosed(result.perNode)) throw notAcquired(parts, wait, reasonOf(result));
     const pauseMs = Math.min(leftMs, retryIntervalMs * (0.5 + random()));
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
@@ -189,7 +202,7 @@ function refuseOtherType({ key, result: { perNode } }: Failure): void {
   const wrong = perNode.filter((verdict) => "reason" in verdict && verdict.reason === "WRONGTYPE");
   if (perNode.length - wrong.length >= quorumOf(perNode.length)) return;
   const text = `"${key}" is not a lock but another type of value on ${wrong.length} nodes; use a separate prefix for locks`;
-  throw new LockConfigError("key", text);
+  throw new LockConfigError("key", text, perNode);
 }
 
 function isGranted(got: readonly Grant[] | Failure): got is readonly Grant[] {
@@ -206,7 +219,10 @@ function reasonOf(result: Failure["result"]): NotAcquiredReason {
 }
 
 /** The result, or "aborted" as soon as the signal aborts. */
-async function unlessAborted<T>(attempt: Promise<T>, signal: AbortSignal): Promise<T | "aborted"> {
+export async function unlessAborted<T>(
+  attempt: Promise<T>,
+  signal: AbortSignal,
+): Promise<T | "aborted"> {
   const aborted = deferred<"aborted">();
   const onAbort = () => aborted.resolve("aborted");
   signal.addEventListener("abort", onAbort, { once: true });

@@ -6,10 +6,12 @@ import { scripts } from "../scripts.ts";
 /**
  * A counter on a majority of the nodes. It never goes back while one node of the last majority keeps its data. If all lose them,
  * the clocks of the servers help: a token is at least the time in microseconds.
+ * With `byOne` it counts from 1 without the clocks, and only on nodes that vote.
  */
 export function createCounter(
   nodes: readonly LockNode[],
   timeoutMs: number,
+  { prefix = "fence:", byOne = false }: { prefix?: string | undefined; byOne?: boolean } = {},
 ): (key: string) => Promise<bigint> {
   const quorum = quorumOf(nodes.length);
 
@@ -21,8 +23,10 @@ export function createCounter(
       () => reject(new Error(`no fencing token: ${answers.length} of ${quorum} answers`)),
       timeoutMs,
     );
-    const words = ["eval", scripts.counter.source, "1", `fence:${key}`, least];
+    const words = ["eval", scripts.counter.source, "1", prefix + key, least];
+    if (byOne) words.push("by one");
     for (const node of nodes) {
+      if (byOne && node.exclusion() !== null) continue;
       node.call(words, (reply) => {
         answers.push(BigInt(String(reply)));
         if (answers.length === quorum) resolve(answers.reduce((a, b) => (a > b ? a : b)));

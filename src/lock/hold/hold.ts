@@ -30,6 +30,8 @@ export interface HoldOptions {
   readonly grants: readonly Grant[];
   /** Renew every third of the lease. */
   readonly autoRenew: boolean;
+  /** No automatic renewal after so many milliseconds. */
+  readonly maxHoldMs?: number | undefined;
 }
 
 /** A wall clock that jumps, or a machine that sleeps, moves no timer. So the deadline is checked at least this often. */
@@ -141,14 +143,16 @@ export class Hold {
   /** Ends the hold at its deadline, renews it when it is time, and sets the alarm for the next look. */
   #watch(): void {
     if (this.#state !== "held") return;
-    const { autoRenew, alarms } = this.#options;
+    const { autoRenew, alarms, maxHoldMs } = this.#options;
     const leftMs = this.#leftMs();
+    const isEnough = maxHoldMs !== undefined && this.#heldMs() >= maxHoldMs;
     if (leftMs <= 0) {
-      this.#lose("deadline");
+      // Only compat/ gives `maxHoldMs`, and only its types have this reason.
+      this.#lose(isEnough ? ("maxHold" as LockLostReason) : "deadline");
       return;
     }
     let wakeMs = Math.min(leftMs, LOOK_MS);
-    if (autoRenew && !this.#renewing) {
+    if (autoRenew && !isEnough && !this.#renewing) {
       const dueMs = this.#renewAt - this.#heldMs();
       // ORDER: after the check of the deadline. A process that slept must not renew a lock that others may hold now.
       if (dueMs <= 0) void this.#keepAlive();

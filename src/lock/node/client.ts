@@ -5,7 +5,6 @@ import { scripts } from "../scripts.ts";
 import type { NodeFacts } from "../types.ts";
 import { type Stamp, stampOf } from "../validity.ts";
 import type { NodeContext } from "./context.ts";
-import { PROBE_KEY } from "./keys.ts";
 import { dial, type DialOptions, type Line } from "./dial.ts";
 import { parseInfo } from "./facts.ts";
 import { NodeError, replyReason } from "./reasons.ts";
@@ -22,14 +21,17 @@ export interface ReadyClient extends Line {
 type Words = [name: string, ...args: (string | number)[]];
 
 /** Each command that the scripts need, so that a missing ACL right is found now. It also loads the scripts. */
-function probe(key: string): Words[] {
+function probe(key: string, usesEncoding: boolean): Words[] {
   const { acquire, extend, release, inspect } = scripts;
   const load = ({ source }: { source: string }): Words => ["EVAL", source, 1, key, "", "", 0];
+  const encoding: Words[] = [
+    ["APPEND", key, ""],
+    ["OBJECT", "ENCODING", key],
+  ];
   return [
     ["SET", key, "probe", "PX", 1_000],
     ["GET", key],
-    ["APPEND", key, ""],
-    ["OBJECT", "ENCODING", key],
+    ...(usesEncoding ? encoding : []),
     ["PTTL", key],
     ["PEXPIRE", key, 1_000],
     ["DEL", key],
@@ -51,7 +53,11 @@ async function call(client: Redis, ...words: Words): Promise<unknown> {
     const reason = replyReason(message);
     if (HARMLESS.test(reason)) return undefined;
     if (reason === "NOPERM") {
-      throw new NodeError("NOPERM", `the ACL user may not call ${words[0]}: ${message}`);
+      // A user who lacks one of these two mostly lacks both.
+      const what = /^(APPEND|OBJECT)$/.test(words[0])
+        ? "give it +append +object|encoding"
+        : message;
+      throw new NodeError("NOPERM", `the ACL user may not call ${words[0]}: ${what}`);
     }
     if (/unknown command/i.test(message)) {
       throw new NodeError("NOCOMMAND", `the server has no ${words[0]}: renamed or disabled`);
@@ -63,13 +69,13 @@ async function call(client: Redis, ...words: Words): Promise<unknown> {
 async function greet(
   client: Redis,
   { db }: NodeConfig,
-  { clientName }: NodeContext,
+  { clientName, seating }: NodeContext,
 ): Promise<NodeFacts> {
   if (db !== 0) await call(client, "SELECT", db);
   const facts = parseInfo(String(await call(client, "INFO")));
   client.call("CLIENT", "SETNAME", clientName).catch(() => undefined);
-  const key = `${PROBE_KEY}:${randomUUID()}`;
-  await Promise.all(probe(key).map((words) => call(client, ...words)));
+  const key = `${seating.probeKey}:${randomUUID()}`;
+  await Promise.all(probe(key, seating.usesEncoding).map((words) => call(client, ...words)));
   return facts;
 }
 

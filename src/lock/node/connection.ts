@@ -4,7 +4,6 @@ import { createBatcher } from "./batcher.ts";
 import type { ReadyClient } from "./client.ts";
 import { type Call, sendCall } from "./command.ts";
 import type { NodeContext } from "./context.ts";
-import { PROBE_KEY } from "./keys.ts";
 import { discard } from "./dial.ts";
 import type { Seat } from "./node-list.ts";
 import { callHead, type EvalBy, isVote, type NodeOp } from "./op.ts";
@@ -82,14 +81,14 @@ export class Connection {
   }
 
   /** From now on votes are for this seat. */
-  useSeat({ name, evicted }: Seat): void {
+  useSeat({ name, evicted, proof }: Seat): void {
     // ORDER: first. These votes were asked for the old seat, and must not count for the new one.
     this.#batcher.flush();
-    const { mostMs } = this.#context;
+    const { mostMs, seating } = this.#context;
     // Without a memory limit Redis evicts nothing, and the scripts need not look. But some providers hide their limit.
     const { maxMemoryBytes, evictionPolicy } = this.#state.health().facts ?? this.#ready.facts;
     const isLimited = maxMemoryBytes > 0 || evictionPolicy !== "noeviction";
-    this.#head = callHead(`${PROBE_KEY}:seat`, name, isLimited ? evicted : "", mostMs);
+    this.#head = callHead(seating.seatKey, name, proof ?? (isLimited ? evicted : ""), mostMs);
   }
 
   /** Sends the operation together with all others of this event-loop turn. Operations on one key keep their order. */

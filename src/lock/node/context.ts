@@ -1,7 +1,9 @@
 import type { Clock, Timers } from "../../clock.ts";
 import type { Timing } from "../options/checks.ts";
 import type { ListNames } from "../options/list.ts";
+import type { OtherLeases } from "./marker.ts";
 import type { NodeList } from "./node-list.ts";
+import type { Seating } from "./seating.ts";
 
 /** What all nodes of one lock have in common. */
 export interface NodeContext extends Timing {
@@ -11,6 +13,8 @@ export interface NodeContext extends Timing {
   readonly clientName: string;
   readonly names: ListNames;
   readonly nodeList: NodeList;
+  readonly seating: Seating;
+  readonly otherLeases: OtherLeases;
   /** No lease is longer, milliseconds. 0: not limited. */
   readonly mostMs: number;
   /** How long a server that lost votes must not vote. */

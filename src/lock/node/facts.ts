@@ -31,6 +31,9 @@ export function parseInfo(info: string): NodeFacts {
     maxMemoryBytes: number("maxmemory"),
     evictionPolicy: text("maxmemory_policy"),
     cpuSeconds: number("used_cpu_user") + number("used_cpu_sys"),
+    replicationId: text("master_replid"),
+    connectedReplicas: number("connected_slaves"),
+    promoted: number("second_repl_offset") > 0,
   };
 }
 

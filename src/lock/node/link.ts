@@ -121,7 +121,7 @@ async function serve(
   const isSame = current.runId === runId;
   if (!isSame && current.runId !== undefined) {
     // The address leads to another server now. What that one knows may be old, even if it has a seat.
-    current.notBefore = clock.monotonic() + waitMs;
+    current.notBefore = clock.monotonic() + Math.max(waitMs, context.otherLeases.longestMs());
   }
   let isKnown = false;
   const seat = keepSeat(ready, config, context, (found) => {

@@ -15,6 +15,10 @@ export interface Seat {
   readonly waitMs: number;
   /** Why it refuses new keys. It can still renew and release locks. */
   readonly full?: NodeFailure;
+  /** What a vote checks instead of the encoding and `evicted`: ARGV[2] of a vote. */
+  readonly proof?: string;
+  /** The key of a marker that names an unknown list (marker.ts). */
+  readonly otherMarker?: string;
   /** Why it has none. */
   readonly failure?: NodeFailure;
 }
@@ -60,7 +64,13 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
 
   const listOf = (node: string) => seats.get(node)?.list ?? "";
   /** One of our nodes that serves an unknown list. */
-  const foreign = () => nodes.find((node) => !["", list, previous?.list].includes(listOf(node)));
+  const foreign = () =>
+    nodes.find((node) => !["", list, previous?.list].includes(listOf(node))) ?? marked();
+  /** A marker counts only before the first seat. Users of seats may have changed the list since, and left it behind. */
+  const marked = (): string | undefined =>
+    [...all].every((node) => listOf(node) === "")
+      ? nodes.find((node) => seats.get(node)?.otherMarker)
+      : undefined;
   /** A list that cannot vote must not replace another one. */
   const isReached = () => nodes.filter((node) => seats.get(node)).length >= quorumOf(nodes.length);
   const isComplete = () => seats.size === all.size;
@@ -97,9 +107,11 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
     isNew: (node) => fresh?.has(node) === true && listOf(node) === "",
     trouble(node) {
       const other = foreign();
+      const seat = seats.get(node);
+      if (other === node && seat?.otherMarker !== undefined && seat.name === "")
+        return hasOtherMarker(node, seat.otherMarker);
       if (other === node) return servesOther(node, listOf(node), list);
       if (other !== undefined) return { reason: "NODELIST", message: `see ${other}` };
-      const seat = seats.get(node);
       if (seat?.failure !== undefined) return seat.failure;
       if (seat !== undefined && seat.list !== list) {
         return isComplete() && !isReached() && !isInForce() ? TOO_FEW : SEATING;
@@ -107,6 +119,14 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
       return seat?.waitMs === Infinity ? CHANGING : undefined;
     },
   };
+}
+
+function hasOtherMarker(node: string, key: string): NodeFailure {
+  const message =
+    `${node} is used with another list of nodes, by lockedcron/lock: give all processes the same nodes and \`listId\`. ` +
+    "If the nodes have changed, give the old ones in `previous`, or in `previousNodes` for lockedcron/lock. " +
+    `If no process uses the other list, delete ${key} there`;
+  return { reason: "NODELIST", message };
 }
 
 /** @param its name of the list, as options/list.ts makes it */

@@ -6,7 +6,7 @@ export const MIN_LEASE_MS = 100;
 /** Of a lock that is renewed automatically. Also the longest lease, unless `maxLeaseMs` is given. */
 export const DEFAULT_LEASE_MS = 10_000;
 /** setTimeout fires at once above 2^31 - 1. */
-const MAX_LEASE_MS = 2 ** 31 - 1;
+export const MAX_LEASE_MS = 2 ** 31 - 1;
 
 /** The names of all options, by the type of their value as `typeof` says it. */
 export type OptionTypes<T> = Readonly<Partial<Record<string, readonly (keyof T & string)[]>>>;

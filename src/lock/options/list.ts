@@ -71,8 +71,14 @@ function nameOf(
   return `${id ?? listIdOf(configs)}-${maxLeaseMs}ms${fenced ? "-fenced" : ""}`;
 }
 
+/** The parts of a name: the `listId`, and what follows it. */
+export function splitName(name: string): { id: string; terms: string } {
+  const at = name.search(/-[\d.]+ms(-fenced)?$/);
+  return { id: name.slice(0, at), terms: name.slice(at) };
+}
+
 /** The same for all users of the same addresses, in any order: the number of nodes and a digest. */
-function listIdOf(configs: readonly NodeConfig[]): string {
+export function listIdOf(configs: readonly NodeConfig[]): string {
   const addresses = configs.map(addressOf).toSorted().join("\n");
   const digest = createHash("sha256").update(addresses).digest("hex");
   return `${configs.length}-${digest.slice(0, 10)}`;

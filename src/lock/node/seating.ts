@@ -1,0 +1,102 @@
+import { randomInt } from "node:crypto";
+import { splitName } from "../options/list.ts";
+import type { NodeConfig } from "../options/node-config.ts";
+import { scripts } from "../scripts.ts";
+import type { ReadyClient } from "./client.ts";
+import type { NodeContext } from "./context.ts";
+import { PROBE_KEY } from "./keys.ts";
+import { changeList, isFounder, MARKER_LEASE_MS, readMarker } from "./marker.ts";
+import type { Seat } from "./node-list.ts";
+import { TRUST_MS } from "./sentinel.ts";
+
+/** One look at one server. */
+export interface Look {
+  readonly ready: ReadyClient;
+  readonly config: NodeConfig;
+  readonly context: NodeContext;
+  /** What we may do on a server without a seat: ARGV[6] of `takeSeat`. */
+  readonly stage: number;
+}
+
+/** How seats are stored. compat/ has a second way. */
+export interface Seating {
+  /** Prefix of the keys that are not locks. */
+  readonly probeKey: string;
+  /** The key that each vote compares. */
+  readonly seatKey: string;
+  /** It needs APPEND and OBJECT ENCODING. */
+  readonly usesEncoding: boolean;
+  /** Asks the server for its seat, and takes one where that is allowed. */
+  ask(look: Look): Promise<Seat>;
+}
+
+const SEAT_KEY = `${PROBE_KEY}:seat`;
+const KEYS = [SEAT_KEY, `${PROBE_KEY}:wait`, `${PROBE_KEY}:list`];
+
+export function createSeating(): Seating {
+  const firstHistories = new Map<string, string>();
+  return {
+    probeKey: PROBE_KEY,
+    seatKey: SEAT_KEY,
+    usesEncoding: true,
+    // Fenced users accept that a longer lease is forgotten.
+    ask: (look) =>
+      look.context.fenced ? takeSeat(look, 0, 0) : besideMarker(look, firstHistories),
+  };
+}
+
+/** @param firstHistories of the markers, by node, as we found them */
+async function besideMarker(look: Look, firstHistories: Map<string, string>): Promise<Seat> {
+  const { client, facts } = look.ready;
+  const { names, otherLeases } = look.context;
+  const { name } = look.config;
+  const [marker, stored] = await Promise.all([readMarker(client, PROBE_KEY), client.get(SEAT_KEY)]);
+  if (marker.text !== "") otherLeases.saw(MARKER_LEASE_MS);
+  otherLeases.saw(marker.announcedMs);
+  if (!firstHistories.has(name)) firstHistories.set(name, marker.history);
+
+  const { id } = splitName(names.list);
+  const previousId = splitName(names.previous?.list ?? names.list).id;
+  const isChange = previousId !== id;
+  // ORDER: before the seat, whose wait counts from the last vote for the previous list.
+  if (isChange && look.stage > 0 && marker.listId === previousId) {
+    await changeList(client, marker, `${id}?`);
+  }
+  const isWhole =
+    !isChange && isFounder(marker, facts.runId) && firstHistories.get(name) === marker.history;
+  const othersMs = isWhole && stored === null ? 0 : otherLeases.longestMs();
+  const seat = await takeSeat(look, othersMs, isWhole ? 0 : Math.min(othersMs, MARKER_LEASE_MS));
+  const votes = seat.list === names.list && seat.waitMs === 0;
+  if (isChange && votes && marker.isPending && marker.listId === id) {
+    await changeList(client, marker, id);
+  }
+  return ["", id, previousId].includes(marker.listId) ? seat : { ...seat, otherMarker: marker.key };
+}
+
+/**
+ * @param othersMs a new seat also waits for so long, for the locks of users of a marker
+ * @param leastMs a seat that began a shorter wait is replaced
+ */
+async function takeSeat(look: Look, othersMs: number, leastMs: number): Promise<Seat> {
+  const { client, explain, master } = look.ready;
+  const { nodeList, names, waitMs, fenced } = look.context;
+  const { name, sentinel } = look.config;
+  const newSeatWaitsMs = Math.max(waitMs, othersMs) + (sentinel === undefined ? 0 : TRUST_MS);
+
+  function run(by: "EVALSHA" | "EVAL", script: string): Promise<unknown> {
+    const lists = [names.list, names.previous?.list ?? ""];
+    const ms = fenced && nodeList.isNew(name) ? 0 : newSeatWaitsMs;
+    const stage = Math.min(look.stage, nodeList.stage());
+    const args = [...lists, master.epoch, randomInt(1, 2 ** 47), ms, stage, leastMs];
+    return client.call(by, script, 3, ...KEYS, ...args);
+  }
+
+  const { sha, source } = scripts.takeSeat;
+  const answer = await run("EVALSHA", sha).catch((error: unknown) => {
+    if (!(error as Error).message.startsWith("NOSCRIPT")) throw error;
+    return run("EVAL", source);
+  });
+  const [id, list, evicted, left, error] = answer as [string, string, string, number, string?];
+  const seat = { name: id, list, evicted, waitMs: left === -1 ? Infinity : Math.max(0, left) };
+  return error === undefined ? seat : { ...seat, full: explain(new Error(error)) };
+}

@@ -1,0 +1,116 @@
+/** The keys that each release wrote (stored/record.ts) keep their meaning. */
+import { describe, expect, it } from "vitest";
+import { listIdOf } from "../../src/lock/options/list.ts";
+import { parseNodes } from "../../src/lock/options/node-config.ts";
+import { until } from "../until.ts";
+import { bothOn, MARKER } from "./both.ts";
+import { freshKey, LEASE_MS, redisBed, SEAT, WAIT } from "./fixture.ts";
+import { type Recording, recordingOf, RELEASES, restore } from "./stored/recording.ts";
+
+const bed = redisBed(3);
+const open = bothOn(bed);
+const { time } = open;
+const IMPORTS = ["library", "adapter"] as const;
+
+/** The servers have other ports now. `listId` is the name that we make of the recorded ones. */
+async function load(release: string): Promise<Recording & { listId: string }> {
+  const recording = recordingOf(release);
+  await Promise.all(recording.nodes.map((node, i) => restore(bed.servers[i]!, node)));
+  return { ...recording, listId: listIdOf(parseNodes(recording.nodes.map(({ url }) => url))) };
+}
+
+async function flush(count: number): Promise<void> {
+  await Promise.all(bed.servers.slice(0, count).map((server) => server.command("FLUSHALL")));
+}
+
+describe.each(RELEASES)("the keys of %s", (release) => {
+  it.each(IMPORTS)("are kept, with their lock and their token, by the %s", async (name) => {
+    const { key, value, token, nodes, listId } = await load(release);
+    const stored = () => bed.all("MGET", ...nodes[0]!.keys.map((one) => one.key));
+    const before = await stored();
+    const lock = await open[name]({ listId });
+    // The library waits for new seats, as on any node without one.
+    if (name === "library" && release === "75173a8") time.pass(10_001);
+    expect(lock.health().up).toBe(3);
+    expect(await stored()).toEqual(before);
+
+    expect(await lock.extend(key, value, 10_000)).toMatchObject({ outcome: "renewed" });
+    expect(await lock.tryLock(key)).toBeNull();
+    const next = "counter" in lock ? lock.counter().next : lock.nextToken;
+    expect(await next(key)).toBeGreaterThan(BigInt(token));
+    await lock.release(key, value);
+    expect(await lock.tryLock(key)).not.toBeNull();
+  });
+
+  it("refuse a client with another list of nodes", async () => {
+    await load(release);
+    const lock = await open.library({ listId: "other" });
+    await expect(lock.check()).rejects.toThrow(/NODELIST.*another list.*delete lockedcron:probe:/);
+  });
+
+  it.each(IMPORTS)("stop a %s that starts after two nodes lost them", async (name) => {
+    const { listId } = await load(release);
+    await flush(2);
+    const lock = await open[name]({ listId });
+    time.pass(release === "75173a8" ? 29_700 : 9_900);
+    expect(lock.health().quorum).toBe(false);
+    time.pass(30_000);
+    expect(lock.health().up).toBe(3);
+  });
+});
+
+describe("a holder of 75173a8 with its lease of 30 s", () => {
+  it.each([2, 3])("stays the only one when %i nodes lose their data", async (count) => {
+    const { key, listId } = await load("75173a8");
+    let tries = 0;
+    const lock = await open.library({ listId, observer: { attempt: () => void (tries += 1) } });
+    time.pass(10_001);
+    await flush(count);
+    const waiting = lock.acquire(key);
+    await until("the loss is seen", () => !lock.health().quorum);
+    await lock.inspect(key);
+    time.pass(29_700);
+    expect(lock.health().quorum).toBe(false);
+    const before = tries;
+    await Promise.race([waiting, until("it tries on", () => tries > before + 1)]);
+    time.pass(301);
+    expect((await waiting).isHeld()).toBe(true);
+  });
+
+  it("is waited for when another client began a shorter wait", async () => {
+    const { listId } = await load("75173a8");
+    await open.library({ listId });
+    await bed.all("SET", MARKER, `a.run.1 ${listId}`);
+    await bed.all("SET", WAIT, 10_000, "PX", LEASE_MS);
+    const lock = await open.library({ listId });
+    time.pass(29_700);
+    expect(lock.health().up).toBe(0);
+  });
+
+  it("is waited for by the first call of the adapter when it has marked empty nodes", async () => {
+    await bed.all("SET", MARKER, "a.run.1 list");
+    const lock = await open.adapter({ listId: "list" });
+    const first = lock.acquire(freshKey());
+    await lock.inspect(freshKey());
+    time.pass(29_700);
+    expect(lock.health().up).toBe(0);
+    time.pass(301);
+    expect((await first).isHeld()).toBe(true);
+  });
+
+  it("gets no more votes when the library replaces its list", async () => {
+    const { listId } = await load("75173a8");
+    const lock = await open.library({ listId: "next", previous: { listId } });
+    expect(await bed.values(MARKER)).toEqual(Array(3).fill(expect.stringMatching(/ next\?$/)));
+    time.pass(29_700);
+    expect(lock.health().up).toBe(0);
+  });
+});
+
+it("a marker of a list that users of seats have left behind does not stop them", async () => {
+  const { listId } = await load("d0ec88d");
+  await bed.all("SET", MARKER, "a.run.1 former");
+  await bed.servers[0]!.command("DEL", SEAT);
+  const lock = await open.library({ listId });
+  expect(await lock.check()).toMatchObject({ quorum: true });
+});
