@@ -26,6 +26,7 @@ export const history: Command = {
   },
   ...clusterCommand(async (cluster, { operands: [name = ""], values, switches }, io) => {
     const kept = await historyOf({ ...cluster, name });
+    if (kept.problem !== undefined) io.error(`Older runs are left out. ${kept.problem}\n`);
     const [head, lines] = switches.has("days")
       ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values))]
       : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];

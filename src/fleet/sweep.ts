@@ -59,7 +59,7 @@ export async function sweepRegisters(
 function copiesIn(client: KubeClient, object: ConfigMap): Copy[] {
   const key = keyOfRegister(object.metadata.name);
   if (key === undefined) return [];
-  const { cell, version } = storedIn<FleetState>(object);
+  const { cell, version } = storedIn(object);
   const isHeld = cell.value?.holder !== undefined;
   return [{ client, key, version, ...cell, isHeld }];
 }

@@ -1,16 +1,18 @@
 /** An API server that votes: it keeps one ConfigMap for each register. */
 import type { ConfigMap } from "../api/types.ts";
+import type { FleetState } from "../domain/fleet.ts";
 import { hasReason, isKubeError, undefinedIfGone } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
-import { EMPTY, type Cell } from "./cell.ts";
+import { parseCell } from "./cell-json.ts";
+import { EMPTY } from "./cell.ts";
 import type { Stored, Vote } from "./copies.ts";
-import { registerOf } from "./names.ts";
+import { FLEET_NAMESPACE, registerOf } from "./names.ts";
 import type { Signs, VotingServer } from "./signs.ts";
 
-export function createVote<V>(
+export function createVote(
   { name, client }: VotingServer,
   { lost, ready }: Pick<Signs, "lost" | "ready">,
-): Vote<V> {
+): Vote<FleetState> {
   async function ask<T>(request: () => Promise<T>): Promise<T> {
     await ready(name);
     try {
@@ -27,7 +29,7 @@ export function createVote<V>(
       const object = await ask(() =>
         undefinedIfGone(client.get(resources.configMaps, registerOf(key))),
       );
-      return object === undefined ? { cell: EMPTY } : storedIn<V>(object);
+      return object === undefined ? { cell: EMPTY } : storedIn(object);
     },
     async write(key, { version }, cell) {
       const metadata = { ...registerOf(key), ...(version && { resourceVersion: version }) };
@@ -35,7 +37,7 @@ export function createVote<V>(
       const isNew = version === undefined;
       const write = isNew ? client.create : client.update;
       try {
-        return storedIn<V>(await ask(() => write(resources.configMaps, object)));
+        return storedIn(await ask(() => write(resources.configMaps, object)));
       } catch (error) {
         if (hasReason(error, isNew ? "AlreadyExists" : "Conflict")) return undefined;
         if (!isNew && hasReason(error, "NotFound")) return undefined;
@@ -45,7 +47,13 @@ export function createVote<V>(
   };
 }
 
-export function storedIn<V>({ metadata, data }: ConfigMap): Stored<V> {
-  const cell = JSON.parse(data?.["cell"] ?? "") as Cell<V>;
-  return { cell, version: metadata.resourceVersion };
+/** @throws Error when it cannot be read. Then this vote does not count for the register, and nothing writes over it. */
+export function storedIn({ metadata, data }: ConfigMap): Stored<FleetState> {
+  const parsed = parseCell(data?.["cell"] ?? "");
+  if ("cell" in parsed) return { cell: parsed.cell, version: metadata.resourceVersion };
+  // Not the ConfigMap alone: the vote would count again, and would have forgotten its promises.
+  throw new Error(
+    `ConfigMap ${FLEET_NAMESPACE}/${metadata.name} cannot be read, and is kept: ${parsed.problem}. ` +
+      `If a newer release wrote it, upgrade. Else delete the namespace ${FLEET_NAMESPACE} at this vote, and run: lockedcron fleet join`,
+  );
 }

@@ -58,7 +58,7 @@ export function connectFleet(o: {
   const registers = createRegisters<FleetState>({
     ...time,
     random: Math.random,
-    votes: servers.map((server) => createVote<FleetState>(server, signs)),
+    votes: servers.map((server) => createVote(server, signs)),
     timeoutMs: VOTE_MS,
   });
   /** Who has the turn, as the register last said, and in which session that was. */

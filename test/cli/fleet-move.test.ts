@@ -5,7 +5,7 @@ import type { List } from "../../src/cli/fleet/lists.ts";
 import { moveTo } from "../../src/cli/fleet/move.ts";
 import type { Vote } from "../../src/cli/fleet/votes.ts";
 import { systemClock, systemTimers } from "../../src/clock.ts";
-import type { FleetState } from "../../src/domain/fleet.ts";
+import { NEW, type FleetState } from "../../src/domain/fleet.ts";
 import { VOTES, votesText } from "../../src/fleet/names.ts";
 import { createRegisters } from "../../src/fleet/registers.ts";
 import { createVote } from "../../src/fleet/vote.ts";
@@ -120,7 +120,7 @@ function createFleet(random: () => number) {
         const isVote = server.objects.get("members")?.data?.[VOTES] === list;
         return isVote ? Promise.resolve() : Promise.reject(new Error("no vote"));
       };
-      return createVote<FleetState>({ name, client }, { lost, ready });
+      return createVote({ name, client }, { lost, ready });
     });
     const registers = createRegisters<FleetState>({
       votes,
@@ -131,7 +131,7 @@ function createFleet(random: () => number) {
     });
     try {
       const state = await registers.change("team/report", (old) => {
-        return { turn: (old?.turn ?? 0) + 1 } as FleetState;
+        return { ...NEW, turn: (old?.turn ?? 0) + 1 };
       });
       return state?.turn;
     } catch {

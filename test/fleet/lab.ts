@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ConfigMap, LockedCronJob } from "../../src/api/types.ts";
-import { nameOf, type FleetState } from "../../src/domain/fleet.ts";
+import { nameOf } from "../../src/domain/fleet.ts";
 import { newest } from "../../src/fleet/cell.ts";
 import {
   FLEET_NAMESPACE,
@@ -120,7 +120,7 @@ export async function openFleetLab(o: LabOptions): Promise<FleetLab> {
         ),
       );
       const known = objects.filter((object) => object !== undefined);
-      const state = newest(known.map((object) => storedIn<FleetState>(object).cell)).value;
+      const state = newest(known.map((object) => storedIn(object).cell)).value;
       return state?.holder && nameOf(state.holder);
     },
     [Symbol.asyncDispose]: () => held.disposeAsync(),

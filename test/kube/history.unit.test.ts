@@ -29,7 +29,20 @@ it("a LockedCronJob does not get the history of a deleted one with the same name
   expect(await historyIn(object, "uid-2")).toEqual(NOTHING);
 });
 
-it("a history that was damaged begins again", async () => {
+it("a history that was damaged says so", async () => {
   const object = await objectWith(NOTHING, KEY, "uid-1", undefined);
-  expect(await historyIn({ ...object, spec: { runs: "%" } }, "uid-1")).toEqual(NOTHING);
+  expect(await historyIn({ ...object, spec: { runs: "%" } }, "uid-1")).toEqual({
+    ...NOTHING,
+    problem: expect.stringContaining("History team/report cannot be read"),
+  });
+});
+
+it.each([
+  ["spec.version is unknown", {}, { version: 2 }],
+  ["spec.days has an unknown line", { days: ["2026-01-01,1,0,0,0,0,5,9"] }, {}],
+  ["spec.logs has an unknown line", { logs: [{} as never] }, {}],
+])("a history of a newer release says so: %s", async (problem, lines, fields) => {
+  const object = await objectWith({ ...NOTHING, ...lines }, KEY, "uid-1", undefined);
+  Object.assign(object.spec, fields);
+  expect((await historyIn(object, "uid-1")).problem).toContain(problem);
 });

@@ -63,7 +63,7 @@ async function write(
   registers: StoredRegisters,
   cell: Cell<FleetState>,
 ): Promise<void> {
-  const written = await createVote<FleetState>(vote, ALWAYS).write(
+  const written = await createVote(vote, ALWAYS).write(
     key,
     registers.get(key) ?? { cell: EMPTY },
     cell,

@@ -100,7 +100,7 @@ export const registersIn = (objects: readonly ConfigMap[]): StoredRegisters =>
   new Map(
     objects.flatMap((object) => {
       const key = keyOfRegister(object.metadata.name);
-      return key === undefined ? [] : [[key, storedIn<FleetState>(object)] as const];
+      return key === undefined ? [] : [[key, storedIn(object)] as const];
     }),
   );
 

@@ -79,6 +79,8 @@ async function write(o: ControllerOptions, key: Key, { owner, lines, logs }: Bat
     client.get(resources.histories, splitKey(key), { priority: "low" }),
   );
   const kept = await historyIn(before, owner);
+  // The batch waits, so its runs go into the object that replaces this one.
+  if (kept.problem !== undefined) throw new Error(kept.problem);
   const next = {
     ...addRuns(kept, lines),
     logs: addLogs(kept.logs, added.flat(), o.keepFailedLogs),
