@@ -1,0 +1,145 @@
+/**
+ * Runs the operator of a release on a real control plane, and keeps all that it has stored as stored/NAME.json.
+ *
+ *   node test/compat/record.ts NAME FOLDER     FOLDER is a checkout of the release, with its packages installed
+ */
+import { spawn, type ChildProcess } from "node:child_process";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { format } from "oxfmt";
+import style from "../../.oxfmtrc.json" with { type: "json" };
+import { undefinedIfGone } from "../../src/kube/index.ts";
+import { resources } from "../../src/kube/kinds.ts";
+import { startCluster } from "../cluster/cluster.ts";
+import { joinKubeconfigs } from "../cluster/kubeconfig.ts";
+import { clientOf, lockedCronJobs } from "../crd/fixture.ts";
+import { FAULTS_VARIABLE } from "../harness/faults.ts";
+import { startKubelet } from "../ui/kubelet.ts";
+import { until } from "../until.ts";
+import { IN_DOUBT, manifestOf, NAMESPACE, NODE, SCENES, type Stage } from "./scenes.ts";
+
+const [release, folder = ""] = process.argv.slice(2);
+const file = path.join(import.meta.dirname, "stored", `${release}.json`);
+if (folder === "" || existsSync(file)) {
+  console.error("Usage: node test/compat/record.ts NAME FOLDER. NAME must have no recording yet.");
+  process.exit(2);
+}
+
+const crd = readFileSync(path.join(folder, "crds/lockedcronjobs.yaml"), "utf8");
+const hasField = (field = "schedule"): boolean => crd.includes(` ${field}:`);
+/** The first release had no Ledgers, histories, fleets, or claims ahead of their time. */
+const usesLeases = !existsSync(path.join(folder, "crds/records.yaml"));
+const KINDS = `lockedcronjobs,jobs,${usesLeases ? "leases" : "ledgers,mutexes,histories"}`;
+/** The status and the history follow the ledger within a few seconds, ms. */
+const REPORTS_MS = 10_000;
+
+await using cluster = await startCluster({ mode: "control-plane" });
+await using client = clientOf(cluster.adminKubeconfig);
+await using kubelet = await startKubelet(cluster, client, NODE);
+const kubectl = (words: string): Promise<string> => cluster.kubectl(words.split(" "));
+
+async function startOperator(): Promise<ChildProcess> {
+  const votes = path.join(cluster.dir, "votes.kubeconfig");
+  writeFileSync(votes, joinKubeconfigs([{ name: "east", kubeconfig: cluster.adminKubeconfig }]));
+  await kubectl("-n lockedcron-fleet create configmap members --from-literal=votes=east");
+  const words = [
+    path.join(folder, "test/harness/faulty-main.ts"),
+    `--kubeconfig=${cluster.kubeconfigPath}`,
+    "--lock-backend=kubernetes",
+    "--namespace=lockedcron-system",
+    "--replica=replica-a",
+    "--bind-address=127.0.0.1:0",
+    "--log-level=warn",
+    ...(usesLeases
+      ? []
+      : ["--keep-failed-logs=3", "--fleet-cluster=east", `--fleet-votes=${votes}`]),
+  ];
+  const calls = IN_DOUBT.map((name) => ({ call: "create jobs", name, do: "loseRequest" }));
+  const env = { [FAULTS_VARIABLE]: JSON.stringify({ calls, requestBoundMs: 3_600_000 }) };
+  return spawn(process.execPath, words, { env, stdio: "inherit" });
+}
+
+async function ledgerOf(name: string): Promise<string> {
+  const namespace = NAMESPACE;
+  const text = usesLeases
+    ? client
+        .get(resources.leases, { namespace, name: `lockedcron-${name}` })
+        .then(({ metadata }) => metadata.annotations?.["lockedcron.io/ledger"])
+    : client.get(resources.ledgers, { namespace, name }).then(({ spec }) => spec.contents);
+  return (await undefinedIfGone(text)) ?? "";
+}
+
+async function failPod(name: string): Promise<void> {
+  const own = { namespace: NAMESPACE, labelSelector: `lockedcron.io/name=${name}` };
+  const pod = await until("a pod", async () => (await client.list(resources.pods, own)).items[0]);
+  const state = { terminated: { exitCode: 137, reason: "OOMKilled" } };
+  const body = { status: { phase: "Failed", containerStatuses: [{ name: "main", state }] } };
+  await client.patch(
+    resources.pods,
+    pod.metadata,
+    { type: "merge", body },
+    { subresource: "status" },
+  );
+}
+
+function stageOf(name: string): Stage {
+  const key = { namespace: NAMESPACE, name };
+  const patch = async (body: object): Promise<void> =>
+    void (await client.patch(lockedCronJobs, key, { type: "merge", body }));
+  return {
+    create: async (...parts) =>
+      void (await client.create(lockedCronJobs, manifestOf(name, ...parts))),
+    remove: () => client.delete(lockedCronJobs, key),
+    edit: (spec) => patch({ spec }),
+    ask(what, value) {
+      const text = typeof value === "string" ? value : JSON.stringify(value);
+      return patch({ metadata: { annotations: { [`lockedcron.io/${what}`]: text } } });
+    },
+    async ledgerHas(text, scene = name) {
+      await until(
+        `${scene} has ${text}`,
+        () => ledgerOf(scene),
+        (seen) => seen.includes(text),
+      );
+    },
+    failPod: () => failPod(name),
+  };
+}
+
+async function itemsOf(words: string): Promise<object[]> {
+  return (JSON.parse(await kubectl(`get ${words} -o json`)) as { items: object[] }).items;
+}
+
+await cluster.kubectl(["apply", "--server-side", "--filename", path.join(folder, "crds")]);
+for (const name of [NAMESPACE, "lockedcron-system", "lockedcron-fleet"]) {
+  await kubectl(`create namespace ${name}`);
+}
+await until("the CRDs are served", () => itemsOf(KINDS).catch(() => false));
+using _logs = setInterval(() => {
+  for (const log of kubelet.logs) if (!log.writableEnded) log.end("loading\nout of memory\n");
+}, 100);
+using operator = await startOperator();
+const scenes = Object.entries(SCENES).filter(([, { needs }]) => hasField(needs));
+await Promise.all(
+  scenes.map(async ([name, scene]) => {
+    await scene.play(stageOf(name));
+    console.log(`played ${name}`);
+  }),
+);
+await sleep(REPORTS_MS);
+await stageOf("often").ledgerHas(usesLeases ? '"runs":[]' : '"ahead"');
+// An operator that ends in order would give its claims and its Lease back.
+operator.kill("SIGKILL");
+const objects = [
+  ...(await itemsOf(`-n ${NAMESPACE} ${KINDS}`)),
+  ...(await itemsOf("-n lockedcron-system leases")),
+  ...(usesLeases
+    ? []
+    : await itemsOf(
+        "-n lockedcron-fleet configmaps --field-selector=metadata.name!=kube-root-ca.crt",
+      )),
+];
+const { code } = await format(file, JSON.stringify(objects), { printWidth: style.printWidth });
+writeFileSync(file, code);
+console.log(`recorded ${objects.length} objects`);

@@ -1,0 +1,208 @@
+/** The LockedCronJobs that record.ts gives to a release. Each one leaves other fields in the stored objects. */
+import { manifest, type Manifest } from "../crd/fixture.ts";
+
+export const NAMESPACE = "stored";
+/** No pod starts or ends there by itself. */
+export const NODE = "node-1";
+
+/** What a scene can do to its LockedCronJob. */
+export interface Stage {
+  /** By default it is not due for years, and its Jobs never end. */
+  create(spec?: object, job?: object, container?: object): Promise<void>;
+  edit(spec: object): Promise<void>;
+  remove(): Promise<void>;
+  /** Sets the annotation `lockedcron.io/NAME`. */
+  ask(name: string, value: string | object): Promise<void>;
+  /** Waits until the JSON of its ledger, or that of another scene, has this text. */
+  ledgerHas(text: string, scene?: string): Promise<void>;
+  failPod(): Promise<void>;
+}
+
+export interface Scene {
+  /** A field of `spec`. A release without it leaves the scene out. */
+  needs?: string;
+  play(s: Stage): Promise<void>;
+}
+
+export function manifestOf(name: string, spec = {}, job = {}, container = {}): Manifest {
+  return manifest((m) => {
+    m.metadata = { name, namespace: NAMESPACE };
+    m.spec = { ...m.spec, schedule: "0 3 29 2 *", timeZone: "Europe/Berlin", ...spec };
+    const { template } = Object.assign(m.spec.jobTemplate.spec, job);
+    template.spec.nodeName = NODE;
+    Object.assign(template.spec.containers[0], container);
+  });
+}
+
+/** Such a Job succeeds at once, without a pod. */
+const SHORT = { completions: 0, parallelism: 0 };
+const OFTEN = "*/5 * * * * *";
+const DAY = 86_400;
+const DB = { mutexes: ["db"], waitSeconds: 3_600 };
+const STARTED = '"jobUID"';
+
+/** The first POST of a Job of these scenes is lost, so its attempt stays open. */
+export const IN_DOUBT: readonly string[] = ["in-doubt", "namesake"];
+
+async function trigger(s: Stage, id: string, until: string): Promise<void> {
+  await s.ask("trigger", id);
+  await s.ledgerHas(until);
+}
+
+export const SCENES: Readonly<Record<string, Scene>> = {
+  active: {
+    async play(s) {
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Queue" });
+      await s.ledgerHas(STARTED);
+    },
+  },
+  skipped: {
+    async play(s) {
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Skip" });
+      await s.ledgerHas('"JobAlreadyActive"');
+      await s.edit({ suspend: true, onResume: "FromNow" });
+      await s.ledgerHas('"suspended":true');
+    },
+  },
+  holder: {
+    async play(s) {
+      await s.create({ lock: { ...DB, leaseSeconds: 60, atMostSeconds: DAY, onLost: "Delete" } });
+      await trigger(s, "a", STARTED);
+    },
+  },
+  waiting: {
+    async play(s) {
+      await s.ledgerHas(STARTED, "holder");
+      await s.create({ lock: DB });
+      await trigger(s, "a", '"on":');
+    },
+  },
+  kept: {
+    async play(s) {
+      await s.create({ lock: { atLeastSeconds: DAY } }, SHORT);
+      await trigger(s, "a", '"keptUntil"');
+    },
+  },
+  backfill: {
+    async play(s) {
+      await s.create({ lock: { mutexes: ["free"] }, successfulJobsHistoryLimit: 1 }, SHORT);
+      await s.ask("backfill", {
+        id: "a",
+        from: "2000-01-01T00:00:00Z",
+        to: "2005-01-01T00:00:00Z",
+      });
+      await s.ledgerHas('"token":2,"runs":[]');
+      await s.ask("backfill", {
+        id: "b",
+        from: "2005-01-01T00:00:00Z",
+        to: "2025-01-01T00:00:00Z",
+      });
+      await s.ledgerHas('"token":7,"runs":[]');
+    },
+  },
+  failed: {
+    async play(s) {
+      await s.create({}, { backoffLimit: 0 });
+      await trigger(s, "a", STARTED);
+      await s.failPod();
+      await s.ledgerHas('"lastFailure"');
+    },
+  },
+  refused: {
+    async play(s) {
+      await s.create({}, {}, { volumeMounts: [{ name: "missing", mountPath: "/data" }] });
+      await trigger(s, "a", '"refusal"');
+    },
+  },
+  replaced: {
+    async play(s) {
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Replace" });
+      await s.ledgerHas('"stop"');
+    },
+  },
+  "in-doubt": {
+    async play(s) {
+      await s.create();
+      await trigger(s, "a", STARTED);
+    },
+  },
+  namesake: {
+    async play(s) {
+      await s.create({}, SHORT);
+      await trigger(s, "a", '"ended"');
+      await s.remove();
+      await s.create();
+      await s.ledgerHas('"of"');
+    },
+  },
+  schedules: {
+    async play(s) {
+      await s.create({
+        schedule: undefined,
+        schedules: [
+          { name: "east", schedule: "H H 29 2 *", timeZone: "Asia/Tokyo" },
+          { name: "west", schedule: "30 2 1 7 *" },
+        ],
+        dstPolicy: "RunOnce",
+        jitterSeconds: 600,
+        notBefore: "2026-01-01T00:00:00Z",
+        notAfter: "2099-01-01T00:00:00Z",
+        catchUp: { policy: "All", limit: 5 },
+      });
+      await s.ledgerHas('"anchor"');
+    },
+  },
+  // A release that claims runs ahead of their time does it here.
+  often: {
+    async play(s) {
+      await s.create({ schedule: "*/15 * * * * *", successfulJobsHistoryLimit: 0 }, SHORT);
+      await s.ledgerHas('"lastSuccess"');
+    },
+  },
+  changes: {
+    needs: "manualRuns",
+    async play(s) {
+      await s.ledgerHas(STARTED, "holder");
+      await s.create({ lock: DB, manualRuns: { env: ["DAY"], args: true } });
+      await s.ask("trigger", { id: "a", env: { DAY: "monday" }, args: ["--all"] });
+      await s.ledgerHas('"on":');
+    },
+  },
+  resumed: {
+    needs: "pauseAfterFailures",
+    async play(s) {
+      await s.create({ pauseAfterFailures: 1 }, { backoffLimit: 0 });
+      await trigger(s, "a", STARTED);
+      await s.failPod();
+      await s.ledgerHas('"lastFailure"');
+      await s.ask("resume", "r");
+      await s.ledgerHas('"resumes"');
+      await s.edit({ suspendUntil: "2099-01-01T00:00:00Z" });
+      await s.ledgerHas('"suspendedUntil"');
+    },
+  },
+  "fleet-held": {
+    needs: "fleet",
+    async play(s) {
+      const fleet = { prefer: ["east"], takeOverAfterSeconds: 600 };
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Forbid", fleet });
+      await s.ledgerHas(STARTED);
+    },
+  },
+  "fleet-free": {
+    needs: "fleet",
+    async play(s) {
+      await s.create({ schedule: OFTEN, fleet: {}, successfulJobsHistoryLimit: 0 }, SHORT);
+      await s.ledgerHas('"lastCluster"');
+      await s.edit({ suspend: true });
+      await trigger(s, "a", '"triggers"');
+      await s.ask("backfill", {
+        id: "b",
+        from: "2026-01-01T00:00:00Z",
+        to: "2026-01-01T00:00:00Z",
+      });
+      await s.ledgerHas('"cursor"');
+      await s.ledgerHas('"is":"over"');
+    },
+  },
+};

@@ -1,0 +1,280 @@
+/**
+ * The readers of today understand what each release has stored. A release wrote its status and its Jobs from its ledger. So they
+ * tell what the ledger meant, and the code of today must come to the same.
+ */
+import { describe, expect, it } from "vitest";
+import { keyOf } from "../../src/api/names.ts";
+import type { LockedCronJob } from "../../src/api/types.ts";
+import { systemClock } from "../../src/clock.ts";
+import { contentsOf } from "../../src/controller/ledger/object.ts";
+import { createMutexStore } from "../../src/controller/mutexes/store.ts";
+import { decide } from "../../src/domain/decide/index.ts";
+import { learn, turnTaken } from "../../src/domain/fleet.ts";
+import { addRuns, EMPTY } from "../../src/domain/history.ts";
+import { buildJob, occasionOf, viewOf, type JobView } from "../../src/domain/job.ts";
+import { parseLedger, serializeLedger } from "../../src/domain/ledger-json.ts";
+import {
+  activeRuns,
+  LEDGER_VERSION,
+  mustStay,
+  type Ledger,
+  type Run,
+} from "../../src/domain/ledger.ts";
+import { holderOf, parseHolder } from "../../src/domain/lock-terms.ts";
+import { manualJobName } from "../../src/domain/manual.ts";
+import { lineOf, runOfLine } from "../../src/domain/past-run.ts";
+import { processOf } from "../../src/domain/replica.ts";
+import { parseSpec, type ParseScheduleResult } from "../../src/domain/schedule/index.ts";
+import { buildStatus } from "../../src/domain/status.ts";
+import { MEMBERS, registerOf } from "../../src/fleet/names.ts";
+import { clustersIn } from "../../src/fleet/roster.ts";
+import { storedIn } from "../../src/fleet/vote.ts";
+import { historyIn } from "../../src/kube/history.ts";
+import { aClient } from "../builders/client.ts";
+import { aLedger } from "../builders/objects.ts";
+import { aSnapshot, present } from "../builders/snapshot.ts";
+import { NAMESPACE } from "./scenes.ts";
+import { recordings, type Recording } from "./stored.ts";
+
+interface Opened {
+  owner: LockedCronJob;
+  schedule: ParseScheduleResult;
+  text: string;
+  ledger: Ledger;
+  jobs: JobView[];
+  /** Of the last decision that it has stored, ms. */
+  now: number;
+}
+
+const usesLeases = ({ all }: Recording): boolean => all("Ledger").length === 0;
+
+function open(stored: Recording, name: string): Opened {
+  const owner = stored.one("LockedCronJob", name);
+  const text = usesLeases(stored)
+    ? stored.one("Lease", `lockedcron-${name}`).metadata.annotations!["lockedcron.io/ledger"]!
+    : stored.one("Ledger", name).spec.contents!;
+  const parsed = parseLedger(text);
+  if (!parsed.ok) throw new Error(`${name}: ${parsed.message}`);
+  const { ledger } = parsed;
+  const jobs = stored
+    .all("Job")
+    .map(viewOf)
+    .filter(({ ownerUid }) => ownerUid === owner.metadata.uid);
+  const now = Math.max(ledger.anchor, ...ledger.decisions.map(({ at }) => at));
+  return {
+    owner,
+    schedule: parseSpec(owner.spec, keyOf(NAMESPACE, name)),
+    text,
+    ledger,
+    jobs,
+    now,
+  };
+}
+
+function jobFor({ owner, schedule }: Opened, run: Run): ReturnType<typeof buildJob> {
+  if (!schedule.ok) throw new Error(schedule.message);
+  return buildJob(owner, run, run.attempts.at(-1)?.n ?? 1, occasionOf(run, schedule.schedule));
+}
+
+const namesIn = ({ all }: Recording): string[] =>
+  all("LockedCronJob").map(({ metadata }) => metadata.name);
+
+it("the recordings have the ledger in each released version", () => {
+  const versions = recordings().flatMap((stored) =>
+    namesIn(stored).map((name) => open(stored, name).ledger.version),
+  );
+  expect(versions).toEqual(expect.arrayContaining([1, 2, 3, 4]));
+  expect(Math.max(...versions)).toBeLessThanOrEqual(LEDGER_VERSION);
+});
+
+describe.each(recordings())("what $release has stored", (stored) => {
+  const names = namesIn(stored);
+  const ledgerOf = (name: string): Ledger => open(stored, name).ledger;
+
+  it.each(names)("%s: a write loses nothing of the ledger", (name) => {
+    const { ledger, text } = open(stored, name);
+    expect(JSON.parse(serializeLedger(ledger))).toMatchObject(JSON.parse(text));
+  });
+
+  // The status of `often` may be a run behind.
+  it.each(names.filter((name) => name !== "often"))(
+    "%s: the ledger gives the same status",
+    (name) => {
+      const {
+        owner: { status = {}, ...owner },
+        ...opened
+      } = open(stored, name);
+      const fleet = { cluster: "east", elsewhere: () => undefined };
+      // These depend on the moment, or on the replicas.
+      const {
+        conditions: _,
+        tzdata: _t,
+        nextScheduleTime: _n,
+        nextScheduleTimes: _ns,
+        ...facts
+      } = status;
+      const { validUntil: _v, renewedBy: _r, ...held } = { validUntil: "", ...facts.lock };
+      const lock = { quorum: true, message: "" };
+      const again = buildStatus({
+        ...opened,
+        owner,
+        jobs: [],
+        fleet,
+        lock,
+        template: undefined,
+        ledgerTrouble: undefined,
+      });
+      expect(again).toMatchObject({ ...facts, ...(facts.lock && { lock: held }) });
+    },
+  );
+
+  it.each(names)("%s: no run starts again, and none is given up", (name) => {
+    const { ledger, ...opened } = open(stored, name);
+    const decision = decide(aSnapshot({ ...opened, ledger: present(ledger) }));
+    expect(decision.do).toBe(ledger.runs[0]?.waiting === undefined ? "nothing" : "lockMutexes");
+  });
+
+  it.each(["active", "holder", "kept", "replaced", "in-doubt"])(
+    "%s: the Job belongs to its run",
+    (name) => {
+      const opened = open(stored, name);
+      const run = opened.ledger.runs[0]!;
+      const { jobUID: uid, runId, tick, token, lockKey, lockValue, lock, manual } = run;
+      const job = stored.one("Job", run.jobName);
+      const view = viewOf(job);
+      expect(view).toMatchObject({ uid, runId, tick, token, lockKey, lockValue, labelled: true });
+      expect([view.lock, view.manual]).toEqual([lock, manual]);
+      expect(jobFor(opened, run).metadata).toMatchObject({ annotations: job.metadata.annotations });
+    },
+  );
+
+  it("a request has the same Job name, so a late POST meets its Job", () => {
+    for (const name of ["holder", "backfill"]) {
+      const job = open(stored, name).jobs[0]!;
+      expect(manualJobName(name, job.manual!, job.tick!)).toBe(job.name);
+    }
+  });
+
+  it("hashed schedules and jitter give the same times", () => {
+    const opened = open(stored, "schedules");
+    const lock = { quorum: true, message: "" };
+    const again = buildStatus({ ...opened, lock, template: undefined, ledgerTrouble: undefined });
+    expect(again.nextScheduleTimes).toEqual(opened.owner.status!.nextScheduleTimes);
+  });
+
+  it("an open attempt keeps its ledger, and names a replica that has a Lease", () => {
+    expect(["in-doubt", "namesake", "holder"].map((name) => mustStay(ledgerOf(name)))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+    expect(ledgerOf("namesake").runs[0]!.formerOwner).toEqual(expect.any(String));
+    expect(stored.all("Lease").map(processOf)).toContain(
+      ledgerOf("in-doubt").runs[0]!.attempts[0]!.by,
+    );
+  });
+
+  it("runs that wait, keep their lock, were refused or are stopped stay active", () => {
+    const runOf = (name: string): Run => activeRuns(ledgerOf(name))[0]!;
+    expect(runOf("waiting").waiting?.on?.mutex).toBe("stored/db");
+    expect(runOf("kept").keptUntil).toBe(runOf("kept").lockedAt! + 86_400_000);
+    expect(runOf("refused").refusal?.message).toContain("volumeMounts");
+    expect(runOf("replaced").stop?.reason).toBe("Replaced");
+  });
+
+  it("a held mutex names its run, and a free one has its token", () => {
+    const store = createMutexStore({ client: aClient({}), clock: systemClock, onChange() {} });
+    for (const object of stored.all("Mutex")) store.observe(object);
+    const mutexOf = (name: string): { holder: string | undefined; token: number } => {
+      if (!usesLeases(stored)) return store.cached(keyOf(NAMESPACE, name))!;
+      const { spec } = stored.one("Lease", `lockedcron.mutex.${name}`);
+      return { holder: spec!.holderIdentity ?? undefined, token: spec!.leaseTransitions! };
+    };
+    const { lockValue, token, jobName } = ledgerOf("holder").runs[0]!;
+    expect(mutexOf("db")).toMatchObject({ holder: holderOf("stored/holder", lockValue), token });
+    expect(parseHolder(mutexOf("db").holder!)).toMatchObject({ key: "stored/holder", jobName });
+    expect(mutexOf("free")).toMatchObject({ holder: undefined, token: 7 });
+  });
+});
+
+describe.each(recordings().filter((one) => !usesLeases(one)))(
+  "the records of $release",
+  (stored) => {
+    const historyOf = (name: string) =>
+      historyIn(stored.one("History", name), stored.one("LockedCronJob", name).metadata.uid);
+
+    it("each Ledger opens", () => {
+      for (const object of stored.all("Ledger")) {
+        expect(contentsOf(object)).toMatchObject({
+          state: "present",
+          ledger: open(stored, object.metadata.name).ledger,
+        });
+      }
+    });
+
+    it("a waiting trigger keeps its variables and arguments", () => {
+      const opened = open(stored, "changes");
+      const env = expect.arrayContaining([{ name: "DAY", value: "monday" }]);
+      expect(jobFor(opened, opened.ledger.runs[0]!).spec).toMatchObject({
+        template: { spec: { containers: [{ args: ["--all"], env }] } },
+      });
+    });
+
+    it("a claim ahead of its time keeps its ledger", () => {
+      expect(mustStay({ ...open(stored, "often").ledger, runs: [] })).toBe(true);
+    });
+
+    it.each(["backfill", "failed", "skipped", "often"])(
+      "%s: the runs of the History add up to its days",
+      async (name) => {
+        const { runs, days } = await historyOf(name);
+        expect(runs).not.toEqual([]);
+        expect(runs.map((line) => lineOf(runOfLine(line)!))).toEqual(runs);
+        expect(addRuns(EMPTY, runs).days).toEqual(days);
+      },
+    );
+
+    it("the History tells why a run failed", async () => {
+      const { runs, logs } = await historyOf("failed");
+      const job = open(stored, "failed").jobs[0]!.name;
+      expect(runs.map(runOfLine)).toMatchObject([
+        {
+          outcome: "Failed",
+          reason: "BackoffLimitExceeded",
+          exitCode: 137,
+          exitReason: "OOMKilled",
+          token: 1,
+          replica: "replica-a",
+          job,
+        },
+      ]);
+      expect(logs).toEqual([{ job, container: "main", text: "loading\nout of memory" }]);
+    });
+
+    const stateOf = (name: string) =>
+      storedIn(stored.one("ConfigMap", registerOf(keyOf(NAMESPACE, name)).name)).cell.value!;
+
+    it("a member of the fleet keeps its turn", () => {
+      const state = stateOf("fleet-held");
+      const [member] = clustersIn([stored.one("ConfigMap", MEMBERS.name).data!]);
+      expect(member).toMatch(/^east\./);
+      expect(turnTaken(state, state.turn + 1, "west.1", () => false).holder).toBe(member);
+      expect(open(stored, "fleet-held").ledger.turn).toMatchObject({ n: state.turn, is: "ours" });
+    });
+
+    it("another cluster learns from a register what has run", () => {
+      const { lastTick, token, lastLaunched, triggers, backfill } = open(
+        stored,
+        "fleet-free",
+      ).ledger;
+      expect(learn(aLedger(), stateOf("fleet-free"), "west.1")).toMatchObject({
+        lastTick,
+        token,
+        lastLaunched,
+        triggers,
+        backfill,
+        lastCluster: "east",
+      });
+    });
+  },
+);
