@@ -14,3 +14,6 @@
 - why: The command line also runs on an older Node.js.
   entries:
     - "package.json node = >=24"
+- why: Scripts for the first release do not give this flag, so it is optional.
+  entries:
+    - "lockedcron release-finalizers = requires --operator-namespace"

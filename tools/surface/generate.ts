@@ -3,8 +3,9 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
 import { generate } from "../generated.ts";
-import { commandEntries, settingEntries } from "./commands.ts";
+import { commandEntries, redisFileEntries, settingEntries } from "./commands.ts";
 import { objectionTo, type Correction } from "./compare.ts";
+import { defaultEntries } from "./defaults.ts";
 import { nameOf, textsOf } from "./entry.ts";
 import { jsonEntries } from "./json.ts";
 import { libraryEntries } from "./library.ts";
@@ -23,9 +24,10 @@ async function surface(): Promise<Record<string, string[]>> {
   );
   return {
     chart: chartEntries(),
-    commands: [...commandEntries(), ...settingEntries()],
+    commands: [...commandEntries(), ...settingEntries(), ...redisFileEntries()],
     crds,
     "crds-job-template": template,
+    defaults: defaultEntries(),
     json: await jsonEntries(types),
     library: libraryEntries(types),
     monitoring: await monitoringEntries(),

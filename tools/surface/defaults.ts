@@ -1,0 +1,42 @@
+/** Defaults that are in no table or schema. */
+import { entry, foundIn } from "./entry.ts";
+
+/** For each default, the code in front of its number. */
+const DEFAULTS: readonly { of: string; files: string; code: Record<string, string> }[] = [
+  {
+    of: "lockedcron-lock",
+    files: "src/lock/{*,!(compat)/**/*}.ts",
+    code: {
+      "leaseMs and maxLeaseMs": "DEFAULT_LEASE_MS =",
+      waitMs: "DEFAULT_WAIT_MS =",
+      retryIntervalMs: "DEFAULT_RETRY_MS =",
+      "timeoutMs of ready": "DEFAULT_READY_MS =",
+      "leaseMs of release": "DEFAULT_RELEASE_BOUND_MS =",
+      nodeTimeoutMs: "nodeTimeoutMs ??",
+      reconnectMaxMs: "reconnectMaxMs ??",
+      heartbeatMs: "heartbeatMs ??",
+      factsMs: "factsMs ??",
+    },
+  },
+  { of: "lockedcron/lock", files: "src/lock/compat/*.ts", code: { waitMs: "waitMs =" } },
+  {
+    of: "spec",
+    files: "src/domain/**/*.ts",
+    code: {
+      "catchUp.limit and queueLimit": "DEFAULT_LIMIT =",
+      "lock.leaseSeconds": "DEFAULT_LEASE_SECONDS =",
+      "lock.retryIntervalSeconds": "DEFAULT_RETRY_SECONDS =",
+      "lock.waitSeconds": "DEFAULT_WAIT_SECONDS =",
+    },
+  },
+];
+
+export function defaultEntries(): string[] {
+  return DEFAULTS.flatMap(({ of, files, code }) =>
+    Object.entries(code).flatMap(([name, before]) =>
+      foundIn(files, new RegExp(`\\b${before.replaceAll("?", "\\?")} ([\\d_]+)`, "g")).map(
+        (value) => entry(`${of} default of ${name}`, value.replaceAll("_", "")),
+      ),
+    ),
+  );
+}
