@@ -27,11 +27,18 @@ export const list = clusterCommand(async ({ client, namespace }, { switches }, i
       return { item, problem: problemOf(item, io.now(), block) };
     })
     .filter(({ problem }) => !switches.has("problems") || problem !== undefined)
+    .filter(
+      ({ item }) => !switches.has("not-ready") || conditionOf(item, "Ready")?.status !== "True",
+    )
     .toSorted((a, b) => soonestFirst(a.item, b.item));
   if (shown.length > 0) {
     await io.out(rowsOf(shown, all, io.now()));
   } else if (items.length > 0) {
-    io.error("No LockedCronJob has a problem.\n");
+    io.error(
+      switches.has("not-ready")
+        ? "All LockedCronJobs are ready.\n"
+        : "No LockedCronJob has a problem.\n",
+    );
   } else {
     const place = all ? "." : ` in namespace ${namespace}. To search all namespaces, add -A.`;
     io.error(`No LockedCronJobs found${place}\n`);

@@ -8,10 +8,18 @@ import { finishedText, viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger, type Backfill } from "../domain/manual.ts";
 import { present } from "../domain/present.ts";
 import type { Change } from "../domain/requests/change.ts";
-import { backfillRequested, runRequested } from "../domain/requests/manual-runs.ts";
+import {
+  backfillAnnotations,
+  backfillRequested,
+  runRequested,
+  triggerAnnotations,
+  type Annotations,
+} from "../domain/requests/manual-runs.ts";
 import { parseInstant } from "../domain/schedule/index.ts";
+import { hasReason } from "../kube/index.ts";
 import { writeChange } from "../kube/requests.ts";
 import {
+  change,
   clusterCommand,
   FIELD_MANAGER,
   find,
@@ -30,7 +38,11 @@ async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     args: args && [...args],
   });
   const override = call.switches.has("override");
-  await request(cluster, call, io, (object) => runRequested(object, { id, override, changes }));
+  const needsObject = Object.keys(changes).length > 0 || call.switches.has("wait");
+  const unchecked = needsObject ? undefined : { id, annotations: triggerAnnotations(id, override) };
+  await request(cluster, call, io, unchecked, (object) =>
+    runRequested(object, { id, override, changes }),
+  );
   const job = triggeredJob(call.operands[0] ?? "", id);
   return call.switches.has("wait") ? endOf(cluster, call, { job, id }, io) : 0;
 }
@@ -115,17 +127,20 @@ export const backfill: Command = {
     if (to !== "" && last === null) problems.push(notATime("to", to));
     if ((first ?? -Infinity) > (last ?? Infinity)) {
       problems.push("--to is before --from. Swap them.");
-    } else if ((last ?? -Infinity) > now) {
-      // The schedule starts the runs that are still to come. A backfill would start them again.
-      problems.push(`--to: ${quote(to)} is in the future. Use a time that has passed.`);
+    } else if ((first ?? -Infinity) > now) {
+      problems.push(`--from: ${quote(from)} is in the future. Use a time that has passed.`);
     }
     return problems;
   },
   ...clusterCommand(async (cluster, call, io) => {
     const { from = "", to = "", policy = "Forbid" } = call.values;
-    const range = { from: parseInstant(from) ?? NaN, to: parseInstant(to) ?? NaN };
+    const [last, now] = [parseInstant(to) ?? NaN, io.now()];
+    // The schedule starts the runs that are still to come. A backfill would start them again.
+    if (last > now) io.error(`--to: ${quote(to)} is in the future. Only past times run again.\n`);
+    const range = { from: parseInstant(from) ?? NaN, to: Math.min(last, now) };
     const wanted = { id: idOf(call), ...range, policy: policy as Backfill["policy"] };
-    await request(cluster, call, io, (object) => backfillRequested(object, wanted, io.now()));
+    const unchecked = { id: wanted.id, annotations: backfillAnnotations(wanted) };
+    await request(cluster, call, io, unchecked, (object) => backfillRequested(object, wanted, now));
     return 0;
   }),
 };
@@ -138,15 +153,28 @@ const idOf = ({ values }: Call): string => values.id || randomUUID();
 const read = ({ client, namespace }: Cluster, { operands: [name = ""] }: Call) =>
   client.get(lockedCronJobs, { namespace, name });
 
+/** @param unchecked the request of a user who may patch the LockedCronJob, but not get it */
 async function request(
   cluster: Cluster,
   call: Call,
   io: Io,
+  unchecked: { id: string; annotations: Annotations } | undefined,
   changeOf: (object: LockedCronJob) => Required<Change>,
 ): Promise<void> {
-  const object = await read(cluster, call);
+  const { namespace } = cluster;
+  const [name = ""] = call.operands;
+  let object: LockedCronJob;
+  try {
+    object = await read(cluster, call);
+  } catch (error) {
+    if (unchecked === undefined || !hasReason(error, "Forbidden")) throw error;
+    const { id, annotations } = unchecked;
+    await change({ ...cluster, name }, lockedCronJobs, { metadata: { annotations } });
+    await io.out(`${namespace}/${name}: requested (id ${id})\n`);
+    io.error("The request is not checked, because you may not get this LockedCronJob.\n");
+    return;
+  }
   const { text, body } = changeOf(object);
-  const { namespace, name } = object.metadata;
   await writeChange(cluster.client, object, body, FIELD_MANAGER);
   await io.out(`${namespace}/${name}: ${text}\n`);
 }

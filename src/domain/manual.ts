@@ -40,6 +40,8 @@ export interface Backfill {
 const MAX_ID = 253;
 /** Of a request in JSON. It is parsed often, and the ledger keeps the changes of a trigger. */
 const MAX_JSON = 2_000;
+/** A word in braces, such as a GUID, is an id. */
+const LIKE_JSON = /^\s*\{(?![\w-]+\})/;
 const TRIGGER_FORM = `an id, or {"id": …, "env": {"NAME": "value"}, "args": ["value"]} with at most ${MAX_JSON} characters`;
 
 export function triggerOf({
@@ -47,9 +49,7 @@ export function triggerOf({
 }: Pick<LockedCronJob, "metadata">): Parsed<Trigger> | undefined {
   const text = metadata.annotations?.[TRIGGER_ANNOTATION];
   if (text === undefined || text === "") return undefined;
-  const { id, ...changes } = text.trimStart().startsWith("{")
-    ? (fieldsOf(text) ?? {})
-    : { id: text };
+  const { id, ...changes } = LIKE_JSON.test(text) ? (fieldsOf(text) ?? {}) : { id: text };
   // The values may be secret.
   if (typeof id !== "string" || id === "" || !areChanges(changes)) {
     return wrong(TRIGGER_ANNOTATION, "{…}", TRIGGER_FORM);

@@ -144,7 +144,7 @@ describe.concurrent("a schedule", () => {
       ];
     });
     const status = await statusOf("named", (s) => (s.decisions?.length ?? 0) >= 2);
-    for (const { message, scheduledTime } of status.decisions ?? []) {
+    for (const { message, scheduledTime = "" } of status.decisions ?? []) {
       const names = Date.parse(scheduledTime) % 2_000 === 0 ? "even, each" : "each";
       expect(message).toMatch(new RegExp(`^created Job named-\\d+ \\(schedule ${names}\\)$`));
     }
@@ -336,8 +336,8 @@ describe("lockedcron", () => {
       ["--to is before --from"],
     ],
     [
-      ["backfill", "a", "--from=2026-01-01T00:00:00Z", "--to=9999-01-01T00:00:00Z"],
-      ['--to: "9999-01-01T00:00:00Z" is in the future. Use a time that has passed.'],
+      ["backfill", "a", "--from=9999-01-01T00:00:00Z", "--to=9999-01-01T00:00:00Z"],
+      ['--from: "9999-01-01T00:00:00Z" is in the future. Use a time that has passed.'],
     ],
   ])("%j names everything that is wrong", async (argv, problems) => {
     const { code, error } = await command(...argv);

@@ -370,3 +370,8 @@ describe("the Job of a manual run", () => {
     expect(new Set(names).size).toBe(4_000);
   });
 });
+
+it("a GUID in braces is the id of a trigger, and no JSON", () => {
+  const id = "{3f2504e0-4f89-11d3-9a0c-0305e82c3301}";
+  expect(waitingTrigger(asked({ [TRIGGER_ANNOTATION]: id }))).toBe(id);
+});

@@ -20,6 +20,10 @@ const list: Row = {
   flags: [
     { name: "all-namespaces", short: "A", help: "List those of all namespaces." },
     { name: "problems", help: "List only those that have a problem." },
+    {
+      name: "not-ready",
+      help: "Deprecated: use --problems. List only those whose condition Ready is not True.",
+    },
     ...CLUSTER,
   ],
   load: async () => (await import("../list.ts")).list,
@@ -139,7 +143,12 @@ const backfill: Row = {
       help: "First time, such as 2026-01-01T00:00:00Z.",
       required: true,
     },
-    { name: "to", value: "TIME", help: "Last time, such as 2026-01-31T23:59:59Z.", required: true },
+    {
+      name: "to",
+      value: "TIME",
+      help: "Last time, such as 2026-01-31T23:59:59Z. A time in the future means now.",
+      required: true,
+    },
     {
       name: "policy",
       value: "POLICY",

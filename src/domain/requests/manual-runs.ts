@@ -27,13 +27,22 @@ export function runRequested(
   { id, override, changes }: RunNow,
 ): Required<Change> {
   refuseStuck(object);
-  const annotations = {
-    [TRIGGER_ANNOTATION]: requestOf(object, id, changes),
-    [TRIGGER_POLICY_ANNOTATION]: override ? "Override" : null,
-  };
+  const annotations = triggerAnnotations(requestOf(object, id, changes), override);
   const job = triggeredJob(object.metadata.name, id);
   const text = [`run requested. Its Job is ${job} (id ${id})`, ...besides(object, id, override)];
   return { text: text.join("\n"), body: { annotations } };
+}
+
+export type Annotations = Record<string, string | null>;
+
+export const triggerAnnotations = (request: string, override: boolean): Annotations => ({
+  [TRIGGER_ANNOTATION]: request,
+  [TRIGGER_POLICY_ANNOTATION]: override ? "Override" : null,
+});
+
+export function backfillAnnotations({ id, from, to, policy }: Backfill): Annotations {
+  const range = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
+  return { [BACKFILL_ANNOTATION]: JSON.stringify({ id, ...range, policy }) };
 }
 
 /** What a new run means for others. */
@@ -74,16 +83,13 @@ export function backfillRequested(
   now: number,
 ): Required<Change> {
   refuseStuck(object);
-  const { id, from, to, policy } = wanted;
+  const { id, from, to } = wanted;
   const first = firstIn(object, from, to, now);
   refuseToCancel(object, id, now);
-  const range = {
-    from: new Date(beginFor(scheduleOf(object), from)).toISOString(),
-    to: new Date(to).toISOString(),
-  };
+  const annotations = backfillAnnotations({ ...wanted, from: beginFor(scheduleOf(object), from) });
   return {
     text: `backfill requested for the runs ${onwards(object, first)} (id ${id})`,
-    body: { annotations: { [BACKFILL_ANNOTATION]: JSON.stringify({ id, ...range, policy }) } },
+    body: { annotations },
   };
 }
 
