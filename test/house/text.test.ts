@@ -94,7 +94,7 @@ describe("every reason is documented", () => {
 });
 
 it("docs/lock.md names tests that are there", () => {
-  const page = readFileSync(path.join(DOCS, "lock.md"), "utf8");
+  const page = readFileSync(path.join(DOCS, "lock.md"), "utf8").replaceAll(/```[^]*?```/g, "");
   const named = [...page.matchAll(/\[([\w./, \n-]+)\](?!\()/g)].flatMap(([, names = ""]) =>
     names.split(/,\s*/),
   );

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { ROOT } from "../../tools/ci/command.ts";
 import { makeLockPackage } from "../../tools/package/lock.ts";
 import { machinePath } from "../cluster/paths.ts";
+import { blockWith } from "../docs/blocks.ts";
 import { type RedisServer, startRedisNodes } from "../redis/server.ts";
 import { PATIENT } from "./options.ts";
 
@@ -63,7 +64,10 @@ it("brings ioredis and its dependencies, and nothing else", async () => {
 it("has a page whose links work outside of the repository", () => {
   const page = readFileSync(path.join(dir, "node_modules/lockedcron-lock/README.md"), "utf8");
   expect(page).toContain("(`docs/lock-from-redlock.md`)");
-  expect(page).not.toMatch(/\]\((?!#|https:)|src\/lock|\[\w+\](?!\()/);
+  expect(page).toContain(blockWith("docs/lock.md", "prom-client"));
+  expect(page.replaceAll(/```[^]*?```/g, "")).not.toMatch(
+    /\]\((?!#|https:)|src\/lock|\[\w+\](?!\()/,
+  );
 });
 
 it("acquires and releases a lock", async () => {

@@ -87,7 +87,7 @@ async function readme(addresses?: Addresses): Promise<string> {
   const text = await readFile(path.join(ROOT, "docs/lock.md"), "utf8");
   const [forUsers = ""] = text.split("\n## For contributors");
   return forUsers
-    .replaceAll(/ \[[\w./, \n-]+\](?!\()/g, "")
+    .replaceAll(/(```[^]*?```)| \[[\w./, \n-]+\](?!\()/g, "$1")
     .replaceAll(/\[([^\]]+)\]\((?!#|https:)([^)]+)\)/g, (_, words: string, link: string) => {
       const file = path.posix.join("docs", link);
       return addresses ? `[${words}](${addresses.files}${file})` : `${words} (\`${file}\`)`;
