@@ -1,12 +1,12 @@
 import { type Clock, systemTimers } from "../clock.ts";
 import { deferred } from "./deferred.ts";
 import { healthOf } from "./health.ts";
-import type { NodeContext } from "./node/context.ts";
+import type { NodeContext, Seating } from "./node/context.ts";
 import { createOtherLeases, type OtherLeases } from "./node/marker.ts";
 import { isClosed } from "./node/reasons.ts";
 import { createNodeList } from "./node/node-list.ts";
 import { createNode, type LockNode } from "./node/node.ts";
-import { createSeating, type Seating } from "./node/seating.ts";
+import { createSeating } from "./node/seating.ts";
 import { checkMs, DEFAULT_LEASE_MS, MIN_LEASE_MS, parseTiming } from "./options/checks.ts";
 import { parseLists } from "./options/list.ts";
 import { parseNodes } from "./options/node-config.ts";

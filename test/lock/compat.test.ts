@@ -113,6 +113,17 @@ it.each(["library", "adapter"] as const)(
   },
 );
 
+it("waits after a loss of all data, although a new process has taken the nodes for new", async () => {
+  const lock = await open.adapter();
+  await bed.everywhere("a", (await lock.acquire("a", HELD)).value);
+  await bed.all("FLUSHALL");
+  await open.adapter();
+  await lock.tryAcquire("a", "v", LEASE_MS);
+  await until("the loss is seen", () => !lock.health().quorum);
+  open.time.pass(LEASE_MS - 1);
+  expect(lock.health().quorum).toBe(false);
+});
+
 it("has a long lease that the library does not shorten", async () => {
   await (await open.adapter()).acquire("a", HELD);
   const rival = await open.library();
@@ -156,4 +167,6 @@ it("retires previousNodes, and votes when their locks have ended", async () => {
   expect(next.health().up).toBe(0);
   await bed.all("DEL", `${MARKER}:wait`);
   await allUp(next);
+  const later = await open.adapter({ maxLeaseMs: LEASE_MS, trustNewList: true });
+  expect(later.health().up).toBe(3);
 });

@@ -175,7 +175,7 @@ export function count(verdicts: readonly NodeVerdict[]): Record<string, number> 
 }
 
 /** All nodes are up for this lock. */
-export async function allUp(lock: QuorumLock): Promise<void> {
+export async function allUp(lock: Pick<QuorumLock, "health" | "nodes">): Promise<void> {
   await until(
     "all nodes up",
     () => lock.health(),

@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { PROBE_KEY } from "../node/keys.ts";
 import { isFounder, type Marker, MARKER_LEASE_MS, readMarker } from "../node/marker.ts";
 import type { Seat } from "../node/node-list.ts";
-import type { Look, Seating } from "../node/seating.ts";
+import type { Look, Seating } from "../node/context.ts";
 import { TRUST_MS } from "../node/sentinel.ts";
 import { parseTiming } from "../options/checks.ts";
 import { splitName } from "../options/list.ts";
@@ -40,7 +40,7 @@ local known = mine and waited == history .. ' ' .. list
 if not known or where ~= server then
   if not waited and text == ARGV[7] then ms = ARGV[8] end
   if known and string.match(where, '^%w+') ~= string.match(server, '^%w+') then ms = ARGV[9] end
-  if known or not mine then history = ARGV[4] end
+  if known or not list then history = ARGV[4] end
   if not mine then mark = (list or stage == 1 or ARGV[2] ~= '') and '?' or '' end
   redis.call('SET', KEYS[2], ms)
   redis.call('SET', KEYS[3], table.concat({history, ARGV[1], server}, ' '))
@@ -72,8 +72,9 @@ interface Seen {
   hadMarker: boolean;
   /** For users of `lockedcron-lock`. */
   seat: "none" | "waits" | "votes";
+  history?: string;
   /** It is too young to vote before this time, on the monotonic clock. */
-  readonly youngUntil: number;
+  youngUntil: number;
 }
 
 export function createMarkers(options: QuorumLockOptions): Markers {
@@ -116,7 +117,15 @@ export function createMarkers(options: QuorumLockOptions): Markers {
 
     const seat = await enlist(look, termsOf(look, marker, seen, [...nodes.values()], longestMs));
     seen.hadMarker ||= seat.list !== "";
-    if (trustNewList && isFounder({ history: seat.name }, facts.runId)) return seat;
+    const [history = ""] = seat.name.split(" ");
+    if (history === "") return seat;
+    if (seen.history === undefined) {
+      if (trustNewList && isFounder({ history }, facts.runId)) seen.youngUntil = -Infinity;
+    } else if (seen.history !== history) {
+      // The client that found the loss first may know only of shorter leases.
+      seen.youngUntil = clock.monotonic() + Math.max(context.waitMs, longestMs);
+    }
+    seen.history = history;
     return { ...seat, waitMs: Math.max(seat.waitMs, seen.youngUntil - clock.monotonic()) };
   }
 

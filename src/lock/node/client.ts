@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import type { Redis } from "ioredis";
+import type { Clock } from "../../clock.ts";
 import type { NodeConfig } from "../options/node-config.ts";
 import { scripts } from "../scripts.ts";
 import type { NodeFacts } from "../types.ts";
 import { type Stamp, stampOf } from "../validity.ts";
-import type { NodeContext } from "./context.ts";
 import { dial, type DialOptions, type Line } from "./dial.ts";
 import { parseInfo } from "./facts.ts";
 import { NodeError, replyReason } from "./reasons.ts";
@@ -16,6 +16,12 @@ export interface ReadyClient extends Line {
   readonly master: Master;
   /** When we began to look for the master. */
   readonly sought: Stamp;
+}
+
+interface ClientContext {
+  readonly clock: Clock;
+  readonly clientName: string;
+  readonly seating: { readonly probeKey: string; readonly usesEncoding: boolean };
 }
 
 type Words = [name: string, ...args: (string | number)[]];
@@ -69,7 +75,7 @@ async function call(client: Redis, ...words: Words): Promise<unknown> {
 async function greet(
   client: Redis,
   { db }: NodeConfig,
-  { clientName, seating }: NodeContext,
+  { clientName, seating }: ClientContext,
 ): Promise<NodeFacts> {
   if (db !== 0) await call(client, "SELECT", db);
   const facts = parseInfo(String(await call(client, "INFO")));
@@ -88,7 +94,7 @@ export async function locate(config: NodeConfig, options: DialOptions): Promise<
 /** Finds, connects, logs in and checks one node. @throws NodeError without secrets */
 export async function connectClient(
   config: NodeConfig,
-  context: NodeContext,
+  context: ClientContext,
   options: DialOptions,
 ): Promise<ReadyClient> {
   const sought = stampOf(context.clock);

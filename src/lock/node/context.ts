@@ -1,9 +1,31 @@
 import type { Clock, Timers } from "../../clock.ts";
 import type { Timing } from "../options/checks.ts";
 import type { ListNames } from "../options/list.ts";
+import type { NodeConfig } from "../options/node-config.ts";
+import type { ReadyClient } from "./client.ts";
 import type { OtherLeases } from "./marker.ts";
-import type { NodeList } from "./node-list.ts";
-import type { Seating } from "./seating.ts";
+import type { NodeList, Seat } from "./node-list.ts";
+
+/** One look at one server. */
+export interface Look {
+  readonly ready: ReadyClient;
+  readonly config: NodeConfig;
+  readonly context: NodeContext;
+  /** What we may do on a server without a seat: ARGV[6] of `takeSeat`. */
+  readonly stage: number;
+}
+
+/** How seats are stored. compat/ has a second way. */
+export interface Seating {
+  /** Prefix of the keys that are not locks. */
+  readonly probeKey: string;
+  /** The key that each vote compares. */
+  readonly seatKey: string;
+  /** It needs APPEND and OBJECT ENCODING. */
+  readonly usesEncoding: boolean;
+  /** Asks the server for its seat, and takes one where that is allowed. */
+  ask(look: Look): Promise<Seat>;
+}
 
 /** What all nodes of one lock have in common. */
 export interface NodeContext extends Timing {

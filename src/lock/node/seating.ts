@@ -1,34 +1,11 @@
 import { randomInt } from "node:crypto";
 import { splitName } from "../options/list.ts";
-import type { NodeConfig } from "../options/node-config.ts";
 import { scripts } from "../scripts.ts";
-import type { ReadyClient } from "./client.ts";
-import type { NodeContext } from "./context.ts";
+import type { Look, Seating } from "./context.ts";
 import { PROBE_KEY } from "./keys.ts";
 import { changeList, isFounder, MARKER_LEASE_MS, readMarker } from "./marker.ts";
 import type { Seat } from "./node-list.ts";
 import { TRUST_MS } from "./sentinel.ts";
-
-/** One look at one server. */
-export interface Look {
-  readonly ready: ReadyClient;
-  readonly config: NodeConfig;
-  readonly context: NodeContext;
-  /** What we may do on a server without a seat: ARGV[6] of `takeSeat`. */
-  readonly stage: number;
-}
-
-/** How seats are stored. compat/ has a second way. */
-export interface Seating {
-  /** Prefix of the keys that are not locks. */
-  readonly probeKey: string;
-  /** The key that each vote compares. */
-  readonly seatKey: string;
-  /** It needs APPEND and OBJECT ENCODING. */
-  readonly usesEncoding: boolean;
-  /** Asks the server for its seat, and takes one where that is allowed. */
-  ask(look: Look): Promise<Seat>;
-}
 
 const SEAT_KEY = `${PROBE_KEY}:seat`;
 const KEYS = [SEAT_KEY, `${PROBE_KEY}:wait`, `${PROBE_KEY}:list`];
@@ -63,7 +40,10 @@ async function besideMarker(look: Look, firstHistories: Map<string, string>): Pr
     await changeList(client, marker, `${id}?`);
   }
   const isWhole =
-    !isChange && isFounder(marker, facts.runId) && firstHistories.get(name) === marker.history;
+    !isChange &&
+    !marker.isPending &&
+    isFounder(marker, facts.runId) &&
+    firstHistories.get(name) === marker.history;
   const othersMs = isWhole && stored === null ? 0 : otherLeases.longestMs();
   const seat = await takeSeat(look, othersMs, isWhole ? 0 : Math.min(othersMs, MARKER_LEASE_MS));
   const votes = seat.list === names.list && seat.waitMs === 0;
