@@ -356,6 +356,17 @@ rules:
       - create
       - patch
   - apiGroups:
+      - coordination.k8s.io
+    resources:
+      - leases
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - update
+      - delete
+  - apiGroups:
       - ""
     resources:
       - namespaces
