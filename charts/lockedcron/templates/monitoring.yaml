@@ -37,7 +37,7 @@ metadata:
   {{- include "lockedcron.metadata" (merge (dict "labels" $m.prometheusRule.labels) $o) | nindent 2 }}
 spec:
   {{- $alerts := .Files.Get "files/alerts.yaml" }}
-  {{- with dig "ticksMissedSeverity" "none" $m.prometheusRule }}
+  {{- with ternary $m.prometheusRule.ticksMissedSeverity "none" (hasKey $m.prometheusRule "ticksMissedSeverity") }}
   {{- $alerts | replace "{severity: none}" (printf "{severity: %q}" .) | nindent 2 }}
   {{- else }}
   {{- $alerts | splitList "  # Deprecated." | first | nindent 2 }}
