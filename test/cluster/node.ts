@@ -251,6 +251,8 @@ export function openNode(place: NodePlace, plane: ControlPlane): ClusterNode {
     cutOff: () => setCable(place.subnet, place.number, "down"),
     heal: () => setCable(place.subnet, place.number, "up"),
     loadImage: async (archive) => void (await ctr(place, "images", "import", archive)),
+    tagImage: async (image, name) =>
+      void (await ctr(place, "images", "tag", "--force", image, name)),
     killContainer: async (id) => {
       const name = id.replace(/^containerd:\/\//, "");
       try {

@@ -96,6 +96,8 @@ export interface ClusterNode {
   heal(): Promise<void>;
   /** Imports an image archive (`docker save` or OCI layout). */
   loadImage(archive: string): Promise<void>;
+  /** Gives an image that it has one more name. */
+  tagImage(image: string, name: string): Promise<void>;
   /** SIGKILL to the first process of a container, as its status names it (`containerd://...`). Gone already is fine. */
   killContainer(id: string): Promise<void>;
 }

@@ -7,6 +7,7 @@
 import { copyFile, readlink, rm, symlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { LOCAL_IMAGE } from "../../tools/package/addresses.ts";
 import { openCluster } from "../cluster/cluster.ts";
 import { buildImage, withBuildah } from "../image/build.ts";
 
@@ -14,12 +15,20 @@ const [name = "", program, verb, ...words] = process.argv.slice(2);
 const cluster = await openCluster(name, "nodes");
 const linkOf = (image = ""): string => join(cluster.dir, encodeURIComponent(image));
 
+/** Each name costs an archive. So every image has the name that test/e2e/site.ts uses, and gets its own one on the nodes. */
+const BUILT = `${LOCAL_IMAGE}:e2e`;
+
+async function load(image = ""): Promise<void> {
+  await cluster.loadImage(linkOf(image));
+  await Promise.all(cluster.nodes.map((node) => node.tagImage(BUILT, image)));
+}
+
 async function build(): Promise<void> {
   const options = { tag: { type: "string", default: "" } } as const;
   const { values, positionals } = parseArgs({ args: words, options, allowPositionals: true });
   const [context] = positionals;
   if (context === undefined) throw new Error("docker build needs a context");
-  const archive = await buildImage({ name: values.tag, root: resolve(context) });
+  const archive = await buildImage({ name: BUILT, root: resolve(context) });
   await rm(linkOf(values.tag), { force: true });
   await symlink(archive, linkOf(values.tag));
 }
@@ -40,11 +49,11 @@ const nothing = async (): Promise<void> => {};
 const COMMANDS: Readonly<Record<string, () => Promise<void>>> = {
   "docker info": nothing,
   "docker build": build,
-  "docker push": () => cluster.loadImage(linkOf(words[0])),
+  "docker push": () => load(words[0]),
   "docker run": runImage,
   "kind get": nothing,
   "kind create": () => copyFile(cluster.kubeconfigPath, process.env["KUBECONFIG"] ?? ""),
-  "kind load": () => cluster.loadImage(linkOf(words[1])),
+  "kind load": () => load(words[1]),
   "kind delete": nothing,
 };
 
