@@ -59,7 +59,7 @@
 {{- if and $external $v.watchNamespaces (not $v.clusterId) -}}
 {{- fail "clusterId is needed with externalRedis and watchNamespaces. It keeps clusters apart that share Redis nodes. Set a name such as clusterId: prod-eu-1" -}}
 {{- end -}}
-{{- with $v.fleet.cluster -}}
+{{- with ($v.fleet).cluster -}}
 {{- if not (regexMatch "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" .) -}}
 {{- fail (printf "fleet.cluster %q is not a valid name. Use up to 63 lower-case letters, digits and dashes, such as eu-1" .) -}}
 {{- end -}}

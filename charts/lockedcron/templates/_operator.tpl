@@ -94,7 +94,7 @@
 {{- with include "lockedcron.clusterId" . }}
 - --cluster-id={{ . }}
 {{- end }}
-{{- with .Values.fleet.cluster }}
+{{- with (.Values.fleet).cluster }}
 - --fleet-cluster={{ . }}
 - --fleet-votes=/etc/lockedcron/fleet/kubeconfig
 {{- end }}
@@ -127,7 +127,7 @@
   readOnly: true
 {{- end }}
 {{- end }}
-{{- if .Values.fleet.cluster }}
+{{- if (.Values.fleet).cluster }}
 - name: fleet
   mountPath: /etc/lockedcron/fleet
   readOnly: true
@@ -186,7 +186,7 @@
 {{- end }}
 {{- end }}
 {{- end }}
-{{- if .Values.fleet.cluster }}
+{{- if (.Values.fleet).cluster }}
 - name: fleet
   secret:
     # Not optional: when a person deletes the Secret, running pods keep the file.

@@ -63,7 +63,7 @@ spec:
                 fieldRef:
                   fieldPath: metadata.uid
             {{- range $variable, $url := dict "HEARTBEAT_URL" .Values.heartbeat "CLOUD_EVENTS_URL" .Values.cloudEvents }}
-            {{- if $url.existingSecret }}
+            {{- if ($url).existingSecret }}
             - name: LOCKEDCRON_{{ $variable }}
               valueFrom:
                 secretKeyRef:

@@ -178,7 +178,7 @@ rules:
 {{- end -}}
 {{- define "lockedcron.migrationRules" -}}
 {{- /* With --reuse-values, a release from before this value does not have it. */ -}}
-{{- if dig "leaseMigration" true .Values.rbac -}}
+{{- if ne (toString .Values.rbac.leaseMigration) "false" -}}
 # Release 75173a8 keeps ledgers and mutexes in Leases. Its replicas work until a new one has migrated them.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]

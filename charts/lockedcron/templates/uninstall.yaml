@@ -134,7 +134,7 @@ spec:
 - apiGroups: [lockedcron.io]
   resources: [ledgers, mutexes]
   verbs: [list, update]
-{{- if dig "leaseMigration" true .Values.rbac }}
+{{- if ne (toString .Values.rbac.leaseMigration) "false" }}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [list, update]
