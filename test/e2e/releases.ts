@@ -42,10 +42,13 @@ export const NEXT: readonly (readonly [file: string, after: string, more: string
 ];
 const NEXT_VERSION = "0.999.0";
 
-export async function otherRelease(log: (line: string) => void): Promise<Release> {
+export async function otherRelease(
+  log: (line: string) => void,
+  wanted = process.env["LOCKEDCRON_PREVIOUS"],
+): Promise<Release> {
   const dir = await mkdtemp(join(tmpdir(), "lockedcron-release-"));
   try {
-    const ref = process.env["LOCKEDCRON_PREVIOUS"] ?? (await newestTag());
+    const ref = wanted ?? (await newestTag());
     if (ref === undefined) await makeNext(dir);
     else await checkOut(ref, dir);
     await symlink(join(ROOT, "node_modules"), join(dir, "node_modules"));
@@ -55,6 +58,9 @@ export async function otherRelease(log: (line: string) => void): Promise<Release
       stages: "offline",
       version: tag,
       root: dir,
+      ...(ref !== undefined && {
+        bundle: (to: string) => run(process.execPath, ["tools/image/bundle.ts", to], { cwd: dir }),
+      }),
       log,
     });
     return {

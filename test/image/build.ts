@@ -28,6 +28,8 @@ export interface BuildOptions {
   readonly source?: string | undefined;
   /** The context. With `offline`: sources with their node_modules, for this version's Dockerfile. */
   readonly root?: string;
+  /** With `offline`: writes the bundle into a folder. Default: as this version does it. */
+  readonly bundle?: (dir: string, root: string) => Promise<unknown>;
   /** Of the real bases, which are pulled then; without, the stand-ins. */
   readonly digests?: Bases | undefined;
   readonly log?: (line: string) => void;
@@ -144,7 +146,7 @@ export function buildImage(o: BuildOptions): Promise<string> {
       return file;
     }
 
-    if (isOffline) await bundle(join(work, "bundle/app"), root);
+    if (isOffline) await (o.bundle ?? bundle)(join(work, "bundle/app"), root);
     const bases = await basesOf(o);
     const files = [await hashOf(context, await contextOf(context)), await hashOf(work, ["bundle"])];
     const built = await cached([o.version, o.revision, o.source, bases, files], async () => {
