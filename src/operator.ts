@@ -8,6 +8,7 @@ import type { StepHook } from "./controller/interfaces.ts";
 import { present } from "./domain/present.ts";
 import { tzdataVersion } from "./domain/schedule/index.ts";
 import { createSkewMeter, type SkewMeter } from "./kube/clock-skew.ts";
+import type { EventRecorder } from "./kube/events.ts";
 import {
   createEventRecorder,
   createKubeClient,
@@ -60,13 +61,8 @@ export function createOperator(o: OperatorOptions): Operator {
   const skew = createSkewMeter(systemClock);
   const client = createClient(o, skew);
   const busy = (): boolean => controller?.busy() ?? false;
-  const events = createEventRecorder({
-    client,
-    component: "lockedcron",
-    instance: config.replica,
-    busy,
-    onDropped: (reason, message) => log.warn("event not written", { reason, dropped: message }),
-  });
+  const writeAllStatuses = (): void => controller?.lockBackendChanged();
+  const events = createEvents(o, client, busy);
   const backend = createBackend(config, lockObserver(log, metrics));
   const reportClock = createClockReport(skew, health, metrics, log);
   const reportStats = createStatsReport(o);
@@ -76,11 +72,12 @@ export function createOperator(o: OperatorOptions): Operator {
   let fleet: FleetConnection | undefined;
 
   async function start(signal: AbortSignal): Promise<void> {
-    const unsubscribe = backend.report(o, () => controller?.lockBackendChanged());
+    const unsubscribe = backend.report(o, writeAllStatuses);
     signal.addEventListener("abort", unsubscribe, { once: true });
     const cluster = config.clusterId ?? (await clusterId(client, troubles, log, signal));
     const settings = { ...withoutSecrets(config), lockPrefix: `${config.lockPrefix}:${cluster}` };
-    const migrated = await runMigration({ ...settings, client, log, events, troubles, signal });
+    const reports = { log, events, troubles, onChange: writeAllStatuses };
+    const migrated = await runMigration({ ...settings, ...reports, client, signal });
     notifier = createNotifier({ config, cluster, log, metrics, events, busy });
     // ORDER: unique before the process writes anything. A replica that restarts is another process.
     const process = `${config.replica}/${randomBytes(6).toString("hex")}`;
@@ -96,7 +93,7 @@ export function createOperator(o: OperatorOptions): Operator {
       podName: config.podName,
       locks: backend.locks,
       lockBackend: backend.state,
-      client: migrated,
+      ...migrated,
       events: eventsAtLevel(events, config.logLevel),
       observe: createObserver(log, metrics, troubles, notifier),
       clockSkewMs: skew.skewMs,
@@ -111,6 +108,7 @@ export function createOperator(o: OperatorOptions): Operator {
       reportStats(running.stats());
     }, GAUGE_MS);
     await running.start(signal);
+    if (migrated.hasFailures) writeAllStatuses();
     health.set("caches-synced", { ok: true });
     troubles.checked("api-server", "crd", "rbac");
     health.watch("pulse", "livez", () => pulseOf(running));
@@ -155,6 +153,20 @@ function createClient({ config, metrics, wrapClient }: OperatorOptions, skew: Sk
     onServerTime: skew.observe,
   });
   return wrapClient?.(client) ?? client;
+}
+
+function createEvents(
+  { config, log }: OperatorOptions,
+  client: KubeClient,
+  busy: () => boolean,
+): EventRecorder {
+  return createEventRecorder({
+    client,
+    component: "lockedcron",
+    instance: config.replica,
+    busy,
+    onDropped: (reason, message) => log.warn("event not written", { reason, dropped: message }),
+  });
 }
 
 function createStatsReport({ metrics, log }: OperatorOptions) {

@@ -110,6 +110,7 @@ export const Reason = {
   LedgerMissing: "LedgerMissing",
   LedgerOfNamesake: "LedgerOfNamesake",
   LedgerUnreadable: "LedgerUnreadable",
+  MigrationFailed: "MigrationFailed",
   LedgerBlocked: "LedgerBlocked",
   ScheduleChanged: "ScheduleChanged",
   Resumed: "Resumed",

@@ -13,6 +13,8 @@ export interface ControllerOptions {
   client: KubeClient;
   locks: Locks;
   lockBackend(): LockBackend;
+  /** Why the client does not write this ledger, or one of these mutexes. */
+  whyBlocked?(key: Key, mutexes: readonly string[]): string | undefined;
   events: EventSink;
   observe: Observer;
   clock: Clock;

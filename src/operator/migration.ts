@@ -1,40 +1,57 @@
 /** Runs the migration of `upgrade/`, and reports it in the log, in events and in the readiness of the replica. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { ORIGINAL_ANNOTATION } from "../api/names.ts";
+import { ORIGINAL_ANNOTATION, splitKey } from "../api/names.ts";
 import { EventReason } from "../api/reasons.ts";
+import type { ControllerOptions } from "../controller/options.ts";
 import { messageOf } from "../domain/text.ts";
 import type { EventRecorder } from "../kube/events.ts";
-import { hasReason, type KubeClient } from "../kube/index.ts";
+import { hasReason } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import type { Logger } from "../telemetry/index.ts";
 import { migrate, type MigrationOptions } from "../upgrade/index.ts";
-import { leaseNameOf, type RecordName } from "../upgrade/leases.ts";
+import { leaseKeyOf, leaseNameOf, type RecordName } from "../upgrade/leases.ts";
 import { WAY_OUT, type Troubles } from "./troubles.ts";
 
-type Reports = Pick<MigrationOptions, "onUnreadable" | "onFailed">;
+type Reports = Pick<MigrationOptions, "onUnreadable" | "onNoTombstone" | "onFailed" | "onMoved">;
 
 interface Options extends Omit<MigrationOptions, keyof Reports> {
   log: Logger;
   events: Pick<EventRecorder, "event">;
   troubles: Troubles;
+  /** `whyBlocked` has another answer now. */
+  onChange(): void;
+}
+
+interface Migration extends Pick<ControllerOptions, "client" | "whyBlocked"> {
+  hasFailures: boolean;
 }
 
 const RETRY_MS = 1_000;
+const NO_CRD = "the cluster lacks the custom resource LockedCronJob, Ledger or Mutex. Apply crds/";
 
-/** Waits until the controller may start. @returns its client */
-export async function runMigration(o: Options): Promise<KubeClient> {
+/** Waits until the controller may start. */
+export async function runMigration(o: Options): Promise<Migration> {
   const { log, troubles, signal } = o;
+  /** Messages by the key of the Lease. */
+  const failures = new Map<string, string>();
+  const failureOf = (component: RecordName["component"], key: string): string[] => {
+    const message = failures.get(leaseKeyOf({ component, ...splitKey(key) }));
+    return message === undefined ? [] : [message];
+  };
+  const whyBlocked = (key: string, mutexes: readonly string[]): string | undefined =>
+    [...failureOf("ledger", key), ...mutexes.flatMap((mutex) => failureOf("mutex", mutex))][0];
   let logged = "";
   for (;;) {
     try {
-      const { client, moved } = await migrate({ ...o, ...createReports(o) });
+      const { client, ...counts } = await migrate({ ...o, ...createReports(o, failures) });
       troubles.clear("migration");
-      if (moved > 0)
-        log.info("ledgers and mutexes were moved out of Leases", { event: "Migrated", moved });
-      return client;
+      if (counts.moved > 0)
+        log.info("ledgers and mutexes were moved out of Leases", { event: "Migrated", ...counts });
+      return { client, whyBlocked, hasFailures: counts.failed > 0 };
     } catch (error) {
       signal.throwIfAborted();
-      const [check, reason] = [checkFor(error), messageOf(error)];
+      const check = checkFor(error);
+      const reason = check === "crd" ? NO_CRD : messageOf(error);
       troubles.set("migration", check, reason);
       if (check !== "api-server") troubles.checked("api-server");
       if (logged !== reason) {
@@ -52,7 +69,10 @@ function checkFor(error: unknown): keyof typeof WAY_OUT {
   return hasReason(error, "NotFound") ? "crd" : "api-server";
 }
 
-function createReports({ client, log, events }: Options): Reports {
+function createReports(
+  { client, log, events, onChange }: Options,
+  failures: Map<string, string>,
+): Reports {
   function warn(of: RecordName, reason: string, text: string): void {
     const { namespace } = of;
     const name = leaseNameOf(of);
@@ -80,7 +100,18 @@ function createReports({ client, log, events }: Options): Reports {
     },
     onFailed(of, error) {
       const text = `cannot be migrated, so runs that need this ${of.component} wait. Remove the cause, and the operator goes on: ${messageOf(error)}`;
+      const key = leaseKeyOf(of);
+      const isNews = !failures.has(key);
+      failures.set(key, `Lease ${key} ${text}`);
       warn(of, EventReason.MigrationFailed, text);
+      if (isNews) onChange();
+    },
+    onMoved(of) {
+      if (failures.delete(leaseKeyOf(of))) onChange();
+    },
+    onNoTombstone(of, error) {
+      const message = `Lease ${leaseKeyOf(of)} was refused, so it cannot stop a rollback to 75173a8`;
+      log.warn(message, { event: "NoRollbackGuard", error, next: "runs start as usual" });
     },
   };
 }

@@ -2,20 +2,22 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { hasReason, type KubeClient, type KubeObject, type ResourceType } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
-import { leaseNameOf, type RecordName } from "./leases.ts";
+import { leaseKeyOf, type RecordName } from "./leases.ts";
 import { move, type MoveOptions } from "./move.ts";
-import { mark, survey, type Phase } from "./survey.ts";
+import { mark, survey } from "./survey.ts";
 
 export interface MigrationOptions extends Omit<MoveOptions, "mayOverwrite" | "leavesTombstone"> {
   signal: AbortSignal;
   /** This ledger or mutex cannot be used until a later try succeeds. The others can. */
   onFailed(of: RecordName, error: unknown): void;
+  onMoved(of: RecordName): void;
 }
 
 export interface Migrated {
   /** For the controller. It writes no Ledger or Mutex whose Lease an old replica could still use. */
   client: KubeClient;
   moved: number;
+  failed: number;
 }
 
 const WORKERS = 8;
@@ -25,23 +27,29 @@ const COMPONENTS: Readonly<Record<string, RecordName["component"]>> = {
   [resources.mutexes.plural]: "mutex",
 };
 
-const idOf = (of: RecordName): string => `${of.namespace}/${leaseNameOf(of)}`;
-
 /** @throws KubeError while the controller must not start. It can be called again. */
 export async function migrate(o: MigrationOptions): Promise<Migrated> {
-  const { phase, left } = await survey(o);
-  const pending = new Map(left.map((of) => [idOf(of), of]));
+  const { phase, left, isPartial } = await survey(o);
+  const pending = new Map(left.map((of) => [leaseKeyOf(of), of]));
+  /** Those of `pending` that were there at the start. */
+  const old = new Set(pending.keys());
+  let isOpen = phase === "begun";
 
   async function moveOne(of: RecordName): Promise<void> {
-    const mayOverwrite = phase === "begun" && pending.has(idOf(of));
+    const key = leaseKeyOf(of);
+    const mayOverwrite = isOpen && old.has(key);
     try {
       await move({ ...o, mayOverwrite, leavesTombstone: phase !== "none" }, of);
-      pending.delete(idOf(of));
     } catch (error) {
-      if (!pending.has(idOf(of)) && (await hasEnded(o, error))) return;
-      o.onFailed(of, error);
-      throw error;
+      if (old.has(key) || !(await hasEnded(o, error))) {
+        pending.set(key, of);
+        o.onFailed(of, error);
+        throw error;
+      }
     }
+    pending.delete(key);
+    old.delete(key);
+    o.onMoved(of);
   }
 
   /** One Lease that cannot be moved must not hold up other namespaces. */
@@ -51,21 +59,27 @@ export async function migrate(o: MigrationOptions): Promise<Migrated> {
       for (const of of queue) if (!o.signal.aborted) await moveOne(of).catch(() => undefined);
     };
     await Promise.all(Array.from({ length: WORKERS }, work));
+    if (!isOpen || old.size > 0) return;
+    await mark(o, "done");
+    isOpen = false;
   }
 
   async function retry(): Promise<void> {
-    while (pending.size > 0) {
-      await sleep(RETRY_MS, undefined, { signal: o.signal, ref: false });
-      await movePending();
+    while (!o.signal.aborted) {
+      // The next round repeats what fails.
+      await sleep(RETRY_MS, undefined, { signal: o.signal, ref: false })
+        .then(movePending)
+        .catch(() => undefined);
     }
   }
 
   await movePending();
   o.signal.throwIfAborted();
-  if (phase === "begun") await mark(o, "done");
-  // It fails only when the replica stops.
-  retry().catch(() => undefined);
-  return { client: guarded(o.client, phase, pending, moveOne), moved: left.length - pending.size };
+  const counts = { moved: left.length - old.size, failed: old.size };
+  const checksNew = phase !== "none" || isPartial;
+  if (!checksNew && pending.size === 0) return { ...counts, client: o.client };
+  void retry();
+  return { ...counts, client: guarded(o.client, checksNew, pending, moveOne) };
 }
 
 /** The administrator has taken the rights for Leases away. That restarts no replica. */
@@ -75,18 +89,16 @@ async function hasEnded(o: MigrationOptions, error: unknown): Promise<boolean> {
 
 function guarded(
   client: KubeClient,
-  phase: Phase,
+  checksNew: boolean,
   pending: ReadonlyMap<string, RecordName>,
   moveOne: (of: RecordName) => Promise<void>,
 ): KubeClient {
-  if (phase === "none" && pending.size === 0) return client;
-
   async function before(type: ResourceType, object: KubeObject, isNew: boolean): Promise<void> {
     const component = COMPONENTS[type.plural];
     if (component === undefined) return;
     const { namespace = "", name = "" } = object.metadata;
     const of = { component, namespace, name };
-    if (pending.has(idOf(of)) || (isNew && phase !== "none")) await moveOne(of);
+    if (pending.has(leaseKeyOf(of)) || (isNew && checksNew)) await moveOne(of);
   }
 
   return {

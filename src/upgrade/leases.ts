@@ -33,6 +33,8 @@ const SEALED_LEDGER = JSON.stringify({ version: 1000 });
 
 export const leaseNameOf = ({ component, name }: RecordName): string => PREFIXES[component] + name;
 
+export const leaseKeyOf = (of: RecordName): string => `${of.namespace}/${leaseNameOf(of)}`;
+
 /** undefined for a Lease of another program. */
 export function recordNameOf({ metadata }: Lease): RecordName | undefined {
   const { namespace, name, labels, annotations } = metadata;

@@ -6,6 +6,7 @@ import { REPLICAS, runsIn } from "../domain/replica.ts";
 import { hasReason, isKubeError, undefinedIfGone, type KubeClient } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import {
+  leaseKeyOf,
   leaseNameOf,
   originalOf,
   recordNameOf,
@@ -29,6 +30,7 @@ export interface MoveOptions extends Limits {
   leavesTombstone: boolean;
   /** Only the token of this Lease was copied. */
   onUnreadable(of: RecordName, fault: string): void;
+  onNoTombstone(of: RecordName, error: unknown): void;
 }
 
 interface Copy {
@@ -55,13 +57,7 @@ async function tryMove(o: MoveOptions, of: RecordName): Promise<void> {
   const { client } = o;
   const key = { namespace: of.namespace, name: leaseNameOf(of) };
   let lease = await undefinedIfGone(client.get(resources.leases, key));
-  if (lease === undefined) {
-    const isReserved = key.namespace === o.namespace && key.name === PAUSE_LEASE;
-    if (o.leavesTombstone && !isReserved) {
-      await unlessTerminating(client.create(resources.leases, tombstone(of)));
-    }
-    return;
-  }
+  if (lease === undefined) return leaveTombstone(o, of);
   if (recordNameOf(lease) === undefined || stageOf(lease) === "retired") return;
   // ORDER: seal, then copy. The seal is a compare-and-set, so each claim of an old replica is in the copy, or is refused.
   if (stageOf(lease) === "in use") lease = await client.update(resources.leases, sealed(lease, of));
@@ -70,6 +66,18 @@ async function tryMove(o: MoveOptions, of: RecordName): Promise<void> {
   // ORDER: the finalizer of the Lease goes when the object has its own.
   await undefinedIfGone(client.update(resources.leases, retired(lease)));
   if (fault !== undefined) o.onUnreadable(of, fault);
+}
+
+async function leaveTombstone(o: MoveOptions, of: RecordName): Promise<void> {
+  const isReserved = of.namespace === o.namespace && leaseNameOf(of) === PAUSE_LEASE;
+  if (!o.leavesTombstone || isReserved) return;
+  try {
+    await unlessTerminating(o.client.create(resources.leases, tombstone(of)));
+  } catch (error) {
+    // A quota or a policy that refuses this Lease also refuses that of an old replica.
+    if (!hasReason(error, "Forbidden", "Invalid")) throw error;
+    o.onNoTombstone(of, error);
+  }
 }
 
 async function ledgerIn(o: MoveOptions, lease: Lease, of: RecordName): Promise<Copy> {
@@ -94,7 +102,9 @@ async function mutexIn(o: MoveOptions, lease: Lease, of: RecordName): Promise<Co
   if (typeof ledger === "string") return { object: blockedMutexObject(lease, of), fault: ledger };
   // ORDER: the ledger of the holder first. The operator frees a mutex whose run has neither a ledger nor a Job.
   if (runsIn(o.watchNamespaces, ledger.namespace)) {
-    await move({ ...o, leavesTombstone: false }, ledger);
+    await move({ ...o, leavesTombstone: false }, ledger).catch((cause: unknown) => {
+      throw new Error(`it waits for Lease ${leaseKeyOf(ledger)} of its holder`, { cause });
+    });
   }
   return { object: mutexObject(lease, of, holder) };
 }

@@ -1,8 +1,16 @@
 /** Finds out whether release 75173a8 has run in this cluster, what it has left, and whether the operator can move that. */
 import { MIGRATION_LABEL, WATCH_NAMESPACES_ANNOTATION } from "../api/names.ts";
 import type { Lease, LockedCronJob } from "../api/types.ts";
-import { REPLICAS } from "../domain/replica.ts";
-import { hasReason, KubeError, undefinedIfGone, type KubeClient } from "../kube/index.ts";
+import { REPLICAS, runsIn } from "../domain/replica.ts";
+import { parseTime } from "../domain/text.ts";
+import {
+  hasReason,
+  KubeError,
+  undefinedIfGone,
+  type KubeClient,
+  type ObjectKey,
+  type ResourceType,
+} from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import { isAllowed } from "../kube/rights.ts";
 import { NOT_RETIRED, recordNameOf, type RecordName } from "./leases.ts";
@@ -25,6 +33,8 @@ export type Phase = "none" | "begun" | "done";
 export interface Survey {
   phase: Phase;
   left: RecordName[];
+  /** A namespace was left out, because the operator has no role there. It may get one later. */
+  isPartial: boolean;
 }
 
 /** A Lease in the namespace of the operator. It keeps the phase when the other signs of the old release are gone. */
@@ -32,15 +42,49 @@ const MARKER = "lockedcron.migration";
 const LEASE_VERBS = ["get", "list", "create", "update", "delete"];
 /** Without the right to list Leases, each start looks at so many LockedCronJobs. */
 const SAMPLE = 500;
+/** Enough to learn whether a list is allowed. */
+const ONE = { atMost: 1, pageSize: 1, metadataOnly: true };
 
 /** @throws KubeError while the operator must not start */
-export async function survey(scope: Scope): Promise<Survey> {
+export async function survey(whole: Scope): Promise<Survey> {
+  const left = await leasesLeft(whole);
+  const part = left === undefined ? await withRoles(whole) : undefined;
+  return part === undefined
+    ? { ...(await surveyOf(whole, left)), isPartial: false }
+    : { ...(await surveyOf(part, await leasesLeft(part))), isPartial: true };
+}
+
+/** One namespace that was deleted, with its role, must not stop the others. undefined when all have a role, or none has. */
+async function withRoles(scope: Scope): Promise<Scope | undefined> {
+  if (scope.watchNamespaces.length === 0) return undefined;
+  const closed = new Set<string | undefined>();
+  for (const namespace of ofLeases(scope)) {
+    const refusals = [resources.mutexes, resources.leases, resources.lockedCronJobs].map(
+      (type: ResourceType) =>
+        scope.client.list(type, { ...ONE, namespace }).then(
+          () => false,
+          (error: unknown) => hasReason(error, "Forbidden"),
+        ),
+    );
+    if ((await Promise.all(refusals)).every(Boolean)) closed.add(namespace);
+  }
+  const isOpen = (namespace: string): boolean => !closed.has(namespace);
+  const watchNamespaces = scope.watchNamespaces.filter(isOpen);
+  if (closed.size === 0 || watchNamespaces.length === 0) return undefined;
+  return {
+    ...scope,
+    watchNamespaces,
+    sharedMutexNamespaces: scope.sharedMutexNamespaces.filter(isOpen),
+  };
+}
+
+async function surveyOf(
+  scope: Scope,
+  left: RecordName[] | undefined,
+): Promise<Omit<Survey, "isPartial">> {
   const { client, namespace } = scope;
   const members = await client.list(resources.leases, { ...REPLICAS, namespace });
-  const left = await leasesLeft(scope);
-  const hasRun =
-    members.items.some(isOldReplica) ||
-    (left?.length !== 0 && (await hasOldStatus(scope, left === undefined ? SAMPLE : Infinity)));
+  const hasRun = members.items.some(isOldReplica) || (await hasOldJobs(scope, left));
   // ORDER: the marker last. Another replica writes it before it removes the other signs.
   const marker = await undefinedIfGone(client.get(resources.leases, { namespace, name: MARKER }));
   if (marker?.metadata.labels?.[MIGRATION_LABEL] === "done") {
@@ -76,20 +120,27 @@ const ofLeases = ({ watchNamespaces, sharedMutexNamespaces }: Scope): Set<string
     watchNamespaces.length === 0 ? [undefined] : [...watchNamespaces, ...sharedMutexNamespaces],
   );
 
-/** undefined when the operator may not list them. */
+/**
+ * undefined when the operator may not list them.
+ *
+ * ORDER: those that were written last come last. A job stands from its seal until all are moved, and these run most often.
+ */
 async function leasesLeft(scope: Scope): Promise<RecordName[] | undefined> {
-  const map = ({ metadata: { namespace, name, labels } }: Lease): Lease =>
-    ({ metadata: { namespace, name, labels } }) as Lease;
-  const lists = [...ofLeases(scope)].map(async (namespace) => {
-    const { items } = await scope.client.list(resources.leases, { ...NOT_RETIRED, namespace, map });
-    // The ledgers beside shared mutexes may be those of another installation.
-    const hasJobs = ofJobs(scope).includes(namespace);
-    return items
-      .flatMap((lease) => recordNameOf(lease) ?? [])
-      .filter(({ component }) => hasJobs || component === "mutex");
-  });
+  const map = ({ metadata: { namespace, name, labels }, spec }: Lease): Lease =>
+    ({ metadata: { namespace, name, labels }, spec }) as Lease;
+  const lists = [...ofLeases(scope)].map((namespace) =>
+    scope.client.list(resources.leases, { ...NOT_RETIRED, namespace, map }),
+  );
+  const writtenAt = ({ spec }: Lease): number => parseTime(spec?.renewTime ?? undefined);
+  // The ledgers beside shared mutexes may be those of another installation.
+  const isOurs = ({ component, namespace }: RecordName): boolean =>
+    component === "mutex" || runsIn(scope.watchNamespaces, namespace);
   try {
-    return (await Promise.all(lists)).flat();
+    return (await Promise.all(lists))
+      .flatMap(({ items }) => items)
+      .toSorted((a, b) => writtenAt(a) - writtenAt(b))
+      .flatMap((lease) => recordNameOf(lease) ?? [])
+      .filter(isOurs);
   } catch (error) {
     if (hasReason(error, "Forbidden")) return undefined;
     throw error;
@@ -100,27 +151,34 @@ const isOldReplica = ({ metadata }: Lease): boolean =>
   metadata.annotations?.[WATCH_NAMESPACES_ANNOTATION] === undefined;
 
 /** Each later release writes status.decisions[].scheduledTime. */
-async function hasOldStatus(scope: Scope, atMost: number): Promise<boolean> {
-  let found = false;
-  const map = ({ status }: LockedCronJob): LockedCronJob => {
-    found ||= status?.decisions?.some((one) => !("scheduledTime" in one)) === true;
+async function hasOldJobs(scope: Scope, left: RecordName[] | undefined): Promise<boolean> {
+  if (left?.length === 0) return false;
+  const found: ObjectKey[] = [];
+  const map = ({ metadata: { namespace, name }, status }: LockedCronJob): LockedCronJob => {
+    if (status?.decisions?.some((one) => !("scheduledTime" in one)))
+      found.push({ namespace, name });
     return {} as LockedCronJob;
   };
+  const atMost = left === undefined ? SAMPLE : Infinity;
   for (const namespace of ofJobs(scope)) {
     await scope.client.list(resources.lockedCronJobs, { namespace, map, atMost });
   }
-  return found;
+  if (left !== undefined) return found.length > 0;
+  // A status also stays old when the API server refuses to change it. That must not stop the operator.
+  for (const key of found) {
+    if (!(await undefinedIfGone(scope.client.get(resources.ledgers, key)))) return true;
+  }
+  return false;
 }
 
 /** What the controller and the migration need beyond the installation of the old release. */
 async function checkInstallation(scope: Scope): Promise<void> {
   const { client } = scope;
-  const one = { atMost: 1, pageSize: 1, metadataOnly: true };
-  await client.list(resources.configMaps, { ...one, namespace: scope.namespace });
+  await client.list(resources.configMaps, { ...ONE, namespace: scope.namespace });
   for (const namespace of ofJobs(scope))
-    await client.list(resources.ledgers, { ...one, namespace });
+    await client.list(resources.ledgers, { ...ONE, namespace });
   for (const namespace of ofLeases(scope)) {
-    await client.list(resources.mutexes, { ...one, namespace });
+    await client.list(resources.mutexes, { ...ONE, namespace });
     for (const verb of LEASE_VERBS) {
       const right = { verb, group: "coordination.k8s.io", resource: "leases" };
       if (await isAllowed(client, { ...right, namespace: namespace ?? "" })) continue;

@@ -4,9 +4,10 @@ import type { Lease } from "../../src/api/types.ts";
 import { namespaces, undefinedIfGone, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { migrate } from "../../src/upgrade/index.ts";
+import { survey } from "../../src/upgrade/survey.ts";
 import { useCrd } from "../crd/suite.ts";
 import { until } from "../until.ts";
-import { addOldReplicas, CLUSTER_ID, ledgerText, restore } from "./stored.ts";
+import { addOldReplicas, CLUSTER_ID, ledgerText, paddingFor, restore } from "./stored.ts";
 
 const admin = useCrd();
 const LEDGER = "lockedcron.io/ledger";
@@ -41,6 +42,8 @@ async function oldCluster(names?: string[], options?: { withStatus: boolean }) {
         lockPrefix: `lockedcron:${CLUSTER_ID}`,
         signal: stop.signal,
         onUnreadable: ({ name }, fault) => said.push(`${name}: ${fault}`),
+        onMoved: () => undefined,
+        onNoTombstone: ({ name }) => said.push(`${name} has no Lease`),
         onFailed: ({ name }) => said.push(`${name} failed`),
       }),
   };
@@ -116,6 +119,16 @@ test("after a crash before any of its writes, the next replica completes it", as
   expect(writes).toBeGreaterThan(6);
 });
 
+test("the Lease that was written last is moved last", async () => {
+  const { edit, namespace, system } = await oldCluster(["active", "holder", "kept"]);
+  await edit(
+    "lockedcron-active",
+    (lease) => (lease.spec!.renewTime = "2099-01-01T00:00:00.000000Z"),
+  );
+  const scope = { namespace: system, watchNamespaces: [namespace], sharedMutexNamespaces: [] };
+  expect((await survey({ ...scope, client: admin() })).left[2]?.name).toBe("active");
+});
+
 test("what an old replica writes just before the seal is in the copy", async () => {
   const site = await oldCluster(["holder"]);
   let claim: Promise<unknown> | undefined;
@@ -130,17 +143,21 @@ test("what an old replica writes just before the seal is in the copy", async () 
 
 test("a Lease that cannot be moved holds back its ledger and the mutex of its run, and no other", async () => {
   const site = await oldCluster(["holder", "db", "kept"]);
-  // The annotations of an object may have 256 KiB, so the seal does not fit.
-  await site.edit("lockedcron-holder", (lease) => {
-    const room = 256 * 1024 - LEDGER.length - Buffer.byteLength(ledgerText(lease)!);
-    lease.metadata.annotations!.x = "x".repeat(room - 1);
-  });
+  await site.edit(
+    "lockedcron-holder",
+    (lease) => (lease.metadata.annotations!.x = paddingFor(lease)),
+  );
   const { client, moved } = await site.migrate();
   expect([moved, ...site.said.toSorted()]).toEqual([1, "db failed", "holder failed"]);
   const empty = (name: string) =>
     ({ metadata: { namespace: site.namespace, name }, spec: {} }) as never;
   await expect(client.create(ledgers, empty("holder"))).rejects.toThrow(/Too long/);
-  await expect(client.create(mutexes, empty("db"))).rejects.toThrow(/Too long/);
+  await expect(client.create(mutexes, empty("db"))).rejects.toThrow(/lockedcron-holder/);
+  const marker = await admin().get(leases, {
+    namespace: site.system,
+    name: "lockedcron.migration",
+  });
+  expect(marker.metadata.labels).toEqual({ "lockedcron.io/migration": "begun" });
 
   await site.edit("lockedcron-holder", (lease) => delete lease.metadata.annotations!.x);
   await expect(client.create(mutexes, empty("db"))).rejects.toThrow(/already exists/);

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, inject, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { conditionOf } from "../../src/domain/condition-of.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { isAllowed } from "../../src/kube/rights.ts";
@@ -12,7 +13,7 @@ import { useCrd } from "../crd/suite.ts";
 import type { Rule } from "../e2e/audit.ts";
 import { startReplica } from "../harness/replica.ts";
 import { until } from "../until.ts";
-import { CLUSTER_ID, restore } from "./stored.ts";
+import { CLUSTER_ID, paddingFor, restore } from "./stored.ts";
 
 const admin = useCrd();
 const ROLES = parseAllDocuments(readFileSync(RBAC, "utf8"))
@@ -28,6 +29,7 @@ async function oldCluster(names: string[]) {
     namespace,
     leases,
     kubeconfig: cluster.kubeconfigPath,
+    kubectl: (...args: string[]) => cluster.kubectl([...args, "--namespace", namespace]),
     /** The rights of deploy/rbac.yaml, with or without those for the migration. */
     async grant(mayMigrate: boolean) {
       const items = ROLES.flatMap(({ kind, rules: all }) => {
@@ -59,7 +61,8 @@ async function oldCluster(names: string[]) {
         kubeconfig: user.path,
         redis: [],
         namespace: system,
-        flags: [`--watch-namespaces=${namespace}`, `--cluster-id=${CLUSTER_ID}`],
+        // It has no role in the second one.
+        flags: [`--watch-namespaces=${namespace},deleted`, `--cluster-id=${CLUSTER_ID}`],
       }),
     async addJob(name: string, spec: object = {}) {
       const object = manifest((m) => {
@@ -111,8 +114,13 @@ test("a replica waits for its rights, then keeps held mutexes and tokens, and go
 });
 
 test("with the roles of d0ec88d a replica works, and keeps the text of a Ledger that it cannot read", async () => {
-  const site = await oldCluster([]);
+  const site = await oldCluster(["failed"]);
   const { namespace } = site;
+  // It has a Ledger, and its status is still that of the old release.
+  await admin().create(resources.ledgers, {
+    metadata: { namespace, name: "failed" },
+    spec: {},
+  } as never);
   await site.grant(false);
   await site.addJob("job");
   const spec = { token: 4, contents: "{oops" };
@@ -128,6 +136,42 @@ test("with the roles of d0ec88d a replica works, and keeps the text of a Ledger 
     return (await admin().list(resources.events, { namespace, fieldSelector })).items[0];
   });
   expect(event.message).toMatch(/spec.contents.*lockedcron.io\/original/);
+});
+
+test("a job whose Lease cannot be moved is not Ready, and a quota of Leases stops no new job", async () => {
+  const site = await oldCluster(["schedules", "failed"]);
+  const { namespace } = site;
+  const key = { namespace, name: "lockedcron-schedules" };
+  const pad = (x: string | null) =>
+    admin().patch(resources.leases, key, {
+      type: "merge",
+      body: { metadata: { annotations: { x } } },
+    });
+  await pad(paddingFor(await admin().get(resources.leases, key)));
+  await site.kubectl("create", "quota", "leases", "--hard=count/leases.coordination.k8s.io=2");
+  const probe = { metadata: { namespace, name: "probe" } } as never;
+  await until("the quota is in force", () =>
+    admin()
+      .create(resources.leases, probe, { dryRun: true })
+      .then(() => false, Boolean),
+  );
+  await site.grant(true);
+  await using replica = await site.start();
+  const ready = async () =>
+    conditionOf(
+      await admin().get(resources.lockedCronJobs, { namespace, name: "schedules" }),
+      "Ready",
+    );
+  expect(await until("it is not Ready", ready, (now) => now?.status === "False")).toMatchObject({
+    reason: "MigrationFailed",
+    message: expect.stringContaining("Too long"),
+  });
+
+  await site.addJob("new");
+  await until("the new job runs", () => site.jobOf("new"));
+  await replica.line("warns of a rollback", ({ event }) => event === "NoRollbackGuard");
+  await pad(null);
+  await until("it is Ready", ready, (now) => now?.status === "True");
 });
 
 test("release-finalizers frees Leases, and needs no --operator-namespace", async () => {

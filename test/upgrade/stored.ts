@@ -16,6 +16,10 @@ export const STORED = JSON.parse(TEXT) as Manifest[];
 export const ledgerText = ({ metadata }: Pick<Manifest, "metadata">) =>
   metadata.annotations?.["lockedcron.io/ledger"];
 
+/** The annotations of an object may have 256 KiB. With this text in the annotation `x`, a seal does not fit. */
+export const paddingFor = (lease: Lease) =>
+  "x".repeat(256 * 1024 - Buffer.byteLength(`lockedcron.io/ledger${ledgerText(lease)}x`));
+
 function anew<T extends Pick<Manifest, "metadata">>(object: T): T {
   const { name, namespace, labels, annotations, finalizers, ownerReferences } = object.metadata;
   return {

@@ -4,6 +4,7 @@
  */
 import { ConditionType } from "../../api/reasons.ts";
 import { splitKey, type Key } from "../../api/names.ts";
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
@@ -40,6 +41,7 @@ export interface StatusWriterOptions {
   sharedMutexNamespaces: readonly string[];
   schedules: ScheduleCache;
   lockBackend(): LockBackend;
+  whyBlocked?(key: Key, mutexes: readonly string[]): string | undefined;
   templates: TemplateCheck;
   onStep: StepHook;
 }
@@ -88,7 +90,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const template = told ?? (await o.templates.verdict(key, owner));
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
     const outcome = recheckAt === undefined ? done() : again(recheckAt);
-    const ledgerTrouble = record && ledgerTroubleOf(record.contents);
+    const ledgerTrouble = blockOf(o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
     const wanted = wantedStatus(key, known, rank);
     const patch = difference(owner.status ?? {}, wanted);
@@ -118,6 +120,16 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   }
 
   return { reconcile };
+}
+
+function blockOf(
+  o: StatusWriterOptions,
+  key: Key,
+  owner: LockedCronJob,
+): StatusFacts["ledgerTrouble"] {
+  const wanted = mutexesOf(owner, o.sharedMutexNamespaces);
+  const message = o.whyBlocked?.(key, wanted.ok ? wanted.mutexes : []);
+  return message === undefined ? undefined : { reason: Reason.MigrationFailed, message };
 }
 
 /** The Job of a run exists, and the ledger will have it in a moment. Then one write of the status tells of both. */
