@@ -254,16 +254,20 @@ describe("what is rendered", () => {
   });
 
   it("the namespaces whose mutexes all may use reach the operator, with rights there", async () => {
-    const all = manifests(await textOf("helm", MATRIX["mutexes of another namespace"]));
+    const values = MATRIX["mutexes of another namespace"];
+    const all = manifests(await textOf("helm", values));
     const args = all.flatMap(({ spec }) => spec?.template?.spec.containers[0]?.args ?? []);
     expect(args).toContain("--shared-mutex-namespaces=team-a,team-b");
     // In team-a, which it watches, it has its rights anyway.
-    const roles = all.filter(
-      ({ kind, metadata }) => kind === "Role" && metadata.namespace === "team-b",
-    );
-    expect(roles.flatMap(({ rules }) => rules)).toEqual([
-      expect.objectContaining({ resources: ["mutexes"] }),
-    ]);
+    const rulesIn = (objects: Manifest[]) =>
+      objects
+        .filter(({ kind, metadata }) => kind === "Role" && metadata.namespace === "team-b")
+        .flatMap(({ rules }) => rules);
+    const mutexes = expect.objectContaining({ resources: ["mutexes"] });
+    // Release 75173a8 keeps these mutexes in Leases.
+    expect(rulesIn(all)).toEqual([mutexes, expect.objectContaining({ resources: ["leases"] })]);
+    const ended = await render(helms.helm, { ...values, rbac: { leaseMigration: false } });
+    expect(rulesIn(manifests(ended))).toEqual([mutexes]);
   });
 
   it("the URLs for reports come from their Secrets, as settings that exist", async () => {
