@@ -1,6 +1,9 @@
 /** Defaults that are in no table or schema. */
 import { entry, foundIn } from "./entry.ts";
 
+/** Also a calculation, such as `2 ** 31 - 1`. */
+const NUMBER = String.raw`[\d_]+(?: [-+*/]+ [\w.]+)*`;
+
 /** For each default, the code in front of its number. */
 const DEFAULTS: readonly { of: string; files: string; code: Record<string, string> }[] = [
   {
@@ -8,6 +11,7 @@ const DEFAULTS: readonly { of: string; files: string; code: Record<string, strin
     files: "src/lock/{*,!(compat)/**/*}.ts",
     code: {
       "leaseMs and maxLeaseMs": "DEFAULT_LEASE_MS =",
+      "the longest lease": "MAX_LEASE_MS =",
       waitMs: "DEFAULT_WAIT_MS =",
       retryIntervalMs: "DEFAULT_RETRY_MS =",
       "timeoutMs of ready": "DEFAULT_READY_MS =",
@@ -34,7 +38,7 @@ const DEFAULTS: readonly { of: string; files: string; code: Record<string, strin
 export function defaultEntries(): string[] {
   return DEFAULTS.flatMap(({ of, files, code }) =>
     Object.entries(code).flatMap(([name, before]) =>
-      foundIn(files, new RegExp(`\\b${before.replaceAll("?", "\\?")} ([\\d_]+)`, "g")).map(
+      foundIn(files, new RegExp(`\\b${before.replaceAll("?", "\\?")} (${NUMBER})`, "g")).map(
         (value) => entry(`${of} default of ${name}`, value.replaceAll("_", "")),
       ),
     ),
