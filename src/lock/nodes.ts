@@ -44,7 +44,10 @@ interface Rules {
 export function connectNodes(
   options: QuorumLockOptions,
   clock: Clock,
-  { seating, anyLease }: Rules = { seating: createSeating(), anyLease: false },
+  { seating, anyLease }: Rules = {
+    seating: createSeating(options.maxLeaseMs !== undefined),
+    anyLease: false,
+  },
 ): LockNodes {
   const configs = parseNodes(options.nodes);
   const timing = parseTiming(options);

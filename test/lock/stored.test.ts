@@ -77,6 +77,19 @@ describe("a holder of 75173a8 with its lease of 30 s", () => {
     expect((await waiting).isHeld()).toBe(true);
   });
 
+  it.each(IMPORTS)("is waited for by a new %s that reaches only the empty nodes", async (name) => {
+    const { key, listId } = await load("75173a8");
+    await flush(2);
+    await bed.servers[2]!.kill();
+    const lock = await open[name]({ listId });
+    const first = lock.acquire(key);
+    await lock.inspect(key);
+    time.pass(29_700);
+    expect(lock.health().up).toBe(0);
+    time.pass(301);
+    expect((await first).isHeld()).toBe(true);
+  });
+
   it("is waited for when another client began a shorter wait", async () => {
     const { listId } = await load("75173a8");
     await open.library({ listId });
@@ -105,6 +118,15 @@ describe("a holder of 75173a8 with its lease of 30 s", () => {
     time.pass(29_700);
     expect(lock.health().up).toBe(0);
   });
+});
+
+it("new nodes beside one that is away keep to maxLeaseMs and trustNewList", async () => {
+  await bed.servers[2]!.kill();
+  const library = await open.library({ maxLeaseMs: 1_000 });
+  time.pass(1_001);
+  expect(library.health().up).toBe(2);
+  await flush(2);
+  expect((await open.adapter({ trustNewList: true })).health().up).toBe(2);
 });
 
 it("a marker of a list that users of seats have left behind does not stop them", async () => {

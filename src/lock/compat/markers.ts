@@ -115,7 +115,8 @@ export function createMarkers(options: QuorumLockOptions): Markers {
     seen.seat = seatWait === null ? "votes" : "waits";
     if (seatList === null) seen.seat = "none";
 
-    const seat = await enlist(look, termsOf(look, marker, seen, [...nodes.values()], longestMs));
+    const own = { longestMs, trustNewList };
+    const seat = await enlist(look, termsOf(look, marker, seen, [...nodes.values()], own));
     seen.hadMarker ||= seat.list !== "";
     const [history = ""] = seat.name.split(" ");
     if (history === "") return seat;
@@ -149,7 +150,7 @@ function termsOf(
   marker: Marker,
   seen: Seen,
   all: readonly Seen[],
-  longestMs: number,
+  { longestMs, trustNewList }: { longestMs: number; trustNewList: boolean },
 ): (string | number)[] {
   const { config, context } = look;
   const { facts } = look.ready;
@@ -159,7 +160,8 @@ function termsOf(
   // Where other seats vote and this one does not, users of `lockedcron-lock` have lost votes.
   const isBehind = seen.seat !== "votes" && all.some(({ seat }) => seat === "votes");
   const isFirst = !seen.hadMarker && !isBehind && names.previous === undefined;
-  const isNew = isFirst && nodeList.isNew(config.name);
+  const isTrusted = trustNewList || !nodeList.isInDoubt(config.name);
+  const isNew = isFirst && isTrusted && nodeList.isNew(config.name);
   let firstMs = fullMs;
   if (isFirst && marker.listId !== "" && !marker.isPending) {
     // A process that was not upgraded wrote it, and it does not say when.

@@ -40,6 +40,8 @@ export interface NodeList {
   isComplete(): boolean;
   /** No node had a seat when we came, and this one has none yet. */
   isNew(node: string): boolean;
+  /** This node has no seat yet, and may only seem new: when we came, no node showed a seat, but one could not be read. */
+  isInDoubt(node: string): boolean;
   /** Why this node must not vote; undefined when it may. */
   trouble(node: string): NodeFailure | undefined;
 }
@@ -61,6 +63,7 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
   const all = new Set([...nodes, ...(previous?.nodes ?? [])]);
   /** The nodes that had no seat when we came; undefined until a majority has answered. */
   let fresh: Set<string> | undefined;
+  let wasInDoubt = false;
 
   const listOf = (node: string) => seats.get(node)?.list ?? "";
   /** One of our nodes that serves an unknown list. */
@@ -91,9 +94,14 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
     return new Set([...seats.keys()].filter((node) => isNew && seats.get(node) !== undefined));
   }
 
+  const mayHideSeat = (): boolean =>
+    [...all].every((node) => listOf(node) === "") &&
+    [...seats.values()].some((seat) => seat === undefined || seat.failure !== undefined);
+
   return {
     saw(node, seat) {
       if (seat !== undefined || !seats.has(node)) seats.set(node, seat);
+      if (fresh === undefined) wasInDoubt = mayHideSeat();
       fresh ??= findFresh();
       // It may restart before the next look.
       if (seat === undefined || seat.failure !== undefined) fresh?.delete(node);
@@ -105,6 +113,7 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
     },
     isComplete,
     isNew: (node) => fresh?.has(node) === true && listOf(node) === "",
+    isInDoubt: (node) => wasInDoubt && isComplete() && isReached() && listOf(node) === "",
     trouble(node) {
       const other = foreign();
       const seat = seats.get(node);

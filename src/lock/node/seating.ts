@@ -10,15 +10,23 @@ import { TRUST_MS } from "./sentinel.ts";
 const SEAT_KEY = `${PROBE_KEY}:seat`;
 const KEYS = [SEAT_KEY, `${PROBE_KEY}:wait`, `${PROBE_KEY}:list`];
 
-export function createSeating(): Seating {
+/** @param knowsLongestLease the user gave `maxLeaseMs` */
+export function createSeating(knowsLongestLease: boolean): Seating {
   const firstHistories = new Map<string, string>();
   return {
     probeKey: PROBE_KEY,
     seatKey: SEAT_KEY,
     usesEncoding: true,
-    // Fenced users accept that a longer lease is forgotten.
-    ask: (look) =>
-      look.context.fenced ? takeSeat(look, 0, 0) : besideMarker(look, firstHistories),
+    ask(look) {
+      const { fenced, nodeList, otherLeases } = look.context;
+      // Fenced users accept that a longer lease is forgotten.
+      if (fenced) return takeSeat(look, 0, 0);
+      // The last marker may be on the node that is away.
+      if (!knowsLongestLease && nodeList.isInDoubt(look.config.name)) {
+        otherLeases.saw(MARKER_LEASE_MS);
+      }
+      return besideMarker(look, firstHistories);
+    },
   };
 }
 
