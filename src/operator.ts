@@ -77,7 +77,8 @@ export function createOperator(o: OperatorOptions): Operator {
     const cluster = config.clusterId ?? (await clusterId(client, troubles, log, signal));
     const settings = { ...withoutSecrets(config), lockPrefix: `${config.lockPrefix}:${cluster}` };
     const reports = { log, events, troubles, onChange: writeAllStatuses };
-    const migrated = await runMigration({ ...settings, ...reports, client, signal });
+    const hasQuorum = (): boolean => backend.state().quorum;
+    const migrated = await runMigration({ ...settings, ...reports, client, hasQuorum, signal });
     notifier = createNotifier({ config, cluster, log, metrics, events, busy });
     // ORDER: unique before the process writes anything. A replica that restarts is another process.
     const process = `${config.replica}/${randomBytes(6).toString("hex")}`;

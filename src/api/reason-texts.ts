@@ -64,6 +64,10 @@ export const TROUBLE: Rows = {
     "The mutex belongs to another namespace, which does not share it. No run starts.",
     "Ask your administrator for `lock.sharedMutexNamespaces`, or use a mutex of your namespace.",
   ],
+  MutexHolderUnknown: [
+    "The holder of the mutex is no run, so the operator never frees it. Runs that need it wait.",
+    "Make sure that nothing uses the mutex. Then remove `spec.holder` from the Mutex object.",
+  ],
   NeverFires: [
     "The schedule is valid, but no run comes in the next five years.",
     "Check the date. `0 0 31 2 *` is 31 February.",

@@ -92,6 +92,7 @@ export const Reason = {
   // Mutexes: why a run waits, or was missed.
   MutexBusy: "MutexBusy",
   MutexNotAllowed: "MutexNotAllowed",
+  MutexHolderUnknown: "MutexHolderUnknown",
 
   // Fleets.
   OtherCluster: "OtherCluster",

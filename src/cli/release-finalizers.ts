@@ -4,8 +4,15 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { isHeld, otherFinalizers } from "../api/finalizer.ts";
-import { LAUNCH_FINALIZER, MUTEX_KIND, NAME_LABEL, PROCESS_ANNOTATION } from "../api/names.ts";
+import {
+  LAUNCH_FINALIZER,
+  MUTEX_KIND,
+  NAME_LABEL,
+  PROCESS_ANNOTATION,
+  splitKey,
+} from "../api/names.ts";
 import type { Lease, StoredRecord } from "../api/types.ts";
+import { parseHolder } from "../domain/lock-terms.ts";
 import { isLive, REPLICAS } from "../domain/replica.ts";
 import { messageOf } from "../domain/text.ts";
 import {
@@ -17,7 +24,7 @@ import {
   type ResourceType,
   type Selection,
 } from "../kube/index.ts";
-import { OLD_LEASES } from "../upgrade/leases.ts";
+import { holderIn, OLD_LEASES } from "../upgrade/leases.ts";
 import {
   clusterCommand,
   jobs,
@@ -28,6 +35,8 @@ import {
   retryConflicts,
 } from "./cluster.ts";
 import type { Command, Io } from "./command.ts";
+
+type Namespaces = readonly (string | undefined)[];
 
 /** How often to look whether the last replica has ended, ms. */
 const LOOK_MS = 1_000;
@@ -49,10 +58,13 @@ export const releaseFinalizers: Command = clusterCommand(async ({ client }, call
     return 1;
   }
   // Undefined means all.
-  const namespaces = values.namespace?.split(",") ?? [undefined];
+  const namespaces: Namespaces = values.namespace?.split(",") ?? [undefined];
   const labelled = { labelSelector: NAME_LABEL, metadataOnly: true };
   const held = (await listIn(client, jobs, namespaces, labelled)).filter(isHeld);
-  const { records, old } = await heldRecords(client, io, namespaces);
+  const shared = (values["shared-mutex-namespaces"]?.split(",") ?? []).filter(
+    (namespace) => values.namespace !== undefined && !namespaces.includes(namespace),
+  );
+  const { records, old } = await heldRecords(client, io, namespaces, shared);
   let failed = 0;
   const one = async (object: KubeObject, kind: string, drop: () => Promise<unknown>) => {
     try {
@@ -85,26 +97,36 @@ export const releaseFinalizers: Command = clusterCommand(async ({ client }, call
 async function heldRecords(
   client: KubeClient,
   io: Io,
-  namespaces: readonly (string | undefined)[],
+  namespaces: Namespaces,
+  shared: Namespaces,
 ): Promise<{ records: StoredRecord[]; old: Lease[] }> {
   const refusals = new Map<ResourceType, unknown>();
   async function heldOf<T extends KubeObject>(
     type: ResourceType<T>,
+    where: Namespaces,
     selection: Selection = {},
   ): Promise<T[]> {
     try {
       // Their CRD may be deleted already.
-      return (
-        (await undefinedIfGone(listIn(client, type, namespaces, selection)))?.filter(isHeld) ?? []
-      );
+      return (await undefinedIfGone(listIn(client, type, where, selection)))?.filter(isHeld) ?? [];
     } catch (error) {
       if (!hasReason(error, "Forbidden")) throw error;
       refusals.set(type, error);
       return [];
     }
   }
-  const records = [...(await heldOf(ledgers)), ...(await heldOf(mutexes))];
-  const old = await heldOf(leases, OLD_LEASES);
+  // All else in a shared namespace may belong to another installation.
+  const isOurs = (holder = ""): boolean =>
+    namespaces.includes(splitKey(parseHolder(holder)?.key ?? "/").namespace);
+  const records = [
+    ...(await heldOf(ledgers, namespaces)),
+    ...(await heldOf(mutexes, namespaces)),
+    ...(await heldOf(mutexes, shared)).filter(({ spec }) => isOurs(spec.holder)),
+  ];
+  const old = [
+    ...(await heldOf(leases, namespaces, OLD_LEASES)),
+    ...(await heldOf(leases, shared, OLD_LEASES)).filter((lease) => isOurs(holderIn(lease))),
+  ];
   const hasOldRole = refusals.size === 2 && !refusals.has(leases);
   for (const [type, error] of refusals) {
     if (type !== leases && !hasOldRole) throw error;

@@ -74,7 +74,10 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
   const refusal = refusalOf(runs);
   const mutexes = mutexVerdict(o.mutexes, runs);
   // A run can wait for a busy mutex. A mutex that it can never get needs a fix.
-  const hopeless = mutexes?.reason === Reason.MutexNotAllowed ? mutexes : undefined;
+  const hopeless =
+    mutexes?.reason === Reason.MutexNotAllowed || mutexes?.reason === Reason.MutexHolderUnknown
+      ? mutexes
+      : undefined;
   const stalled = [schedule, template, hopeless].find((v) => v?.ok === false);
   const trouble = o.ledgerTrouble && { ok: false, ...o.ledgerTrouble };
   const ready =

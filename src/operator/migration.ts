@@ -10,6 +10,7 @@ import { resources } from "../kube/kinds.ts";
 import type { Logger } from "../telemetry/index.ts";
 import { migrate, type MigrationOptions } from "../upgrade/index.ts";
 import { leaseKeyOf, leaseNameOf, type RecordName } from "../upgrade/leases.ts";
+import { oldReplicasWork } from "../upgrade/survey.ts";
 import { WAY_OUT, type Troubles } from "./troubles.ts";
 
 type Reports = Pick<MigrationOptions, "onUnreadable" | "onNoTombstone" | "onFailed" | "onMoved">;
@@ -18,6 +19,8 @@ interface Options extends Omit<MigrationOptions, keyof Reports> {
   log: Logger;
   events: Pick<EventRecorder, "event">;
   troubles: Troubles;
+  /** Whether this replica can get locks. */
+  hasQuorum(): boolean;
   /** `whyBlocked` has another answer now. */
   onChange(): void;
 }
@@ -28,6 +31,9 @@ interface Migration extends Pick<ControllerOptions, "client" | "whyBlocked"> {
 
 const RETRY_MS = 1_000;
 const NO_CRD = "the cluster lacks the custom resource LockedCronJob, Ledger or Mutex. Apply crds/";
+
+const NO_QUORUM =
+  "it has no Redis majority, so it leaves the runs to the replicas of release 75173a8";
 
 /** Waits until the controller may start. */
 export async function runMigration(o: Options): Promise<Migration> {
@@ -41,8 +47,20 @@ export async function runMigration(o: Options): Promise<Migration> {
   const whyBlocked = (key: string, mutexes: readonly string[]): string | undefined =>
     [...failureOf("ledger", key), ...mutexes.flatMap((mutex) => failureOf("mutex", mutex))][0];
   let logged = "";
+  async function wait(check: string, reason: string, event: string, next: string): Promise<void> {
+    troubles.set("migration", check, reason);
+    if (check !== "api-server") troubles.checked("api-server");
+    if (logged !== reason) log.warn("the replica cannot start yet", { event, reason, next });
+    logged = reason;
+    await sleep(RETRY_MS, undefined, { signal });
+  }
   for (;;) {
     try {
+      // ORDER: the first seal stops the old replicas for good. They may have locks while this one has none.
+      if (!o.hasQuorum() && (await oldReplicasWork(o))) {
+        await wait("migration", NO_QUORUM, "RedisHealth", "it goes on when Redis accepts it");
+        continue;
+      }
       const { client, ...counts } = await migrate({ ...o, ...createReports(o, failures) });
       troubles.clear("migration");
       if (counts.moved > 0)
@@ -52,14 +70,7 @@ export async function runMigration(o: Options): Promise<Migration> {
       signal.throwIfAborted();
       const check = checkFor(error);
       const reason = check === "crd" ? NO_CRD : messageOf(error);
-      troubles.set("migration", check, reason);
-      if (check !== "api-server") troubles.checked("api-server");
-      if (logged !== reason) {
-        const fields = { event: "ApiServerTrouble", reason, next: WAY_OUT[check] };
-        log.warn("the replica cannot start yet", fields);
-      }
-      logged = reason;
-      await sleep(RETRY_MS, undefined, { signal });
+      await wait(check, reason, "ApiServerTrouble", WAY_OUT[check]);
     }
   }
 }

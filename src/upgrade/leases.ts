@@ -55,6 +55,10 @@ export function stageOf({ metadata }: Lease): "in use" | "sealed" | "retired" {
 export const originalOf = ({ metadata }: Lease): string =>
   metadata.annotations?.[ORIGINAL_ANNOTATION] ?? "";
 
+/** Of a mutex, before and after the seal. */
+export const holderIn = (lease: Lease): string =>
+  stageOf(lease) === "in use" ? (lease.spec?.holderIdentity ?? "") : originalOf(lease);
+
 export function sealed(lease: Lease, { component }: RecordName): Lease {
   const { metadata, spec } = lease;
   const notes =

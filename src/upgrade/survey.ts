@@ -1,7 +1,7 @@
 /** Finds out whether release 75173a8 has run in this cluster, what it has left, and whether the operator can move that. */
 import { MIGRATION_LABEL, WATCH_NAMESPACES_ANNOTATION } from "../api/names.ts";
 import type { Lease, LockedCronJob } from "../api/types.ts";
-import { REPLICAS, runsIn } from "../domain/replica.ts";
+import { isLive, REPLICAS, runsIn } from "../domain/replica.ts";
 import { parseTime } from "../domain/text.ts";
 import {
   hasReason,
@@ -96,6 +96,13 @@ async function surveyOf(
   if (left === undefined) throw lacks("list", "every namespace that it serves");
   await mark(scope, "begun");
   return { phase: "begun", left };
+}
+
+/** Replicas of the old release are alive, and no Lease is sealed yet. */
+export async function oldReplicasWork({ client, namespace }: Scope): Promise<boolean> {
+  const { items } = await client.list(resources.leases, { ...REPLICAS, namespace });
+  if (!items.some((lease) => isOldReplica(lease) && isLive(lease, Date.now()))) return false;
+  return !(await undefinedIfGone(client.get(resources.leases, { namespace, name: MARKER })));
 }
 
 export async function mark({ client, namespace }: Scope, phase: "begun" | "done"): Promise<void> {

@@ -253,21 +253,24 @@ describe("what is rendered", () => {
     expect(await policies({ networkPolicy: { enabled: false } })).toEqual([]);
   });
 
-  it("the namespaces whose mutexes all may use reach the operator, with rights there", async () => {
+  it("the namespaces whose mutexes all may use reach the operator and the uninstallation, with rights there", async () => {
     const values = MATRIX["mutexes of another namespace"];
     const all = manifests(await textOf("helm", values));
     const args = all.flatMap(({ spec }) => spec?.template?.spec.containers[0]?.args ?? []);
-    expect(args).toContain("--shared-mutex-namespaces=team-a,team-b");
+    expect(args.filter((arg) => arg === "--shared-mutex-namespaces=team-a,team-b")).toHaveLength(2);
     // In team-a, which it watches, it has its rights anyway.
-    const rulesIn = (objects: Manifest[]) =>
+    const rolesIn = (objects: Manifest[]) =>
       objects
         .filter(({ kind, metadata }) => kind === "Role" && metadata.namespace === "team-b")
-        .flatMap(({ rules }) => rules);
-    const mutexes = expect.objectContaining({ resources: ["mutexes"] });
+        .map(({ rules }) => rules);
+    const [mutexes, leases] = ["mutexes", "leases"].map((resource) =>
+      expect.objectContaining({ resources: [resource] }),
+    );
     // Release 75173a8 keeps these mutexes in Leases.
-    expect(rulesIn(all)).toEqual([mutexes, expect.objectContaining({ resources: ["leases"] })]);
+    const both = [mutexes, leases];
+    expect(rolesIn(all)).toEqual([both, both]);
     const ended = await render(helms.helm, { ...values, rbac: { leaseMigration: false } });
-    expect(rulesIn(manifests(ended))).toEqual([mutexes]);
+    expect(rolesIn(manifests(ended))).toEqual([[mutexes], [mutexes]]);
   });
 
   it("the URLs for reports come from their Secrets, as settings that exist", async () => {

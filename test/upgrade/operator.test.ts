@@ -1,6 +1,6 @@
 /** A real replica, and the command line, in a cluster that release 75173a8 has left. */
 import { readFileSync } from "node:fs";
-import { expect, inject, test } from "vitest";
+import { expect, inject, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { conditionOf } from "../../src/domain/condition-of.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
@@ -12,8 +12,9 @@ import { clientOf, lockedCronJobs, manifest, objectOf, RBAC } from "../crd/fixtu
 import { useCrd } from "../crd/suite.ts";
 import type { Rule } from "../e2e/audit.ts";
 import { startReplica } from "../harness/replica.ts";
+import { startRedisNodes } from "../redis/server.ts";
 import { until } from "../until.ts";
-import { CLUSTER_ID, paddingFor, restore } from "./stored.ts";
+import { addOldReplicas, CLUSTER_ID, paddingFor, restore } from "./stored.ts";
 
 const admin = useCrd();
 const ROLES = parseAllDocuments(readFileSync(RBAC, "utf8"))
@@ -27,6 +28,7 @@ async function oldCluster(names: string[]) {
   const apiVersion = "rbac.authorization.k8s.io/v1";
   return {
     namespace,
+    system,
     leases,
     kubeconfig: cluster.kubeconfigPath,
     kubectl: (...args: string[]) => cluster.kubectl([...args, "--namespace", namespace]),
@@ -55,11 +57,11 @@ async function oldCluster(names: string[]) {
         async () => (await isAllowed(client, right)) === mayMigrate,
       );
     },
-    start: () =>
+    start: (redis: string[] = []) =>
       startReplica({
         name: "new",
         kubeconfig: user.path,
-        redis: [],
+        redis,
         namespace: system,
         // It has no role in the second one.
         flags: [`--watch-namespaces=${namespace},deleted`, `--cluster-id=${CLUSTER_ID}`],
@@ -111,6 +113,66 @@ test("a replica waits for its rights, then keeps held mutexes and tokens, and go
   await replica.stop();
   await using next = await site.start();
   await next.ready();
+});
+
+test.each(["Redis accepts it", "they are gone"])(
+  "a replica without locks leaves the runs to old replicas until %s",
+  async (end) => {
+    const site = await oldCluster(["holder"]);
+    const redis = (await startRedisNodes(1))[0]!;
+    onTestFinished(() => redis.stop());
+    await redis.command("ACL", "SETUSER", "default", "-append");
+    const alive = { renewTime: "2099-01-01T00:00:00.000000Z", leaseDurationSeconds: 15 };
+    await addOldReplicas(admin(), site.system, alive);
+    await site.grant(true);
+    await using replica = await site.start([redis.url]);
+    await replica.line("is refused", ({ reason }) => /NOPERM/.test(reason ?? ""));
+    await replica.line("says why it waits", ({ reason }) => /leaves the runs/.test(reason ?? ""));
+    expect(await replica.readyz()).toMatch(/\[-\]migration.*no Redis majority/);
+    const { items } = await admin().list(resources.leases, { namespace: site.namespace });
+    expect(items.map(({ metadata }) => metadata.resourceVersion)).toEqual(
+      site.leases.map(({ metadata }) => metadata.resourceVersion),
+    );
+
+    if (end === "Redis accepts it") await redis.command("ACL", "SETUSER", "default", "+append");
+    else {
+      const old = await admin().list(resources.leases, { namespace: site.system });
+      const renewTime = "2020-01-01T00:00:00.000000Z";
+      for (const lease of old.items) {
+        await admin().update(resources.leases, { ...lease, spec: { ...lease.spec, renewTime } });
+      }
+    }
+    await replica.line("migrates", ({ event }) => event === "Migrated");
+    expect(await site.ledgerOf("holder")).toBeDefined();
+  },
+);
+
+test("a job that waits for a mutex with an unreadable holder is not Ready, and says what to do", async () => {
+  const site = await oldCluster(["free"]);
+  const { namespace } = site;
+  const lease = site.leases[0]!;
+  await admin().update(resources.leases, {
+    ...lease,
+    spec: { ...lease.spec, holderIdentity: "x" },
+  });
+  await site.grant(true);
+  await site.addJob("waits", { lock: { mutexes: ["free"] } });
+  await using _replica = await site.start();
+  const key = { namespace, name: "waits" };
+  const job = await until(
+    "it waits",
+    () => admin().get(resources.lockedCronJobs, key),
+    (now) => conditionOf(now, "MutexesAvailable")?.status === "False",
+  );
+  expect(conditionOf(job, "Ready")).toMatchObject({
+    status: "False",
+    reason: "MutexHolderUnknown",
+    message: expect.stringContaining(`remove spec.holder from Mutex ${namespace}/free`),
+  });
+  expect(await site.jobOf("waits")).toBeUndefined();
+
+  await site.kubectl("patch", "mutex", "free", "--type=merge", '--patch={"spec":{"holder":null}}');
+  await until("it starts", () => site.jobOf("waits"));
 });
 
 test("with the roles of d0ec88d a replica works, and keeps the text of a Ledger that it cannot read", async () => {
@@ -186,4 +248,21 @@ test("release-finalizers frees Leases, and needs no --operator-namespace", async
     undefined,
     undefined,
   ]);
+});
+
+test("in a shared namespace, release-finalizers frees only the mutexes that runs of its namespaces hold", async () => {
+  const { namespace, kubeconfig, leases, kubectl } = await oldCluster(["in-doubt", "db"]);
+  const db = leases.find(({ metadata }) => metadata.name === "lockedcron.mutex.db")!;
+  const holderIn = (its: string) => db.spec!.holderIdentity!.replace(namespace, its);
+  const ours = `${namespace}-system`;
+  await admin().update(resources.leases, { ...db, spec: { holderIdentity: holderIn(ours) } });
+  for (const [name, its] of Object.entries({ ours, theirs: "other" })) {
+    const metadata = { namespace, name, finalizers: ["lockedcron.io/launch"] };
+    await admin().create(resources.mutexes, { metadata, spec: { holder: holderIn(its) } } as never);
+  }
+  const flags = [`--namespace=${ours}`, `--shared-mutex-namespaces=${namespace}`, "--force"];
+  const command = ["release-finalizers", ...flags, `--kubeconfig=${kubeconfig}`];
+  expect(await call(command, "", Date.now)).toMatchObject({ code: 0 });
+  const held = "--output=jsonpath={.items[?(@.metadata.finalizers)].metadata.name}";
+  expect(await kubectl("get", "mutexes,leases", held)).toBe("theirs lockedcron-in-doubt");
 });

@@ -8,7 +8,7 @@ import { workload } from "../e2e/site.ts";
 import { until } from "../until.ts";
 
 const NEVER = "0 0 29 2 *";
-const PERIODS = { each: 10, queue: 20, later: 20 };
+const PERIODS = { each: 10, strict: 10, queue: 20, later: 20 };
 /** A Job that is gone cannot keep a second one of its name out. */
 const NO_HISTORY = { successfulJobsHistoryLimit: 0, failedJobsHistoryLimit: 0 };
 const ALL_RUN = { concurrencyPolicy: "Allow", catchUp: { policy: "All" }, ...NO_HISTORY };
@@ -60,6 +60,7 @@ export async function openScene(client: KubeClient, namespace: string) {
     until(`${name} goes on`, () => jobs(name).some(({ tick }) => tick > time));
 
   await create("each", every(PERIODS.each), ALL_RUN);
+  await create("strict", every(PERIODS.strict), { ...ALL_RUN, lock: { onQuorumLoss: "Wait" } });
   await create("queue", every(PERIODS.queue), { concurrencyPolicy: "Queue" }, true);
   await create("holder", NEVER, mutex("db"), true);
   await create("waiter", NEVER, mutex("db"));
@@ -118,7 +119,9 @@ export async function openScene(client: KubeClient, namespace: string) {
       const exclusive = [["holder", "waiter"], ["often", "rare"], ["queue"]];
       const sequences = [
         ...exclusive.map((group) => jobs(...group)),
-        ...["each", "later"].map((name) => jobs(name).toSorted((a, b) => a.tick - b.tick)),
+        ...["each", "strict", "later"].map((name) =>
+          jobs(name).toSorted((a, b) => a.tick - b.tick),
+        ),
       ];
       return [
         ...stream.gaps().map(() => "the watch has missed Jobs"),

@@ -69,7 +69,7 @@ export async function restore(client: KubeClient, names?: string[], { withStatus
 }
 
 /** The membership Leases of the replicas that the ledgers name, as the old release writes them. */
-export async function addOldReplicas(client: KubeClient, namespace: string) {
+export async function addOldReplicas(client: KubeClient, namespace: string, more = {}) {
   const processes = TEXT.matchAll(/\\"by\\":\\"(([^\\]+)\/[^\\]+)/g);
   for (const [replica, process] of new Map([...processes].map((found) => [found[2]!, found[1]!]))) {
     const metadata = {
@@ -78,6 +78,7 @@ export async function addOldReplicas(client: KubeClient, namespace: string) {
       labels: { "lockedcron.io/component": "replica" },
       annotations: { "lockedcron.io/process": process },
     };
-    await client.create(resources.leases, { metadata, spec: { holderIdentity: replica } } as never);
+    const spec = { holderIdentity: replica, ...more };
+    await client.create(resources.leases, { metadata, spec } as never);
   }
 }

@@ -32,7 +32,7 @@ roleRef:
 subjects:
   - {{ toJson $subject }}
 {{- if .Values.watchNamespaces }}
-{{- range .Values.watchNamespaces }}
+{{- range concat .Values.watchNamespaces (.Values.lock.sharedMutexNamespaces | default list) | uniq }}
 {{- $here := merge (dict "namespace" . "name" (printf "%s-jobs" $name)) $o }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -40,7 +40,14 @@ kind: Role
 metadata:
   {{- include "lockedcron.metadata" $here | nindent 2 }}
 rules:
+  {{- if has . $.Values.watchNamespaces }}
   {{- include "lockedcron.uninstallRules" $ | nindent 2 }}
+  {{- else }}
+  - apiGroups: [lockedcron.io]
+    resources: [mutexes]
+    verbs: [list, update]
+  {{- include "lockedcron.uninstallLeaseRules" $ | nindent 2 }}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -115,6 +122,9 @@ spec:
             - --wait-seconds={{ add (int .Values.terminationGracePeriodSeconds) 30 }}
             {{- with .Values.watchNamespaces }}
             - --namespace={{ join "," . }}
+            {{- with $.Values.lock.sharedMutexNamespaces }}
+            - --shared-mutex-namespaces={{ join "," . }}
+            {{- end }}
             {{- end }}
           resources:
             requests:
@@ -134,7 +144,10 @@ spec:
 - apiGroups: [lockedcron.io]
   resources: [ledgers, mutexes]
   verbs: [list, update]
-{{- if ne (toString .Values.rbac.leaseMigration) "false" }}
+{{ include "lockedcron.uninstallLeaseRules" . }}
+{{- end -}}
+{{- define "lockedcron.uninstallLeaseRules" -}}
+{{- if ne (toString .Values.rbac.leaseMigration) "false" -}}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [list, update]

@@ -106,6 +106,12 @@ const releaseFinalizers: Row = {
       suggest: "namespace",
     },
     {
+      name: "shared-mutex-namespaces",
+      value: "NAME,...",
+      help: "With --namespace: also release the mutexes that its runs hold in these namespaces.",
+      suggest: "namespace",
+    },
+    {
       name: "operator-namespace",
       value: "NAME",
       help: "Namespace of the operator. Expired Leases of its replicas are deleted there.",

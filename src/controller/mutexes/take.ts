@@ -10,7 +10,13 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { grant, keepWaiting } from "../../domain/ledger-locks.ts";
 import { findRun, type Run } from "../../domain/ledger.ts";
-import { holderOf, holderText, leaseMsOf, type Waiting } from "../../domain/lock-terms.ts";
+import {
+  holderOf,
+  holderText,
+  leaseMsOf,
+  parseHolder,
+  type Waiting,
+} from "../../domain/lock-terms.ts";
 import {
   againIn,
   decideAgain,
@@ -74,10 +80,7 @@ async function busyInCluster(c: Context, s: Launchable, run: Run): Promise<Busy 
     const free = cached !== undefined && (cached.holder ?? own) === own;
     const record = free ? cached : await records.read(mutex);
     if (record?.holder === undefined || record.holder === own) continue;
-    if (!(await c.mutexes.isOver(record.holder))) {
-      const message = `mutex ${mutex} is held by ${holderText(record.holder)}`;
-      return { mutex, reason: Reason.MutexBusy, message };
-    }
+    if (!(await c.mutexes.isOver(record.holder))) return heldBy(mutex, record.holder);
     // The run is over, but the replica that ended it died before it freed the mutex.
     try {
       await c.mutexes.free(record);
@@ -87,6 +90,13 @@ async function busyInCluster(c: Context, s: Launchable, run: Run): Promise<Busy 
     }
   }
   return undefined;
+}
+
+function heldBy(mutex: string, holder: string): Busy {
+  const message = `mutex ${mutex} is held by ${holderText(holder)}`;
+  if (parseHolder(holder) !== undefined) return { mutex, reason: Reason.MutexBusy, message };
+  const wayOut = `That is no run. If nothing uses the mutex, remove spec.holder from Mutex ${mutex}`;
+  return { mutex, reason: Reason.MutexHolderUnknown, message: `${message}. ${wayOut}` };
 }
 
 /** All or none. In Redis the mutexes also exclude other programs that use them, such as scripts and other clusters. */
