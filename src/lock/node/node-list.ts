@@ -66,14 +66,13 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
   let wasInDoubt = false;
 
   const listOf = (node: string) => seats.get(node)?.list ?? "";
+  const showsNoSeat = (): boolean => [...all].every((node) => listOf(node) === "");
   /** One of our nodes that serves an unknown list. */
   const foreign = () =>
     nodes.find((node) => !["", list, previous?.list].includes(listOf(node))) ?? marked();
   /** A marker counts only before the first seat. Users of seats may have changed the list since, and left it behind. */
   const marked = (): string | undefined =>
-    [...all].every((node) => listOf(node) === "")
-      ? nodes.find((node) => seats.get(node)?.otherMarker)
-      : undefined;
+    showsNoSeat() ? nodes.find((node) => seats.get(node)?.otherMarker) : undefined;
   /** A list that cannot vote must not replace another one. */
   const isReached = () => nodes.filter((node) => seats.get(node)).length >= quorumOf(nodes.length);
   const isComplete = () => seats.size === all.size;
@@ -95,14 +94,16 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
   }
 
   const mayHideSeat = (): boolean =>
-    [...all].every((node) => listOf(node) === "") &&
+    showsNoSeat() &&
     [...seats.values()].some((seat) => seat === undefined || seat.failure !== undefined);
 
   return {
     saw(node, seat) {
       if (seat !== undefined || !seats.has(node)) seats.set(node, seat);
-      if (fresh === undefined) wasInDoubt = mayHideSeat();
-      fresh ??= findFresh();
+      if (fresh === undefined) {
+        fresh = findFresh();
+        wasInDoubt = fresh !== undefined && mayHideSeat();
+      }
       // It may restart before the next look.
       if (seat === undefined || seat.failure !== undefined) fresh?.delete(node);
     },
@@ -113,7 +114,7 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
     },
     isComplete,
     isNew: (node) => fresh?.has(node) === true && listOf(node) === "",
-    isInDoubt: (node) => wasInDoubt && isComplete() && isReached() && listOf(node) === "",
+    isInDoubt: (node) => wasInDoubt && listOf(node) === "",
     trouble(node) {
       const other = foreign();
       const seat = seats.get(node);
