@@ -21,7 +21,7 @@ import type {
   LockedCronJob,
   StoredRecord,
 } from "../api/types.ts";
-import type { Clock } from "../clock.ts";
+import type { Clock, Timers } from "../clock.ts";
 import {
   createReflector,
   type KubeClient,
@@ -47,6 +47,8 @@ export interface Listener<T> {
 export interface CachesOptions {
   client: KubeClient;
   clock: Clock;
+  timers: Timers;
+  random: () => number;
   /** Empty: all namespaces. */
   watchNamespaces: readonly string[];
   /** Namespaces whose mutexes may be used from any other: these are watched, too. */
@@ -233,6 +235,8 @@ function watch<T extends KubeObject>(
     client: o.client,
     type,
     clock: o.clock,
+    timers: o.timers,
+    random: o.random,
     onHealth: (health) => o.onHealth({ ...health, watch: id }),
     changed: listener.observe,
     deleted: listener.observeDeleted,

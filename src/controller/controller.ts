@@ -52,7 +52,7 @@ export function createController(o: ControllerOptions): Controller {
 
   return {
     async start(signal) {
-      stopPulse = startPulse(sweeper.beat);
+      stopPulse = (o.startPulse ?? startPulse)(sweeper.beat);
       caches.start();
       await Promise.all([members.start(), caches.synced(signal).then(calendars.settled)]);
       signal.throwIfAborted();

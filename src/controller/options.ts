@@ -19,6 +19,8 @@ export interface ControllerOptions {
   observe: Observer;
   clock: Clock;
   timers: Timers;
+  /** Calls `beat` once a second, until it is stopped. Default: node-cron, on the clock of this machine. */
+  startPulse?(beat: () => void): () => Promise<void>;
   random: () => number;
   /** How far our clock is off, as far as that is proven, ms; see SkewMeter. */
   clockSkewMs(): number;

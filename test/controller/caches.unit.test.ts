@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createCaches, type Listener } from "../../src/controller/caches.ts";
 import { createJobStore } from "../../src/controller/runs/jobs.ts";
-import { systemClock } from "../../src/clock.ts";
+import { systemClock, systemTimers } from "../../src/clock.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import type { KubeObject } from "../../src/kube/resources.ts";
 import type { WatchRequest } from "../../src/kube/verbs.ts";
@@ -25,6 +25,8 @@ it("a Job that this process created, and that was deleted while no watch was ope
   await using caches = createCaches({
     client,
     clock: systemClock,
+    timers: systemTimers,
+    random: Math.random,
     watchNamespaces: [],
     sharedMutexNamespaces: [],
     namespace: "lockedcron-system",
