@@ -49,6 +49,10 @@ export const TRIGGER_ANNOTATION = `${GROUP}/trigger`;
 export const TRIGGER_POLICY_ANNOTATION = `${GROUP}/trigger-policy`;
 /** On a LockedCronJob, set by people: run a past range again, once for each id. JSON. */
 export const BACKFILL_ANNOTATION = `${GROUP}/backfill`;
+/** On a LockedCronJob, set by people: end the runs with these Jobs, also before their Job exists. Names, separated by commas. */
+export const STOP_ANNOTATION = `${GROUP}/stop`;
+/** On a Job that only holds the name of a run that was given up: why it was given up. Such a Job never has a pod. */
+export const PLACEHOLDER_ANNOTATION = `${GROUP}/placeholder`;
 /** On a LockedCronJob, set by people: go on after failures (spec.pauseAfterFailures), once for each value. */
 export const RESUME_ANNOTATION = `${GROUP}/resume`;
 /** On a LockedCronJob and on the pause Lease, set by people: why no run starts. */

@@ -24,6 +24,10 @@ export const TROUBLE: Rows = {
     "Read the message. The operator tries again.",
   ],
   FailedDelete: ["An old Job could not be deleted.", "Read the message. The operator tries again."],
+  FinalizerStuck: [
+    "The API server refuses to remove the finalizer of the operator from a Job. Runs go on, but this Job cannot be deleted.",
+    "Correct what the message names. Often it is a webhook that changes Jobs on each update.",
+  ],
   ForeignJob: [
     "Another Job already has the name that this run needs.",
     "If a CronJob created it, suspend the CronJob and keep the Job: it does the work of this run. Otherwise, delete the Job.",
@@ -72,6 +76,10 @@ export const TROUBLE: Rows = {
     "The schedule is valid, but no run comes in the next five years.",
     "Check the date. `0 0 31 2 *` is 31 February.",
   ],
+  NeverStarted: [
+    "Its pods did not start within `pendingTimeoutSeconds`. The run has failed.",
+    "Correct what the message names. Then run `lockedcron retry NAME`.",
+  ],
   NoFleet: [
     "`spec.fleet` is set, but this cluster is in no fleet. No run starts.",
     "Ask your administrator to set `fleet.cluster` in the chart, or remove `spec.fleet`.",
@@ -80,9 +88,21 @@ export const TROUBLE: Rows = {
     "As many runs in a row have failed as `pauseAfterFailures` says. No scheduled run starts.",
     "Fix the cause, then run `lockedcron resume NAME`.",
   ],
+  PodsPending: [
+    "A run has its Job, but its pods do not start. It keeps its locks, so later runs may wait.",
+    "Correct what the message names. If that needs a new template, run `lockedcron stop NAME` and `lockedcron retry NAME`.",
+  ],
   QuorumLost: [
     "Most Redis nodes do not answer.",
     "See [On call](../on-call.md#lockedcronredismajoritylost).",
+  ],
+  ReconcileFailed: [
+    "For 30 seconds or more, the operator has failed at a step that later runs need.",
+    "Correct what the message names. The operator tries again.",
+  ],
+  RunOverdue: [
+    "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more.",
+    "The message has the last error. If it has none, read the log of the operator.",
   ],
   RunsAffected: [
     "At a clock change in the next year, some times do not run, or run twice.",
@@ -149,7 +169,7 @@ export const LATE: Rows = {
     "More runs waited than `queueLimit` allows. The oldest do not start.",
     "Run less often, or raise `queueLimit`.",
   ],
-  ScheduleChanged: ["The schedule was edited. Earlier times do not run.", "Nothing."],
+  ScheduleChanged: ["The schedule was edited, and does not have this time any more.", "Nothing."],
   Superseded: [
     "Several runs were late. Only the latest starts.",
     "To start each of them, set `catchUp.policy: All`.",
@@ -193,6 +213,7 @@ export const WELL: Rows = {
   RunsUnaffected: ["No clock change skips or repeats a run in the next year."],
   ScheduleParsed: ["The schedule is valid."],
   StandBy: ["Another replica does it."],
+  StopRequested: ["A person stopped the run."],
   SuccessfulDelete: ["An old Job was deleted, as the history limits say."],
   "TakeOver TakenOver": ["Another replica did not create the Job in time. This replica does it."],
   TemplateTaken: ["The API server accepts the Job."],

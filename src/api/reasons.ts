@@ -35,6 +35,9 @@ export const EventReason = {
   MigrationFailed: "MigrationFailed",
   LedgerBlocked: "LedgerBlocked",
   HeartbeatFailed: "HeartbeatFailed",
+  FinalizerStuck: "FinalizerStuck",
+  PodsPending: "PodsPending",
+  NeverStarted: "NeverStarted",
   NoFleet: "NoFleet",
   ClusterSilent: "ClusterSilent",
 } as const;
@@ -71,6 +74,9 @@ export const Reason = {
   Replaced: "Replaced",
   AtMostExceeded: "AtMostExceeded",
   AtLeastKept: "AtLeastKept",
+  StopRequested: "StopRequested",
+  PodsPending: "PodsPending",
+  NeverStarted: "NeverStarted",
 
   // Why no run started.
   ClockSkew: "ClockSkew",
@@ -88,6 +94,8 @@ export const Reason = {
   CreateRefused: "CreateRefused",
   ForeignJob: "ForeignJob",
   InvalidAnnotation: "InvalidAnnotation",
+  RunOverdue: "RunOverdue",
+  ReconcileFailed: "ReconcileFailed",
 
   // Mutexes: why a run waits, or was missed.
   MutexBusy: "MutexBusy",

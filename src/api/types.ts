@@ -118,6 +118,8 @@ export interface LockedCronJobSpec extends ScheduleSpec {
   heartbeat?: boolean;
   /** After so many failed runs in a row, no scheduled run starts. */
   pauseAfterFailures?: number;
+  /** A run fails if none of its pods has started after so long. */
+  pendingTimeoutSeconds?: number;
   /** What a trigger may change: these variables, and the arguments. */
   manualRuns?: { env?: string[]; args?: boolean };
   successfulJobsHistoryLimit?: number;

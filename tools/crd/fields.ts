@@ -46,6 +46,15 @@ export function specFields(document: OpenApiDocument): Fields {
       minimum: 1,
       absent: "no limit",
     },
+    pendingTimeoutSeconds: {
+      description:
+        "A run fails and frees its locks if its containers have not started so many seconds after its Job. The cause may be a " +
+        "wrong image, a missing Secret, or no node. An init container that is running gets its time. It also applies to a run that is active.",
+      type: "integer",
+      format: "int32",
+      minimum: 1,
+      absent: "no limit",
+    },
     manualRuns: manualRunsField(),
     suspendUntil: {
       description:

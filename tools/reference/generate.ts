@@ -26,7 +26,7 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
         "schedule schedules timeZone dstPolicy excludes notBefore notAfter jitterSeconds hashSeed",
       "What it runs": "jobTemplate manualRuns",
       "Overlap and late runs":
-        "concurrencyPolicy queueLimit startingDeadlineSeconds catchUp suspend suspendUntil pauseAfterFailures onResume onScheduleChange",
+        "concurrencyPolicy queueLimit startingDeadlineSeconds catchUp suspend suspendUntil pauseAfterFailures pendingTimeoutSeconds onResume onScheduleChange",
       Locks: "lock",
       "Several clusters": "fleet",
       Monitoring: "heartbeat",

@@ -160,6 +160,7 @@ const ONLY_HERE: [field: keyof LockedCronJobSpec, harmless: unknown, why: string
   ["onScheduleChange", "CatchUp", "a CronJob may start a run for a past time of the new schedule"],
   ["heartbeat", false, "a CronJob sends no heartbeats. Let the job itself send them"],
   ["pauseAfterFailures", undefined, "a CronJob goes on, however many runs fail"],
+  ["pendingTimeoutSeconds", undefined, "a CronJob waits for ever for pods that do not start"],
   ["manualRuns", undefined, "kubectl create job --from uses the template as it is"],
   ["lock", undefined, "a CronJob has no locks. Runs can overlap after a restart of its controller"],
 ];
