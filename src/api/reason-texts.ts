@@ -7,6 +7,10 @@ type Rows = Readonly<Record<string, Row>>;
 
 /** Something needs the help of a person. */
 export const TROUBLE: Rows = {
+  CalendarOutdated: [
+    "A calendar in `excludes` was edited, and the operator could not read it to its end. The dates from before the edit still count.",
+    "The operator tries again. If a run must not start on a new date, suspend the LockedCronJob.",
+  ],
   CalendarUnavailable: [
     "A calendar in `excludes` does not exist, or cannot be read. No run starts.",
     "Ask your administrator for the [calendar](../schedules.md#not-on-holidays). The message says what is wrong.",

@@ -19,6 +19,7 @@ export const EventReason = {
   UnknownTimeZone: "UnknownTimeZone",
 
   CalendarUnavailable: "CalendarUnavailable",
+  CalendarOutdated: "CalendarOutdated",
   ForeignJob: "ForeignJob",
   TemplateRejected: "TemplateRejected",
   InvalidAnnotation: "InvalidAnnotation",

@@ -3,40 +3,55 @@ import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { CalendarResult } from "../domain/schedule/index.ts";
 import { messageOf } from "../domain/text.ts";
-import { isIcs, readCalendar, type CalendarFiles } from "./read.ts";
+import { needsThread, readCalendar, type CalendarFiles } from "./read.ts";
 
 /** A calendar of ten years takes milliseconds. */
-const LIMIT_SECONDS = 10;
+export const LIMIT_SECONDS = 10;
 const MEMORY_MB = 64;
 
 /** The bundle has it under the same name, as JavaScript. */
 const WORKER = new URL(`./calendar-worker${extname(import.meta.url)}`, import.meta.url);
 
+/** `unfinished`: the thread gave no answer. That says nothing about the files, so another read may succeed. */
+export type ReadResult = CalendarResult | { ok: false; message: string; unfinished: true };
+
 /**
  * Reads iCalendar files in another thread, which has little time and memory. Never rejects.
  *
  * @param now in ms
+ * @param signal ends the thread
  */
 export async function readApart(
   files: CalendarFiles,
   now: number,
   limitSeconds = LIMIT_SECONDS,
-): Promise<CalendarResult> {
-  if (!Object.keys(files).some(isIcs)) return readCalendar(files, now);
-  let result: CalendarResult = { ok: false, message: "the thread that reads it has ended" };
-  const fail = (message: string): void => void (result = { ok: false, message });
-  const worker = new Worker(WORKER, {
-    workerData: { files, now },
-    resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
-  });
+  signal?: AbortSignal,
+): Promise<ReadResult> {
+  if (!needsThread(files)) return readCalendar(files, now);
+  let worker: Worker;
+  try {
+    worker = new Worker(WORKER, {
+      workerData: { files, now },
+      resourceLimits: { maxOldGenerationSizeMb: MEMORY_MB },
+    });
+  } catch (error) {
+    return unfinished(`the thread that reads it cannot start: ${messageOf(error)}`);
+  }
+  let answer: CalendarResult | undefined;
+  let trouble = "the thread that reads it has ended";
   const ended = new Promise((resolve) => worker.once("exit", resolve));
-  worker.once("message", (answer: CalendarResult) => void (result = answer));
-  worker.once("error", (error) => fail(messageOf(error)));
+  const end = (): void => void worker.terminate();
+  worker.once("message", (result: CalendarResult) => void (answer = result));
+  worker.once("error", (error) => void (trouble = messageOf(error)));
   const timer = setTimeout(() => {
-    fail(`it takes longer than ${limitSeconds} seconds to read`);
-    void worker.terminate();
+    trouble = `it takes longer than ${limitSeconds} seconds to read`;
+    end();
   }, limitSeconds * 1000);
+  signal?.addEventListener("abort", end);
   await ended;
   clearTimeout(timer);
-  return result;
+  signal?.removeEventListener("abort", end);
+  return answer ?? unfinished(trouble);
 }
+
+const unfinished = (message: string): ReadResult => ({ ok: false, message, unfinished: true });

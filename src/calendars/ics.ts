@@ -3,7 +3,7 @@ import { expandRecurringEvent, sync, type EventInstance } from "node-ical";
 import { excludedTimes, type ExcludedTimes, type Period } from "../domain/schedule/index.ts";
 
 const YEAR = 366 * 86_400_000;
-/** Events count for so long. The operator reads calendars again whenever it starts. */
+/** Events count for so long. The operator reads a calendar again after a week. */
 const YEARS_BACK = 2;
 const YEARS_AHEAD = 10;
 const MAX_TIMES = 10_000;

@@ -14,6 +14,9 @@ export type CalendarFiles = Readonly<Record<string, string>>;
 
 export const isIcs = (name: string): boolean => name.toLowerCase().endsWith(".ics");
 
+/** Plain dates are read in no time. */
+export const needsThread = (files: CalendarFiles): boolean => Object.keys(files).some(isIcs);
+
 /**
  * Messages name the file and the line, and quote nothing. Each user of the calendar can read them.
  *

@@ -63,6 +63,7 @@ export function createController(o: ControllerOptions): Controller {
     },
     async stop(graceMs) {
       phase = "stopping";
+      calendars.close();
       await stopPulse();
       const until = o.clock.monotonic() + graceMs;
       const unfinished = await endLaunches(o, known, scheduler, until);

@@ -4,6 +4,7 @@ import type { Lease } from "../api/types.ts";
 import { withClaims, type Ledger, type Run } from "../domain/ledger.ts";
 import { pauseOf, type Suspension } from "../domain/suspension.ts";
 import { createCaches, type Caches } from "./caches.ts";
+import { calendarUsers } from "./calendar-users.ts";
 import { createCalendars, type Calendars } from "./calendars.ts";
 import { correctedClock } from "./corrected-clock.ts";
 import type { MutexBook } from "./context.ts";
@@ -73,16 +74,8 @@ export function createKnowledge(
   const mutexes = createMutexBook({ ...o, records, ledgers, jobs });
   const mutexSweep = createMutexSweep({ ...o, records, mutexes, members });
   let pauseLease: Lease | undefined;
-  const calendars = createCalendars({
-    ...o,
-    onChange(name) {
-      for (const key of caches.owners.keys()) {
-        const { excludes } = caches.owners.cached(key)?.spec ?? {};
-        if (excludes?.some(({ calendar }) => calendar === name)) on.changed(key);
-      }
-    },
-  });
-  const caches = createCaches({
+  const calendars = createCalendars({ ...o, ...calendarUsers(o, () => caches, on) });
+  const caches: Caches = createCaches({
     ...o,
     ownerChanged: on.ownerChanged,
     jobs,

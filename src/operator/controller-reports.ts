@@ -61,6 +61,8 @@ export function createHooks(
     statusFailed: createReportTrouble("status not written", log),
     historyFailed: createReportTrouble("history not written", log),
     logFailed: (key, error) => logTrouble(key, error, "the history keeps this run without its log"),
+    calendarFailed: (calendar, reason, next) =>
+      log.warn("calendar not read", { event: "CalendarTrouble", calendar, reason, next }),
   };
 }
 

@@ -227,6 +227,21 @@ describe("apart", () => {
     const rule = `FREQ=YEARLY;BYMONTH=${upTo(12)};BYMONTHDAY=${upTo(31)};BYHOUR=${upTo(23)};BYMINUTE=${upTo(59)}`;
     const dense = ics([["DTSTART:20270101T000000Z", "DURATION:PT1S", `RRULE:${rule}`]]);
     const read = await readApart({ "a.ics": dense }, NOW, 1);
-    expect(read).toEqual({ ok: false, message: "it takes longer than 1 seconds to read" });
+    const message = "it takes longer than 1 seconds to read";
+    expect(read).toEqual({ ok: false, message, unfinished: true });
+  });
+
+  it("ends its thread when it is told to", async () => {
+    const stop = new AbortController();
+    const read = readApart({ "a.ics": ics([["DTSTART:20270101T000000Z"]]) }, NOW, 600, stop.signal);
+    stop.abort();
+    expect(await read).toMatchObject({ ok: false, unfinished: true });
+  });
+
+  it("does not reject when its thread cannot start", async () => {
+    // A function cannot be sent to a thread.
+    const read = await readApart({ "a.ics": (() => "") as never }, NOW);
+    const message = expect.stringContaining("the thread that reads it cannot start");
+    expect(read).toEqual({ ok: false, message, unfinished: true });
   });
 });
