@@ -113,6 +113,7 @@ export function createOperator(o: OperatorOptions): Operator {
     health.set("caches-synced", { ok: true });
     troubles.checked("api-server", "crd", "rbac");
     health.watch("pulse", "livez", () => pulseOf(running));
+    health.watch("progress", "livez", () => progressOf(running));
     const fields = { event: "Started", tzdata: tzdataVersion, ...running.stats() };
     log.info("the replica has started", fields);
   }
@@ -120,6 +121,7 @@ export function createOperator(o: OperatorOptions): Operator {
   async function stop(): Promise<void> {
     health.set("shutdown", { ok: false, reason: "shutting down" });
     health.remove("pulse");
+    health.remove("progress");
     log.info("shutting down", { event: "Stopping", next: "finishing what is in flight" });
     clearInterval(gauges);
     const left = await controller?.stop(config.shutdownGraceSeconds * 1000);
@@ -137,6 +139,11 @@ export function createOperator(o: OperatorOptions): Operator {
 function pulseOf(controller: Controller) {
   const lateMs = systemClock.now() - controller.stats().pulseAt;
   return { ok: lateMs < PULSE_DEAD_MS, reason: `last pulse ${Math.round(lateMs)} ms ago` };
+}
+
+function progressOf(controller: Controller) {
+  const reason = controller.standstill();
+  return reason === undefined ? { ok: true } : { ok: false, reason };
 }
 
 function withoutSecrets(config: Config) {

@@ -355,6 +355,7 @@ rules:
     verbs:
       - create
       - patch
+      - list
   - apiGroups:
       - coordination.k8s.io
     resources:

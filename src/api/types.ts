@@ -191,12 +191,14 @@ export interface JobCondition {
 }
 
 export interface Job extends KubeObject {
-  spec?: unknown;
+  spec?: { ttlSecondsAfterFinished?: number; [field: string]: unknown };
   status?: {
     conditions?: JobCondition[];
     startTime?: string;
     completionTime?: string;
     active?: number;
+    ready?: number;
+    succeeded?: number;
     failed?: number;
   };
 }
@@ -220,7 +222,7 @@ export interface ContainerStatus {
 }
 
 export interface Pod extends KubeObject {
-  spec?: { nodeName?: string };
+  spec?: { nodeName?: string; initContainers?: { name: string; restartPolicy?: string }[] };
   status?: {
     phase?: string;
     conditions?: { type: string; status: string; reason?: string; message?: string }[];

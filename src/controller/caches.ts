@@ -35,6 +35,7 @@ import {
 import { resources } from "../kube/kinds.ts";
 import type { Owners } from "./interfaces.ts";
 import { keptOfJob, keptOfLedger, keptOfLockedCronJob, keptOfPod } from "./kept.ts";
+import { createLivePods } from "./runs/live-pods.ts";
 
 const STALE_MS = 5_000;
 
@@ -89,13 +90,17 @@ export interface Caches extends AsyncDisposable {
   knows(key: Key): boolean;
   /** A watch of the key's namespace has been broken for longer than it takes to open it again. */
   isStale(key: Key): boolean;
+  /** A pod of this LockedCronJob has not ended, as far as the watch has told. */
+  hasPods(key: Key): boolean;
+  /** For how long the quietest watch has had neither news nor an error, ms. */
+  silentMs(): number;
 }
 
 export function createCaches(o: CachesOptions): Caches {
   const everywhere = o.watchNamespaces.length === 0;
-  const areas = everywhere
-    ? [createArea(o, undefined)]
-    : [...new Set(o.watchNamespaces)].map((namespace) => createArea(o, namespace));
+  const pods = createLivePods(o.podGone);
+  const namespaces = everywhere ? [undefined] : [...new Set(o.watchNamespaces)];
+  const areas = namespaces.map((namespace) => createArea(o, namespace, pods));
   const areaOf = (key: Key): Area | undefined =>
     areas.find(({ namespace }) => namespace === undefined || namespace === splitKey(key).namespace);
   const shared = o.sharedMutexNamespaces
@@ -143,6 +148,11 @@ export function createCaches(o: CachesOptions): Caches {
         const { watching, lastContact } = reflector.health();
         return !watching && o.clock.monotonic() - lastContact > STALE_MS;
       }) === true,
+    hasPods: pods.has,
+    silentMs() {
+      const healthy = all.map((one) => one.health()).filter(({ lastError }) => !lastError);
+      return Math.max(0, ...healthy.map(({ lastContact }) => o.clock.monotonic() - lastContact));
+    },
     async [Symbol.asyncDispose]() {
       await Promise.all(all.map((reflector) => reflector[Symbol.asyncDispose]()));
     },
@@ -152,7 +162,7 @@ export function createCaches(o: CachesOptions): Caches {
 type Area = ReturnType<typeof createArea>;
 
 /** All watches of a namespace with LockedCronJobs, or of the whole cluster. */
-function createArea(o: CachesOptions, namespace: string | undefined) {
+function createArea(o: CachesOptions, namespace: string | undefined, pods: Listener<KubeObject>) {
   const observe = ({ metadata }: LockedCronJob): void =>
     o.ownerChanged(keyOf(metadata.namespace, metadata.name));
   const listener = { observe, observeDeleted: observe };
@@ -161,7 +171,7 @@ function createArea(o: CachesOptions, namespace: string | undefined) {
       namespace,
       transform: keptOfLockedCronJob,
     }),
-    ...watchRuns(on, namespace),
+    ...watchRuns(on, namespace, pods),
   ]);
   return { ...group, namespace, owners: group.reflectors[0] };
 }
@@ -202,7 +212,7 @@ type Watched = Pick<
 >;
 
 /** What belongs to runs: Jobs, live pods, ledgers and mutexes. */
-function watchRuns(o: CachesOptions, namespace: string | undefined) {
+function watchRuns(o: CachesOptions, namespace: string | undefined, pods: Listener<KubeObject>) {
   return [
     watch(o, resources.jobs, o.jobs, {
       namespace,
@@ -213,7 +223,7 @@ function watchRuns(o: CachesOptions, namespace: string | undefined) {
     watch(o, resources.ledgers, o.ledgers, { namespace, kept: keptOfLedger }),
     watch(o, resources.mutexes, o.mutexes, { namespace }),
     // The server sends only the metadata of live pods. So the end of a pod looks like its deletion.
-    watch(o, resources.pods, podListener(o), {
+    watch(o, resources.pods, pods, {
       namespace,
       labelSelector: NAME_LABEL,
       fieldSelector: LIVE_PODS,
@@ -262,16 +272,6 @@ function ownersIn(client: KubeClient, reflectors: readonly Reflector<LockedCronJ
     size: (): number => reflectors.reduce((sum, { store }) => sum + store.size, 0),
     *keys(): Iterable<Key> {
       for (const { store } of reflectors) yield* store.keys();
-    },
-  };
-}
-
-function podListener({ podGone }: CachesOptions): Listener<KubeObject> {
-  return {
-    observe: () => undefined,
-    observeDeleted({ metadata }) {
-      const name = metadata.labels?.[NAME_LABEL];
-      if (name !== undefined) podGone(keyOf(metadata.namespace, name));
     },
   };
 }

@@ -93,8 +93,6 @@ export interface Candidate {
   runId: string;
   jobName: string;
   lockKey: string;
-  /** What the lock has to contain, when the run was claimed ahead of its time. */
-  lockValue?: string | undefined;
 }
 
 export interface Election extends LockAttempt {
@@ -105,10 +103,8 @@ export interface Election extends LockAttempt {
 }
 
 export interface Elections {
-  /** Takes the lock of a run that is claimed before its time. `elect` then finds it ready. */
-  prepare(candidate: Candidate, leaseMs: number): Promise<void>;
   elect(candidate: Candidate): Promise<Election>;
-  /** Releases the locks that are held ahead. */
+  /** Releases the locks that were taken early. */
   close(): void;
 }
 
@@ -150,7 +146,10 @@ export interface HistoryBook {
 
 /** How a step ended: decide again on what is there now, or look again later. */
 export type StepResult =
-  | { next: "decide"; outcome: string }
+  /** `error`: the answer to a write was lost. */
+  | { next: "decide"; outcome: string; error?: unknown }
+  /** Only this step on a Job waits, for `ms` or for a back-off after `error`. All other steps go on. */
+  | { next: "pause"; outcome: string; ms?: number; error?: unknown }
   | { next: "again"; at: number; outcome: string }
   /** The Job exists. The rest of the launch can wait, so other scheduled times go first. */
   | { next: "followUp"; outcome: string }

@@ -5,7 +5,8 @@ import { jobFacts } from "./job-facts.ts";
 import { createKnowledge, withAttemptsOf, type Knowledge } from "./knowledge.ts";
 import { lockLost } from "./locks/lost.ts";
 import { createWatchdog } from "./locks/watchdog.ts";
-import type { Controller, ControllerOptions } from "./options.ts";
+import type { Controller, ControllerOptions, ControllerStats } from "./options.ts";
+import { watchProgress } from "./progress.ts";
 import { PRIORITY, startPulse } from "./queue/sweeper.ts";
 import { createScheduleCache } from "./schedule-cache.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
@@ -48,11 +49,15 @@ export function createController(o: ControllerOptions): Controller {
   const status = createStatusReports(o, context, {
     schedules,
     busy: scheduler.busy,
+    setbacks: scheduler.setbacks,
+    hasPods: caches.hasPods,
   });
+  const progress = watchProgress(o.clock, members, caches, queue);
+  const beat = (): void => [sweeper, status, progress].forEach((part) => part.beat());
 
   return {
     async start(signal) {
-      stopPulse = (o.startPulse ?? startPulse)(sweeper.beat);
+      stopPulse = (o.startPulse ?? startPulse)(beat);
       caches.start();
       await Promise.all([members.start(), caches.synced(signal).then(calendars.settled)]);
       signal.throwIfAborted();
@@ -79,16 +84,25 @@ export function createController(o: ControllerOptions): Controller {
     },
     lockBackendChanged: () => status.allChanged([...caches.owners.keys()].filter(caches.knows)),
     busy: crowd.busy,
-    stats: () => ({
-      lockedCronJobs: caches.owners.size(),
-      queued: queue.waiting(),
-      replicas: members.count(),
-      locksHeld: watchdog.held(),
-      pulseAt: sweeper.beatAt(),
-      pause: known.clusterPause(),
-    }),
+    standstill: progress.standstill,
+    stats: () => statsOf(known, scheduler, watchdog.held()),
     facts: () => jobFacts(context, known, schedules),
     fleetSpecs: () => (phase === "running" ? fleetSpecs(o, members, caches.owners) : undefined),
+  };
+}
+
+function statsOf(
+  known: Knowledge,
+  { queue, sweeper }: Scheduler,
+  locksHeld: number,
+): ControllerStats {
+  return {
+    lockedCronJobs: known.caches.owners.size(),
+    queued: queue.waiting(),
+    replicas: known.members.count(),
+    locksHeld,
+    pulseAt: sweeper.beatAt(),
+    pause: known.clusterPause(),
   };
 }
 

@@ -15,11 +15,12 @@ import {
 import { initLedger } from "./ledger/make.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
-import { prune, stop } from "./runs/delete.ts";
+import { discard, prune, stop } from "./runs/delete.ts";
 import { abandon, close, finish, lookForJob, releaseLock } from "./runs/end.ts";
-import { claimAhead, dropAhead } from "./runs/ahead.ts";
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
-import { dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
+import { lookAtPods } from "./runs/pending.ts";
+import { takeName } from "./runs/placeholder.ts";
+import { adoptClaim, dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
 
 /** One LockedCronJob as a decision saw it. */
 export interface World {
@@ -33,13 +34,13 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
   const { key, owner, record, snapshot } = world;
   if (d.do === "initLedger") return initLedger(c, key);
   if (d.do === "dropFinalizer") return dropFinalizer(c, world, d);
+  if (d.do === "discard") return discard(c, world, d);
   const ledger = ledgerOf(snapshot);
   if (record === undefined || ledger === undefined) return decideAgain("the ledger is gone");
   const subject: Subject = { key, owner, record, ledger };
   switch (d.do) {
     case "nothing":
       return decideAgain("nothing");
-    case "claimAhead":
     case "launch":
     case "send":
     case "takeOver":
@@ -61,8 +62,12 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
       return releaseLock(c, subject, d);
     case "abandon":
       return abandon(c, subject, d);
-    case "dropAhead":
-      return dropAhead(c, subject);
+    case "takeName":
+      return takeName(c, subject, d);
+    case "lookAtPods":
+      return lookAtPods(c, subject, d);
+    case "adopt":
+      return adoptClaim(c, subject, d);
     case "takeTurn":
       return takeTurn(c, subject, d);
     case "endTurn":
@@ -74,7 +79,7 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
     case "prune":
       return prune(c, subject, d);
     case "rebase":
-      return rebase(c, subject, d);
+      return rebase(c, subject, d, snapshot.schedule);
     case "noteSuspend":
       return noteSuspend(c, subject, d);
     case "resume":
@@ -91,7 +96,7 @@ async function start(
   c: Context,
   subject: Subject,
   { schedule, rank }: Snapshot,
-  d: Extract<Decision, { do: "claimAhead" | "launch" | "send" | "takeOver" | "lockMutexes" }>,
+  d: Extract<Decision, { do: "launch" | "send" | "takeOver" | "lockMutexes" }>,
 ): Promise<StepResult> {
   const { owner } = subject;
   if (owner === undefined || schedule?.ok !== true) {
@@ -99,8 +104,6 @@ async function start(
   }
   const launchable = { ...subject, owner, schedule: schedule.schedule, rank };
   switch (d.do) {
-    case "claimAhead":
-      return claimAhead(c, launchable, d);
     case "launch":
       return launch(c, launchable, d);
     case "send":

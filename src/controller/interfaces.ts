@@ -3,7 +3,8 @@
  * the model test plugs in a scripted world and explores every interleaving.
  */
 import type { EventReason, Reason } from "../api/reasons.ts";
-import type { Job, KubeObject, LockedCronJob } from "../api/types.ts";
+import type { Event, KubeObject, LockedCronJob, Pod } from "../api/types.ts";
+import type { NewJob } from "../domain/build-job.ts";
 import type { LedgerState } from "../domain/decide/index.ts";
 import type { FleetState, Place } from "../domain/fleet.ts";
 import type { JobView } from "../domain/job.ts";
@@ -44,12 +45,14 @@ export interface Ledgers {
 export interface Jobs {
   /** The Jobs of this LockedCronJob that the process has seen, its own creations included. */
   cached(key: string): readonly JobView[];
+  /** The last version of a Job that was deleted a short time ago, if it had ended. */
+  ended(uid: string): JobView | undefined;
   /** Linearizable; also finds a Job that is not ours. Updates the cache, also when there is no Job. */
   read(namespace: string, name: string): Promise<JobView | undefined>;
   /** Linearizable. */
   list(key: string): Promise<JobView[]>;
   /** Exactly one POST. No layer below repeats it. */
-  create(job: Omit<Job, "metadata"> & { metadata: object }): Promise<JobView>;
+  create(job: NewJob): Promise<JobView>;
   /** Removes our finalizer and no other. A Job that is gone is no error. */
   dropFinalizer(job: JobView): Promise<void>;
   /** Restores the label that our watches select by. A Job that is gone is no error. */
@@ -62,6 +65,10 @@ export interface Jobs {
   hasLivePods(namespace: string, jobUid: string): Promise<boolean>;
   /** The same by the name of the Job, for any uid. */
   hasLivePodsNamed(namespace: string, jobName: string): Promise<boolean>;
+  /** Linearizable. Of a Job with very many pods, only some. */
+  podsOf(job: JobView): Promise<Pod[]>;
+  /** The warnings about a Job or a pod, oldest first. Never rejects. */
+  warningsAbout(namespace: string, name: string): Promise<Event[]>;
   /** How the newest failed container of this Job ended, if a pod still tells. Never rejects. */
   exitOf(namespace: string, jobUid: string): Promise<Exit | undefined>;
 }
@@ -235,7 +242,6 @@ export interface Observer {
 /** Called at each step of the launch protocol. Tests kill or pause the process there; production passes none. */
 export type StepHook = (
   point:
-    | "claimedAhead"
     | "elected"
     | "claimed"
     | "mutexesTaken"

@@ -22,6 +22,7 @@ export function* jobFacts(
       schedule: schedules.of(key, owner),
       ledger: ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key), known) }),
       jobs: known,
+      hasPods: caches.hasPods(key),
       clusterPause: clusterPause(),
       fleet: standingOf(fleet, key, owner),
       now: clock.now(),

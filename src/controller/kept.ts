@@ -15,6 +15,7 @@ import type {
   ObjectMeta,
   StoredRecord,
 } from "../api/types.ts";
+import { CASCADE_FINALIZERS } from "../domain/job.ts";
 import { present } from "../domain/present.ts";
 import { KubeError } from "../kube/errors.ts";
 
@@ -66,13 +67,15 @@ function packed({ jobTemplate, ...spec }: LockedCronJob["spec"]): LockedCronJob[
 }
 
 /** Whose it is, which run it belongs to, and how it ended. */
-export function keptOfJob({ apiVersion, kind, metadata, status = {} }: Job): Job {
-  const { conditions, startTime, completionTime } = status;
+export function keptOfJob({ apiVersion, kind, metadata, spec, status = {} }: Job): Job {
+  const { conditions, startTime, completionTime, ready, succeeded, failed } = status;
+  const { ttlSecondsAfterFinished } = spec ?? {};
   return {
     apiVersion,
     kind,
     metadata: keptMetadata(metadata),
-    status: present({ conditions, startTime, completionTime }),
+    ...(ttlSecondsAfterFinished !== undefined && { spec: { ttlSecondsAfterFinished } }),
+    status: present({ conditions, startTime, completionTime, ready, succeeded, failed }),
   };
 }
 
@@ -94,7 +97,9 @@ function keptMetadata(metadata: ObjectMeta): ObjectMeta {
       generation,
       deletionTimestamp,
       annotations: Object.fromEntries(ours),
-      finalizers: finalizers?.filter((name) => name === LAUNCH_FINALIZER),
+      finalizers: finalizers?.filter(
+        (name) => name === LAUNCH_FINALIZER || CASCADE_FINALIZERS.includes(name),
+      ),
       // The API server does not limit the length of a name here.
       ownerReferences: ownerReferences?.filter(
         ({ controller, name }) => controller === true && name.length <= MAX_NAME_LENGTH,

@@ -79,6 +79,8 @@ export interface Controller {
   /** Many runs start at once: reports can wait. Ends by itself after seconds. */
   busy(): boolean;
   stats(): ControllerStats;
+  /** Why this replica needs a restart; undefined while it makes progress. */
+  standstill(): string | undefined;
   /** The LockedCronJobs for which this replica ranks first, so that one replica reports on each. */
   facts(): Iterable<JobFacts>;
   /** A hash of the spec of each LockedCronJob in the fleet; undefined when another replica reports them. */

@@ -4,7 +4,7 @@
  */
 import type { Key } from "../api/names.ts";
 import { Reason } from "../api/reasons.ts";
-import { decide, ledgerOf, type Decision, type Snapshot } from "../domain/decide/index.ts";
+import { decide, ledgerOf, type Decision } from "../domain/decide/index.ts";
 import { standByMs } from "../domain/election.ts";
 import type { Run } from "../domain/ledger.ts";
 import { mutexesOf } from "../domain/lock-terms.ts";
@@ -17,11 +17,13 @@ import { duePriority } from "./queue/sweeper.ts";
 import { again, done, retry, type Outcome } from "./queue/workqueue.ts";
 import type { StandBy } from "./runs/standby.ts";
 import type { ScheduleCache } from "./schedule-cache.ts";
+import type { Setbacks } from "./setbacks.ts";
 
 export interface ReconcilerOptions {
   context: Context;
   schedules: ScheduleCache;
   standBy: StandBy;
+  setbacks: Setbacks;
   rankDelayMs: number;
   /** How many replicas go before this one for a key. */
   rank(key: Key): number;
@@ -54,7 +56,6 @@ const MAX_STEPS = 12;
 /** The steps that end a launch, and begin none. */
 const ENDS_A_LAUNCH: readonly Decision["do"][] = [
   "send",
-  "dropAhead",
   "recordStarted",
   "settle",
   "dropFinalizer",
@@ -78,7 +79,9 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
       lastEvent.set(key, event.once);
       tell(c, world, event.type, event.reason, event.message);
     }
+    o.setbacks.rested(key);
     if (owner === undefined) {
+      o.setbacks.forget(key);
       schedules.forget(key);
       o.standBy.forget(key);
       if (record === undefined) c.ledgers.forget(key);
@@ -99,17 +102,16 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
     let later = Infinity;
     for (let steps = 0; steps < MAX_STEPS + passOver.size; steps++) {
       const stopping = o.stopping?.() === true;
-      const world = gather(o, key, { passOver, stopping });
+      const world = gather(o, key, passOver);
       const decision = decide(world.snapshot);
       if (decision.do === "nothing") return rest(world, decision, later);
       if (stopping && !ENDS_A_LAUNCH.includes(decision.do)) return done();
       const result = await step(c, world, decision);
+      o.setbacks.note(key, decision, result);
       if (result.next === "retry") {
-        // A history that cannot be pruned must delay neither the next run nor the status.
-        if (decision.do === "prune") {
-          if (decision.at !== undefined) o.agenda.set(key, decision.at);
-          o.onSettled(key);
-        }
+        // A history that cannot be pruned must not delay the next run.
+        if (decision.do === "prune" && decision.at !== undefined) o.agenda.set(key, decision.at);
+        o.onSettled(key);
         return retry(result.error);
       }
       if (result.next === "followUp" && !stopping) {
@@ -126,6 +128,7 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
         return again(Math.min(result.at, decision.at ?? Infinity));
       }
     }
+    o.onSettled(key);
     return again(c.clock.now() + SOON_MS);
   }
 
@@ -134,8 +137,7 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
     const { owner, schedule } = snapshot;
     const decision = decide(snapshot);
     if (decision.do !== "launch" || owner === undefined || schedule?.ok !== true) return undefined;
-    const { ahead } = ledgerOf(snapshot) ?? {};
-    return candidateOf(owner, decision, schedule.schedule, c.lockPrefix, ahead);
+    return candidateOf(owner, decision, schedule.schedule, c.lockPrefix);
   }
 
   return { reconcile, candidate };
@@ -167,11 +169,7 @@ function keepNextRun(
 }
 
 /** Everything that a decision looks at. */
-function gather(
-  o: ReconcilerOptions,
-  key: Key,
-  look: Pick<Snapshot, "passOver" | "stopping"> = {},
-): World {
+function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): World {
   const c = o.context;
   const owner = c.owners.cached(key);
   const record = c.ledgers.cached(key);
@@ -182,7 +180,8 @@ function gather(
   const present = ledgerOf({ ledger });
   o.standBy.keep(key, present?.runs ?? []);
   const snapshot = {
-    ...look,
+    passOver,
+    pausedUntil: (id: string) => o.setbacks.pausedUntil(key, id),
     now: c.clock.now(),
     clockSkewMs: o.clockSkewMs(),
     clusterPause: c.clusterPause(),
@@ -226,7 +225,7 @@ async function step(c: Context, world: World, decision: Decision): Promise<StepR
       ? { tick: decision.run.tick, runId: decision.run.runId, token: decision.run.token }
       : {}),
     ...("tick" in decision ? { tick: decision.tick } : {}),
-    ...(result.next === "retry" ? { error: result.error } : {}),
+    ...(result.next !== "decide" && "error" in result ? { error: result.error } : {}),
   });
   return result;
 }

@@ -16,6 +16,7 @@ import { createReconciler, type Reconciler } from "./reconciler.ts";
 import { createAttemptBook } from "./runs/attempts.ts";
 import { createStandBy } from "./runs/standby.ts";
 import type { ScheduleCache } from "./schedule-cache.ts";
+import { createSetbacks, type Setbacks } from "./setbacks.ts";
 
 /** How soon to look again at a key whose namespace has not been read yet, ms. */
 const UNKNOWN_MS = 1_000;
@@ -26,6 +27,7 @@ export interface Scheduler {
   crowd: Crowd;
   queue: WorkQueue;
   reconciler: Reconciler;
+  setbacks: Setbacks;
   /** Runs are due and have to start first. */
   busy(): boolean;
   /** Looks at the key after `waitMs`, which the replicas that rank before this one have for it. */
@@ -73,19 +75,11 @@ export function createScheduler(
   const busy = (): boolean =>
     on.phase() === "starting" || crowd.busy() || queue.waiting(PRIORITY.dueLater) > 0;
   const clock = correctedClock(o);
-  const context: Context = {
-    ...o,
-    ...known,
-    owners: caches.owners,
-    elections,
-    history: createHistoryBook(o, caches.owners, busy),
-    attempts: createAttemptBook({ ...o, members }),
-    clock,
-    fleet: o.fleet ?? NO_FLEET,
-    onStep: o.onStep ?? (() => Promise.resolve()),
-  };
+  const context = contextOf(o, known, { elections, clock, busy });
+  const setbacks = createSetbacks(clock);
   const reconciler = createReconciler({
     ...o,
+    setbacks,
     context,
     schedules,
     standBy: createStandBy({ ...o, clock, members, crowdMs: crowdNowMs }),
@@ -116,5 +110,23 @@ export function createScheduler(
       return done();
     },
   });
-  return { context, sweeper, crowd, queue, reconciler, busy, add };
+  return { context, sweeper, crowd, queue, reconciler, setbacks, busy, add };
+}
+
+function contextOf(
+  o: ControllerOptions,
+  known: Knowledge,
+  { busy, ...parts }: Pick<Context, "elections" | "clock"> & Pick<Scheduler, "busy">,
+): Context {
+  const { caches, members } = known;
+  return {
+    ...o,
+    ...known,
+    ...parts,
+    owners: caches.owners,
+    history: createHistoryBook(o, caches.owners, busy),
+    attempts: createAttemptBook({ ...o, members }),
+    fleet: o.fleet ?? NO_FLEET,
+    onStep: o.onStep ?? (() => Promise.resolve()),
+  };
 }

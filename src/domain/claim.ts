@@ -1,12 +1,5 @@
 /** The claim of a run: from then on its scheduled time, or its manual request, is decided. */
-import {
-  addMissed,
-  MAX_REQUESTS,
-  type Attempt,
-  type Entry,
-  type Ledger,
-  type Run,
-} from "./ledger.ts";
+import { addMissed, MAX_REQUESTS, type Entry, type Ledger, type Run } from "./ledger.ts";
 import type { Manual } from "./manual.ts";
 
 export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
@@ -25,17 +18,13 @@ export interface Claim extends Names {
   /** How the run is locked. With mutexes (`waiting`) it gets no attempt before it holds them. */
   locks?: Pick<Run, "lock" | "waiting" | "lockedAt">;
   manual?: Manual | undefined;
-  /** Earlier attempts of a claim ahead of time, whose POST may still arrive. */
-  before?: readonly Attempt[];
 }
 
 /** THE COMMIT POINT: adds the run with its first attempt, marks its scheduled time as decided, and gives it the next token. */
-export function claim(known: Ledger, claimed: Claim): Ledger {
-  const { ahead: _, ...ledger } = known;
-  const { by, superseded, locks, manual, before = [], ...names } = claimed;
+export function claim(ledger: Ledger, claimed: Claim): Ledger {
+  const { by, superseded, locks, manual, ...names } = claimed;
   const token = ledger.token + 1;
-  const next = { n: before.length + 1, by, settled: false };
-  const attempts = locks?.waiting === undefined ? [...before, next] : [];
+  const attempts = locks?.waiting === undefined ? [{ n: 1, by, settled: false }] : [];
   const run: Run = { ...names, token, attempts, ...locks, ...(manual && { manual }) };
   return {
     ...(superseded === undefined ? ledger : addMissed(ledger, superseded.entry, superseded.count)),

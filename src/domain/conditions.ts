@@ -3,16 +3,18 @@
  * they are true. So `kubectl wait` and Flux understand them without knowing the kind.
  */
 import { ConditionType, Reason } from "../api/reasons.ts";
-import type { Condition, LockedCronJob } from "../api/types.ts";
+import type { Condition } from "../api/types.ts";
+import { backlogOf } from "./backlog.ts";
 import { conditionOf } from "./condition-of.ts";
-import { NO_FLEET_TEXT, type Standing } from "./fleet.ts";
-import type { JobView } from "./job.ts";
-import { MAX_RUNS, ticksFrom, type Ledger, type Run } from "./ledger.ts";
+import { NO_FLEET_TEXT } from "./fleet.ts";
+import { MAX_RUNS, type Ledger, type Run } from "./ledger.ts";
 import type { Mutexes } from "./lock-terms.ts";
+import { resumedAt } from "./last-runs.ts";
+import { awaitedRun, OVERDUE_MS, type RunFacts, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "./pause.ts";
 import type { RedisNode } from "./replica.ts";
-import { describeClockChange, type ParseScheduleResult, type Schedule } from "./schedule/index.ts";
-import { clusterPausedMessage, suspensionOf, untilAndWhy, type Suspension } from "./suspension.ts";
+import { describeClockChange, type Schedule } from "./schedule/index.ts";
+import { clusterPausedMessage, suspensionOf, untilAndWhy } from "./suspension.ts";
 import { cut, rfc3339 } from "./text.ts";
 
 /** Whether Redis can elect a replica. */
@@ -30,12 +32,7 @@ export interface TemplateVerdict {
 }
 
 /** What the status is built from. */
-export interface StatusFacts {
-  owner: LockedCronJob;
-  schedule: ParseScheduleResult;
-  ledger: Ledger | undefined;
-  /** Its Jobs, also those that a person created under it. */
-  jobs: readonly JobView[];
+export interface StatusFacts extends RunFacts {
   /** Why the ledger cannot be used. */
   ledgerTrouble?: { reason: Reason; message: string } | undefined;
   lock: LockBackend;
@@ -47,11 +44,9 @@ export interface StatusFacts {
   replicas?: readonly string[];
   /** Absent: the spec has none. */
   mutexes?: Mutexes;
-  /** An administrator has paused the whole cluster. */
-  clusterPause?: Suspension | undefined;
-  /** Absent: this cluster is in no fleet. */
-  fleet?: Standing | undefined;
-  now: number;
+  setback?: Setback | undefined;
+  /** Another replica ranks first, and its words for the same trouble stay. */
+  follows?: boolean;
 }
 
 interface Verdict {
@@ -80,8 +75,10 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
       : undefined;
   const stalled = [schedule, template, hopeless].find((v) => v?.ok === false);
   const trouble = o.ledgerTrouble && { ok: false, ...o.ledgerTrouble };
-  const ready =
-    trouble ?? refusal ?? stalled ?? waiting(o, lock, runs) ?? asScheduled(o, runs, schedule);
+  const known = trouble ?? refusal ?? stalled ?? waiting(o, lock, runs) ?? podsPending(o, runs);
+  const stuck = known === undefined ? standsStill(o) : undefined;
+  const ready = known ?? stuck ?? asScheduled(o, runs, schedule);
+  const retried = refusal ?? stuck;
   return [
     toCondition(o, ConditionType.Ready, ready),
     toCondition(o, ConditionType.ScheduleValid, schedule),
@@ -95,9 +92,9 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
     ...(stalled === undefined
       ? []
       : [toCondition(o, ConditionType.Stalled, { ...stalled, ok: true })]),
-    ...(stalled !== undefined || refusal === undefined
+    ...(stalled !== undefined || retried === undefined
       ? []
-      : [toCondition(o, ConditionType.Reconciling, { ...refusal, ok: true })]),
+      : [toCondition(o, ConditionType.Reconciling, { ...retried, ok: true })]),
   ];
 }
 
@@ -180,6 +177,45 @@ function waiting(
   return !lock.ok && owner.spec.lock?.onQuorumLoss === "Wait" ? lock : undefined;
 }
 
+function podsPending({ owner, jobs }: StatusFacts, runs: readonly Run[]): Verdict | undefined {
+  const run = runs.find(
+    ({ pending, jobUID }) =>
+      pending !== undefined && jobs.some(({ uid, unready }) => uid === jobUID && unready),
+  );
+  if (run === undefined) return undefined;
+  const wayOut = `To end the run: lockedcron stop ${owner.metadata.name}`;
+  return no(Reason.PodsPending, `Job ${run.jobName} does not start: ${run.pending}. ${wayOut}`);
+}
+
+/** From when it stands still, unless something happens until then, ms. */
+export function standsStillAt(o: StatusFacts): number {
+  return Math.min(overdueAt(o), (o.setback?.since ?? Infinity) + OVERDUE_MS);
+}
+
+/** Runs that were due during a suspension get their time after it. */
+const overdueAt = (o: StatusFacts): number =>
+  Math.max(awaitedRun(o)?.at ?? Infinity, resumedAt(o.owner) + OVERDUE_MS);
+
+const STILL: readonly string[] = [Reason.RunOverdue, Reason.ReconcileFailed];
+
+/** Judges by the outcome, so it needs to know no cause. */
+function standsStill(o: StatusFacts): Verdict | undefined {
+  const { owner, setback, now } = o;
+  const isStill = standsStillAt(o) <= now;
+  const told = conditionOf(owner, ConditionType.Ready);
+  // Each replica has its own errors, and they would overwrite each other for ever.
+  if (o.follows === true && STILL.includes(told?.reason ?? "")) {
+    if (isStill || setback?.since !== undefined)
+      return no(told?.reason as Reason, told?.message ?? "");
+  }
+  if (!isStill) return undefined;
+  const error = setback === undefined ? "" : `. Last error: ${setback.message}`;
+  const run = overdueAt(o) <= now ? awaitedRun(o) : undefined;
+  return run === undefined
+    ? no(Reason.ReconcileFailed, `the operator cannot go on, and tries again${error}`)
+    : no(Reason.RunOverdue, `run ${rfc3339(run.tick)} is due, and has no Job${error}`);
+}
+
 function asScheduled(
   { owner, schedule, ledger, now, clusterPause, fleet }: StatusFacts,
   runs: readonly Run[],
@@ -197,7 +233,7 @@ function asScheduled(
   const mayWait = active !== undefined && owner.spec.concurrencyPolicy !== "Allow";
   const due =
     schedule.ok && ledger !== undefined && (mayWait || owner.spec.fleet !== undefined)
-      ? schedule.schedule.lastDue(ticksFrom(ledger), now)
+      ? lastDue(ledger, schedule.schedule, now)
       : null;
   const elsewhere = due === null ? undefined : fleet?.elsewhere();
   if (elsewhere !== undefined) return elsewhere;
@@ -218,4 +254,9 @@ function asScheduled(
   return reason === Reason.NeverFires
     ? yes(Reason.NeverFires, "never runs: the schedule has no time in the next five years")
     : yes(Reason.Scheduled, "runs start as scheduled");
+}
+
+function lastDue(ledger: Ledger, schedule: Schedule, now: number): number | null {
+  const backlog = backlogOf(ledger, schedule);
+  return backlog.schedule.lastDue(backlog.from, now);
 }

@@ -1,16 +1,13 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType } from "../api/reasons.ts";
 import { statusSince } from "./condition-of.ts";
-import type { StatusFacts } from "./conditions.ts";
 import { endsElsewhere, lastSuccessOf, resumedAt, missedAt } from "./last-runs.ts";
 import { activeRuns, ticksFrom } from "./ledger.ts";
+import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { runOfLine } from "./past-run.ts";
 import { isPaused, isStopped } from "./pause.ts";
 
-export type JobFacts = Pick<
-  StatusFacts,
-  "owner" | "schedule" | "ledger" | "jobs" | "clusterPause" | "fleet" | "now"
->;
+export type JobFacts = RunFacts;
 
 /** Times are in seconds. A gauge that is undefined has no sample. */
 export interface JobGauge {
@@ -24,7 +21,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   {
     name: "next_run_timestamp_seconds",
     help: "When the next run is due. If this is in the past, the run is late. Absent while the job or the cluster is suspended, and while a run waits for an earlier one. Also absent while another cluster of the fleet has the turn.",
-    of: (job) => seconds(nextRun(job)),
+    of: (job) => seconds(nextOrOverdue(job)),
   },
   {
     name: "last_success_timestamp_seconds",
@@ -79,6 +76,13 @@ export const JOB_GAUGES: readonly JobGauge[] = [
 
 const seconds = (ms: number | undefined): number | undefined =>
   ms === undefined ? undefined : ms / 1000;
+
+/** A run that is overdue counts, whatever else is known. */
+function nextOrOverdue(job: JobFacts): number | undefined {
+  const next = nextRun(job);
+  const { at = Infinity } = awaitedRun(job) ?? {};
+  return at > job.now ? next : Math.min(next ?? Infinity, at - OVERDUE_MS);
+}
 
 /**
  * If a run is due, this is the first scheduled time since the last run that started. When Kubernetes refuses the Jobs, each run

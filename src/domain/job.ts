@@ -1,33 +1,23 @@
+/** A Job as the operator reads it. Pure. */
 import { isHeld } from "../api/finalizer.ts";
 import {
-  API_VERSION,
   ATTEMPT_ANNOTATION,
-  INSTANTIATE_ANNOTATION,
-  KIND,
-  LAUNCH_FINALIZER,
   LOCK_KEY_ANNOTATION,
-  LOCK_KEY_ENV,
   LOCK_TERMS_ANNOTATION,
   LOCK_VALUE_ANNOTATION,
   MANUAL_ANNOTATION,
   NAME_LABEL,
+  PLACEHOLDER_ANNOTATION,
   RUN_ID_ANNOTATION,
-  RUN_ID_ENV,
-  SCHEDULED_TIMESTAMP_ANNOTATION,
-  SCHEDULED_TIME_ENV,
-  SCHEDULE_NAMES_ANNOTATION,
-  SCHEDULE_NAMES_ENV,
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
-  TOKEN_ENV,
 } from "../api/names.ts";
-import type { Container, EnvVar, Job, LockedCronJob, PodTemplate } from "../api/types.ts";
-import { withValues } from "./container-changes.ts";
+import type { Job } from "../api/types.ts";
+import { conditionOf } from "./condition-of.ts";
 import { parseTerms } from "./ledger-json.ts";
-import type { Run } from "./ledger.ts";
 import type { LockTerms } from "./lock-terms.ts";
 import type { Manual } from "./manual.ts";
-import type { Schedule } from "./schedule/index.ts";
+import { present } from "./present.ts";
 
 /** What the operator needs to know of a Job; small, so that a cache can hold many. */
 export interface JobView {
@@ -51,6 +41,18 @@ export interface JobView {
   lock?: LockTerms;
   hasLaunchFinalizer: boolean;
   deleting: boolean;
+  /** When it was deleted, ms. */
+  deletedAt?: number;
+  /** Kubernetes is dealing with the pods of the deleted Job. Else they run for as long as a finalizer keeps the Job. */
+  cascades?: true;
+  /** Kubernetes deletes it soon after its end, and its result with it. */
+  shortLived?: true;
+  /** It should have a pod that is ready, and has none. */
+  unready?: true;
+  /** It goes on, and some of its pods have ended. */
+  hasEndedPods?: true;
+  /** It only holds the name of a run that was given up for this reason. */
+  placeholder?: string;
   outcome: "Complete" | "Failed" | undefined;
   /** Why it failed, as the Job controller says. */
   failure?: string;
@@ -71,7 +73,9 @@ const MAX_COUNT = 2 ** 52;
 export function viewOf(job: Job): JobView {
   const { metadata, status } = job;
   const noted = (name: string) => short(metadata.annotations?.[name]);
-  const terminal = status?.conditions?.find(
+  // With `completions: 0`, Kubernetes calls even a placeholder complete.
+  const conditions = noted(PLACEHOLDER_ANNOTATION) === undefined ? status?.conditions : [];
+  const terminal = conditions?.find(
     (c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True",
   );
   const lock = parseTerms(noted(LOCK_TERMS_ANNOTATION));
@@ -100,172 +104,35 @@ export function viewOf(job: Job): JobView {
     createdAt: time(metadata.creationTimestamp) ?? 0,
     startedAt: time(status?.startTime) ?? time(metadata.creationTimestamp) ?? 0,
     resourceVersion: metadata.resourceVersion,
+    ...rareOf(job, terminal !== undefined),
   };
 }
 
-/** The scheduled time of a run, as its schedule shows it. */
-export interface Occasion {
-  /** RFC 3339, in the time zone of the schedule. */
-  timestamp: string;
-  /** The names of the schedules that it belongs to. */
-  names: readonly string[];
-}
+/** Kubernetes puts one of these on a Job while it deletes its pods, or lets them go. */
+export const CASCADE_FINALIZERS: readonly string[] = ["foregroundDeletion", "orphan"];
 
-export function occasionOf(
-  { tick, manual }: Run,
-  schedule: Pick<Schedule, "timestamp" | "namesAt">,
-): Occasion {
-  // The time of a triggered run is when it was claimed. A schedule that is due at the same time is not why it runs.
-  const names = manual?.kind === "trigger" ? [] : schedule.namesAt(tick);
-  return { timestamp: schedule.timestamp(tick), names };
-}
+/** No operator is away for so long without an alert, seconds. */
+const SHORT_TTL = 3_600;
 
-/**
- * The Job of one attempt. It is CronJob's Job, plus the launch finalizer, a label and annotations that name its run, and
- * environment variables with the run's data in every container. A variable that the user has set stays as it is.
- */
-export function buildJob(
-  owner: LockedCronJob,
-  run: Run,
-  attempt: number,
-  { timestamp, names }: Occasion,
-): Omit<Job, "metadata"> & { metadata: object } {
-  const { name, namespace, uid } = owner.metadata;
-  const { metadata, spec } = owner.spec.jobTemplate;
-  const { manual } = run;
-  return {
-    apiVersion: "batch/v1",
-    kind: "Job",
-    metadata: {
-      name: run.jobName,
-      namespace,
-      labels: { ...jobLabels(metadata?.labels, spec.template, run.jobName), [NAME_LABEL]: name },
-      annotations: {
-        ...metadata?.annotations,
-        ...(manual?.kind === "trigger" ? {} : { [SCHEDULED_TIMESTAMP_ANNOTATION]: timestamp }),
-        ...(manual === undefined ? {} : manualAnnotations(manual)),
-        [TICK_ANNOTATION]: new Date(run.tick).toISOString(),
-        [RUN_ID_ANNOTATION]: run.runId,
-        [TOKEN_ANNOTATION]: String(run.token),
-        [ATTEMPT_ANNOTATION]: String(attempt),
-        [LOCK_KEY_ANNOTATION]: run.lockKey,
-        ...namesAnnotation(names),
-        [LOCK_VALUE_ANNOTATION]: run.lockValue,
-        ...(run.lock === undefined ? {} : { [LOCK_TERMS_ANNOTATION]: JSON.stringify(run.lock) }),
-      },
-      ownerReferences: [
-        {
-          apiVersion: API_VERSION,
-          kind: KIND,
-          name,
-          uid,
-          controller: true,
-          blockOwnerDeletion: true,
-        },
-      ],
-      finalizers: [LAUNCH_FINALIZER],
-    },
-    spec: { ...spec, ...deadlineOf(spec, run), template: withRun(spec.template, name, run, names) },
-  };
-}
-
-/**
- * The API server copies the labels of the pods to a Job without labels (batch/v1 defaulting). Ours always has one, so it gets
- * them here; except the Job's uid, which does not exist yet.
- */
-function jobLabels(
-  own: Record<string, string> = {},
-  template: PodTemplate,
-  jobName: string,
-): Record<string, string> {
-  if (Object.keys(own).length > 0) return own;
-  return {
-    ...template.metadata?.labels,
-    "batch.kubernetes.io/job-name": jobName,
-    "job-name": jobName,
-  };
-}
-
-/** lock.atMostSeconds as the deadline of the Job. Kubernetes stops the run even if no replica of the operator works. */
-function deadlineOf(spec: Record<string, unknown>, { lock }: Run): object {
-  const { atMostSeconds } = lock ?? {};
-  if (atMostSeconds === undefined) return {};
-  const own = spec.activeDeadlineSeconds;
-  const seconds = typeof own === "number" ? Math.min(own, atMostSeconds) : atMostSeconds;
-  return { activeDeadlineSeconds: seconds };
-}
-
-function runEnv(run: Run, names: readonly string[]): EnvVar[] {
-  return [
-    { name: RUN_ID_ENV, value: run.runId },
-    { name: TOKEN_ENV, value: String(run.token) },
-    { name: SCHEDULED_TIME_ENV, value: new Date(run.tick).toISOString() },
-    { name: LOCK_KEY_ENV, value: run.lockKey },
-    ...(names.length === 0 ? [] : [{ name: SCHEDULE_NAMES_ENV, value: names.join() }]),
-  ];
-}
-
-/** The same on the pods, for the downward API and for other programs. */
-function podAnnotations(run: Run, names: readonly string[]): Record<string, string> {
-  return {
-    [RUN_ID_ANNOTATION]: run.runId,
-    [TOKEN_ANNOTATION]: String(run.token),
-    [TICK_ANNOTATION]: new Date(run.tick).toISOString(),
-    [LOCK_KEY_ANNOTATION]: run.lockKey,
-    ...namesAnnotation(names),
-  };
-}
-
-function namesAnnotation(names: readonly string[]): Record<string, string> {
-  return names.length === 0 ? {} : { [SCHEDULE_NAMES_ANNOTATION]: names.join() };
-}
-
-function manualAnnotations({ id, kind }: Manual): Record<string, string> {
-  return { [INSTANTIATE_ANNOTATION]: "manual", [MANUAL_ANNOTATION]: `${kind}/${id}` };
+/** What few Jobs have. */
+function rareOf({ metadata, spec, status = {} }: Job, isOver: boolean): Partial<JobView> {
+  const { ready = 0, succeeded = 0, failed = 0 } = status;
+  const isSuspended = conditionOf({ status }, "Suspended")?.status === "True";
+  const flag = (is: boolean | undefined): true | undefined => (is === true ? true : undefined);
+  return present({
+    deletedAt: time(metadata.deletionTimestamp),
+    cascades: flag(metadata.finalizers?.some((name) => CASCADE_FINALIZERS.includes(name))),
+    shortLived: flag((spec?.ttlSecondsAfterFinished ?? Infinity) < SHORT_TTL),
+    unready: flag(!isOver && !isSuspended && ready === 0),
+    hasEndedPods: flag(!isOver && succeeded + failed > 0),
+    placeholder: short(metadata.annotations?.[PLACEHOLDER_ANNOTATION]),
+  });
 }
 
 function manualOf(text = ""): { manual?: Manual } {
   const slash = text.indexOf("/");
   const [kind, id] = [text.slice(0, slash), text.slice(slash + 1)];
   return kind === "trigger" || kind === "backfill" ? { manual: { id, kind } } : {};
-}
-
-function withRun(
-  template: PodTemplate,
-  name: string,
-  run: Run,
-  names: readonly string[],
-): PodTemplate {
-  const { spec, metadata } = template;
-  const env = runEnv(run, names);
-  const { env: values, args } = run.manual?.changes ?? {};
-  const give = (c: Container): Container => ({
-    ...c,
-    env: withDefaults(withValues(c.env ?? [], values), env),
-  });
-  return {
-    ...template,
-    metadata: {
-      ...metadata,
-      labels: { ...metadata?.labels, [NAME_LABEL]: name },
-      annotations: { ...podAnnotations(run, names), ...metadata?.annotations },
-    },
-    spec: {
-      ...spec,
-      containers: spec.containers.map((container, i) => ({
-        ...give(container),
-        ...(i === 0 && args !== undefined ? { args } : {}),
-      })),
-      ...(spec.initContainers === undefined
-        ? {}
-        : { initContainers: spec.initContainers.map(give) }),
-    },
-  };
-}
-
-/** Ours come first, so that the user's variables can refer to them by $(NAME). */
-function withDefaults(own: readonly EnvVar[], added: readonly EnvVar[]): EnvVar[] {
-  return [...added.filter((e) => !own.some((o) => o.name === e.name)), ...own];
 }
 
 const short = (text: string | undefined): string | undefined =>

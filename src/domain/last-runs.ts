@@ -3,10 +3,10 @@ import { decisionsOf } from "../api/deprecated.ts";
 import { ConditionType, Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
-import type { StatusFacts } from "./conditions.ts";
+import type { RunFacts } from "./overdue.ts";
 import { parseTime } from "./text.ts";
 
-type Facts = Pick<StatusFacts, "owner" | "ledger" | "jobs">;
+type Facts = Pick<RunFacts, "owner" | "ledger" | "jobs">;
 
 /** As a CronJob, it counts Jobs that a person created. When they are gone, only the old status knows of them. 0: never. */
 export function lastSuccessOf({ owner, ledger, jobs }: Facts): number {
@@ -28,7 +28,11 @@ export function endsElsewhere({ spec, status = {} }: LockedCronJob): boolean {
 }
 
 /** People wanted these runs to be skipped. */
-const WANTED: readonly string[] = [Reason.JobAlreadyActive, Reason.ScheduleChanged];
+const WANTED: readonly string[] = [
+  Reason.JobAlreadyActive,
+  Reason.ScheduleChanged,
+  Reason.StopRequested,
+];
 
 /** When a run was missed that a person wanted; undefined when a later run has started, or any has succeeded since. */
 export function missedAt(owner: LockedCronJob): number | undefined {

@@ -1,6 +1,8 @@
 /** How a run leaves the ledger. Pure. */
+import { putBack } from "./backlog.ts";
 import {
   addMissed,
+  changeRun,
   findRun,
   hasUnsettled,
   replaceRun,
@@ -20,6 +22,8 @@ export interface Ending {
   missed?: boolean;
   /** It never started, and another cluster of the fleet starts it. */
   again?: true;
+  /** It never started, and its scheduled time waits for the end of a suspension. */
+  later?: true;
   /** What the history has of it. */
   past?: PastRun;
   /** Until then lock.atLeastSeconds keeps the run in the ledger, with its locks. */
@@ -27,8 +31,9 @@ export interface Ending {
 }
 
 /** The run is over. It leaves the ledger now, or when its last attempt is settled. */
-export function endRun(ledger: Ledger, runId: string, ending: Ending): Ledger {
-  const run = findRun(ledger, runId);
+export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
+  const run = findRun(before, runId);
+  const ledger = ending.later === true && run !== undefined ? putBack(before, run.tick) : before;
   const { entry, past, success, failure } = ending;
   const told: Ledger = {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
@@ -53,6 +58,16 @@ export function endRun(ledger: Ledger, runId: string, ending: Ending): Ledger {
   return run !== undefined && (hasUnsettled(run) || kept !== undefined)
     ? replaceRun(told, { ...run, ...kept, ended: true })
     : closeRun(told, runId);
+}
+
+/** A placeholder has the name of the run's Job. So its open attempts can create nothing. */
+export function nameTaken(ledger: Ledger, runId: string, jobUID: string): Ledger {
+  return changeRun(ledger, runId, ({ manual, ...run }) => ({
+    ...run,
+    // Its changes may be secret.
+    ...(manual && { manual: { id: manual.id, kind: manual.kind } }),
+    jobUID,
+  }));
 }
 
 /** Removes the run from the ledger. All its attempts have to be settled. */

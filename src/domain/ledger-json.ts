@@ -43,7 +43,9 @@ export function parseLedger(text: string | undefined): ParsedLedger {
 export function serializeLedger(ledger: Ledger): string {
   // A replica that does not know of fleets must not start their runs.
   const version = Math.max(ledger.turn === undefined ? 1 : 4, ...ledger.runs.map(versionFor));
-  return JSON.stringify({ ...ledger, version, runs: ledger.runs.map(toJson) });
+  // A run that is put back may need them until a later one is decided.
+  const carried = ledger.lastTick > ledger.anchor ? undefined : ledger.carried;
+  return JSON.stringify({ ...ledger, version, runs: ledger.runs.map(toJson), carried });
 }
 
 function versionFor({ manual, waiting, keptUntil }: Run): number {
@@ -117,8 +119,11 @@ const RUN = shape({
   lockValue: text,
   why: text,
   attempts: list(shape({ n: number, by: text, settled: flag })),
-  refusal: optional(shape({ retryAt: number, count: number, reason: text, message: text })),
+  refusal: optional(
+    shape({ at: optional(number), retryAt: number, count: number, reason: text, message: text }),
+  ),
   stop: optional(shape({ reason: text, message: text })),
+  pending: optional(text),
   lock: optional(TERMS),
   waiting: optional(
     shape({
@@ -157,6 +162,7 @@ const LEDGER = shape({
   decisions: list(shape({ at: number, tick: number, message: text })),
   past: optional(shape({ count: number, lines: list(text) })),
   runs: list(RUN),
+  carried: optional(list(number)),
   ahead: optional(RUN),
   lastCluster: optional(text),
   handedOver: optional(shape({ at: number, count: number })),

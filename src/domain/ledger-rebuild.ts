@@ -154,6 +154,7 @@ function runOf(job: JobView, remains: Remains): Run | undefined {
   const runId = runIdOf(job.name, remains.owner.metadata.uid);
   const lock = allowedTerms(job.lock, remains);
   if (job.outcome !== undefined && !job.hasLaunchFinalizer) return undefined;
+  if (job.placeholder !== undefined) return undefined;
   if (tick === undefined || job.runId !== runId || token === undefined) return undefined;
   return {
     tick,

@@ -59,7 +59,7 @@ export interface Run {
    * uid of the deleted LockedCronJob with the same name that this run belonged to. It stays only until its attempts are settled.
    */
   formerOwner?: string;
-  /** Set when the run's Job is known to exist. From then on no attempt is added. */
+  /** Set when the run's Job, or its placeholder, is known to exist. From then on no attempt is added. */
   jobUID?: string;
   /** Its Job is over and has no live pods. It excludes no other run, and only its attempts are left to settle. */
   ended?: boolean;
@@ -69,10 +69,12 @@ export interface Run {
   manual?: Manual;
   /** Why the operator stops it. Set before its Job is deleted. */
   stop?: { reason: Reason; message: string };
+  /** Why its pods do not start. */
+  pending?: string;
   /** It has ended, and lock.atLeastSeconds keeps its locks until then (wall clock, ms). Until then it excludes others. */
   keptUntil?: number;
   /** Set when the API server refused the last attempt; the next one waits until `retryAt` (wall clock, ms). */
-  refusal?: { reason: string; message: string; retryAt: number; count: number };
+  refusal?: { reason: string; message: string; at?: number; retryAt: number; count: number };
 }
 
 /** One entry of status.decisions. */
@@ -99,7 +101,9 @@ export interface Ledger extends FleetPart {
   /** The newest fencing token. */
   token: number;
   runs: Run[];
-  /** The next run, claimed ahead of its time: see ahead.ts. */
+  /** Scheduled times up to `anchor` that are still to run, if they are after `lastTick`: see backlog.ts. */
+  carried?: number[];
+  /** The next run, which a replica of release d0ec88d has claimed ahead of its time: see ahead.ts. */
   ahead?: Run;
   decisions: Entry[];
   /** Runs that are over. */
@@ -139,10 +143,8 @@ export function newLedger(
   };
 }
 
-/** Scheduled times up to this one are decided, or were before the LockedCronJob existed. */
-export function ticksFrom(ledger: Ledger): number {
-  return Math.max(ledger.lastTick, ledger.anchor);
-}
+/** Scheduled times up to this one are decided, carried, or were before the LockedCronJob existed. */
+export const ticksFrom = ({ lastTick, anchor }: Ledger): number => Math.max(lastTick, anchor);
 
 /** A CronJob that has not run for so long was suspended, or runs in leap years, ms. Its older runs do not start any more. */
 const LONGEST_PAUSE_MS = 366 * 86_400_000;
@@ -252,7 +254,7 @@ export function recordRefusal(
   ledger: Ledger,
   runId: string,
   n: number | undefined,
-  refusal: { reason: string; message: string; retryAt: number },
+  refusal: Omit<NonNullable<Run["refusal"]>, "count">,
 ): Ledger {
   return changeRun(settle(ledger, runId, n === undefined ? [] : [n]), runId, (run) => ({
     ...run,

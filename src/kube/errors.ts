@@ -120,9 +120,16 @@ interface StatusBody {
   details?: StatusDetails | null;
 }
 
+/**
+ * How a webhook refuses a request, and how the API server says that it could not call one. Both may have any status, and come
+ * before the write (k8s.io/apiserver, pkg/admission/plugin/webhook).
+ */
+const ADMISSION = /^(Internal error occurred: )?(failed calling|admission) webhook "/u;
+
 /** The server answers 4xx before it stores anything. 408 and 5xx may follow a request that was carried out. */
-function outcomeOf(status: number): CallOutcome {
-  return status >= 400 && status < 500 && status !== 408 ? "rejected" : "unknown";
+function outcomeOf(status: number, { message = "" }: StatusBody): CallOutcome {
+  const isRefused = status >= 400 && status < 500 && status !== 408;
+  return isRefused || ADMISSION.test(message) ? "rejected" : "unknown";
 }
 
 /** An error from the server's answer: from its Status object, or from the text in its place. */
@@ -168,7 +175,7 @@ export function errorOfStatus(
     // An answer of a proxy has no reason.
     reason: body.reason || (REASON_OF_STATUS[status] ?? "BadAnswer"),
     message: body.message || `the server answered with status ${status}`,
-    outcome: outcomeOf(status),
+    outcome: outcomeOf(status, body),
     details,
     retryAfterMs:
       seconds !== undefined && seconds >= 0

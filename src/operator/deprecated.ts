@@ -48,7 +48,6 @@ export function createOperator(options: OperatorOptions): Operator {
     config,
     metrics: completed(options.metrics),
     async onStep(point, key) {
-      if (point === "claimedAhead") return;
       await options.onStep?.(point === "mutexesTaken" ? "fenced" : point, key);
     },
     wrapClient: (client) => ({ ...client, ...options.wrapClient?.(client) }),

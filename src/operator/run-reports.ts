@@ -70,7 +70,7 @@ export function eventsAtLevel(events: EventSink, level: LogLevel): EventSink {
 const lacksRight = ({ reason, message }: KubeError): boolean =>
   reason === "Forbidden" && / is forbidden: User "[^"]*" cannot /.test(message);
 
-/** What is refused is tried again within five minutes, ms. */
+/** What is refused is tried again within some minutes, ms. */
 const REFUSED_MS = 600_000;
 
 /** One log line for each thing that happens, and the metrics. */
@@ -98,8 +98,8 @@ export function createObserver(
       const time = tick === undefined ? {} : { tick: new Date(tick) };
       const fields = { event: action, key, reason, outcome, ...time, ...rest };
       if (error !== undefined) log.warn(message, { ...fields, error, next: "retrying" });
-      // "Launched" reports both.
-      else if (outcome === "created" || outcome === "claimed ahead") log.debug(message, fields);
+      // "Launched" reports it.
+      else if (outcome === "created") log.debug(message, fields);
       else log.info(message, fields);
     },
     elected({ key, runId, tick, outcome, ms }) {

@@ -136,7 +136,10 @@ export function aJobView(fields: Partial<JobView> = {}): JobView {
 }
 
 /** The same Job as it is on the wire. */
-export function aJob(metadata: Partial<ObjectMeta> = {}, status: Job["status"] = {}): Job {
+export function aJob(
+  metadata: Partial<ObjectMeta> = {},
+  status: Job["status"] = { ready: 1 },
+): Job {
   const run = aRun();
   return {
     apiVersion: "batch/v1",

@@ -4,7 +4,6 @@ import type { CallFault, StepFault } from "../harness/faults.ts";
 import { useStages } from "./stages.ts";
 
 const STEPS = [
-  "claimedAhead",
   "elected",
   "claimed",
   "created",

@@ -11,7 +11,8 @@ import { createMutexStore } from "../../src/controller/mutexes/store.ts";
 import { decide } from "../../src/domain/decide/index.ts";
 import { learn, turnTaken } from "../../src/domain/fleet.ts";
 import { addRuns, EMPTY } from "../../src/domain/history.ts";
-import { buildJob, occasionOf, viewOf, type JobView } from "../../src/domain/job.ts";
+import { buildJob, occasionOf } from "../../src/domain/build-job.ts";
+import { viewOf, type JobView } from "../../src/domain/job.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger-json.ts";
 import {
   activeRuns,

@@ -16,6 +16,7 @@ it("a namespace with many LockedCronJobs does not keep the others out of the met
     caches: {
       owners: { keys: () => owners.keys(), cached: (key: string) => owners.get(key) },
       knows: () => true,
+      hasPods: () => false,
     },
     jobs: { cached: () => [] },
     ledgers: { cached: () => undefined },

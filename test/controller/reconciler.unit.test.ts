@@ -4,6 +4,7 @@ import { createReconciler } from "../../src/controller/reconciler.ts";
 import { createAgenda } from "../../src/controller/queue/agenda.ts";
 import { PRIORITY } from "../../src/controller/queue/sweeper.ts";
 import { createScheduleCache } from "../../src/controller/schedule-cache.ts";
+import { createSetbacks } from "../../src/controller/setbacks.ts";
 import type { JobView } from "../../src/domain/job.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
 import { specText, type CalendarOf, type CalendarResult } from "../../src/domain/schedule/index.ts";
@@ -36,6 +37,7 @@ function aReconciler(
       cached: () => jobs,
       delete: () => Promise.reject(new Error("refused")),
       read: async () => undefined,
+      ended: () => undefined,
       hasLivePods: async (_, uid) => {
         asked.push(uid);
         return true;
@@ -54,6 +56,7 @@ function aReconciler(
     context,
     schedules: createScheduleCache(calendarOf),
     standBy: noStandBy(),
+    setbacks: createSetbacks(context.clock),
     rankDelayMs: 75,
     rank: () => 0,
     clockSkewMs: () => 0,
@@ -97,8 +100,7 @@ it("the next run of a job that was just launched is on time, even if the rest of
 it.each([0, 1, 2, 3, 4, 5])(
   "a run in 1001 ms is not forgotten when a millisecond passes after %d looks at the clock",
   async (looks) => {
-    // With a mutex, it is not claimed ahead of its time.
-    const owner = aLockedCronJob({ lock: { mutexes: ["db"] } });
+    const owner = aLockedCronJob();
     const { reconcile, agenda, context } = aReconciler(owner, aLedger({ lastTick: NOON - HOUR }));
     let looked = 0;
     context.clock = { ...context.clock, now: () => NOON - 1_001 + (looked++ < looks ? 0 : 1) };

@@ -49,16 +49,16 @@ describe("a claim without a Job", () => {
       { do: "nothing" },
     ],
     [
-      "whose POST may arrive after its deadline gets no other one",
+      "whose POST may arrive after its deadline loses its name to a placeholder",
       aRun(),
       { owner: inAMinute, now: LATE },
-      { do: "nothing" },
+      { do: "takeName", reason: "TooLate" },
     ],
     [
-      "is repeated after its deadline by the process that got no answer",
+      "is not repeated after its deadline by the process that got no answer",
       aRun(),
       { fate: "inDoubt", owner: inAMinute, now: LATE },
-      { do: "takeOver" },
+      { do: "takeName", reason: "TooLate" },
     ],
     [
       "is not caught up with catchUp None",
@@ -204,13 +204,13 @@ describe("a refused Job", () => {
       { do: "nothing", at: NOON + 2 * HOUR },
     ],
     [
-      "is given up when the LockedCronJob is suspended, so that it blocks no manual run",
+      "is put back when the LockedCronJob is suspended, so that it blocks no manual run",
       settled,
       {
         owner: aLockedCronJob({ concurrencyPolicy: "Queue", suspend: true }),
         ledger: present(aLedger({ lastTick: NOON, runs: [settled], suspended: true })),
       },
-      { do: "abandon", missed: true, reason: "Suspended" },
+      { do: "abandon", missed: false, later: true, reason: "Suspended" },
     ],
     [
       "is not tried again before the ledger has noted the suspension",
@@ -246,10 +246,10 @@ describe("a refused Job", () => {
       { do: "abandon", missed: true, reason: "TooLate" },
     ],
     [
-      "is not given up while a POST may still arrive: the tick would run after it was called missed",
+      "loses its name first while a POST may still arrive: the tick would run after it was called missed",
       doubtful,
       { now: NOON + HOUR },
-      { do: "takeOver" },
+      { do: "takeName", reason: "CreateRefused" },
     ],
     [
       "waits for its time with a POST in doubt as well",

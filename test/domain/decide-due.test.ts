@@ -7,6 +7,7 @@ import {
   aJobView,
   aLedger,
   aLockedCronJob,
+  anAttempt,
   aStartedRun,
   HOUR,
   MINUTE,
@@ -161,9 +162,9 @@ describe("concurrencyPolicy Skip", () => {
       { do: "miss", reason: "JobAlreadyActive" },
     ],
     [
-      "also while that is being created",
+      "but not while that has no Job, because it may be given up",
       { ...active({ jobUID: undefined }), ...skip, jobs: [] },
-      { do: "miss", tick: NOON, reason: "JobAlreadyActive" },
+      { do: "nothing", reason: "LaunchInProgress" },
     ],
     [
       "leaves that to the first in line at first",
@@ -186,7 +187,7 @@ describe("concurrencyPolicy Queue", () => {
     ],
     [
       "launches the oldest of them next",
-      { ...active({ ended: true, attempts: [] }), ...queue(), ...fourDue, oursAt: () => Infinity },
+      { ...active({ ended: true, attempts: [anAttempt()] }), ...queue(), ...fourDue },
       { do: "launch", tick: NOON },
     ],
     [

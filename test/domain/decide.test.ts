@@ -132,7 +132,8 @@ describe("while a run is active", () => {
     ledger: present(aLedger({ runs: [aRun({ tick: NOON - HOUR, jobName: "j1", ...fields })] })),
     oursAt: () => Infinity,
   });
-  const running = active({ jobUID: "u1" });
+  const job = aJobView({ name: "j1", uid: "u1", runId: aRun({ tick: NOON - HOUR }).runId });
+  const running = { ...active({ jobUID: "u1" }), jobs: [job] };
   check([
     [
       "Forbid makes the next tick wait",
@@ -173,6 +174,9 @@ describe("while a run is active", () => {
               aRun({ tick: i, runId: `r${i}`, jobName: `j${i}`, jobUID: `u${i}` }),
             ),
           }),
+        ),
+        jobs: Array.from({ length: MAX_RUNS }, (_, i) =>
+          aJobView({ runId: `r${i}`, name: `j${i}`, uid: `u${i}` }),
         ),
       },
       { do: "nothing", reason: "TooManyRuns" },

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { LAUNCH_FINALIZER } from "../../src/api/names.ts";
 import type { Job, PodTemplate } from "../../src/api/types.ts";
 import type { Changes } from "../../src/domain/container-changes.ts";
-import { buildJob, occasionOf, viewOf } from "../../src/domain/job.ts";
+import { buildJob, occasionOf } from "../../src/domain/build-job.ts";
+import { viewOf } from "../../src/domain/job.ts";
 import { aJob, aJobView, aLockedCronJob, aRun, at, NOON } from "../builders/objects.ts";
 
 const TIMESTAMP = "2026-01-01T13:00:00+01:00";
@@ -31,7 +32,7 @@ function built(
 describe("the Job of an attempt", () => {
   it("can be told from any other, and says all that a lost ledger has to know", () => {
     expect(viewOf({ ...built(), metadata: { ...aJob().metadata, ...built().metadata } })).toEqual(
-      aJobView({ token: 7, attempt: 3 }),
+      aJobView({ token: 7, attempt: 3, unready: true }),
     );
   });
 

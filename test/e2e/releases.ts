@@ -25,7 +25,6 @@ export interface Release extends AsyncDisposable {
 export const NEXT: readonly (readonly [file: string, after: string, more: string])[] = [
   ["src/domain/claim.ts", "    runs: [...ledger.runs, run],\n", `    outlook: names.tick,\n`],
   ["src/domain/claim.ts", "const run: Run = { ...names,", ` outlook: "fair",`],
-  ["src/domain/ahead.ts", "  return { ...ledger,", " outlook: run.tick,"],
   ["src/domain/status.ts", "    tzdata: o.tzdata ?? tzdataVersion,\n", `    outlook: "fair",\n`],
   [
     "src/domain/conditions.ts",

@@ -171,9 +171,10 @@ rules:
 - apiGroups: [lockedcron.io]
   resources: [ledgers, histories]
   verbs: [delete]
+# list finds out why the pod of a run does not start.
 - apiGroups: [""]
   resources: [events]
-  verbs: [create, patch]
+  verbs: [create, patch, list]
 {{ include "lockedcron.migrationRules" . }}
 {{- end -}}
 {{- define "lockedcron.migrationRules" -}}

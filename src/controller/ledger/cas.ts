@@ -60,7 +60,10 @@ export async function casLost(c: Context, key: Key, error: unknown): Promise<Ste
   const refused = isRefused(error);
   if (refused) c.observe.claimConflict();
   const failed = await readAgain(error, "the ledger", () => c.ledgers.read(key));
-  return failed ?? decideAgain(refused ? "another replica was first" : "the answer was lost");
+  if (failed !== undefined) return failed;
+  return refused
+    ? decideAgain("another replica was first")
+    : { next: "decide", outcome: "the answer was lost", error };
 }
 
 /** Reads what a write may have met or changed. @returns how the step ends when it cannot be read, or the write was wrong */

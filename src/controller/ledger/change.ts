@@ -2,9 +2,10 @@
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { backlogOf, carryOver } from "../../domain/backlog.ts";
 import { remember } from "../../domain/claim.ts";
 import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/index.ts";
-import { parseTime } from "../../domain/text.ts";
+import { parseTime, rfc3339 } from "../../domain/text.ts";
 import { miss, skipTo, ticksFrom, type Ledger } from "../../domain/ledger.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/pause.ts";
 import {
@@ -27,16 +28,18 @@ import { casLost, entryOf, writeLedger } from "./cas.ts";
 
 const STALE = "our copy of the LockedCronJob is out of date";
 
-/** An edited schedule: runs count from now on. Runs of the old one that were due and did not start are recorded as missed. */
+/** An edited schedule: runs count from now on. Of those that were due and did not start, each stays that the new schedule has, too. */
 export async function rebase(
   c: Context,
   s: Subject,
   { schedule }: DecisionTo<"rebase">,
+  calendar: ParseScheduleResult | undefined,
 ): Promise<StepResult> {
   const { ledger } = s;
   // ORDER: with an old copy this replica would restore the old schedule, and skip what was due meanwhile.
   const owner = await liveOwner(c, s);
-  if (owner === undefined || specText(owner.spec) !== schedule) return againIn(c, 1_000, STALE);
+  if (owner === undefined || specText(owner.spec) !== schedule || calendar?.ok !== true)
+    return againIn(c, 1_000, STALE);
   const edited: Ledger = { ...ledger, schedule };
   // A move gave it the schedule of the CronJob, which has run the earlier times: see resume.
   const mark = owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION];
@@ -46,11 +49,23 @@ export async function rebase(
   }
   // A calendar may be missing: often that is why the schedule was edited. Then its runs count as missed, too.
   const old = parseSpec(specOfText(ledger.schedule) ?? {}, s.key, (name) => {
-    const calendar = c.calendars.of(name);
-    return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
+    const named = c.calendars.of(name);
+    return named.ok ? named : { ok: true, times: allTimes([]) };
   });
-  const message = "the schedule was edited before they started";
-  return startFromNow(c, s, edited, old, { reason: Reason.ScheduleChanged, message });
+  const now = c.clock.now();
+  const { ledger: next, dropped } = old.ok
+    ? carryOver(edited, old.schedule, calendar.schedule, now)
+    : { ledger: { ...edited, anchor: now }, dropped: undefined };
+  const written = decideAgain("runs count from now on");
+  if (dropped === undefined) return (await writeLedger(c, s, next)).lost ?? written;
+  const { last: tick, count } = dropped;
+  const runs =
+    count === 1 ? `run ${rfc3339(tick)} was` : `${count} runs up to ${rfc3339(tick)} were`;
+  const message = `${runs} missed: the schedule was edited before they started`;
+  const missed = { tick, count, reason: Reason.ScheduleChanged, message };
+  // Earlier times may be carried over, and are not decided.
+  const decided = next.carried === undefined ? tick : 0;
+  return (await writeMissed(c, s, next, missed, decided)) ?? written;
 }
 
 /** Marks the ledger as suspended, so that onResume can be obeyed later. */
@@ -107,11 +122,9 @@ export async function resume(
   if (owner.spec.onResume !== "FromNow") {
     return (await writeLedger(c, s, resumed)).lost ?? decideAgain("resumed");
   }
-  const message = "the LockedCronJob was suspended, and onResume is FromNow";
-  const why = { reason: Reason.Suspended, message };
   // A run that is due when the suspension ends by itself, or later, starts.
   const end = Math.min(now, (resumed.suspendedUntil ?? Infinity) - 1);
-  return startFromNow(c, s, resumed, calendar, why, Math.max(end, ticksFrom(resumed)));
+  return startFromNow(c, s, resumed, calendar, Math.max(end, ticksFrom(resumed)));
 }
 
 export async function recordMiss(
@@ -128,9 +141,10 @@ async function writeMissed(
   s: Subject,
   ledger: Ledger,
   { tick, count, reason, message, event }: Omit<DecisionTo<"miss">, "do">,
+  decided = tick,
 ): Promise<StepResult | undefined> {
   const entry = entryOf(c, tick, "Missed", { reason, message });
-  const { lost } = await writeLedger(c, s, miss(ledger, tick, count, entry));
+  const { lost } = await writeLedger(c, s, miss(ledger, decided, count, entry));
   if (lost !== undefined) return lost;
   c.observe.missed({ key: s.key, reason, count });
   if (event === undefined) tell(c, s, "Warning", EventReason.MissSchedule, message);
@@ -165,23 +179,24 @@ async function liveOwner(c: Context, s: Subject): Promise<LockedCronJob | undefi
   return owner?.metadata.uid === s.ledger.owner ? owner : undefined;
 }
 
-/** Writes `changed`, in which runs count from `now` on. What was due before and did not start is recorded as missed. */
+/** Writes `resumed`, in which runs count from `now` on. What was due before and did not start is recorded as missed. */
 async function startFromNow(
   c: Context,
   s: Subject,
-  changed: Ledger,
+  resumed: Ledger,
   calendar: ParseScheduleResult,
-  why: { reason: Reason; message: string },
-  now = c.clock.now(),
+  now: number,
 ): Promise<StepResult> {
-  const from = ticksFrom(changed);
-  const next: Ledger = { ...changed, anchor: now };
-  const tick = calendar.ok ? calendar.schedule.lastFire(from, now) : null;
+  const { carried: _, ...rest } = resumed;
+  const next: Ledger = { ...rest, anchor: now };
   const written = decideAgain("runs count from now on");
-  if (!calendar.ok || tick === null) return (await writeLedger(c, s, next)).lost ?? written;
-  const { count, text } = missedRuns(calendar.schedule, from, tick);
-  const message = `${text} missed: ${why.message}`;
-  const missed = { tick, count, reason: why.reason, message };
+  const backlog = calendar.ok ? backlogOf(resumed, calendar.schedule) : undefined;
+  const tick = backlog?.schedule.lastFire(backlog.from, now) ?? null;
+  if (backlog === undefined || tick === null)
+    return (await writeLedger(c, s, next)).lost ?? written;
+  const { count, text } = missedRuns(backlog.schedule, backlog.from, tick);
+  const message = `${text} missed: the LockedCronJob was suspended, and onResume is FromNow`;
+  const missed = { tick, count, reason: Reason.Suspended, message };
   return (await writeMissed(c, s, next, missed)) ?? written;
 }
 

@@ -2,13 +2,11 @@
  * Elections: one lock in Redis per run, taken when its launch begins. When many runs are due at once, the locks of the next
  * ones are taken early, with one call per Redis node for all of them. Each launch then finds its lock ready.
  *
- * A lock that was taken early and not used is released soon. Until then no other replica can launch that run. This is not so for
- * runs that were claimed before their time: the ledger has the value of their lock.
+ * A lock that was taken early and not used is released soon. Until then no other replica can launch that run.
  */
 import { jobName, runIdOf, keyOf, type Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Timers } from "../../clock.ts";
-import type { Run } from "../../domain/ledger.ts";
 import { runLockKey } from "../../domain/lock-terms.ts";
 import { manualJobName } from "../../domain/manual.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
@@ -36,16 +34,14 @@ export function createElections(o: {
 }): Elections {
   /** Locks of the next runs, by lock key. */
   const upNext = new Map<string, Held>();
-  const claimedAhead = createClaimedAhead(o.timers);
 
-  async function hold(candidate: Candidate, leaseMs = o.leaseMs()): Promise<Election> {
-    const { runId, lockKey, lockValue = newLockValue(runId, o.random) } = candidate;
+  async function hold({ runId, lockKey }: Candidate): Promise<Election> {
+    const [lockValue, leaseMs] = [newLockValue(runId, o.random), o.leaseMs()];
     return { ...(await o.locks.tryAcquire(lockKey, lockValue, leaseMs)), lockValue, leaseMs };
   }
 
   function holdNext(candidates: readonly Candidate[]): void {
-    // The lock of a run that was claimed before its time belongs to the run. Released here, it would be lost while the Job runs.
-    const fresh = candidates.filter((c) => c.lockValue === undefined && !upNext.has(c.lockKey));
+    const fresh = candidates.filter((c) => !upNext.has(c.lockKey));
     if (fresh.length === 0) return;
     // ORDER: all in one turn of the event loop. Then they share one call per node.
     const held = fresh.map((candidate) => ({ candidate, election: hold(candidate) }));
@@ -71,14 +67,8 @@ export function createElections(o: {
   }
 
   return {
-    async prepare(candidate, leaseMs) {
-      const election = await hold(candidate, leaseMs);
-      if (election.outcome === "won") claimedAhead.add(candidate.lockKey, election);
-    },
     async elect(candidate) {
       const { lockKey, runId } = candidate;
-      const ready = claimedAhead.take(lockKey);
-      if (ready?.lockValue === candidate.lockValue && ready?.isValid() === true) return ready;
       const early = upNext.get(lockKey);
       upNext.delete(lockKey);
       const held = early ?? { candidate, election: hold(candidate) };
@@ -92,38 +82,7 @@ export function createElections(o: {
       return hold(candidate);
     },
     close() {
-      claimedAhead.close();
       for (const held of upNext.values()) releaseUnused(held);
-    },
-  };
-}
-
-/**
- * Locks of runs that were claimed before their time, by lock key. Another replica may have such a lock by now, with the same
- * value. So it is forgotten in time, and never released.
- */
-function createClaimedAhead(timers: Timers) {
-  const known = new Map<string, { election: Election; cancel: () => void }>();
-  let isClosed = false;
-
-  function take(lockKey: string): Election | undefined {
-    const one = known.get(lockKey);
-    one?.cancel();
-    known.delete(lockKey);
-    return one?.election;
-  }
-
-  return {
-    take,
-    add(lockKey: string, election: Election): void {
-      if (isClosed) return;
-      take(lockKey);
-      const cancel = timers.after(election.leaseMs, () => void take(lockKey));
-      known.set(lockKey, { election, cancel });
-    },
-    close(): void {
-      isClosed = true;
-      for (const lockKey of known.keys()) take(lockKey);
     },
   };
 }
@@ -132,13 +91,11 @@ function createClaimedAhead(timers: Timers) {
 const newLockValue = (runId: string, random: () => number): string =>
   `${runId}#${Math.floor(random() * 2 ** 48).toString(36)}`;
 
-/** @param ahead the run that is claimed ahead of its time, if there is one */
 export function candidateOf(
   owner: LockedCronJob,
   due: Pick<DecisionTo<"launch">, "tick" | "manual" | "beside">,
   schedule: Pick<Schedule, "subMinute">,
   lockPrefix: string,
-  ahead?: Run,
 ): Candidate {
   const { namespace, name, uid } = owner.metadata;
   const { tick, manual } = due;
@@ -152,8 +109,6 @@ export function candidateOf(
     runId,
     jobName: job,
     lockKey: runLockKey(lockPrefix, keyOf(namespace, name), separateLock(owner, due, job)),
-    // The lock belongs to the run, and not to the process that claimed it. So any replica wins it again.
-    ...(ahead?.runId === runId && { lockValue: ahead.lockValue }),
   };
 }
 

@@ -53,7 +53,7 @@ export function createMutexBook(o: {
     // It is over; or its ledger was deleted or lost while its pods are still running.
     const { namespace } = splitKey(parsed.key);
     const job = await o.jobs.read(namespace, parsed.jobName);
-    if (job?.runId === parsed.runId && job.outcome === undefined) return false;
+    if (job?.runId === parsed.runId && job.outcome === undefined && !job.deleting) return false;
     return !(await o.jobs.hasLivePodsNamed(namespace, parsed.jobName));
   }
 

@@ -69,7 +69,7 @@ export function createSweeper(o: {
   timers: Timers;
   /** When runs are due. */
   agenda: Pick<Agenda, "due">;
-  /** When there is other work, such as a claim ahead of time. */
+  /** When there is other work, such as a deadline that ends. */
   chores: Pick<Agenda, "due">;
   /** See SkewMeter. */
   clockSkewMs(): number;

@@ -19,6 +19,8 @@ export interface WorkQueue {
   waiting(atLeast?: number): number;
   /** The keys that start next, at most so many, of at least this priority. */
   upcoming(count: number, atLeast: number): string[];
+  /** For how long the oldest reconcile has run, or keys have waited while none began, ms. */
+  stalledMs(): number;
   /** The floor has fallen. */
   resume(): void;
   /** Takes and starts nothing more, and waits for what runs. @returns the keys that still run after `timeoutMs` */
@@ -77,6 +79,7 @@ export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
   /** With the highest priority that was added for the key while it runs. */
   const running = new Map<string, number | undefined>();
   const retryMs = createBackoff(o);
+  const stalls = createStalls(o, () => waiting.size() > 0);
   const wakeups = createWakeups({ ...o, wake: add });
   const startMore = createSoon(start);
   let draining = false;
@@ -89,6 +92,7 @@ export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
       running.set(key, Math.max(priority, running.get(key) ?? -Infinity));
       return;
     }
+    stalls.queued();
     waiting.push(key, priority);
     startMore();
   }
@@ -104,13 +108,11 @@ export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
   }
 
   async function run(key: string, priority: number): Promise<void> {
-    const startedAt = clock.monotonic();
-    const runMs = (): number => clock.monotonic() - startedAt;
     running.set(key, undefined);
-    const stopWatching = watchForStuck(o, () => notify(hooks.onStuck, key, runMs()));
+    const ended = stalls.began(key);
     // In an async function, so that an error before the first await counts as well.
     const outcome = await (async () => o.reconcile(key, priority))().catch(retry);
-    stopWatching();
+    const runMs = ended();
     const added = running.get(key);
     running.delete(key);
     const backoff = retryMs(key, outcome);
@@ -120,7 +122,7 @@ export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
       wakeups.after(key, againMs, next?.priority ?? priority);
     }
     if (added !== undefined && !draining) waiting.push(key, added);
-    notify(hooks.onOutcome, key, outcome, runMs());
+    notify(hooks.onOutcome, key, outcome, runMs);
     if (running.size === 0) whenIdle?.();
     startMore();
   }
@@ -130,6 +132,7 @@ export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
     addAfter: (key, ms, priority = 0) => void (draining || wakeups.after(key, ms, priority)),
     waiting: waiting.size,
     upcoming: waiting.upcoming,
+    stalledMs: stalls.longestMs,
     resume: startMore,
     async drain(timeoutMs) {
       draining = true;
@@ -197,12 +200,35 @@ function createBackoff({ random }: WorkQueueOptions) {
   };
 }
 
-/** @returns how to stop it */
-function watchForStuck({ timers }: WorkQueueOptions, report: () => void): () => void {
-  let cancel = timers.after(STUCK_AFTER_MS, ring);
-  function ring(): void {
-    report();
-    cancel = timers.after(STUCK_AFTER_MS, ring);
-  }
-  return () => cancel();
+/** Finds reconciles that do not end, and keys that do not get their turn. */
+function createStalls({ clock, timers, hooks }: WorkQueueOptions, isWaiting: () => boolean) {
+  const begun = new Map<string, number>();
+  let movedAt = clock.monotonic();
+
+  return {
+    /** ORDER: before the key is added. */
+    queued(): void {
+      if (!isWaiting()) movedAt = clock.monotonic();
+    },
+    /** @returns what to call at the end of the reconcile. That tells how long it has run, ms. */
+    began(key: string): () => number {
+      const at = (movedAt = clock.monotonic());
+      begun.set(key, at);
+      let cancel = timers.after(STUCK_AFTER_MS, ring);
+      function ring(): void {
+        notify(hooks?.onStuck, key, clock.monotonic() - at);
+        cancel = timers.after(STUCK_AFTER_MS, ring);
+      }
+      return () => {
+        cancel();
+        begun.delete(key);
+        movedAt = clock.monotonic();
+        return movedAt - at;
+      };
+    },
+    longestMs(): number {
+      const now = clock.monotonic();
+      return now - Math.min(isWaiting() ? movedAt : now, ...begun.values());
+    },
+  };
 }

@@ -1,5 +1,5 @@
-/** Jobs that the operator deletes: of runs that it stops, and of runs beyond the history limits. */
-import { EventReason } from "../../api/reasons.ts";
+/** Jobs that the operator deletes: of runs that it stops, placeholders, and Jobs beyond the history limits. */
+import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../../domain/job.ts";
 import { stopRun } from "../../domain/ledger.ts";
 import { messageOf } from "../../domain/text.ts";
@@ -26,9 +26,20 @@ export async function stop(
   if (run.stop === undefined) {
     const { lost } = await writeLedger(c, s, stopRun(s.ledger, run.runId, { reason, message }));
     if (lost !== undefined) return lost;
+    if (reason === Reason.NeverStarted) tell(c, s, "Warning", EventReason.NeverStarted, message);
   }
   // CRASH WINDOW marked -> deleted: the mark makes any replica delete it.
-  return (await remove(c, s, job, "Foreground")) ?? decideAgain("stopped");
+  const failed = await remove(c, s, job, "Foreground");
+  return failed === undefined ? decideAgain("stopped") : { ...failed, next: "pause" };
+}
+
+export async function discard(
+  c: Context,
+  s: Pick<Subject, "owner">,
+  { job }: DecisionTo<"discard">,
+): Promise<StepResult> {
+  const failed = await remove(c, s, job, "Background");
+  return failed === undefined ? decideAgain("discarded") : { ...failed, next: "pause" };
 }
 
 /** Other keys have their turn before the next ones. */
@@ -41,7 +52,7 @@ export async function prune(
 ): Promise<StepResult> {
   for (const job of jobs.slice(0, PRUNED_AT_ONCE)) {
     const failed = await remove(c, s, job, "Background");
-    if (failed !== undefined) return failed;
+    if (failed !== undefined) return { ...failed, next: "retry" };
   }
   if (jobs.length > PRUNED_AT_ONCE) return { next: "followUp", outcome: "pruned the first ones" };
   return decideAgain("pruned");
@@ -49,15 +60,15 @@ export async function prune(
 
 async function remove(
   c: Context,
-  s: Subject,
+  s: Pick<Subject, "owner">,
   job: JobView,
   propagation: "Background" | "Foreground",
-): Promise<StepResult | undefined> {
+): Promise<{ error: unknown; outcome: string } | undefined> {
   try {
     await c.jobs.delete(job, propagation);
   } catch (error) {
     tell(c, s, "Warning", EventReason.FailedDelete, `Deleted job: ${messageOf(error)}`);
-    return { next: "retry", error, outcome: "not deleted" };
+    return { error, outcome: "not deleted" };
   }
   tell(c, s, "Normal", EventReason.SuccessfulDelete, `Deleted job ${job.name}`);
   return undefined;

@@ -15,6 +15,8 @@ import {
 
 /** The shortest pause after a lost election: about one round of the winner's claim, ms. */
 const HELD_RETRY_MS = 60;
+/** The longest one. It comes on top of the lease of a winner that has died, ms. */
+const HELD_PAUSE_MS = 600;
 /** No election takes so long, ms. */
 const HELD_LONG_MS = 60_000;
 /** Between looks for a quorum when the policy is to wait for it, ms. */
@@ -38,13 +40,12 @@ export function mayClaim(
   c: Context,
   s: Launchable,
   { lockKey, runId }: Candidate,
-  { outcome, stuck, leaseMs, holder }: Election,
+  { outcome, stuck, holder }: Election,
   { tick }: DecisionTo<"launch">,
 ): StepResult | undefined {
   if (outcome === "won") return undefined;
   if (outcome === "held" && stuck !== true) {
-    // The winner's claim wakes this replica. Without news of it we ask less and less often, but not less often than the lock
-    // of a dead winner expires.
+    // The winner's claim wakes this replica. Without news of it we ask less and less often.
     const lateMs = c.clock.now() - s.schedule.dueAt(tick);
     // The lock value of a run ends with the uid of its LockedCronJob, and a nonce.
     const isOurs = holder?.includes(`${runId.slice(runId.lastIndexOf("."))}#`) ?? true;
@@ -52,7 +53,7 @@ export function mayClaim(
       const message = `run ${rfc3339(tick)} waits for the lock ${lockKey}, which ${holder} holds in Redis. That is no run of this LockedCronJob. If several clusters use this Redis, give each its own clusterId`;
       tell(c, s, "Warning", EventReason.LockStuck, message);
     }
-    const pauseMs = pauseWhenLateMs(lateMs, HELD_RETRY_MS, leaseMs);
+    const pauseMs = pauseWhenLateMs(lateMs, HELD_RETRY_MS, HELD_PAUSE_MS);
     return againIn(c, pauseMs * (0.5 + c.random()), "another replica is elected");
   }
   if (stuck === true) {

@@ -1,8 +1,9 @@
 /** How a run ends: its Job finished, was deleted, or was never created. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
+import { overAttempts } from "../../domain/decide/index.ts";
 import { finishedText, type JobView } from "../../domain/job.ts";
-import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger-end.ts";
+import { closeRun, endRun, nameTaken, releaseKept, type Ending } from "../../domain/ledger-end.ts";
 import { settle, type Run } from "../../domain/ledger.ts";
 import { leaseMsOf } from "../../domain/lock-terms.ts";
 import { missedRun, type PastRun } from "../../domain/past-run.ts";
@@ -26,7 +27,7 @@ import { putLabel } from "./record.ts";
 /** How often to look for pods that outlive their Job, in case their watch is broken, ms. */
 const PODS_POLL_MS = 5_000;
 
-interface Ended extends Pick<Ending, "success" | "failure" | "missed" | "again"> {
+interface Ended extends Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {
   reason: Reason;
   message: string;
   past?: PastRun;
@@ -52,7 +53,7 @@ async function runEnded(
   const { reason, message, exit, ...rest } = ended;
   const started = run.jobUID !== undefined;
   const keptUntil = started ? keptUntilOf(c, run) : undefined;
-  const what = started ? "Finished" : ended.again === true ? "Waiting" : "Missed";
+  const what = started ? "Finished" : (ended.again ?? ended.later) === true ? "Waiting" : "Missed";
   const entry = entryOf(c, run.tick, what, ended);
   const next = endRun(s.ledger, run.runId, { ...rest, entry, ...present({ keptUntil }) });
   const { lost } = await writeLedger(c, s, next);
@@ -119,18 +120,26 @@ async function releaseLocks(c: Context, s: Subject, run: Run, end: HoldEnd): Pro
 }
 
 /** `why` is for the history, and empty after a success. */
-function howItEnded(
-  { stop, lock }: Run,
-  job: JobView,
-  at: number,
-): Ended & Pick<PastRun, "outcome"> & { why: string } {
-  const { failure = "", startedAt } = job;
+type How = Ended & Pick<PastRun, "outcome"> & { why: string };
+
+/** A run that was stopped or deleted has not failed, unless its pods never started. */
+function howItStopped({ stop, jobName }: Run, at: number): How {
+  const message = `Job ${jobName} was deleted before it finished`;
+  const told = stop ?? { reason: Reason.JobGone, message };
+  return told.reason === Reason.NeverStarted
+    ? { ...told, failure: at, outcome: "Failed", why: told.reason }
+    : { ...told, outcome: "Stopped", why: told.reason };
+}
+
+function howItEnded(run: Run, job: JobView, at: number): How {
+  const { stop, lock } = run;
+  const { failure = "", startedAt, deletedAt = Infinity } = job;
   const finished = { reason: Reason.JobFinished, message: finishedText(job.name, job.outcome) };
   if (job.outcome === "Complete") {
     return { ...finished, success: at, outcome: "Succeeded", why: failure };
   }
-  // The operator stopped it, so it has not failed.
-  if (stop !== undefined) return { ...stop, outcome: "Stopped", why: stop.reason };
+  // The Job controller counts the pods of a deleted Job as failed.
+  if (stop !== undefined || at > deletedAt) return howItStopped(run, at);
   const { atMostSeconds = Infinity } = lock ?? {};
   // The Job may have a shorter limit in its template.
   if (failure === "DeadlineExceeded" && at - startedAt >= atMostSeconds * 1000) {
@@ -144,7 +153,7 @@ function howItEnded(
 export async function finish(
   c: Context,
   s: Subject,
-  { run, job }: DecisionTo<"finish">,
+  { run, job }: { run: Run; job: JobView },
 ): Promise<StepResult> {
   if (await c.jobs.hasLivePods(job.namespace, job.uid)) {
     return againIn(c, PODS_POLL_MS, "pods of the finished Job are still running");
@@ -160,30 +169,35 @@ export async function finish(
   return decideAgain(`finished: ${job.outcome}`);
 }
 
-/** The cache does not have the run's Job: it is behind, or the Job is gone. Only a live answer ends a run. */
+/** By the cache, the run's Job is gone or in deletion. Only a live answer ends a run. */
 export async function lookForJob(
   c: Context,
   s: Subject,
   { run }: DecisionTo<"lookForJob">,
 ): Promise<StepResult> {
   const { namespace } = splitKey(s.key);
-  const job = await c.jobs.read(namespace, run.jobName);
-  if (job !== undefined && job.uid === run.jobUID) {
+  const { jobUID = "" } = run;
+  const found = await c.jobs.read(namespace, run.jobName);
+  const job = found?.uid === jobUID ? found : undefined;
+  if (job?.deleting === false) {
     if (!job.labelled) return putLabel(c, s, job);
     return againIn(c, 1_000, "the Job exists, and the cache is behind");
   }
-  if (await c.jobs.hasLivePods(namespace, run.jobUID ?? "")) {
-    return againIn(c, PODS_POLL_MS, "the Job is gone, but its pods are still running");
+  const last = job ?? c.jobs.ended(jobUID);
+  if (last?.outcome !== undefined) return finish(c, s, { run, job: last });
+  if (await c.jobs.hasLivePods(namespace, jobUID)) {
+    // After a deletion in the background, Kubernetes ends the pods only when the last finalizer is gone.
+    const isKept = job?.hasLaunchFinalizer === true && job.cascades !== true;
+    if (isKept) await c.jobs.delete(job, "Foreground");
+    return againIn(c, PODS_POLL_MS, "the Job is deleted, but its pods are still running");
   }
-  const message = `Job ${run.jobName} was deleted before it finished`;
-  const why = run.stop ?? { reason: Reason.JobGone, message };
-  const past = pastOf(run, {
-    outcome: "Stopped",
-    reason: why.reason,
-    startedAt: createdAt(c, s, run),
-    endedAt: c.clock.now(),
-  });
-  const lost = await runEnded(c, s, run, { ...why, past });
+  // The watch may have told of its result meanwhile.
+  const result = c.jobs.ended(jobUID);
+  if (result !== undefined) return finish(c, s, { run, job: result });
+  const endedAt = c.clock.now();
+  const { outcome, why, ...told } = howItStopped(run, endedAt);
+  const past = pastOf(run, { outcome, reason: why, startedAt: createdAt(c, s, run), endedAt });
+  const lost = await runEnded(c, s, run, { ...told, past });
   if (lost !== undefined) return lost;
   if (run.stop === undefined) {
     tell(c, s, "Normal", EventReason.MissingJob, `Active job went missing: ${run.jobName}`);
@@ -191,22 +205,33 @@ export async function lookForJob(
   return decideAgain("gone");
 }
 
-/** Ends a claim that has no Job and never will have one. */
+/** Ends a claim that has no Job and never will have one: no POST can arrive, or a placeholder has the name. */
 export async function abandon(
   c: Context,
   s: Subject,
-  { run, missed, again, reason, message }: DecisionTo<"abandon">,
+  { run, missed, again, later, reason, message }: DecisionTo<"abandon">,
 ): Promise<StepResult> {
   const { namespace } = splitKey(s.key);
   // ORDER: look after the ledger was read. The answer to an attempt may have been "created".
   const job = await c.jobs.read(namespace, run.jobName);
-  if (job?.runId === run.runId) return decideAgain("the Job exists");
-  const all = run.attempts.map((a) => a.n);
-  const settled = { ...s, ledger: settle(s.ledger, run.runId, all) };
+  const isOwn = job?.runId === run.runId;
+  if (isOwn && job.placeholder === undefined) return decideAgain("the Job exists");
+  const over = overAttempts(run, c.attempts.fateOf);
+  const ledger = settle(s.ledger, run.runId, over);
+  // ORDER: its open attempts stay in the ledger. They keep the finalizer on the placeholder.
+  const settled = { ...s, ledger: isOwn ? nameTaken(ledger, run.runId, job.uid) : ledger };
+  const isOpen = run.attempts.some(({ n, settled: isOver }) => !isOver && !over.includes(n));
+  if (isOwn ? (again ?? later) === true : isOpen) return decideAgain("the placeholder has changed");
   // A manual run belongs to no scheduled time, so none is missed. But a person waits for it.
   const isAwaited = run.manual !== undefined && reason !== Reason.Deleted;
   const past = missedRun({ tick: run.tick, reason, replica: c.replica }, 1);
-  const ended = { reason, message, missed, ...present({ again }), ...(isAwaited && { past }) };
+  const ended = {
+    reason,
+    message,
+    missed,
+    ...present({ again, later }),
+    ...(isAwaited && { past }),
+  };
   const lost = await runEnded(c, settled, run, ended);
   if (lost !== undefined) return lost;
   if (isAwaited) {

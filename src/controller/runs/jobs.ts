@@ -16,7 +16,7 @@ import { createDeletions, isDeletedWith, isNewer } from "../latest.ts";
 import type { Jobs } from "../interfaces.ts";
 import { keptOfJob } from "../kept.ts";
 import { UNTRACKED } from "../untracked.ts";
-import { exitOf, hasLivePods } from "./pods.ts";
+import { exitOf, hasLivePods, podsOf, warningsAbout } from "./pods.ts";
 
 export interface JobStore extends Jobs {
   observe(job: Job): void;
@@ -59,6 +59,7 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
 
   return {
     cached: cache.of,
+    ended: cache.ended,
     read,
     observe: (job) => told(cache.observe(job)),
     observeDeleted: (job) => told(cache.observeDeleted(job)),
@@ -69,8 +70,9 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
       const selection = { namespace, labelSelector: `${NAME_LABEL}=${name}`, map: keptOfJob };
       return (await o.client.list(jobs, selection)).items.map((job) => cache.learn(job));
     },
-    // Its spec is the template's, which the admission of the LockedCronJob has checked, and none of it is kept here.
-    create: async (job) => cache.learn(await o.client.create(jobs, job as Job, LEAN_POST)),
+    // Its spec is the template's, which the admission of the LockedCronJob has checked. The answer has none.
+    create: async (job) =>
+      cache.learn({ ...job, ...(await o.client.create(jobs, job as Job, LEAN_POST)) }),
     // A strategic merge patch removes one value from the list, whatever else is in it.
     dropFinalizer: (job) =>
       patch(job, "strategic", {
@@ -92,6 +94,8 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
     },
     hasLivePods: (namespace, jobUid) => hasLivePods(o.client, namespace, "controller-uid", jobUid),
     hasLivePodsNamed: (namespace, jobName) => hasLivePods(o.client, namespace, "job-name", jobName),
+    podsOf: ({ namespace, uid }) => podsOf(o.client, namespace, uid),
+    warningsAbout: (namespace, name) => warningsAbout(o.client, namespace, name),
     exitOf: (namespace, jobUid) => exitOf(o.client, namespace, jobUid),
   };
 
@@ -100,10 +104,28 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
   }
 }
 
+/** Of so many deleted Jobs the result is kept. More do not end between a deletion and the record of the end. */
+const MOST_ENDED = 2_000;
+
+/** The results of deleted Jobs, by uid. */
+function createResults() {
+  const results = new Map<string, JobView>();
+  return {
+    get: (uid: string): JobView | undefined => results.get(uid),
+    add(view: JobView | undefined): void {
+      if (view?.outcome === undefined) return;
+      results.set(view.uid, view);
+      const [oldest = ""] = results.keys();
+      if (results.size > MOST_ENDED) results.delete(oldest);
+    },
+  };
+}
+
 /** The latest version of each Job, by the LockedCronJob that owns it. */
 function createJobCache() {
   const known = new Map<Key, Map<string, JobView>>();
   const deleted = createDeletions();
+  const results = createResults();
   /** Under which LockedCronJob each Job is known, by uid. Users may change its owner and its label. */
   const owners = new Map<string, Key>();
 
@@ -126,6 +148,7 @@ function createJobCache() {
 
   function forget(key: Key, name: string): void {
     const jobs = known.get(key);
+    results.add(jobs?.get(name));
     owners.delete(jobs?.get(name)?.uid ?? "");
     jobs?.delete(name);
     if (jobs?.size === 0) known.delete(key);
@@ -133,6 +156,7 @@ function createJobCache() {
 
   return {
     learn,
+    ended: results.get,
     /** A Job that is not there any more. Its name is `<name of the LockedCronJob>-<number>`, as jobName() makes it. */
     forget: (namespace: string, name: string): void =>
       forget(keyOf(namespace, name.slice(0, name.lastIndexOf("-"))), name),
@@ -147,6 +171,7 @@ function createJobCache() {
       const key = ownerOf(job);
       if (key === undefined) return undefined;
       deleted.add(uid);
+      results.add(viewOf(job));
       if (known.get(key)?.get(name)?.uid === uid) forget(key, name);
       return key;
     },

@@ -4,8 +4,10 @@
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { backoffMs } from "../../domain/backoff.ts";
+import { buildJob, occasionOf } from "../../domain/build-job.ts";
 import { claim } from "../../domain/claim.ts";
-import { buildJob, occasionOf, type JobView } from "../../domain/job.ts";
+import { lastStartOf } from "../../domain/decide/lateness.ts";
+import type { JobView } from "../../domain/job.ts";
 import {
   addAttempt,
   findRun,
@@ -28,11 +30,13 @@ import {
 import { mayNotStart } from "../fleet/turn.ts";
 import { entryOf, writeLedger } from "../ledger/cas.ts";
 import { candidateOf } from "../locks/elections.ts";
-import { isClaimed, openAttempts, tellTakeOver } from "./ahead.ts";
+import { replicaOf } from "../membership/lease.ts";
 import { elect, mayClaim, QUORUM_RETRY_MS } from "./elect.ts";
 import { postArrived, putLabel } from "./record.ts";
 
-const REFUSAL_BACKOFF = { baseMs: 1_000, maxMs: 300_000 };
+const REFUSAL_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
+/** A run that was decided within its deadline has so long for its claim, ms. */
+const CLAIM_MS = 1_000;
 
 /** A run is due, and the policy allows it: elect a replica, claim the run, create its Job. */
 export async function launch(
@@ -46,14 +50,12 @@ export async function launch(
   const trouble = await mayNotStart(c, s);
   if (trouble !== undefined) return trouble;
 
-  const { ahead } = s.ledger;
-  const candidate = candidateOf(s.owner, due, s.schedule, c.lockPrefix, ahead);
+  const candidate = candidateOf(s.owner, due, s.schedule, c.lockPrefix);
   const election = await elect(c, candidate, due);
   const wait = mayClaim(c, s, candidate, election, due);
   if (wait !== undefined) return wait;
   const giveUp = (): void => {
-    // The lock of a run that was claimed ahead belongs to the run, which another replica may have started.
-    if (election.outcome !== "won" || candidate.lockValue !== undefined) return;
+    if (election.outcome !== "won") return;
     void c.locks.release(candidate.lockKey, election.lockValue, election.leaseMs);
   };
   // CRASH WINDOW elected -> claimed: nothing happened yet. The lock's short lease expires, and another replica is elected.
@@ -77,7 +79,6 @@ export async function launch(
       count: due.superseded.count,
     },
     manual: due.manual,
-    before: ahead?.runId === runId ? openAttempts(c, ahead) : [],
     locks: locksOf(s.owner, mutexes.mutexes, {
       dueAt: due.manual === undefined ? s.schedule.dueAt(due.tick) : undefined,
       now: c.clock.now(),
@@ -85,10 +86,7 @@ export async function launch(
     }),
   });
   const run = findRun(claimed, runId) as Run;
-  const isWritten = due.superseded === undefined && isClaimed(c, s.ledger, run);
-  const { written, lost } = isWritten
-    ? { written: { ...s, ledger: claimed } }
-    : await writeLedger(c, s, claimed);
+  const { written, lost } = await writeLedger(c, s, claimed);
   if (written === undefined) {
     giveUp();
     return lost;
@@ -100,9 +98,8 @@ export async function launch(
   // CRASH WINDOW claimed -> created: the ledger has the claim, and any replica takes it over.
   await c.onStep("claimed", s.key);
 
-  tellTakeOver(c, s, run, run.attempts[0], run.attempts.length);
   if (run.waiting !== undefined) return decideAgain("claimed; its mutexes are next");
-  return send(c, written, run, run.attempts.length);
+  return send(c, written, run, 1);
 }
 
 const supersededIn = (c: Context, { tick, message }: { tick: number; message: string }): Entry =>
@@ -127,6 +124,9 @@ export async function send(c: Context, s: Launchable, run: Run, n: number): Prom
   // replicas do not wait for this POST, and the Job that has to stop it may be gone.
   const trouble = await mayNotStart(c, s);
   if (trouble !== undefined) return trouble;
+  if (c.clock.now() > lastStartOf({ owner, schedule: { ok: true, schedule } }, run) + CLAIM_MS) {
+    return decideAgain("it is too late");
+  }
   c.attempts.sending(run.runId, n);
   try {
     await c.jobs.create(body);
@@ -180,7 +180,12 @@ export async function takeOver(
   const next = addAttempt(settle(s.ledger, run.runId, past), run.runId, c.process);
   const { written, lost } = await writeLedger(c, s, next.ledger);
   if (written === undefined) return lost;
-  tellTakeOver(c, s, run, run.attempts.at(-1), next.n);
+  const { by = c.process } = run.attempts.at(-1) ?? {};
+  if (by !== c.process) {
+    c.observe.takeover();
+    const message = `Took over the launch of job ${run.jobName} from ${replicaOf(by)} (attempt ${next.n})`;
+    tell(c, s, "Normal", EventReason.TakenOver, message);
+  }
   await c.onStep("claimed", s.key);
   return send(c, written, findRun(next.ledger, run.runId) as Run, next.n);
 }
@@ -249,7 +254,8 @@ async function refuse(
   refusal: { reason: string; message: string },
 ): Promise<StepResult> {
   const count = (run.refusal?.count ?? 0) + 1;
-  const retryAt = c.clock.now() + backoffMs(count, REFUSAL_BACKOFF.baseMs, REFUSAL_BACKOFF.maxMs);
-  const next = recordRefusal(s.ledger, run.runId, n, { ...refusal, retryAt });
+  const at = c.clock.now();
+  const retryAt = at + backoffMs(count, REFUSAL_BACKOFF.baseMs, REFUSAL_BACKOFF.maxMs);
+  const next = recordRefusal(s.ledger, run.runId, n, { ...refusal, at, retryAt });
   return (await writeLedger(c, s, next)).lost ?? decideAgain(`refused: ${refusal.reason}`);
 }

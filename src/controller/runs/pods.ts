@@ -1,6 +1,6 @@
 /** What the pods of a Job tell: whether one still runs, and how the last one failed. */
 import { LIVE_PODS } from "../../api/names.ts";
-import type { Pod } from "../../api/types.ts";
+import type { Event, Pod } from "../../api/types.ts";
 import { containersOf } from "../../domain/containers.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -34,6 +34,27 @@ export async function hasLivePods(
     atMost: 1,
   });
   return items.length > 0;
+}
+
+export async function podsOf(client: Client, namespace: string, jobUid: string): Promise<Pod[]> {
+  const labelSelector = `batch.kubernetes.io/controller-uid=${jobUid}`;
+  const selection = { namespace, labelSelector, atMost: FAILED_PODS, priority: "low" } as const;
+  return (await client.list(resources.pods, selection)).items;
+}
+
+/** They only explain, so every error counts as "none". */
+export async function warningsAbout(
+  client: Client,
+  namespace: string,
+  name: string,
+): Promise<Event[]> {
+  const fieldSelector = `type=Warning,involvedObject.name=${name}`;
+  const how = { namespace, fieldSelector, timeoutMs: EXIT_TIMEOUT_MS, priority: "low" } as const;
+  try {
+    return (await client.list(resources.events, how)).items;
+  } catch {
+    return [];
+  }
 }
 
 /** How the newest failed pod of a Job ended. No run depends on it, so every error counts as "not known". */

@@ -1,9 +1,11 @@
 /** What the ledger learns about a run's Job after the launch, and the Job's finalizer and label. */
-import { NAME_LABEL, splitKey } from "../../api/names.ts";
+import { LAUNCH_FINALIZER, NAME_LABEL, splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
+import { adopt } from "../../domain/ahead.ts";
 import { isAlive, overAttempts } from "../../domain/decide/index.ts";
 import type { JobView } from "../../domain/job.ts";
 import { hasUnsettled, recordStarted, settle, withClaims, type Run } from "../../domain/ledger.ts";
+import { isKubeError } from "../../kube/errors.ts";
 import {
   againIn,
   decideAgain,
@@ -51,6 +53,14 @@ export function postArrived(c: Context, s: Subject, run: Run, n: number): void {
   tell(c, s, "Normal", EventReason.SuccessfulCreate, `Created job ${run.jobName}`);
 }
 
+export async function adoptClaim(
+  c: Context,
+  s: Subject,
+  { run }: DecisionTo<"adopt">,
+): Promise<StepResult> {
+  return (await writeLedger(c, s, adopt(s.ledger, run))).lost ?? decideAgain("adopted");
+}
+
 export async function settleAttempts(
   c: Context,
   s: Subject,
@@ -66,7 +76,15 @@ export async function dropFinalizer(
 ): Promise<StepResult> {
   const why = stray ? await stillNeeded(c, { key, owner }, job) : undefined;
   if (why !== undefined) return decideAgain(why);
-  await c.jobs.dropFinalizer(job);
+  try {
+    await c.jobs.dropFinalizer(job);
+  } catch (error) {
+    if (isKubeError(error) && error.status > 0) {
+      const message = `The API server refuses to remove the finalizer ${LAUNCH_FINALIZER} from a Job. Runs go on, and their Jobs cannot be deleted: ${error.message}`;
+      tell(c, { owner }, "Warning", EventReason.FinalizerStuck, message);
+    }
+    return { next: "pause", error, outcome: "not dropped" };
+  }
   await c.onStep("finalizerDropped", key);
   return decideAgain("dropped");
 }
@@ -83,7 +101,9 @@ async function stillNeeded(
   if (contents === undefined && isAlive(owner)) return "the ledger is lost";
   const known = contents?.state === "present" && job.runId !== undefined;
   const run = withClaims(known ? contents.ledger : undefined).find((r) => r.runId === job.runId);
-  const pending = run !== undefined && (run.jobUID === undefined || hasUnsettled(run));
+  const keepsResult = run?.ended !== true && job.shortLived === true;
+  const pending =
+    run !== undefined && (run.jobUID === undefined || hasUnsettled(run) || keepsResult);
   return pending ? "the ledger has its run after all" : undefined;
 }
 

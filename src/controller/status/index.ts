@@ -2,8 +2,10 @@
 import type { Key } from "../../api/names.ts";
 import type { Context } from "../context.ts";
 import type { ControllerOptions } from "../options.ts";
+import { createAgenda } from "../queue/agenda.ts";
 import { createReports } from "../queue/reports.ts";
 import type { ScheduleCache } from "../schedule-cache.ts";
+import type { Setbacks } from "../setbacks.ts";
 import { watchRenewers } from "./renewers.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { createStatusWriter } from "./writer.ts";
@@ -20,6 +22,8 @@ export interface StatusReports {
   ran(key: Key): void;
   /** All of them, spread over some seconds. */
   allChanged(keys: Iterable<Key>): void;
+  /** Once a second. */
+  beat(): void;
   stop(graceMs: number): Promise<unknown>;
 }
 
@@ -28,15 +32,19 @@ export function createStatusReports(
   context: Context,
   more: {
     schedules: ScheduleCache;
+    setbacks: Pick<Setbacks, "of">;
+    hasPods(key: Key): boolean;
     /** Runs are due and have to start first. */
     busy(): boolean;
   },
 ): StatusReports {
   const corrected = { ...o, clock: context.clock };
+  const alarms = createAgenda();
   const { reconcile } = createStatusWriter({
     ...o,
     ...context,
     ...more,
+    alarms,
     templates: createTemplateCheck(corrected),
   });
   const renewers = watchRenewers(context, o.timers, (key) => queue.addAfter(key, RUN_MS));
@@ -53,6 +61,9 @@ export function createStatusReports(
     ran: (key) => queue.addAfter(key, RUN_MS),
     allChanged(keys) {
       for (const key of keys) queue.addAfter(key, 2_000 + o.random() * 3_000);
+    },
+    beat() {
+      for (const key of alarms.due(context.clock.now())) queue.addAfter(key, 0);
     },
     stop: (graceMs) => queue.drain(graceMs).finally(renewers.stop),
   };

@@ -7,7 +7,7 @@ import type { Key } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
-import { buildJob } from "../../domain/job.ts";
+import { buildJob } from "../../domain/build-job.ts";
 import type { TemplateVerdict } from "../../domain/conditions.ts";
 import { isKubeError, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";

@@ -5,12 +5,12 @@
 import { ConditionType } from "../../api/reasons.ts";
 import { splitKey, type Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
 import { rankOf } from "../../domain/election.ts";
-import type { LockBackend, StatusFacts } from "../../domain/conditions.ts";
+import { standsStillAt, type LockBackend, type StatusFacts } from "../../domain/conditions.ts";
 import type { JobView } from "../../domain/job.ts";
 import type { Ledger } from "../../domain/ledger.ts";
 import { mutexesOf } from "../../domain/lock-terms.ts";
@@ -18,10 +18,12 @@ import { buildStatus } from "../../domain/status.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Context } from "../context.ts";
-import type { Jobs, Ledgers, Members, Owners, StepHook } from "../interfaces.ts";
+import type { Jobs, LedgerRecord, Ledgers, Members, Owners, StepHook } from "../interfaces.ts";
 import { standingOf } from "../fleet/standing.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../schedule-cache.ts";
+import type { Agenda } from "../queue/agenda.ts";
+import type { Setbacks } from "../setbacks.ts";
 import { difference } from "./patch.ts";
 import { verdictInStatus, type TemplateCheck } from "./template-check.ts";
 import { again, done, type Outcome } from "../queue/workqueue.ts";
@@ -29,7 +31,7 @@ import { again, done, type Outcome } from "../queue/workqueue.ts";
 export interface StatusWriterOptions {
   client: KubeClient;
   owners: Owners;
-  ledgers: Pick<Ledgers, "cached">;
+  ledgers: Pick<Ledgers, "cached" | "read">;
   jobs: Pick<Jobs, "cached">;
   members: Pick<Members, "live">;
   clock: Clock;
@@ -43,6 +45,10 @@ export interface StatusWriterOptions {
   lockBackend(): LockBackend;
   whyBlocked?(key: Key, mutexes: readonly string[]): string | undefined;
   templates: TemplateCheck;
+  setbacks: Pick<Setbacks, "of">;
+  hasPods(key: Key): boolean;
+  /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
+  alarms: Pick<Agenda, "set" | "delete">;
   onStep: StepHook;
 }
 
@@ -53,6 +59,9 @@ const STAND_BY_MS = 5_000;
 const STARTING_MS = 2_000;
 /** After this time the status is written all the same, ms. */
 const STARTING_MOST_MS = 30_000;
+
+/** While a LockedCronJob stands still, its last error may change, ms. */
+const STILL_MS = 15_000;
 
 export interface StatusWriter {
   reconcile(key: Key): Promise<Outcome>;
@@ -67,6 +76,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     if (!isAlive(owner)) {
       lookAt.delete(key);
       o.templates.forget(key);
+      o.alarms.delete(key);
       return done();
     }
     const now = o.clock.now();
@@ -92,34 +102,52 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const outcome = recheckAt === undefined ? done() : again(recheckAt);
     const ledgerTrouble = blockOf(o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
-    const wanted = wantedStatus(key, known, rank);
-    const patch = difference(owner.status ?? {}, wanted);
+    const facts = factsOf(o, key, known, rank);
+    const stillAt = standsStillAt(facts);
+    o.alarms.set(key, stillAt > now ? stillAt : now + STILL_MS);
+    const patch = difference(owner.status ?? {}, buildStatus(facts));
     if (patch === undefined) return outcome;
+    // Our watch may be behind, and the run has started.
+    if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
     await write(o, owner, patch);
     await o.onStep("statusWritten", key);
     return outcome;
   }
 
-  function wantedStatus(
-    key: Key,
-    known: Pick<StatusFacts, "owner" | "ledger" | "ledgerTrouble" | "jobs" | "now" | "template">,
-    rank: number,
-  ): LockedCronJobStatus {
-    const { owner } = known;
-    return buildStatus({
-      ...known,
-      replicas: o.members.live(owner.metadata.namespace),
-      clusterPause: o.clusterPause(),
-      fleet: standingOf(o.fleet, key, owner),
-      schedule: o.schedules.of(key, owner),
-      // During an upgrade, replicas of two releases must not overwrite each other's value.
-      tzdata: rank > 0 ? owner.status?.tzdata : undefined,
-      mutexes: mutexesOf(owner, o.sharedMutexNamespaces),
-      lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? o.lockBackend(),
-    });
-  }
-
   return { reconcile };
+}
+
+function factsOf(
+  o: StatusWriterOptions,
+  key: Key,
+  known: Pick<StatusFacts, "owner" | "ledger" | "ledgerTrouble" | "jobs" | "now" | "template">,
+  rank: number,
+): StatusFacts {
+  const { owner } = known;
+  return {
+    ...known,
+    replicas: o.members.live(owner.metadata.namespace),
+    clusterPause: o.clusterPause(),
+    fleet: standingOf(o.fleet, key, owner),
+    schedule: o.schedules.of(key, owner),
+    // During an upgrade, replicas of two releases must not overwrite each other's value.
+    tzdata: rank > 0 ? owner.status?.tzdata : undefined,
+    mutexes: mutexesOf(owner, o.sharedMutexNamespaces),
+    lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? o.lockBackend(),
+    hasPods: o.hasPods(key),
+    setback: o.setbacks.of(key),
+    follows: rank > 0,
+  };
+}
+
+/** A ledger that cannot be read may be the very trouble that the status has to tell of. */
+async function isBehind(
+  { ledgers }: StatusWriterOptions,
+  key: Key,
+  cached: LedgerRecord | undefined,
+): Promise<boolean> {
+  const live = await ledgers.read(key).catch(() => cached);
+  return live?.resourceVersion !== cached?.resourceVersion;
 }
 
 function blockOf(

@@ -1,5 +1,7 @@
 /** Runs that are due: which one starts, which ones are missed, and which one waits for an active run. */
 import { EventReason, Reason } from "../../api/reasons.ts";
+import type { ConcurrencyPolicy } from "../../api/types.ts";
+import { MAX_COUNTED } from "../backlog.ts";
 import { activeRuns, MAX_RUNS, type Run } from "../ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { rfc3339 } from "../text.ts";
@@ -14,8 +16,6 @@ import {
   type Look,
 } from "./types.ts";
 
-/** Missed runs are counted up to here. A larger number means "at least". */
-const MAX_COUNTED = 10_000;
 /** How many runs wait in a queue or start late, by default; the same as in the CRD. */
 const DEFAULT_LIMIT = 100;
 /** A run that starts later than this is reported as CaughtUp, ms. */
@@ -96,7 +96,9 @@ function whileActive(known: KnownDue): Decision | undefined {
     const message = `run ${rfc3339(due.latest)} waits: ${active.length} Jobs are active, and one LockedCronJob may not have more`;
     return active.length >= MAX_RUNS ? nothing(Reason.TooManyRuns, message) : undefined;
   }
-  if (policy === "Skip") return skip(known, first);
+  // A run without a Job may still be given up. Then it was no reason to skip another one.
+  const isCreating = first.jobUID === undefined && first.waiting === undefined;
+  if (policy === "Skip" && !isCreating) return skip(known, first);
   // A Job that does not exist yet cannot be replaced, and no event reports its end.
   const starting = active.find((run) => run.jobUID === undefined);
   if (starting !== undefined) {
@@ -144,7 +146,7 @@ export function stopFirst(s: Look, active: readonly Run[], what: string): Decisi
   return nothing(Reason.Replaced, message);
 }
 
-function waitsFor(run: Run, due: Due, policy: "Forbid" | "Queue", rank: number): Decision {
+function waitsFor(run: Run, due: Due, policy: ConcurrencyPolicy, rank: number): Decision {
   const message = `run ${rfc3339(due.latest)} waits: Job ${run.jobName} is still active, and concurrencyPolicy is ${policy}`;
   return {
     ...nothing(Reason.JobAlreadyActive, message),
@@ -152,10 +154,7 @@ function waitsFor(run: Run, due: Due, policy: "Forbid" | "Queue", rank: number):
   };
 }
 
-function alreadyActive(
-  due: Due,
-  policy: "Forbid" | "Skip" | "Queue",
-): NonNullable<Decision["event"]> {
+function alreadyActive(due: Due, policy: ConcurrencyPolicy): NonNullable<Decision["event"]> {
   return {
     reason: EventReason.JobAlreadyActive,
     type: "Normal",

@@ -50,10 +50,9 @@ export function inTurn({ s, owner, ledger }: Known, step: Decision): Decision {
 function afterOthers(s: Look, ledger: Ledger, step: Decision): Decision {
   const waitedMs = s.askedForMs(`turn ${step.do} ${ledger.lastTick} ${ledger.token}`);
   const rank = rankOf(s, ledger);
-  const isOthers = rank > 0 && step.do === "claimAhead";
   const lateMs = step.do === "launch" ? Math.max(waitedMs, s.now - step.tick) : waitedMs;
   const headStart = headStartMs(s, rank, ledger, step);
-  if (!isOthers && isTime(s, s.now + headStart - waitedMs)) {
+  if (isTime(s, s.now + headStart - waitedMs)) {
     return ask(isManual(step) ? { message: step.message } : step, lateMs);
   }
   const message = `another cluster of the fleet goes first: ${step.message}`;

@@ -4,7 +4,8 @@
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { claimNext, dropUnused, whileClaimedAhead } from "./ahead.ts";
+import { backlogOf } from "../backlog.ts";
+import { decideAhead } from "./ahead.ts";
 import { decideDue, mutexTrouble } from "./due.ts";
 import { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 import { decideBackfill, decideTrigger } from "./manual.ts";
@@ -12,7 +13,6 @@ import { inTurn, leaveFleet } from "./fleet.ts";
 import { decidePause } from "./pause.ts";
 import { decideRun } from "./runs.ts";
 import { decideStrays, unexpectedJob } from "./strays.ts";
-import { ticksFrom } from "../ledger.ts";
 import { isMarked } from "../pause.ts";
 import { specText } from "../schedule/index.ts";
 import { clusterPausedMessage, suspensionOf } from "../suspension.ts";
@@ -35,7 +35,7 @@ import { upkeepOf } from "./upkeep.ts";
 
 export { missedRuns } from "./due.ts";
 export { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
-export { isAlive, ledgerOf, overAttempts } from "./types.ts";
+export { isAlive, ledgerOf, overAttempts, stepId } from "./types.ts";
 export type { AttemptFate, Decision, LedgerState, Snapshot } from "./types.ts";
 
 export function decide(snapshot: Snapshot): Decision {
@@ -44,8 +44,7 @@ export function decide(snapshot: Snapshot): Decision {
     at = Math.min(at, when);
   };
   const s = { ...snapshot, wait, jobsByName: new Map(snapshot.jobs.map((job) => [job.name, job])) };
-  // What this process has claimed must not wait for anything else.
-  const now = (s.stopping === true ? dropUnused(s) : undefined) ?? decideNow(s);
+  const now = decideNow(s);
   const upkeep = now.do === "nothing" ? upkeepOf(s) : undefined;
   const decision = upkeep === undefined ? now : { ...upkeep, nextRunAt: now.nextRunAt };
   return at === Infinity ? decision : { ...decision, at };
@@ -67,6 +66,7 @@ function decideNow(s: Look): Decision {
   if (ledger === undefined && owner !== undefined) return initLedger(s, owner);
   const step = decideStrays(s, ledger?.runs ?? []);
   if (step !== undefined) return step;
+  if (ledger?.ahead !== undefined) return decideAhead(s, ledger.ahead);
   const { schedule } = s;
   if (owner === undefined && ledger !== undefined) {
     const turn = leaveFleet(s, ledger);
@@ -86,7 +86,7 @@ function decideNow(s: Look): Decision {
     return leaveFleet(s, ledger) ?? warning(s, reason, reason, message, once);
   }
   const known = { s, owner, ledger, schedule: schedule.schedule };
-  return inTurn(known, whileClaimedAhead(s, ledger, decideTick(known)));
+  return inTurn(known, decideTick(known));
 }
 
 /** What is wrong with a ledger that only a person can fix, and what to do. */
@@ -113,7 +113,13 @@ const LEDGER_HEAD_START_MS = 10_000;
 function initLedger(s: Look, owner: LockedCronJob): Decision {
   // Any replica may do it. Each rank waits longer, because the next one would only meet AlreadyExists. Thousands may be new.
   const createdAt = Date.parse(owner.metadata.creationTimestamp);
-  if (s.rank > 0 && !isTime(s, createdAt + LEDGER_HEAD_START_MS * s.rank)) {
+  const first = s.schedule?.ok === true ? s.schedule.schedule.next(createdAt) : null;
+  // The first run must not wait for a replica that is dead.
+  const headStartMs = Math.min(
+    LEDGER_HEAD_START_MS * s.rank,
+    (first ?? Infinity) - createdAt + s.standByMs,
+  );
+  if (s.rank > 0 && !isTime(s, createdAt + headStartMs)) {
     return nothing(Reason.StandBy, "another replica creates the ledger");
   }
   const why = s.ledger.state === "orphan" ? s.ledger.why : "empty";
@@ -148,11 +154,9 @@ function decideTick(known: Known): Decision {
   const trigger = decideTrigger(known);
   if (trigger !== undefined && trigger.do !== "nothing") return trigger;
   const byCalendar = scheduled();
-  if (byCalendar.do !== "nothing" && byCalendar.do !== "claimAhead") return byCalendar;
-  const backfill = decideBackfill(known);
-  // ORDER: before a claim ahead of time. A backfill removes that claim, and both would go on for ever.
-  if (backfill !== undefined && backfill.do !== "nothing") return backfill;
   if (byCalendar.do !== "nothing") return byCalendar;
+  const backfill = decideBackfill(known);
+  if (backfill !== undefined && backfill.do !== "nothing") return backfill;
   const event =
     byCalendar.event ??
     mutexTrouble(known)?.event ??
@@ -163,8 +167,8 @@ function decideTick(known: Known): Decision {
 }
 
 function decideCalendar(known: Known): Decision {
-  const { s, ledger, schedule } = known;
-  const from = ticksFrom(ledger);
+  const { s } = known;
+  const { from, schedule } = backlogOf(known.ledger, known.schedule);
   const tick = schedule.lastDue(from, s.now);
   const next = schedule.next(tick ?? from);
   const nextRunAt = next === null ? Infinity : schedule.dueAt(next);
@@ -172,15 +176,14 @@ function decideCalendar(known: Known): Decision {
   if (tick !== null) {
     const decision =
       s.clusterPause === undefined
-        ? decideDue({ ...known, due: { from, latest: tick } })
+        ? decideDue({ ...known, schedule, due: { from, latest: tick } })
         : nothing(Reason.ClusterPaused, clusterPausedMessage(s.clusterPause));
     return { ...decision, nextRunAt };
   }
   if (next === null) {
     return nothing(Reason.NeverFires, "the schedule has no run in the next five years");
   }
-  const step = s.clusterPause === undefined ? claimNext(known, next, nextRunAt) : undefined;
-  return { ...(step ?? nothing(Reason.NotDue, `next run at ${rfc3339(nextRunAt)}`)), nextRunAt };
+  return { ...nothing(Reason.NotDue, `next run at ${rfc3339(nextRunAt)}`), nextRunAt };
 }
 
 /** No run starts while it is suspended. The ledger gets a mark, so that onResume can be obeyed later. */

@@ -1,8 +1,11 @@
 /** Whether a run may still start after its scheduled time. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
+import { hasTime } from "../backlog.ts";
 import type { Run } from "../ledger.ts";
-import { ledgerOf, type Look } from "./types.ts";
+import { ledgerOf, type Look, type Snapshot } from "./types.ts";
+
+type Spec = Pick<Snapshot, "owner" | "schedule">;
 
 type CatchUp = "None" | "Latest" | "All";
 
@@ -11,22 +14,24 @@ export function catchUpOf({ concurrencyPolicy, catchUp }: LockedCronJobSpec): Ca
 }
 
 /** The last moment at which the run may still start; Infinity without startingDeadlineSeconds. */
-export function deadlineOf(s: Look, tick: number): number {
+export function deadlineOf(s: Spec, tick: number): number {
   const seconds = s.owner?.spec.startingDeadlineSeconds;
   if (seconds === undefined) return Infinity;
   return dueAtOf(s, tick) + seconds * 1000;
 }
 
-export const dueAtOf = ({ schedule }: Look, tick: number): number =>
+export const dueAtOf = ({ schedule }: Spec, tick: number): number =>
   schedule?.ok === true ? schedule.schedule.dueAt(tick) : tick;
 
 /** With catchUp None a run may start so late, ms: long enough for another replica to take over. */
 export const ON_TIME_MS = 60_000;
 
-/** The last moment at which the run may start, by its deadline and by catchUp. */
-export function lastStartOf(s: Look, tick: number): number {
+/** The last moment at which a claimed run may start. With catchUp None, it may still wait long for its mutexes. */
+export function lastStartOf(s: Spec, { tick, manual, lock }: Run): number {
+  if (manual !== undefined) return Infinity;
   const isNone = s.owner !== undefined && catchUpOf(s.owner.spec) === "None";
-  return Math.min(deadlineOf(s, tick), isNone ? dueAtOf(s, tick) + ON_TIME_MS : Infinity);
+  const onTime = isNone && lock?.mutexes === undefined ? dueAtOf(s, tick) + ON_TIME_MS : Infinity;
+  return Math.min(deadlineOf(s, tick), onTime);
 }
 
 /** Whether the later runs wait for a run whose Job was refused, because every run is to start. Otherwise the next one replaces it. */
@@ -37,7 +42,10 @@ export function holdsBack(s: Look, { refusal, tick, manual, lock }: Run): boolea
   if (refusal.reason === Reason.ForeignJob || spec.concurrencyPolicy === "Skip") return false;
   // Other LockedCronJobs wait for the mutexes that it has.
   if ((lock?.mutexes ?? []).length > 0) return false;
-  // Since then, the schedule was edited or resumed, and counts from then on.
-  const isOld = tick <= (ledgerOf(s)?.anchor ?? 0);
+  // The schedule was edited, and does not have its time any more.
+  const isOld =
+    tick <= (ledgerOf(s)?.anchor ?? 0) &&
+    s.schedule?.ok === true &&
+    !hasTime(s.schedule.schedule, tick);
   return catchUpOf(spec) === "All" && !isOld;
 }

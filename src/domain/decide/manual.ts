@@ -2,8 +2,9 @@
 import { TRIGGER_ANNOTATION } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { refusalOf } from "../container-changes.ts";
+import { backlogOf } from "../backlog.ts";
 import { cursorOf } from "../claim.ts";
-import { activeRuns, MAX_RUNS, ticksFrom } from "../ledger.ts";
+import { activeRuns, MAX_RUNS } from "../ledger.ts";
 import { backfillOf, triggerOf } from "../manual.ts";
 import { rfc3339 } from "../text.ts";
 import { mutexTrouble, stopFirst } from "./due.ts";
@@ -46,7 +47,7 @@ export function decideBackfill({ s, owner, ledger, schedule }: Known): Decision 
   const cursor = cursorOf(ledger, id) ?? from - 1;
   const tick = schedule.next(cursor);
   // A run that the schedule has still to decide is not started by a backfill as well.
-  if (tick === null || tick > Math.min(to, ticksFrom(ledger))) return undefined;
+  if (tick === null || tick > Math.min(to, backlogOf(ledger, schedule).from)) return undefined;
   const active = activeRuns(ledger);
   if (active.length > 0 && (policy === "Forbid" || active.length >= MAX_RUNS)) return undefined;
   const trouble = mutexTrouble({ s, owner });

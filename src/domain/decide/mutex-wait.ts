@@ -4,12 +4,21 @@ import type { Waiting } from "../lock-terms.ts";
 import { isClockWrong } from "./clock.ts";
 import { handOver, overruled } from "./hand-over.ts";
 import { deadlineOf } from "./lateness.ts";
+import { stopOf } from "./rescue.ts";
 import { abandon, isGone, isTime, ledgerOf, lookSoon, type Decision, type Look } from "./types.ts";
 
 /** How a run ends that gets no Job any more; undefined when it may get one. */
 export function endWithoutJob(s: Look, run: Run): Decision | undefined {
   if (!isGone(s) && run.formerOwner === undefined) return overruled(s, run);
   return abandon(run, Reason.Deleted, "the LockedCronJob was deleted before its Job was created");
+}
+
+/** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
+export function whileSuspended(s: Look, run: Run, message: string): Decision {
+  const isWanted = s.owner?.spec.onResume !== "FromNow" && ledgerOf(s)?.lastTick === run.tick;
+  return isWanted
+    ? { do: "abandon", run, missed: false, later: true, reason: Reason.Suspended, message }
+    : abandon(run, Reason.Suspended, message);
 }
 
 /**
@@ -19,11 +28,16 @@ export function endWithoutJob(s: Look, run: Run): Decision | undefined {
 export function decideWaiting(s: Look, run: Run, { until, on }: Waiting): Decision | undefined {
   const end = endWithoutJob(s, run) ?? handOver(s, run);
   if (end !== undefined) return end;
+  const stop = stopOf(s, run);
+  if (stop !== undefined) return abandon(run, stop.reason, stop.message);
   // A wrong clock cannot tell whether lock.waitSeconds are over.
   if (isClockWrong(s) || s.clusterPause !== undefined) return lookSoon(s);
   if (ledgerOf(s)?.suspended === true && run.manual === undefined) {
-    const message = "the LockedCronJob was suspended while its run waited for mutexes";
-    return abandon(run, Reason.Suspended, message);
+    return whileSuspended(
+      s,
+      run,
+      "the LockedCronJob was suspended while its run waited for mutexes",
+    );
   }
   const busy = s.busyOn?.(run);
   // A live run holds the mutex. The watch reports when that run is over, so there is nothing to ask now.

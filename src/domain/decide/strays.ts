@@ -1,20 +1,31 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job.ts";
 import type { Run } from "../ledger.ts";
-import { isTime, type Decision, type Look } from "./types.ts";
+import { isTime, unlessPaused, type Decision, type Look } from "./types.ts";
 
 /** How long to wait before a finalizer counts as stray, ms. The ledger may be newer than our cache. */
 const STRAY_AFTER_MS = 2_000;
 
-/** Jobs with our finalizer whose run is not in the ledger: it ended, or its LockedCronJob was deleted. */
+/** Placeholders, and Jobs with our finalizer whose run is not in the ledger: it ended, or its LockedCronJob was deleted. */
 export function decideStrays(s: Look, runs: readonly Run[]): Decision | undefined {
   const open = new Set(runs.map((run) => run.runId));
   for (const job of s.jobs) {
-    if (!job.hasLaunchFinalizer || open.has(job.runId ?? "")) continue;
-    if (!isTime(s, job.createdAt + STRAY_AFTER_MS + s.standByMs)) continue;
-    return dropFinalizer(job, true, "its run is not in the ledger any more");
+    const step = discard(s, job) ?? (open.has(job.runId ?? "") ? undefined : release(s, job));
+    if (step !== undefined) return step;
   }
   return undefined;
+}
+
+function discard(s: Look, job: JobView): Decision | undefined {
+  if (job.placeholder === undefined || job.deleting) return undefined;
+  const message = `Job ${job.name} only holds the name of a run that was given up`;
+  return unlessPaused(s, { do: "discard", job, reason: Reason.FinalizerPending, message });
+}
+
+function release(s: Look, job: JobView): Decision | undefined {
+  if (!job.hasLaunchFinalizer) return undefined;
+  if (!isTime(s, job.createdAt + STRAY_AFTER_MS + s.standByMs)) return undefined;
+  return dropFinalizer(s, job, true, "its run is not in the ledger any more");
 }
 
 /** A running Job of this LockedCronJob whose run is not in the ledger. Reported as CronJob does it, and left alone. */
@@ -24,7 +35,7 @@ export function unexpectedJob(s: Look, runs: readonly Run[]): Decision["event"] 
   for (const job of s.jobs) {
     if (job.outcome !== undefined || job.deleting || job.ownerUid !== s.owner?.metadata.uid)
       continue;
-    if (open.has(job.runId ?? "")) continue;
+    if (open.has(job.runId ?? "") || job.placeholder !== undefined) continue;
     if (!isTime(s, job.createdAt + STRAY_AFTER_MS)) continue;
     return {
       reason: EventReason.UnexpectedJob,
@@ -36,12 +47,18 @@ export function unexpectedJob(s: Look, runs: readonly Run[]): Decision["event"] 
   return undefined;
 }
 
-export function dropFinalizer(job: JobView, stray: boolean, why: string): Decision {
-  return {
+export function dropFinalizer(
+  s: Look,
+  job: JobView,
+  stray: boolean,
+  why: string,
+): Decision | undefined {
+  const message = `drop the launch finalizer of Job ${job.name}: ${why}`;
+  return unlessPaused(s, {
     do: "dropFinalizer",
     job,
     stray,
     reason: Reason.FinalizerPending,
-    message: `drop the launch finalizer of Job ${job.name}: ${why}`,
-  };
+    message,
+  });
 }

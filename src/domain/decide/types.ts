@@ -44,8 +44,6 @@ export interface Snapshot {
   clockSkewMs: number;
   /** An administrator has paused the whole cluster: no run starts. */
   clusterPause?: Suspension | undefined;
-  /** This process is about to end. It starts nothing new. */
-  stopping?: boolean;
   /** undefined when the LockedCronJob is gone. */
   owner: LockedCronJob | undefined;
   schedule: ParseScheduleResult | undefined;
@@ -54,6 +52,8 @@ export interface Snapshot {
   jobs: readonly JobView[];
   /** Ids of runs whose next step was tried and has to wait. */
   passOver?: ReadonlySet<string>;
+  /** Until when a step on a Job has a pause, wall clock, ms: see stepId. Default: none has one. */
+  pausedUntil?(step: string): number;
   /** How many live replicas come before this one for this key. */
   rank: number;
   /** How long this rank leaves a due run to the ranks before it, ms. */
@@ -94,9 +94,8 @@ export type Action =
       manual?: Manual;
       beside?: boolean;
     }
-  /** Claim a run before it is due, so that only its Job is left to create. */
-  | { do: "claimAhead"; tick: number }
-  | { do: "dropAhead" }
+  /** A claim ahead of time becomes this run. */
+  | { do: "adopt"; run: Run }
   /** From now on this cluster decides about the runs of the fleet. */
   | { do: "takeTurn"; waitedMs: number; tick?: number }
   /** From now on another one may. */
@@ -113,14 +112,21 @@ export type Action =
   | { do: "dropFinalizer"; job: JobView; stray: boolean }
   /** Stop the run: mark it, then delete its Job. */
   | { do: "stop"; run: Run; job: JobView }
+  /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
   | { do: "lookForJob"; run: Run }
+  /** Finds out why no pod of the Job is ready. `isLate`: spec.pendingTimeoutSeconds are over. */
+  | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean }
+  /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */
+  | { do: "takeName"; run: Run }
+  /** Deletes a placeholder. Its finalizer keeps it while it is needed. */
+  | { do: "discard"; job: JobView }
   /** Only after a live read shows that no pod of the Job runs. */
   | { do: "finish"; run: Run; job: JobView }
   /** lock.atLeastSeconds are over. */
   | { do: "releaseLock"; run: Run }
   | { do: "close"; run: Run }
-  /** `again`: another cluster of the fleet starts it. */
-  | { do: "abandon"; run: Run; missed: boolean; again?: true }
+  /** `again`: another cluster of the fleet starts it. `later`: its time waits for the end of a suspension. */
+  | { do: "abandon"; run: Run; missed: boolean; again?: true; later?: true }
   | { do: "prune"; jobs: JobView[] };
 
 export type Decision = Action & {
@@ -179,6 +185,14 @@ export function abandon(run: Run, reason: Reason, message: string): Decision {
   return { do: "abandon", run, missed, reason, message };
 }
 
+/** Settles the attempts whose POST cannot arrive any more. */
+export function settleOver(s: Look, run: Run): Decision | undefined {
+  const ns = overAttempts(run, s.fateOf);
+  if (ns.length === 0) return undefined;
+  const message = "no POST of these attempts can arrive any more";
+  return { do: "settle", run, ns, reason: Reason.AttemptSettled, message };
+}
+
 /** How often to look at a fact that no watch reports, ms. */
 const POLL_MS = 5_000;
 
@@ -191,6 +205,16 @@ export function lookSoon(s: Look): undefined {
 export function isTime(s: Look, at: number): boolean {
   if (s.now < at) s.wait(at);
   return s.now >= at;
+}
+
+/** Names a step on a Job. After it has failed or found nothing, it has a pause, and all other steps go on. */
+export function stepId(step: Action): string {
+  const of = "job" in step ? step.job.uid : "run" in step ? step.run.runId : "";
+  return `${step.do} ${of}${"isLate" in step && step.isLate ? " late" : ""}`;
+}
+
+export function unlessPaused(s: Look, step: Decision): Decision | undefined {
+  return isTime(s, s.pausedUntil?.(stepId(step)) ?? 0) ? step : undefined;
 }
 
 /** Leaves a step that is due since `from` to the ranks before this one; undefined when it is this one's turn. */

@@ -1,13 +1,15 @@
 /** What is done when there is nothing else to do, mostly by the first replica in rank. */
 import { Reason } from "../../api/reasons.ts";
 import { mustStay } from "../ledger.ts";
-import { dropUnused } from "./ahead.ts";
 import { beyondHistory } from "./history.ts";
-import { isGone, lookSoon, type Decision, type Look, type Snapshot } from "./types.ts";
+import { lookAtPods } from "./rescue.ts";
+import { isGone, ledgerOf, lookSoon, type Decision, type Look, type Snapshot } from "./types.ts";
 
 export function upkeepOf(s: Look): Decision | undefined {
-  const unused = dropUnused(s);
-  if (unused !== undefined) return unused;
+  for (const run of ledgerOf(s)?.runs ?? []) {
+    const look = s.passOver?.has(run.runId) === true ? undefined : lookAtPods(s, run);
+    if (look !== undefined) return look;
+  }
   const step = pruneHistory(s) ?? releaseLedger(s);
   // No watch reports that the replica before this one has died.
   return step === undefined || s.rank === 0 ? step : lookSoon(s);

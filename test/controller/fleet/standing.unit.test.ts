@@ -9,6 +9,7 @@ import { problemOf } from "../../../src/domain/view/problem.ts";
 import { stateOf } from "../../../src/domain/view/state.ts";
 import {
   aDecision,
+  aJobView,
   aLedger,
   aLockedCronJob,
   aStartedRun,
@@ -29,7 +30,8 @@ function seen(ledger: Partial<Ledger>, fleet: Partial<Fleet> = {}) {
     "team/report",
     owner,
   );
-  const status = statusOf({ owner, ledger: aLedger(ledger), fleet: standing, now });
+  const jobs = (ledger.runs ?? []).map(({ runId }) => aJobView({ runId }));
+  const status = statusOf({ owner, jobs, ledger: aLedger(ledger), fleet: standing, now });
   const object = { ...owner, status };
   return [stateOf(object, { pods: [], warnings: [] }, now), problemOf(object, now)];
 }

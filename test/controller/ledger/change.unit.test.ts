@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { DONE_UNTIL_ANNOTATION, RESUME_ANNOTATION } from "../../../src/api/names.ts";
 import { Reason } from "../../../src/api/reasons.ts";
 import { rebase, resetFailures, resume } from "../../../src/controller/ledger/change.ts";
-import { parseSchedule, specText } from "../../../src/domain/schedule/index.ts";
+import { parseSchedule, parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
 import { aContext, aSubject, ledgersInto } from "../../builders/context.ts";
 import { aLedger, aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../builders/objects.ts";
@@ -134,7 +134,7 @@ describe("an edited schedule", () => {
       ledgers: ledgersInto(written),
       calendars: { of: () => ({ ok: false, message: "there is none" }) },
     });
-    const result = await rebase(context, aSubject(before), action);
+    const result = await rebase(context, aSubject(before), action, parseSpec(edited.spec, ""));
     return { result, written, missed };
   }
 

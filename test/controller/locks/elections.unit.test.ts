@@ -156,30 +156,6 @@ describe("what was held ahead and is not used", () => {
   });
 });
 
-it("the lock of a run that was claimed before its time is ready when the run is due", async () => {
-  const { elections, elect, asked, time, released } = setUp();
-  const claimed = { ...candidate(1), lockValue: "job-1-1.uid#1" };
-  for (let times = 0; times < 2; times++) await elections.prepare(claimed, 40_000);
-  expect(await elect(claimed)).toMatchObject({ outcome: "won", lockValue: claimed.lockValue });
-  expect(asked).toHaveLength(2);
-  await elections.prepare(claimed, 40_000);
-  await time.pass(60_000);
-  await elections.prepare(claimed, 40_000);
-  elections.close();
-  await elections.prepare(claimed, 40_000);
-  expect([released, time.pendingTimers()]).toEqual([[], 0]);
-});
-
-it("the lock of such a run stays when it starts in a crowd", async () => {
-  const claimed = { ...candidate(1), lockValue: "job-1-1.uid#1" };
-  const { elections, elect, released, time } = setUp([candidate(0), claimed]);
-  await elections.prepare(claimed, 40_000);
-  await elect(candidate(0));
-  expect(await elect(claimed)).toMatchObject({ outcome: "won", lockValue: claimed.lockValue });
-  await time.pass(LEASE_MS);
-  expect(released).toEqual([]);
-});
-
 describe("a candidate", () => {
   it.each([
     ["Forbid", "lockedcron:c1:team/report"],

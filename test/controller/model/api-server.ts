@@ -6,10 +6,12 @@
 import {
   LAUNCH_FINALIZER,
   NAME_LABEL,
+  PLACEHOLDER_ANNOTATION,
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { Job, StoredRecord, LockedCronJob, ObjectMeta } from "../../../src/api/types.ts";
+import { withClaims } from "../../../src/domain/ledger.ts";
 import { at, HOUR } from "../../builders/objects.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";
@@ -188,6 +190,15 @@ function newlyMissed({ owner, record: old }: Cluster, record: StoredRecord): num
 function createJob(cluster: Cluster, body: Job): Served {
   if (jobNamed(cluster, body.metadata.name) !== undefined) return failed(cluster, "AlreadyExists");
   const { annotations = {}, ownerReferences = [] } = body.metadata;
+  const created = at(cluster.now - HOUR);
+  // Made long ago by its own account: nothing that waits for a Job to be old enough waits in the model.
+  const store = (into: Cluster, uid: string): Served =>
+    setJob(into, body, `create ${uid} ${created}`, ({ metadata }) => ({
+      metadata: { ...metadata, uid, creationTimestamp: created },
+      status: { ready: 1 },
+    }));
+  if (PLACEHOLDER_ANNOTATION in annotations)
+    return store(cluster, `placeholder-${cluster.jobWrites}`);
   const ownerUid = ownerReferences[0]?.uid ?? "";
   const tick = Date.parse(annotations[TICK_ANNOTATION] ?? "");
   const token = Number(annotations[TOKEN_ANNOTATION]);
@@ -198,22 +209,18 @@ function createJob(cluster: Cluster, body: Job): Served {
     pods: [...cluster.pods, { jobUid: uid, ownerUid }],
   };
   const broken = brokenBy(cluster, { ownerUid, tick, token });
-  const created = at(cluster.now - HOUR);
-  return setJob(
-    broken === undefined ? made : { ...made, broken },
-    body,
-    `create ${uid} ${created}`,
-    // Made long ago by its own account: nothing that waits for a Job to be old enough waits in the model.
-    ({ metadata }) => ({ metadata: { ...metadata, uid, creationTimestamp: created } }),
-  );
+  return store(broken === undefined ? made : { ...made, broken }, uid);
 }
 
 function brokenBy(cluster: Cluster, made: Cluster["created"][number]): string | undefined {
   if (made.tick > cluster.now) return "a Job was made before its time";
   const ledger = ledgerOf(cluster.record);
-  const isClaimed = ledger?.runs.some((run) => run.tick === made.tick) === true;
+  const isClaimed = withClaims(ledger).some((run) => run.tick === made.tick);
   if (ledger?.suspended === true && !isClaimed) {
     return "a run started after the ledger had the suspension";
+  }
+  if (ledger?.past?.lines.some((line) => line.startsWith(`${at(made.tick)},Missed`)) === true) {
+    return "a run started that was recorded as missed";
   }
   const before = cluster.created.filter((c) => c.ownerUid === made.ownerUid);
   if (before.some((c) => c.tick === made.tick)) return "a second Job was made for the tick";
@@ -222,7 +229,7 @@ function brokenBy(cluster: Cluster, made: Cluster["created"][number]): string | 
     return "the fencing token did not grow";
   }
   if (cluster.forbid && cluster.pods.some((p) => p.ownerUid === made.ownerUid)) {
-    return "two runs are active at once though the policy is Forbid";
+    return "two runs are active at once though the policy forbids it";
   }
   return brokenByRival(cluster, made.token);
 }
@@ -251,7 +258,7 @@ export function setJob(
 /** DELETE by whomever: at once, or as soon as the last finalizer is off. */
 export function deleteJob(cluster: Cluster, job: Job): Cluster {
   if (job.metadata.deletionTimestamp !== undefined) return cluster;
-  const deletionTimestamp = at(cluster.now);
+  const deletionTimestamp = at(cluster.now - HOUR);
   return setJob(cluster, job, `delete ${deletionTimestamp}`, ({ metadata }) => ({
     metadata: { ...metadata, deletionTimestamp },
   })).cluster;

@@ -1,9 +1,17 @@
-import { API_VERSION, LEDGER_KIND } from "../../../src/api/names.ts";
-import type { Job, StoredRecord } from "../../../src/api/types.ts";
+import { API_VERSION, LAUNCH_FINALIZER, LEDGER_KIND } from "../../../src/api/names.ts";
+import type { Job, LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
+import { buildJob } from "../../../src/domain/build-job.ts";
 import { serializeLedger } from "../../../src/domain/ledger-json.ts";
-import { aJob, aLedger, aRun } from "../../builders/objects.ts";
+import { aJob, aLedger, anAttempt, aRun } from "../../builders/objects.ts";
 import { serve } from "./api-server.ts";
-import { FAULTS, type Cluster, type Known, type Scenario, type World } from "./types.ts";
+import {
+  FAULTS,
+  type Cluster,
+  type Known,
+  type Request,
+  type Scenario,
+  type World,
+} from "./types.ts";
 
 /** A due tick, nothing done about it yet, and every cache up to date. */
 export function begin(scenario: Scenario): World {
@@ -22,18 +30,18 @@ export function begin(scenario: Scenario): World {
     jobWrites: 0,
     created: [],
     missed: 0,
-    flights: [],
+    flights: scenario.ahead === true ? [{ by: OLD, request: oldPost(owner) }] : [],
     watches: [],
-    dead: [],
+    dead: scenario.ahead === true ? [OLD] : [],
     past: [],
     faults: Object.fromEntries(FAULTS.map((f) => [f, 0])) as Cluster["faults"],
-    forbid: owner.spec.concurrencyPolicy === "Forbid",
+    forbid: owner.spec.concurrencyPolicy !== "Allow",
     everyVersion: scenario.everyVersion === true,
   };
   const made =
     scenario.noLedger === true
       ? empty
-      : serve(empty, { verb: "create", of: "record", body: newRecord(owner) }).cluster;
+      : serve(empty, { verb: "create", of: "record", body: newRecord(owner, scenario) }).cluster;
   const known: Known = { owner, record: made.record, jobs: [] };
   return {
     // What has been made by now was there before the watches began.
@@ -42,8 +50,17 @@ export function begin(scenario: Scenario): World {
   };
 }
 
-function newRecord({ metadata, spec }: ReturnType<Scenario["owner"]>): StoredRecord {
+const OLD = "old/1";
+const AHEAD = aRun({ attempts: [anAttempt({ by: OLD })] });
+
+function oldPost(owner: LockedCronJob): Request {
+  const { spec: _, ...body } = buildJob(owner, AHEAD, 1, { timestamp: "", names: [] });
+  return { verb: "create", of: "job", body: body as Job };
+}
+
+function newRecord({ metadata, spec }: LockedCronJob, { ahead = false }: Scenario): StoredRecord {
   const ledger = aLedger({
+    ...(ahead && { ahead: AHEAD }),
     owner: metadata.uid,
     schedule: JSON.stringify([spec.schedule, spec.timeZone ?? null]),
   });
@@ -57,6 +74,7 @@ function newRecord({ metadata, spec }: ReturnType<Scenario["owner"]>): StoredRec
       uid: "",
       resourceVersion: "",
       creationTimestamp: metadata.creationTimestamp,
+      ...(ahead && { finalizers: [LAUNCH_FINALIZER] }),
       ownerReferences: [{ apiVersion: "", kind: "LockedCronJob", name, uid }],
     },
     spec: { token: 0, contents: serializeLedger(ledger) },

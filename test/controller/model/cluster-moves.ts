@@ -1,5 +1,5 @@
 /** What the rest of the cluster does: Jobs finish and go, people delete things, garbage is collected, time passes. */
-import { RUN_ID_ANNOTATION } from "../../../src/api/names.ts";
+import { PLACEHOLDER_ANNOTATION, RUN_ID_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { hasUnsettled, withClaims } from "../../../src/domain/ledger.ts";
 import { at } from "../../builders/objects.ts";
@@ -36,6 +36,7 @@ function jobMoves(cluster: Cluster, scenario: Scenario, job: Job): Move[] {
       fault("a person deletes the foreign Job", blame(deleteJob(cluster, job), "foreignDeleted")),
     ];
   }
+  if (job.metadata.annotations?.[PLACEHOLDER_ANNOTATION] !== undefined) return [];
   if (job.status?.conditions !== undefined) {
     return deletionTimestamp === undefined
       ? [fair(`TTL deletes ${uid}`, deleteJob(cluster, job))]

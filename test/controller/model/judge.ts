@@ -14,15 +14,12 @@ import type { Cluster } from "./types.ts";
  */
 export function isDecided(cluster: Cluster): boolean {
   const { owner, created, missed, now } = cluster;
-  // What is due after an edit is judged in test/controller/outages.
+  // What is due after an edit is judged in test/simulation.
   const { suspend, onScheduleChange } = owner?.spec ?? {};
   if (owner === undefined || suspend === true || onScheduleChange !== undefined) return true;
   const { uid, creationTimestamp } = owner.metadata;
   const ledger = ledgerOf(cluster.record);
   if (ledger?.owner === uid && ledger.runs.some((r) => waits(r, now))) return true;
-  // Its deadline is over, and the POST of a paused process may still arrive. isClean() wants an end of it.
-  const deadlineMs = 1000 * (owner.spec.startingDeadlineSeconds ?? Infinity);
-  if (ledger?.runs.some((r) => now > r.tick + deadlineMs && hasUnsettled(r))) return true;
   let open = 0;
   for (let tick = NOON; tick <= now; tick += HOUR) {
     if (tick <= Date.parse(creationTimestamp)) continue;

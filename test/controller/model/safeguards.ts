@@ -1,5 +1,9 @@
 /** The safeguards of the launch protocol, each taken away by changing what the real code asks of the world. */
-import { LAUNCH_FINALIZER, TOKEN_ANNOTATION } from "../../../src/api/names.ts";
+import {
+  LAUNCH_FINALIZER,
+  PLACEHOLDER_ANNOTATION,
+  TOKEN_ANNOTATION,
+} from "../../../src/api/names.ts";
 import type { StoredRecord, ObjectMeta } from "../../../src/api/types.ts";
 import { serializeLedger } from "../../../src/domain/ledger-json.ts";
 import { mustStay, type Ledger, type Run } from "../../../src/domain/ledger.ts";
@@ -72,6 +76,26 @@ export const refusalSettlesAll: Tamper = onLedger((ledger) =>
       : { ...run, attempts: run.attempts.map((a) => ({ ...a, settled: true })) },
   ),
 );
+
+const isPlaceholder = (request: Request): boolean =>
+  request.verb === "create" && PLACEHOLDER_ANNOTATION in (request.body.metadata.annotations ?? {});
+
+/** The placeholder goes as soon as it is deleted. */
+export const placeholderWithoutFinalizer: Tamper = {
+  request: (request) =>
+    isPlaceholder(request) ? (jobWithoutFinalizer.request?.(request) ?? request) : request,
+};
+
+/** The attempts of a run count as settled when it is given up. */
+export const givingUpSettlesAll: Tamper = onLedger((ledger) => ({
+  ...ledger,
+  runs: ledger.runs.filter((run) => run.jobUID?.startsWith("placeholder") !== true),
+}));
+
+/** No placeholder is created. */
+export const noPlaceholder: Tamper = {
+  request: (request) => (isPlaceholder(request) ? { verb: "list", of: "jobs" } : request),
+};
 
 /** A fence is written over whatever is there. */
 export const fenceWithoutCas: Tamper = {

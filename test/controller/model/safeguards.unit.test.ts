@@ -33,6 +33,21 @@ describe("a tick runs twice without", () => {
   });
 });
 
+describe("a run that was given up", () => {
+  it.each<[safeguard: string, tamper: Tamper]>([
+    ["the finalizer of its placeholder", safeguards.placeholderWithoutFinalizer],
+    ["its open attempts", safeguards.givingUpSettlesAll],
+  ])("starts without %s", async (name, tamper) => {
+    const violation = await violationOf(name, ofOne.givenUpAlone, tamper);
+    expect(violation?.what).toBe("a run started that was recorded as missed");
+  });
+
+  it("holds up the schedule without a placeholder", async () => {
+    const violation = await violationOf("none", ofTwo.givenUp, safeguards.noPlaceholder);
+    expect(violation?.what).toBe("one process alone never decides the tick");
+  });
+});
+
 describe("runs that share a mutex meet, or get a token that is too low, without", () => {
   const LOW = "the token of a mutex did not grow";
   it.each<[safeguard: string, scenario: Scenario, tamper: Tamper, says: string]>([
@@ -77,7 +92,7 @@ describe("it is noticed when", () => {
       "runs overlap though the policy is Forbid",
       ofOne.nextTickAlone,
       safeguards.startedRunForgotten,
-      "two runs are active at once though the policy is Forbid",
+      "two runs are active at once though the policy forbids it",
     ],
     [
       "the fencing token goes back",

@@ -3,7 +3,7 @@
  * every move of the cluster, of people and of watches, and with as many faults as it allows.
  */
 import type { LockedCronJob, LockedCronJobSpec } from "../../../src/api/types.ts";
-import { aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../builders/objects.ts";
+import { aLockedCronJob, at, MINUTE, NOON } from "../../builders/objects.ts";
 import type { Scenario } from "./types.ts";
 
 /** Each namesake has a uid of its own and is as old as the moment it was made. */
@@ -19,9 +19,6 @@ function owners(spec: Partial<LockedCronJobSpec> = {}): Scenario["owner"] {
 function minutes(...list: number[]): number[] {
   return list.map((minute) => NOON + minute * MINUTE + 5_000);
 }
-
-/** Right before noon, when the run is claimed ahead of its time. */
-const BEFORE = NOON - 3_000;
 
 const ONE = ["a/1"];
 const TWO = ["a/1", "b/1"];
@@ -43,6 +40,9 @@ const alone: Scenario = { ...twoAttempts, processes: ONE };
 /** It waits for five minutes. */
 const MUTEX: Partial<LockedCronJobSpec> = { lock: { mutexes: ["db"], waitSeconds: 300 } };
 
+const DEADLINE: Partial<LockedCronJobSpec> = { startingDeadlineSeconds: 120 };
+const REPLACE: Partial<LockedCronJobSpec> = { concurrencyPolicy: "Replace" };
+
 /** Of two replicas. */
 export const ofTwo = {
   /** An answer is lost (the write arrives at once, late, or never), a process dies, a person deletes the Job. */
@@ -51,11 +51,12 @@ export const ofTwo = {
   withoutRedis: { ...twoAttempts, elections: ["noQuorum"], faults: { lost: 1 } },
   /** The next tick comes due at any moment of the first one's launch; the policy is Forbid. */
   nextTick: { ...oneAttempt, times: minutes(0, 60) },
-  /** The run is claimed ahead of its time, and its process may die at any moment. */
-  ahead: { ...twoAttempts, times: [BEFORE, ...minutes(0)], faults: { lost: 1, buried: 1 } },
-  aheadSuspended: { ...oneAttempt, times: [BEFORE, ...minutes(0)], faults: { suspended: 1 } },
-  aheadEdited: { ...oneAttempt, times: [BEFORE, ...minutes(0)], faults: { edited: 1 } },
-  aheadNextTick: { ...oneAttempt, times: [BEFORE, ...minutes(0, 60)] },
+  /** The deadline passes at any moment of the launch, also while the process that has claimed the run is paused. */
+  givenUp: { ...oneAttempt, owner: owners(DEADLINE), times: minutes(0, 10) },
+  /** The next tick replaces the first one at any moment of its launch. */
+  replaced: { ...oneAttempt, owner: owners(REPLACE), times: minutes(0, 60) },
+  suspended: { ...oneAttempt, faults: { suspended: 1 } },
+  edited: { ...oneAttempt, faults: { edited: 1 } },
   refused: { ...twoAttempts, times: minutes(0, 10), faults: { refused: 1 } },
   notSent: { ...twoAttempts, faults: { notSent: 1 } },
   tooLate: {
@@ -138,15 +139,23 @@ export const ofOne = {
     rivalRuns: 1,
     faults: { ownerDeleted: 1, rivalDeleted: 1 },
   },
-  aheadLedgerDeletedAlone: {
+  /** The POST of the run and that of its placeholder arrive in any order, and late. */
+  givenUpAlone: { ...alone, owner: owners(DEADLINE), times: minutes(0, 10), faults: { lost: 2 } },
+  replacedAlone: {
     ...alone,
-    times: [BEFORE, ...minutes(0)],
-    faults: { ledgerDeleted: 1, lost: 1 },
+    owner: owners(REPLACE),
+    times: minutes(0, 60),
+    slowPods: true,
+    faults: { lost: 1 },
   },
-  aheadNamesakeAlone: {
+  /** A refused run is put back for the time after the suspension. */
+  putBackAlone: { ...alone, times: minutes(0, 10), faults: { refused: 1, suspended: 1, lost: 1 } },
+  /** A dead process of release d0ec88d has claimed the run ahead of its time, and its POST may arrive at any moment. */
+  aheadAlone: { ...alone, ahead: true, times: minutes(0, 10), faults: { suspended: 1, lost: 1 } },
+  aheadDeletedAlone: {
     ...alone,
-    times: [BEFORE, ...minutes(0)],
-    faults: { ownerDeleted: 1, ownerCreated: 1, lost: 1 },
+    ahead: true,
+    faults: { ledgerDeleted: 1, ownerDeleted: 1, ownerCreated: 1 },
   },
   namesakeAlone: { ...alone, faults: { ownerDeleted: 1, ownerCreated: 1, lost: 1 } },
 } satisfies Record<string, Scenario>;
@@ -202,6 +211,8 @@ export const wide = {
     times: minutes(0, 60),
     faults: { ledgerDeleted: 1, lost: 1 },
   },
+  replaced: { ...ofTwo.replaced, slowPods: true, faults: { lost: 1 } },
+  givenUp: { ...ofTwo.givenUp, maxAttempts: 2, faults: { lost: 1, buried: 1 } },
   namesake: { ...oneAttempt, faults: { ownerDeleted: 1, ownerCreated: 1 } },
   namesakeTwoAttempts: { ...twoAttempts, faults: { ownerDeleted: 1, ownerCreated: 1 } },
   mutexAlone: {
@@ -225,7 +236,7 @@ export const wide = {
 const anything: Scenario = {
   processes: THREE,
   owner: owners(),
-  times: [BEFORE, ...minutes(0, 10), BEFORE + HOUR, ...minutes(60, 61, 120, 180)],
+  times: minutes(0, 10, 60, 61, 120, 180),
   faults: { lost: 10, crashed: 5, restarted: 5, killed: 3, refused: 3, notSent: 3 },
   maxAttempts: Infinity,
   elections: ["won", "held", "noQuorum"],
@@ -238,6 +249,7 @@ const anything: Scenario = {
 export const walks = {
   forbid: anything,
   allow: { ...anything, owner: owners({ concurrencyPolicy: "Allow" }) },
+  replace: { ...anything, owner: owners(REPLACE) },
   deadline: { ...anything, owner: owners({ startingDeadlineSeconds: 300 }) },
   people: {
     ...anything,

@@ -5,6 +5,7 @@
  * waits for another one.
  */
 import { createScheduleCache } from "../../../src/controller/schedule-cache.ts";
+import { createSetbacks } from "../../../src/controller/setbacks.ts";
 import { keyOf } from "../../../src/api/names.ts";
 import type { Job, StoredRecord, LockedCronJob } from "../../../src/api/types.ts";
 import type { Clock } from "../../../src/clock.ts";
@@ -169,6 +170,7 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
     // Nobody waits for anybody: in the model any process may act at any moment.
     clockSkewMs: () => 0,
     standBy: noStandBy(),
+    setbacks: createSetbacks(clock),
     rankDelayMs: 0,
     rank: () => 0,
     schedules,

@@ -162,7 +162,7 @@ export interface Cluster {
   /** Processes proven dead for longer than a request of theirs can be on its way. */
   past: readonly string[];
   faults: Readonly<Record<Fault, number>>;
-  /** The policy is Forbid. */
+  /** The policy forbids two runs at once. */
   forbid: boolean;
   /** Watches tell every version of an object; else they may skip to the newest. */
   everyVersion: boolean;
@@ -189,6 +189,8 @@ export interface Scenario {
   elections: readonly ElectionOutcome[];
   /** There is no ledger at the beginning. */
   noLedger?: boolean;
+  /** At the beginning the ledger has a claim ahead of time, whose POST is on its way. */
+  ahead?: boolean;
   /** The status is never written. */
   noStatus?: boolean;
   /** A Job of the tick's name that is not ours is there from the beginning. */

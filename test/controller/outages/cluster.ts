@@ -7,6 +7,7 @@ import type { Job, LockedCronJob } from "../../../src/api/types.ts";
 import { createReconciler } from "../../../src/controller/reconciler.ts";
 import { createAttemptBook } from "../../../src/controller/runs/attempts.ts";
 import { createScheduleCache } from "../../../src/controller/schedule-cache.ts";
+import { createSetbacks } from "../../../src/controller/setbacks.ts";
 import type { Fleet, LedgerRecord } from "../../../src/controller/interfaces.ts";
 import { viewOf, type JobView } from "../../../src/domain/job.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
@@ -103,6 +104,7 @@ export function createTestCluster(o: {
       },
       jobs: {
         cached: () => [...jobs.values()],
+        ended: () => undefined,
         list: () => Promise.resolve([...jobs.values()]),
         read: (_, name) => Promise.resolve(jobs.get(name)),
         async create(job) {
@@ -143,6 +145,7 @@ export function createTestCluster(o: {
         return 0;
       },
     },
+    setbacks: createSetbacks(clock),
     rankDelayMs: 75,
     rank: () => 0,
     dueAtOnce: () => 1,
@@ -157,11 +160,12 @@ export function createTestCluster(o: {
   function create(job: Job): JobView {
     const uid = `job-${runs.length}`;
     const metadata = { ...job.metadata, uid, resourceVersion: "1", creationTimestamp: at(now()) };
-    const view = viewOf({ ...job, metadata });
+    const view = viewOf({ ...job, metadata, status: { ready: 1 } });
     if (jobs.has(view.name)) {
       throw new Error(`${view.name} ran before`);
     }
     jobs.set(view.name, view);
+    if (view.placeholder !== undefined) return view;
     const { tick = 0, token = 0 } = view;
     const manual = view.manual && `${view.manual.kind} ${view.manual.id}`;
     runs.push({ name: view.name, tick, token, manual, from: now(), to: Infinity });

@@ -69,11 +69,8 @@ it("the history gets a failed run together with its container", async () => {
   });
   const subject = aSubject(aLedger({ runs: [run] }));
   await finish(context, subject, {
-    do: "finish",
     run,
     job,
-    reason: Reason.JobFinished,
-    message: "",
   });
   expect(written[0]?.past?.lines).toHaveLength(1);
   expect(told).toEqual([written[0], { job: run.jobName, ...exit }]);

@@ -27,6 +27,8 @@ it.each([0, 10_000, 60_000])(
     const context: Context = { ...known, clock: correctedClock(o) };
     const reports = createStatusReports(o, context, {
       schedules: createScheduleCache(),
+      setbacks: { of: () => undefined },
+      hasPods: () => false,
       busy: () => false,
     });
     reports.ran("team/report");

@@ -44,6 +44,9 @@ function setUp(
     clockSkewMs: 0,
     template: undefined as TemplateVerdict | undefined,
     recheckAt: undefined as number | undefined,
+    alarm: undefined as number | undefined,
+    live: undefined as ReturnType<typeof aRecord> | undefined,
+    setbacks: {} as Record<string, { message: string; since?: number }>,
   };
   const writes: Write[] = [];
   const steps: string[] = [];
@@ -63,7 +66,16 @@ function setUp(
         },
       }),
       owners: { cached: () => world.owner, read: async () => world.owner },
-      ledgers: { cached: () => (o.ledger === undefined ? undefined : aRecord(o.ledger)) },
+      ledgers: {
+        cached: () => o.ledger && aRecord(o.ledger),
+        read: async () => world.live ?? (o.ledger && aRecord(o.ledger)),
+      },
+      setbacks: { of: () => world.setbacks[replica] },
+      hasPods: () => false,
+      alarms: {
+        set: (_, when) => void (world.alarm = when),
+        delete: () => void (world.alarm = undefined),
+      },
       jobs: { cached: () => o.jobs ?? [] },
       members: { live: () => REPLICAS },
       clock: time.clock,

@@ -1,0 +1,72 @@
+/** A run whose pods do not start: the ledger gets the cause, and spec.pendingTimeoutSeconds ends the run. */
+import { EventReason, Reason } from "../../api/reasons.ts";
+import type { JobView } from "../../domain/job.ts";
+import { replaceRun } from "../../domain/ledger.ts";
+import { pendingOf, type Pending } from "../../domain/pending.ts";
+import { present } from "../../domain/present.ts";
+import { cut } from "../../domain/text.ts";
+import {
+  decideAgain,
+  tell,
+  type Context,
+  type DecisionTo,
+  type StepResult,
+  type Subject,
+} from "../context.ts";
+import { writeLedger } from "../ledger/cas.ts";
+import { stop } from "./delete.ts";
+
+/** A large image takes minutes, and Kubernetes names no cause meanwhile, ms. */
+const PATIENCE_MS = 300_000;
+/** Between two looks: a quarter of the age of the Job, within these bounds, ms. */
+const PAUSE = { minMs: 15_000, maxMs: 300_000 };
+
+export async function lookAtPods(
+  c: Context,
+  s: Subject,
+  { run, job, isLate }: DecisionTo<"lookAtPods">,
+): Promise<StepResult> {
+  let found: Pending | undefined;
+  try {
+    found = job.unready === true ? await find(c, job) : undefined;
+  } catch (error) {
+    return { next: "pause", error, outcome: "its pods could not be read" };
+  }
+  if (found?.hasBegun === false && isLate) {
+    const seconds = s.owner?.spec.pendingTimeoutSeconds;
+    const message = `Job ${job.name} did not start within pendingTimeoutSeconds (${seconds}): ${causeOf(found, job)}`;
+    return stop(c, s, { do: "stop", run, job, reason: Reason.NeverStarted, message });
+  }
+  const ageMs = c.clock.now() - job.startedAt;
+  // The event with the cause may have expired.
+  const isTold = (found?.cause ?? run.pending) !== undefined || ageMs >= PATIENCE_MS;
+  const pending = found !== undefined && isTold ? causeOf(found, job) : undefined;
+  if (pending !== run.pending) {
+    const { pending: _, ...rest } = run;
+    const next = replaceRun(s.ledger, { ...rest, ...present({ pending }) });
+    const { lost } = await writeLedger(c, s, next);
+    if (lost !== undefined) return lost;
+  }
+  if (job.unready !== true) return decideAgain("a pod is ready");
+  if (pending !== undefined && run.pending === undefined) {
+    tell(c, s, "Warning", EventReason.PodsPending, `Job ${job.name} does not start: ${pending}`);
+  }
+  const ms = Math.min(PAUSE.maxMs, Math.max(PAUSE.minMs, ageMs / 4));
+  return { next: "pause", ms, outcome: found === undefined ? "it gets on" : "its pods wait" };
+}
+
+async function find(c: Context, job: JobView): Promise<Pending | undefined> {
+  const pods = await c.jobs.podsOf(job);
+  const found = pendingOf(job, pods, [], c.clock.now());
+  if (found === undefined || found.cause !== undefined) return found;
+  // Only an event tells of a volume that cannot be mounted, and of a pod that was refused.
+  const warnings = await c.jobs.warningsAbout(job.namespace, found.pod ?? job.name);
+  return pendingOf(job, pods, warnings, c.clock.now());
+}
+
+function causeOf({ cause, pod }: Pending, job: JobView): string {
+  if (cause !== undefined) return cut(cause);
+  return pod === undefined
+    ? `it has no pod. See kubectl describe job ${job.name}`
+    : `its pod is pending. See kubectl describe pod ${pod}`;
+}

@@ -1,0 +1,112 @@
+/** What has gone wrong lately in this process: which steps have a pause, and the last error of each LockedCronJob. */
+import type { Key } from "../api/names.ts";
+import type { Clock } from "../clock.ts";
+import { backoffMs } from "../domain/backoff.ts";
+import { stepId, type Decision } from "../domain/decide/index.ts";
+import type { Setback } from "../domain/overdue.ts";
+import { messageOf } from "../domain/text.ts";
+import { isKubeError } from "../kube/errors.ts";
+import type { StepResult } from "./context.ts";
+
+export interface Setbacks {
+  note(key: Key, step: Decision, result: StepResult): void;
+  /** There is nothing to do for the key now, so no step keeps failing. */
+  rested(key: Key): void;
+  /** See Snapshot. */
+  pausedUntil(key: Key, step: string): number;
+  of(key: Key): Setback | undefined;
+  forget(key: Key): void;
+}
+
+interface Pause {
+  /** Monotonic, ms. */
+  until: number;
+  failures: number;
+}
+
+const BACKOFF = { baseMs: 500, maxMs: 60_000 };
+/** An older error explains nothing, and a pause that has been over for so long is not needed, ms. */
+const FORGET_MS = 300_000;
+/** No run waits for these. */
+const CLEANING: readonly Decision["do"][] = ["prune", "dropFinalizer", "discard", "lookAtPods"];
+const STARTING: readonly Decision["do"][] = ["launch", "send", "takeOver", "takeTurn"];
+
+export function createSetbacks(clock: Clock): Setbacks {
+  const pauses = createPauses(clock);
+  const last = new Map<Key, Setback & { at: number }>();
+
+  function current(key: Key): Setback | undefined {
+    if (clock.monotonic() - (last.get(key)?.at ?? Infinity) > FORGET_MS) last.delete(key);
+    return last.get(key);
+  }
+
+  return {
+    note(key, step, result) {
+      pauses.note(key, step, result);
+      if (CLEANING.includes(step.do)) return;
+      const error = "error" in result ? result.error : undefined;
+      const before = current(key);
+      const at = clock.monotonic();
+      if (error !== undefined) {
+        last.set(key, { at, message: textOf(error), since: before?.since ?? clock.now() });
+      } else if (result.next === "followUp") {
+        last.delete(key);
+      } else if (result.next === "again" && STARTING.includes(step.do)) {
+        last.set(key, { at, message: result.outcome });
+      }
+    },
+    rested(key) {
+      pauses.sweep(key);
+      const known = current(key);
+      if (known !== undefined) known.since = undefined;
+    },
+    pausedUntil: pauses.until,
+    of: current,
+    forget(key) {
+      last.delete(key);
+    },
+  };
+}
+
+/** For the status. What a connection or a login program says may be secret, and changes with each try. */
+function textOf(error: unknown): string {
+  const isUnanswered = isKubeError(error) && error.status === 0;
+  return isUnanswered ? `no answer from the API server (${error.reason})` : messageOf(error);
+}
+
+function createPauses(clock: Clock) {
+  const all = new Map<Key, Map<string, Pause>>();
+
+  function sweep(
+    key: Key,
+    isOver = (_id: string, { until }: Pause): boolean => until < clock.monotonic() - FORGET_MS,
+  ): void {
+    const pauses = all.get(key);
+    for (const [id, pause] of pauses ?? []) if (isOver(id, pause)) pauses?.delete(id);
+    if (pauses?.size === 0) all.delete(key);
+  }
+
+  return {
+    sweep: (key: Key): void => sweep(key),
+    until(key: Key, step: string): number {
+      const pause = all.get(key)?.get(step);
+      return pause === undefined ? 0 : Math.ceil(clock.now() + pause.until - clock.monotonic());
+    },
+    note(key: Key, step: Decision, result: StepResult): void {
+      if (result.next !== "pause") {
+        // What worked for one Job will work for the others.
+        const hasWorked = result.next === "decide" && step.do === "dropFinalizer";
+        if (hasWorked) sweep(key, (id) => id.startsWith(step.do));
+        return;
+      }
+      const pauses = all.get(key) ?? new Map<string, Pause>();
+      all.set(key, pauses);
+      const id = stepId(step);
+      const failures = (pauses.get(id)?.failures ?? 0) + 1;
+      // A webhook may refuse for days, and each run leaves one more Job. Together they cost one request a minute.
+      const maxMs = BACKOFF.maxMs * (step.do === "dropFinalizer" ? pauses.size || 1 : 1);
+      const ms = result.ms ?? backoffMs(failures, BACKOFF.baseMs, maxMs);
+      pauses.set(id, { until: clock.monotonic() + ms, failures });
+    },
+  };
+}

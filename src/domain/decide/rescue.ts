@@ -1,0 +1,39 @@
+/** The ways out of a run that goes nowhere: a person stops it, or its pods do not start in time. */
+import { STOP_ANNOTATION } from "../../api/names.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { Run } from "../ledger.ts";
+import { isClockWrong } from "./clock.ts";
+import { isTime, lookSoon, unlessPaused, type Decision, type Look } from "./types.ts";
+
+/** Why the run has to end now; undefined when it goes on. */
+export function stopOf({ owner }: Look, { stop, jobName, formerOwner }: Run): Run["stop"] {
+  if (stop !== undefined || formerOwner !== undefined) return stop;
+  const names = owner?.metadata.annotations?.[STOP_ANNOTATION]?.split(",") ?? [];
+  return names.some((name) => name.trim() === jobName)
+    ? { reason: Reason.StopRequested, message: `a person stopped Job ${jobName}` }
+    : undefined;
+}
+
+/** Most pods are ready sooner, and cost no request, ms. */
+const FIRST_LOOK_MS = 30_000;
+/** What each rank leaves to the one before it when the time of a run is over, ms. */
+const HEAD_START_MS = 2_000;
+
+/** No watch tells why a pod waits. So the first replica in rank looks at the pods of a Job that has no ready one. */
+export function lookAtPods(s: Look, run: Run): Decision | undefined {
+  const job = s.jobsByName.get(run.jobName);
+  if (job === undefined || job.uid !== run.jobUID || job.deleting) return undefined;
+  if (run.ended === true || run.stop !== undefined) return undefined;
+  const message = `Job ${job.name} had no pod that is ready`;
+  const step = { do: "lookAtPods", run, job, reason: Reason.PodsPending, message } as const;
+  if (job.unready !== true) {
+    if (run.pending === undefined) return undefined;
+    return s.rank === 0 ? { ...step, isLate: false } : lookSoon(s);
+  }
+  if (isClockWrong(s)) return lookSoon(s);
+  const seconds = s.owner?.spec.pendingTimeoutSeconds ?? Infinity;
+  // The start of a Job has a time in whole seconds, and no run gets less than its time.
+  const isLate = isTime(s, job.startedAt + (seconds + 1) * 1000 + s.rank * HEAD_START_MS);
+  if (!isLate && !isTime(s, job.startedAt + FIRST_LOOK_MS)) return undefined;
+  return isLate || s.rank === 0 ? unlessPaused(s, { ...step, isLate }) : lookSoon(s);
+}
