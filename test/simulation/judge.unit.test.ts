@@ -1,0 +1,158 @@
+/** The judge accepts a good history, and finds each thing that is made wrong in it. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { judge } from "./judge/judge.ts";
+import type { Entry, Run, Seen, Subject } from "./judge/seen.ts";
+
+const S = 1_000;
+
+function aRun(second: number, startsAt = second, lasts = 5): Run {
+  const [at, over] = [startsAt * S, (startsAt + lasts) * S];
+  const start = { sentAt: at, createdAt: at, podAt: at, runningAt: at };
+  const end = { podOverAt: over, endedAt: over, stoppingAt: Infinity, deletedAt: Infinity };
+  return { job: `report-${second}`, time: second * S, outcome: "Succeeded", ...start, ...end };
+}
+
+const resultOf = ({ job, time, endedAt }: Run): Entry => {
+  return { at: endedAt, time, job, outcome: "Succeeded", reason: "", count: 1 };
+};
+const aMiss = (second: number, reason: string, at = second): Entry => {
+  return { at: at * S, time: second * S, job: "", outcome: "Missed", reason, count: 1 };
+};
+
+const [FIRST, SECOND, THIRD] = [aRun(100), aRun(200), aRun(300)];
+const READY = { at: 2 * S, ready: true, reason: "Scheduled", message: "" };
+const RULES = { policy: "Forbid", catchUp: "Latest", onResume: "CatchUp" } as const;
+const SPEC = { from: S, every: 100, suspended: false };
+
+/** Every 100 s, and all is well. */
+function aSubject(change: Partial<Subject> = {}, misses: Entry[] = []): Subject {
+  const { runs = [FIRST, SECOND, THIRD] } = change;
+  return {
+    name: "report",
+    uid: "1",
+    rules: RULES,
+    specs: [SPEC],
+    deletedAt: Infinity,
+    requests: [],
+    stops: [],
+    runs,
+    entries: [...runs.map(resultOf), ...misses],
+    statuses: [READY],
+    warnings: [],
+    ...change,
+  };
+}
+
+function kindsIn(subject: Subject, rest: Partial<Seen> = {}): string[] {
+  const seen = { end: 390 * S, subjects: [subject], faults: [], errors: [], ...rest };
+  return judge(seen).map(({ kind }) => kind);
+}
+
+const withSecond = (run: Run, change: Partial<Subject> = {}): Subject =>
+  aSubject({ runs: [FIRST, run, THIRD], ...change });
+const withoutSecond = (...misses: Entry[]): Subject => aSubject({ runs: [FIRST, THIRD] }, misses);
+const PAUSED = [SPEC, { ...SPEC, from: 150 * S, suspended: true }, { ...SPEC, from: 250 * S }];
+
+describe("the judge", () => {
+  it("accepts a history in which all is well", () => {
+    expect(kindsIn(aSubject())).toEqual([]);
+  });
+
+  it("accepts a run that waits for the run before it, or for a resume", () => {
+    expect(kindsIn(aSubject({ runs: [aRun(100, 100, 130), aRun(200, 230), THIRD] }))).toEqual([]);
+    expect(kindsIn(withSecond(aRun(200, 250), { specs: PAUSED }))).toEqual([]);
+  });
+
+  it("gives one crash five seconds, and no more", () => {
+    const faults = [{ kind: "crash" as const, from: 197 * S, to: 197 * S }];
+    expect(kindsIn(withSecond(aRun(200, 205)), { faults })).toEqual([]);
+    expect(kindsIn(withSecond(aRun(200, 206)), { faults })).toEqual([
+      "stands still after one crash",
+    ]);
+  });
+
+  it("gives the operator a limited time after a fault", () => {
+    const faults = [{ kind: "createFails" as const, from: 198 * S, to: 203 * S }];
+    expect(kindsIn(withSecond(aRun(200, 228)), { faults })).toEqual([]);
+    expect(kindsIn(withSecond(aRun(200, 229)), { faults })).toEqual(["stands still after faults"]);
+  });
+
+  it("finds runs of two jobs that hold one mutex together", () => {
+    const rules = { ...RULES, mutex: "books" };
+    const subjects = [aSubject({ rules }), aSubject({ rules, name: "export", uid: "2" })];
+    expect(kindsIn(aSubject(), { subjects })).toContain("overlap in a mutex");
+  });
+
+  it.each<[kind: string, subject: Subject]>([
+    ["twice", aSubject({ runs: [FIRST, aRun(100, 120), SECOND, THIRD] })],
+    ["overlap", aSubject({ runs: [aRun(100, 100, 130), SECOND, THIRD] })],
+    ["starts early", withSecond(aRun(200, 199))],
+    ["starts at no time of its schedule", aSubject({ runs: [FIRST, aRun(150), SECOND, THIRD] })],
+    ["starts without a request", withSecond({ ...SECOND, request: "unknown" })],
+    ["starts while suspended", aSubject({ specs: PAUSED })],
+    [
+      "starts after its deadline",
+      withSecond(aRun(200, 212), { rules: { ...RULES, deadlineSeconds: 10 } }),
+    ],
+    ["starts late with None", withSecond(aRun(200, 262), { rules: { ...RULES, catchUp: "None" } })],
+    [
+      "starts a suspended time with FromNow",
+      withSecond(aRun(200, 250), { specs: PAUSED, rules: { ...RULES, onResume: "FromNow" } }),
+    ],
+    [
+      "starts late with Skip",
+      aSubject({
+        runs: [aRun(100, 100, 130), aRun(200, 230), THIRD],
+        rules: { ...RULES, policy: "Skip" },
+      }),
+    ],
+    ["starts although a newer time is due", aSubject({ runs: [aRun(100, 220), THIRD] })],
+    ["unrecorded time", withoutSecond()],
+    ["stands still without a fault", withoutSecond(aMiss(200, "Superseded", 300))],
+    ["Ready while a run is overdue", withSecond(aRun(200, 250))],
+    ["Ready while pods are pending", withSecond({ ...aRun(200, 200, 60), runningAt: 255 * S })],
+    [
+      "not Ready for RunOverdue while all is well",
+      aSubject({ statuses: [{ ...READY, ready: false, reason: "RunOverdue" }] }),
+    ],
+    ...[
+      "TooLate",
+      "NotCaughtUp",
+      "Superseded",
+      "QueueFull",
+      "JobAlreadyActive",
+      "CreateRefused",
+      "Suspended",
+      "ScheduleChanged",
+      "MutexBusy",
+      "StopRequested",
+    ].map((why): [string, Subject] => [`false reason ${why}`, withoutSecond(aMiss(200, why))]),
+    ["missed and started", aSubject({}, [aMiss(200, "TooLate")])],
+    ["no result", aSubject({ entries: [resultOf(FIRST), resultOf(THIRD)] })],
+    ["result lost", withSecond({ ...SECOND, outcome: "Failed" })],
+    [
+      "stopped without a cause",
+      withSecond({ ...SECOND, deletedAt: 202 * S, deletedByOperator: true }),
+    ],
+    ["a deleted Job goes on", withSecond({ ...aRun(200, 200, 60), deletedAt: 202 * S })],
+    [
+      "stop ignored",
+      withSecond(aRun(200, 200, 60), { stops: [{ at: 202 * S, job: SECOND.job, time: 200 * S }] }),
+    ],
+  ])("finds: %s", (kind, subject) => {
+    expect(kindsIn(subject)).toContain(kind);
+  });
+
+  it("imports nothing from outside of its folder", () => {
+    const folder = join(import.meta.dirname, "judge");
+    const imports = readdirSync(folder).flatMap((file) =>
+      [...readFileSync(join(folder, file), "utf8").matchAll(/(?:from |import[ (])"(.*)"/g)].map(
+        ([, path]) => path!,
+      ),
+    );
+    expect(imports.length).toBeGreaterThan(0);
+    expect(imports.filter((path) => !/^\.\/[\w-]+\.ts$/.test(path))).toEqual([]);
+  });
+});

@@ -1,0 +1,40 @@
+/**
+ * Says whether what was seen is what the user docs promise. It knows nothing of the code of the operator.
+ *
+ * A run MUST start when it is due, and neither its policy nor a fault holds it back (progress.ts). It MUST NOT start twice, early,
+ * too late, or against an edit that the operator has had time to notice (starts.ts). In between it MAY. A time that does not start
+ * needs a reason that is true (records.ts). faults.ts has the times that the operator gets.
+ */
+import { modelOf } from "./model.ts";
+import { noStandstill, piecesOf, trueStatus, warnsOfFinalizers } from "./progress.ts";
+import { allAccountedFor, assignMisses, resultsKept, rightStops, trueReasons } from "./records.ts";
+import type { Seen, Violation } from "./seen.ts";
+import { neverTwice, noOverlap, onlyAllowedStarts } from "./starts.ts";
+
+/** The earliest one first. */
+export function judge(seen: Seen): Violation[] {
+  const found = [
+    ...seen.errors.map((text) => ({ kind: "exception", at: seen.end, text })),
+    ...neverTwice(seen),
+    ...noOverlap(seen),
+  ];
+  for (const subject of seen.subjects) {
+    const m = modelOf(seen, subject);
+    // ORDER: the other checks need to know which times were missed.
+    const misses = [...assignMisses(m)];
+    const pieces = piecesOf(m);
+    const own = [
+      ...misses,
+      ...onlyAllowedStarts(m),
+      ...trueReasons(m),
+      ...allAccountedFor(m),
+      ...resultsKept(m),
+      ...rightStops(m),
+      ...noStandstill(m, pieces),
+      ...trueStatus(m, pieces),
+      ...warnsOfFinalizers(m),
+    ];
+    found.push(...own.map((one) => ({ ...one, text: `${subject.name}: ${one.text}` })));
+  }
+  return found.sort((a, b) => a.at - b.at);
+}

@@ -1,0 +1,147 @@
+/** No job stands still, and none says Ready while it does. */
+import { afterClear, covers, isCrash, STEP_MS, type Span } from "./faults.ts";
+import { activeSpan, decidedAt, startableAt, type Model } from "./model.ts";
+import { clock, type Violation } from "./seen.ts";
+
+/** After so long without a Job, or without a pod that runs, the status has to say so. */
+const OVERDUE_MS = 30_000;
+/** To write a status: two seconds, five for each replica that ranks before the writer, and the time for a step. */
+const STATUS_MS = 17_000;
+/** A template that was refused is tried again after so long. */
+const RECHECK_MS = 60_000;
+
+/** A stretch in which nothing changes. */
+interface Piece extends Span {
+  startable: string | number | undefined;
+  /** A Job was created when it began. */
+  isFresh: boolean;
+}
+
+export function piecesOf(m: Model): Piece[] {
+  const spans = [...m.versions, ...m.excuses, ...m.mutexTaken, ...m.runs.map(activeSpan)];
+  const moments = new Set([
+    m.end,
+    ...spans.flatMap(({ from, to }) => [from, to]),
+    ...m.times.flatMap((due) => [due.time, due.wantedUntil, decidedAt(due)]),
+    ...m.runs.flatMap(({ stoppingAt, podOverAt }) => [stoppingAt, podOverAt]),
+    ...m.requests.map(({ at }) => at),
+  ]);
+  const sorted = [...moments]
+    .filter((at) => at >= m.specs[0]!.from && at <= m.end)
+    .sort((a, b) => a - b);
+  return sorted.slice(0, -1).map((from, i) => ({
+    from,
+    to: sorted[i + 1]!,
+    startable: startableAt(m, from),
+    isFresh: m.runs.some(({ createdAt }) => createdAt === from),
+  }));
+}
+
+/** The stretches in which a run could start, and no Job was created. */
+function standstillsOf(pieces: readonly Piece[], counts: (piece: Piece) => boolean): Piece[] {
+  const found: Piece[] = [];
+  for (const piece of pieces) {
+    if (piece.startable === undefined || !counts(piece)) continue;
+    const last = found.at(-1);
+    if (last?.to === piece.from && !piece.isFresh) last.to = piece.to;
+    else found.push({ ...piece });
+  }
+  return found;
+}
+
+const nameOf = ({ startable }: Piece): string =>
+  typeof startable === "number" ? clock(startable) : String(startable);
+
+export function* noStandstill(m: Model, pieces: readonly Piece[]): Iterable<Violation> {
+  for (const still of standstillsOf(pieces, ({ from }) => !covers(m.excuses, from))) {
+    const { from, to } = still;
+    if (to - from <= STEP_MS) continue;
+    const before = m.seen.faults.filter(
+      (f) => f.from <= to && f.to > m.seen.subjects[0]!.specs[0]!.from,
+    );
+    const after =
+      before.length === 0
+        ? "without a fault"
+        : before.length === 1 && isCrash(before[0]!)
+          ? "after one crash"
+          : "after faults";
+    const text = `${nameOf(still)} could start from ${clock(from)}, and nothing did for ${(to - from) / 1000} s`;
+    yield { kind: `stands still ${after}`, at: from + STEP_MS, text };
+  }
+}
+
+export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violation> {
+  const { faults } = m.seen;
+  const statuses = m.statuses.map((one, i) => ({
+    ...one,
+    from: one.at,
+    to: m.statuses[i + 1]?.at ?? m.end,
+  }));
+  // No status can be written, or the writer does not know what is going on.
+  const mute = faults
+    .filter(({ kind }) => ["outage", "apiAway", "unreliable", "oldWatches"].includes(kind))
+    .map(({ from, to }) => ({ from, to: to + Math.min(60_000, 2 * (to - from)) + 10_000 }));
+  const crashes = faults.filter(isCrash).map(({ from }) => ({ from, to: from + 1 }));
+  const pending = m.runs.map((run) => ({
+    from: run.createdAt,
+    to: Math.min(run.runningAt, run.stoppingAt, run.deletedAt, activeSpan(run).to),
+    what: `no pod of ${run.job} starts`,
+  }));
+  const stills = standstillsOf(pieces, () => true).map((still) => ({
+    ...still,
+    what: `${nameOf(still)} has no Job`,
+  }));
+
+  for (const trouble of [...stills, ...pending]) {
+    // A replica that takes over may have to count for itself.
+    const overdueAt = afterClear([...mute, ...crashes], trouble.from, OVERDUE_MS);
+    const near = faults.filter(({ from, to }) => from < trouble.to && to > trouble.from);
+    const [only] = near.length === 1 && "startable" in trouble ? near : [];
+    for (const status of statuses) {
+      const at = afterClear(mute, Math.max(overdueAt, status.from), STATUS_MS);
+      if (at >= Math.min(trouble.to, status.to, m.end)) continue;
+      const text = `${trouble.what} since ${clock(trouble.from)}, and the status says: ${status.message}`;
+      const kind = "startable" in trouble ? "a run is overdue" : "pods are pending";
+      if (status.ready) yield { kind: `Ready while ${kind}`, at, text };
+      else if (only?.cause !== undefined && at < only.to && !status.message.includes(only.cause)) {
+        yield { kind: "status without the cause", at, text };
+      }
+    }
+  }
+
+  const troubles = [
+    ...m.excuses,
+    ...stills.filter(isLong),
+    ...pending.filter(isLong).map(untilOver),
+  ];
+  function untilOver(span: Span): Span {
+    const run = m.runs.find(({ createdAt }) => createdAt === span.from)!;
+    return { from: span.from, to: Math.min(run.runningAt, activeSpan(run).to) };
+  }
+  for (const { ready, reason, from, to, message } of statuses) {
+    if (ready) continue;
+    const at = afterClear(
+      troubles,
+      from,
+      STATUS_MS + (reason === "TemplateRejected" ? RECHECK_MS : 0),
+    );
+    if (at < Math.min(to, m.end))
+      yield { kind: `not Ready for ${reason} while all is well`, at, text: message };
+  }
+}
+
+const isLong = ({ from, to }: Span): boolean => to - from > STEP_MS;
+
+/** A Job that cannot lose its finalizer blocks nothing, but a person has to hear of it. */
+export function* warnsOfFinalizers(m: Model): Iterable<Violation> {
+  if (m.warnings.some(({ reason }) => reason === "FinalizerStuck")) return;
+  for (const { kind, from, to } of m.seen.faults) {
+    const run = m.runs.find(({ createdAt }) => createdAt > from);
+    if (kind !== "jobUpdatesFail" || run === undefined) continue;
+    // After other faults the finalizer has to stay for minutes, and the operator does not try.
+    if (m.seen.faults.some((other) => other.kind !== kind && other.to > m.specs[0]!.from)) return;
+    const at = activeSpan(run).to + OVERDUE_MS + STEP_MS;
+    if (at < Math.min(to, m.end))
+      yield { kind: "no warning of a stuck finalizer", at, text: run.job };
+  }
+}

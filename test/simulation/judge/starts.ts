@@ -1,0 +1,99 @@
+/** What must not start, and what must not run together. */
+import { afterClear, beforeClear, NOTICE_MS, STEP_MS, type Span } from "./faults.ts";
+import { activeSpan, believedAt, has, type Model } from "./model.ts";
+import { clock, type Run, type Seen, type Subject, type Violation } from "./seen.ts";
+
+export function* neverTwice({ subjects }: Seen): Iterable<Violation> {
+  const started = new Set<string>();
+  for (const { name, runs, requests } of subjects) {
+    for (const { job, time, request, createdAt } of runs) {
+      const isTrigger = requests.some(({ id, kind }) => id === request && kind === "trigger");
+      const what = `${name} ${request} ${isTrigger ? "" : time}`;
+      if (started.has(what)) yield { kind: "twice", at: createdAt, text: `${job} starts again` };
+      started.add(what);
+    }
+  }
+}
+
+export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
+  const all = subjects.flatMap((subject) => subject.runs.map((run) => ({ subject, run })));
+  for (const a of all) {
+    for (const b of all) {
+      const at = b.run.podAt;
+      if (a === b || at === Infinity || at < a.run.podAt || at >= a.run.podOverAt) continue;
+      const { policy, mutex } = a.subject.rules;
+      const isOwn = a.subject === b.subject;
+      // "The new one does not wait for the old pods."
+      if (!isOwn && a.subject.name === b.subject.name) continue;
+      const text = `${b.run.job} runs beside ${a.run.job}`;
+      if (mutex !== undefined && mutex === b.subject.rules.mutex) {
+        yield { kind: "overlap in a mutex", at, text };
+      } else if (isOwn && policy !== "Allow" && !isBeside(a) && !isBeside(b)) {
+        yield { kind: "overlap", at, text };
+      }
+    }
+  }
+}
+
+const isBeside = ({ subject, run }: { subject: Subject; run: Run }): boolean =>
+  subject.requests.some(({ id, beside }) => id === run.request && beside);
+
+export function* onlyAllowedStarts(m: Model): Iterable<Violation> {
+  for (const run of m.runs) {
+    const why = run.request === undefined ? whyNot(m, run) : whyNotOnRequest(m, run);
+    if (why === undefined) continue;
+    const text = `${run.job} for ${clock(run.time)} was sent at ${clock(run.sentAt)}`;
+    yield { kind: `starts ${why}`, at: run.createdAt, text };
+  }
+}
+
+function whyNotOnRequest(m: Model, run: Run): string | undefined {
+  return m.requests.some(({ id, at }) => id === run.request && at <= run.sentAt)
+    ? undefined
+    : "without a request";
+}
+
+/** When a run that was chosen to start may have to wait: for the end of a fault, or for its mutex. */
+export function delaysOf(m: Model): Span[] {
+  const own = m.rules.mutex === undefined ? [] : m.runs.map(activeSpan);
+  return [...m.excuses, ...m.mutexTaken, ...own];
+}
+
+function whyNot(m: Model, run: Run): string | undefined {
+  const { time, sentAt } = run;
+  const { policy, catchUp, onResume, deadlineSeconds = Infinity, mutex } = m.rules;
+  if (sentAt < time) return "early";
+  if (!m.times.some((due) => due.time === time)) return "at no time of its schedule";
+  if (sentAt > time + deadlineSeconds * 1000 + NOTICE_MS) return "after its deadline";
+  // A run waits for its mutex as long as lock.waitSeconds says.
+  if (mutex === undefined && sentAt > time + m.mostLateMs + NOTICE_MS) return "late with None";
+
+  // The operator chose it at some moment since then. What came later need not stop it.
+  const since = believedAt(m, Math.max(time, beforeClear(delaysOf(m), sentAt, STEP_MS)));
+  const specs = m.versions.filter(({ from, to }) => from <= sentAt && to > since);
+  if (m.deletedAt <= since) return "after the deletion";
+  if (specs.every(({ suspended }) => suspended)) return "while suspended";
+  const isEditSeen = (from: number): boolean => afterClear(m.excuses, from, NOTICE_MS) < since;
+  if (m.versions.some((v) => v.to > time && !has(v, time) && isEditSeen(v.from) && v.to > since)) {
+    return "a time of the old schedule";
+  }
+  // "If you pause and resume a job while all replicas are down, the operator does not notice the pause."
+  const isSkipped = ({ from, to }: Span): boolean =>
+    from <= believedAt(m, time) && time < to && afterClear(m.excuses, from, STEP_MS) <= to;
+  if (onResume === "FromNow" && m.pauses.some(isSkipped)) return "a suspended time with FromNow";
+  const isPassed = m.times.some(
+    (due) => due.isSure && time < due.time && due.time <= since && due.wantedUntil > since,
+  );
+  if (catchUp !== "All" && isPassed) return "although a newer time is due";
+  const others = m.runs.filter((other) => other !== run);
+  const isOvertaken = others.some(
+    (other) => other.request === undefined && other.time > time && other.createdAt < run.createdAt,
+  );
+  if (policy !== "Allow" && isOvertaken) return "out of order";
+  const hasWaited = others
+    .map(activeSpan)
+    .some(
+      ({ from, to }) => from < time && afterClear([...m.excuses, ...m.pauses], time, STEP_MS) < to,
+    );
+  return policy === "Skip" && hasWaited ? "late with Skip" : undefined;
+}

@@ -1,0 +1,131 @@
+/** `make simulate`: plays many plans, and prints the violations by kind. */
+import { fork } from "node:child_process";
+import { once } from "node:events";
+import { parseArgs } from "node:util";
+import { shrink, timelineOf } from "./explain.ts";
+import { judge } from "./judge/judge.ts";
+import { planOf } from "./plan.ts";
+import { ROWS } from "./rows.ts";
+import { play } from "./world/world.ts";
+
+const USAGE = `node test/simulation/main.ts [options]
+  --seeds FROM..TO   play these plans (default 1..2000)
+  --processes N      in so many processes (default 1)
+  --brief            only count the violations
+  --seed N           shrink one plan, and print its timeline
+  --kind TEXT        with --seed: the violation to keep (default: the first)
+  --whole            with --seed: do not shrink
+  --row NAME         print the timeline of a fixed plan: ${Object.keys(ROWS).join(", ")}`;
+
+interface Tally {
+  /** By the kind of violation. */
+  seeds: Record<string, number[]>;
+  runs: number;
+  virtualMs: number;
+  cpuMs: number;
+}
+
+async function playAll(from: number, to: number): Promise<Tally> {
+  const tally: Tally = { seeds: {}, runs: 0, virtualMs: 0, cpuMs: 0 };
+  const before = process.cpuUsage();
+  for (let seed = from; seed <= to; seed++) {
+    const seen = await play(planOf(seed));
+    for (const kind of new Set(judge(seen).map((one) => one.kind))) {
+      (tally.seeds[kind] ??= []).push(seed);
+    }
+    for (const { runs } of seen.subjects) tally.runs += runs.length;
+    tally.virtualMs += seen.end - seen.faults[0]!.from;
+  }
+  const { user, system } = process.cpuUsage(before);
+  return { ...tally, cpuMs: (user + system) / 1000 };
+}
+
+/** Each history makes many small objects that die young. */
+const NODE_FLAGS = ["--max-semi-space-size=64", "--min-semi-space-size=64", "--single-threaded-gc"];
+
+async function playApart(from: number, to: number): Promise<Tally> {
+  const child = fork(import.meta.filename, ["--part", "--seeds", `${from}..${to}`], {
+    execArgv: NODE_FLAGS,
+  });
+  let tally: Tally | undefined;
+  child.on("message", (message) => void (tally = message as Tally));
+  await once(child, "close");
+  if (tally === undefined) throw new Error(`the process for the seeds ${from}..${to} has failed`);
+  return tally;
+}
+
+async function explain(seed: number, wanted: string | undefined, whole = false): Promise<boolean> {
+  const plan = planOf(seed);
+  const violations = judge(await play(plan));
+  const kind = violations.find((one) => one.kind.includes(wanted ?? ""))?.kind;
+  const isWhole = whole || kind === undefined;
+  console.log(`\nseed ${seed}: ${kind ?? "no such violation"}`);
+  console.log(await (isWhole ? timelineOf(plan) : timelineOf(await shrink(plan, kind), kind)));
+  if (kind !== undefined) {
+    console.log(`again: node test/simulation/main.ts --seed ${seed} --kind "${kind}"`);
+  }
+  return violations.length === 0;
+}
+
+async function playMany(from: number, to: number, processes: number, brief: boolean) {
+  const count = to - from + 1;
+  const edge = (i: number): number => from + Math.floor((count * i) / processes);
+  const tallies = await Promise.all(
+    Array.from({ length: processes }, (_, i) => playApart(edge(i), edge(i + 1) - 1)),
+  );
+  const sum = (field: "runs" | "virtualMs" | "cpuMs"): number =>
+    tallies.reduce((total, tally) => total + tally[field], 0);
+  const kinds = [...new Set(tallies.flatMap(({ seeds }) => Object.keys(seeds)))].sort();
+  const seedsOf = (kind: string): number[] => tallies.flatMap(({ seeds }) => seeds[kind] ?? []);
+  if (!brief) for (const kind of kinds) await explain(seedsOf(kind)[0]!, kind);
+  console.log();
+  for (const kind of kinds) {
+    const seeds = seedsOf(kind);
+    console.log(`${String(seeds.length).padStart(6)}  ${kind}: ${seeds.slice(0, 8).join(" ")}`);
+  }
+  console.log(
+    `${count} histories, ${new Set(kinds.flatMap(seedsOf)).size} with a violation. ` +
+      `${sum("runs")} runs in ${Math.round(sum("virtualMs") / 3_600_000)} virtual hours. ` +
+      `${(sum("cpuMs") / count).toFixed(1)} ms of CPU for each history.`,
+  );
+  return kinds.length === 0;
+}
+
+async function main(): Promise<boolean> {
+  const text = { type: "string" } as const;
+  const flag = { type: "boolean" } as const;
+  const { values } = parseArgs({
+    options: {
+      seeds: text,
+      processes: text,
+      seed: text,
+      kind: text,
+      row: text,
+      brief: flag,
+      whole: flag,
+      part: flag,
+      help: flag,
+    },
+  });
+  const [from = NaN, to = from] = (values.seed ?? values.seeds ?? "1..2000")
+    .split("..")
+    .map(Number);
+  const processes = Number(values.processes ?? 1);
+  const row = ROWS[values.row ?? ""];
+  const isValid = [from, to, processes].every(Number.isInteger) && from <= to && processes > 0;
+  if (values.help === true || !isValid || (values.row !== undefined && row === undefined)) {
+    console.log(USAGE);
+    return values.help === true;
+  }
+  if (row !== undefined) {
+    console.log(await timelineOf(row));
+    return judge(await play(row)).length === 0;
+  }
+  if (values.seed !== undefined) return explain(from, values.kind, values.whole);
+  if (values.part !== true) return playMany(from, to, processes, values.brief === true);
+  const tally = await playAll(from, to);
+  process.send?.(tally, () => process.disconnect());
+  return true;
+}
+
+process.exitCode = (await main()) ? 0 : 1;

@@ -1,0 +1,250 @@
+/** A plan is plain data: which jobs exist, what breaks, and what people do. Times are ms since the history began. */
+import { mulberry32 } from "../builders/random.ts";
+import type { Rules } from "./judge/seen.ts";
+
+export interface Plan {
+  /** For the small things: how long each request takes, and the randomness of the controller. */
+  seed: number;
+  replicas: number;
+  jobs: JobPlan[];
+  steps: Step[];
+  /** At least. The history goes on until the operator has had its time to recover. */
+  lastsMs: number;
+}
+
+export interface JobPlan {
+  name: string;
+  /** Seconds. A divisor of a minute, or whole minutes that divide an hour. */
+  every: number;
+  rules: Rules;
+  /** What its pods do, in turn. */
+  work: Work[];
+}
+
+export interface Work {
+  lastsMs: number;
+  /** From SIGTERM to its end. */
+  stopsMs: number;
+  fails: boolean;
+}
+
+export type Step = Crash | Disturbance | Act;
+
+export interface Crash {
+  do: "kill" | "stop" | "freeze";
+  at: number;
+  /** Default: the replica that wrote a ledger last. */
+  slot?: number | undefined;
+  /** It hits the next replica that reaches this step of the protocol, or that has sent such a write. */
+  point?: string | undefined;
+  /** Default: it never comes back. */
+  backMs?: number | undefined;
+  /** Its pod is deleted. Otherwise nothing proves that the process is dead. */
+  podGoes?: boolean;
+}
+
+export interface Disturbance {
+  do:
+    | "apiAway"
+    | "lostAnswers"
+    | "lateRequests"
+    | "oldWatches"
+    | "webhookDown"
+    | "webhookHangs"
+    | "webhookRefuses"
+    | "jobUpdatesFail"
+    | "ledgerFull"
+    | "redisAway";
+  at: number;
+  forMs: number;
+  /** Default: all replicas. */
+  slot?: number | undefined;
+  /** Default: all resources. */
+  only?: string | undefined;
+  /** Of late requests. */
+  delayMs?: number;
+  /** Old watches end with 410, and Redis comes back empty. */
+  expires?: boolean;
+}
+
+export type Act = { at: number; job: number } & (
+  | { do: "editSchedule"; every: number }
+  | { do: "editNoTime" | "suspend" | "resume" | "stopRuns" | "breakImage" | "fixImage" }
+  | { do: "trigger" | "backfill"; beside: boolean }
+  | { do: "deleteJob"; foreground: boolean }
+  | { do: "deleteJobAtEnd" | "createAgain"; afterMs: number }
+);
+
+const POINTS = [
+  "elected",
+  "claimed",
+  "created",
+  "started",
+  "finalizerDropped",
+  "ended",
+  "statusWritten",
+  "write ledgers",
+  "write jobs",
+];
+const MUTEX_POINTS = ["mutexesTaken", "granted", "write mutexes"];
+
+function diceOf(seed: number) {
+  const random = mulberry32(Math.imul(seed, 0x9e3779b1));
+  const pick = <T>(...values: T[]): T => values[Math.floor(random() * values.length)]!;
+  return {
+    pick,
+    chance: (share: number): boolean => random() < share,
+    between: (least: number, most: number): number => Math.round(least + random() * (most - least)),
+  };
+}
+
+type Dice = ReturnType<typeof diceOf>;
+
+/** What the steps of one plan are drawn for. */
+interface Frame extends Dice {
+  replicas: number;
+  jobs: JobPlan[];
+  /** Steps come before this moment. */
+  spanMs: number;
+  /** The schedules that suit its length. */
+  intervals: number[];
+  moment(): number;
+}
+
+export function planOf(seed: number): Plan {
+  const dice = diceOf(seed);
+  const { pick, chance, between } = dice;
+  // A few go past the bound for requests in flight, and fewer past the fencing of a silent replica.
+  const size = chance(0.94) ? "short" : chance(0.85) ? "long" : "longest";
+  const intervals = { short: [10, 15, 20, 20, 30, 30], long: [30, 60, 120], longest: [120, 300] };
+  const every = pick(...intervals[size]);
+  const spanMs = every * 1000 * (size === "short" ? between(2, 3) : 2) + 5_000;
+  const mutex = chance(0.15) ? "books" : undefined;
+  const jobs = [jobOf(dice, "report", every, mutex)];
+  if (mutex !== undefined) jobs.push(jobOf(dice, "export", pick(...intervals[size]), mutex));
+  const isOneCrash = chance(0.3);
+  const replicas = isOneCrash ? pick(2, 2, 3) : pick(1, 2, 2, 2, 3);
+
+  /** Things go wrong around scheduled times, and around each other. */
+  const focus = every * 1000 * between(1, Math.floor(spanMs / every / 1000));
+  function moment(): number {
+    const near = focus + pick(between(-9_000, 0), between(-60, 60), between(0, 12_000));
+    return Math.max(2_000, chance(0.6) ? near : between(2_000, spanMs));
+  }
+  const frame = { ...dice, replicas, jobs, spanMs, intervals: intervals[size], moment };
+  const some = (count: number, draw: () => Step[]) => Array.from({ length: count }, draw).flat();
+  const faults = isOneCrash
+    ? [crashOf(frame)]
+    : some(pick(0, 1, 1, 2, 2, 3, 4), () => [chance(0.35) ? crashOf(frame) : disturbanceOf(frame)]);
+  const acts = some(isOneCrash ? pick(0, 0, 1, 1, 2) : pick(0, 1, 1, 2, 3), () => actsOf(frame));
+  const steps = [...faults, ...acts].sort((a, b) => a.at - b.at);
+  const last = Math.max(spanMs, ...steps.map(endOf));
+  const lastsMs = last + { short: 10_000, long: 270_000, longest: 1_200_000 }[size];
+  return { seed, replicas, jobs, steps, lastsMs };
+}
+
+function endOf(step: Step): number {
+  if ("job" in step) return step.at + ("afterMs" in step ? step.afterMs : 0);
+  return step.at + ("forMs" in step ? step.forMs + (step.delayMs ?? 0) : (step.backMs ?? 0));
+}
+
+function jobOf(dice: Dice, name: string, every: number, mutex: string | undefined): JobPlan {
+  const { pick, chance, between } = dice;
+  const policy = pick<Rules["policy"]>("Forbid", "Queue", "Skip", "Replace", "Allow");
+  const other = policy === "Replace" ? "Latest" : "All";
+  const catchUp =
+    policy === "Queue" ? "All" : pick<Rules["catchUp"]>("Latest", "Latest", "None", other);
+  const rules: Rules = {
+    policy,
+    catchUp,
+    onResume: pick("CatchUp", "FromNow"),
+    ...(catchUp === "All" && chance(0.2) && { limit: pick(1, 2, 3) }),
+    ...(chance(0.25) && { deadlineSeconds: pick(10, 10, 25, 90) }),
+    ...(chance(0.2) && { ttlSeconds: pick(0, 0, 2, 30) }),
+    ...(chance(0.4) && { pendingSeconds: pick(30, 60) }),
+    ...(mutex !== undefined && { mutex }),
+  };
+  const ms = every * 1000;
+  const work = Array.from({ length: 4 }, () => ({
+    lastsMs: pick(
+      between(100, 3_000),
+      between(1_000, ms),
+      ms - between(0, 3_000),
+      between(ms, 4 * ms),
+    ),
+    stopsMs: pick(100, 1_500, between(100, 12_000)),
+    fails: chance(0.2),
+  }));
+  return { name, every, rules, work };
+}
+
+function crashOf({ pick, chance, between, moment, replicas, jobs, spanMs }: Frame): Crash {
+  const kind = pick<Crash["do"]>("kill", "kill", "kill", "freeze", "stop");
+  const points = jobs.length > 1 ? [...POINTS, ...MUTEX_POINTS] : POINTS;
+  const backMs = pick(between(500, 5_000), between(5_000, 30_000), between(5_000, spanMs));
+  return {
+    do: kind,
+    at: moment(),
+    ...(chance(0.5)
+      ? { point: pick(...points) }
+      : chance(0.4) && { slot: between(0, replicas - 1) }),
+    ...((replicas === 1 || chance(0.55)) && { backMs }),
+    ...(kind !== "freeze" && { podGoes: chance(0.5) }),
+  };
+}
+
+function disturbanceOf({ pick, chance, between, moment, replicas, spanMs }: Frame): Disturbance {
+  const kind = pick<Disturbance["do"]>(
+    "apiAway",
+    "lostAnswers",
+    "lateRequests",
+    "lateRequests",
+    "oldWatches",
+    "webhookDown",
+    "webhookHangs",
+    "webhookRefuses",
+    "jobUpdatesFail",
+    "ledgerFull",
+    "redisAway",
+  );
+  const forMs = pick(between(200, 5_000), between(5_000, 25_000), between(5_000, spanMs + 20_000));
+  const step = { do: kind, at: moment(), forMs };
+  const slot = chance(0.5) ? { slot: between(0, replicas - 1) } : {};
+  const only = (...plurals: string[]) => (chance(0.7) ? { only: pick(...plurals) } : {});
+  if (kind === "apiAway") return { ...step, ...slot };
+  if (kind === "lostAnswers") return { ...step, ...slot, ...only("jobs", "ledgers") };
+  if (kind === "redisAway") return { ...step, expires: chance(0.5) };
+  if (kind === "lateRequests") {
+    const delayMs = chance(0.1) ? between(40_000, 220_000) : between(500, 40_000);
+    return { ...step, ...slot, ...only("jobs", "jobs", "ledgers"), delayMs };
+  }
+  if (kind !== "oldWatches") return step;
+  // After 90 s of silence the real client opens a new watch.
+  const old = { forMs: Math.min(forMs, 80_000), expires: chance(0.3) };
+  return { ...step, ...slot, ...only("jobs", "ledgers", "lockedcronjobs", "pods"), ...old };
+}
+
+function actsOf({ pick, chance, between, moment, jobs, intervals, spanMs }: Frame): Act[] {
+  const on = { at: moment(), job: between(0, jobs.length - 1) };
+  const later = { ...on, at: on.at + pick(between(200, 8_000), between(8_000, spanMs)) };
+  const pause: Act[] = [
+    { ...on, do: "suspend" },
+    { ...later, do: "resume" },
+  ];
+  return pick<Act[]>(
+    [{ ...on, do: "editSchedule", every: pick(...intervals) }],
+    [{ ...on, do: "editNoTime" }],
+    pause,
+    pause,
+    [{ ...on, do: "trigger", beside: chance(0.3) }],
+    [{ ...on, do: "backfill", beside: chance(0.3) }],
+    [{ ...on, do: "deleteJob", foreground: chance(0.3) }],
+    [{ ...on, do: "deleteJobAtEnd", afterMs: pick(1, 20, between(20, 2_000)) }],
+    [{ ...on, do: "createAgain", afterMs: pick(5, between(100, 15_000)) }],
+    [{ ...on, do: "stopRuns" }],
+    [
+      { ...on, do: "breakImage" },
+      { ...later, do: "fixImage" },
+    ],
+  );
+}

@@ -1,0 +1,42 @@
+/** Fixed plans for the ordinary events after which a job can stand still. */
+import type { Rules } from "./judge/seen.ts";
+import type { Plan, Step } from "./plan.ts";
+
+function plan(rules: Partial<Rules>, podMs: number, steps: Step[], lastsMs = 120_000): Plan {
+  const job = {
+    name: "report",
+    every: 20,
+    rules: { policy: "Forbid", catchUp: "Latest", onResume: "CatchUp", ...rules } satisfies Rules,
+    work: [{ lastsMs: podMs, stopsMs: 1_000, fails: false }],
+  };
+  return { seed: 1, replicas: 2, jobs: [job], steps, lastsMs };
+}
+
+/** Three seconds before the second time. */
+const KILL: Step = { do: "kill", at: 37_000, podGoes: true };
+const WEBHOOK_DOWN: Step = { do: "webhookDown", at: 38_000, forMs: 25_000 };
+
+export const ROWS: Record<string, Plan> = {
+  "crash-replace": plan({ policy: "Replace" }, 60_000, [{ do: "kill", at: 17_000, podGoes: true }]),
+  "crash-delete-job": plan({}, 60_000, [
+    { do: "kill", at: 17_000, podGoes: true },
+    { do: "deleteJob", at: 25_000, job: 0, foreground: false },
+  ]),
+  "crash-edit": plan({}, 2_000, [KILL, { do: "editSchedule", at: 38_000, job: 0, every: 15 }]),
+  "crash-suspend": plan({ onResume: "FromNow" }, 2_000, [
+    KILL,
+    { do: "suspend", at: 38_000, job: 0 },
+    { do: "resume", at: 70_000, job: 0 },
+  ]),
+  "webhook-replace": plan({ policy: "Replace" }, 60_000, [WEBHOOK_DOWN], 180_000),
+  "webhook-deadline": plan({ deadlineSeconds: 10 }, 2_000, [WEBHOOK_DOWN]),
+  "stuck-finalizer": plan({}, 2_000, [{ do: "jobUpdatesFail", at: 10_000, forMs: 100_000 }]),
+  "edit-of-no-time": plan({ policy: "Queue", catchUp: "All" }, 90_000, [
+    { do: "editNoTime", at: 105_000, job: 0 },
+  ]),
+  "deleted-result": plan({}, 5_000, [
+    { do: "deleteJobAtEnd", at: 21_000, job: 0, afterMs: 500 },
+    { do: "kill", at: 25_000, podGoes: true },
+  ]),
+  "full-ledger": plan({}, 2_000, [{ do: "ledgerFull", at: 28_000, forMs: 90_000 }]),
+};

@@ -1,0 +1,33 @@
+/** `make simulate` plays many more plans. */
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { ROWS } from "./rows.ts";
+
+/** In a process of its own, because the simulation replaces parts of Node. */
+const simulate = (...args: string[]): Promise<{ ok: boolean; output: string }> =>
+  new Promise((resolve) => {
+    const main = join(import.meta.dirname, "main.ts");
+    execFile(process.execPath, [main, ...args], { maxBuffer: 1e8 }, (error, stdout, stderr) =>
+      resolve({ ok: error === null, output: stdout + stderr }),
+    );
+  });
+
+describe("the controller on virtual time, with the constants of production", () => {
+  it.each(Object.keys(ROWS))("does what the docs say in the plan %s", async (row) => {
+    const { ok, output } = await simulate("--row", row);
+    expect(ok ? "" : output).toBe("");
+  });
+
+  it("does what the docs say in 1,000 random histories", async () => {
+    const { ok, output } = await simulate("--seeds", "1..1000");
+    expect(ok ? "" : output).toBe("");
+    expect(output).toContain("1000 histories, 0 with a violation");
+  });
+
+  it("plays the same history for the same seed", async () => {
+    const { output } = await simulate("--seed", "11", "--whole");
+    expect(output).toContain("is created");
+    expect((await simulate("--seed", "11", "--whole")).output).toBe(output);
+  });
+});

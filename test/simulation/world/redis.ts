@@ -1,0 +1,65 @@
+/** Keys with leases, in the place of the quorum lock. */
+import type { Locks } from "../../../src/controller/interfaces.ts";
+import type { Host } from "./host.ts";
+import type { Time } from "./time.ts";
+
+const ANSWER_MS = 1;
+/** How long the lock needs to find that most nodes do not answer. */
+const GIVE_UP_MS = 250;
+
+export function createRedis(time: Time, isAway: () => boolean) {
+  const keys = new Map<string, { value: string; until: number }>();
+  /** As the real lock does, a process repeats the releases that the nodes have missed. */
+  let missedReleases: (() => void)[] = [];
+
+  function holderOf(key: string): string | undefined {
+    const entry = keys.get(key);
+    return entry !== undefined && entry.until > time.now ? entry.value : undefined;
+  }
+
+  function locksOf(host: Host): Locks {
+    const ask = <T>(command: () => T, without: () => T): Promise<T> =>
+      new Promise((resolve) =>
+        host.whenAwake(() => {
+          const answer = isAway() ? without() : command();
+          host.after(isAway() ? GIVE_UP_MS : ANSWER_MS, () => resolve(answer));
+        }),
+      );
+    return {
+      tryAcquire: (key, value, leaseMs) =>
+        ask<Awaited<ReturnType<Locks["tryAcquire"]>>>(
+          () => {
+            const holder = holderOf(key) ?? value;
+            if (holder !== value) return { outcome: "held", holder, isValid: () => false };
+            const until = time.now + leaseMs;
+            keys.set(key, { value, until });
+            return { outcome: "won", isValid: () => time.now < until };
+          },
+          () => ({ outcome: "noQuorum", isValid: () => false }),
+        ),
+      extendMany: (entries) =>
+        ask<("renewed" | "lost" | "noQuorum")[]>(
+          () =>
+            entries.map(({ key, value, leaseMs }) => {
+              if (holderOf(key) !== value) return "lost";
+              keys.set(key, { value, until: time.now + leaseMs });
+              return "renewed";
+            }),
+          () => entries.map(() => "noQuorum"),
+        ),
+      release(key, value) {
+        const release = (): void => void (holderOf(key) === value && keys.delete(key));
+        return ask(release, () => void missedReleases.push(() => host.whenAwake(release)));
+      },
+    };
+  }
+
+  return {
+    locksOf,
+    comeBack(isEmpty: boolean): void {
+      if (isEmpty) keys.clear();
+      for (const release of missedReleases) release();
+      missedReleases = [];
+    },
+  };
+}

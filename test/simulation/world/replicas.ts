@@ -1,0 +1,212 @@
+/** The replicas of the operator: the real controller with the defaults of production, and what ends or freezes it. */
+import { OPTIONS } from "../../../src/config/options.ts";
+import { createController } from "../../../src/controller/controller.ts";
+import type { Observer } from "../../../src/controller/interfaces.ts";
+import type { Controller, ControllerOptions } from "../../../src/controller/options.ts";
+import { messageOf } from "../../../src/domain/text.ts";
+import { resources } from "../../../src/kube/kinds.ts";
+import type { Fault, Seen } from "../judge/seen.ts";
+import type { Crash } from "../plan.ts";
+import type { Stored } from "./api-server.ts";
+import { createClient } from "./client.ts";
+import { createHost, type Host } from "./host.ts";
+import { createRedis } from "./redis.ts";
+import type { Stage } from "./stage.ts";
+
+const NAMESPACE = "lockedcron-system";
+const DEFAULTS = {
+  namespace: NAMESPACE,
+  watchNamespaces: [],
+  sharedMutexNamespaces: [],
+  lockPrefix: OPTIONS.lockPrefix.fallback,
+  workers: OPTIONS.workers.fallback,
+  rankDelayMs: OPTIONS.rankDelayMs.fallback,
+  electionLeaseMs: OPTIONS.electionLeaseMs.fallback,
+  takeOverAfterMs: OPTIONS.takeOverAfterMs.fallback,
+  membershipLeaseSeconds: OPTIONS.membershipLeaseSeconds.fallback,
+  keepFailedLogs: OPTIONS.keepFailedLogs.fallback,
+};
+/** After a longer freeze the real client ends its watches. */
+const STALL_MS = 5_000;
+/** The kubelet starts a container again that has ended by itself. */
+const RESTART_MS = 2_000;
+const ignore = (): void => undefined;
+
+interface Replica {
+  host: Host;
+  pod: Stored;
+  controller: Controller;
+  isReady: boolean;
+  breakWatches(): void;
+}
+
+export type Replicas = ReturnType<typeof createReplicas>;
+
+export function createReplicas(stage: Stage, seen: Seen) {
+  const { time, api, say } = stage;
+  const isRedisAway = (): boolean => stage.fault("redisAway") !== undefined;
+  const redis = createRedis(time, isRedisAway);
+  const slots: Replica[] = [];
+  /** Crashes that wait for their step of the protocol. */
+  const armed = new Set<Crash>();
+  let lastWriter = 0;
+  let processes = 0;
+  let outage: Fault | undefined;
+
+  function noteOutage(): void {
+    const works = slots.some(({ host, isReady }) => isReady && host.state === "awake");
+    if (works && outage !== undefined) {
+      outage.to = time.now;
+      outage = undefined;
+    } else if (!works && outage === undefined) {
+      outage = { kind: "outage", from: time.now, to: Infinity };
+      seen.faults.push(outage);
+    }
+  }
+
+  function newPod(): Stored {
+    const metadata = { name: `operator-${processes}`, namespace: NAMESPACE };
+    return api.create(resources.pods, { metadata, status: { phase: "Running" } } as Stored);
+  }
+
+  /** A pod of the operator has no Job, and the kubelet of the simulation does not know it. */
+  function deletePod({ metadata }: Stored): void {
+    api.patch("pods", metadata, { status: { phase: "Failed" } });
+    api.delete("pods", metadata);
+  }
+
+  function start(slot: number, pod = newPod()): void {
+    const host = createHost(time, `${"ABC"[slot]}${++processes}`, slot);
+    const reach = (point: string): void => {
+      for (const crash of armed) {
+        if (crash.point !== point || host.state !== "awake") continue;
+        armed.delete(crash);
+        hit(replica, crash);
+      }
+    };
+    const { client, breakWatches } = createClient(stage, host, (plural) => {
+      if (plural === "ledgers") lastWriter = slot;
+      if (plural !== "leases") reach(`write ${plural}`);
+    });
+    const controller = createController({
+      ...DEFAULTS,
+      ...reportsOf(host),
+      client,
+      locks: redis.locksOf(host),
+      lockBackend: () => ({ quorum: !isRedisAway(), message: "as the plan says" }),
+      clock: { now: () => time.now, monotonic: () => time.now },
+      timers: host,
+      startPulse: (beat) => startPulse(host, beat),
+      random: stage.random,
+      clockSkewMs: () => 0,
+      replica: pod.metadata.uid,
+      process: `${pod.metadata.uid}/${host.name}`,
+      podName: pod.metadata.name,
+      onStep(point) {
+        reach(point);
+        return new Promise((resolve) => host.whenAwake(resolve));
+      },
+    });
+    const replica = { host, pod, controller, breakWatches, isReady: false };
+    slots[slot] = replica;
+    noteOutage();
+    void controller.start(new AbortController().signal).then(() => {
+      say?.(`${host.name} is ready`);
+      replica.isReady = true;
+      noteOutage();
+    });
+  }
+
+  function startPulse(host: Host, beat: () => void): () => Promise<void> {
+    const wait = (): (() => void) => host.after(1_001 - (time.now % 1_000), ring);
+    let cancel = wait();
+    function ring(): void {
+      cancel = wait();
+      beat();
+    }
+    return async () => cancel();
+  }
+
+  function reportsOf(host: Host): Pick<ControllerOptions, "events" | "observe" | "hooks"> {
+    const failed = (_: string, error: unknown): void => {
+      const isBug = error instanceof TypeError || error instanceof RangeError;
+      if (isBug) seen.errors.push(messageOf(error));
+    };
+    const step: Observer["step"] = ({ key, action, reason, outcome, error }) => {
+      failed(key, error);
+      const why = error === undefined ? "" : `: ${messageOf(error).slice(0, 70)}`;
+      say?.(`    ${host.name} ${key} ${action} (${reason}): ${outcome}${why}`);
+    };
+    return {
+      events: {
+        event({ metadata }, type, reason, message) {
+          if (type !== "Warning") return;
+          say?.(`    ${host.name} warns ${reason}: ${message.slice(0, 110)}`);
+          const subject = seen.subjects.find(({ uid }) => uid === metadata.uid);
+          subject?.warnings.push({ at: time.now, reason });
+        },
+      },
+      observe: new Proxy({} as Observer, { get: (_, name) => (name === "step" ? step : ignore) }),
+      hooks: {
+        watchHealth: ignore,
+        membershipHealth: ignore,
+        membershipTrouble: failed,
+        superseded: () =>
+          host.after(0, () => hit(slots[host.slot]!, { do: "stop", at: 0, backMs: RESTART_MS })),
+        queue: {},
+        onLostFailed: failed,
+        statusFailed: failed,
+        historyFailed: failed,
+        logFailed: failed,
+      },
+    };
+  }
+
+  function hit(replica: Replica, crash: Crash): void {
+    const { host, pod } = replica;
+    if (host.state !== "awake" || !replica.isReady) return;
+    const { backMs, point } = crash;
+    say?.(`FAULT ${crash.do} ${host.name}${point === undefined ? "" : ` at "${point}"`}`);
+    const end = (): void => {
+      host.state = "dead";
+      if (crash.podGoes === true) deletePod(pod);
+      if (backMs === undefined) return;
+      time.after(backMs, () => start(host.slot, crash.podGoes === true ? newPod() : pod));
+    };
+    if (crash.do === "freeze") {
+      host.state = "frozen";
+      seen.faults.push({ kind: "freeze", from: time.now, to: time.now + (backMs ?? Infinity) });
+      if (backMs !== undefined) time.after(backMs, () => thaw(replica, backMs));
+    } else {
+      replica.isReady = false;
+      seen.faults.push({ kind: "crash", from: time.now, to: time.now });
+      if (crash.do === "kill") end();
+      else void replica.controller.stop(OPTIONS.shutdownGraceSeconds.fallback * 1000).then(end);
+    }
+    noteOutage();
+  }
+
+  function thaw({ host, breakWatches }: Replica, frozenMs: number): void {
+    say?.(`${host.name} continues`);
+    if (frozenMs > STALL_MS) breakWatches();
+    host.thaw();
+    noteOutage();
+  }
+
+  return {
+    start,
+    crash(crash: Crash): void {
+      if (crash.point === undefined) return hit(slots[crash.slot ?? lastWriter]!, crash);
+      armed.add(crash);
+    },
+    /** Crashes whose step has not come do not happen any more. */
+    disarm: (): void => armed.clear(),
+    cutOff(slot: number | undefined): void {
+      for (const one of slots) if ((slot ?? one.host.slot) === one.host.slot) one.breakWatches();
+    },
+    redisChanged(isEmpty: boolean): void {
+      if (!isRedisAway()) redis.comeBack(isEmpty);
+      for (const { host, controller } of slots) host.whenAwake(controller.lockBackendChanged);
+    },
+  };
+}

@@ -1,0 +1,45 @@
+/**
+ * Replaces the parts of Node that take real time, for this whole process. So the simulation never runs inside vitest. The
+ * controller binds some of them when it is loaded: import this file first.
+ */
+import { syncBuiltinESMExports } from "node:module";
+import zlib from "node:zlib";
+
+/** Node packs on other threads, which know nothing of virtual time. */
+const asItIs = (data: string | Buffer, ...rest: unknown[]): void =>
+  (rest.at(-1) as (error: null, result: Buffer) => void)(null, Buffer.from(data));
+Object.defineProperties(zlib, { gzip: { value: asItIs }, gunzip: { value: asItIs } });
+syncBuiltinESMExports();
+
+/** Node keeps each combined signal that has a listener, and with it the whole history. That needs a quarter of the CPU time. */
+class PlainAbortController {
+  readonly #listeners = new Set<() => void>();
+  readonly signal = {
+    aborted: false,
+    reason: undefined as unknown,
+    addEventListener: (_: string, listener: () => void) => void this.#listeners.add(listener),
+    removeEventListener: (_: string, listener: () => void) => void this.#listeners.delete(listener),
+    throwIfAborted(): void {
+      if (this.aborted) throw new Error("aborted");
+    },
+  };
+
+  abort(reason?: unknown): void {
+    if (this.signal.aborted) return;
+    Object.assign(this.signal, { aborted: true, reason });
+    for (const listener of this.#listeners) listener();
+  }
+}
+
+globalThis.AbortController = PlainAbortController as never;
+AbortSignal.any = (signals) => {
+  const combined = new AbortController();
+  for (const signal of signals) {
+    if (signal.aborted) combined.abort();
+    else signal.addEventListener("abort", () => combined.abort());
+  }
+  return combined.signal;
+};
+
+// Most errors are answers of the API server, and nothing reads their stacks.
+Error.stackTraceLimit = 0;

@@ -1,0 +1,97 @@
+/** Writes down what anyone with kubectl could see. */
+import {
+  MANUAL_ANNOTATION,
+  PLACEHOLDER_ANNOTATION,
+  TICK_ANNOTATION,
+} from "../../../src/api/names.ts";
+import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
+import { entryOfLine, type Run, type Seen } from "../judge/seen.ts";
+import type { Stage } from "./stage.ts";
+
+export function startWitness(stage: Stage, seen: Seen): void {
+  const { time, api, say } = stage;
+  const subjectOf = (uid: string | undefined) => seen.subjects.find((one) => one.uid === uid);
+  /** By the uid of the Job. */
+  const runs = new Map<string, Run>();
+  /** How many lines each ledger has had, by the uid of its LockedCronJob. */
+  const counts = new Map<string, number>();
+
+  function noteCreated({ metadata }: Job): void {
+    const { name, uid, annotations = {}, ownerReferences } = metadata;
+    const placeholder = annotations[PLACEHOLDER_ANNOTATION];
+    say?.(`Job ${name} is created${placeholder === undefined ? "" : `: placeholder`}`);
+    if (placeholder !== undefined) return;
+    const run: Run = {
+      job: name,
+      time: Date.parse(annotations[TICK_ANNOTATION] ?? ""),
+      request: annotations[MANUAL_ANNOTATION]?.split("/")[1],
+      sentAt: stage.sentAt ?? time.now,
+      createdAt: time.now,
+      podAt: Infinity,
+      runningAt: Infinity,
+      stoppingAt: Infinity,
+      podOverAt: Infinity,
+      endedAt: Infinity,
+      deletedAt: Infinity,
+    };
+    runs.set(uid, run);
+    subjectOf(ownerReferences?.[0]?.uid)?.runs.push(run);
+  }
+
+  api.on<Job>("jobs", ({ before, after }) => {
+    if (before === undefined) return noteCreated(after!);
+    const { name, uid } = before.metadata;
+    if (after === undefined) say?.(`Job ${name} is gone`);
+    const run = runs.get(uid);
+    if (run === undefined) return;
+    const end = after?.status?.conditions?.[0]?.type;
+    if (end !== undefined && run.outcome === undefined) {
+      say?.(`Job ${name} is ${end}`);
+      run.outcome = end === "Complete" ? "Succeeded" : "Failed";
+      run.endedAt = time.now;
+    }
+    const isDeleted = after === undefined || after.metadata.deletionTimestamp !== undefined;
+    if (isDeleted && run.deletedAt === Infinity) {
+      run.deletedAt = time.now;
+      run.deletedByOperator = stage.sentAt !== undefined;
+    }
+  });
+
+  api.on<Pod>("pods", ({ before, after }) => {
+    const run = runs.get((after ?? before)!.metadata.ownerReferences?.[0]?.uid ?? "");
+    if (run === undefined || run.podOverAt < Infinity) return;
+    const phase = after?.status?.phase;
+    run.podAt = Math.min(run.podAt, time.now);
+    if (phase === "Running") run.runningAt = Math.min(run.runningAt, time.now);
+    if (after?.metadata.deletionTimestamp !== undefined) {
+      run.stoppingAt = Math.min(run.stoppingAt, time.now);
+    }
+    if (phase === "Pending" || phase === "Running") return;
+    run.podOverAt = time.now;
+    if (after === undefined) say?.(`the pod of ${run.job} is gone`);
+  });
+
+  // `lockedcron history` reads the newest lines here, too.
+  api.on<StoredRecord>("ledgers", ({ after }) => {
+    if (after?.spec.contents === undefined) return;
+    const { owner, past } = JSON.parse(after.spec.contents);
+    const added = (past?.count ?? 0) - (counts.get(owner) ?? 0);
+    if (added <= 0) return;
+    counts.set(owner, past.count);
+    for (const line of past.lines.slice(-added)) {
+      say?.(`HISTORY of ${after.metadata.name}: ${line.slice(14)}`);
+      subjectOf(owner)?.entries.push(entryOfLine(line, time.now));
+    }
+  });
+
+  api.on<LockedCronJob>("lockedcronjobs", ({ after }) => {
+    const ready = after?.status?.conditions?.find(({ type }) => type === "Ready");
+    const subject = subjectOf(after?.metadata.uid);
+    if (ready === undefined || subject === undefined) return;
+    const { status, reason, message } = ready;
+    const last = subject.statuses.at(-1);
+    if (last?.reason === reason && last.message === message) return;
+    say?.(`STATUS of ${subject.name}: Ready=${status} ${reason}: ${message.slice(0, 140)}`);
+    subject.statuses.push({ at: time.now, ready: status === "True", reason, message });
+  });
+}
