@@ -95,7 +95,7 @@ groups:
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have started {{ humanizeDuration $value }} ago."
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have started {{ humanizeDuration $value }} ago. The condition Ready has the last error: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
           runbook_url: docs/on-call.md#lockedcronjoblate
       - alert: LockedCronJobMissed
         expr: |
