@@ -1,5 +1,6 @@
 /** What the commands for a cluster share: the client, lists, writes that may meet others, and tables. */
 import type { LockedCronJob } from "../api/types.ts";
+import { systemClock } from "../clock.ts";
 import { messageOf } from "../domain/text.ts";
 import {
   createKubeClient,
@@ -10,6 +11,7 @@ import {
   type ResourceType,
   type Selection,
 } from "../kube/index.ts";
+import { createSkewMeter } from "../kube/clock-skew.ts";
 import { resources } from "../kube/kinds.ts";
 import { quote, type Call, type Command, type ExitCode, type Io } from "./command.ts";
 
@@ -24,6 +26,8 @@ export interface Cluster {
   client: KubeClient;
   /** Of --namespace, else of the kubeconfig's context. */
   namespace: string;
+  /** The clock of the API server, ms. That of a laptop may be wrong. */
+  now: () => number;
 }
 
 /** A command with a client for the cluster of its flags. */
@@ -57,9 +61,16 @@ export function openCluster(
   const load = () => loadKubeConfig({ file: kubeconfig, context });
   const config = load();
   const current = config.getContextObject(config.getCurrentContext());
-  const client = createKubeClient({ config: load, userAgent: "lockedcron-cli", timeoutMs });
+  const skew = createSkewMeter(systemClock);
+  const client = createKubeClient({
+    config: load,
+    userAgent: "lockedcron-cli",
+    timeoutMs,
+    onServerTime: skew.observe,
+  });
   return {
     client,
+    now: () => systemClock.now() - skew.skewMs(),
     namespace: namespace ?? current?.namespace ?? "default",
     [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
   };
@@ -79,7 +90,7 @@ export async function listIn<T extends KubeObject>(
 }
 
 /** An object of the cluster, of whatever type. */
-export interface Named extends Cluster {
+export interface Named extends Pick<Cluster, "client" | "namespace"> {
   name: string;
 }
 
@@ -100,19 +111,6 @@ export function change<T extends KubeObject>(
 ): Promise<T> {
   const patch = { type: "merge", body } as const;
   return client.patch(type, { namespace, name }, patch, { fieldManager: FIELD_MANAGER });
-}
-
-const MAX_TRIES = 5;
-
-/** Reads and writes an object again when another process has changed it in between. */
-export async function retryConflicts<T>(readAndWrite: () => Promise<T>): Promise<T> {
-  for (let tries = 1; ; tries++) {
-    try {
-      return await readAndWrite();
-    } catch (error) {
-      if (!hasReason(error, "Conflict") || tries >= MAX_TRIES) throw error;
-    }
-  }
 }
 
 /** Each row gets as wide as the widest one. */

@@ -1,11 +1,11 @@
 /** `lockedcron history`: the runs of one LockedCronJob that are over, also when their Jobs are deleted. */
-import type { LockedCronJob } from "../api/types.ts";
 import type { Kept } from "../domain/history-object.ts";
 import { addRuns, DAY_COLUMNS } from "../domain/history.ts";
 import { parseLedger } from "../domain/ledger-json.ts";
 import { COLUMNS, runOfLine, type PastRun } from "../domain/past-run.ts";
 import { parseInstant } from "../domain/schedule/index.ts";
 import { rfc3339, span } from "../domain/text.ts";
+import type { Seen } from "../domain/view/runs.ts";
 import { historyIn } from "../kube/history.ts";
 import { resources } from "../kube/kinds.ts";
 import { clusterCommand, find, ledgers, lockedCronJobs, table, type Named } from "./cluster.ts";
@@ -43,18 +43,17 @@ export const history: Command = {
 };
 
 /** The newest runs are in the ledger. The History object gets them later. */
-export async function historyOf(named: Named): Promise<Kept & { object: LockedCronJob }> {
+export async function historyOf(named: Named): Promise<Kept & Seen> {
   const { client, namespace, name } = named;
-  const [object, ledger, found] = await Promise.all([
-    client.get(lockedCronJobs, { namespace, name }),
-    find(named, ledgers),
-    find(named, resources.histories),
-  ]);
+  // ORDER: each is at least as new as the one before. So no request and no run is between two of them.
+  const object = await client.get(lockedCronJobs, { namespace, name });
+  const record = await find(named, ledgers);
+  const found = await find(named, resources.histories);
   const { uid } = object.metadata;
-  const parsed = parseLedger(ledger?.spec.contents);
-  const isOwn = parsed.ok && parsed.ledger.owner === uid;
+  const parsed = parseLedger(record?.spec.contents);
+  const ledger = parsed.ok && parsed.ledger.owner === uid ? parsed.ledger : undefined;
   const kept = await historyIn(found, uid);
-  return { object, ...kept, ...addRuns(kept, isOwn ? (parsed.ledger.past?.lines ?? []) : []) };
+  return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
 }
 
 /** A time, or the start of a day in UTC; NaN for another text. */

@@ -10,22 +10,26 @@ import { suspensionOf, untilAndWhy } from "../domain/suspension.ts";
 import { ago } from "../domain/text.ts";
 import { clusterCommand, lockedCronJobs, scheduleText, table } from "./cluster.ts";
 import { findBlocks } from "./pods.ts";
+import { absenceText, isMissing, presenceFor, workingReplicas } from "./presence.ts";
 
-export const list = clusterCommand(async ({ client, namespace }, { switches }, io) => {
+export const list = clusterCommand(async (cluster, { switches }, io) => {
+  const { client, namespace } = cluster;
   const all = switches.has("all-namespaces");
   const within = all ? undefined : namespace;
-  const [{ items }, found] = await Promise.all([
+  const [{ items }, found, working] = await Promise.all([
     client.list(lockedCronJobs, { namespace: within }),
     findBlocks(client, within),
+    workingReplicas(cluster),
   ]);
   const blocks = blocksOf(found);
-  const shown = items
-    .map((item) => {
-      const block = item.status?.active
-        ?.map(({ name }) => blocks.get(keyOf(item.metadata.namespace, name)))
-        .find((reason) => reason !== undefined);
-      return { item, problem: problemOf(item, io.now(), block) };
-    })
+  const listed = items.map((item) => {
+    const presence = presenceFor(item, working, io.now());
+    const block = item.status?.active
+      ?.map(({ name }) => blocks.get(keyOf(item.metadata.namespace, name)))
+      .find((reason) => reason !== undefined);
+    return { item, presence, problem: problemOf(item, io.now(), block, presence) };
+  });
+  const shown = listed
     .filter(({ problem }) => !switches.has("problems") || problem !== undefined)
     .filter(
       ({ item }) => !switches.has("not-ready") || conditionOf(item, "Ready")?.status !== "True",
@@ -42,6 +46,12 @@ export const list = clusterCommand(async ({ client, namespace }, { switches }, i
   } else {
     const place = all ? "." : ` in namespace ${namespace}. To search all namespaces, add -A.`;
     io.error(`No LockedCronJobs found${place}\n`);
+  }
+  const alone = listed.filter(({ presence }) => isMissing(presence));
+  const [first] = alone;
+  if (first !== undefined) {
+    const where = all ? alone.map(({ item }) => item) : [];
+    io.error(absenceText(first.presence, "This list may be old.", where));
   }
   return 0;
 });

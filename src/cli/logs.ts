@@ -8,6 +8,7 @@ import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger } from "../domain/manual.ts";
 import { runOfLine, type PastRun } from "../domain/past-run.ts";
 import { whyWaiting } from "../domain/view/problem.ts";
+import { isRun } from "../domain/view/runs.ts";
 import { formatInstant, parseInstant } from "../domain/schedule/index.ts";
 import { ago } from "../domain/text.ts";
 import { hasReason } from "../kube/index.ts";
@@ -92,7 +93,9 @@ async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<
     const endedAt = startedAt === undefined ? undefined : startedAt + seconds * 1000;
     if (job !== undefined) runs.set(job, { job, tick, token, outcome, endedAt });
   }
-  for (const { name: job, tick, token = 0, outcome, finishedAt } of items.map(viewOf)) {
+  for (const { name: job, tick, token = 0, outcome, finishedAt } of items
+    .filter(isRun)
+    .map(viewOf)) {
     runs.set(job, { job, tick, token, outcome, endedAt: finishedAt });
   }
   return { object, past, logs, runs: [...runs.values()].toSorted((a, b) => a.token - b.token) };

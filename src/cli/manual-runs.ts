@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import { conditionOf } from "../domain/condition-of.ts";
 import { finishedText, viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger, type Backfill } from "../domain/manual.ts";
 import { present } from "../domain/present.ts";
@@ -16,6 +15,9 @@ import {
   type Annotations,
 } from "../domain/requests/manual-runs.ts";
 import { parseInstant } from "../domain/schedule/index.ts";
+import { ANSWER_MS } from "../domain/view/presence.ts";
+import { whyWaiting } from "../domain/view/problem.ts";
+import { isRun } from "../domain/view/runs.ts";
 import { hasReason } from "../kube/index.ts";
 import { writeChange } from "../kube/requests.ts";
 import {
@@ -28,6 +30,7 @@ import {
   type Cluster,
 } from "./cluster.ts";
 import { quote, type Call, type Command, type ExitCode, type Io } from "./command.ts";
+import { warnIfUnheard } from "./presence.ts";
 
 async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const id = idOf(call);
@@ -59,8 +62,6 @@ export const trigger: Command = {
 
 /** How often to look whether the run has ended, ms. */
 const LOOK_MS = 1_000;
-/** A replica starts a run much sooner. */
-const ANSWER_MS = 10_000;
 
 /** Waits until the Job has ended. @returns 0 when it succeeded */
 async function endOf(
@@ -72,8 +73,10 @@ async function endOf(
   const { namespace } = cluster;
   let failedPods = 0;
   let warnAt = io.now() + ANSWER_MS;
+  let told: string | undefined;
   for (;;) {
-    const job = await find({ ...cluster, name }, jobs);
+    const found = await find({ ...cluster, name }, jobs);
+    const job = found !== undefined && isRun(found) ? found : undefined;
     // The operator may have deleted the Job already, for example with successfulJobsHistoryLimit 0.
     const outcome = job === undefined ? await ended(cluster, call, name, id) : viewOf(job).outcome;
     if (outcome === "Complete") {
@@ -89,13 +92,11 @@ async function endOf(
       await io.out(`Job ${name}: a pod failed. Kubernetes starts another.\n`);
       failedPods = failed;
     }
-    if (job === undefined && io.now() > warnAt) {
-      warnAt = Infinity;
-      const object = await read(cluster, call);
-      const isFree = (object.status?.activeCount ?? 0) === 0;
-      const ready = conditionOf(object, "Ready");
-      if (ready?.reason === Reason.ClusterPaused) io.error(`${ready.message}\n`);
-      else if (isFree) io.error("No replica of the operator has answered yet. Does one run?\n");
+    if (io.now() > warnAt) {
+      warnAt = io.now() + ANSWER_MS;
+      const why = whyWaiting(await read(cluster, call));
+      if (why !== undefined && why !== told) io.error(`${why}\n`);
+      told = why;
     }
     await sleep(LOOK_MS);
   }
@@ -111,6 +112,10 @@ async function ended(cluster: Cluster, call: Call, job: string, id: string) {
   for (const outcome of ["Complete", "Failed"] as const) {
     if (status.decisions?.some(({ message }) => message === finishedText(job, outcome)))
       return outcome;
+  }
+  const end = status.decisions?.findLast(({ message }) => message.includes(job));
+  if (end?.reason === Reason.StopRequested || end?.reason === Reason.NeverStarted) {
+    throw new Error(`${end.reason}: ${end.message}`);
   }
   throw new Error(
     status.lastTrigger === id
@@ -177,4 +182,5 @@ async function request(
   const { text, body } = changeOf(object);
   await writeChange(cluster.client, object, body, FIELD_MANAGER);
   await io.out(`${namespace}/${name}: ${text}\n`);
+  await warnIfUnheard(cluster, [object], io);
 }

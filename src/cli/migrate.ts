@@ -9,14 +9,8 @@ import { isUnderWay, markIn, markOf } from "../domain/view/move.ts";
 import { suspensionOf } from "../domain/suspension.ts";
 import { parseTime, rfc3339 } from "../domain/text.ts";
 import type { KubeObject, ResourceType } from "../kube/index.ts";
-import {
-  change,
-  clusterCommand,
-  cronJobs,
-  find,
-  lockedCronJobs,
-  retryConflicts,
-} from "./cluster.ts";
+import { retryConflicts } from "../kube/requests.ts";
+import { change, clusterCommand, cronJobs, find, lockedCronJobs } from "./cluster.ts";
 import { asOther as convert } from "./convert/kinds.ts";
 import {
   activeJobsOf,

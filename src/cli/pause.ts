@@ -12,7 +12,8 @@ import { isLive, REPLICAS } from "../domain/replica.ts";
 import { pauseOf, untilAndWhy, type Suspension } from "../domain/suspension.ts";
 import { rfc3339 } from "../domain/text.ts";
 import { hasReason, undefinedIfGone } from "../kube/index.ts";
-import { leases, listIn, retryConflicts, type Cluster } from "./cluster.ts";
+import { retryConflicts } from "../kube/requests.ts";
+import { leases, listIn, type Cluster } from "./cluster.ts";
 import type { Call, ExitCode, Io } from "./command.ts";
 
 const keyIn = ({ values }: Call) => ({

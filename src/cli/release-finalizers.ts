@@ -25,15 +25,8 @@ import {
   type Selection,
 } from "../kube/index.ts";
 import { holderIn, OLD_LEASES } from "../upgrade/leases.ts";
-import {
-  clusterCommand,
-  jobs,
-  leases,
-  ledgers,
-  listIn,
-  mutexes,
-  retryConflicts,
-} from "./cluster.ts";
+import { retryConflicts } from "../kube/requests.ts";
+import { clusterCommand, jobs, leases, ledgers, listIn, mutexes } from "./cluster.ts";
 import type { Command, Io } from "./command.ts";
 
 type Namespaces = readonly (string | undefined)[];

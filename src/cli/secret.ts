@@ -1,6 +1,7 @@
 /** Secrets that the chart creates empty, and that a command fills. */
 import { resourceType, type KubeObject } from "../kube/index.ts";
-import { retryConflicts, type Named } from "./cluster.ts";
+import { retryConflicts } from "../kube/requests.ts";
+import { type Named } from "./cluster.ts";
 
 export interface Secret extends KubeObject {
   /** Base64. */

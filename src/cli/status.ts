@@ -7,21 +7,35 @@ import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger } from "../domain/manual.ts";
 import { isPaused } from "../domain/pause.ts";
 import { podsOfJob, podTrouble, type Found } from "../domain/view/pods.ts";
+import type { Presence } from "../domain/view/presence.ts";
+import { isRun, openBackfill } from "../domain/view/runs.ts";
+import { commandFor } from "../domain/requests/change.ts";
 import { whyWaiting } from "../domain/view/problem.ts";
 import { parseSpec } from "../domain/schedule/index.ts";
 import { stateOf } from "../domain/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../domain/suspension.ts";
-import { ago } from "../domain/text.ts";
+import { ago, rfc3339 } from "../domain/text.ts";
 import { clusterCommand, jobs, lockedCronJobs, scheduleText, table } from "./cluster.ts";
 import { onClocks } from "./next.ts";
 import { podsOf, warningsIn } from "./pods.ts";
+import { absenceText, isMissing, presenceFor, workingReplicas } from "./presence.ts";
 
 const LAST_RUNS = 10;
 
-export const status = clusterCommand(async ({ client, namespace }, call, io) => {
+const OPERATOR: Readonly<Record<Presence, string>> = {
+  active: "active",
+  absent: "not active, so this status may be old",
+  unanswered: "does not answer, so this status may be old",
+  unknown: "not known, because you cannot list its Leases",
+};
+
+export const status = clusterCommand(async (cluster, call, io) => {
+  const { client, namespace } = cluster;
   const [name = ""] = call.operands;
   const object = await client.get(lockedCronJobs, { namespace, name });
+  const presence = presenceFor(object, await workingReplicas(cluster), io.now());
   if (call.values.output === "json") {
+    if (isMissing(presence)) io.error(absenceText(presence, "This status may be old."));
     await io.out(`${JSON.stringify(object.status ?? {}, null, 2)}\n`);
     return 0;
   }
@@ -30,12 +44,17 @@ export const status = clusterCommand(async ({ client, namespace }, call, io) => 
     podsOf(client, namespace, name),
     warningsIn(client, namespace),
   ]);
-  const found = { jobs: ofJobs.items, pods: ofPods, warnings };
-  await io.out(describe(object, found, io.now()));
+  const found = { jobs: ofJobs.items.filter(isRun), pods: ofPods, warnings };
+  await io.out(describe(object, found, io.now(), presence));
   return 0;
 });
 
-export function describe(object: LockedCronJob, found: Found, now: number): string {
+export function describe(
+  object: LockedCronJob,
+  found: Found,
+  now: number,
+  presence: Presence = "unknown",
+): string {
   const { metadata, spec, status: s = {} } = object;
   const resolved = (s.resolvedSchedules ?? []).map(
     (one) => `${one.name === undefined ? "" : `${one.name}: `}${one.schedule} (${one.timeZone})`,
@@ -44,7 +63,7 @@ export function describe(object: LockedCronJob, found: Found, now: number): stri
   const { successfulJobsHistoryLimit: good = 3, failedJobsHistoryLimit: bad = 1 } = spec;
   const facts = table([
     ["Name:", `${metadata.namespace}/${metadata.name}`],
-    ["State:", stateOf(object, found, now)],
+    ["State:", stateOf(object, found, now, presence)],
     ["Schedule:", `${scheduleText(object)} (${spec.timeZone ?? "UTC"})`],
     ...(resolved.length > 0 ? [["Resolved:", resolved.join("; ")]] : []),
     ["Suspended:", suspendedText(object, now)],
@@ -62,6 +81,7 @@ export function describe(object: LockedCronJob, found: Found, now: number): stri
     ],
     ["Token:", String(s.token ?? 0)],
     ["Time zones:", s.tzdata ?? "-"],
+    ["Operator:", OPERATOR[presence]],
   ]);
   const note = behind
     ? "The operator has not seen your last change yet. This status is older.\n\n"
@@ -74,9 +94,7 @@ export function describe(object: LockedCronJob, found: Found, now: number): stri
       (s.conditions ?? []).map((c) => [c.type, c.status, c.reason, c.message]),
     ),
     section("Runs", runRows(object, found, now), ["NAME", "STATE", "CREATED", "WHY"]),
-    found.jobs.some((job) => s.active?.some(({ name }) => name === job.metadata.name))
-      ? `  To stop a run: kubectl delete job -n ${metadata.namespace} NAME\n`
-      : "",
+    (s.active ?? []).length > 0 ? `  To stop a run: ${commandFor(object, "stop")}\n` : "",
     section(
       "Decisions",
       decisionsOf(s)
@@ -101,7 +119,11 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
   );
   const waits = whyWaiting(object);
   const asked = waitingTrigger(object);
+  const again = openBackfill({ object });
   return [
+    ...(again === undefined
+      ? []
+      : [[again.job, "Waiting", "-", `runs ${rfc3339(again.next)} again`]]),
     ...(asked === undefined
       ? []
       : [

@@ -10,6 +10,7 @@ import { refuseBesideCronJob, writeChange } from "../kube/requests.ts";
 import { clusterCommand, FIELD_MANAGER, lockedCronJobs, type Cluster } from "./cluster.ts";
 import { quote, type Call, type Command, type ExitCode, type Io } from "./command.ts";
 import { pauseCluster, resumeCluster } from "./pause.ts";
+import { warnIfUnheard } from "./presence.ts";
 
 export const suspend: Command = {
   problems: (call, now) => [...selectionProblems(call), ...whyProblems(call, now)],
@@ -107,7 +108,8 @@ async function changeEach(
   const found = isNamed
     ? [...new Set(operands)].map((name) => () => client.get(lockedCronJobs, { namespace, name }))
     : (await client.list(lockedCronJobs, { ...where, ...labels })).items.map((item) => () => item);
-  let [changed, failed] = [0, 0];
+  const written: LockedCronJob[] = [];
+  let failed = 0;
   for (const read of found) {
     try {
       const object = await read();
@@ -115,7 +117,7 @@ async function changeEach(
       const { namespace, name } = object.metadata;
       if (body !== undefined) {
         await writeChange(client, object, body, FIELD_MANAGER);
-        changed++;
+        written.push(object);
       }
       const key = keyOf(namespace, name);
       if (isNamed || body !== undefined) await io.out(`${key}: ${text}\n`);
@@ -126,6 +128,9 @@ async function changeEach(
       failed++;
     }
   }
+  const changed = written.length;
+  // Without an operator, what is suspended does not start either.
+  if (command === "resume") await warnIfUnheard(cluster, written, io);
   if (found.length === 0) {
     const which = selector === undefined ? "" : ` with ${selector}`;
     const place = switches.has("all-namespaces") ? "" : ` in namespace ${namespace}`;

@@ -1,7 +1,11 @@
-/** Writes what people ask of a LockedCronJob (domain/requests). */
-import type { LockedCronJob } from "../api/types.ts";
+/** Writes what people ask of a LockedCronJob (domain/requests), and reads what they need to know for it. */
+import type { Lease, LockedCronJob } from "../api/types.ts";
+import { parseLedger } from "../domain/ledger-json.ts";
+import type { Ledger } from "../domain/ledger.ts";
+import { REPLICAS } from "../domain/replica.ts";
 import { patchOf, type Change } from "../domain/requests/change.ts";
 import { refuseBeside } from "../domain/requests/suspend.ts";
+import type { Seen } from "../domain/view/runs.ts";
 import { hasReason, undefinedIfGone } from "./errors.ts";
 import { resources } from "./kinds.ts";
 import type { KubeClient } from "./verbs.ts";
@@ -15,6 +19,50 @@ export async function writeChange(
   const patch = { type: "merge", body: patchOf(object, body) } as const;
   await client.patch(resources.lockedCronJobs, object.metadata, patch, { fieldManager });
 }
+
+const MAX_TRIES = 5;
+
+/** Reads and writes an object again when another process has changed it in between. */
+export async function retryConflicts<T>(readAndWrite: () => Promise<T>): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await readAndWrite();
+    } catch (error) {
+      if (!hasReason(error, "Conflict") || tries >= MAX_TRIES) throw error;
+    }
+  }
+}
+
+/** undefined when it has none, or the person may not read it. */
+export async function readLedger(
+  client: KubeClient,
+  { metadata: { namespace, name, uid } }: LockedCronJob,
+): Promise<Ledger | undefined> {
+  try {
+    const fieldSelector = `metadata.name=${name}`;
+    const { items } = await client.list(resources.ledgers, { namespace, fieldSelector });
+    const parsed = parseLedger(items[0]?.spec.contents);
+    return parsed.ok && parsed.ledger.owner === uid ? parsed.ledger : undefined;
+  } catch (error) {
+    if (hasReason(error, "Forbidden")) return undefined;
+    throw error;
+  }
+}
+
+export async function readSeen(
+  client: KubeClient,
+  { namespace, name }: { namespace: string; name: string },
+): Promise<Seen> {
+  const object = await client.get(resources.lockedCronJobs, { namespace, name });
+  return { object, ledger: await readLedger(client, object) };
+}
+
+/** The Leases of all replicas; undefined when they cannot be read. One namespace would prove nothing: the operator may be in any. */
+export const readReplicas = (client: KubeClient): Promise<Lease[] | undefined> =>
+  client.list(resources.leases, REPLICAS).then(
+    ({ items }) => items,
+    () => undefined,
+  );
 
 /** @throws Refusal while a CronJob of the same name is active */
 export async function refuseBesideCronJob(

@@ -53,6 +53,34 @@ describe("without a replica that is active", () => {
   });
 });
 
+describe("the operator says that a job stands still:", () => {
+  const statusWith = (reason: string) => ({
+    active: [{ name: JOB }],
+    conditions: [{ ...READY, status: "False", reason, message: "webhook is down" }],
+  });
+  const pods = [aPod(waiting("ErrImagePull"))];
+
+  it.each(["RunOverdue", "ReconcileFailed"])("no pod hides the last error of %s", (reason) => {
+    expect(shown(statusWith(reason), { pods })).toMatch(/^State: +webhook is down$/m);
+    const object = { ...aLockedCronJob(), status: statusWith(reason) as never };
+    expect(problemOf(object, NOON, "ErrImagePull")).toBe(reason);
+  });
+
+  it("a list names why the pods are pending, if it knows", () => {
+    const object = { ...aLockedCronJob(), status: statusWith("PodsPending") as never };
+    expect(problemOf(object, NOON, "ErrImagePull")).toBe("ErrImagePull");
+    expect(problemOf(object, NOON)).toBe("PodsPending");
+  });
+
+  it("an old status is not blamed on a missing replica while one is active", () => {
+    const status = { ...statusWith("RunOverdue"), nextScheduleTime: at(NOON) } as never;
+    const found = { jobs: [], pods: [], warnings: [] };
+    expect(text({ ...aLockedCronJob(), status }, found, NOON + HOUR, "active")).toMatch(
+      /^State: +overdue .*: a replica of the operator is active, .*: webhook is down$/m,
+    );
+  });
+});
+
 describe("why a run does not go on is said in the words of Kubernetes:", () => {
   const job = aJob({ name: JOB });
   const pulling = "Back-off pulling image";
@@ -138,7 +166,7 @@ it("the state is the trouble of the active run, which blocks the later ones", ()
     { jobs: [aJob({ name: JOB })], pods: [pod] },
   );
   expect(text).toMatch(/^State: +active run report-\d+: container main: ErrImagePull: no such/m);
-  expect(text).toContain("To stop a run: kubectl delete job -n team NAME");
+  expect(text).toContain("To stop a run: lockedcron stop report -n team");
 });
 
 it("the state has the failures of the last runs", () => {

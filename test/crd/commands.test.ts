@@ -32,7 +32,8 @@ const start = (): Promise<Replica> =>
     // One that is late with an answer would be told of in every status.
     redis: [],
     namespace: SYSTEM,
-    flags: [`--watch-namespaces=team,${STILL}`],
+    // The commands would warn of a Lease that is renewed late.
+    flags: [`--watch-namespaces=team,${STILL}`, "--membership-lease-seconds=300"],
   });
 
 beforeAll(async () => {

@@ -34,7 +34,8 @@ export function operatorIn(team: string, system = team): Operated {
       // One that is late with an answer would be told of in every status.
       redis: [],
       namespace: system,
-      flags: [`--watch-namespaces=${team}`],
+      // The commands would warn of a Lease that is renewed late.
+      flags: [`--watch-namespaces=${team}`, "--membership-lease-seconds=300"],
     });
     await site.replica.ready();
   });

@@ -1,9 +1,9 @@
 /** Commands for the LockedCronJobs of a cluster. */
 import { OUTCOMES } from "../../domain/past-run.ts";
-import type { Flag, Operand, Row } from "../command.ts";
-import { CLUSTER } from "./flags.ts";
+import type { Flag, Row } from "../command.ts";
+import { CLUSTER, NAME } from "./flags.ts";
+import { retry, stop } from "./runs.ts";
 
-const NAME: Operand = { value: "NAME", suggest: "lockedcronjob" };
 const ID: Flag = {
   name: "id",
   value: "ID",
@@ -273,6 +273,8 @@ export const CLUSTER_COMMANDS: readonly Row[] = [
   history,
   logs,
   trigger,
+  stop,
+  retry,
   backfill,
   suspend,
   resume,

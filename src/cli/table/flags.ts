@@ -1,5 +1,7 @@
 /** Flags that several commands have. */
-import type { Flag } from "../command.ts";
+import type { Flag, Operand } from "../command.ts";
+
+export const NAME: Operand = { value: "NAME", suggest: "lockedcronjob" };
 
 export const FILENAME: Flag = {
   name: "filename",

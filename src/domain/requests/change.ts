@@ -5,7 +5,12 @@ export interface Change {
   /** What happened, when it is written. */
   readonly text: string;
   /** undefined: nothing has to change. */
-  readonly body?: { readonly annotations: Record<string, string | null>; readonly spec?: object };
+  readonly body?: {
+    readonly annotations: Record<string, string | null>;
+    readonly spec?: object;
+    /** It would undo a request that another person has made meanwhile. So it applies only to the version that was read. */
+    readonly isExact?: true;
+  };
 }
 
 /** Why it cannot be done, and what to do instead. */
@@ -13,8 +18,15 @@ export class Refusal extends Error {}
 
 /** With the uid the API server refuses the change of a new object under the same name. */
 export function patchOf(
-  { metadata: { uid } }: LockedCronJob,
-  { annotations, spec }: NonNullable<Change["body"]>,
+  { metadata: { uid, resourceVersion } }: LockedCronJob,
+  { annotations, spec, isExact }: NonNullable<Change["body"]>,
 ) {
-  return { metadata: { uid, annotations }, ...(spec && { spec }) };
+  return {
+    metadata: { uid, ...(isExact && { resourceVersion }), annotations },
+    ...(spec && { spec }),
+  };
 }
+
+/** To paste into a terminal. */
+export const commandFor = ({ metadata }: LockedCronJob, verb: string, flags = ""): string =>
+  `lockedcron ${verb} ${metadata.name} -n ${metadata.namespace} ${flags}`.trimEnd();

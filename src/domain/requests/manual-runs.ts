@@ -11,6 +11,7 @@ import { refusalOf, type Changes } from "../container-changes.ts";
 import { conditionOf } from "../condition-of.ts";
 import { backfillOf, triggeredJob, triggerOf, waitingTrigger, type Backfill } from "../manual.ts";
 import { isUnderWay, underWay } from "../view/move.ts";
+import { hasCalendar } from "../view/runs.ts";
 import { formatInstant, parseSpec, type Schedule } from "../schedule/index.ts";
 import { Refusal, type Change } from "./change.ts";
 
@@ -94,7 +95,7 @@ export function backfillRequested(
 }
 
 /** During a move, or when the schedule cannot be used, the request would wait until a person repairs it, maybe for days. */
-function refuseStuck(object: LockedCronJob): void {
+export function refuseStuck(object: LockedCronJob): void {
   const { name, generation } = object.metadata;
   if (isUnderWay(object)) throw new Refusal(`${name}: ${underWay(object)}`);
   const schedule = conditionOf(object, ConditionType.ScheduleValid);
@@ -120,12 +121,14 @@ function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
   const { id: newest, cursor = "" } = object.status?.backfill ?? {};
   const next = scheduleOf(object).next(newest === other ? Date.parse(cursor) : from - 1);
   if (next === null || next > Math.min(to, now)) return;
-  const { namespace, name } = object.metadata;
   throw new Refusal(
     `backfill ${other} has still to start the runs ${onwards(object, next)}. Wait for them, or cancel them: ` +
-      `kubectl annotate -n ${namespace} lcj ${name} ${BACKFILL_ANNOTATION}-`,
+      cancelBackfill(object),
   );
 }
+
+export const cancelBackfill = ({ metadata: { namespace, name } }: LockedCronJob): string =>
+  `kubectl annotate -n ${namespace} lcj ${name} ${BACKFILL_ANNOTATION}-`;
 
 /** More are not counted. */
 export const MANY_TIMES = 10_000;
@@ -146,12 +149,12 @@ export function timesIn(object: LockedCronJob, from: number, to: number): Times 
 }
 
 /** `@every` counts from where a backfill begins. So it begins earlier, and its first run is at `first`. */
-function beginFor({ intervalSeconds }: Schedule, first: number): number {
+export function beginFor({ intervalSeconds }: Schedule, first: number): number {
   return intervalSeconds === null ? first : first - (intervalSeconds - 1) * 1_000;
 }
 
 /** Also with the times that a calendar excludes: only administrators can read calendars. */
-function scheduleOf({ metadata, spec }: LockedCronJob): Schedule {
+export function scheduleOf({ metadata, spec }: LockedCronJob): Schedule {
   const parsed = parseSpec(spec, keyOf(metadata.namespace, metadata.name));
   if (!parsed.ok) throw new Refusal(parsed.message);
   return parsed.schedule;
@@ -162,6 +165,3 @@ function onwards(object: LockedCronJob, first: number): string {
   const unless = hasCalendar(object) ? ", unless a calendar excludes them" : "";
   return `from ${formatInstant(first)} on${unless}`;
 }
-
-const hasCalendar = ({ spec: { excludes = [] } }: LockedCronJob): boolean =>
-  excludes.some(({ calendar }) => calendar !== undefined);

@@ -5,6 +5,7 @@ import { conditionOf } from "../condition-of.ts";
 import { endsElsewhere, missedAt } from "../last-runs.ts";
 import { suspensionOf } from "../suspension.ts";
 import { isUnderWay } from "./move.ts";
+import type { Presence } from "./presence.ts";
 
 /** Even a replica that takes over from a dead one is faster, ms. */
 const OVERDUE_AFTER_MS = 60_000;
@@ -18,17 +19,24 @@ export function overdueSince(object: LockedCronJob, now: number): string | undef
   return isOverdue && suspensionOf(object, now) === undefined ? next : undefined;
 }
 
-export const NO_REPLICA = "no replica of the operator is active for this namespace";
-
 /**
  * What is wrong, in one word; undefined when nothing is.
  * @param block why a pod of its run cannot start
  */
-export function problemOf(object: LockedCronJob, now: number, block?: string): string | undefined {
+export function problemOf(
+  object: LockedCronJob,
+  now: number,
+  block?: string,
+  presence?: Presence,
+): string | undefined {
   if (isUnderWay(object)) return "MoveNotFinished";
   if (overdueSince(object, now) !== undefined) return "Overdue";
   const ready = conditionOf(object, "Ready");
   if (ready === undefined) return "NotSeen";
+  if (presence === "absent") return "NoOperator";
+  if (presence === "unanswered") return "Unanswered";
+  // Such as ImagePullBackOff, which says more.
+  if (ready.reason === Reason.PodsPending) return block ?? ready.reason;
   if (ready.status !== "True") return ready.reason;
   if (block !== undefined) return block;
   const mutexes = conditionOf(object, "MutexesAvailable");

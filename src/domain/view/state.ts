@@ -1,10 +1,11 @@
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../condition-of.ts";
 import { endsElsewhere, missedAt } from "../last-runs.ts";
 import { isUnderWay, underWay } from "./move.ts";
 import { podTrouble, type Found } from "./pods.ts";
-import { NO_REPLICA, overdueSince } from "./problem.ts";
+import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
+import { overdueSince } from "./problem.ts";
 import { ago } from "../text.ts";
 
 /** The first thing to know of a LockedCronJob, in one sentence. */
@@ -12,17 +13,22 @@ export function stateOf(
   object: LockedCronJob,
   found: Pick<Found, "pods" | "warnings">,
   now: number,
+  presence?: Presence,
 ): string {
   if (isUnderWay(object)) return underWay(object);
+  const [ready, mutexes] = [conditionOf(object, "Ready"), conditionOf(object, "MutexesAvailable")];
   const since = overdueSince(object, now);
   if (since !== undefined) {
-    return `overdue since ${since} (${ago(since, now)}): ${NO_REPLICA}`;
+    return `overdue since ${since} (${ago(since, now)}): ${whyOverdue(object, presence)}`;
   }
-  for (const { name } of object.status?.active ?? []) {
+  if (presence === "absent") return `${NO_REPLICA}, so no run starts`;
+  if (presence === "unanswered") return NO_ANSWER;
+  // These have the last error of the operator, and no pod explains them.
+  const active = hasError(ready) ? [] : (object.status?.active ?? []);
+  for (const { name } of active) {
     const trouble = podTrouble(found, name, now);
     if (trouble !== undefined) return `active run ${name}: ${trouble}`;
   }
-  const [ready, mutexes] = [conditionOf(object, "Ready"), conditionOf(object, "MutexesAvailable")];
   const waits = ready?.status === "True" && mutexes?.status === "False";
   const { consecutiveFailures: failures = 0 } = object.status ?? {};
   const failed = failures === 1 ? "; the last run failed" : `; the last ${failures} runs failed`;
@@ -32,6 +38,18 @@ export function stateOf(
   };
   const isSaid = failures === 0 || reason === Reason.PausedAfterFailures || endsElsewhere(object);
   return `${message}${isSaid ? "" : failed}${missed}${lastCluster(object)}`;
+}
+
+const hasError = (ready: Condition | undefined): boolean =>
+  ready?.reason === Reason.RunOverdue || ready?.reason === Reason.ReconcileFailed;
+
+/** Why the status has a next time that has passed. */
+export function whyOverdue(object: LockedCronJob, presence?: Presence): string {
+  const ready = conditionOf(object, "Ready");
+  const last = hasError(ready) ? `. Its last message: ${ready?.message}` : "";
+  return presence === "active"
+    ? `a replica of the operator is active, but does not update this job${last}`
+    : `${NO_REPLICA}${last}`;
 }
 
 const lastCluster = ({ spec, status }: LockedCronJob): string =>

@@ -1,6 +1,7 @@
 /** What to do about a run. */
 import { textOf } from "../../api/reason-texts.ts";
 import { Reason } from "../../api/reasons.ts";
+import { conditionOf } from "../../domain/condition-of.ts";
 import { overdueSince } from "../../domain/view/problem.ts";
 import { safeName } from "../parts/safe-name.ts";
 import type { Asked } from "./explain.ts";
@@ -32,10 +33,19 @@ export function adviceFor({ object, run, now }: Asked): Advice | undefined {
     case "Missed":
     case "Skipped":
       return todo === undefined ? undefined : { text: todo };
-    case "Succeeded":
     case "Failed":
+      return reason === Reason.NeverStarted
+        ? { text: "Correct the cause. Then retry the run." }
+        : undefined;
+    case "Running": {
+      const ready = conditionOf(object, "Ready");
+      const isPending =
+        ready?.reason === Reason.PodsPending && ready.message.includes(run.job ?? "");
+      const text = "If the Job template is wrong, correct it. Then stop this run, and retry it.";
+      return isPending && run.message === undefined ? { text } : undefined;
+    }
+    case "Succeeded":
     case "Stopped":
-    case "Running":
       return undefined;
   }
 }

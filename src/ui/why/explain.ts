@@ -5,7 +5,9 @@ import { conditionOf } from "../../domain/condition-of.ts";
 import { whyIn } from "../../domain/decide/due.ts";
 import { valueAt } from "../../domain/is-record.ts";
 import { isUnderWay, underWay } from "../../domain/view/move.ts";
-import { NO_REPLICA, overdueSince } from "../../domain/view/problem.ts";
+import { NO_ANSWER, NO_REPLICA, type Presence } from "../../domain/view/presence.ts";
+import { overdueSince } from "../../domain/view/problem.ts";
+import { whyOverdue } from "../../domain/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspension.ts";
 import { duration } from "../../domain/text.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -23,6 +25,7 @@ export interface Asked {
   readonly trouble?: string | undefined;
   /** Its pods are being deleted. */
   readonly isEnding?: boolean;
+  readonly presence?: Presence;
   /** Default: that of the reader. */
   readonly timeZone?: string;
 }
@@ -97,6 +100,8 @@ const MAX_TROUBLE = 120;
 /** What stands behind "failed". */
 function failureOf({ object, run }: Asked): string {
   const { reason, exitCode, exitReason } = run;
+  // The message has the cause, such as a wrong image.
+  if (reason === Reason.NeverStarted && run.message !== undefined) return `: ${short(run.message)}`;
   const why = JOB_REASONS[reason] ?? meaningOf(reason, object);
   if (why !== undefined) return `: ${why}.`;
   const exit = exitText(exitCode, exitReason);
@@ -105,13 +110,15 @@ function failureOf({ object, run }: Asked): string {
 
 /** Why it waits. The status does not know that no replica works. */
 function waitsFor(asked: Asked): string {
-  const { object, now } = asked;
+  const { object, now, presence } = asked;
   if (isUnderWay(object)) return underWay(object);
-  if (overdueSince(object, now) !== undefined) return NO_REPLICA;
+  if (overdueSince(object, now) !== undefined) return whyOverdue(object, presence);
+  if (presence === "absent") return NO_REPLICA;
+  if (presence === "unanswered") return NO_ANSWER;
   return asked.run.message === undefined ? "the operator begins with it in a moment" : said(asked);
 }
 
-function plannedText({ object, run, now, timeZone }: Asked): string {
+function plannedText({ object, run, now, timeZone, presence }: Asked): string {
   const { tick, reason } = run;
   if (reason !== "") {
     const suspension = suspensionOf(object, now);
@@ -122,6 +129,7 @@ function plannedText({ object, run, now, timeZone }: Asked): string {
   }
   const time = timeText(dueAtOf(object, tick), timeZone);
   if (isUnderWay(object)) return `The next run is due on ${time}, but ${underWay(object)}.`;
+  if (presence === "absent") return `The next run is due on ${time}, but ${NO_REPLICA}.`;
   const ready = conditionOf(object, "Ready");
   const isStopped = ready?.status === "False" || ready?.reason === Reason.ClusterPaused;
   return isStopped

@@ -1,0 +1,100 @@
+/** Asks the operator to end runs that are active. */
+import { STOP_ANNOTATION } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { Reason } from "../../api/reasons.ts";
+import { conditionOf } from "../condition-of.ts";
+import { endsElsewhere } from "../last-runs.ts";
+import { ticksFrom } from "../ledger.ts";
+import { triggeredJob } from "../manual.ts";
+import { isStopped } from "../pause.ts";
+import { parseInstant } from "../schedule/index.ts";
+import { rfc3339 } from "../text.ts";
+import {
+  jobsToStop,
+  openBackfill,
+  openRuns,
+  openTrigger,
+  writtenTimes,
+  type OpenRun,
+  type Seen,
+} from "../view/runs.ts";
+import { commandFor, Refusal, type Change } from "./change.ts";
+import { cancelBackfill } from "./manual-runs.ts";
+
+export interface Stop {
+  /** The name of a Job, or a scheduled time. */
+  run?: string | undefined;
+  all?: boolean;
+}
+
+/** @throws Refusal when it is not clear which run is meant */
+export function stopRequested(seen: Seen, wanted: Stop, now: number): Change & { jobs: string[] } {
+  const open = openRuns(seen);
+  const jobs = choose(seen.object, open, wanted).map(({ job }) => job);
+  const before = jobsToStop(seen.object);
+  const names = open
+    .map(({ job }) => job)
+    .filter((job) => before.includes(job) || jobs.includes(job));
+  const which = `${jobs.length === 1 ? "Job" : "Jobs"} ${few(jobs)}`;
+  const next = names.length < open.length ? [] : [whatStartsNext(seen, now)];
+  if (jobs.every((job) => before.includes(job))) {
+    return { jobs, text: [`stop already requested for ${which}.`, ...next].join("\n") };
+  }
+  return {
+    jobs,
+    text: [`stop requested for ${which}.`, ...next].join("\n"),
+    body: { annotations: { [STOP_ANNOTATION]: names.join() }, isExact: true },
+  };
+}
+
+function choose(object: LockedCronJob, open: readonly OpenRun[], { run, all }: Stop): OpenRun[] {
+  const { name } = object.metadata;
+  if (open.length === 0) {
+    const elsewhere = endsElsewhere(object)
+      ? `. Its newest run started in cluster ${object.status?.lastCluster}. To stop it there, add --context`
+      : "";
+    throw new Refusal(`${name} has no active run${elsewhere}`);
+  }
+  const tick = parseInstant(run ?? "");
+  const meant = open.filter((one) => run === undefined || one.job === run || one.tick === tick);
+  if (meant.length === 0) {
+    const active = few(open.map(({ job }) => job));
+    throw new Refusal(`"${run}" is no active run of ${name}. Active: ${active}`);
+  }
+  if (meant.length === 1 || all === true) return meant;
+  throw new Refusal(
+    `${name} has ${meant.length} active runs: ${few(meant.map(({ job }) => job))}. ` +
+      `Choose one with --run JOB, or stop all: ${commandFor(object, "stop", "--all")}`,
+  );
+}
+
+const MAX_NAMES = 10;
+
+function few(names: readonly string[]): string {
+  const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : "";
+  return names.slice(0, MAX_NAMES).join(", ") + more;
+}
+
+/** When no run is active any more. In the order of the operator. */
+function whatStartsNext(seen: Seen, now: number): string {
+  const { object, ledger } = seen;
+  const ready = conditionOf(object, "Ready");
+  if (ready?.reason === Reason.ClusterPaused) return `After it, ${ready.message}.`;
+  const trigger = openTrigger(seen);
+  if (trigger !== undefined) {
+    return `Then Job ${triggeredJob(object.metadata.name, trigger)} starts at once. It was requested by trigger.`;
+  }
+  const isIdle = isStopped(object, ledger, now);
+  const isDue =
+    ledger === undefined
+      ? ready?.reason === Reason.JobAlreadyActive && ready.message.includes(" waits until ")
+      : typeof writtenTimes(object)?.lastDue(ticksFrom(ledger), now) === "number";
+  if (isDue && !isIdle) return "A scheduled run waits. It starts at once when this one has ended.";
+  const backfill = openBackfill(seen);
+  if (backfill !== undefined) {
+    return `Then a backfill starts the run of ${rfc3339(backfill.next)} at once. To cancel it: ${cancelBackfill(object)}`;
+  }
+  const next = object.status?.nextScheduleTime;
+  if (next !== undefined) return `The next run starts at ${next}.`;
+  return isIdle ? "No run starts next, because it is suspended." : "No run starts next.";
+}
