@@ -5,7 +5,7 @@ import { messageOf } from "../domain/text.ts";
 import { OpenQuestion } from "./actions/question.tsx";
 import { to, view } from "./address.ts";
 import { ClusterProvider, useCluster, type Cluster } from "./cluster/cluster.ts";
-import { Connection } from "./cluster/connection.tsx";
+import { Absence, Connection } from "./cluster/connection.tsx";
 import { Grid } from "./grid/grid.tsx";
 import { Job } from "./job/job.tsx";
 import { Locks } from "./locks/locks.tsx";
@@ -45,6 +45,7 @@ export function App({ cluster, context }: { cluster: Cluster; context: string })
       </header>
       <main>
         <Connection />
+        <Absence />
         <Boundary>
           <Current />
         </Boundary>

@@ -17,6 +17,9 @@ const NIGHTLY: Sample = { key: `${SPACE}/nightly`, schedule: "0 0 * * *", minute
 /** Its first run never ends, because this cluster has no nodes. The next one waits for it. */
 const BUSY: Sample = { key: `${SPACE}/busy`, schedule: "* * * * * *", minutes: 5 };
 
+/** The operator has written the status meanwhile. The page asks again. */
+const CONFLICT = /status of 409/;
+
 const OUTCOMES = ["Succeeded", "Failed", "Stopped", "Missed", "Skipped"] as const;
 
 const site = operatorIn(SPACE);
@@ -107,6 +110,7 @@ it("is used with the keyboard alone", async () => {
 it("runs, stops, suspends and resumes a job, and says so", async () => {
   // There is no CronJob of this name.
   pages.allow(/status of 404/);
+  pages.allow(CONFLICT);
   const job = { ...NIGHTLY, key: `${SPACE}/acted` };
   await site.admin.create(resources.lockedCronJobs, objectOfSample(job));
   await using page = await pages.open(`/jobs/${SPACE}/acted`);
@@ -129,7 +133,7 @@ it("runs, stops, suspends and resumes a job, and says so", async () => {
     .getByRole("link", { name: /^Running/ })
     .first()
     .click();
-  await act("Stop", "Stop the run", "is deleted");
+  await act("Stop", "Stop the run", "stop requested");
   await page.getByRole("heading", { level: 1 }).waitFor();
   const object = await until("the run has ended", async () => {
     const found = await site.admin.get(resources.lockedCronJobs, {
@@ -139,6 +143,28 @@ it("runs, stops, suspends and resumes a job, and says so", async () => {
     return found.status?.activeCount === 0 && found;
   });
   expect(object.spec.suspend).toBe(false);
+});
+
+it("retries a run that failed, but not while it is active again", async () => {
+  pages.allow(CONFLICT);
+  const job = { ...NIGHTLY, key: `${SPACE}/retried`, spec: { suspend: true } };
+  await site.admin.create(resources.lockedCronJobs, objectOfSample(job));
+  const tick = Date.parse("2026-01-01T00:00:00Z");
+  await writePast(site.admin, job, [{ tick, outcome: "Failed", reason: "", replica: "a" }]);
+  await using page = await pages.open(here);
+  const cell = (name: string) => rowOf(page, "retried").getByRole("gridcell", { name });
+  const dialog = page.getByRole("dialog");
+  const retry = page.getByRole("complementary").getByRole("button", { name: "Retry" });
+  await cell("Failed").click();
+  await retry.click();
+  await dialog.getByText("The scheduled runs stay suspended.").waitFor();
+  await dialog.getByRole("button", { name: "Retry" }).click();
+  await dialog.getByText("retry requested").waitFor();
+  await dialog.getByRole("button", { name: "Close" }).click();
+  await cell("Running").waitFor();
+  await retry.click();
+  await dialog.getByRole("alert").getByText("is still active").waitFor();
+  expect(await dialog.getByRole("button", { name: "Retry" }).isDisabled()).toBe(true);
 });
 
 it("runs the past times again that are chosen in a row", async () => {

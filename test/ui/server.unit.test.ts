@@ -79,6 +79,7 @@ describe("what it passes", () => {
     "GET /apis/lockedcron-io/v1alpha1/ledgers",
     "POST /api/v1/pods",
     "DELETE /apis/batch/v1/namespaces/team/jobs",
+    "DELETE /apis/batch/v1/namespaces/team/jobs/report-1",
     "PUT /apis/lockedcron.io/v1alpha1/namespaces/team/lockedcronjobs/report",
     "PATCH /apis/lockedcron.io/v1alpha1/namespaces/team/lockedcronjobs/report/status",
   ])("refuses %s", async (call) => {
@@ -103,7 +104,10 @@ describe("what it passes", () => {
     const change = (body: object, headers = MERGE) =>
       site.ask({ method: "PATCH", path: JOB, headers }, JSON.stringify(body));
     const annotations = { "lockedcron.io/trigger": "1" };
-    const allowed = { metadata: { uid: "1", annotations }, spec: { suspend: true } };
+    const allowed = {
+      metadata: { uid: "1", resourceVersion: "2", annotations },
+      spec: { suspend: true },
+    };
     expect(await change(allowed)).toMatchObject({ status: 200 });
     const before = site.asked.length;
     for (const body of [

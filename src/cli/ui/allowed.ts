@@ -11,12 +11,10 @@ const CALLS: readonly (readonly [method: string, path: string])[] = [
   ["GET", "/api/v1/namespaces/NAME/pods/NAME/log"],
   ["GET", `/apis/coordination.k8s.io/v1${IN}/leases`],
   ["POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"],
-  // Run, backfill, suspend and resume are changes of a LockedCronJob. The page reads its newest state first.
+  // Run, stop, retry, backfill, suspend and resume are changes of a LockedCronJob. The page reads its newest state first.
   ["(GET|PATCH)", `${OWN}/namespaces/NAME/lockedcronjobs/NAME`],
   // A LockedCronJob is not resumed beside an active CronJob of the same name.
   ["GET", `/apis/batch/v1/namespaces/NAME/cronjobs/NAME`],
-  // Stops a run.
-  ["DELETE", "/apis/batch/v1/namespaces/NAME/jobs/NAME"],
 ];
 
 const ALLOWED = CALLS.map(([method, path]) => {
@@ -28,9 +26,9 @@ const ALLOWED = CALLS.map(([method, path]) => {
 export const isAllowed = (method: string, path: string): boolean =>
   ALLOWED.some((call) => call.test(`${method} ${path}`));
 
-/** They start, suspend and resume runs. With any other field, a stolen address could run its own programs in the cluster. */
+/** They start, stop, suspend and resume runs. With any other field, a stolen address could run its own programs in the cluster. */
 const CHANGED = new Map([
-  ["metadata", ["uid", "annotations"]],
+  ["metadata", ["uid", "resourceVersion", "annotations"]],
   ["spec", ["suspend", "suspendUntil"]],
 ]);
 

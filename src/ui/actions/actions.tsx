@@ -2,14 +2,17 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { isPaused } from "../../domain/pause.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
+import { jobsToStop, openRuns } from "../../domain/view/runs.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import type { Run } from "../runs/runs.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
+import { useRecords } from "../runs/use-runs.ts";
 import { ask } from "./question.tsx";
-import { CHANGE, may, STOP } from "./rights.ts";
+import { Retry } from "./retry.tsx";
+import { CHANGE, may } from "./rights.ts";
 import { RunAgain } from "./run-again.tsx";
 import { RunNow } from "./run-now.tsx";
-import { Stop, stopped } from "./stop.tsx";
+import { Stop } from "./stop.tsx";
 import { Resume, Suspend } from "./suspend.tsx";
 
 /** For one LockedCronJob: run now, suspend, resume, run past times again. */
@@ -54,21 +57,29 @@ function lastTime(object: LockedCronJob, now: number): number {
 const doesNotRun = (object: LockedCronJob, now: number): boolean =>
   suspensionOf(object, now) !== undefined || isPaused(object.spec, object.status);
 
-/** For one run: run again, stop. */
+/** For one run: stop, retry, run again. */
 export function RunActions({ object, run }: { object: LockedCronJob; run: Run }) {
   const { client } = useCluster();
-  const { namespace } = object.metadata;
-  const job = object.status?.active?.find(({ name }) => name === run.job);
-  const { uid } = job ?? {};
-  if (job !== undefined && uid !== undefined && may(client, STOP, namespace)) {
-    return stopped.value.has(uid) ? null : (
-      <button type="button" onClick={() => ask(<Stop job={{ ...job, uid }} />)}>
+  const { ledger } = useRecords(object);
+  if (!may(client, CHANGE, object.metadata.namespace)) return null;
+  const open = openRuns({ object, ledger }).find(({ job }) => job === run.job);
+  if (open !== undefined && open.isEnding !== true) {
+    return jobsToStop(object).includes(open.job) ? null : (
+      <button type="button" onClick={() => ask(<Stop object={object} job={open.job} />)}>
         Stop
       </button>
     );
   }
-  const isOver = !["Running", "Waiting", "Planned"].includes(run.state);
-  if (!isOver || !may(client, CHANGE, namespace)) return null;
+  const isBroken = open !== undefined || ["Failed", "Stopped", "Missed"].includes(run.state);
+  // Without the ledger, the page cannot tell whether the time has succeeded since.
+  if (isBroken && run.manual !== "trigger" && ledger !== undefined) {
+    return (
+      <button type="button" onClick={() => ask(<Retry object={object} tick={run.tick} />)}>
+        Retry
+      </button>
+    );
+  }
+  if (["Running", "Waiting", "Planned"].includes(run.state)) return null;
   const { tick, manual } = run;
   // Only scheduled times can be run again.
   const question =

@@ -3,6 +3,7 @@ import { signal } from "@preact/signals";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { Absence } from "../cluster/connection.tsx";
 import { withTimes } from "../parts/message.ts";
 import { Text } from "../parts/text.tsx";
 import { tree } from "../tree.ts";
@@ -58,6 +59,7 @@ export function Question({ title, verb, steps, refusal, object, children }: Ques
   return (
     <dialog ref={dialog} class="question" aria-labelledby={id} onKeyDown={keepInside} onClose={end}>
       <h2 id={id}>{title}</h2>
+      {object !== undefined && <Absence objects={[object]} />}
       {progress === undefined ? (
         <form onSubmit={start}>
           {children}
@@ -115,7 +117,9 @@ function Result({ progress, object, close }: ResultProps) {
           </li>
         ))}
         {done.map((text) => (
-          <li key={text}>{object ? <Text object={object}>{text}</Text> : withTimes(text)}</li>
+          <li key={text}>
+            {object ? <Text object={object}>{withTimes(text)}</Text> : withTimes(text)}
+          </li>
         ))}
       </ul>
       <p class="buttons">

@@ -5,7 +5,6 @@ import { isAllowed, type Right } from "../../kube/rights.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 
 export const CHANGE = { verb: "patch", group: GROUP, resource: PLURAL };
-export const STOP = { verb: "delete", group: "batch", resource: "jobs" };
 
 type Answers = Map<string, Signal<boolean | undefined>>;
 const known = new WeakMap<KubeClient, Answers>();

@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Refusal, type Change } from "../../domain/requests/change.ts";
 import { messageOf } from "../../domain/text.ts";
 import { resources } from "../../kube/kinds.ts";
-import { writeChange } from "../../kube/requests.ts";
+import { retryConflicts, writeChange } from "../../kube/requests.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 
 /** @returns what happened */
@@ -47,14 +47,17 @@ export const changing =
   ): Step =>
   async () => {
     const key = keyOf(seen.metadata.namespace, seen.metadata.name);
-    try {
+    const change = async (): Promise<string> => {
       const newest = await client.get(resources.lockedCronJobs, seen.metadata);
       if (newest.metadata.uid !== seen.metadata.uid) {
         throw new Error("it was deleted and created again. Nothing was changed");
       }
       const { text, body } = await changeOf(newest);
-      if (body !== undefined) await writeChange(client, seen, body, "lockedcron-ui");
+      if (body !== undefined) await writeChange(client, newest, body, "lockedcron-ui");
       return `${key}: ${text}`;
+    };
+    try {
+      return await retryConflicts(change);
     } catch (error) {
       if (error instanceof Refusal) throw error;
       throw new Error(`${key}: ${messageOf(error)}`, { cause: error });

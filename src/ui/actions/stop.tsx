@@ -1,28 +1,33 @@
-import { signal } from "@preact/signals";
-import type { ActiveJobReference } from "../../api/types.ts";
-import { resources } from "../../kube/kinds.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { stopRequested } from "../../domain/requests/stop.ts";
+import { readLedger } from "../../kube/requests.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { withTimes } from "../parts/message.ts";
+import { useRecords } from "../runs/use-runs.ts";
 import { Question } from "./question.tsx";
+import { changing, tryOut } from "./steps.ts";
 
-/** The uids of the Jobs that this page has deleted. The operator needs a moment to see it. */
-export const stopped = signal<ReadonlySet<string>>(new Set());
-
-export function Stop({ job }: { job: ActiveJobReference & { uid: string } }) {
-  const { client } = useCluster();
-  const { name, uid } = job;
-  const stop = async (): Promise<string> => {
-    const how = { preconditions: { uid }, propagationPolicy: "Background" } as const;
-    await client.delete(resources.jobs, job, how);
-    stopped.value = new Set([...stopped.value, uid]);
-    return `Job ${name} is deleted. The run ends when its pods have stopped.`;
-  };
+export function Stop({ object, job }: { object: LockedCronJob; job: string }) {
+  const { client, now } = useCluster();
+  const { ledger } = useRecords(object);
+  const { text = "", refusal } = tryOut(() =>
+    stopRequested({ object, ledger }, { run: job }, now.peek()),
+  );
+  const stop = changing(client, object, async (newest) => {
+    const seen = { object: newest, ledger: await readLedger(client, newest) };
+    return stopRequested(seen, { run: job }, now.peek());
+  });
+  const [, next] = text.split("\n");
   return (
-    <Question title={`Stop run ${name}`} verb="Stop the run" steps={[stop]}>
+    <Question
+      title={`Stop run ${job}`}
+      verb="Stop the run"
+      object={object}
+      steps={[stop]}
+      refusal={refusal && withTimes(refusal)}
+    >
       <p>This deletes the Job and its pods, with their logs. Save the log first if you need it.</p>
-      <p>
-        The history records the run as stopped. It does not start again. If a later run waits, it
-        starts then.
-      </p>
+      <p>The run does not start again by itself. {next && withTimes(next)}</p>
     </Question>
   );
 }

@@ -7,12 +7,15 @@ import type { LockedCronJob, Pod, StoredRecord } from "../../api/types.ts";
 import { systemClock, systemTimers } from "../../clock.ts";
 import { parseLedger } from "../../domain/ledger-json.ts";
 import type { Ledger } from "../../domain/ledger.ts";
+import type { Presence } from "../../domain/view/presence.ts";
+import { jobsToStop } from "../../domain/view/runs.ts";
 import { createClient } from "../../kube/client.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Transport } from "../../kube/transport.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { createHistories, type HistoryOf } from "./histories.ts";
 import { mirror, type Mirror } from "./mirror.ts";
+import { createPresence } from "./presence.ts";
 
 export interface Cluster {
   readonly client: KubeClient;
@@ -23,16 +26,18 @@ export interface Cluster {
   /** Pods of runs that have not started. */
   readonly pending: Mirror<Pod>;
   readonly historyOf: HistoryOf;
+  /** Whether an operator works for it. @param now see useSlowNow */
+  readonly presenceOf: (object: LockedCronJob, now: number) => Presence;
   /** Wall clock, ms; changes each second. */
   readonly now: ReadonlySignal<number>;
   close(): void;
 }
 
-/** @param skewMs how far the clock of this machine is ahead of the API server's */
+/** @param skewMs how far the clock of this machine is ahead of the API server's; undefined: not known */
 export function openCluster(
   transport: Transport,
   namespace: string | undefined,
-  skewMs = 0,
+  skewMs?: number,
 ): Cluster {
   const client = createClient(transport, {
     clock: systemClock,
@@ -43,8 +48,8 @@ export function openCluster(
     stallMs: Infinity,
   });
   const ended = new AbortController();
-  const now = signal(Date.now() - skewMs);
-  const clock = setInterval(() => void (now.value = Date.now() - skewMs), 1_000);
+  const now = signal(Date.now() - (skewMs ?? 0));
+  const clock = setInterval(() => void (now.value = Date.now() - (skewMs ?? 0)), 1_000);
   const jobs = mirror(client, resources.lockedCronJobs, { namespace });
   const ledgers = mirror(client, resources.ledgers, { namespace });
   const pending = mirror(client, resources.pods, {
@@ -52,6 +57,7 @@ export function openCluster(
     labelSelector: NAME_LABEL,
     fieldSelector: "status.phase=Pending",
   });
+  const presence = createPresence(client, now, skewMs, ended.signal);
   return {
     client,
     namespace,
@@ -59,6 +65,14 @@ export function openCluster(
     ledgers,
     pending,
     historyOf: createHistories(client, ended.signal),
+    presenceOf(object, at) {
+      // Old data proves nothing.
+      if (jobs.health.peek()?.lastError !== undefined) return "unknown";
+      // Only a stop needs the ledger. Parsing all of them would take long.
+      const records = ledgers.found.peek().objects;
+      const ledger = jobsToStop(object).length === 0 ? undefined : ledgerOf(object, records);
+      return presence({ object, ledger }, at);
+    },
     now,
     close() {
       clearInterval(clock);

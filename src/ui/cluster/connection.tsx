@@ -1,5 +1,7 @@
 /** What the page cannot read, and why. Old data must not look like news. */
-import { useCluster } from "./cluster.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { NO_ANSWER } from "../../domain/view/presence.ts";
+import { useCluster, useSlowNow } from "./cluster.ts";
 import { isForbidden } from "./mirror.ts";
 import { ENDED } from "./transport.ts";
 
@@ -18,6 +20,27 @@ export function Connection() {
   return (
     <p class="quiet">
       You may not read the Ledgers. So the page knows only the newest runs of each job.
+    </p>
+  );
+}
+
+/** Says that no operator works. @param objects default: all */
+export function Absence({ objects }: { objects?: readonly LockedCronJob[] | undefined }) {
+  const { jobs, presenceOf } = useCluster();
+  const now = useSlowNow();
+  const all = objects ?? [...jobs.found.value.objects.values()];
+  const { absent = [], unanswered = [] } = Object.groupBy(all, (one) => presenceOf(one, now));
+  const [first] = [...absent, ...unanswered];
+  if (first === undefined) return null;
+  const { namespace, name } = first.metadata;
+  const count = new Set(absent.map(({ metadata }) => metadata.namespace)).size;
+  const where = count === 1 ? `namespace ${namespace}` : `${count} namespaces`;
+  return (
+    <p class="broken">
+      {count > 0
+        ? `No replica of the operator is active for ${where}. No run starts there, and requests wait.`
+        : `${namespace}/${name}: ${NO_ANSWER}.`}{" "}
+      Ask your administrator whether the operator runs.
     </p>
   );
 }

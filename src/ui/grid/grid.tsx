@@ -15,7 +15,7 @@ import { JobRow } from "./row.tsx";
 import { filterOf, isShown, ONLY, rowsOf, type Filter, type Row } from "./rows.ts";
 
 export function Grid() {
-  const { jobs, pending } = useCluster();
+  const { jobs, pending, presenceOf } = useCluster();
   const { objects, isComplete } = jobs.found.value;
   const pods = pending.found.value;
   const blocks = useMemo(
@@ -23,7 +23,7 @@ export function Grid() {
     [pods],
   );
   const now = useSlowNow();
-  const rows = rowsOf(objects.values(), now, blocks);
+  const rows = rowsOf(objects.values(), now, blocks, presenceOf);
   const filter = filterOf(view.value.query);
   if (!isComplete) return <p class="quiet">Reading the LockedCronJobs…</p>;
   const shown = rows.filter((row) => isShown(row, filter, now));

@@ -3,6 +3,7 @@ import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isPaused } from "../../domain/pause.ts";
 import type { blocksOf } from "../../domain/view/pods.ts";
+import type { Presence } from "../../domain/view/presence.ts";
 import { problemOf } from "../../domain/view/problem.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
 
@@ -32,20 +33,30 @@ export const filterOf = (query: URLSearchParams): Filter => ({
 });
 
 /** @param blocks why pods cannot start, by the key of their Job */
-export function rowOf(object: LockedCronJob, now: number, blocks?: Blocks): Row {
+export function rowOf(
+  object: LockedCronJob,
+  now: number,
+  blocks?: Blocks,
+  presence?: Presence,
+): Row {
   const { namespace, name } = object.metadata;
   const block = object.status?.active
     ?.map((job) => blocks?.get(keyOf(namespace, job.name)))
     .find((reason) => reason !== undefined);
-  return { key: keyOf(namespace, name), object, problem: problemOf(object, now, block) };
+  return { key: keyOf(namespace, name), object, problem: problemOf(object, now, block, presence) };
 }
 
 type Blocks = ReturnType<typeof blocksOf>;
 
 /** Those with a problem come first, then those that run next. */
-export function rowsOf(objects: Iterable<LockedCronJob>, now: number, blocks?: Blocks): Row[] {
+export function rowsOf(
+  objects: Iterable<LockedCronJob>,
+  now: number,
+  blocks?: Blocks,
+  presenceOf?: (object: LockedCronJob, now: number) => Presence,
+): Row[] {
   return [...objects]
-    .map((object) => rowOf(object, now, blocks))
+    .map((object) => rowOf(object, now, blocks, presenceOf?.(object, now)))
     .toSorted(
       (a, b) =>
         Number(b.problem !== undefined) - Number(a.problem !== undefined) ||

@@ -2,6 +2,7 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { addRuns, EMPTY } from "../../domain/history.ts";
+import type { Presence } from "../../domain/view/presence.ts";
 import { problemOf } from "../../domain/view/problem.ts";
 import { stateOf } from "../../domain/view/state.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
@@ -56,14 +57,16 @@ function Head({ object }: { object: LockedCronJob }) {
 }
 
 function StateNow({ object }: { object: LockedCronJob }) {
-  const now = useCluster().now.value;
+  const cluster = useCluster();
+  const now = cluster.now.value;
+  const presence = cluster.presenceOf(object, now);
   const pods = usePods(object);
-  const state = stateOf(object, { pods, warnings: [] }, now);
+  const state = stateOf(object, { pods, warnings: [] }, now, presence);
   return (
     <>
       <p class="state">
-        <Mark state={signOf(object, now)} /> <Text object={object}>{sentence(state)}</Text>{" "}
-        <LastTrouble object={object} />
+        <Mark state={signOf(object, now, presence)} />{" "}
+        <Text object={object}>{sentence(state)}</Text> <LastTrouble object={object} />
       </p>
       <ul class="troubles">
         {troublesOf(object)
@@ -93,8 +96,8 @@ function LastTrouble({ object }: { object: LockedCronJob }) {
 
 const ENDS: readonly State[] = ["Succeeded", "Failed", "Stopped", "Missed"];
 
-function signOf(object: LockedCronJob, now: number): State {
-  if (problemOf(object, now) !== undefined) return "Failed";
+function signOf(object: LockedCronJob, now: number, presence: Presence): State {
+  if (problemOf(object, now, undefined, presence) !== undefined) return "Failed";
   const { activeCount = 0, nextScheduleTime } = object.status ?? {};
   if (activeCount > 0) return "Running";
   const isIdle = nextScheduleTime === undefined || suspensionOf(object, now) !== undefined;

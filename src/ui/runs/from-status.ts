@@ -39,6 +39,10 @@ function stateOf({ decision, reason, message }: DecisionRecord, job = ""): State
     return missedRun({ tick: 0, reason, replica: "" }, 1).outcome;
   }
   if (message === finishedText(job, "Complete")) return "Succeeded";
-  const isFailed = reason === Reason.JobFinished || reason === Reason.AtMostExceeded;
-  return isFailed ? "Failed" : "Stopped";
+  const failures: readonly string[] = [
+    Reason.JobFinished,
+    Reason.AtMostExceeded,
+    Reason.NeverStarted,
+  ];
+  return failures.includes(reason) ? "Failed" : "Stopped";
 }

@@ -10,6 +10,7 @@ import { runOfLine, type PastRun } from "../../domain/past-run.ts";
 import { isPaused, stoppedUntil } from "../../domain/pause.ts";
 import { present } from "../../domain/present.ts";
 import { whyWaiting } from "../../domain/view/problem.ts";
+import { hasCalendar, openBackfill } from "../../domain/view/runs.ts";
 import { rfc3339 } from "../../domain/text.ts";
 import { runsOfStatus } from "./from-status.ts";
 import type { Run } from "./run.ts";
@@ -42,7 +43,7 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
   const active = (ledger === undefined ? [] : activeRuns(ledger))
     .filter(({ ended }) => ended !== true)
     .map((run) => activeRun(object, run));
-  const requested = requestedRun(object, active, now);
+  const requested = [...requestedRun(object, active, now), ...repeatedRun(object, ledger, active)];
   const coming = comingRuns(object, ledger, now);
   const here = [...known, ...active];
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
@@ -116,6 +117,31 @@ function requestedRun(object: LockedCronJob, active: readonly Run[], now: number
   const job = id === undefined ? undefined : triggeredJob(object.metadata.name, id);
   if (job === undefined || active.some((run) => run.job === job)) return [];
   return [{ tick: now, job, state: "Waiting", manual: "trigger", ...waitsFor(object) }];
+}
+
+/** The next run of a retry or a backfill. */
+function repeatedRun(
+  object: LockedCronJob,
+  ledger: Ledger | undefined,
+  active: readonly Run[],
+): Run[] {
+  const open = hasCalendar(object) ? undefined : openBackfill({ object, ledger });
+  if (open === undefined) return [];
+  const [first] = open.policy === "Forbid" ? active : [];
+  const why = first && {
+    reason: Reason.JobAlreadyActive,
+    message: `Job ${first.job} has not ended`,
+  };
+  return [
+    {
+      tick: open.next,
+      job: open.job,
+      state: "Waiting",
+      manual: "backfill",
+      ...waitsFor(object),
+      ...why,
+    },
+  ];
 }
 
 /** The run that is due and has not begun, and the next one. */

@@ -17,8 +17,8 @@ interface WhyProps {
 }
 
 export function Why({ object, run, found }: WhyProps) {
-  const { now } = useCluster();
-  const facts = { object, run, now: now.value };
+  const { now, presenceOf } = useCluster();
+  const facts = { object, run, now: now.value, presence: presenceOf(object, now.value) };
   const asked =
     found === undefined || run.job === undefined
       ? facts

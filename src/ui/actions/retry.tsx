@@ -1,0 +1,55 @@
+import { useState } from "preact/hooks";
+import { keyOf } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { addRuns } from "../../domain/history.ts";
+import type { Ledger } from "../../domain/ledger.ts";
+import { runOfLine } from "../../domain/past-run.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { retryRequested } from "../../domain/requests/retry.ts";
+import { rfc3339 } from "../../domain/text.ts";
+import { readLedger } from "../../kube/requests.ts";
+import { useCluster } from "../cluster/cluster.ts";
+import { timeText } from "../parts/time.tsx";
+import { useRecords } from "../runs/use-runs.ts";
+import { Question } from "./question.tsx";
+import { changing, newId, tryOut } from "./steps.ts";
+
+export function Retry({ object, tick }: { object: LockedCronJob; tick: number }) {
+  const { client, now } = useCluster();
+  const [id] = useState(newId);
+  const { ledger, history } = useRecords(object);
+  const { namespace, name } = object.metadata;
+  const changeOf = (newest: LockedCronJob, itsLedger: Ledger | undefined) => {
+    if (itsLedger === undefined || history === undefined) {
+      throw new Refusal("The page does not know yet whether this time has succeeded.");
+    }
+    const seen = addRuns(history, ledger?.past?.lines ?? []);
+    const { runs } = addRuns(seen, itsLedger.past?.lines ?? []);
+    const past = runs.flatMap((line) => runOfLine(line) ?? []);
+    const records = { object: newest, ledger: itsLedger, past };
+    return retryRequested(records, { id, run: rfc3339(tick) }, now.peek());
+  };
+  const retry = changing(client, object, async (newest) => {
+    const change = changeOf(newest, await readLedger(client, newest));
+    return { ...change, text: change.text.replace(/Its Job is (\S+)/, "It is Job $1.") };
+  });
+  const { text = "", refusal } = tryOut(() => changeOf(object, ledger));
+  return (
+    <Question
+      title={`Retry ${keyOf(namespace, name)}`}
+      verb="Retry"
+      object={object}
+      steps={[retry]}
+      refusal={refusal}
+    >
+      <p>The run of {timeText(tick)} starts again, with the present Job template.</p>
+      <p>The old run may have done a part of its work. Check that repeating it does no harm.</p>
+      {text
+        .split("\n")
+        .slice(1)
+        .map((note) => (
+          <p key={note}>{note}</p>
+        ))}
+    </Question>
+  );
+}

@@ -1,0 +1,51 @@
+/** Whether an operator works for a LockedCronJob. */
+import { signal, type ReadonlySignal } from "@preact/signals";
+import type { Lease, LockedCronJob } from "../../api/types.ts";
+import { systemTimers } from "../../clock.ts";
+import { isAtWork, presenceOf, type Presence } from "../../domain/view/presence.ts";
+import type { Seen } from "../../domain/view/runs.ts";
+import { readReplicas } from "../../kube/requests.ts";
+import { isAllowed } from "../../kube/rights.ts";
+import type { KubeClient } from "../../kube/verbs.ts";
+import { pause } from "../../kube/waiting.ts";
+
+/** The component that asks is drawn again when the replicas change. */
+export type PresenceOf = (seen: Seen, now: number) => Presence;
+
+/** How often the Leases are read, ms. Not by a watch: one that has broken would look like replicas that are silent. */
+const LOOK_MS = 10_000;
+
+const LEASES = { namespace: "", verb: "list", group: "coordination.k8s.io", resource: "leases" };
+
+/** @param skewMs see openCluster */
+export function createPresence(
+  client: KubeClient,
+  now: ReadonlySignal<number>,
+  skewMs: number | undefined,
+  ended: AbortSignal,
+): PresenceOf {
+  const working = signal<readonly Lease[]>();
+  /** When the page first had this version. */
+  const since = new WeakMap<LockedCronJob, number>();
+
+  async function keep(): Promise<void> {
+    if (!(await isAllowed(client, LEASES).catch(() => true))) return;
+    let before = new Set<string>();
+    while (!ended.aborted) {
+      const askedAt = Date.now() - (skewMs ?? 0);
+      const leases = await readReplicas(client);
+      // Our clock may be wrong. Then only a Lease that stays the same is proof.
+      const isNew = (lease: Lease) =>
+        skewMs === undefined && !before.has(lease.metadata.resourceVersion);
+      working.value = leases?.filter((lease) => isAtWork(lease, askedAt) || isNew(lease));
+      before = new Set(leases?.map(({ metadata }) => metadata.resourceVersion));
+      await pause(LOOK_MS, systemTimers, ended);
+    }
+  }
+  void keep();
+
+  return (seen, at) => {
+    if (!since.has(seen.object)) since.set(seen.object, now.peek());
+    return presenceOf(seen, working.value, at - (since.get(seen.object) ?? at));
+  };
+}
