@@ -18,7 +18,7 @@ export type { Operator };
 
 type LaterSetting = "keepFailedLogs" | "jobMetrics";
 type LaterMetric = "addJobs" | "paused" | "notification" | "fleetVoteUp" | "fleetSilence";
-type Step = Exclude<Parameters<StepHook>[0], "claimedAhead" | "mutexesTaken"> | "fenced";
+type Step = Exclude<Parameters<StepHook>[0], "mutexesTaken"> | "fenced";
 type WithOptional<T, K extends keyof T> = Omit<T, K> & Partial<Pick<T, K>>;
 
 interface ParentLogger extends Logger {

@@ -109,7 +109,7 @@ async function failOver(play: Play): Promise<Failover> {
   const row = () => rowAt(play, inside()?.tick ?? 0);
   await show.when("the tick has ended", () => row()?.settled === true);
   if (row()?.election?.outcome === "won") {
-    show.note("This run took its lock ahead of the tick. The master died with the deciding vote.");
+    show.note("This run got its lock just before the master died with the deciding vote.");
   }
   await old.wipe();
   await redis.group.demote(old);

@@ -77,6 +77,10 @@ function rightsIn(where: Right["where"], role: string): Right[] {
 const changesOwner = ({ group, verb }: Right): boolean =>
   group === "lockedcron.io" && verb === "delete";
 
+/** Without it the status says less about a pod that does not start. Nothing else needs it. */
+const onlyExplains = ({ resource, verb }: Right): boolean =>
+  resource === "events" && verb === "list";
+
 /** What the audit log calls the use of a right. */
 function useOf(right: Right): string {
   const { group, resource, verb } = right;
@@ -212,7 +216,7 @@ async function judge(missing: Right | undefined, number: number): Promise<string
   const expected = missing === undefined ? [] : [useOf(missing)];
   const used = async (): Promise<Set<string>> =>
     new Set((await trial.uses()).map(({ verb, resource }) => `${verb} ${resource}`));
-  const all = rights.map(useOf);
+  const all = rights.filter((right) => !onlyExplains(right)).map(useOf);
   const isTold = async (): Promise<boolean> =>
     missing === undefined ||
     tells(trial.log(), missing) ||
@@ -260,7 +264,8 @@ function tells(text: string, right: Right): boolean {
 }
 
 test("a replica without one of its rights is refused that one alone and says so; with all of them, none", async () => {
-  const trials = [undefined, ...rights].map((missing, number) => ({ missing, number }));
+  const needed = rights.filter((right) => !onlyExplains(right));
+  const trials = [undefined, ...needed].map((missing, number) => ({ missing, number }));
   expect(rights.length).toBeGreaterThan(20);
   expect(await each(trials, ({ missing, number }) => judge(missing, number))).toEqual([]);
 });

@@ -32,6 +32,15 @@ describe("an answer of the server", () => {
     expect(errorOfAnswer(code, {}, "").outcome).toBe(outcome);
   });
 
+  it.each([
+    ['Internal error occurred: failed calling webhook "policy.example": EOF', "rejected"],
+    ['admission webhook "policy.example" denied the request: busy', "rejected"],
+    ["Internal error occurred: etcdserver: request timed out", "unknown"],
+    ['etcdserver: failed calling webhook "policy.example"', "unknown"],
+  ] as const)("status 500 with %s: %s", (message, outcome) => {
+    expect(errorOfAnswer(500, {}, status({ code: 500, message })).outcome).toBe(outcome);
+  });
+
   it("keeps the server's reason, message and details", () => {
     const body = status({
       code: 422,

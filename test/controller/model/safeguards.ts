@@ -94,7 +94,8 @@ export const givingUpSettlesAll: Tamper = onLedger((ledger) => ({
 
 /** No placeholder is created. */
 export const noPlaceholder: Tamper = {
-  request: (request) => (isPlaceholder(request) ? { verb: "list", of: "jobs" } : request),
+  request: (request) =>
+    isPlaceholder(request) ? { verb: "get", of: "job", name: "none" } : request,
 };
 
 /** A fence is written over whatever is there. */

@@ -352,3 +352,29 @@ it.each([
   await writerOf(first).reconcile(KEY);
   expect(writes[0]?.status.lock).toEqual({ ...change, validUntil: null });
 });
+
+describe("a run that does not start", () => {
+  async function overdue() {
+    const rig = setUp({ ledger: aLedger() });
+    const writer = rig.writerOf(first);
+    await writer.reconcile(KEY);
+    await writer.reconcile(KEY);
+    await rig.time.pass(30_000);
+    const reason = () => rig.world.owner.status?.conditions?.[0]?.reason;
+    return { ...rig, reason, look: () => writer.reconcile(KEY) };
+  }
+
+  it("is looked at by an alarm, and again while it lasts", async () => {
+    const { world, reason, look } = await overdue();
+    expect(world.alarm).toBe(NOON + 30_000);
+    await look();
+    expect([reason(), world.alarm]).toEqual(["RunOverdue", NOON + 45_000]);
+  });
+
+  it("is not reported from a watch that is behind", async () => {
+    const { world, reason, look } = await overdue();
+    world.live = aRecord(aLedger({ lastTick: NOON }), { resourceVersion: "2" });
+    expect(await look()).toMatchObject({ kind: "again" });
+    expect(reason()).toBe("Scheduled");
+  });
+});

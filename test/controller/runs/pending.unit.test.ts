@@ -1,0 +1,132 @@
+/** A run whose pods do not start. */
+import { describe, expect, it } from "vitest";
+import type { Event, Pod } from "../../../src/api/types.ts";
+import { lookAtPods } from "../../../src/controller/runs/pending.ts";
+import type { JobView } from "../../../src/domain/job.ts";
+import type { Ledger } from "../../../src/domain/ledger.ts";
+import { aContext, aSubject, ledgersInto } from "../../builders/context.ts";
+import { aJobView, aLedger, aStartedRun, MINUTE, NOON } from "../../builders/objects.ts";
+
+const JOB = aJobView().name;
+const aPod = (status: Pod["status"], spec: Pod["spec"] = {}): Pod =>
+  ({
+    metadata: { name: "pod", labels: { "batch.kubernetes.io/job-name": JOB } },
+    spec,
+    status: { phase: "Pending", ...status },
+  }) as unknown as Pod;
+const waits = (reason: string, name = "main") => ({ name, state: { waiting: { reason } } });
+const runs = (name: string) => ({ name, state: { running: {} } });
+const noImage = { containerStatuses: [waits("ImagePullBackOff")] };
+const warning = (name: string, reason: string): Event => ({
+  metadata: {},
+  involvedObject: { name },
+  reason,
+});
+
+interface Scene {
+  pods: Pod[];
+  events?: Event[];
+  job?: Partial<JobView>;
+  pending?: string;
+  ageMs?: number;
+}
+
+async function look({ pods, events = [], job, pending, ageMs = MINUTE }: Scene, isLate = false) {
+  const written: Ledger[] = [];
+  const told: string[] = [];
+  const context = aContext({
+    clock: { now: () => NOON + ageMs },
+    ledgers: ledgersInto(written),
+    events: { event: (_, __, reason) => void told.push(reason) },
+    jobs: {
+      podsOf: async () => pods,
+      warningsAbout: async (_, name) => events.filter((one) => one.involvedObject.name === name),
+      delete: async () => undefined,
+    },
+  });
+  const run = aStartedRun(pending === undefined ? {} : { pending });
+  const step = { run, job: aJobView({ unready: true, ...job }), isLate, message: "" };
+  const subject = aSubject(aLedger({ runs: [run] }));
+  const result = await lookAtPods(context, subject, {
+    ...step,
+    do: "lookAtPods",
+    reason: "PodsPending",
+  });
+  return { result, told, writes: written.length, run: written.at(-1)?.runs[0] ?? run };
+}
+
+describe("a run that never began names its cause, and fails at its limit", () => {
+  const noNode = { type: "PodScheduled", status: "False", reason: "Unschedulable" };
+  const sidecar = { initContainers: [{ name: "mesh", restartPolicy: "Always" }] };
+  it.each<[string, Scene]>([
+    ["ImagePullBackOff", { pods: [aPod(noImage)] }],
+    ["Unschedulable", { pods: [aPod({ conditions: [noNode] })] }],
+    [
+      "FailedMount",
+      {
+        pods: [aPod({ containerStatuses: [waits("ContainerCreating")] })],
+        events: [warning("pod", "FailedMount")],
+      },
+    ],
+    ["FailedCreate", { pods: [], events: [warning(JOB, "FailedCreate")] }],
+    [
+      "main: ImagePullBackOff",
+      { pods: [aPod({ ...noImage, initContainerStatuses: [runs("mesh")] }, sidecar)] },
+    ],
+    ["kubectl describe pod pod", { pods: [aPod({})], ageMs: 5 * MINUTE }],
+    ["kubectl describe job", { pods: [], ageMs: 5 * MINUTE }],
+  ])("%s", async (cause, scene) => {
+    const message = expect.stringContaining(cause);
+    expect(await look(scene)).toMatchObject({ run: { pending: message }, told: ["PodsPending"] });
+    expect(await look(scene, true)).toMatchObject({
+      run: { stop: { reason: "NeverStarted", message } },
+      told: ["NeverStarted", "SuccessfulDelete"],
+    });
+  });
+});
+
+describe("the limit ends no run", () => {
+  it.each<[string, Scene, isTold: boolean]>([
+    [
+      "whose pod runs and is not ready",
+      { pods: [aPod({ phase: "Running" }), aPod(noImage)] },
+      false,
+    ],
+    [
+      "whose init container works",
+      { pods: [aPod({ initContainerStatuses: [runs("dump")] })], ageMs: 60 * MINUTE },
+      false,
+    ],
+    ["that is between two pods", { pods: [aPod({ phase: "Failed" })], ageMs: 60 * MINUTE }, false],
+    [
+      "of which one container runs",
+      { pods: [aPod({ containerStatuses: [runs("main"), waits("ErrImagePull", "b")] })] },
+      true,
+    ],
+    ["whose second pod does not start", { pods: [aPod({ phase: "Failed" }), aPod(noImage)] }, true],
+    ["whose first pod is gone", { pods: [aPod(noImage)], job: { hasEndedPods: true } }, true],
+  ])("%s", async (_, scene, isTold) => {
+    const { run, result } = await look(scene, true);
+    expect([run.stop, run.pending !== undefined, result.next]).toEqual([
+      undefined,
+      isTold,
+      "pause",
+    ]);
+  });
+});
+
+it("an image that takes some minutes is no trouble", async () => {
+  const pods = [aPod({ containerStatuses: [waits("ContainerCreating")] })];
+  expect(await look({ pods, ageMs: 4 * MINUTE })).toMatchObject({
+    writes: 0,
+    told: [],
+    result: { ms: MINUTE },
+  });
+});
+
+it("a cause is written once, and goes when the pod starts", async () => {
+  const { pending } = (await look({ pods: [aPod(noImage)] })).run as { pending: string };
+  expect(await look({ pods: [aPod(noImage)], pending })).toMatchObject({ writes: 0, told: [] });
+  const { run } = await look({ pods: [aPod({ phase: "Running" })], pending });
+  expect(run).not.toHaveProperty("pending");
+});

@@ -1,0 +1,163 @@
+/** Ready follows from the outcome. */
+import { describe, expect, it } from "vitest";
+import type { LockedCronJobSpec } from "../../src/api/types.ts";
+import { standsStillAt, type StatusFacts } from "../../src/domain/conditions.ts";
+import { JOB_GAUGES } from "../../src/domain/job-gauges.ts";
+import type { Ledger } from "../../src/domain/ledger.ts";
+import { parseSpec, specText } from "../../src/domain/schedule/index.ts";
+import { buildStatus } from "../../src/domain/status.ts";
+import {
+  aDecision,
+  aJobView,
+  aLedger,
+  aLockedCronJob,
+  aRun,
+  aStartedRun,
+  at,
+  HOUR,
+  MINUTE,
+  NOON,
+} from "../builders/objects.ts";
+
+type Given = Partial<Omit<StatusFacts, "ledger">> & {
+  spec?: Partial<LockedCronJobSpec>;
+  ledger?: Partial<Ledger> | null;
+  resumedAt?: number;
+  told?: { reason: string; message: string };
+};
+
+/** The run of noon is not decided, 30 seconds after its time. */
+function facts({ spec, ledger, resumedAt = NOON - HOUR, told, ...rest }: Given = {}): StatusFacts {
+  const since = { status: "False", lastTransitionTime: at(resumedAt) } as const;
+  const conditions = [
+    { type: "Suspended", reason: "NotSuspended", message: "", ...since },
+    ...(told === undefined ? [] : [{ type: "Ready", ...told, ...since }]),
+  ];
+  const owner = { ...aLockedCronJob(spec), status: { conditions } };
+  return {
+    owner,
+    schedule: parseSpec(owner.spec, "team/report"),
+    ledger: ledger === null ? undefined : aLedger({ schedule: specText(owner.spec), ...ledger }),
+    jobs: [],
+    lock: { quorum: true, message: "" },
+    now: NOON + 30_000,
+    ...rest,
+  };
+}
+
+const conditionOf = (given: Given, type = "Ready") =>
+  buildStatus(facts(given)).conditions?.find((one) => one.type === type);
+
+const earlier = aStartedRun({ tick: NOON - HOUR, runId: "r1" });
+const behind = (job: object, more: Given = {}): Given => ({
+  ledger: { runs: [earlier] },
+  jobs: [aJobView({ runId: "r1", ...job })],
+  ...more,
+});
+const claimed = (run = {}): Given => ({ ledger: { lastTick: NOON, runs: [aRun(run)] } });
+const allow = { spec: { concurrencyPolicy: "Allow" } } as const;
+const replace = { spec: { concurrencyPolicy: "Replace" } } as const;
+const waiting = { by: "me/1", since: NOON, until: NOON + HOUR, retryMs: 1_000 };
+const on = { mutex: "team/db", reason: "MutexBusy", message: "held" };
+
+describe("a run is overdue after 30 seconds", () => {
+  it.each<[string, Given]>([
+    ["when nothing has decided it", {}],
+    ["without a ledger", { ledger: null }],
+    ["when it is claimed", claimed()],
+    ["when it has not even asked for its mutexes", claimed({ attempts: [], waiting })],
+    [
+      "when it is manual, in a suspension",
+      { ...claimed({ manual: { id: "a", kind: "trigger" } }), spec: { suspend: true } },
+    ],
+    ["when it was carried over an edit", { ledger: { anchor: NOON + 1, carried: [NOON] } }],
+    ["behind a run whose Job has ended", behind({ outcome: "Complete" })],
+    ["behind a run whose Job is deleted", behind({ deleting: true })],
+    ["behind a run that Replace should stop", behind({}, replace)],
+    ["beside a run with Allow", behind({}, allow)],
+    [
+      "with Allow, though later runs start",
+      {
+        ...allow,
+        ledger: { lastTick: NOON, runs: [aRun()], decisions: [aDecision({ at: NOON + 29_000 })] },
+      },
+    ],
+  ])("%s", (_, given) => {
+    expect(conditionOf({ ...given, now: NOON + 29_999 })?.status).toBe("True");
+    const message = `run ${at(NOON)} is due, and has no Job`;
+    expect(conditionOf(given)).toMatchObject({ status: "False", reason: "RunOverdue", message });
+    expect(conditionOf(given, "Reconciling")?.status).toBe("True");
+    expect(JOB_GAUGES[0]?.of(facts(given))).toBe(NOON / 1000);
+  });
+});
+
+describe("a run is not overdue", () => {
+  it.each<[string, Given]>([
+    ["while the Job before it runs", behind({})],
+    ["while a pod of the run before it lives", behind({ outcome: "Failed" }, { hasPods: true })],
+    [
+      "while the pods of a replaced run end",
+      behind({ deleting: true }, { ...replace, hasPods: true }),
+    ],
+    [
+      "while lock.atLeastSeconds lasts",
+      { ledger: { runs: [{ ...earlier, ended: true, keptUntil: NOON + HOUR }] } },
+    ],
+    [
+      "while it waits for a mutex",
+      { ...claimed({ attempts: [], waiting: { ...waiting, on } }), now: NOON + 2 * HOUR },
+    ],
+    ["when its Job exists", { ...claimed(), jobs: [aJobView()] }],
+    ["in a suspension", { spec: { suspend: true } }],
+    ["in a pause of the cluster", { clusterPause: { until: Infinity } }],
+    ["right after a resume", { resumedAt: NOON + 1_000 }],
+    [
+      "right after the end of the run before it",
+      { ledger: { decisions: [aDecision({ decision: "Finished", at: NOON + 1 })] } },
+    ],
+    ["while Allow catches up", { ...allow, ledger: { decisions: [aDecision({ at: NOON + 1 })] } }],
+    ["when only the edited schedule has its time", { ledger: { schedule: "old" } }],
+  ])("%s", (_, given) => {
+    expect(conditionOf(given)?.status).toBe("True");
+  });
+});
+
+it("the status is looked at again when the next run would be overdue", () => {
+  expect(standsStillAt(facts({ ledger: { lastTick: NOON } }))).toBe(NOON + HOUR + 30_000);
+  expect(standsStillAt(facts({ spec: { suspend: true } }))).toBe(Infinity);
+});
+
+describe("the last error", () => {
+  const setback = { message: "denied", since: NOON };
+  const idle = { ledger: { lastTick: NOON } };
+
+  it("stands behind an overdue run", () => {
+    expect(conditionOf({ setback })?.message).toMatch(/has no Job\. Last error: denied$/);
+  });
+
+  it("shows after 30 seconds of failures, also before a run is due", () => {
+    const message = expect.stringMatching(/Last error: denied$/);
+    expect(conditionOf({ ...idle, setback })).toMatchObject({ reason: "ReconcileFailed", message });
+    expect(conditionOf({ ...idle, setback, now: NOON + 29_999 })?.status).toBe("True");
+    expect(conditionOf({ ...idle, setback: { message: "denied" } })?.status).toBe("True");
+  });
+
+  it("of the first replica is not overwritten by another one, until the trouble is over", () => {
+    const second = { told: { reason: "RunOverdue", message: "its words" }, follows: true };
+    const young = { message: "denied", since: NOON + MINUTE };
+    expect(conditionOf({ ...second, setback })?.message).toBe("its words");
+    expect(conditionOf({ ...second, ...idle, setback: young })?.message).toBe("its words");
+    expect(conditionOf({ ...second, ...idle })?.status).toBe("True");
+    expect(conditionOf({ ...second, setback, follows: false })?.message).toContain("denied");
+  });
+});
+
+it("a run whose pods do not start is not Ready, until one of them is", () => {
+  const ledger = { lastTick: NOON, runs: [aStartedRun({ pending: "no node" })] };
+  expect(conditionOf({ ledger, jobs: [aJobView({ unready: true })] })).toMatchObject({
+    status: "False",
+    reason: "PodsPending",
+    message: expect.stringMatching(/does not start: no node\. .*lockedcron stop report$/),
+  });
+  expect(conditionOf({ ledger, jobs: [aJobView()] })?.status).toBe("True");
+});
