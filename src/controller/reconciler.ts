@@ -181,7 +181,7 @@ function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): W
   o.standBy.keep(key, present?.runs ?? []);
   const snapshot = {
     passOver,
-    pausedUntil: (id: string) => o.setbacks.pausedUntil(key, id),
+    pausedUntil: o.setbacks.pausedUntil(key),
     now: c.clock.now(),
     clockSkewMs: o.clockSkewMs(),
     clusterPause: c.clusterPause(),

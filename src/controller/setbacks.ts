@@ -13,7 +13,7 @@ export interface Setbacks {
   /** There is nothing to do for the key now, so no step keeps failing. */
   rested(key: Key): void;
   /** See Snapshot. */
-  pausedUntil(key: Key, step: string): number;
+  pausedUntil(key: Key): ((step: string) => number) | undefined;
   of(key: Key): Setback | undefined;
   forget(key: Key): void;
 }
@@ -88,9 +88,13 @@ function createPauses(clock: Clock) {
 
   return {
     sweep: (key: Key): void => sweep(key),
-    until(key: Key, step: string): number {
-      const pause = all.get(key)?.get(step);
-      return pause === undefined ? 0 : Math.ceil(clock.now() + pause.until - clock.monotonic());
+    until(key: Key): ((step: string) => number) | undefined {
+      const pauses = all.get(key);
+      if (pauses === undefined) return undefined;
+      return (step) => {
+        const until = pauses.get(step)?.until;
+        return until === undefined ? 0 : Math.ceil(clock.now() + until - clock.monotonic());
+      };
     },
     note(key: Key, step: Decision, result: StepResult): void {
       if (result.next !== "pause") {

@@ -20,7 +20,8 @@ function setUp() {
   const time = manualTime(NOON);
   const setbacks = createSetbacks(time.clock);
   const fail = (step: Decision) => setbacks.note(KEY, step, { next: "pause", error, outcome: "" });
-  const pauseOf = (step: Decision) => setbacks.pausedUntil(KEY, stepId(step)) - time.clock.now();
+  const pauseOf = (step: Decision) =>
+    (setbacks.pausedUntil(KEY)?.(stepId(step)) ?? 0) - time.clock.now();
   return { ...time, setbacks, fail, pauseOf };
 }
 

@@ -203,6 +203,24 @@ describe("a finalizer that cannot be removed", () => {
   ]);
 });
 
+describe("the next try to remove a finalizer", () => {
+  const retried = { ...job({ outcome: "Complete" }), ...paused("dropFinalizer", NOON) };
+  const ledger = present(aLedger({ lastTick: NOON }));
+  check([
+    ["comes after a run that is due", { ...retried, ledger, now: NOON + HOUR }, { do: "launch" }],
+    [
+      "is not made right before one",
+      { ...retried, ledger, now: NOON + HOUR - 9_999 },
+      { do: "nothing", at: NOON + HOUR },
+    ],
+    [
+      "is made at other times",
+      { ...retried, ledger, now: NOON + HOUR - 10_000 },
+      { do: "dropFinalizer" },
+    ],
+  ]);
+});
+
 describe("a Job with a short time to live", () => {
   const short = (fields: Partial<JobView> = {}) => job({ shortLived: true, ...fields });
   checkRuns([

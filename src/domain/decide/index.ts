@@ -38,7 +38,24 @@ export { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 export { isAlive, ledgerOf, overAttempts, stepId } from "./types.ts";
 export type { AttemptFate, Decision, LedgerState, Snapshot } from "./types.ts";
 
+/** As long as a request may take by default, ms. */
+const HANGS_MS = 10_000;
+
+/** A step that has failed may hang again, at a webhook. So it comes after all others, and not right before a run. */
 export function decide(snapshot: Snapshot): Decision {
+  const { pausedUntil, now } = snapshot;
+  if (pausedUntil === undefined) return decideStep(snapshot);
+  const fresh = decideStep({
+    ...snapshot,
+    pausedUntil: (id) => (pausedUntil(id) > 0 ? Infinity : 0),
+  });
+  if (fresh.do !== "nothing") return fresh;
+  const again = decideStep(snapshot);
+  const isNear = (fresh.nextRunAt ?? Infinity) - now < HANGS_MS;
+  return again.do === "dropFinalizer" && isNear ? fresh : again;
+}
+
+function decideStep(snapshot: Snapshot): Decision {
   let at = Infinity;
   const wait = (when: number): void => {
     at = Math.min(at, when);

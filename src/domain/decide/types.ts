@@ -52,8 +52,8 @@ export interface Snapshot {
   jobs: readonly JobView[];
   /** Ids of runs whose next step was tried and has to wait. */
   passOver?: ReadonlySet<string>;
-  /** Until when a step on a Job has a pause, wall clock, ms: see stepId. Default: none has one. */
-  pausedUntil?(step: string): number;
+  /** Until when a step on a Job has a pause, wall clock, ms: see stepId. 0: it had none. Absent: no step had one. */
+  pausedUntil?: ((step: string) => number) | undefined;
   /** How many live replicas come before this one for this key. */
   rank: number;
   /** How long this rank leaves a due run to the ranks before it, ms. */
