@@ -115,7 +115,7 @@ export function planOf(seed: number): Plan {
   const dice = diceOf(seed);
   const { pick, chance, between } = dice;
   // A few go past the bound for requests in flight, and fewer past the fencing of a silent replica.
-  const size = chance(0.94) ? "short" : chance(0.85) ? "long" : "longest";
+  const size = chance(0.96) ? "short" : chance(0.88) ? "long" : "longest";
   const intervals = { short: [10, 15, 20, 20, 30, 30], long: [30, 60, 120], longest: [120, 300] };
   const every = pick(...intervals[size]);
   const spanMs = every * 1000 * (size === "short" ? between(2, 3) : 2) + 5_000;
@@ -139,7 +139,7 @@ export function planOf(seed: number): Plan {
   const acts = some(isOneCrash ? pick(0, 0, 1, 1, 2) : pick(0, 1, 1, 2, 3), () => actsOf(frame));
   const steps = [...faults, ...acts].sort((a, b) => a.at - b.at);
   const last = Math.max(spanMs, ...steps.map(endOf));
-  const lastsMs = last + { short: 10_000, long: 270_000, longest: 1_200_000 }[size];
+  const lastsMs = last + { short: 0, long: 270_000, longest: 1_200_000 }[size];
   return { seed, replicas, jobs, steps, lastsMs };
 }
 

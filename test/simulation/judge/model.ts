@@ -32,6 +32,8 @@ export interface Model extends Subject {
   times: Due[];
   excuses: Span[];
   blind: Span[];
+  /** The other LockedCronJobs with its mutex. */
+  rivals: Subject[];
   /** When runs of other LockedCronJobs have its mutex. */
   mutexTaken: Span[];
   /** How late a run may start, ms. */
@@ -67,6 +69,7 @@ export function modelOf(seen: Seen, subject: Subject): Model {
     times: [],
     excuses: excusesOf(seen.faults),
     blind: blindOf(seen.faults),
+    rivals,
     mutexTaken: rivals.flatMap(({ runs }) => runs.map(activeSpan)),
     mostLateMs: Math.min(
       (rules.deadlineSeconds ?? Infinity) * 1000,

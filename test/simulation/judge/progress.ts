@@ -1,7 +1,7 @@
 /** No job stands still, and none says Ready while it does. */
 import { afterClear, covers, isCrash, STEP_MS, type Span } from "./faults.ts";
 import { activeSpan, decidedAt, startableAt, type Model } from "./model.ts";
-import { clock, type Violation } from "./seen.ts";
+import { clock, type Subject, type Violation } from "./seen.ts";
 
 /** After so long without a Job, or without a pod that runs, the status has to say so. */
 const OVERDUE_MS = 30_000;
@@ -100,6 +100,8 @@ export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violat
     for (const status of statuses) {
       const at = afterClear(mute, Math.max(overdueAt, status.from), STATUS_MS);
       if (at >= Math.min(trouble.to, status.to, m.end)) continue;
+      // A run without a Job can hold the mutex. Then this one waits as its spec says, and the other status has the cause.
+      if ("startable" in trouble && m.rivals.some((rival) => isUnreadyAt(rival, at))) continue;
       const text = `${trouble.what} since ${clock(trouble.from)}, and the status says: ${status.message}`;
       const kind = "startable" in trouble ? "a run is overdue" : "pods are pending";
       if (status.ready) yield { kind: `Ready while ${kind}`, at, text };
@@ -129,6 +131,9 @@ export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violat
       yield { kind: `not Ready for ${reason} while all is well`, at, text: message };
   }
 }
+
+const isUnreadyAt = ({ statuses }: Subject, at: number): boolean =>
+  statuses.findLast((status) => status.at <= at)?.ready === false;
 
 const isLong = ({ from, to }: Span): boolean => to - from > STEP_MS;
 

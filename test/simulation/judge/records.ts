@@ -77,12 +77,13 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
     }
     case "ScheduleChanged":
       return m.versions.some((v) => v.from <= at && noticedAt(m, v.to) > time && !has(v, time));
-    case "MutexBusy":
-      // lock.waitSeconds are a day. A deadline ends the wait sooner.
-      return (
-        meets([...m.mutexTaken, ...m.runs.map(activeSpan)], time, at) &&
-        at > time + deadlineSeconds * 1000
-      );
+    case "MutexBusy": {
+      // A run has the mutex before it has its Job. A fault can make that long.
+      const held = [...m.mutexTaken, ...m.runs.map(activeSpan), ...m.excuses];
+      // lock.waitSeconds are a day. Only a deadline ends the wait sooner.
+      const isOver = at > time + deadlineSeconds * 1000;
+      return m.rules.mutex !== undefined && isOver && meets(held, time, at);
+    }
     case "StopRequested":
       return m.stops.some((stop) => stop.time === time && stop.at <= at);
     case "Deleted":
@@ -122,17 +123,16 @@ function wasBusy(m: Model, { time }: Due, at: number): boolean {
 
 /** "Either it has one Job, or it is recorded as missed." */
 export function* allAccountedFor(m: Model): Iterable<Violation> {
-  const lastDecided = m.times.findLast((due) => decidedAt(due) < Infinity);
+  const lastStarted = m.times.findLast(({ run }) => run !== undefined);
   for (const due of m.times) {
     if (!due.isSure || decidedAt(due) < Infinity) continue;
     const isPassed =
-      m.rules.mutex === undefined && lastDecided !== undefined && lastDecided.time > due.time;
+      m.rules.mutex === undefined && lastStarted !== undefined && lastStarted.time > due.time;
     if (!isPassed) continue;
-    if (afterClear([...m.excuses, ...m.pauses], decidedAt(lastDecided), 2 * STEP_MS) > m.end)
+    if (afterClear([...m.excuses, ...m.pauses], decidedAt(lastStarted), 2 * STEP_MS) > m.end)
       continue;
-    const why = m.rules.onResume === "FromNow" && m.pauses.length > 0 ? " (FromNow)" : "";
     const text = `${clock(due.time)} has neither a Job nor a line in the history`;
-    yield { kind: `unrecorded time${why}`, at: due.time, text };
+    yield { kind: "unrecorded time", at: due.time, text };
   }
 }
 

@@ -5,7 +5,7 @@ import type { ResourceType } from "../../../src/kube/resources.ts";
 import type { CallOptions, KubeClient, WatchRequest } from "../../../src/kube/verbs.ts";
 import type { Change, Stored } from "./api-server.ts";
 import type { Host } from "./host.ts";
-import { matchOf } from "./selectors.ts";
+import { matchOf, matchOfWatch } from "./selectors.ts";
 import type { Stage } from "./stage.ts";
 
 type Verb = "get" | "create" | "update" | "delete";
@@ -116,7 +116,7 @@ export function createClient(stage: Stage, host: Host, onWrite: (plural: string)
   function watch(type: ResourceType, request: WatchRequest<Stored>): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const { objects, changes, listeners } = api.table(type.plural);
-    const matches = matchOf(request);
+    const matches = matchOfWatch(request);
     let isOpen = true;
     let lastAt = 0;
     let cancelEnd: (() => void) | undefined;

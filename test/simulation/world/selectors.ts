@@ -24,6 +24,15 @@ function field(name: string) {
     path.reduce<unknown>((part, step) => (part as Record<string, unknown>)?.[step], object);
 }
 
+/** Each watch opens again once a minute, with the same selectors. */
+const ofWatches = new Map<string, Match>();
+
+export function matchOfWatch(selection: Selection): Match {
+  const key = `${selection.namespace} ${selection.labelSelector} ${selection.fieldSelector}`;
+  if (!ofWatches.has(key)) ofWatches.set(key, matchOf(selection));
+  return ofWatches.get(key)!;
+}
+
 export function matchOf({ namespace, labelSelector = "", fieldSelector = "" }: Selection): Match {
   const terms = [...termsOf(labelSelector, label), ...termsOf(fieldSelector, field)];
   return (object) =>
