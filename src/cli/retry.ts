@@ -1,6 +1,7 @@
 /** `lockedcron retry`: a backfill of the one scheduled time whose run did not succeed. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Reason } from "../api/reasons.ts";
 import { runOfLine } from "../domain/past-run.ts";
 import { commandFor } from "../domain/requests/change.ts";
 import { retryRequested, type Records, type Retried } from "../domain/requests/retry.ts";
@@ -61,8 +62,7 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
       return 0;
     }
     if (run?.outcome === "Failed") {
-      const log = commandFor(object, "logs", `--run ${job}`);
-      io.error(`Job ${job} has failed: ${run.reason}. Log: ${log}\n`);
+      io.error(`${failureOf(records, job, run.reason)}\n`);
       return 1;
     }
     const isActive = openRuns(records).some((one) => one.job === job);
@@ -78,6 +78,13 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
     told = why;
     await sleep(LOOK_MS);
   }
+}
+
+function failureOf({ object, ledger }: Records, job: string, reason: string): string {
+  const end = ledger.decisions.findLast(({ message }) => message.includes(job));
+  // It has no log.
+  if (end?.reason === Reason.NeverStarted) return end.message;
+  return `Job ${job} has failed: ${reason}. Log: ${commandFor(object, "logs", `--run ${job}`)}`;
 }
 
 const hasBegun = ({ ledger, past }: Records, tick: number): boolean =>

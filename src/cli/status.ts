@@ -158,6 +158,7 @@ function rowOf(job: Job, found: Found, now: number): string[] {
         : `log: kubectl logs -n ${namespace} job/${name}`;
     return [name, outcome, age, [trouble, log].filter(Boolean).join("; ")];
   }
+  if (job.metadata.deletionTimestamp !== undefined) return [name, "Stopping", age, trouble];
   return conditionOf(job, "Suspended")?.status === "True"
     ? [name, "Suspended", age, trouble || "spec.suspend of the Job is true"]
     : [name, "Running", age, trouble];

@@ -145,6 +145,11 @@ describe("why a run does not go on is said in the words of Kubernetes:", () => {
       /Running +\S+ +pod \S+ is terminating, and should have ended 12s ago$/m,
     ],
     [
+      "a Job that is being deleted",
+      { jobs: [aJob({ name: JOB, deletionTimestamp: at(NOON) })] },
+      /Stopping +\S+$/m,
+    ],
+    [
       "a Job that is suspended",
       { jobs: [aJob({ name: JOB }, { conditions: [{ type: "Suspended", status: "True" }] })] },
       /Suspended +\S+ +spec\.suspend of the Job is true$/m,
