@@ -205,3 +205,18 @@ it("the facts have the time zone of the job, and how late the run was beside its
   expect(Due).toContain("moved by jitterSeconds");
   expect(Started).not.toContain("5 min late");
 });
+
+it("a run that never started has the cause of its pod", () => {
+  const message =
+    "Job report-1 did not start within pendingTimeoutSeconds (5): ErrImagePull: no such image";
+  const run = {
+    tick: NOON,
+    state: "Failed",
+    reason: "NeverStarted",
+    replica: "",
+    message,
+  } as const;
+  expect(sentenceOf({ object: aLockedCronJob(), run, now: NOON })).toMatch(
+    /failed, because its pod did not start: ErrImagePull: no such image\.$/,
+  );
+});

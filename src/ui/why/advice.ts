@@ -35,13 +35,14 @@ export function adviceFor({ object, run, now }: Asked): Advice | undefined {
       return todo === undefined ? undefined : { text: todo };
     case "Failed":
       return reason === Reason.NeverStarted
-        ? { text: "Correct the cause. Then retry the run." }
+        ? { text: "Correct the cause. Then run it again." }
         : undefined;
     case "Running": {
       const ready = conditionOf(object, "Ready");
       const isPending =
         ready?.reason === Reason.PodsPending && ready.message.includes(run.job ?? "");
-      const text = "If the Job template is wrong, correct it. Then stop this run, and retry it.";
+      const text =
+        "If the Job template is wrong, correct it. Then stop this run, and run it again.";
       return isPending && run.message === undefined ? { text } : undefined;
     }
     case "Succeeded":

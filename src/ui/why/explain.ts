@@ -100,8 +100,9 @@ const MAX_TROUBLE = 120;
 /** What stands behind "failed". */
 function failureOf({ object, run }: Asked): string {
   const { reason, exitCode, exitReason } = run;
-  // The message has the cause, such as a wrong image.
-  if (reason === Reason.NeverStarted && run.message !== undefined) return `: ${short(run.message)}`;
+  // Such as a wrong image.
+  const cause = reason === Reason.NeverStarted ? /: (.*)/s.exec(run.message ?? "")?.[1] : undefined;
+  if (cause !== undefined) return `, because its pod did not start: ${short(cause)}`;
   const why = JOB_REASONS[reason] ?? meaningOf(reason, object);
   if (why !== undefined) return `: ${why}.`;
   const exit = exitText(exitCode, exitReason);
