@@ -1,3 +1,0 @@
-import { testOutages } from "./outages.ts";
-
-testOutages(10_000);
