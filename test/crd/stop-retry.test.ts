@@ -103,6 +103,8 @@ describe.concurrent("lockedcron", () => {
       name: "held-1",
       labels: { [NAME_LABEL]: name },
       annotations: { [PLACEHOLDER_ANNOTATION]: "Replaced" },
+      // The operator deletes it.
+      finalizers: ["example.com/keep"],
     };
     const job = { metadata, spec: { ...object.spec.jobTemplate.spec, suspend: true } };
     const type = resources.jobs as unknown as typeof lockedCronJobs;
