@@ -17,6 +17,7 @@ import type { CreatedJob, LedgerVersion } from "./ticks.ts";
 export interface Seen {
   readonly name: string;
   readonly jobs: readonly CreatedJob[];
+  readonly placeholders?: readonly CreatedJob[];
   /** Every version of the ledger, oldest first. */
   readonly history: readonly LedgerVersion[];
   readonly gaps: readonly Gap[];
@@ -39,6 +40,7 @@ export function violationsOf(seen: Seen): string[] {
     ...everyJobWasAuthorised(seen),
     ...everyClaimHasItsJob(seen),
     ...finalizersHeld(seen),
+    ...givenUpRunsNeverStart(seen),
     ...everyTickIsAccountedFor(seen),
     ...noneIsLostInAGap(seen),
   ];
@@ -139,7 +141,11 @@ function everyClaimHasItsJob({ jobs, history, goesOn = false }: Seen): string[] 
         : [`${job.name} bears token ${job.token}, its claim ${run.token}`];
     }
     if (owner !== last?.owner || (goesOn && isOpen(runId))) return [];
-    return calledMissed(history, run)
+    // From then on it is a carried time, and counted as one.
+    const isPutBack = history.some(
+      ({ ledger }) => ledger.token >= run.token && carriedOf(ledger).includes(run.tick),
+    );
+    return isPutBack || calledMissed(history, run)
       ? []
       : [`tick ${iso(run.tick)} was claimed, has no Job and is not called missed`];
   });
@@ -165,8 +171,8 @@ function calledMissed(history: readonly LedgerVersion[], run: Run): boolean {
  * The finalizer may go only after the ledger said that every attempt is settled: until then a POST may be under way that
  * has to meet the Job.
  */
-function finalizersHeld({ jobs, history, gaps }: Seen): string[] {
-  return jobs.flatMap((job) => {
+function finalizersHeld({ jobs, placeholders = [], history, gaps }: Seen): string[] {
+  return [...jobs, ...placeholders].flatMap((job) => {
     if (job.releasedAt === undefined) return [];
     const then = history.findLast(({ version }) => version < (job.releasedAt ?? 0));
     const run = then?.ledger.runs.find((r) => r.runId === job.runId);
@@ -178,7 +184,25 @@ function finalizersHeld({ jobs, history, gaps }: Seen): string[] {
   });
 }
 
-/** G2: between two versions of a ledger, each tick by the calendar was claimed or counted as missed. */
+/** A placeholder can have no pod, and the run that was given up by it gets no Job. */
+function givenUpRunsNeverStart({ jobs, placeholders = [], history }: Seen): string[] {
+  return placeholders.flatMap(({ name, uid, runId, object: { spec } }) => {
+    if (spec?.["suspend"] !== true || spec["parallelism"] !== 0) {
+      return [`the placeholder ${name} may start a pod`];
+    }
+    // One that comes late, after the run's Job has come and gone, gives nothing up.
+    const isUsed = history.some(({ ledger }) => ledger.runs.some((run) => run.jobUID === uid));
+    return isUsed && jobs.some((job) => job.runId === runId)
+      ? [`${name} was given up, and has a Job`]
+      : [];
+  });
+}
+
+/** Due times from before an edit or a suspension that are not decided yet. */
+const carriedOf = ({ carried = [], lastTick }: Ledger): number[] =>
+  carried.filter((tick) => tick > lastTick);
+
+/** G2: between two versions of a ledger, each tick by the calendar was claimed, counted as missed, or carried. */
 function everyTickIsAccountedFor({ history, gaps }: Seen): string[] {
   return history.slice(1).flatMap((next, i) => {
     const before = history[i];
@@ -199,7 +223,7 @@ function noneIsLostInAGap({ jobs, history, gaps, goesOn = false }: Seen): string
     ledger.schedule === first.ledger.schedule;
   if (!history.every(countsAsBefore)) return [];
   const from = ticksFrom(first.ledger);
-  const due = ticksBetween(first.ledger, last.ledger.lastTick);
+  const due = ticksBetween(first.ledger, ticksFrom(last.ledger)) - carriedOf(last.ledger).length;
   const ticks = jobs.filter((job) => job.manual === undefined).map(({ tick }) => tick);
   const launched = new Set(ticks.filter((tick) => tick > from)).size;
   const missed = last.ledger.missed - first.ledger.missed;
@@ -216,29 +240,33 @@ function stepBroken(before: LedgerVersion, next: LedgerVersion): string[] {
     broken.push(`the token went back from ${a.token} to ${b.token}`);
   }
   if (a.owner !== b.owner) return broken;
-  if (b.lastTick < a.lastTick) {
+  const jobless = a.runs.filter(
+    (run) => run.jobUID === undefined && run.manual === undefined && run.formerOwner === undefined,
+  );
+  const givenUp = jobless.filter(
+    (run) => !b.runs.some((r) => r.runId === run.runId && r.ended !== true),
+  );
+  const putBack = givenUp.filter((run) => carriedOf(b).includes(run.tick)).length;
+  if (b.lastTick < a.lastTick && putBack === 0) {
     broken.push(`the last tick went back from ${iso(a.lastTick)} to ${iso(b.lastTick)}`);
   }
   // A ledger that was made anew knows no more than the Jobs and the status do.
   if (before.uid !== next.uid) return broken;
   // Other clusters have decided up to a later time.
   if (JSON.stringify(a.turn) !== JSON.stringify(b.turn)) return broken;
-  const due = ticksBetween(a, b.lastTick);
+  const due = ticksBetween(a, ticksFrom(b));
   const claimed = newRuns(a, b).filter((run) => run.manual === undefined).length;
-  const abandoned = a.runs.filter(
-    (run) =>
-      run.jobUID === undefined &&
-      run.manual === undefined &&
-      run.formerOwner === undefined &&
-      !b.runs.some((r) => r.runId === run.runId) &&
-      b.decisions.some(
-        (d) => d.decision === "Missed" && d.tick === run.tick && d.reason !== Reason.Deleted,
-      ),
+  const abandoned = givenUp.filter((run) =>
+    b.decisions.some(
+      (d) => d.decision === "Missed" && d.tick === run.tick && d.reason !== Reason.Deleted,
+    ),
   ).length;
   const missed = b.missed - a.missed - abandoned;
-  if (claimed + missed !== due) {
+  const carried = carriedOf(b).length - carriedOf(a).length - putBack;
+  if (claimed + missed + carried !== due) {
+    const span = `(${iso(ticksFrom(a))}, ${iso(ticksFrom(b))}]`;
     broken.push(
-      `${due} ticks in (${iso(ticksFrom(a))}, ${iso(b.lastTick)}], but ${claimed} claimed and ${missed} missed`,
+      `${due} ticks in ${span}, but ${claimed} claimed, ${missed} missed and ${carried} carried`,
     );
   }
   return broken;

@@ -7,6 +7,7 @@ import {
   ATTEMPT_ANNOTATION,
   LAUNCH_FINALIZER,
   MANUAL_ANNOTATION,
+  PLACEHOLDER_ANNOTATION,
   RUN_ID_ANNOTATION,
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
@@ -33,6 +34,8 @@ export interface CreatedJob {
   readonly attempt: number;
   /** What somebody asked for it by. */
   readonly manual: string | undefined;
+  /** Why its run was given up, if it only holds the name. */
+  readonly placeholder?: string | undefined;
   /** resourceVersion of its creation: the order of all writes of the cluster. */
   readonly createdAt: number;
   /** resourceVersion at which the launch finalizer was first seen to be gone. */
@@ -59,8 +62,9 @@ export interface RecordedEvent extends KubeObject {
 export interface Witness extends AsyncDisposable {
   /** LockedCronJobs that are there. */
   names(): Iterable<string>;
-  /** Every Job of this LockedCronJob's name that was ever created, in that order. */
+  /** Every Job of this LockedCronJob's name that was ever created, in that order. Placeholders are not among them. */
   jobs(name: string): readonly CreatedJob[];
+  placeholders(name: string): readonly CreatedJob[];
   /** The newest ledger; undefined when there is none now. */
   ledger(name: string): Ledger | undefined;
   history(name: string): readonly LedgerVersion[];
@@ -132,6 +136,7 @@ export async function openWitness(client: KubeClient, namespace: string): Promis
       token: Number(annotations[TOKEN_ANNOTATION]),
       attempt: Number(annotations[ATTEMPT_ANNOTATION]),
       manual: annotations[MANUAL_ANNOTATION],
+      placeholder: annotations[PLACEHOLDER_ANNOTATION],
       createdAt: version,
       object: job,
     };
@@ -193,8 +198,11 @@ export async function openWitness(client: KubeClient, namespace: string): Promis
   const revision = async (): Promise<number> =>
     Number((await client.list(resources.jobs, { namespace })).resourceVersion);
 
-  const jobsOf = (name: string): CreatedJob[] =>
+  const allOf = (name: string): CreatedJob[] =>
     (createdFor.get(name) ?? []).toSorted((a, b) => a.createdAt - b.createdAt);
+  const jobsOf = (name: string) => allOf(name).filter((job) => job.placeholder === undefined);
+  const placeholdersOf = (name: string) =>
+    allOf(name).filter((job) => job.placeholder !== undefined);
 
   const ledgerOf = (name: string): Ledger | undefined =>
     ledgers.has(name) ? histories.get(name)?.at(-1)?.ledger : undefined;
@@ -231,6 +239,8 @@ export async function openWitness(client: KubeClient, namespace: string): Promis
         return `${object.metadata.name} has its finalizer`;
       }
     }
+    const left = placeholdersOf(name).find(({ deletedAt }) => deletedAt === undefined);
+    if (left !== undefined) return `the placeholder ${left.name} is there`;
     const status = owners.get(name)?.status;
     if (ledger !== undefined && owners.has(name) && status?.token !== ledger.token) {
       return `the status says token ${status?.token}, the ledger ${ledger.token}`;
@@ -241,6 +251,7 @@ export async function openWitness(client: KubeClient, namespace: string): Promis
   const witness: Witness = {
     names: () => owners.keys(),
     jobs: jobsOf,
+    placeholders: placeholdersOf,
     ledger: ledgerOf,
     history: (name) => histories.get(name) ?? [],
     decisions: (name) => (histories.get(name) ?? []).flatMap(({ ledger }) => ledger.decisions),
@@ -299,6 +310,7 @@ export async function openWitness(client: KubeClient, namespace: string): Promis
         violationsOf({
           name: of,
           jobs: jobsOf(of),
+          placeholders: placeholdersOf(of),
           history: histories.get(of) ?? [],
           gaps,
           forbid,
@@ -311,6 +323,7 @@ export async function openWitness(client: KubeClient, namespace: string): Promis
         violationsOf({
           name,
           jobs: jobsOf(name).flatMap((job) => seenBy(job, upTo)),
+          placeholders: placeholdersOf(name).flatMap((job) => seenBy(job, upTo)),
           history: history.filter(({ version }) => version <= upTo),
           gaps: gapsOf(),
           forbid,
@@ -333,7 +346,7 @@ export async function openWitness(client: KubeClient, namespace: string): Promis
   function summary(): string {
     const names = new Set([...histories.keys(), ...owners.keys()]);
     const lines = [...names].slice(0, 5).map((name) => {
-      const list = jobsOf(name).map(
+      const list = allOf(name).map(
         (job) => `${job.name}#${job.attempt}${job.deletedAt === undefined ? "" : " (deleted)"}`,
       );
       return `${name}: Jobs ${list.join(", ")}; ledger ${JSON.stringify(ledgerOf(name))}`;
