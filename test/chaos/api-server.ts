@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { namespaces } from "../../src/kube/index.ts";
 import { startCluster, type ControlPlaneCluster } from "../cluster/cluster.ts";
+import { LEAP_SIGNAL } from "../harness/faults.ts";
 import { until } from "../until.ts";
 import { installCrd } from "../crd/fixture.ts";
 import { NEVER, nameFor, openWorld, type Lab, type World } from "./world.ts";
@@ -132,8 +133,7 @@ describe("the API server is", () => {
     const name = nameFor(lab.namespace, "job", ["victim", "other"]);
     const [victim, other] = await Promise.all([
       lab.replica("victim", {
-        // No Job is deleted here: a POST that is late meets it, however soon it counts as lost.
-        faults: { calls: [{ call: "create jobs", do: "hold" }], requestBoundMs: 1_000 },
+        faults: { calls: [{ call: "create jobs", do: "hold" }] },
         flags: ["--kube-timeout-ms=5000"],
       }),
       lab.replica("other"),
@@ -146,6 +146,8 @@ describe("the API server is", () => {
     cluster.apiServer.resume();
     await cluster.apiServer.ready();
     await lab.more(name, 1);
+    // No Job is deleted here: a POST that is late meets it, however soon it counts as lost.
+    victim.signal(LEAP_SIGNAL);
     expect(await lab.violationsAtEnd()).toEqual([]);
     expect(audited(lab)).toEqual(createdIn(lab));
     expect([await victim.stop(), await other.stop()]).toEqual([0, 0]);

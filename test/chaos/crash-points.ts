@@ -1,6 +1,6 @@
 /** A replica is killed after each step of the protocol, or an answer is lost: the tick runs once, whichever replica goes on. */
 import { describe, expect, it } from "vitest";
-import type { CallFault, StepFault } from "../harness/faults.ts";
+import { LEAP_SIGNAL, type CallFault, type StepFault } from "../harness/faults.ts";
 import { useStages } from "./stages.ts";
 
 const STEPS = [
@@ -71,6 +71,8 @@ it.concurrent("a replica that lives on finds out what became of each call that w
       await lab.more(name, 1);
     }),
   );
+  // Only time settles a POST that was lost.
+  replica.signal(LEAP_SIGNAL);
   expect(await lab.violationsAtEnd()).toEqual([]);
   expect(await replica.stop()).toBe(0);
 });

@@ -11,7 +11,10 @@ import { until } from "../until.ts";
 import type { CreatedJob } from "./ticks.ts";
 import { hasLaunchFinalizer, nameFor, useWorld, type Lab, type ReplicaChoices } from "./world.ts";
 
-/** Replicas are killed between two requests: nothing of theirs is on its way. */
+/**
+ * Of the bystander. The tests wait until the attempts of the dead are settled, and its clock cannot leap: the victims of other
+ * tests would look silent. Replicas are killed between two requests, so nothing of theirs is on its way.
+ */
 const requestBoundMs = 500;
 
 export interface Stage extends AsyncDisposable {
@@ -59,8 +62,7 @@ function stageOf(lab: Lab, victim: string, victims: readonly string[]): Stage {
   return {
     lab,
     victim,
-    start: (faults, choices) =>
-      lab.replica(victim, { ...choices, faults: { ...faults, requestBoundMs } }),
+    start: (faults = {}, choices) => lab.replica(victim, { ...choices, faults }),
     name: (prefix = "job") =>
       // The victims of the other stages are known as replicas here too, and must not be waited for.
       nameFor(

@@ -59,6 +59,16 @@ export function followClock(file: string): void {
   Date.now = () => right() + aheadMs;
 }
 
+/** At this signal, the monotonic clock of a replica with faults leaps over the request bound. */
+export const LEAP_SIGNAL = "SIGWINCH";
+
+export function leapAtSignal(ms: number): void {
+  const right = performance.now.bind(performance);
+  let aheadMs = 0;
+  process.on(LEAP_SIGNAL, () => void (aheadMs += ms));
+  performance.now = () => right() + aheadMs;
+}
+
 function say(fields: Record<string, unknown>): void {
   process.stdout.write(`${JSON.stringify({ event: "Fault", ...fields })}\n`);
 }

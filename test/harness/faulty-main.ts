@@ -1,7 +1,9 @@
 /** The operator's process with faults from the environment; everything else is as in src/main.ts. */
+import { REQUEST_BOUND_MS } from "../../src/controller/runs/attempts.ts";
 import { runProcess } from "../../src/process.ts";
-import { FAULTS_VARIABLE, faultSeams, followClock, type Faults } from "./faults.ts";
+import { FAULTS_VARIABLE, faultSeams, followClock, leapAtSignal, type Faults } from "./faults.ts";
 
 const faults = JSON.parse(process.env[FAULTS_VARIABLE] ?? "{}") as Faults;
 if (faults.clock !== undefined) followClock(faults.clock);
+leapAtSignal(REQUEST_BOUND_MS + 1);
 process.exitCode = await runProcess(process.argv.slice(2), process.env, faultSeams(faults));
