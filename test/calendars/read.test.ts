@@ -2,14 +2,9 @@ import { describe, expect, it, test } from "vitest";
 import { readApart } from "../../src/calendars/apart.ts";
 import { readCalendar } from "../../src/calendars/read.ts";
 import { formatInstant } from "../../src/domain/schedule/index.ts";
+import { ENDLESS_ICS, ics } from "./files.ts";
 
 const NOW = Date.UTC(2026, 11, 1);
-
-/** An iCalendar file with these events, and with what `zones` says. */
-function ics(events: readonly (readonly string[])[], zones: readonly string[] = []): string {
-  const inside = events.flatMap((lines, i) => ["BEGIN:VEVENT", `UID:${i}`, ...lines, "END:VEVENT"]);
-  return ["BEGIN:VCALENDAR", "VERSION:2.0", ...zones, ...inside, "END:VCALENDAR", ""].join("\r\n");
-}
 
 /** What the calendar excludes: days and times of any clock without a zone, and instants. */
 function excludedBy(text: string): string[] {
@@ -223,10 +218,7 @@ describe("apart", () => {
   });
 
   it("gives up on a file that would take minutes", async () => {
-    const upTo = (n: number): string => Array.from({ length: n }, (_, i) => i + 1).join();
-    const rule = `FREQ=YEARLY;BYMONTH=${upTo(12)};BYMONTHDAY=${upTo(31)};BYHOUR=${upTo(23)};BYMINUTE=${upTo(59)}`;
-    const dense = ics([["DTSTART:20270101T000000Z", "DURATION:PT1S", `RRULE:${rule}`]]);
-    const read = await readApart({ "a.ics": dense }, NOW, 1);
+    const read = await readApart({ "a.ics": ENDLESS_ICS }, NOW, 1);
     const message = "it takes longer than 1 seconds to read";
     expect(read).toEqual({ ok: false, message, unfinished: true });
   });
