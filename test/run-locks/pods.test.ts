@@ -6,6 +6,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { until } from "../until.ts";
 import { disruptions } from "./disruptions.ts";
+import { neverStarts } from "./never-starts.ts";
 import { nodesLost } from "./nodes-lost.ts";
 import {
   held as heldIn,
@@ -191,5 +192,6 @@ describe.concurrent("the lock of a run", () => {
   });
 });
 
+neverStarts(() => scene);
 disruptions(() => scene);
 nodesLost(() => scene);
