@@ -183,7 +183,8 @@ function podsPending({ owner, jobs }: StatusFacts, runs: readonly Run[]): Verdic
       pending !== undefined && jobs.some(({ uid, unready }) => uid === jobUID && unready),
   );
   if (run === undefined) return undefined;
-  const wayOut = `To end the run: lockedcron stop ${owner.metadata.name}`;
+  const { name, namespace } = owner.metadata;
+  const wayOut = `To end the run: lockedcron stop ${name} -n ${namespace}`;
   return no(Reason.PodsPending, `Job ${run.jobName} does not start: ${run.pending}. ${wayOut}`);
 }
 

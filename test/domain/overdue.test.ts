@@ -157,7 +157,7 @@ it("a run whose pods do not start is not Ready, until one of them is", () => {
   expect(conditionOf({ ledger, jobs: [aJobView({ unready: true })] })).toMatchObject({
     status: "False",
     reason: "PodsPending",
-    message: expect.stringMatching(/does not start: no node\. .*lockedcron stop report$/),
+    message: expect.stringMatching(/does not start: no node\. .*lockedcron stop report -n team$/),
   });
   expect(conditionOf({ ledger, jobs: [aJobView()] })?.status).toBe("True");
 });

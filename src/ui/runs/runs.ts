@@ -2,9 +2,10 @@
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { backlogOf } from "../../domain/backlog.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { addRuns, type History } from "../../domain/history.ts";
-import { activeRuns, ticksFrom, type Ledger, type Run as LedgerRun } from "../../domain/ledger.ts";
+import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger.ts";
 import { manualKindOf, triggeredJob, waitingTrigger } from "../../domain/manual.ts";
 import { runOfLine, type PastRun } from "../../domain/past-run.ts";
 import { isPaused, stoppedUntil } from "../../domain/pause.ts";
@@ -146,13 +147,13 @@ function repeatedRun(
 
 /** The run that is due and has not begun, and the next one. */
 function comingRuns(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {
-  const schedule = scheduleOf(object);
+  const parsed = scheduleOf(object);
   const told = Date.parse(object.status?.nextScheduleTime ?? "");
-  if (ledger === undefined || schedule === undefined) {
+  if (ledger === undefined || parsed === undefined) {
     if (Number.isNaN(told)) return [];
     return [told > now ? planned(told) : dueRun(object, told)];
   }
-  const from = ticksFrom(ledger);
+  const { from, schedule } = backlogOf(ledger, parsed);
   const stopped = stoppedUntil(object, ledger, now);
   if (stopped === Infinity) {
     // The first one that does not start.

@@ -53,7 +53,10 @@ it("a manual run that gives up says so, and is in the history", async () => {
   const gaveUp = { do: "abandon", run, missed: false, reason: Reason.MutexBusy, message } as const;
   await abandon(context, aSubject(aLedger({ runs: [run] })), gaveUp);
   expect(told).toEqual([`Warning MissSchedule: Job ${run.jobName} did not start: ${message}`]);
-  expect(written[0]).toMatchObject({ missed: 0, past: { lines: [expect.any(String)] } });
+  expect(written[0]).toMatchObject({
+    missed: 0,
+    past: { lines: [expect.stringContaining(run.jobName)] },
+  });
 });
 
 it("the history gets a failed run together with its container", async () => {
