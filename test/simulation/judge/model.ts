@@ -106,7 +106,11 @@ function timesOf(m: Model): Due[] {
         ...endsOfPauses.filter(({ to }) => time <= noticedAt(m, to)).map(({ from }) => from),
         ...m.stops.filter((stop) => stop.time === time).map(({ at }) => at),
       );
-      const isSure = time > created && time <= m.end && possible.every((v) => has(v, time));
+      // The first spec was edited before the operator had to notice it, and nothing tells of it any more.
+      const isUnseen =
+        m.versions[0]!.to < noticedAt(m, created) && wantedUntil < noticedAt(m, created);
+      const isSure =
+        time > created && time <= m.end && !isUnseen && possible.every((v) => has(v, time));
       const run = m.runs.find((one) => one.request === undefined && one.time === time);
       return { time, isSure, wantedUntil, ...(run && { run }) };
     });

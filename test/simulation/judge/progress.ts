@@ -132,8 +132,12 @@ export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violat
   }
 }
 
+/** Now, or when a run that it has just chosen is overdue. */
 const isUnreadyAt = ({ statuses }: Subject, at: number): boolean =>
-  statuses.findLast((status) => status.at <= at)?.ready === false;
+  statuses.some(
+    (status, i) =>
+      !status.ready && status.at <= at + OVERDUE_MS && (statuses[i + 1]?.at ?? Infinity) > at,
+  );
 
 const isLong = ({ from, to }: Span): boolean => to - from > STEP_MS;
 
