@@ -110,11 +110,8 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
   function update(plural: string, object: Stored): Stored {
     const before = get(plural, object.metadata);
     const old = before.metadata;
-    const {
-      uid = old.uid,
-      resourceVersion,
-      finalizers = [],
-    }: Partial<ObjectMeta> = object.metadata;
+    const { resourceVersion, finalizers = [] } = object.metadata;
+    const uid = (object.metadata as Partial<ObjectMeta>).uid ?? old.uid;
     if (uid !== old.uid || resourceVersion !== old.resourceVersion) throw conflict(plural, old);
     const isDeleting = old.deletionTimestamp !== undefined;
     if (isDeleting && finalizers.some((name) => old.finalizers?.includes(name) !== true)) {

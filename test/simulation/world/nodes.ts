@@ -35,7 +35,7 @@ export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Wor
   function createPod(created: Job): void {
     const job = current("jobs", created);
     if (job === undefined || job.metadata.deletionTimestamp !== undefined) return;
-    const { suspend, parallelism, template } = job.spec as JobSpec;
+    const { suspend, parallelism, template } = job.spec as unknown as JobSpec;
     if (suspend === true || parallelism === 0) return;
     const { name, namespace, uid } = job.metadata;
     const labels = {
@@ -97,7 +97,7 @@ export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Wor
       conditions: [{ ...condition, status: "True", lastTransitionTime: at }],
       ...(fails ? { failed: 1 } : { succeeded: 1, completionTime: at }),
     });
-    const { ttlSecondsAfterFinished: ttl } = job.spec as JobSpec;
+    const { ttlSecondsAfterFinished: ttl } = job.spec as unknown as JobSpec;
     if (ttl === undefined) return;
     time.after(ttl * 1000 + SYNC_MS, () => {
       const now = current("jobs", job);

@@ -41,20 +41,5 @@ AbortSignal.any = (signals) => {
   return combined.signal;
 };
 
-/** All histories have the same few hundred whole seconds, and each status has dozens of them. */
-const texts = new Map<number, string>();
-const { toISOString } = Date.prototype;
-Object.defineProperty(Date.prototype, "toISOString", {
-  value(this: Date): string {
-    const ms = this.getTime();
-    const rest = ms % 1000;
-    if (!(rest >= 0)) return toISOString.call(this);
-    const second = (ms - rest) / 1000;
-    let text = texts.get(second);
-    if (text === undefined) texts.set(second, (text = toISOString.call(this).slice(0, -4)));
-    return `${text}${String(rest).padStart(3, "0")}Z`;
-  },
-});
-
 // Most errors are answers of the API server, and nothing reads their stacks.
 Error.stackTraceLimit = 0;
