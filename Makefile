@@ -115,6 +115,10 @@ soak-tests: setup ## what is random or needs luck, in many rounds, and the proto
 fuzz: deps ## texts that people can write, put to everything that reads them (an hour)
 	@vitest run --project fuzz
 
+.PHONY: mutate
+mutate: deps ## random faults in the ledger and decision code, and which of them no test catches (10 min): [SEED=n] [COUNT=100]
+	@node tools/mutate/main.ts $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT))
+
 ##@ Upkeep
 .PHONY: setup
 setup: deps ## install what is missing: packages, Redis, cluster binaries (once, up to 10 min)

@@ -1,0 +1,167 @@
+/**
+ * `make mutate`: puts random faults into the ledger and decision code, one at a time, and shows those that no test catches.
+ * It works in a copy of the tree. With the same sources, a seed draws the same mutants in the same order, whatever the count.
+ *
+ *   --seed N       default: a random one
+ *   --count N      how many mutants are drawn; default 100
+ *   --only 3,17    only these of them, by their number in the output
+ *   --stages a,b   which tests run: see STAGES; default domain,controller
+ *
+ * A survivor is a gap in the tests, or changes no behavior. The tool cannot tell which, so survivors do not make it fail.
+ */
+import { createHash, randomInt } from "node:crypto";
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { parseArgs } from "node:util";
+import { ROOT, runCommand, wasInterrupted, type Ended } from "../ci/command.ts";
+import { mutantsOf, mutated, type Mutant } from "./mutants.ts";
+
+const SOURCES = [
+  "src/domain/decide/*.ts",
+  "src/domain/ledger{,-end,-locks,-rebuild,-json}.ts",
+  "src/domain/{claim,backlog,ahead,overdue,pending}.ts",
+];
+
+/** Arguments of vitest, the cheapest stage first. A stage only gets the survivors of those before it. */
+const STAGES: Readonly<Record<string, readonly string[]>> = {
+  domain: ["test/domain/", "--exclude=**/schedule/**"],
+  controller: ["test/controller/", "--exclude=**/{model/**,outages/**,fleet.unit.test.ts}"],
+  slow: ["test/controller/fleet/fleet.unit", "test/controller/outages/"],
+  simulation: ["test/simulation/"],
+  model: ["test/controller/model/"],
+};
+
+/** A mutant hangs when a stage takes ten times as long as without it, and two minutes more. */
+const hangMs = (seconds: number): number => Math.ceil(seconds * 10_000) + 120_000;
+
+const read = (file: string): string => fs.readFileSync(file, "utf8");
+
+function wholeNumber(name: string, text: string): number {
+  if (!/^\d+$/.test(text)) throw new Error(`--${name} is "${text}": write a whole number`);
+  return Number(text);
+}
+
+function readOptions(): { seed: number; count: number; only?: number[]; stages: string[] } {
+  const text = { type: "string" } as const;
+  const { values } = parseArgs({ options: { seed: text, count: text, only: text, stages: text } });
+  const stages = (values.stages ?? "domain,controller").split(",");
+  const unknown = stages.find((stage) => !Object.hasOwn(STAGES, stage));
+  if (unknown !== undefined) {
+    throw new Error(`--stages has "${unknown}": write some of ${Object.keys(STAGES).join(",")}`);
+  }
+  const only = values.only?.split(",").map((one) => wholeNumber("only", one));
+  return {
+    seed: values.seed === undefined ? randomInt(1_000_000) : wholeNumber("seed", values.seed),
+    count: wholeNumber("count", values.count ?? "100"),
+    stages,
+    ...(only && { only }),
+  };
+}
+
+function copyTree(copy: string): void {
+  for (const name of [
+    "src",
+    "test",
+    "tools",
+    "package.json",
+    "tsconfig.json",
+    "vitest.config.ts",
+  ]) {
+    fs.cpSync(path.join(ROOT, name), path.join(copy, name), { recursive: true });
+  }
+  fs.symlinkSync(path.join(ROOT, "node_modules"), path.join(copy, "node_modules"));
+}
+
+function shuffledMutants(copy: string, seed: number): Mutant[] {
+  return fs
+    .globSync(SOURCES, { cwd: copy })
+    .flatMap((file) => mutantsOf(file, read(path.join(copy, file))))
+    .map((mutant) => {
+      const lot = createHash("sha256").update(JSON.stringify([seed, mutant]));
+      return { mutant, lot: lot.digest().readUIntBE(0, 6) };
+    })
+    .toSorted((a, b) => a.lot - b.lot)
+    .map(({ mutant }) => mutant);
+}
+
+function runStage(copy: string, stage: string, limit?: AbortSignal): Promise<Ended> {
+  const flags = ["--project=unit", "--bail=1", "--maxWorkers=1", "--no-cache", "--reporter=dot"];
+  return runCommand(["vitest", "run", `--root=${copy}`, ...flags, ...(STAGES[stage] ?? [])], {
+    quiet: true,
+    env: { NO_COLOR: "1", NODE_COMPILE_CACHE: path.join(copy, "compiled") },
+    ...(limit && { limit }),
+  });
+}
+
+/** The time limit of each stage. Throws when a stage fails without a mutant, because it would then catch all of them. */
+async function limitsOf(copy: string, stages: readonly string[]): Promise<Map<string, number>> {
+  const limits = new Map<string, number>();
+  for (const stage of stages) {
+    const { code, seconds, output } = await runStage(copy, stage);
+    if (code !== 0) throw new Error(`${output}\nthe stage ${stage} fails without a mutant`);
+    limits.set(stage, hangMs(seconds));
+  }
+  return limits;
+}
+
+/** What catches the mutant; undefined when it survives. */
+async function catcherOf(
+  copy: string,
+  mutant: Mutant,
+  limits: ReadonlyMap<string, number>,
+): Promise<string | undefined> {
+  const file = path.join(copy, mutant.file);
+  const source = read(file);
+  const changed = mutated(source, mutant);
+  // Throws on a syntax error, which every test would "catch".
+  mutantsOf(mutant.file, changed);
+  fs.writeFileSync(file, changed);
+  try {
+    for (const [stage, ms] of limits) {
+      const { code, timedOut, output } = await runStage(copy, stage, AbortSignal.timeout(ms));
+      if (timedOut) return `a hang of the stage ${stage}`;
+      if (code !== 0) return /FAIL .*?(test\/\S+)/.exec(output)?.[1] ?? `a crash of ${stage}`;
+    }
+    return undefined;
+  } finally {
+    fs.writeFileSync(file, source);
+  }
+}
+
+function describe({ file, line, before, after }: Mutant): string {
+  return `${file}:${line}: ${before}  =>  ${after}`.replaceAll(/\n\s*/g, " ");
+}
+
+async function measure(copy: string): Promise<void> {
+  const { seed, count, only, stages } = readOptions();
+  copyTree(copy);
+  const all = shuffledMutants(copy, seed);
+  const drawn = all
+    .slice(0, count)
+    .map((mutant, i) => ({ mutant, n: i + 1 }))
+    .filter(({ n }) => only?.includes(n) ?? true);
+  console.log(`seed ${seed}: ${drawn.length} of ${all.length} mutants; ${stages.join(", ")}`);
+  const limits = await limitsOf(copy, stages);
+  const survivors: string[] = [];
+  for (const { mutant, n } of drawn) {
+    const catcher = await catcherOf(copy, mutant, limits);
+    if (wasInterrupted()) return;
+    if (catcher === undefined) survivors.push(`${n} ${describe(mutant)}`);
+    const result = catcher === undefined ? "SURVIVED" : `caught by ${catcher}`;
+    console.log(`${n} ${result}: ${describe(mutant)}`);
+  }
+  console.log(`\nseed ${seed}: ${drawn.length - survivors.length} of ${drawn.length} caught`);
+  if (survivors.length > 0) console.log(`survivors:\n${survivors.join("\n")}`);
+}
+
+const copy = fs.mkdtempSync(path.join(os.tmpdir(), "lockedcron-mutate-"));
+try {
+  await measure(copy);
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = 2;
+} finally {
+  fs.rmSync(copy, { recursive: true, force: true });
+}
+if (wasInterrupted()) process.exitCode = 130;
