@@ -123,3 +123,55 @@ it("a carried time that is put back keeps those behind it", () => {
   const ledger = aLedger({ lastTick: minute(20), anchor: NOW, carried: [10, 20, 40].map(minute) });
   expect(next(putBack(ledger, minute(20)), read("*/10 * * * *"), 3)).toEqual([20, 40, 50]);
 });
+
+describe("an edit", () => {
+  const tens = read("*/10 * * * *");
+  const before = aLedger({ lastTick: NOON });
+
+  it("with nothing due carries nothing, and counts from now", () => {
+    const edit = carryOver({ ...before, carried: [NOON] }, tens, tens, minute(5));
+    expect(edit).toStrictEqual({ ledger: { ...before, anchor: minute(5) }, dropped: undefined });
+  });
+
+  it("carries a time that is due in that very millisecond", () => {
+    expect(carryOver(before, tens, tens, minute(10)).ledger.carried).toEqual([minute(10)]);
+  });
+
+  it("reports a single time that it drops", () => {
+    const { dropped } = carryOver(before, tens, read("*/20 * * * *"), minute(25));
+    expect(dropped).toEqual({ last: minute(10), count: 1 });
+  });
+
+  it("of an interval to fixed times keeps those that both have", () => {
+    const { ledger } = carryOver(before, read("@every 5m"), tens, minute(25));
+    expect(ledger).toMatchObject({ anchor: minute(25), carried: [10, 20].map(minute) });
+  });
+
+  it("that keeps the interval keeps the rhythm of a time that was put back", () => {
+    const every = read("@every 10m");
+    const { ledger } = carryOver(putBack(before, NOON), every, every, minute(25));
+    expect(ledger).toMatchObject({ anchor: minute(20), carried: [0, 10, 20].map(minute) });
+  });
+
+  it("that keeps the interval keeps carried times of another rhythm", () => {
+    const every = read("@every 10m");
+    const ledger = { ...before, anchor: minute(15), carried: [minute(10)] };
+    expect(next(carryOver(ledger, every, every, minute(26)).ledger, every, 3)).toEqual([
+      10, 25, 35,
+    ]);
+  });
+});
+
+it("a range of carried times has its last millisecond, and not the one before its first", () => {
+  const ledger = aLedger({ lastTick: NOON, anchor: NOW, carried: [10, 20].map(minute) });
+  const { from, schedule } = backlogOf(ledger, read("*/10 * * * *"));
+  expect(from).toBe(minute(10) - 1);
+  expect(schedule.countFires(minute(10), minute(20))).toBe(1);
+  expect(schedule.lastFire(from, minute(20))).toBe(minute(20));
+  expect(schedule.lastDue(minute(20), NOW)).toBeNull();
+});
+
+it("a time that is put back is carried once", () => {
+  const ledger = aLedger({ lastTick: NOON, anchor: NOW, carried: [NOON, minute(10)] });
+  expect(putBack(ledger, NOON)).toEqual({ ...ledger, lastTick: NOON - 1 });
+});

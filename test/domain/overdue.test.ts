@@ -4,6 +4,7 @@ import type { LockedCronJobSpec } from "../../src/api/types.ts";
 import { standsStillAt, type StatusFacts } from "../../src/domain/conditions.ts";
 import { JOB_GAUGES } from "../../src/domain/job-gauges.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
+import { awaitedRun } from "../../src/domain/overdue.ts";
 import { parseSpec, specText } from "../../src/domain/schedule/index.ts";
 import { buildStatus } from "../../src/domain/status.ts";
 import {
@@ -160,4 +161,71 @@ it("a run whose pods do not start is not Ready, until one of them is", () => {
     message: expect.stringMatching(/does not start: no node\. .*lockedcron stop report -n team$/),
   });
   expect(conditionOf({ ledger, jobs: [aJobView()] })?.status).toBe("True");
+});
+
+describe("the run that has to get the next Job", () => {
+  const due = (tick: number, since = tick) => ({ tick, at: since + 30_000 });
+  const finished = [aDecision({ decision: "Finished", at: NOON + 7 })];
+  const manual = { manual: { id: "a", kind: "trigger" } } as const;
+  const crowd = (length: number): Given => ({
+    ...allow,
+    ledger: { runs: Array.from({ length }, () => earlier) },
+  });
+  const kept = (keptUntil: number) => ({
+    ledger: { runs: [{ ...earlier, ended: true, keptUntil }] },
+  });
+  const elsewhere = { ok: true, reason: "OtherCluster", message: "" } as const;
+
+  it.each<[string, Given, object | undefined]>([
+    ["is none without a valid schedule", { spec: { schedule: "never" } }, undefined],
+    ["is none until the mark of a suspension is gone", { ledger: { suspended: true } }, undefined],
+    ["is no scheduled claim in a suspension", { ...claimed(), spec: { suspend: true } }, undefined],
+    [
+      "is none while another cluster goes first",
+      { fleet: { cluster: "a", elsewhere: () => elsewhere } },
+      undefined,
+    ],
+    [
+      "is the due one in the cluster that goes first",
+      { fleet: { cluster: "a", elsewhere: () => undefined } },
+      due(NOON),
+    ],
+    ["is the due one beside 249 others", crowd(249), due(NOON)],
+    ["is none beside 250", crowd(250), undefined],
+    ["is none for 30 seconds after lock.atLeastSeconds", kept(NOON + 1), undefined],
+    ["is the due one then", kept(NOON), due(NOON)],
+    ["is the due one behind a run whose Job is gone", behind({ runId: "other" }), due(NOON)],
+    [
+      "is none while one of two Jobs runs",
+      behind({}, { ledger: { runs: [aStartedRun(), earlier] } }),
+      undefined,
+    ],
+    [
+      "is a claim whose own Job is missing",
+      { ...claimed(), jobs: [aJobView({ runId: "other" })] },
+      due(NOON),
+    ],
+    [
+      "is no claim whose Job is among others",
+      { ...claimed(), jobs: [aJobView({ runId: "other" }), aJobView()] },
+      undefined,
+    ],
+    [
+      "has its time from the end of the run before",
+      { ledger: { ...claimed().ledger, decisions: finished } },
+      due(NOON, NOON + 7),
+    ],
+    [
+      "has its time from the last start if it is manual and runs may overlap",
+      { ...allow, ledger: { ...claimed(manual).ledger, decisions: [aDecision({ at: NOON + 7 })] } },
+      due(NOON, NOON + 7),
+    ],
+  ])("%s", (_, given, want) => {
+    expect(awaitedRun(facts(given))).toEqual(want);
+  });
+
+  it("follows the last one in the status when the ledger is lost", () => {
+    const owner = { ...aLockedCronJob(), status: { lastScheduleTime: at(NOON) } };
+    expect(awaitedRun(facts({ ledger: null, owner }))).toEqual(due(NOON + HOUR));
+  });
 });

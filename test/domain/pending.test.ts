@@ -1,0 +1,78 @@
+/** Whether the pods of a run fail to start. */
+import { describe, expect, it } from "vitest";
+import type { Pod } from "../../src/api/types.ts";
+import { pendingOf } from "../../src/domain/pending.ts";
+import { aJob, aJobView, NOON } from "../builders/objects.ts";
+
+const job = aJobView();
+const labels = { "batch.kubernetes.io/job-name": job.name };
+const aPod = (status?: object, spec?: object, name = "p1") =>
+  ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: aJob({ name, labels }).metadata,
+    status,
+    spec,
+  }) as Pod;
+const pending = (...pods: Pod[]) => pendingOf(job, pods, [], NOON);
+
+const waiting = aPod({ phase: "Pending" });
+const failed = aPod({ phase: "Failed" }, undefined, "p0");
+const running = { running: {} };
+const terminated = { terminated: { exitCode: 0 } };
+const initContainers = [{ name: "proxy", restartPolicy: "Always" }, { name: "setup" }];
+const inInit = (name: string, state: object, spec: object = { initContainers }) =>
+  aPod(
+    {
+      initContainerStatuses: [
+        { name: "first", state: terminated },
+        { name, state },
+      ],
+    },
+    spec,
+  );
+const withContainer = (status: object) =>
+  aPod({ containerStatuses: [{ name: "a" }, { name: "b", ...status }] });
+
+describe("a run gets on", () => {
+  it.each([
+    ["while one of its pods runs", [waiting, aPod({ phase: "Running" })]],
+    ["while an init container runs", [waiting, inInit("setup", running)]],
+    ["while one runs in a pod without sidecars", [inInit("setup", running, {})]],
+    ["between two pods", [failed]],
+  ])("%s", (_, pods) => {
+    expect(pending(...pods)).toBeUndefined();
+  });
+
+  it("between two pods, also when the first one is deleted", () => {
+    expect(pendingOf({ ...job, hasEndedPods: true }, [], [], NOON)).toBeUndefined();
+  });
+});
+
+describe("a run waits", () => {
+  it("without a pod", () => {
+    expect(pending()).toEqual({ pod: undefined, cause: undefined, hasBegun: false });
+  });
+
+  it.each([
+    ["with a pod that has no status", [aPod()], false],
+    ["while only a sidecar runs", [inInit("proxy", running)], false],
+    [
+      "while only one of two sidecars runs",
+      [
+        inInit("b", running, {
+          initContainers: ["a", "b"].map((name) => ({ name, restartPolicy: "Always" })),
+        }),
+      ],
+      false,
+    ],
+    ["while an init container waits", [inInit("setup", { waiting: {} })], false],
+    ["while no container has started", [withContainer({ state: { waiting: {} } })], false],
+    ["for its second pod", [failed, waiting], true],
+    ["though one container runs", [withContainer({ state: running })], true],
+    ["though one container has ended", [withContainer({ state: terminated })], true],
+    ["though one container ran before", [withContainer({ lastState: terminated })], true],
+  ])("%s", (_, pods, hasBegun) => {
+    expect(pending(...pods)).toMatchObject({ pod: "p1", hasBegun });
+  });
+});
