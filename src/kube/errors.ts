@@ -174,7 +174,7 @@ export function errorOfStatus(
     status,
     // An answer of a proxy has no reason.
     reason: body.reason || (REASON_OF_STATUS[status] ?? "BadAnswer"),
-    message: body.message || `the server answered with status ${status}`,
+    message: withoutObjects(body.message ?? "") || `the server answered with status ${status}`,
     outcome: outcomeOf(status, body),
     details,
     retryAfterMs:
@@ -182,6 +182,22 @@ export function errorOfStatus(
         ? Math.min(seconds, LONGEST_RETRY_AFTER_S) * 1000
         : undefined,
   });
+}
+
+/** Shorter values help to find a mistake. */
+const LONG_VALUE = 120;
+
+/**
+ * The API server quotes a whole Job template when it refuses a change of it, and says why at the end. Its variables may be secret,
+ * and no event has room for it.
+ */
+function withoutObjects(message: string): string {
+  const start = /Invalid value: [\w.&]*\{/u.exec(message);
+  if (start === null) return message;
+  const from = start.index + start[0].length;
+  const end = message.lastIndexOf("}: ");
+  const to = end < from ? message.length : end;
+  return to - from < LONG_VALUE ? message : `${message.slice(0, from)}…${message.slice(to)}`;
 }
 
 /** Of a text that is no Status, or only its beginning. */

@@ -41,6 +41,22 @@ describe("an answer of the server", () => {
     expect(errorOfAnswer(500, {}, status({ code: 500, message })).outcome).toBe(outcome);
   });
 
+  const env = `"env":[${'{"name":"KEY","value":"hunter2"},'.repeat(100)}]`;
+  it.each([
+    [
+      `spec: Invalid value: {${env}}: field is immutable`,
+      "spec: Invalid value: {…}: field is immutable",
+    ],
+    [
+      `Invalid value: core.PodTemplateSpec{${env}}: no`,
+      "Invalid value: core.PodTemplateSpec{…}: no",
+    ],
+    [`Invalid value: {${env}`, "Invalid value: {…"],
+    ['Invalid value: {"a":1}: too low', 'Invalid value: {"a":1}: too low'],
+  ])("leaves out a large object that it quotes: %#", (message, want) => {
+    expect(errorOfAnswer(422, {}, status({ code: 422, message })).message).toBe(want);
+  });
+
   it("keeps the server's reason, message and details", () => {
     const body = status({
       code: 422,
