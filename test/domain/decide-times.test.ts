@@ -185,6 +185,42 @@ describe("a run is missed", () => {
   });
 });
 
+describe("after an edit, only the carried times of the past count", () => {
+  /** The old schedule did not have 11:00 and 12:00. */
+  const stored = { lastTick: hours(-4), anchor: NOON + 500, carried: [hours(-3), hours(-2)] };
+  const superseded = { tick: hours(-3), count: 1, message: saying("was missed") };
+  const range = JSON.stringify({ id: "b1", from: at(hours(-3)), to: at(NOON) });
+  checkWhole([
+    [
+      "when the latest run replaces others",
+      { stored, now: ONE_PM },
+      launch(ONE_PM, "Due", {
+        superseded: { ...superseded, tick: hours(-2), count: 2, message: saying("2 runs") },
+      }),
+    ],
+    ["when a carried run starts late", { stored }, launch(hours(-2), "CaughtUp", { superseded })],
+    [
+      "when runs are missed",
+      { stored, spec: { startingDeadlineSeconds: 10 } },
+      miss("TooLate", hours(-2), 2),
+    ],
+    [
+      "when a queue has room for all of them",
+      { stored, spec: { concurrencyPolicy: "Queue", queueLimit: 3 }, now: ONE_PM },
+      launch(hours(-3), "CaughtUp"),
+    ],
+    [
+      "and a backfill leaves them to the schedule",
+      {
+        stored: { ...stored, suspended: true },
+        spec: { suspend: true },
+        annotations: { [BACKFILL_ANNOTATION]: range },
+      },
+      { do: "nothing", reason: "Suspended" },
+    ],
+  ]);
+});
+
 describe("behind an active run, the next one", () => {
   const policy = (concurrencyPolicy: "Skip" | "Replace") => ({ spec: { concurrencyPolicy } });
   const passOver = new Set([earlier.runId]);

@@ -157,6 +157,12 @@ describe("a rebuilt ledger", () => {
     expect(rebuilt(given)).toStrictEqual(aLedger(want));
   });
 
+  it("takes a Job without a token for the oldest one, wherever it stands", () => {
+    const jobs = [backfilled("b2", 20, 1), over({ manual: { id: "b1", kind: "backfill" } })];
+    expect(rebuilt({ jobs })).toMatchObject(cursor("b2", 20));
+    expect(rebuilt({ jobs: jobs.toReversed() })).toMatchObject(cursor("b2", 20));
+  });
+
   it("keeps the newest 20 triggers", () => {
     const triggers = Array.from({ length: 20 }, (_, i) => `t${i}`);
     const { triggers: kept } = rebuilt({
