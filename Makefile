@@ -116,7 +116,7 @@ fuzz: deps ## texts that people can write, put to everything that reads them (an
 	@vitest run --project fuzz
 
 .PHONY: mutate
-mutate: deps ## random faults in the ledger and decision code, and which of them no test catches (10 min): [SEED=n] [COUNT=100]
+mutate: deps ## random faults in the ledger and decision code, and which of them no test catches (5 min): [SEED=n] [COUNT=100]
 	@node tools/mutate/main.ts $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT))
 
 ##@ Upkeep
