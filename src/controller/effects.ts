@@ -95,12 +95,17 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
 async function start(
   c: Context,
   subject: Subject,
-  { schedule, rank }: Snapshot,
+  { schedule, rank, ledger }: Snapshot,
   d: Extract<Decision, { do: "launch" | "send" | "takeOver" | "lockMutexes" }>,
 ): Promise<StepResult> {
   const { owner } = subject;
   if (owner === undefined || schedule?.ok !== true) {
     return againIn(c, 1_000, "the LockedCronJob is gone, or its schedule is not valid");
+  }
+  // ORDER: with an old copy this replica would start a time that a new LockedCronJob of this name starts, too.
+  const isDeleted = ledger.state === "present" && ledger.heldInDeletion === true;
+  if (isDeleted && (await c.owners.read(subject.key))?.metadata.uid !== owner.metadata.uid) {
+    return againIn(c, 1_000, "the LockedCronJob is gone");
   }
   const launchable = { ...subject, owner, schedule: schedule.schedule, rank };
   switch (d.do) {

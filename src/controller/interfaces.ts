@@ -47,6 +47,8 @@ export interface Jobs {
   cached(key: string): readonly JobView[];
   /** The last version of a Job that was deleted a short time ago, if it had ended. */
   ended(uid: string): JobView | undefined;
+  /** The watch has told that this Job was deleted. */
+  sawDeleted(uid: string): boolean;
   /** Linearizable; also finds a Job that is not ours. Updates the cache, also when there is no Job. */
   read(namespace: string, name: string): Promise<JobView | undefined>;
   /** Linearizable. */

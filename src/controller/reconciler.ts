@@ -100,6 +100,7 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
     /** Runs whose next step has to wait until `later`. They delay neither each other nor what is due. */
     const passOver = new Set<string>();
     let later = Infinity;
+    let lost = 0;
     for (let steps = 0; steps < MAX_STEPS + passOver.size; steps++) {
       const stopping = o.stopping?.() === true;
       const world = gather(o, key, passOver);
@@ -108,7 +109,9 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
       if (stopping && !ENDS_A_LAUNCH.includes(decision.do)) return done();
       const result = await step(c, world, decision);
       o.setbacks.note(key, decision, result);
-      if (result.next === "retry") {
+      // One lost answer costs no time. After more, the API server gets a pause.
+      const isLost = result.next === "decide" && result.error !== undefined;
+      if (result.next === "retry" || (isLost && ++lost > 1)) {
         // A history that cannot be pruned must not delay the next run.
         if (decision.do === "prune" && decision.at !== undefined) o.agenda.set(key, decision.at);
         o.onSettled(key);
@@ -189,6 +192,7 @@ function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): W
     schedule: owner === undefined ? undefined : o.schedules.of(key, owner),
     ledger,
     jobs,
+    isUnseen: (uid: string) => !c.jobs.sawDeleted(uid),
     rank,
     standByMs: standBy,
     fateOf: c.attempts.fateOf,

@@ -28,7 +28,7 @@ const BACKOFF = { baseMs: 500, maxMs: 60_000 };
 /** An older error explains nothing, and a pause that has been over for so long is not needed, ms. */
 const FORGET_MS = 300_000;
 /** No run waits for these. */
-const CLEANING: readonly Decision["do"][] = ["prune", "dropFinalizer", "discard", "lookAtPods"];
+const CLEANING: readonly Decision["do"][] = ["prune", "dropFinalizer", "discard"];
 const STARTING: readonly Decision["do"][] = ["launch", "send", "takeOver", "takeTurn"];
 
 export function createSetbacks(clock: Clock): Setbacks {
@@ -43,12 +43,15 @@ export function createSetbacks(clock: Clock): Setbacks {
   return {
     note(key, step, result) {
       pauses.note(key, step, result);
-      if (CLEANING.includes(step.do)) return;
+      if (CLEANING.includes(step.do) || (step.do === "lookAtPods" && result.next === "pause"))
+        return;
       const error = "error" in result ? result.error : undefined;
       const before = current(key);
       const at = clock.monotonic();
       if (error !== undefined) {
-        last.set(key, { at, message: textOf(error), since: before?.since ?? clock.now() });
+        // The ledger cannot take the cause of pods that have waited since then.
+        const since = step.do === "lookAtPods" ? step.job.startedAt : clock.now();
+        last.set(key, { at, message: textOf(error), since: before?.since ?? since });
       } else if (result.next === "followUp") {
         last.delete(key);
       } else if (result.next === "again" && STARTING.includes(step.do)) {

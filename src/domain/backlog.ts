@@ -90,11 +90,15 @@ function lastTimes(schedule: Schedule, from: number, to: number): number[] {
 }
 
 /**
- * The newest decided time is open again.
+ * A decided time is open again. The anchor keeps the later ones decided.
  * ORDER: only when it has no Job, and no POST of it can arrive.
  */
 export function putBack(ledger: Ledger, tick: number): Ledger {
-  const later = ledger.carried?.filter((one) => one > tick) ?? [];
-  const anchor = Math.max(ledger.anchor, tick);
-  return { ...ledger, lastTick: tick - 1, anchor, carried: [tick, ...later] };
+  const { lastTick, anchor, carried = [] } = ledger;
+  return {
+    ...ledger,
+    lastTick: Math.min(lastTick, tick - 1),
+    anchor: Math.max(anchor, lastTick),
+    carried: [tick, ...carried.filter((one) => one > lastTick)].toSorted((a, b) => a - b),
+  };
 }

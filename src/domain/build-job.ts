@@ -21,8 +21,18 @@ import {
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
   TOKEN_ENV,
+  splitKey,
+  type Key,
 } from "../api/names.ts";
-import type { Container, EnvVar, Job, LockedCronJob, PodTemplate } from "../api/types.ts";
+import type {
+  Container,
+  EnvVar,
+  Job,
+  JobTemplate,
+  LockedCronJob,
+  ObjectMeta,
+  PodTemplate,
+} from "../api/types.ts";
 import { withValues } from "./container-changes.ts";
 import type { Run } from "./ledger.ts";
 import type { Manual } from "./manual.ts";
@@ -45,14 +55,17 @@ export function occasionOf(
   return { timestamp: schedule.timestamp(tick), names };
 }
 
-export type NewJob = Omit<Job, "metadata"> & { metadata: Partial<Job["metadata"]> };
+export type NewJob = Omit<Job, "metadata"> & { metadata: Partial<ObjectMeta> };
 
 /**
  * The Job of one attempt. It is CronJob's Job, plus the launch finalizer, a label and annotations that name its run, and
  * environment variables with the run's data in every container. A variable that the user has set stays as it is.
  */
 export function buildJob(
-  owner: LockedCronJob,
+  owner: {
+    metadata: Pick<ObjectMeta, "name" | "namespace" | "uid">;
+    spec: { jobTemplate: JobTemplate };
+  },
   run: Run,
   attempt: number,
   { timestamp, names }: Occasion,
@@ -101,16 +114,29 @@ export function buildJob(
  * A Job that takes the name of a run, so that a late POST of the run is refused (ADR 49). It has the user's template, because
  * admission has to accept it. A queue such as Kueue may resume it, and still it gets no pod.
  */
-export function buildPlaceholder(owner: LockedCronJob, run: Run, reason: string): NewJob {
+export function buildPlaceholder(
+  key: Key,
+  owner: LockedCronJob | undefined,
+  run: Run,
+  reason: string,
+): NewJob {
   const occasion = { timestamp: new Date(run.tick).toISOString(), names: [] };
-  const { metadata, spec, ...job } = buildJob(owner, run, 0, occasion);
+  const gone = { metadata: { ...splitKey(key), uid: "" }, spec: { jobTemplate: NO_TEMPLATE } };
+  const { metadata, spec, ...job } = buildJob(owner ?? gone, run, 0, occasion);
   const annotations = { ...metadata.annotations, [PLACEHOLDER_ANNOTATION]: reason };
   return {
     ...job,
-    metadata: { ...metadata, annotations },
+    metadata: { ...metadata, annotations, ...(owner === undefined && { ownerReferences: [] }) },
     spec: { ...spec, suspend: true, parallelism: 0 },
   };
 }
+
+/** For the placeholder of a LockedCronJob that is gone. */
+const NO_TEMPLATE: JobTemplate = {
+  spec: {
+    template: { spec: { restartPolicy: "Never", containers: [{ name: "none", image: "none" }] } },
+  },
+};
 
 /**
  * The API server copies the labels of the pods to a Job without labels (batch/v1 defaulting). Ours always has one, so it gets

@@ -194,8 +194,10 @@ export function standsStillAt(o: StatusFacts): number {
 }
 
 /** Runs that were due during a suspension get their time after it. */
-const overdueAt = (o: StatusFacts): number =>
-  Math.max(awaitedRun(o)?.at ?? Infinity, resumedAt(o.owner) + OVERDUE_MS);
+function overdueAt(o: StatusFacts): number {
+  const { at = Infinity, isClaimed = false } = awaitedRun(o) ?? {};
+  return isClaimed ? at : Math.max(at, resumedAt(o.owner) + OVERDUE_MS);
+}
 
 const STILL: readonly string[] = [Reason.RunOverdue, Reason.ReconcileFailed];
 

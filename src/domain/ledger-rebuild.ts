@@ -60,12 +60,18 @@ export function rebuildLedger(remains: Remains): Ledger {
   return {
     ...base,
     ...manualRunsIn(owner, jobs, last ?? namesake),
-    lastTick: Math.max(launched, decidedBy(last, runs)),
+    lastTick: Math.max(launched, decidedBy(last, runs), startedBy(namesake)),
     ...inFleet(launched, namesake),
     ...(launched === 0 ? {} : { lastLaunched: launched }),
     token: Math.max(storedToken, base.token, status?.token ?? 0, ...jobs.map((j) => j.token ?? 0)),
     runs,
   };
+}
+
+/** A replica with an old copy may have started a time for a deleted LockedCronJob that its successor has, too. */
+function startedBy(namesake: Ledger | undefined): number {
+  const tried = withClaims(namesake).filter((run) => run.manual === undefined && hasUnsettled(run));
+  return Math.max(namesake?.lastLaunched ?? 0, ...tried.map(({ tick }) => tick));
 }
 
 /** In a fleet, the turn of a deleted LockedCronJob with the same name goes on. The others do not know yet what it has started. */

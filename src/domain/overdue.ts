@@ -37,6 +37,7 @@ export interface Awaited {
   tick: number;
   /** From when it is overdue, ms. */
   at: number;
+  isClaimed: boolean;
 }
 
 /** The run that has to get the next Job; undefined while a policy or a person holds all of them back. */
@@ -46,7 +47,7 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
   const { schedule } = o.schedule;
   const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
   const active = ledger === undefined ? [] : activeRuns(ledger);
-  const claimed = active.find((run) => isJobless(o, run) && (run.manual !== undefined || !isOff));
+  const claimed = active.find((run) => isJobless(o, run) && (!isOff || isAwaitedInSuspension(run)));
   const mayStart = !isOff && !isHeldBack(o, active) && o.fleet?.elsewhere() === undefined;
   const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
   if (tick === null) return undefined;
@@ -55,8 +56,12 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
   const before = ledger?.decisions.findLast(({ decision }) => decision === kind);
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
   const since = Math.max(schedule.dueAt(tick), isBeside ? 0 : (before?.at ?? 0));
-  return { tick, at: since + OVERDUE_MS };
+  return { tick, at: since + OVERDUE_MS, isClaimed: claimed !== undefined };
 }
+
+/** By a person, or by the runs that need its mutexes. */
+const isAwaitedInSuspension = ({ manual, lock }: Run): boolean =>
+  (manual ?? lock?.mutexes) !== undefined;
 
 const isJobless = ({ jobs }: RunFacts, { runId, jobUID, waiting }: Run): boolean =>
   jobUID === undefined && waiting?.on === undefined && !jobs.some((job) => job.runId === runId);

@@ -38,6 +38,7 @@ function aReconciler(
       delete: () => Promise.reject(new Error("refused")),
       read: async () => undefined,
       ended: () => undefined,
+      sawDeleted: () => true,
       hasLivePods: async (_, uid) => {
         asked.push(uid);
         return true;

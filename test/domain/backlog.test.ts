@@ -175,3 +175,8 @@ it("a time that is put back is carried once", () => {
   const ledger = aLedger({ lastTick: NOON, anchor: NOW, carried: [NOON, minute(10)] });
   expect(putBack(ledger, NOON)).toEqual({ ...ledger, lastTick: NOON - 1 });
 });
+
+it("times that are put back leave those between them decided", () => {
+  const ledger = putBack(putBack(aLedger({ lastTick: minute(40) }), minute(10)), minute(30));
+  expect(next(ledger, read("*/10 * * * *"), 4)).toEqual([10, 30, 50, 60]);
+});

@@ -226,7 +226,11 @@ describe("when every run is to start, a refused run", () => {
     ],
     ["does so after an edit that keeps its time", edited(half, NOON), waits],
     ["does so if it was claimed after the edit", edited(half - 1, half), waits],
-    ["gives way after an edit that removes its time", edited(half, half), missed("CreateRefused")],
+    [
+      "gives way after an edit that removes its time",
+      edited(half, half),
+      missed("ScheduleChanged"),
+    ],
     [
       "stays while the edited schedule is invalid",
       { ...edited(half, half), ...INVALID, rank: 1 },

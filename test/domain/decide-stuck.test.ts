@@ -142,9 +142,25 @@ describe("in a suspension, a run without a Job", () => {
       { do: "abandon", missed: true },
     ],
     [
-      "is missed when a later time is decided",
+      "is put back also when a later time is decided",
       waiting,
       suspended(waiting, {}, NOON + HOUR),
+      { do: "abandon", missed: false, later: true },
+    ],
+    [
+      "is missed then in a fleet, where the later time would be open, too",
+      waiting,
+      {
+        ...suspended(waiting),
+        ledger: present(
+          aLedger({
+            lastTick: NOON + HOUR,
+            runs: [waiting],
+            suspended: true,
+            turn: { n: 1, is: "ours" },
+          }),
+        ),
+      },
       { do: "abandon", missed: true },
     ],
   ]);

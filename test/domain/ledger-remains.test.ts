@@ -94,9 +94,19 @@ describe("a rebuilt ledger", () => {
       { triggers: ["t1", "t2", "t3", "t4"] },
     ],
     [
-      "has the requests of a namesake, and not its times",
+      "has the requests of a namesake, and does not start its last time again",
       { namesake: aLedger({ ...noon, triggers: ["t1"] }) },
-      { triggers: ["t1"] },
+      { triggers: ["t1"], lastTick: NOON },
+    ],
+    [
+      "may start a time that a namesake has only missed, or run again on request",
+      {
+        namesake: aLedger({
+          lastTick: NOON,
+          runs: [aRun({ manual: { id: "b", kind: "backfill" } })],
+        }),
+      },
+      {},
     ],
     [
       "goes on with the turn of a namesake",

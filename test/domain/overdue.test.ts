@@ -123,6 +123,14 @@ describe("a run is not overdue", () => {
   });
 });
 
+it("in a suspension, a run that has its mutexes and no Job is overdue", () => {
+  const { owner, ...rest } = facts({
+    ...claimed({ lock: { mutexes: ["team/db"] } }),
+    spec: { suspend: true },
+  });
+  expect(standsStillAt({ ...rest, owner: { ...owner, status: {} } })).toBe(NOON + 30_000);
+});
+
 it("the status is looked at again when the next run would be overdue", () => {
   expect(standsStillAt(facts({ ledger: { lastTick: NOON } }))).toBe(NOON + HOUR + 30_000);
   expect(standsStillAt(facts({ spec: { suspend: true } }))).toBe(Infinity);
@@ -221,11 +229,12 @@ describe("the run that has to get the next Job", () => {
       due(NOON, NOON + 7),
     ],
   ])("%s", (_, given, want) => {
-    expect(awaitedRun(facts(given))).toEqual(want);
+    const run = awaitedRun(facts(given));
+    expect(run && { tick: run.tick, at: run.at }).toEqual(want);
   });
 
   it("follows the last one in the status when the ledger is lost", () => {
     const owner = { ...aLockedCronJob(), status: { lastScheduleTime: at(NOON) } };
-    expect(awaitedRun(facts({ ledger: null, owner }))).toEqual(due(NOON + HOUR));
+    expect(awaitedRun(facts({ ledger: null, owner }))).toMatchObject(due(NOON + HOUR));
   });
 });

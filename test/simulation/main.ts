@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import { shrink, timelineOf } from "./explain.ts";
 import { judge } from "./judge/judge.ts";
 import { planOf } from "./plan.ts";
-import { ROWS } from "./rows.ts";
+import { RARE, ROWS } from "./rows.ts";
 import { play } from "./world/world.ts";
 
 const USAGE = `node test/simulation/main.ts [options]
@@ -15,6 +15,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --seed N           shrink one plan, and print its timeline
   --kind TEXT        with --seed: the violation to keep (default: the first)
   --whole            with --seed: do not shrink
+  --rare             play the plans of rare.json
   --row NAME         print the timeline of a fixed plan: ${Object.keys(ROWS).join(", ")}`;
 
 interface Tally {
@@ -91,6 +92,16 @@ async function playMany(from: number, to: number, processes: number, brief: bool
   return kinds.length === 0;
 }
 
+async function playRare(): Promise<boolean> {
+  let isWell = true;
+  for (const [name, plan] of Object.entries(RARE)) {
+    if (judge(await play(plan)).length === 0) continue;
+    isWell = false;
+    console.log(`${name}:\n${await timelineOf(plan)}`);
+  }
+  return isWell;
+}
+
 async function main(): Promise<boolean> {
   const text = { type: "string" } as const;
   const flag = { type: "boolean" } as const;
@@ -102,6 +113,7 @@ async function main(): Promise<boolean> {
       kind: text,
       row: text,
       brief: flag,
+      rare: flag,
       whole: flag,
       part: flag,
       help: flag,
@@ -121,6 +133,7 @@ async function main(): Promise<boolean> {
     console.log(await timelineOf(row));
     return judge(await play(row)).length === 0;
   }
+  if (values.rare === true) return playRare();
   if (values.seed !== undefined) return explain(from, values.kind, values.whole);
   if (values.part !== true) return playMany(from, to, processes, values.brief === true);
   const tally = await playAll(from, to);

@@ -1,6 +1,7 @@
 /** Fixed plans for the ordinary events after which a job can stand still. */
 import type { Rules } from "./judge/seen.ts";
 import type { Plan, Step } from "./plan.ts";
+import rare from "./rare.json" with { type: "json" };
 
 function plan(rules: Partial<Rules>, podMs: number, steps: Step[], lastsMs = 120_000): Plan {
   const job = {
@@ -40,3 +41,6 @@ export const ROWS: Record<string, Plan> = {
   ]),
   "full-ledger": plan({}, 2_000, [{ do: "ledgerFull", at: 28_000, forMs: 90_000 }]),
 };
+
+/** Shrunk plans that only one seed in thousands gives. */
+export const RARE = rare as Record<string, Plan>;

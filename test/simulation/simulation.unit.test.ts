@@ -19,6 +19,11 @@ describe("the controller on virtual time, with the constants of production", () 
     expect(ok ? "" : output).toBe("");
   });
 
+  it("does what the docs say in rare histories", async () => {
+    const { ok, output } = await simulate("--rare");
+    expect(ok ? "" : output).toBe("");
+  });
+
   it("does what the docs say in 1,000 random histories", async () => {
     const { ok, output } = await simulate("--seeds", "1..1000");
     expect(ok ? "" : output).toBe("");

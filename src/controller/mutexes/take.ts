@@ -8,6 +8,7 @@
  * mutex names the run, not the replica.
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
+import { deadlineOf } from "../../domain/decide/lateness.ts";
 import { grant, keepWaiting } from "../../domain/ledger-locks.ts";
 import { findRun, type Run } from "../../domain/ledger.ts";
 import {
@@ -186,7 +187,11 @@ async function keptWaiting(
   if (now >= waiting.until) {
     const waitedMs = now - waiting.since;
     c.observe.mutexWait({ key: s.key, outcome: "gaveUp", ms: waitedMs, reason });
-    const message = `${busy.message}; gave up after ${Math.round(waitedMs / 1000)} s, as lock.waitSeconds says`;
+    const isLate =
+      now >= deadlineOf({ ...s, schedule: { ok: true, schedule: s.schedule } }, run.tick);
+    const field =
+      isLate && run.manual === undefined ? "startingDeadlineSeconds" : "lock.waitSeconds";
+    const message = `${busy.message}; gave up after ${Math.round(waitedMs / 1000)} s, as ${field} says`;
     // A manual run belongs to no scheduled time, so none is missed.
     return abandon(c, s, { do: "abandon", run, missed: run.manual === undefined, reason, message });
   }

@@ -1,9 +1,12 @@
 /** The election of a run: whether this replica may claim it now. */
 import { EventReason } from "../../api/reasons.ts";
 import { pauseWhenLateMs } from "../../domain/backoff.ts";
+import { activeRuns } from "../../domain/ledger.ts";
+import { LONGEST_LEASE_MS } from "../../domain/lock-terms.ts";
 import { rfc3339 } from "../../domain/text.ts";
 import {
   againIn,
+  decideAgain,
   tell,
   type Candidate,
   type Context,
@@ -35,6 +38,31 @@ export async function elect(
   return election;
 }
 
+/** The lock value of a run ends with the uid of its LockedCronJob, and a nonce. */
+const isOfSameOwner = (holder: string, runId: string): boolean =>
+  holder.includes(`${runId.slice(runId.lastIndexOf("."))}#`);
+
+/**
+ * A replica may die between the end of a run and the release of its lock, which lasts for up to an hour.
+ * @returns how the step ends when that has happened, or when our ledger is behind
+ */
+export async function releaseLeftOver(
+  c: Context,
+  s: Launchable,
+  { lockKey, runId }: Candidate,
+  { outcome, holder, stuck }: Election,
+): Promise<StepResult | undefined> {
+  if (outcome !== "held" || holder === undefined || stuck === true) return undefined;
+  if (holder.startsWith(`${runId}#`) || !isOfSameOwner(holder, runId)) return undefined;
+  if (activeRuns(s.ledger).some(({ lockValue }) => lockValue === holder)) return undefined;
+  // ORDER: only the ledger as it is now shows that no live run has this lock.
+  const live = await c.ledgers.read(s.key);
+  if (live?.resourceVersion !== s.record.resourceVersion)
+    return decideAgain("the ledger has changed");
+  await c.locks.release(lockKey, holder, LONGEST_LEASE_MS);
+  return againIn(c, HELD_RETRY_MS, "an earlier run had left its lock");
+}
+
 /** undefined: this replica may claim the run. Else how long it waits. */
 export function mayClaim(
   c: Context,
@@ -47,8 +75,7 @@ export function mayClaim(
   if (outcome === "held" && stuck !== true) {
     // The winner's claim wakes this replica. Without news of it we ask less and less often.
     const lateMs = c.clock.now() - s.schedule.dueAt(tick);
-    // The lock value of a run ends with the uid of its LockedCronJob, and a nonce.
-    const isOurs = holder?.includes(`${runId.slice(runId.lastIndexOf("."))}#`) ?? true;
+    const isOurs = holder === undefined || isOfSameOwner(holder, runId);
     if (lateMs > HELD_LONG_MS && !isOurs) {
       const message = `run ${rfc3339(tick)} waits for the lock ${lockKey}, which ${holder} holds in Redis. That is no run of this LockedCronJob. If several clusters use this Redis, give each its own clusterId`;
       tell(c, s, "Warning", EventReason.LockStuck, message);

@@ -60,6 +60,7 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
   return {
     cached: cache.of,
     ended: cache.ended,
+    sawDeleted: cache.sawDeleted,
     read,
     observe: (job) => told(cache.observe(job)),
     observeDeleted: (job) => told(cache.observeDeleted(job)),
@@ -157,6 +158,7 @@ function createJobCache() {
   return {
     learn,
     ended: results.get,
+    sawDeleted: deleted.has,
     /** A Job that is not there any more. Its name is `<name of the LockedCronJob>-<number>`, as jobName() makes it. */
     forget: (namespace: string, name: string): void =>
       forget(keyOf(namespace, name.slice(0, name.lastIndexOf("-"))), name),

@@ -33,6 +33,9 @@ export async function lookAtPods(
     return { next: "pause", error, outcome: "its pods could not be read" };
   }
   if (found?.hasBegun === false && isLate) {
+    // ORDER: after its pods were read. Our copy may be old, and the Job may have run and lost its pods.
+    const live = await c.jobs.read(job.namespace, job.name);
+    if (live?.resourceVersion !== job.resourceVersion) return decideAgain("the Job has changed");
     const seconds = s.owner?.spec.pendingTimeoutSeconds;
     const message = `Job ${job.name} did not start within pendingTimeoutSeconds (${seconds}): ${causeOf(found, job)}`;
     return stop(c, s, { do: "stop", run, job, reason: Reason.NeverStarted, message });

@@ -1,4 +1,5 @@
 /** Gives up a run whose POST may still arrive, without waiting for that POST (ADR 49). */
+import { splitKey } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import { buildPlaceholder } from "../../domain/build-job.ts";
 import { isKubeError } from "../../kube/errors.ts";
@@ -24,21 +25,19 @@ export async function takeName(
   s: Subject,
   { run, reason }: DecisionTo<"takeName">,
 ): Promise<StepResult> {
-  const { owner } = s;
-  if (owner === undefined) return decideAgain("the LockedCronJob is gone");
   // ORDER: by our copy of the ledger, a run that is long over may still be open.
   const live = await c.ledgers.read(s.key);
   if (live?.resourceVersion !== s.record.resourceVersion) {
     return decideAgain("the ledger has changed");
   }
   try {
-    await c.jobs.create(buildPlaceholder(owner, run, reason));
+    await c.jobs.create(buildPlaceholder(s.key, s.owner, run, reason));
     // CRASH WINDOW name taken -> given up: any replica finds the placeholder, and the reason in it.
     return decideAgain("its name is taken");
   } catch (error) {
     if (!isKubeError(error)) throw error;
-    const job = await c.jobs.read(owner.metadata.namespace, run.jobName);
-    if (job?.runId === run.runId && job.ownerUid === owner.metadata.uid) {
+    const job = await c.jobs.read(splitKey(s.key).namespace, run.jobName);
+    if (job?.runId === run.runId) {
       return job.labelled ? decideAgain("the Job exists") : putLabel(c, s, job);
     }
     if (error.status > 0) {

@@ -99,20 +99,20 @@ function whileActive(known: KnownDue): Decision | undefined {
   // A run without a Job may still be given up. Then it was no reason to skip another one.
   const isCreating = first.jobUID === undefined && first.waiting === undefined;
   if (policy === "Skip" && !isCreating) return skip(known, first);
-  // A Job that does not exist yet cannot be replaced, and no event reports its end.
-  const starting = active.find((run) => run.jobUID === undefined);
+  const stop = policy === "Replace" ? replace(known, active) : undefined;
+  if (stop !== undefined && stop.reason !== Reason.Replaced) return stop;
+  // A Job that does not exist yet cannot be replaced, and no event reports its end. It may wait for a mutex of the others.
+  const starting = stop?.do === "stop" ? undefined : active.find((run) => run.jobUID === undefined);
   if (starting !== undefined) {
     const what = starting.waiting === undefined ? "is being created" : "waits for a mutex";
     const message = `run ${rfc3339(due.latest)} waits: Job ${starting.jobName} ${what}`;
     return nothing(Reason.LaunchInProgress, message);
   }
-  return policy === "Replace" ? replace(known, active) : waitsFor(first, due, policy, s.rank);
+  return stop ?? waitsFor(first, due, policy, s.rank);
 }
 
 function skip({ s, schedule, due }: KnownDue, active: Run): Decision {
-  const { outcome, finishedAt = 0 } = s.jobsByName.get(active.jobName) ?? {};
-  const isRecorded = active.ended === true || outcome === undefined;
-  if (!isRecorded && !isTime(s, finishedAt + RECORD_MS * (s.rank + 1) + s.standByMs)) {
+  if (mayBeOver(s, active)) {
     const message = `run ${rfc3339(due.latest)} waits: the end of Job ${active.jobName} is being recorded`;
     return nothing(Reason.LaunchInProgress, message);
   }
@@ -123,6 +123,14 @@ function skip({ s, schedule, due }: KnownDue, active: Run): Decision {
       event: alreadyActive(due, "Skip"),
     }
   );
+}
+
+/** Its Job has ended or is deleted, and this replica has not found a pod of it yet. */
+function mayBeOver(s: Look, { runId, jobName, jobUID, ended }: Run): boolean {
+  if (ended === true || jobUID === undefined) return false;
+  const { outcome, finishedAt = 0, deleting = true } = s.jobsByName.get(jobName) ?? {};
+  if (outcome === undefined) return deleting && s.passOver?.has(runId) !== true;
+  return !isTime(s, finishedAt + RECORD_MS * (s.rank + 1) + s.standByMs);
 }
 
 /** The active runs are stopped first. The new run starts when their pods are gone. */

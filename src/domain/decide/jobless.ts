@@ -1,9 +1,10 @@
 /** A run that is claimed, and has no Job: it gets another attempt, or is given up. */
 import { Reason } from "../../api/reasons.ts";
-import { backlogOf } from "../backlog.ts";
+import { backlogOf, hasTime } from "../backlog.ts";
 import { backoffMs } from "../backoff.ts";
-import type { Run } from "../ledger.ts";
+import type { Ledger, Run } from "../ledger.ts";
 import { isStopped } from "../pause.ts";
+import { specText, type Schedule } from "../schedule/index.ts";
 import { isClockWrong } from "./clock.ts";
 import { handOver, isLeft } from "./hand-over.ts";
 import { catchUpOf, deadlineOf, dueAtOf, holdsBack, lastStartOf, ON_TIME_MS } from "./lateness.ts";
@@ -29,6 +30,7 @@ export function decideJobless(s: Look, run: Run): Decision | undefined {
   if (end !== undefined) {
     // It gets no new Job. Its open claims only have to end.
     if (closed) return end;
+    if (end.reason === Reason.Deleted && hasMutexes(run)) return giveUp(s, run, end, closed);
     lookSoon(s);
     return settleOver(s, run);
   }
@@ -57,6 +59,9 @@ function giveUp(s: Look, run: Run, end: Decision, closed: boolean): Decision | u
   return unlessPaused(s, { do: "takeName", run, reason: end.reason, message: end.message });
 }
 
+/** Other LockedCronJobs may wait for them. */
+const hasMutexes = ({ lock }: Run): boolean => lock?.mutexes !== undefined;
+
 /** No crash and no lost answer delays a run so much. */
 const staleAt = (s: Look, { tick }: Run): number => dueAtOf(s, tick) + ON_TIME_MS;
 
@@ -72,7 +77,8 @@ function suspended(s: Look, run: Run, closed: boolean): Decision | undefined {
   if (ledgerOf(s)?.suspended !== true) return undefined;
   const end = whileSuspended(s, run, `${whatOf(run)}, and the LockedCronJob was suspended`);
   // A placeholder would take its name for good, and the run is still wanted.
-  return "later" in end && !closed ? lookSoon(s) : giveUp(s, run, end, closed);
+  const isKept = "later" in end && !closed && !hasMutexes(run);
+  return isKept ? lookSoon(s) : giveUp(s, run, end, closed);
 }
 
 const whatOf = ({ refusal }: Run): string =>
@@ -92,6 +98,9 @@ function replaced(s: Look, run: Run): Decision | undefined {
   if (run.manual !== undefined || s.owner === undefined) return undefined;
   const message = `${whatOf(run)}, and a newer run is due`;
   if (run.refusal !== undefined) {
+    if (isEditedAway(s, run)) {
+      return abandon(run, Reason.ScheduleChanged, `${whatOf(run)}, and the schedule was edited`);
+    }
     const isReplaced = !holdsBack(s, run) && isTime(s, nextDue(s, run.tick));
     return isReplaced ? abandon(run, Reason.CreateRefused, message) : undefined;
   }
@@ -100,11 +109,29 @@ function replaced(s: Look, run: Run): Decision | undefined {
   return isTime(s, at) ? abandon(run, Reason.Superseded, message) : undefined;
 }
 
+/** The ledger, and the schedule that it belongs to; undefined right after an edit. */
+function current({
+  owner,
+  schedule,
+  ...s
+}: Look): { ledger: Ledger; schedule: Schedule } | undefined {
+  const ledger = ledgerOf(s);
+  if (owner === undefined || schedule?.ok !== true) return undefined;
+  return ledger?.schedule === specText(owner.spec)
+    ? { ledger, schedule: schedule.schedule }
+    : undefined;
+}
+
+function isEditedAway(s: Look, { tick }: Run): boolean {
+  const known = current(s);
+  return known !== undefined && tick <= known.ledger.anchor && !hasTime(known.schedule, tick);
+}
+
 /** When the next run after `tick` is due; Infinity when there is none. */
 function nextDue(s: Look, tick: number): number {
-  const ledger = ledgerOf(s);
-  if (s.schedule?.ok !== true || ledger === undefined) return Infinity;
-  const { from, schedule } = backlogOf({ ...ledger, lastTick: tick }, s.schedule.schedule);
+  const known = current(s);
+  if (known === undefined) return Infinity;
+  const { from, schedule } = backlogOf({ ...known.ledger, lastTick: tick }, known.schedule);
   const next = schedule.next(from);
   return next === null ? Infinity : schedule.dueAt(next);
 }

@@ -1,9 +1,8 @@
 /** Whether a run may still start after its scheduled time. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
-import { hasTime } from "../backlog.ts";
 import type { Run } from "../ledger.ts";
-import { ledgerOf, type Look, type Snapshot } from "./types.ts";
+import type { Look, Snapshot } from "./types.ts";
 
 type Spec = Pick<Snapshot, "owner" | "schedule">;
 
@@ -35,17 +34,12 @@ export function lastStartOf(s: Spec, { tick, manual, lock }: Run): number {
 }
 
 /** Whether the later runs wait for a run whose Job was refused, because every run is to start. Otherwise the next one replaces it. */
-export function holdsBack(s: Look, { refusal, tick, manual, lock }: Run): boolean {
+export function holdsBack(s: Look, { refusal, manual, lock }: Run): boolean {
   if (refusal === undefined || manual !== undefined || s.owner === undefined) return false;
   const { spec } = s.owner;
   // Another program has its name, and may do its work.
   if (refusal.reason === Reason.ForeignJob || spec.concurrencyPolicy === "Skip") return false;
   // Other LockedCronJobs wait for the mutexes that it has.
   if ((lock?.mutexes ?? []).length > 0) return false;
-  // The schedule was edited, and does not have its time any more.
-  const isOld =
-    tick <= (ledgerOf(s)?.anchor ?? 0) &&
-    s.schedule?.ok === true &&
-    !hasTime(s.schedule.schedule, tick);
-  return catchUpOf(spec) === "All" && !isOld;
+  return catchUpOf(spec) === "All";
 }

@@ -19,6 +19,8 @@ export function decideTrigger({ s, owner, ledger }: Known): Decision | undefined
   if (ledger.triggers?.includes(id) === true) return undefined;
   const refusal = refusalOf(owner.spec, changes);
   if (refusal !== undefined) return invalid(s, `annotation ${TRIGGER_ANNOTATION}: ${refusal}`);
+  // The head start of the other replicas passes while it waits for an active run.
+  s.askedForMs(`trigger ${id}`);
   const active = activeRuns(ledger);
   const beside = policy === "Override" || owner.spec.concurrencyPolicy === "Allow";
   if (active.length >= MAX_RUNS) return undefined;
@@ -48,6 +50,7 @@ export function decideBackfill({ s, owner, ledger, schedule }: Known): Decision 
   const tick = schedule.next(cursor);
   // A run that the schedule has still to decide is not started by a backfill as well.
   if (tick === null || tick > Math.min(to, backlogOf(ledger, schedule).from)) return undefined;
+  s.askedForMs(`backfill ${id} ${tick}`);
   const active = activeRuns(ledger);
   if (active.length > 0 && (policy === "Forbid" || active.length >= MAX_RUNS)) return undefined;
   const trouble = mutexTrouble({ s, owner });

@@ -15,7 +15,10 @@ export function endWithoutJob(s: Look, run: Run): Decision | undefined {
 
 /** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
 export function whileSuspended(s: Look, run: Run, message: string): Decision {
-  const isWanted = s.owner?.spec.onResume !== "FromNow" && ledgerOf(s)?.lastTick === run.tick;
+  const { turn, lastTick } = ledgerOf(s) ?? {};
+  // The other clusters of a fleet learn only lastTick. They would start the later times again.
+  const isWanted =
+    s.owner?.spec.onResume !== "FromNow" && (turn === undefined || lastTick === run.tick);
   return isWanted
     ? { do: "abandon", run, missed: false, later: true, reason: Reason.Suspended, message }
     : abandon(run, Reason.Suspended, message);

@@ -20,6 +20,8 @@ import {
 
 /** The Job controller may still create a pod so long after the deletion of its Job, which has a time in whole seconds, ms. */
 const DELETION_SEEN_MS = 2_000;
+/** Longer than any other replica waits before it records the end of a Job that is gone, ms. */
+const UNSEEN_MS = 2_500;
 /** The end of a Job has a time in whole seconds and is seen later. Each rank leaves so much to each rank before it, ms. */
 const FINISH_HEAD_START_MS = 2_000;
 
@@ -123,6 +125,10 @@ function decideEnd(
   if (!isOver(s, job)) return undefined;
   if (run.lockedAt !== undefined && isClockWrong(s)) return lookSoon(s);
   if (!isOurs(s, run, job)) return undefined;
+  if (job === undefined && s.isUnseen?.(run.jobUID ?? "") === true) {
+    // A replica that has run for longer may know its result.
+    if (!isTime(s, s.oursAt(run, UNSEEN_MS))) return undefined;
+  }
   if (job?.outcome === undefined) {
     const message = `Job ${run.jobName} seems to be deleted: ask the API server`;
     return { do: "lookForJob", run, reason: Reason.JobGone, message };

@@ -50,6 +50,8 @@ export interface Snapshot {
   ledger: LedgerState;
   /** The Jobs with our label that it owns, as the cache has them. */
   jobs: readonly JobView[];
+  /** This process has not seen the deletion of the Job with this uid. Default: it has. */
+  isUnseen?(jobUID: string): boolean;
   /** Ids of runs whose next step was tried and has to wait. */
   passOver?: ReadonlySet<string>;
   /** Until when a step on a Job has a pause, wall clock, ms: see stepId. 0: it had none. Absent: no step had one. */

@@ -112,7 +112,7 @@ describe("a ledger that is made", () => {
     const old = aLedger({ owner: "owner-0", token: 4, runs: [unsettled, settled] });
     const { context, written } = making({ old, leaseToken: 5 });
     await initLedger(context, KEY);
-    expect(written[0]).toMatchObject({ owner: "owner-1", token: 5, lastTick: 0 });
+    expect(written[0]).toMatchObject({ owner: "owner-1", token: 5, lastTick: unsettled.tick });
     expect(written[0]?.runs).toEqual([{ ...unsettled, formerOwner: "owner-0" }]);
   });
 

@@ -105,6 +105,7 @@ export function createTestCluster(o: {
       jobs: {
         cached: () => [...jobs.values()],
         ended: () => undefined,
+        sawDeleted: () => true,
         list: () => Promise.resolve([...jobs.values()]),
         read: (_, name) => Promise.resolve(jobs.get(name)),
         async create(job) {

@@ -27,11 +27,15 @@ interface Scene {
   pods: Pod[];
   events?: Event[];
   job?: Partial<JobView>;
+  live?: Partial<JobView>;
   pending?: string;
   ageMs?: number;
 }
 
-async function look({ pods, events = [], job, pending, ageMs = MINUTE }: Scene, isLate = false) {
+async function look(
+  { pods, events = [], job, live, pending, ageMs = MINUTE }: Scene,
+  isLate = false,
+) {
   const written: Ledger[] = [];
   const told: string[] = [];
   const context = aContext({
@@ -41,6 +45,7 @@ async function look({ pods, events = [], job, pending, ageMs = MINUTE }: Scene, 
     jobs: {
       podsOf: async () => pods,
       warningsAbout: async (_, name) => events.filter((one) => one.involvedObject.name === name),
+      read: async () => aJobView(live),
       delete: async () => undefined,
     },
   });
@@ -129,4 +134,10 @@ it("a cause is written once, and goes when the pod starts", async () => {
   expect(await look({ pods: [aPod(noImage)], pending })).toMatchObject({ writes: 0, told: [] });
   const { run } = await look({ pods: [aPod({ phase: "Running" })], pending });
   expect(run).not.toHaveProperty("pending");
+});
+
+it("the limit does not judge by an old copy of the Job", async () => {
+  expect(await look({ pods: [], live: { resourceVersion: "2" } }, true)).toMatchObject({
+    writes: 0,
+  });
 });

@@ -67,7 +67,7 @@ export function modelOf(seen: Seen, subject: Subject): Model {
     versions,
     pauses,
     times: [],
-    excuses: excusesOf(seen.faults),
+    excuses: [...excusesOf(seen.faults), ...oldLocks(seen, subject)],
     blind: blindOf(seen.faults),
     rivals,
     mutexTaken: rivals.flatMap(({ runs }) => runs.map(activeSpan)),
@@ -80,6 +80,18 @@ export function modelOf(seen: Seen, subject: Subject): Model {
   return model;
 }
 
+/** The lease of a lock, by default. */
+const LEASE_MS = 30_000;
+
+/** "If no replica saw the deletion, it waits until the old lock expires." */
+function oldLocks({ subjects, faults }: Seen, { name, specs }: Subject): Span[] {
+  const outages = faults.filter(({ kind }) => kind === "outage");
+  const { from } = specs[0]!;
+  return subjects
+    .filter((old) => old.name === name && old.deletedAt <= from && covers(outages, old.deletedAt))
+    .map(({ deletedAt }) => ({ from, to: deletedAt + LEASE_MS }));
+}
+
 /** By when the operator has noticed what happened at `at`. */
 export const noticedAt = (m: Model, at: number): number => afterClear(m.excuses, at, NOTICE_MS);
 
@@ -89,7 +101,9 @@ export const believedAt = (m: Model, at: number): number => beforeClear(m.blind,
 function timesOf(m: Model): Due[] {
   const created = m.specs[0]!.from;
   const candidates = new Set<number>();
-  for (const { from, to, every } of m.versions) {
+  for (const { from: edited, to, every } of m.versions) {
+    // "If the operator had no records of the job yet, it counts from the creation."
+    const from = edited <= noticedAt(m, created) ? created : edited;
     const until = Math.min(m.seen.end, noticedAt(m, Math.min(to, m.end)));
     const step = every * 1000;
     for (let time = from - (from % step) + step; time <= until; time += step) candidates.add(time);

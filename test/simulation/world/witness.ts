@@ -8,7 +8,18 @@ import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/typ
 import { entryOfLine, type Run, type Seen } from "../judge/seen.ts";
 import type { Stage } from "./stage.ts";
 
-export function startWitness(stage: Stage, seen: Seen): void {
+/** Of a simulated cluster, or of a real one. */
+interface Scene extends Partial<Pick<Stage, "say" | "sentAt">> {
+  time: { readonly now: number };
+  api: {
+    on<T>(
+      plural: string,
+      tell: (change: { before?: T | undefined; after?: T | undefined }) => void,
+    ): void;
+  };
+}
+
+export function startWitness(stage: Scene, seen: Seen): void {
   const { time, api, say } = stage;
   const subjectOf = (uid: string | undefined) => seen.subjects.find((one) => one.uid === uid);
   /** By the uid of the Job. */
@@ -44,7 +55,9 @@ export function startWitness(stage: Stage, seen: Seen): void {
     if (after === undefined) say?.(`Job ${name} is gone`);
     const run = runs.get(uid);
     if (run === undefined) return;
-    const end = after?.status?.conditions?.[0]?.type;
+    const end = after?.status?.conditions?.find(({ type }) =>
+      /^(Complete|Failed)$/.test(type),
+    )?.type;
     if (end !== undefined && run.outcome === undefined) {
       say?.(`Job ${name} is ${end}`);
       run.outcome = end === "Complete" ? "Succeeded" : "Failed";
