@@ -14,6 +14,7 @@ import { createMembership, type Membership } from "./membership/membership.ts";
 import { createMutexBook } from "./mutexes/holders.ts";
 import { createMutexStore } from "./mutexes/store.ts";
 import { createMutexSweep, type MutexSweep } from "./mutexes/sweep.ts";
+import { createWaiters, type Waiters } from "./mutexes/waiters.ts";
 import type { ControllerOptions } from "./options.ts";
 import { createJobStore, type JobStore } from "./runs/jobs.ts";
 
@@ -41,9 +42,16 @@ export function createKnowledge(
   },
 ): Knowledge {
   const { hooks } = o;
+  const waiters: Waiters = createWaiters(
+    () => ({ ledgers, records, mutexes, owners: caches.owners }),
+    on.changed,
+  );
   const ledgers = createLedgerStore({
     ...o,
-    onChange: on.changed,
+    onChange(key) {
+      on.changed(key);
+      waiters.ledgerChanged(key);
+    },
     onDeleted: on.ledgerDeleted,
   });
   const jobs = createJobStore({ ...o, onChange: on.jobChanged });
@@ -62,15 +70,7 @@ export function createKnowledge(
       for (const [key] of ledgers.inUse()) on.changed(key);
     },
   });
-  const records = createMutexStore({
-    ...o,
-    onChange(mutex) {
-      for (const [key, { runs }] of ledgers.inUse()) {
-        const waits = runs.some((run) => run.waiting && run.lock?.mutexes?.includes(mutex));
-        if (waits) on.changed(key);
-      }
-    },
-  });
+  const records = createMutexStore({ ...o, onChange: waiters.mutexChanged });
   const mutexes = createMutexBook({ ...o, records, ledgers, jobs });
   const mutexSweep = createMutexSweep({ ...o, records, mutexes, members });
   let pauseLease: Lease | undefined;

@@ -5,6 +5,7 @@ import {
   blindOf,
   covers,
   excusesOf,
+  meets,
   NOTICE_MS,
   type Span,
 } from "./faults.ts";
@@ -88,7 +89,12 @@ function oldLocks({ subjects, faults }: Seen, { name, specs }: Subject): Span[] 
   const outages = faults.filter(({ kind }) => kind === "outage");
   const { from } = specs[0]!;
   return subjects
-    .filter((old) => old.name === name && old.deletedAt <= from && covers(outages, old.deletedAt))
+    .filter(
+      (old) =>
+        old.name === name &&
+        old.deletedAt <= from &&
+        meets(outages, old.deletedAt, old.deletedAt + NOTICE_MS),
+    )
     .map(({ deletedAt }) => ({ from, to: deletedAt + LEASE_MS }));
 }
 

@@ -1,5 +1,5 @@
 /** No job stands still, and none says Ready while it does. */
-import { afterClear, covers, isCrash, STEP_MS, type Span } from "./faults.ts";
+import { afterClear, covers, isCrash, meets, STEP_MS, type Span } from "./faults.ts";
 import { activeSpan, decidedAt, startableAt, type Model } from "./model.ts";
 import { clock, type Subject, type Violation } from "./seen.ts";
 
@@ -82,6 +82,7 @@ export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violat
     .filter(({ kind }) => ["outage", "apiAway", "unreliable", "oldWatches"].includes(kind))
     .map(({ from, to }) => ({ from, to: to + Math.min(60_000, 2 * (to - from)) + 10_000 }));
   const crashes = faults.filter(isCrash).map(({ from }) => ({ from, to: from + 1 }));
+  const unwritable = faults.filter(({ kind }) => kind === "ledgerFails");
   const pending = m.runs.map((run) => ({
     from: run.createdAt,
     to: Math.min(run.runningAt, run.stoppingAt, run.deletedAt, activeSpan(run).to),
@@ -94,7 +95,10 @@ export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violat
 
   for (const trouble of [...stills, ...pending]) {
     // A replica that takes over may have to count for itself.
-    const overdueAt = afterClear([...mute, ...crashes], trouble.from, OVERDUE_MS);
+    // The cause of pods that wait goes through the ledger. If that fails, the failure shows after its own 30 s.
+    const isUnwritable = !("startable" in trouble) && meets(unwritable, trouble.from, trouble.to);
+    const patienceMs = isUnwritable ? 2 * OVERDUE_MS : OVERDUE_MS;
+    const overdueAt = afterClear([...mute, ...crashes], trouble.from, patienceMs);
     const near = faults.filter(({ from, to }) => from < trouble.to && to > trouble.from);
     const [only] = near.length === 1 && "startable" in trouble ? near : [];
     for (const status of statuses) {

@@ -1,0 +1,39 @@
+/** Wakes the runs that wait for a mutex. While a live run holds it, they do not look by themselves. */
+import type { Key } from "../../api/names.ts";
+import type { MutexBook } from "../context.ts";
+import type { Owners } from "../interfaces.ts";
+import type { LedgerStore } from "../ledger/store.ts";
+import type { MutexStore } from "./store.ts";
+
+export interface Waiters {
+  mutexChanged(mutex: string): void;
+  /** A run may have ended, and its replica may die before it frees the mutex. */
+  ledgerChanged(key: Key): void;
+}
+
+interface Known {
+  ledgers: Pick<LedgerStore, "inUse">;
+  records: Pick<MutexStore, "all">;
+  mutexes: Pick<MutexBook, "livesByCache">;
+  owners: Pick<Owners, "cached">;
+}
+
+export function createWaiters(known: () => Known, wake: (key: Key) => void): Waiters {
+  function mutexChanged(mutex: string): void {
+    for (const [key, { runs }] of known().ledgers.inUse()) {
+      if (runs.some((run) => run.waiting && run.lock?.mutexes?.includes(mutex))) wake(key);
+    }
+  }
+
+  return {
+    mutexChanged,
+    ledgerChanged(key) {
+      const { owners, records, mutexes } = known();
+      const owner = owners.cached(key);
+      if (owner !== undefined && owner.spec.lock?.mutexes === undefined) return;
+      for (const [mutex, { holder = "" }] of records.all()) {
+        if (holder.startsWith(`${key}/`) && !mutexes.livesByCache(holder)) mutexChanged(mutex);
+      }
+    },
+  };
+}
