@@ -191,7 +191,9 @@ export const WELL: Rows = {
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],
   Backfill: ["You asked for this run with a backfill."],
   CaughtUp: ["A missed run starts now."],
-  Deleted: ["The LockedCronJob is being deleted."],
+  Deleted: [
+    "The LockedCronJob is being deleted. Or a deleted one of the same name has claimed this time.",
+  ],
   Due: ["It is time for this run."],
   "JobFinished SawCompletedJob": ["The Job has ended, and none of its pods is running."],
   "JobGone MissingJob": ["A person or a program deleted its Job before the operator saw its end."],

@@ -1,16 +1,22 @@
 /** How a ledger is created: for a new LockedCronJob, for one that had a deleted namesake, and after a loss. */
 import { ORIGINAL_ANNOTATION } from "../../api/names.ts";
-import { EventReason } from "../../api/reasons.ts";
+import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { ledgerOf, ledgerTroubleOf, type LedgerState } from "../../domain/decide/index.ts";
+import {
+  ledgerOf,
+  ledgerTroubleOf,
+  missedRuns,
+  type LedgerState,
+} from "../../domain/decide/index.ts";
 import { newestToken, withBegun } from "../../domain/ahead.ts";
 import type { JobView } from "../../domain/job.ts";
 import { pendingRunsOf, rebuildLedger } from "../../domain/ledger-rebuild.ts";
-import { withClaims } from "../../domain/ledger.ts";
+import { addMissed, withClaims, type Ledger } from "../../domain/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/lock-terms.ts";
+import { parseSpec } from "../../domain/schedule/index.ts";
 import { againIn, decideAgain, tell, type Context, type StepResult } from "../context.ts";
 import type { LedgerRecord } from "../interfaces.ts";
-import { casLost } from "./cas.ts";
+import { casLost, entryOf } from "./cas.ts";
 import { isCorrupt } from "./object.ts";
 
 /** Between looks at a ledger that a person has to fix, ms. */
@@ -51,7 +57,7 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
   }
   const runs = trouble === undefined ? pendingRunsOf(old) : (last?.ledger.runs ?? []);
   const jobs = (await c.jobs.list(key)).filter((j) => j.ownerUid === uid);
-  const ledger = rebuildLedger({
+  const rebuilt = rebuildLedger({
     owner,
     jobs,
     last: last?.ledger.owner === uid ? withBegun(last.ledger, jobs) : undefined,
@@ -61,6 +67,7 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
     lockPrefix: c.lockPrefix,
     sharedMutexNamespaces: c.sharedMutexNamespaces,
   });
+  const ledger = old === undefined ? rebuilt : withTakenTimes(c, key, owner, rebuilt);
   try {
     await c.ledgers.write(current, ledger, owner);
   } catch (error) {
@@ -72,6 +79,18 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
     if (run.lockKey !== "") void c.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);
   }
   return decideAgain("created");
+}
+
+/** Records the times that a replica with an old copy has claimed for the deleted namesake. They may have run, so they do not start. */
+function withTakenTimes(c: Context, key: string, owner: LockedCronJob, ledger: Ledger): Ledger {
+  const { anchor, lastTick, lastLaunched = 0, turn } = ledger;
+  if (lastTick <= Math.max(anchor, lastLaunched) || turn !== undefined) return ledger;
+  const parsed = parseSpec(owner.spec, key, (name) => c.calendars.of(name));
+  const tick = parsed.ok ? parsed.schedule.lastFire(anchor, lastTick) : null;
+  if (!parsed.ok || tick === null) return ledger;
+  const { count, text } = missedRuns(parsed.schedule, anchor, tick);
+  const message = `${text} missed: the deleted LockedCronJob of this name may have started them`;
+  return addMissed(ledger, entryOf(c, tick, "Missed", { reason: Reason.Deleted, message }), count);
 }
 
 async function reserve(c: Context, key: string): Promise<StepResult> {

@@ -87,7 +87,13 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
     case "StopRequested":
       return m.stops.some((stop) => stop.time === time && stop.at <= at);
     case "Deleted":
-      return m.deletedAt <= at;
+      return (
+        m.deletedAt <= at ||
+        m.seen.subjects.some(
+          ({ name, deletedAt }) =>
+            name === m.name && deletedAt < time && believedAt(m, time) <= deletedAt,
+        )
+      );
     default:
       return false;
   }
@@ -177,7 +183,10 @@ function mayBeUnseen({ seen, rules }: Model, run: Run, at: number): boolean {
   if (rules.ttlSeconds !== undefined) return false;
   const near = seen.faults.filter(({ from, to }) => from <= at && to + STEP_MS >= run.endedAt);
   const isAway = near.some(({ kind }) => ["outage", "oldWatches"].includes(kind));
-  return isAway || (near.length > 1 && near.some(isCrash));
+  // While the one that knows cannot write, a replica may start that does not know.
+  const isOvertaken =
+    near.some((f) => !isCrash(f)) && seen.faults.some((f) => isCrash(f) && f.from <= at);
+  return isAway || isOvertaken || (near.length > 1 && near.some(isCrash));
 }
 
 /** The reasons for which the operator may have stopped this run by then. */
