@@ -54,7 +54,7 @@ rules:
     verbs: [delete]
   - apiGroups: [""]
     resources: [events]
-    verbs: [create, patch]
+    verbs: [create, patch, list]
   # Only for an upgrade from release 75173a8, which keeps ledgers and mutexes in Leases (docs/upgrade.md).
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
