@@ -11,9 +11,12 @@ it("through faults of all parts, each scheduled time has one Job or a recorded r
     seed: 1975,
     jobs: 6,
     faults: 4,
+    isShort: true,
     progress: (_runs, _faults, next) => void faults.push(next),
   });
   expect(round.violations).toEqual([]);
+  // The rest of the verdict depends on the speed of the machine.
+  expect(round.verdict.filter(({ kind }) => /twice|missed and started/.test(kind))).toEqual([]);
   expect(round.runs).toBeGreaterThan(0);
   expect(faults).toEqual([
     "Redis failed over: master killed + replica's clock stepped",

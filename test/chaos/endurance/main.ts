@@ -21,7 +21,7 @@ import {
 import { playRound } from "./round.ts";
 import { openStage, type Stage } from "./stage.ts";
 
-const ROUND = { jobs: 150, faults: 16 };
+const ROUND = { jobs: 60, faults: 16 };
 /** Each wait ends after a quarter of an hour. This is for what hangs beyond that. */
 const LIMIT_MS = 60 * 60_000;
 /** So many rounds in a row may fail. */
@@ -153,7 +153,7 @@ while (account.runs < goal && failedInARow < PATIENCE) {
       },
     });
     const round = await within(LIMIT_MS, playing);
-    lines = round.violations;
+    lines = [...round.violations, ...round.verdict.map(({ kind, text }) => `${kind}: ${text}`)];
     addRound(account, round);
     account.figures.push({ runs: account.runs, since, ...(await stage.measure()) });
   } catch (error) {

@@ -2,7 +2,9 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname } from "node:path";
+import { REQUEST_BOUND_MS } from "../../../src/controller/runs/attempts.ts";
 import { duration } from "../../../src/domain/text.ts";
+import { STEP_MS } from "../../simulation/judge/faults.ts";
 import { kindOf } from "../rules.ts";
 import type { Round } from "./round.ts";
 import type { Figures } from "./stage.ts";
@@ -82,12 +84,14 @@ export function reportOf(account: Account): string {
     "",
     `${count(account.runs)} scheduled runs, ${count(faultsIn(account))} random faults, ${duration(account.ms)} on ${availableParallelism()} cores. The first seed was ${account.seed}.`,
     "",
+    `The replicas had their default settings, and the request bound of ${REQUEST_BOUND_MS / 1000} s. The judge allowed ${STEP_MS / 1000} s for each step.`,
+    "",
     ...table([
       ["found", "times"],
       ["a scheduled time with two Jobs", found(account, "duplicate")],
       ["a missed run without a reason", found(account, "unexplained miss")],
-      ["another broken rule, or a part that hung", found(account, "other")],
-      ["a missed run with a recorded reason", count(account.missed)],
+      ["another finding of the judge, a broken rule, or a part that hung", found(account, "other")],
+      ["a missed run that its policy asks for", count(account.missed)],
     ]),
     "",
     ...failures.flatMap(({ seed, lines }) => [

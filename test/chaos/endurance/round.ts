@@ -3,9 +3,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { namespaces } from "../../../src/kube/index.ts";
 import { mulberry32 } from "../../builders/random.ts";
 import { createFaults } from "../../run-locks/soak-faults.ts";
+import type { Violation } from "../../simulation/judge/seen.ts";
 import { until } from "../../until.ts";
 import { FINISHES_AT_ONCE, type Lab, type SpecChange } from "../lab.ts";
 import { moreFaults } from "./faults.ts";
+import { openTrial } from "./judged.ts";
 import { SURVIVOR, type Stage } from "./stage.ts";
 
 export interface RoundOptions {
@@ -14,6 +16,8 @@ export interface RoundOptions {
   /** How many LockedCronJobs. */
   readonly jobs: number;
   readonly faults: number;
+  /** It does not wait until each attempt is settled. After a crash that takes four minutes. */
+  readonly isShort?: boolean;
   /** Before the next faults: how many Jobs and faults there were. */
   progress(runs: number, faults: number, next: string): void;
 }
@@ -25,20 +29,26 @@ export interface Round {
   readonly missed: number;
   /** How often each fault was done. */
   readonly faults: Readonly<Record<string, number>>;
+  /** Of the rules of the protocol. */
   readonly violations: readonly string[];
+  /** What the judge of the simulation finds. Some of it depends on the speed of the machine. */
+  readonly verdict: readonly Violation[];
 }
 
 const POLICIES = ["Forbid", "Queue", "Skip", "Replace", "Allow"] as const;
-/** The Job controller ends it by itself. Its pod waits for a node that never comes. */
-const LASTS_A_WHILE = { activeDeadlineSeconds: 2, backoffLimit: 0 };
+/** Seconds between two runs. The judge allows a delay of five, so two cores must have time to spare. */
+const INTERVALS = [5, 6, 10, 12, 15];
 
 export async function playRound(o: RoundOptions): Promise<Round> {
   const { stage } = o;
   const random = mulberry32(o.seed);
   const below = (n: number): number => Math.floor(random() * n);
   await using lab = await stage.world.lab("default");
-  const specs = Array.from({ length: o.jobs }, (_, i) => specOf(i, below));
-  await Promise.all(specs.map((spec, i) => lab.create(`job-${i}`, spec)));
+  await using trial = await openTrial(stage.world.client, lab.namespace);
+  const intervals = Array.from({ length: o.jobs }, () => INTERVALS[below(INTERVALS.length)]!);
+  for (const [i, seconds] of intervals.entries()) {
+    trial.add(await lab.create(`job-${i}`, specOf(i, seconds, below)), seconds);
+  }
 
   const faults = createFaults({
     scene: stage,
@@ -51,18 +61,16 @@ export async function playRound(o: RoundOptions): Promise<Round> {
   for (let i = 0; i < o.faults; i += 2) {
     const pair = [faults.next(), faults.next()].filter((fault) => fault !== undefined);
     o.progress(runsOf(lab), i, pair.map(({ what }) => what).join(" + "));
-    await Promise.all(pair.map(({ over }) => over));
+    await Promise.all(pair.map(({ what, over }) => trial.during(what, over)));
     // Runs start mostly between faults.
     await sleep(5_000 + below(30_000));
   }
-  const violations = await lab.violationsAtEnd();
+  await lab.seen.until("a run has started", () => runsOf(lab) > 0);
+  const verdict = trial.verdict();
+  const violations = o.isShort === true ? lab.seen.violationsSoFar() : await lab.violationsAtEnd();
   const missed = [...lab.seen.names()].reduce((sum, name) => sum + lab.seen.missed(name), 0);
   const runs = runsOf(lab);
-  await stage.world.client.delete(namespaces, { name: lab.namespace });
-  await until("the namespace is gone", async () => {
-    const { items } = await stage.world.client.list(namespaces);
-    return items.every(({ metadata }) => metadata.name !== lab.namespace);
-  });
+  if (o.isShort !== true) await remove(stage, lab.namespace);
   const ended = stage.replicas
     .filter((replica) => !replica.alive())
     .map(({ name, text }) => `replica ${name} ended by itself: ${text()}`);
@@ -71,23 +79,34 @@ export async function playRound(o: RoundOptions): Promise<Round> {
     missed,
     faults: Object.fromEntries(faults.counts),
     violations: [...violations, ...ended],
+    verdict,
   };
+}
+
+async function remove({ world: { client } }: Stage, name: string): Promise<void> {
+  await client.delete(namespaces, { name });
+  await until("the namespace is gone", async () => {
+    const { items } = await client.list(namespaces);
+    return items.every(({ metadata }) => metadata.name !== name);
+  });
 }
 
 const runsOf = ({ seen }: Lab): number =>
   [...seen.names()].reduce((sum, name) => sum + seen.jobs(name).length, 0);
 
 /** All policies and kinds of schedules. Of three, one has runs that last longer than their interval. */
-function specOf(i: number, below: (n: number) => number): SpecChange {
-  const seconds = 1 + below(4);
+function specOf(i: number, seconds: number, below: (n: number) => number): SpecChange {
+  const first = Math.ceil((Date.now() / 1000 + 2) / seconds) * seconds;
   const concurrencyPolicy = POLICIES[i % POLICIES.length]!;
   const takesAll = below(4) > 0 && /Forbid|Allow/.test(concurrencyPolicy);
   return {
     schedule: i % 2 === 0 ? `@every ${seconds}s` : `*/${seconds} * * * * *`,
+    notBefore: new Date(first * 1000).toISOString(),
     concurrencyPolicy,
     ...(takesAll ? { catchUp: { policy: "All", limit: 1_000 } } : {}),
     lock: { onQuorumLoss: below(4) === 0 ? "Wait" : "Proceed" },
-    job: i % 3 === 0 ? LASTS_A_WHILE : FINISHES_AT_ONCE,
+    // The Job controller ends it by itself. Its pod waits for a node that never comes.
+    job: i % 3 === 0 ? { activeDeadlineSeconds: seconds + 2, backoffLimit: 0 } : FINISHES_AT_ONCE,
     // A watch that begins anew after an API server's restart must still meet each Job.
     successfulJobsHistoryLimit: 10,
     failedJobsHistoryLimit: 10,

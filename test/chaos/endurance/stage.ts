@@ -13,8 +13,6 @@ import { openWorld, type World } from "../lab.ts";
 const NAMES = ["a", "b", "c"];
 /** It is never killed: what it holds after hours tells of leaks. */
 export const SURVIVOR = "c";
-/** No fault holds a request back for longer. A run of a killed replica would else be open for four minutes. */
-const REQUEST_BOUND_MS = 30_000;
 
 export interface Figures {
   readonly memoryMb: number;
@@ -78,7 +76,7 @@ export async function openStage(onLine: (replica: string, line: LogLine) => void
       kubeconfig: ways.get(name)?.kubeconfig ?? "",
       redis: redisConfig(name),
       namespace: "default",
-      faults: { requestBoundMs: REQUEST_BOUND_MS, clock: clockOf(name) },
+      faults: { clock: clockOf(name) },
       onLine: (line) => onLine(name, line),
     });
     await replica.line("takes ticks", ({ event }) => event === "Started");

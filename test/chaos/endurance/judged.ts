@@ -1,0 +1,103 @@
+/** Puts what real processes do before the judge of the simulation. */
+import type { LockedCronJob } from "../../../src/api/types.ts";
+import type { KubeClient, KubeObject, ResourceType } from "../../../src/kube/index.ts";
+import { resources } from "../../../src/kube/kinds.ts";
+import { judge } from "../../simulation/judge/judge.ts";
+import type { Fault, Rules, Seen, Violation } from "../../simulation/judge/seen.ts";
+import { startWitness } from "../../simulation/world/witness.ts";
+import { openStream, type Stream } from "../stream.ts";
+
+export interface Trial extends AsyncDisposable {
+  /** Its times are the multiples of `every` seconds from spec.notBefore on. */
+  add(object: LockedCronJob, every: number): void;
+  /** @param what as `createFaults` names it */
+  during(what: string, over: Promise<void>): Promise<void>;
+  verdict(): Violation[];
+}
+
+/** The first one that fits counts. */
+const KINDS: readonly (readonly [RegExp, Fault["kind"]])[] = [
+  [/Redis/, "redisAway"],
+  [/replica killed/, "crash"],
+  [/^replica/, "freeze"],
+  [/API server restarted/, "apiAway"],
+  [/API server slow/, "unreliable"],
+];
+
+/** Until a replica has noticed that its clock was set, it takes that clock for right. */
+const BY_A_WRONG_CLOCK = ["starts early", "missed a time that was not due"];
+
+export async function openTrial(client: KubeClient, namespace: string): Promise<Trial> {
+  const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
+  const wrongClocks: Fault[] = [];
+  const opening: Promise<Stream>[] = [];
+  const types: ResourceType[] = Object.values(resources);
+
+  function on<T>(plural: string, tell: (change: { before?: T; after?: T }) => void): void {
+    const known = new Map<string | undefined, KubeObject>();
+    const type = types.find((one) => one.plural === plural)!;
+    const stream = openStream(client, type, namespace, (change, object) => {
+      const { uid } = object.metadata;
+      const before = known.get(uid) as T;
+      known.set(uid, object);
+      if (before === undefined || change !== "DELETED") tell({ before, after: object as T });
+      if (change === "DELETED") tell({ before: object as T });
+    });
+    opening.push(stream);
+  }
+
+  const time = {
+    get now() {
+      return Date.now();
+    },
+  };
+  startWitness(
+    {
+      api: { on },
+      time,
+      // Here only the operator creates and deletes Jobs.
+      get sentAt() {
+        return time.now;
+      },
+    },
+    seen,
+  );
+  const streams = await Promise.all(opening);
+
+  return {
+    add({ metadata: { name, uid }, spec }, every) {
+      // The judge knows no wait for Redis.
+      if (spec.lock?.onQuorumLoss === "Wait") return;
+      const from = Date.parse(spec.notBefore ?? "") - 1;
+      const lists = { requests: [], stops: [], runs: [], entries: [], statuses: [], warnings: [] };
+      const specs = [{ from, every, suspended: false }];
+      seen.subjects.push({ name, uid, rules: rulesOf(spec), specs, deletedAt: Infinity, ...lists });
+    },
+    async during(what, over) {
+      const kind = KINDS.find(([pattern]) => pattern.test(what))![1];
+      const fault = { kind, from: Date.now(), to: Infinity };
+      seen.faults.push(fault);
+      if (what.includes("clock")) wrongClocks.push(fault);
+      await over;
+      fault.to = Date.now();
+    },
+    verdict: () =>
+      judge({ ...seen, end: Date.now() }).filter(
+        ({ kind, at }) =>
+          !BY_A_WRONG_CLOCK.includes(kind) ||
+          !wrongClocks.some(({ from, to }) => from <= at && at <= to),
+      ),
+    async [Symbol.asyncDispose]() {
+      await Promise.all(streams.map((stream) => stream.close()));
+    },
+  };
+}
+
+function rulesOf({ concurrencyPolicy = "Forbid", catchUp }: LockedCronJob["spec"]): Rules {
+  return {
+    policy: concurrencyPolicy,
+    catchUp: concurrencyPolicy === "Queue" ? "All" : (catchUp?.policy ?? "Latest"),
+    onResume: "CatchUp",
+    ...(catchUp?.limit !== undefined && { limit: catchUp.limit }),
+  };
+}
