@@ -16,10 +16,10 @@ import { initLedger } from "./ledger/make.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
 import { discard, prune, stop } from "./runs/delete.ts";
-import { abandon, close, finish, lookForJob, releaseLock } from "./runs/end.ts";
+import { abandon, takeName } from "./runs/abandon.ts";
+import { close, finish, lookForJob, releaseLock } from "./runs/end.ts";
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
 import { lookAtPods } from "./runs/pending.ts";
-import { takeName } from "./runs/placeholder.ts";
 import { adoptClaim, dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
 
 /** One LockedCronJob as a decision saw it. */

@@ -43,7 +43,13 @@ export function createKnowledge(
 ): Knowledge {
   const { hooks } = o;
   const waiters: Waiters = createWaiters(
-    () => ({ ledgers, records, mutexes, owners: caches.owners }),
+    () => ({
+      ledgers,
+      records,
+      mutexes,
+      owners: caches.owners,
+      sharedMutexNamespaces: o.sharedMutexNamespaces,
+    }),
     on.changed,
   );
   const ledgers = createLedgerStore({

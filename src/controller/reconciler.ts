@@ -81,7 +81,8 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
     }
     o.setbacks.rested(key);
     if (owner === undefined) {
-      o.setbacks.forget(key);
+      // Its Jobs may still have a step that waits.
+      if (world.snapshot.jobs.length === 0 && at === Infinity) o.setbacks.forget(key);
       schedules.forget(key);
       o.standBy.forget(key);
       if (record === undefined) c.ledgers.forget(key);

@@ -67,6 +67,7 @@ export function createSetbacks(clock: Clock): Setbacks {
     of: current,
     forget(key) {
       last.delete(key);
+      pauses.forget(key);
     },
   };
 }
@@ -91,6 +92,7 @@ function createPauses(clock: Clock) {
 
   return {
     sweep: (key: Key): void => sweep(key),
+    forget: (key: Key): void => void all.delete(key),
     until(key: Key): ((step: string) => number) | undefined {
       const pauses = all.get(key);
       if (pauses === undefined) return undefined;

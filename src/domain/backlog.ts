@@ -59,13 +59,23 @@ export interface Edit {
 /** Missed runs are counted up to here. A larger number means "at least". */
 export const MAX_COUNTED = 10_000;
 
-/** The ledger after an edit at `now`, from the schedule `old` to the schedule `edited`. */
-export function carryOver(ledger: Ledger, old: Schedule, edited: Schedule, now: number): Edit {
+/**
+ * The ledger after an edit at `now`, from the schedule `old` to the schedule `edited`.
+ * @param isWanted false for a time that must not stay, although both schedules seem to have it
+ */
+export function carryOver(
+  ledger: Ledger,
+  old: Schedule,
+  edited: Schedule,
+  now: number,
+  isWanted: (tick: number) => boolean = () => true,
+): Edit {
   const { from, schedule } = backlogOf(ledger, old);
   const open = lastTimes(schedule, from, now);
   const isSameInterval = edited.intervalSeconds === old.intervalSeconds;
   const isEvery = edited.intervalSeconds !== null;
   const isKept = (tick: number): boolean =>
+    isWanted(tick) &&
     hasTime(edited, tick) &&
     (!isEvery || isSameInterval || edited.lastFire(ticksFrom(ledger), tick) === tick);
   const carried = open.filter(isKept);
@@ -74,7 +84,8 @@ export function carryOver(ledger: Ledger, old: Schedule, edited: Schedule, now: 
     open.findLast((tick) => !isKept(tick)) ?? schedule.lastFire(from, now, open.length) ?? now;
   // The same interval keeps its rhythm.
   const beat = Math.max(edited.lastFire(ticksFrom(ledger), now) ?? ticksFrom(ledger), ...carried);
-  const anchor = isEvery && isSameInterval ? beat : now;
+  // It never goes back, whatever the clock says. It keeps times decided that are after one that was put back.
+  const anchor = isEvery && isSameInterval ? beat : Math.max(now, ledger.anchor);
   const { carried: _, ...rest } = ledger;
   return {
     ledger: { ...rest, anchor, ...(carried.length > 0 && { carried }) },
@@ -101,4 +112,11 @@ export function putBack(ledger: Ledger, tick: number): Ledger {
     anchor: Math.max(anchor, lastTick),
     carried: [tick, ...carried.filter((one) => one > lastTick)].toSorted((a, b) => a - b),
   };
+}
+
+/** From where a CronJob continues, so that it repeats no time, and starts the newest one that waits. */
+export function handOverAt(ledger: Ledger): number {
+  const { carried = [], lastTick, lastLaunched = 0 } = ledger;
+  const open = carried.findLast((tick) => tick > Math.max(lastTick, lastLaunched));
+  return open === undefined ? ticksFrom(ledger) : open - 1_000;
 }

@@ -40,6 +40,9 @@ export interface Elsewhere {
   message: string;
 }
 
+/** A cluster that left a run to the others tries again later and later, up to this time, ms. */
+export const LONGEST_PAUSE_MS = 300_000;
+
 export const NO_FLEET_TEXT =
   "no run starts: spec.fleet is set, but this cluster is in no fleet. Set fleet.cluster in the chart, or remove spec.fleet";
 
@@ -96,7 +99,9 @@ export function turnTaken(
  * A cluster joins the fleet: the others learn what it has decided when it was alone.
  */
 export function join(state: FleetState = NEW, ledger: Ledger): FleetState {
-  const shared = { ...state.shared, ...latestOf(state.shared, ledger) };
+  // A time that was put back may be older than one that has started.
+  const lastTick = Math.max(ledger.lastTick, ledger.lastLaunched ?? 0);
+  const shared = { ...state.shared, ...latestOf(state.shared, { ...ledger, lastTick }) };
   const isNews = LATEST.some((field) => shared[field] !== state.shared[field]);
   return isNews ? { ...state, shared } : state;
 }

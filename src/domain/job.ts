@@ -12,6 +12,7 @@ import {
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
 } from "../api/names.ts";
+import { Reason } from "../api/reasons.ts";
 import type { Job } from "../api/types.ts";
 import { conditionOf } from "./condition-of.ts";
 import { parseTerms } from "./ledger-json.ts";
@@ -151,3 +152,7 @@ function time(text: string | undefined): number | undefined {
 /** How a run ended, in its history. */
 export const finishedText = (job: string, outcome: JobView["outcome"]): string =>
   `Job ${job}: ${outcome}`;
+
+/** Users may write the annotations of a Job. */
+export const reasonOfPlaceholder = (text: string): Reason =>
+  Object.values(Reason).find((known) => known === text) ?? Reason.TooLate;

@@ -1,7 +1,7 @@
 /** The rule for all causes that nothing else names: a run that is due, and that no policy holds back, has its Job within 30 s. Pure. */
 import type { LockedCronJob } from "../api/types.ts";
 import { backlogOf } from "./backlog.ts";
-import type { Standing } from "./fleet.ts";
+import { LONGEST_PAUSE_MS, type Standing } from "./fleet.ts";
 import type { JobView } from "./job.ts";
 import { activeRuns, MAX_RUNS, type Ledger, type Run } from "./ledger.ts";
 import { isStopped } from "./pause.ts";
@@ -56,7 +56,13 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
   const before = ledger?.decisions.findLast(({ decision }) => decision === kind);
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
   const since = Math.max(schedule.dueAt(tick), isBeside ? 0 : (before?.at ?? 0));
-  return { tick, at: since + OVERDUE_MS, isClaimed: claimed !== undefined };
+  // In a fleet, a cluster that goes last does not ask for so long whether another one has started the run.
+  const goesLast = claimed === undefined && ledger?.handedOver !== undefined;
+  return {
+    tick,
+    at: since + (goesLast ? LONGEST_PAUSE_MS : 0) + OVERDUE_MS,
+    isClaimed: claimed !== undefined,
+  };
 }
 
 /** By a person, or by the runs that need its mutexes. */

@@ -1,7 +1,8 @@
 /** What is still to run after an edit. */
 import { describe, expect, it } from "vitest";
 import type { ScheduleSpec } from "../../src/api/types.ts";
-import { backlogOf, carryOver, putBack } from "../../src/domain/backlog.ts";
+import { backlogOf, carryOver, handOverAt, putBack } from "../../src/domain/backlog.ts";
+import { join } from "../../src/domain/fleet.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger-json.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
 import { parseSpec, type Schedule } from "../../src/domain/schedule/index.ts";
@@ -179,4 +180,25 @@ it("a time that is put back is carried once", () => {
 it("times that are put back leave those between them decided", () => {
   const ledger = putBack(putBack(aLedger({ lastTick: minute(40) }), minute(10)), minute(30));
   expect(next(ledger, read("*/10 * * * *"), 4)).toEqual([10, 30, 50, 60]);
+});
+
+describe("a time that has started, behind one that was put back", () => {
+  const tens = read("*/10 * * * *");
+  const ledger = putBack(aLedger({ lastTick: minute(20), lastLaunched: minute(20) }), minute(10));
+
+  it("stays decided after an edit by a clock that is behind", () => {
+    expect(next(carryOver(ledger, tens, tens, minute(15)).ledger, tens, 2)).toEqual([10, 30]);
+  });
+
+  it("stays decided for a fleet and for a CronJob", () => {
+    expect([join(undefined, ledger).shared.lastTick, handOverAt(ledger)]).toEqual([
+      minute(20),
+      minute(20),
+    ]);
+  });
+});
+
+it("a CronJob that takes over starts the time that was put back", () => {
+  const ledger = putBack(aLedger({ lastTick: minute(20), lastLaunched: minute(10) }), minute(20));
+  expect(handOverAt(ledger)).toBe(minute(20) - 1_000);
 });

@@ -131,6 +131,11 @@ it("in a suspension, a run that has its mutexes and no Job is overdue", () => {
   expect(standsStillAt({ ...rest, owner: { ...owner, status: {} } })).toBe(NOON + 30_000);
 });
 
+it("a cluster that goes last in its fleet has the time of its longest pause", () => {
+  const ledger = { handedOver: { at: NOON - MINUTE, count: 9 } };
+  expect(standsStillAt(facts({ ledger }))).toBe(NOON + 330_000);
+});
+
 it("the status is looked at again when the next run would be overdue", () => {
   expect(standsStillAt(facts({ ledger: { lastTick: NOON } }))).toBe(NOON + HOUR + 30_000);
   expect(standsStillAt(facts({ spec: { suspend: true } }))).toBe(Infinity);

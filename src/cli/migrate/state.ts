@@ -4,7 +4,7 @@ import { conditionOf } from "../../domain/condition-of.ts";
 import { viewOf } from "../../domain/job.ts";
 import { parseLedger } from "../../domain/ledger-json.ts";
 import { parseTime } from "../../domain/text.ts";
-import { ticksFrom } from "../../domain/ledger.ts";
+import { handOverAt } from "../../domain/backlog.ts";
 import type { CronJob } from "../../api/types.ts";
 import { isAllowed, type Right } from "../../kube/rights.ts";
 import { cronJobs, jobs, ledgers, lockedCronJobs, type Named } from "../cluster.ts";
@@ -95,7 +95,7 @@ export async function decidedUntil({ client, namespace, name }: Move): Promise<n
   const { spec } = await client.get(ledgers, { namespace, name });
   const parsed = parseLedger(spec.contents);
   if (!parsed.ok) throw new Error(`cannot read Ledger ${name}: ${parsed.message}`);
-  return ticksFrom(parsed.ledger);
+  return handOverAt(parsed.ledger);
 }
 
 /** Asked before anything changes. The role `edit` may not write the status of CronJobs. */

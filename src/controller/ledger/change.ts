@@ -2,7 +2,7 @@
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { backlogOf, carryOver } from "../../domain/backlog.ts";
+import { backlogOf, carryOver, type Edit } from "../../domain/backlog.ts";
 import { remember } from "../../domain/claim.ts";
 import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/index.ts";
 import { parseTime, rfc3339 } from "../../domain/text.ts";
@@ -14,6 +14,7 @@ import {
   specOfText,
   specText,
   type ParseScheduleResult,
+  type Schedule,
 } from "../../domain/schedule/index.ts";
 import {
   againIn,
@@ -47,15 +48,7 @@ export async function rebase(
   if (owner.spec.onScheduleChange === "CatchUp" || (ledger.suspended === true && isMoved)) {
     return (await writeLedger(c, s, edited)).lost ?? decideAgain("rebased");
   }
-  // A calendar may be missing: often that is why the schedule was edited. Then its runs count as missed, too.
-  const old = parseSpec(specOfText(ledger.schedule) ?? {}, s.key, (name) => {
-    const named = c.calendars.of(name);
-    return named.ok ? named : { ok: true, times: allTimes([]) };
-  });
-  const now = c.clock.now();
-  const { ledger: next, dropped } = old.ok
-    ? carryOver(edited, old.schedule, calendar.schedule, now)
-    : { ledger: { ...edited, anchor: now }, dropped: undefined };
+  const { ledger: next, dropped } = editOf(c, s, owner, calendar.schedule);
   const written = decideAgain("runs count from now on");
   if (dropped === undefined) return (await writeLedger(c, s, next)).lost ?? written;
   const { last: tick, count } = dropped;
@@ -66,6 +59,29 @@ export async function rebase(
   // Earlier times may be carried over, and are not decided.
   const decided = next.carried === undefined ? tick : 0;
   return (await writeMissed(c, s, next, missed, decided)) ?? written;
+}
+
+function editOf(
+  c: Context,
+  { key, ledger }: Subject,
+  { spec }: LockedCronJob,
+  edited: Schedule,
+): Edit {
+  // A calendar may be missing: often that is why the schedule was edited. Then any time may have been a holiday.
+  let isKnown = true;
+  const old = parseSpec(specOfText(ledger.schedule) ?? {}, key, (name) => {
+    const calendar = c.calendars.of(name);
+    isKnown &&= calendar.ok;
+    return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
+  });
+  const now = c.clock.now();
+  const next = { ...ledger, schedule: specText(spec) };
+  if (!old.ok)
+    return { ledger: { ...next, anchor: Math.max(now, ledger.anchor) }, dropped: undefined };
+  // An older replica may end the suspension, and would leave carried times in the ledger.
+  const isSkipped = ledger.suspended === true && spec.onResume === "FromNow";
+  const isWanted = (tick: number): boolean => !isSkipped && (isKnown || tick <= ledger.anchor);
+  return carryOver(next, old.schedule, edited, now, isWanted);
 }
 
 /** Marks the ledger as suspended, so that onResume can be obeyed later. */

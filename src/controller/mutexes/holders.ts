@@ -73,13 +73,13 @@ export function createMutexBook(o: {
     lockKey,
     busyOn: (key, ledger, run) => busyOn(records, livesByCache, key, ledger, run),
     async free(record) {
-      const next = await freeRecord(record);
       // The replica that ended the run died before it freed the mutex, so the lock in Redis is left as well.
+      // ORDER: first. Afterwards nothing knows its value any more.
       const holder = parseHolder(record.holder ?? "");
       if (holder !== undefined) {
         void o.locks.release(lockKey(record.mutex), holder.lockValue, LONGEST_LEASE_MS);
       }
-      return next;
+      return freeRecord(record);
     },
     async freeAllOf(key, run) {
       if (run.lockValue === "") return;

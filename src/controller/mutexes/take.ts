@@ -29,7 +29,7 @@ import {
 } from "../context.ts";
 import { entryOf, isRefused, readAgain, writeLedger } from "../ledger/cas.ts";
 import type { MutexRecord } from "../interfaces.ts";
-import { abandon } from "../runs/end.ts";
+import { abandon } from "../runs/abandon.ts";
 import { send } from "../runs/launch.ts";
 
 /** Why a run cannot have its mutexes now. */

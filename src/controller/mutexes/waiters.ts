@@ -1,5 +1,6 @@
 /** Wakes the runs that wait for a mutex. While a live run holds it, they do not look by themselves. */
 import type { Key } from "../../api/names.ts";
+import { mutexesOf } from "../../domain/lock-terms.ts";
 import type { MutexBook } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
 import type { LedgerStore } from "../ledger/store.ts";
@@ -13,9 +14,10 @@ export interface Waiters {
 
 interface Known {
   ledgers: Pick<LedgerStore, "inUse">;
-  records: Pick<MutexStore, "all">;
+  records: Pick<MutexStore, "all" | "cached">;
   mutexes: Pick<MutexBook, "livesByCache">;
   owners: Pick<Owners, "cached">;
+  sharedMutexNamespaces: readonly string[];
 }
 
 export function createWaiters(known: () => Known, wake: (key: Key) => void): Waiters {
@@ -28,10 +30,13 @@ export function createWaiters(known: () => Known, wake: (key: Key) => void): Wai
   return {
     mutexChanged,
     ledgerChanged(key) {
-      const { owners, records, mutexes } = known();
+      const { owners, records, mutexes, sharedMutexNamespaces } = known();
       const owner = owners.cached(key);
-      if (owner !== undefined && owner.spec.lock?.mutexes === undefined) return;
-      for (const [mutex, { holder = "" }] of records.all()) {
+      const own = owner && mutexesOf(owner, sharedMutexNamespaces);
+      const names =
+        own === undefined ? Array.from(records.all(), ([name]) => name) : own.ok ? own.mutexes : [];
+      for (const mutex of names) {
+        const { holder = "" } = records.cached(mutex) ?? {};
         if (holder.startsWith(`${key}/`) && !mutexes.livesByCache(holder)) mutexChanged(mutex);
       }
     },

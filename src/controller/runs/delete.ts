@@ -36,7 +36,7 @@ export async function stop(
 export async function discard(
   c: Context,
   s: Pick<Subject, "owner">,
-  { job }: DecisionTo<"discard">,
+  { job }: { job: JobView },
 ): Promise<StepResult> {
   const failed = await remove(c, s, job, "Background");
   return failed === undefined ? decideAgain("discarded") : { ...failed, next: "pause" };

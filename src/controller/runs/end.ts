@@ -1,12 +1,11 @@
-/** How a run ends: its Job finished, was deleted, or was never created. */
+/** How a run ends: its Job finished or was deleted. abandon.ts has the runs that never got one. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { overAttempts } from "../../domain/decide/index.ts";
-import { finishedText, type JobView } from "../../domain/job.ts";
-import { closeRun, endRun, nameTaken, releaseKept, type Ending } from "../../domain/ledger-end.ts";
-import { settle, type Run } from "../../domain/ledger.ts";
+import { finishedText, reasonOfPlaceholder, type JobView } from "../../domain/job.ts";
+import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger-end.ts";
+import type { Run } from "../../domain/ledger.ts";
 import { leaseMsOf } from "../../domain/lock-terms.ts";
-import { missedRun, type PastRun } from "../../domain/past-run.ts";
+import type { PastRun } from "../../domain/past-run.ts";
 import { present } from "../../domain/present.ts";
 import {
   againIn,
@@ -44,7 +43,7 @@ interface Ended extends Pick<Ending, "success" | "failure" | "missed" | "again" 
  *
  * @returns how the step ends when the ledger could not be written
  */
-async function runEnded(
+export async function runEnded(
   c: Context,
   s: Subject,
   run: Run,
@@ -194,6 +193,7 @@ export async function lookForJob(
   // The watch may have told of its result meanwhile.
   const result = c.jobs.ended(jobUID);
   if (result !== undefined) return finish(c, s, { run, job: result });
+  if (job?.placeholder !== undefined) return neverHadJob(c, s, run, job.placeholder);
   const endedAt = c.clock.now();
   const { outcome, why, ...told } = howItStopped(run, endedAt);
   const past = pastOf(run, { outcome, reason: why, startedAt: createdAt(c, s, run), endedAt });
@@ -205,42 +205,12 @@ export async function lookForJob(
   return decideAgain("gone");
 }
 
-/** Ends a claim that has no Job and never will have one: no POST can arrive, or a placeholder has the name. */
-export async function abandon(
-  c: Context,
-  s: Subject,
-  { run, missed, again, later, reason, message }: DecisionTo<"abandon">,
-): Promise<StepResult> {
-  const { namespace } = splitKey(s.key);
-  // ORDER: look after the ledger was read. The answer to an attempt may have been "created".
-  const job = await c.jobs.read(namespace, run.jobName);
-  const isOwn = job?.runId === run.runId;
-  if (isOwn && job.placeholder === undefined) return decideAgain("the Job exists");
-  const over = overAttempts(run, c.attempts.fateOf);
-  const ledger = settle(s.ledger, run.runId, over);
-  // ORDER: its open attempts stay in the ledger. They keep the finalizer on the placeholder.
-  const settled = { ...s, ledger: isOwn ? nameTaken(ledger, run.runId, job.uid) : ledger };
-  const isOpen = run.attempts.some(({ n, settled: isOver }) => !isOver && !over.includes(n));
-  if (isOwn ? (again ?? later) === true : isOpen) return decideAgain("the placeholder has changed");
-  // A manual run belongs to no scheduled time, so none is missed. But a person waits for it.
-  const isAwaited = run.manual !== undefined && reason !== Reason.Deleted;
-  const past = {
-    ...missedRun({ tick: run.tick, reason, replica: c.replica }, 1),
-    job: run.jobName,
-  };
-  const ended = {
-    reason,
-    message,
-    missed,
-    ...present({ again, later }),
-    ...(isAwaited && { past }),
-  };
-  const lost = await runEnded(c, settled, run, ended);
-  if (lost !== undefined) return lost;
-  if (isAwaited) {
-    tell(c, s, "Warning", EventReason.MissSchedule, `Job ${run.jobName} did not start: ${message}`);
-  }
-  return decideAgain("abandoned");
+/** A replica of an older release has recorded its placeholder as its Job. */
+async function neverHadJob(c: Context, s: Subject, run: Run, why: string): Promise<StepResult> {
+  const { jobUID: _, ...jobless } = run;
+  const missed = run.manual === undefined;
+  const ended = { reason: reasonOfPlaceholder(why), message: "no Job was created in time", missed };
+  return (await runEnded(c, s, jobless, ended)) ?? decideAgain("abandoned");
 }
 
 /** lock.atLeastSeconds are over: now the locks are released, as at the end of any other run. */

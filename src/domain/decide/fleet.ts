@@ -1,6 +1,6 @@
 /** In a fleet, a cluster acts only while it has the turn: see domain/fleet.ts. */
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { hasUsedTurn, needsTurn, NO_FLEET_TEXT, turnOf } from "../fleet.ts";
+import { hasUsedTurn, LONGEST_PAUSE_MS, needsTurn, NO_FLEET_TEXT, turnOf } from "../fleet.ts";
 import type { Ledger } from "../ledger.ts";
 import { backoffMs } from "../backoff.ts";
 import { present } from "../present.ts";
@@ -22,8 +22,6 @@ const HEAD_START_MS = 5_000;
 const REPLICA_HEAD_START_MS = 3_000;
 /** How long a replica with a wrong clock leaves the end of a turn to the others, ms. */
 const WRONG_CLOCK_MS = 60_000;
-/** A cluster that left a run to the others tries again later and later, up to this time, ms. */
-const LONGEST_PAUSE_MS = 300_000;
 
 /** @param step what this cluster would do if it was alone */
 export function inTurn({ s, owner, ledger }: Known, step: Decision): Decision {

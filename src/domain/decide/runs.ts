@@ -1,7 +1,7 @@
 /** What an open run needs next. */
 import { Reason } from "../../api/reasons.ts";
 import { occasionOf } from "../build-job.ts";
-import type { JobView } from "../job.ts";
+import { reasonOfPlaceholder, type JobView } from "../job.ts";
 import { hasUnsettled, type Run } from "../ledger.ts";
 import { isClockWrong } from "./clock.ts";
 import { decideJobless } from "./jobless.ts";
@@ -48,8 +48,7 @@ export function decideRun(s: Look, run: Run): Decision | undefined {
 
 /** A placeholder has the name of its Job, so it never starts. */
 function nameIsTaken(s: Look, run: Run, why: string): Decision {
-  // Users may write the annotations of a Job.
-  const reason = Object.values(Reason).find((known) => known === why) ?? Reason.TooLate;
+  const reason = reasonOfPlaceholder(why);
   const step = decideJobless({ ...s, fateOf: () => "past", oursAt: () => 0 }, run);
   const message = step?.reason === reason ? step.message : "no Job was created in time";
   return abandon(run, reason, message);

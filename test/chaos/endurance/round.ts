@@ -96,7 +96,8 @@ const runsOf = ({ seen }: Lab): number =>
 
 /** All policies and kinds of schedules. Of three, one has runs that last longer than their interval. */
 function specOf(i: number, seconds: number, below: (n: number) => number): SpecChange {
-  const first = Math.ceil((Date.now() / 1000 + 2) / seconds) * seconds;
+  // Then `@every` has the same times as the other form.
+  const first = Math.ceil((Date.now() / 1000 + 5) / seconds) * seconds + 1;
   const concurrencyPolicy = POLICIES[i % POLICIES.length]!;
   const takesAll = below(4) > 0 && /Forbid|Allow/.test(concurrencyPolicy);
   return {

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
-import { abandon, finish } from "../../../src/controller/runs/end.ts";
+import { abandon } from "../../../src/controller/runs/abandon.ts";
+import { finish, lookForJob } from "../../../src/controller/runs/end.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
 import { aContext, aSubject, ledgersInto } from "../../builders/context.ts";
 import { aJobView, aLedger, aRun, NOON } from "../../builders/objects.ts";
@@ -77,4 +78,23 @@ it("the history gets a failed run together with its container", async () => {
   });
   expect(written[0]?.past?.lines).toHaveLength(1);
   expect(told).toEqual([written[0], { job: run.jobName, ...exit }]);
+});
+
+it("a placeholder that an older replica took for the Job counts as a missed run", async () => {
+  const job = aJobView({ placeholder: "TooLate", deleting: true });
+  const run = aRun({ jobUID: job.uid, lockKey: "" });
+  const written: Ledger[] = [];
+  const context = aContext({
+    ledgers: ledgersInto(written),
+    jobs: {
+      read: async () => job,
+      ended: () => undefined,
+      hasLivePods: async () => false,
+      cached: () => [job],
+    },
+  });
+  const step = { do: "lookForJob", run, reason: Reason.JobGone, message: "" } as const;
+  await lookForJob(context, aSubject(aLedger({ runs: [run] })), step);
+  expect(written[0]).toMatchObject({ missed: 1, runs: [{ ended: true, jobUID: job.uid }] });
+  expect(written[0]?.past?.lines[0]).toContain("Missed,TooLate");
 });
