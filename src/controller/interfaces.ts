@@ -71,6 +71,8 @@ export interface Jobs {
   podsOf(job: JobView): Promise<Pod[]>;
   /** The warnings about a Job or a pod, oldest first. Never rejects. */
   warningsAbout(namespace: string, name: string): Promise<Event[]>;
+  /** A pod that has outlived this Job, and has succeeded. Never rejects. */
+  successOf(namespace: string, jobUid: string): Promise<Exit | undefined>;
   /** How the newest failed container of this Job ended, if a pod still tells. Never rejects. */
   exitOf(namespace: string, jobUid: string): Promise<Exit | undefined>;
 }

@@ -10,12 +10,19 @@ import type { StepResult } from "./context.ts";
 
 export interface Setbacks {
   note(key: Key, step: Decision, result: StepResult): void;
-  /** There is nothing to do for the key now, so no step keeps failing. */
+  /** There is nothing to do for the key now. So no step keeps failing, except one that has a pause. */
   rested(key: Key): void;
   /** See Snapshot. */
   pausedUntil(key: Key): ((step: string) => number) | undefined;
   of(key: Key): Setback | undefined;
   forget(key: Key): void;
+}
+
+interface Failure extends Setback {
+  /** Monotonic, ms. */
+  at: number;
+  /** The step that failed, if it has a pause. */
+  paused?: string | undefined;
 }
 
 interface Pause {
@@ -33,9 +40,9 @@ const STARTING: readonly Decision["do"][] = ["launch", "send", "takeOver", "take
 
 export function createSetbacks(clock: Clock): Setbacks {
   const pauses = createPauses(clock);
-  const last = new Map<Key, Setback & { at: number }>();
+  const last = new Map<Key, Failure>();
 
-  function current(key: Key): Setback | undefined {
+  function current(key: Key): Failure | undefined {
     if (clock.monotonic() - (last.get(key)?.at ?? Infinity) > FORGET_MS) last.delete(key);
     return last.get(key);
   }
@@ -51,7 +58,8 @@ export function createSetbacks(clock: Clock): Setbacks {
       if (error !== undefined) {
         // The ledger cannot take the cause of pods that have waited since then.
         const since = step.do === "lookAtPods" ? step.job.startedAt : clock.now();
-        last.set(key, { at, message: textOf(error), since: before?.since ?? since });
+        const paused = result.next === "pause" ? stepId(step) : undefined;
+        last.set(key, { at, message: textOf(error), since: before?.since ?? since, paused });
       } else if (result.next === "followUp") {
         last.delete(key);
       } else if (result.next === "again" && STARTING.includes(step.do)) {
@@ -61,7 +69,8 @@ export function createSetbacks(clock: Clock): Setbacks {
     rested(key) {
       pauses.sweep(key);
       const known = current(key);
-      if (known !== undefined) known.since = undefined;
+      const isPaused = (pauses.until(key)?.(known?.paused ?? "") ?? 0) > clock.now();
+      if (known !== undefined && !isPaused) known.since = undefined;
     },
     pausedUntil: pauses.until,
     of: current,

@@ -219,11 +219,8 @@ function standsStill(o: StatusFacts): Verdict | undefined {
     : no(Reason.RunOverdue, `run ${rfc3339(run.tick)} is due, and has no Job${error}`);
 }
 
-function asScheduled(
-  { owner, schedule, ledger, now, clusterPause, fleet }: StatusFacts,
-  runs: readonly Run[],
-  { reason }: Verdict,
-): Verdict {
+function asScheduled(o: StatusFacts, runs: readonly Run[], { reason }: Verdict): Verdict {
+  const { owner, schedule, ledger, now, clusterPause, fleet } = o;
   const suspension = suspensionOf(owner, now);
   if (suspension !== undefined) {
     return yes(Reason.Suspended, `suspended${untilAndWhy(suspension)}: no scheduled run starts`);
@@ -242,7 +239,7 @@ function asScheduled(
   if (elsewhere !== undefined) return elsewhere;
   if (ledger !== undefined && mayWait) {
     // Without its mutexes, a run has no Job.
-    const first = active.waiting ? `run ${rfc3339(active.tick)}` : `Job ${active.jobName}`;
+    const first = active.waiting ? `run ${rfc3339(active.tick)}` : whatRuns(o, active);
     if (due !== null)
       return yes(Reason.JobAlreadyActive, `run ${rfc3339(due)} waits until ${first} has ended`);
     const last = ledger.decisions.at(-1);
@@ -262,4 +259,13 @@ function asScheduled(
 function lastDue(ledger: Ledger, schedule: Schedule, now: number): number | null {
   const backlog = backlogOf(ledger, schedule);
   return backlog.schedule.lastDue(backlog.from, now);
+}
+
+/** Without its Job, nothing else leads people to the pod that they wait for. */
+function whatRuns({ jobs, hasPods }: StatusFacts, { jobName, jobUID }: Run): string {
+  const isDeleted =
+    jobUID !== undefined && !jobs.some((job) => job.uid === jobUID && !job.deleting);
+  return isDeleted && hasPods === true
+    ? `the last pod of the deleted Job ${jobName}`
+    : `Job ${jobName}`;
 }

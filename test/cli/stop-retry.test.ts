@@ -71,6 +71,11 @@ describe("retry", () => {
     });
   });
 
+  it("refuses a run whose pod has succeeded after its Job was deleted", () => {
+    const past = [over(1, "Stopped", { reason: Reason.JobGone, exitCode: 0 })];
+    expect(() => retry({ past })).toThrow(/a pod of it has succeeded\. To run it anyway/);
+  });
+
   it("takes a run by its time or its Job, also if the Job never existed", () => {
     const past = [failed, over(2, "Missed"), over(3, "Failed")];
     expect(retry({ past }, "j1").tick).toBe(hour(1));

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { createSetbacks } from "../../src/controller/setbacks.ts";
 import { stepId, type Decision } from "../../src/domain/decide/index.ts";
 import { noAnswer } from "../../src/kube/errors.ts";
-import { aJobView, MINUTE, NOON } from "../builders/objects.ts";
+import { aJobView, aRun, MINUTE, NOON } from "../builders/objects.ts";
 import { manualTime } from "./manual-time.ts";
 
 const KEY = "team/report";
@@ -63,4 +63,14 @@ it("finalizers that stay cost one request a minute together, and are no trouble 
   expect(setbacks.of(KEY)).toBeUndefined();
   setbacks.note(KEY, drop("new"), { next: "decide", outcome: "dropped" });
   expect(Math.max(...steps.map(pauseOf))).toBeLessThan(0);
+});
+
+it("a stop that is refused keeps failing through its pauses, until it is not tried any more", async () => {
+  const { setbacks, fail, pass } = setUp();
+  fail({ do: "stop", run: aRun(), job: aJobView(), ...why });
+  setbacks.rested(KEY);
+  expect(setbacks.of(KEY)).toMatchObject({ message: "denied", since: NOON });
+  await pass(500);
+  setbacks.rested(KEY);
+  expect(setbacks.of(KEY)?.since).toBeUndefined();
 });

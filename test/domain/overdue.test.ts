@@ -136,6 +136,11 @@ it("a cluster that goes last in its fleet has the time of its longest pause", ()
   expect(standsStillAt(facts({ ledger }))).toBe(NOON + 330_000);
 });
 
+it("a run that waits for the pod of a deleted Job says so", () => {
+  const { message } = conditionOf({ ledger: { runs: [earlier] }, hasPods: true }) ?? {};
+  expect(message).toContain(`until the last pod of the deleted Job ${earlier.jobName} has ended`);
+});
+
 it("the status is looked at again when the next run would be overdue", () => {
   expect(standsStillAt(facts({ ledger: { lastTick: NOON } }))).toBe(NOON + HOUR + 30_000);
   expect(standsStillAt(facts({ spec: { suspend: true } }))).toBe(Infinity);

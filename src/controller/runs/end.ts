@@ -3,7 +3,7 @@ import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { finishedText, reasonOfPlaceholder, type JobView } from "../../domain/job.ts";
 import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger-end.ts";
-import type { Run } from "../../domain/ledger.ts";
+import { stopRun, type Run } from "../../domain/ledger.ts";
 import { leaseMsOf } from "../../domain/lock-terms.ts";
 import type { PastRun } from "../../domain/past-run.ts";
 import { present } from "../../domain/present.ts";
@@ -172,7 +172,7 @@ export async function finish(
 export async function lookForJob(
   c: Context,
   s: Subject,
-  { run }: DecisionTo<"lookForJob">,
+  { run, stop }: DecisionTo<"lookForJob">,
 ): Promise<StepResult> {
   const { namespace } = splitKey(s.key);
   const { jobUID = "" } = run;
@@ -188,6 +188,12 @@ export async function lookForJob(
     // After a deletion in the background, Kubernetes ends the pods only when the last finalizer is gone.
     const isKept = job?.hasLaunchFinalizer === true && job.cascades !== true;
     if (isKept) await c.jobs.delete(job, "Foreground");
+    // There is no Job to delete. The person still has to see that the request has arrived.
+    if (stop !== undefined) {
+      return (
+        (await writeLedger(c, s, stopRun(s.ledger, run.runId, stop))).lost ?? decideAgain("marked")
+      );
+    }
     return againIn(c, PODS_POLL_MS, "the Job is deleted, but its pods are still running");
   }
   // The watch may have told of its result meanwhile.
@@ -196,7 +202,14 @@ export async function lookForJob(
   if (job?.placeholder !== undefined) return neverHadJob(c, s, run, job.placeholder);
   const endedAt = c.clock.now();
   const { outcome, why, ...told } = howItStopped(run, endedAt);
-  const past = pastOf(run, { outcome, reason: why, startedAt: createdAt(c, s, run), endedAt });
+  const exit = why === Reason.Replaced ? undefined : await c.jobs.successOf(namespace, jobUID);
+  const past = pastOf(run, {
+    outcome,
+    reason: why,
+    startedAt: createdAt(c, s, run),
+    endedAt,
+    exit,
+  });
   const lost = await runEnded(c, s, run, { ...told, past });
   if (lost !== undefined) return lost;
   if (run.stop === undefined) {

@@ -16,7 +16,7 @@ import { createDeletions, isDeletedWith, isNewer } from "../latest.ts";
 import type { Jobs } from "../interfaces.ts";
 import { keptOfJob } from "../kept.ts";
 import { UNTRACKED } from "../untracked.ts";
-import { exitOf, hasLivePods, podsOf, warningsAbout } from "./pods.ts";
+import { exitOf, hasLivePods, podsOf, successOf, warningsAbout } from "./pods.ts";
 
 export interface JobStore extends Jobs {
   observe(job: Job): void;
@@ -97,6 +97,7 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
     hasLivePodsNamed: (namespace, jobName) => hasLivePods(o.client, namespace, "job-name", jobName),
     podsOf: ({ namespace, uid }) => podsOf(o.client, namespace, uid),
     warningsAbout: (namespace, name) => warningsAbout(o.client, namespace, name),
+    successOf: (namespace, jobUid) => successOf(o.client, namespace, jobUid),
     exitOf: (namespace, jobUid) => exitOf(o.client, namespace, jobUid),
   };
 

@@ -57,6 +57,29 @@ export async function warningsAbout(
   }
 }
 
+/** After `kubectl delete --cascade=orphan`, a pod may do the whole work of a run that has no result. */
+export async function successOf(
+  client: Client,
+  namespace: string,
+  jobUid: string,
+): Promise<Exit | undefined> {
+  try {
+    const { items } = await client.list(resources.pods, {
+      namespace,
+      labelSelector: `batch.kubernetes.io/controller-uid=${jobUid}`,
+      fieldSelector: "status.phase=Succeeded",
+      metadataOnly: true,
+      atMost: 1,
+      timeoutMs: EXIT_TIMEOUT_MS,
+    });
+    // A program that is told to stop may end with 0 as well.
+    const pod = items.find(({ metadata }) => metadata.deletionTimestamp === undefined);
+    return pod && { pod: pod.metadata.name, container: "", exitCode: 0, exitReason: "Completed" };
+  } catch {
+    return undefined;
+  }
+}
+
 /** How the newest failed pod of a Job ended. No run depends on it, so every error counts as "not known". */
 export async function exitOf(
   client: Client,

@@ -130,7 +130,8 @@ function decideEnd(
   }
   if (job?.outcome === undefined) {
     const message = `Job ${run.jobName} seems to be deleted: ask the API server`;
-    return { do: "lookForJob", run, reason: Reason.JobGone, message };
+    const stop = run.stop === undefined ? stopOf(s, run) : undefined;
+    return { do: "lookForJob", run, ...(stop && { stop }), reason: Reason.JobGone, message };
   }
   const message = `Job ${job.name} finished: ${job.outcome}`;
   return { do: "finish", run, job, reason: Reason.JobFinished, message };

@@ -115,7 +115,7 @@ export type Action =
   /** Stop the run: mark it, then delete its Job. */
   | { do: "stop"; run: Run; job: JobView }
   /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
-  | { do: "lookForJob"; run: Run }
+  | { do: "lookForJob"; run: Run; stop?: Run["stop"] }
   /** Finds out why no pod of the Job is ready. `isLate`: spec.pendingTimeoutSeconds are over. */
   | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean }
   /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */

@@ -169,7 +169,10 @@ function refuseTriggered(object: LockedCronJob, run: Run): void {
 }
 
 /** @param run of the time that is to run again */
-function refuseTwice(object: LockedCronJob, { tick, outcome, job = "", reason }: Run): void {
+function refuseTwice(
+  object: LockedCronJob,
+  { tick, outcome, job = "", reason, exitCode }: Run,
+): void {
   const time = rfc3339(tick);
   if (outcome === "Active") {
     throw new Refusal(
@@ -181,6 +184,9 @@ function refuseTwice(object: LockedCronJob, { tick, outcome, job = "", reason }:
   const anyway = `To run it anyway: ${backfillOfTime(object, tick)}`;
   if (outcome === "Succeeded") {
     throw new Refusal(`the run of ${time} has succeeded, as Job ${job}. ${anyway}`);
+  }
+  if (outcome === "Stopped" && exitCode === 0) {
+    throw new Refusal(`Job ${job} was deleted, but a pod of it has succeeded. ${anyway}`);
   }
   if (reason === Reason.OtherCluster) {
     throw new Refusal(`another cluster of the fleet may have run ${time}. Look there. ${anyway}`);

@@ -8,7 +8,7 @@ import { startWitness } from "../../simulation/world/witness.ts";
 import { openStream, type Stream } from "../stream.ts";
 
 export interface Trial extends AsyncDisposable {
-  /** Its times are the multiples of `every` seconds from spec.notBefore on. */
+  /** @param every seconds between two of its times */
   add(object: LockedCronJob, every: number): void;
   /** @param what as `createFaults` names it */
   during(what: string, over: Promise<void>): Promise<void>;
@@ -65,10 +65,10 @@ export async function openTrial(client: KubeClient, namespace: string): Promise<
   const streams = await Promise.all(opening);
 
   return {
-    add({ metadata: { name, uid }, spec }, every) {
-      // The judge knows no wait for Redis.
-      if (spec.lock?.onQuorumLoss === "Wait") return;
-      const from = Date.parse(spec.notBefore ?? "") - 1;
+    add({ metadata: { name, uid, creationTimestamp }, spec }, every) {
+      // The judge knows no wait for Redis, and no `@every`.
+      if (spec.lock?.onQuorumLoss === "Wait" || spec.schedule?.startsWith("@") === true) return;
+      const from = Date.parse(creationTimestamp);
       const lists = { requests: [], stops: [], runs: [], entries: [], statuses: [], warnings: [] };
       const specs = [{ from, every, suspended: false }];
       seen.subjects.push({ name, uid, rules: rulesOf(spec), specs, deletedAt: Infinity, ...lists });

@@ -96,13 +96,10 @@ const runsOf = ({ seen }: Lab): number =>
 
 /** All policies and kinds of schedules. Of three, one has runs that last longer than their interval. */
 function specOf(i: number, seconds: number, below: (n: number) => number): SpecChange {
-  // Then `@every` has the same times as the other form.
-  const first = Math.ceil((Date.now() / 1000 + 5) / seconds) * seconds + 1;
   const concurrencyPolicy = POLICIES[i % POLICIES.length]!;
   const takesAll = below(4) > 0 && /Forbid|Allow/.test(concurrencyPolicy);
   return {
-    schedule: i % 2 === 0 ? `@every ${seconds}s` : `*/${seconds} * * * * *`,
-    notBefore: new Date(first * 1000).toISOString(),
+    schedule: i % 4 === 0 ? `@every ${seconds}s` : `*/${seconds} * * * * *`,
     concurrencyPolicy,
     ...(takesAll ? { catchUp: { policy: "All", limit: 1_000 } } : {}),
     lock: { onQuorumLoss: below(4) === 0 ? "Wait" : "Proceed" },

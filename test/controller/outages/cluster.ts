@@ -105,6 +105,7 @@ export function createTestCluster(o: {
       jobs: {
         cached: () => [...jobs.values()],
         ended: () => undefined,
+        successOf: () => Promise.resolve(undefined),
         sawDeleted: () => true,
         list: () => Promise.resolve([...jobs.values()]),
         read: (_, name) => Promise.resolve(jobs.get(name)),

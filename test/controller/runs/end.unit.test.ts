@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
 import { abandon } from "../../../src/controller/runs/abandon.ts";
 import { finish, lookForJob } from "../../../src/controller/runs/end.ts";
@@ -97,4 +97,34 @@ it("a placeholder that an older replica took for the Job counts as a missed run"
   await lookForJob(context, aSubject(aLedger({ runs: [run] })), step);
   expect(written[0]).toMatchObject({ missed: 1, runs: [{ ended: true, jobUID: job.uid }] });
   expect(written[0]?.past?.lines[0]).toContain("Missed,TooLate");
+});
+
+describe("a run whose Job was deleted without its pod", () => {
+  async function look(isLive: boolean, stop?: { reason: Reason; message: string }) {
+    const run = aRun({ jobUID: "job-1", lockKey: "" });
+    const written: Ledger[] = [];
+    const exit = { pod: "p", container: "", exitCode: 0, exitReason: "Completed" };
+    const context = aContext({
+      ledgers: ledgersInto(written),
+      jobs: {
+        read: async () => undefined,
+        ended: () => undefined,
+        cached: () => [],
+        hasLivePods: async () => isLive,
+        successOf: async () => exit,
+      },
+    });
+    const step = { do: "lookForJob", run, stop, reason: Reason.JobGone, message: "" } as const;
+    await lookForJob(context, aSubject(aLedger({ runs: [run] })), step);
+    return written[0];
+  }
+
+  it("answers a request to stop it", async () => {
+    const stop = { reason: Reason.StopRequested, message: "" };
+    expect((await look(true, stop))?.runs).toMatchObject([{ stop }]);
+  });
+
+  it("has the success of that pod in its history", async () => {
+    expect((await look(false))?.past?.lines[0]).toMatch(/Stopped,JobGone,.*,0,Completed,/);
+  });
 });
