@@ -126,7 +126,11 @@ describe("a request to stop a run", () => {
       NOW + 9,
     ],
     ["does nothing to a Job that has finished", { run, job: free(done), ...stop }, finish],
-    ["does nothing to a Job that is gone", { run, ...stop }, lookForJob],
+    [
+      "is passed on when its Job is gone",
+      { run, ...stop },
+      { ...lookForJob, stop: expect.objectContaining({ reason: "StopRequested" }) },
+    ],
     [
       "does nothing to a Job that is being deleted",
       { run, job: free({ deleting: true }), ...stop },

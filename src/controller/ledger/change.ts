@@ -78,9 +78,7 @@ function editOf(
   const next = { ...ledger, schedule: specText(spec) };
   if (!old.ok)
     return { ledger: { ...next, anchor: Math.max(now, ledger.anchor) }, dropped: undefined };
-  // An older replica may end the suspension, and would leave carried times in the ledger.
-  const isSkipped = ledger.suspended === true && spec.onResume === "FromNow";
-  const isWanted = (tick: number): boolean => !isSkipped && (isKnown || tick <= ledger.anchor);
+  const isWanted = (tick: number): boolean => isKnown || tick <= ledger.anchor;
   return carryOver(next, old.schedule, edited, now, isWanted);
 }
 

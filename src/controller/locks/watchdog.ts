@@ -3,7 +3,7 @@
  * that its Job is over and its pods are gone. So any replica that reads the ledger may renew its locks, and several do
  * (renewals.ts). An extra renewal costs one call per node and round, for all runs together.
  */
-import type { Key } from "../../api/names.ts";
+import { runIdOf, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { Clock, Timers } from "../../clock.ts";
 import { findRun, type Ledger, type Run } from "../../domain/ledger.ts";
@@ -11,6 +11,7 @@ import { leaseMsOf, LONGEST_LEASE_MS } from "../../domain/lock-terms.ts";
 import { tell } from "../context.ts";
 import type { EventSink, Ledgers, Locks, Members, Observer, Owners } from "../interfaces.ts";
 import { repeat } from "../repeat.ts";
+import { acquire } from "./left-over.ts";
 import {
   keepsItsLock,
   nextRenewal,
@@ -104,7 +105,7 @@ export function createWatchdog(o: WatchdogOptions): Watchdog {
     const { key, run, lockKey, leaseMs, first } = lock;
     // ORDER: the run may have ended, and its lock been released. Only the ledger as it is now shows that it is live.
     if ((await stillLive(o, [lock], false)).length === 0) return;
-    const { outcome } = await o.locks.tryAcquire(lockKey, run.lockValue, leaseMs);
+    const { outcome } = await acquire(o, key, lockKey, run.lockValue, leaseMs);
     if (outcome === "noQuorum") return;
     // Taken or not, there is nothing more to do before the next renewal is due.
     change(lock, { at: nextRenewal(lock, o.clock.monotonic()) });
@@ -191,7 +192,8 @@ function reportTakeOver(o: WatchdogOptions, { key, run }: Renewal): void {
  */
 function releaseOnceMore(o: WatchdogOptions, { key, run }: Renewal): void {
   // A ledger that was deleted by hand says nothing about its runs.
-  if (o.ledgers.cached(key)?.contents.state !== "present") return;
+  const isOwned = run.runId === runIdOf(run.jobName, o.owners.cached(key)?.metadata.uid ?? "");
+  if (isOwned && o.ledgers.cached(key)?.contents.state !== "present") return;
   void o.locks.release(run.lockKey, run.lockValue, leaseMsOf(run.lock));
 }
 

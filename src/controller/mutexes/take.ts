@@ -29,6 +29,7 @@ import {
 } from "../context.ts";
 import { entryOf, isRefused, readAgain, writeLedger } from "../ledger/cas.ts";
 import type { MutexRecord } from "../interfaces.ts";
+import { acquire } from "../locks/left-over.ts";
 import { abandon } from "../runs/abandon.ts";
 import { send } from "../runs/launch.ts";
 
@@ -105,7 +106,7 @@ async function lockInRedis(c: Context, s: Launchable, run: Run): Promise<Busy | 
   const leaseMs = leaseMsOf(run.lock);
   const mutexes = run.lock?.mutexes ?? [];
   const attempts = await Promise.all(
-    mutexes.map((mutex) => c.locks.tryAcquire(c.mutexes.lockKey(mutex), run.lockValue, leaseMs)),
+    mutexes.map((mutex) => acquire(c, s.key, c.mutexes.lockKey(mutex), run.lockValue, leaseMs)),
   );
   const heldAt = attempts.findIndex(({ outcome }) => outcome === "held");
   const held = mutexes[heldAt];

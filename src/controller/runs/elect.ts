@@ -1,12 +1,9 @@
 /** The election of a run: whether this replica may claim it now. */
 import { EventReason } from "../../api/reasons.ts";
 import { pauseWhenLateMs } from "../../domain/backoff.ts";
-import { activeRuns } from "../../domain/ledger.ts";
-import { LONGEST_LEASE_MS } from "../../domain/lock-terms.ts";
 import { rfc3339 } from "../../domain/text.ts";
 import {
   againIn,
-  decideAgain,
   tell,
   type Candidate,
   type Context,
@@ -15,6 +12,7 @@ import {
   type Launchable,
   type StepResult,
 } from "../context.ts";
+import { releaseLeftOver } from "../locks/left-over.ts";
 
 /** The shortest pause after a lost election: about one round of the winner's claim, ms. */
 const HELD_RETRY_MS = 60;
@@ -42,25 +40,16 @@ export async function elect(
 const isOfSameOwner = (holder: string, runId: string): boolean =>
   holder.includes(`${runId.slice(runId.lastIndexOf("."))}#`);
 
-/**
- * A replica may die between the end of a run and the release of its lock, which lasts for up to an hour.
- * @returns how the step ends when that has happened, or when our ledger is behind
- */
-export async function releaseLeftOver(
+/** @returns how the step ends when an earlier run has left its lock */
+export async function afterLeftOver(
   c: Context,
-  s: Launchable,
-  { lockKey, runId }: Candidate,
-  { outcome, holder, stuck }: Election,
+  { key, lockKey, runId }: Candidate,
+  election: Election,
 ): Promise<StepResult | undefined> {
-  if (outcome !== "held" || holder === undefined || stuck === true) return undefined;
-  if (holder.startsWith(`${runId}#`) || !isOfSameOwner(holder, runId)) return undefined;
-  if (activeRuns(s.ledger).some(({ lockValue }) => lockValue === holder)) return undefined;
-  // ORDER: only the ledger as it is now shows that no live run has this lock.
-  const live = await c.ledgers.read(s.key);
-  if (live?.resourceVersion !== s.record.resourceVersion)
-    return decideAgain("the ledger has changed");
-  await c.locks.release(lockKey, holder, LONGEST_LEASE_MS);
-  return againIn(c, HELD_RETRY_MS, "an earlier run had left its lock");
+  // Another replica is elected for this same run.
+  if (election.holder?.startsWith(`${runId}#`) === true) return undefined;
+  const isReleased = await releaseLeftOver(c, key, lockKey, election);
+  return isReleased ? againIn(c, HELD_RETRY_MS, "an earlier run had left its lock") : undefined;
 }
 
 /** undefined: this replica may claim the run. Else how long it waits. */

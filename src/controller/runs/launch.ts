@@ -31,7 +31,7 @@ import { mayNotStart } from "../fleet/turn.ts";
 import { entryOf, writeLedger } from "../ledger/cas.ts";
 import { candidateOf } from "../locks/elections.ts";
 import { replicaOf } from "../membership/lease.ts";
-import { elect, mayClaim, QUORUM_RETRY_MS, releaseLeftOver } from "./elect.ts";
+import { afterLeftOver, elect, mayClaim, QUORUM_RETRY_MS } from "./elect.ts";
 import { postArrived, putLabel } from "./record.ts";
 
 const REFUSAL_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
@@ -53,7 +53,7 @@ export async function launch(
   const candidate = candidateOf(s.owner, due, s.schedule, c.lockPrefix);
   const election = await elect(c, candidate, due);
   const wait =
-    (await releaseLeftOver(c, s, candidate, election)) ?? mayClaim(c, s, candidate, election, due);
+    (await afterLeftOver(c, candidate, election)) ?? mayClaim(c, s, candidate, election, due);
   if (wait !== undefined) return wait;
   const giveUp = (): void => {
     if (election.outcome !== "won") return;

@@ -161,39 +161,23 @@ describe("an edited schedule", () => {
     expect(missed).toEqual([2]);
   });
 
-  it.each<[string, object, Partial<Ledger>, object, number[] | undefined]>([
+  it.each<[string, object, number[] | undefined]>([
     [
       "keeps the due times that both schedules have",
       { notAfter: "2099-01-01T00:00:00Z" },
-      {},
-      {},
       [NOON + 30 * MINUTE],
     ],
     [
       "keeps none that a missing calendar may exclude",
       { excludes: [{ calendar: "holidays" }] },
-      {},
-      {},
       undefined,
     ],
-    [
-      "keeps none in a suspension with FromNow",
-      { notAfter: "2099-01-01T00:00:00Z" },
-      { suspended: true },
-      { onResume: "FromNow" },
-      undefined,
-    ],
-  ])("%s", async (_, was, ledger, more, carried) => {
+  ])("%s", async (_, was, carried) => {
     const before = aLedger({
       lastTick: NOON,
       schedule: specText({ ...edited.spec, ...was }),
-      ...ledger,
     });
-    const { written, missed } = await rebased(
-      aLockedCronJob({ ...edited.spec, ...more }),
-      NOON + HOUR,
-      before,
-    );
+    const { written, missed } = await rebased(edited, NOON + HOUR, before);
     expect([written[0]?.carried, missed]).toEqual([carried, carried === undefined ? [1] : []]);
   });
 
