@@ -15,7 +15,13 @@ const [first, second, third] = REPLICAS.toSorted(
   (x, y) => rankOf(x, REPLICAS, KEY) - rankOf(y, REPLICAS, KEY),
 ) as [string, string, string];
 const LEASE_MS = 15_000;
-const RUN = { tick: 1_000, runId: "run", jobName: "report-0", lockKey: "k", lockValue: "v" };
+const RUN = {
+  tick: 1_000,
+  runId: "report-0.owner-1",
+  jobName: "report-0",
+  lockKey: "k",
+  lockValue: "v",
+};
 
 function started(by: string): Ledger {
   const ledger = newLedger({ owner: "uid", schedule: "[]", anchor: 0 });
@@ -43,6 +49,10 @@ function watchdogOf(
     onLost?: () => Promise<void>;
     /** What Redis says when a lost lock is taken again; default: another value holds it. */
     again?: "won" | "held";
+    /** A value that holds the lock until it is released. */
+    left?: string;
+    /** The uid of the LockedCronJob that has the name now. */
+    uid?: string;
     /** The watch of ledgers stands still, and this is what the API server says when it is asked; rejects: it is away. */
     stale?: () => Promise<LedgerRecord | undefined>;
   } = {},
@@ -61,9 +71,12 @@ function watchdogOf(
       cached: () => there,
       read: o.stale ?? (async () => record),
     },
-    owners: { cached: () => aLockedCronJob() },
+    owners: { cached: () => aLockedCronJob({}, { uid: o.uid ?? "owner-1" }) },
     locks: {
-      tryAcquire: async () => ({ outcome: o.again ?? "held", isValid: () => false }),
+      tryAcquire: async () =>
+        o.left !== undefined && !released.includes(`k ${o.left}`)
+          ? { outcome: "held", holder: o.left, isValid: () => false }
+          : { outcome: o.again ?? "held", isValid: () => false },
       async extendMany(entries) {
         for (const { leaseMs } of entries) {
           expect(leaseMs).toBe(LEASE_MS);
@@ -175,6 +188,22 @@ it.each([
   },
 );
 
+it.each([
+  [
+    "an ended run of the job is released",
+    "report-9.owner-1#x",
+    ["k report-9.owner-1#x"],
+    "regained",
+  ],
+  ["a job with another uid stays", "report-9.owner-2#x", [], "lost"],
+  ["another program stays", "a-script", [], "lost"],
+])("where the lock of a live run is missing, that of %s", async (_, left, gone, outcome) => {
+  const o = { answer: () => "lost" as const, again: "won" as const, left };
+  const { watchdog, counted, released } = watchdogOf(first, manualTime(), second, o);
+  await watchdog.round();
+  expect({ released, counted }).toEqual({ released: gone, counted: [outcome] });
+});
+
 describe("when a run has left its ledger", () => {
   const without = newLedger({ owner: "uid", schedule: "[]", anchor: 0 });
 
@@ -187,6 +216,14 @@ describe("when a run has left its ledger", () => {
       await watchdog.round();
       expect(released).toEqual(["k v"]);
     }
+  });
+
+  it("so they do when the job was deleted, and another one has its name", async () => {
+    const { watchdog, released, becomes } = watchdogOf(first, manualTime(), third, { uid: "new" });
+    await watchdog.round();
+    becomes(undefined);
+    await watchdog.round();
+    expect(released).toEqual(["k v"]);
   });
 
   it("the others do not, and nobody does when the ledger itself was deleted", async () => {

@@ -49,6 +49,7 @@ it("a run that waits long for a lock in Redis says who holds it", async () => {
     launch(
       aContext({
         clock: { now: () => now },
+        owners: { cached: () => undefined },
         locks: {
           tryAcquire: async () => ({ outcome: "held", holder: "other", isValid: () => false }),
         },
