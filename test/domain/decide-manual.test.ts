@@ -111,12 +111,12 @@ describe("a trigger", () => {
     ],
     [
       "is left to the first in line for a while",
-      { ...idle, owner, rank: 2, askedForMs: () => 4_000 },
-      { do: "nothing", at: NOON + MINUTE + 2_000 },
+      { ...idle, owner, rank: 2, askedForMs: () => 3_000 },
+      { do: "nothing", at: NOON + MINUTE + 400 },
     ],
     [
       "is not left to one that cannot act",
-      { ...idle, owner, rank: 2, askedForMs: () => 6_000 },
+      { ...idle, owner, rank: 2, askedForMs: () => 3_400 },
       launched,
     ],
     [

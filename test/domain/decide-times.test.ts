@@ -332,9 +332,9 @@ describe("a manual run", () => {
   checkWhole([
     ["has the time of the current second", { ...trigger, now: NOW + 999 }, triggered(false)],
     [
-      "is left for three seconds to each rank before",
+      "is left for three seconds to the first rank, and a moment to each other one",
       { ...trigger, rank: 2, askedForMs: () => 100 },
-      idle(NOW + 5_900),
+      idle(NOW + 3_300),
     ],
     ["does not start in a pause of the cluster", { ...trigger, ...CLUSTER_PAUSE }, idle()],
     ["starts beside 249 others", among(249, trigger), triggered(true)],

@@ -225,12 +225,15 @@ export function standBy(s: Look, from: number, what: string): Decision | undefin
   return nothing(Reason.StandBy, `another replica ${what}`);
 }
 
-/** How long a rank leaves a manual request to each rank before it, ms. */
+/** How long the second rank leaves a manual request to the first, ms. */
 const REQUEST_HEAD_START_MS = 3_000;
+/** What each further rank adds, ms. It is short: the replica that replaces a dead one may push the others back by a rank. */
+const NEXT_RANK_MS = 400;
 
 /** Whether it is this rank's turn to act on a manual request. */
 export function isOurTurn(s: Look, request: string): boolean {
-  return s.rank === 0 || isTime(s, s.now + s.rank * REQUEST_HEAD_START_MS - s.askedForMs(request));
+  const headStartMs = REQUEST_HEAD_START_MS + (s.rank - 1) * NEXT_RANK_MS;
+  return s.rank === 0 || isTime(s, s.now + headStartMs - s.askedForMs(request));
 }
 
 /** It exists, and is not being deleted. */
