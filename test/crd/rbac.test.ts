@@ -83,7 +83,7 @@ test.each([
   ["work", "lockedcron.io/histories", "get create update delete"],
   ["work", "lockedcron.io/mutexes", "get list watch create update"],
   ["work", "coordination.k8s.io/leases", "get list watch create update delete"],
-  ["work", "/events", "create patch"],
+  ["work", "/events", "list create patch"],
   ["lockedcron-system", "coordination.k8s.io/leases", "get list watch create update delete"],
   ["lockedcron-system", "/pods", "get list watch"],
   ["work", "batch/jobs/status", ""],
