@@ -176,6 +176,8 @@ test("an upgrade replaces every replica, and no tick is lost", async () => {
 const USED_ELSEWHERE = [
   // An event that happens again is counted up: test/kube/client.test.ts.
   "patch /events",
+  // Why a pod does not start, where only an event says it: test/run-locks/never-starts.ts.
+  "list /events",
   // Live looks, when an answer was lost, a replica died in mid-launch or a cache is behind: test/chaos.
   "get batch/jobs",
   "get lockedcron.io/lockedcronjobs",
