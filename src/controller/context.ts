@@ -162,6 +162,8 @@ const MEMBER_RETRY_MS = 1_000;
 export const notAMember = (c: Context): StepResult =>
   againIn(c, MEMBER_RETRY_MS, "this process cannot confirm its membership Lease");
 
+export const OTHER_IS_ELECTED = "another replica is elected";
+
 export const decideAgain = (outcome: string): StepResult => ({ next: "decide", outcome });
 
 export function againIn(context: Context, ms: number, outcome: string): StepResult {

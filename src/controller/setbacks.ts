@@ -6,7 +6,7 @@ import { stepId, type Decision } from "../domain/decide/index.ts";
 import type { Setback } from "../domain/overdue.ts";
 import { messageOf } from "../domain/text.ts";
 import { isKubeError } from "../kube/errors.ts";
-import type { StepResult } from "./context.ts";
+import { OTHER_IS_ELECTED, type StepResult } from "./context.ts";
 
 export interface Setbacks {
   note(key: Key, step: Decision, result: StepResult): void;
@@ -63,6 +63,8 @@ export function createSetbacks(clock: Clock): Setbacks {
       } else if (result.next === "followUp") {
         last.delete(key);
       } else if (result.next === "again" && STARTING.includes(step.do)) {
+        // Replicas that fail alike take turns in the election. To lose it must not hide the error.
+        if (result.outcome === OTHER_IS_ELECTED && before !== undefined) return;
         last.set(key, { at, message: result.outcome });
       }
     },

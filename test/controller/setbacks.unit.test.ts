@@ -46,6 +46,15 @@ it("a launch that waits says why, and a Job ends the trouble", () => {
   expect(setbacks.of(KEY)).toBeUndefined();
 });
 
+it("a lost election does not hide the error that each winner meets", () => {
+  const { setbacks } = setUp();
+  setbacks.note(KEY, launch, { next: "retry", error, outcome: "" });
+  setbacks.note(KEY, launch, { next: "again", at: NOON, outcome: "another replica is elected" });
+  expect(setbacks.of(KEY)).toMatchObject({ message: "denied", since: NOON });
+  setbacks.note(KEY, launch, { next: "again", at: NOON, outcome: "this cluster has no turn" });
+  expect(setbacks.of(KEY)?.message).toBe("this cluster has no turn");
+});
+
 it("what a login program says does not reach the status", () => {
   const { setbacks } = setUp();
   const secret = noAnswer("CredentialsFailure", "token=hunter2", "rejected");

@@ -4,6 +4,7 @@ import { pauseWhenLateMs } from "../../domain/backoff.ts";
 import { rfc3339 } from "../../domain/text.ts";
 import {
   againIn,
+  OTHER_IS_ELECTED,
   tell,
   type Candidate,
   type Context,
@@ -70,7 +71,7 @@ export function mayClaim(
       tell(c, s, "Warning", EventReason.LockStuck, message);
     }
     const pauseMs = pauseWhenLateMs(lateMs, HELD_RETRY_MS, HELD_PAUSE_MS);
-    return againIn(c, pauseMs * (0.5 + c.random()), "another replica is elected");
+    return againIn(c, pauseMs * (0.5 + c.random()), OTHER_IS_ELECTED);
   }
   if (stuck === true) {
     const message = `Redis keys without an expiry time hold the lock ${lockKey}. The operator did not write them. Delete the key on each Redis node (DEL)`;
