@@ -156,3 +156,7 @@ export const finishedText = (job: string, outcome: JobView["outcome"]): string =
 /** Users may write the annotations of a Job. */
 export const reasonOfPlaceholder = (text: string): Reason =>
   Object.values(Reason).find((known) => known === text) ?? Reason.TooLate;
+
+/** The Job of a run. A placeholder has the id of the run too, but is not its Job. */
+export const jobOf = (jobs: readonly JobView[], runId: string): JobView | undefined =>
+  jobs.find((job) => job.runId === runId && job.placeholder === undefined);

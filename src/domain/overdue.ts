@@ -1,8 +1,9 @@
 /** The rule for all causes that nothing else names: a run that is due, and that no policy holds back, has its Job within 30 s. Pure. */
+import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { backlogOf } from "./backlog.ts";
 import { LONGEST_PAUSE_MS, type Standing } from "./fleet.ts";
-import type { JobView } from "./job.ts";
+import { jobOf, type JobView } from "./job.ts";
 import { activeRuns, MAX_RUNS, type Ledger, type Run } from "./ledger.ts";
 import { isStopped } from "./pause.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "./schedule/index.ts";
@@ -55,7 +56,7 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
   const kind = owner.spec.concurrencyPolicy === "Allow" ? "Launched" : "Finished";
   const before = ledger?.decisions.findLast(({ decision }) => decision === kind);
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
-  const since = Math.max(schedule.dueAt(tick), isBeside ? 0 : (before?.at ?? 0));
+  const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : (before?.at ?? 0));
   // In a fleet, a cluster that goes last does not ask for so long whether another one has started the run.
   const goesLast = claimed === undefined && ledger?.handedOver !== undefined;
   return {
@@ -65,12 +66,20 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
   };
 }
 
+/** A run that takes the place of a refused one goes on with its wait. Else the status would be Ready in between. */
+function wantedSince(ledger: Ledger | undefined, schedule: Schedule, tick: number): number {
+  const dueAt = schedule.dueAt(tick);
+  const refused = ledger?.decisions.findLast(({ reason }) => reason === Reason.CreateRefused);
+  const isReplaced = refused !== undefined && refused.at >= dueAt;
+  return isReplaced ? Math.min(dueAt, schedule.dueAt(refused.tick)) : dueAt;
+}
+
 /** By a person, or by the runs that need its mutexes. */
 const isAwaitedInSuspension = ({ manual, lock }: Run): boolean =>
   (manual ?? lock?.mutexes) !== undefined;
 
 const isJobless = ({ jobs }: RunFacts, { runId, jobUID, waiting }: Run): boolean =>
-  jobUID === undefined && waiting?.on === undefined && !jobs.some((job) => job.runId === runId);
+  jobUID === undefined && waiting?.on === undefined && jobOf(jobs, runId) === undefined;
 
 function firstOpen({ owner, ledger }: RunFacts, schedule: Schedule): number | null {
   if (ledger === undefined) {
@@ -90,7 +99,7 @@ function isHeldBack({ owner, jobs, hasPods, now }: RunFacts, active: readonly Ru
   return active.some(({ runId, waiting, keptUntil }) => {
     if (keptUntil !== undefined) return now < keptUntil + OVERDUE_MS;
     if (waiting !== undefined) return true;
-    const job = jobs.find((one) => one.runId === runId);
+    const job = jobOf(jobs, runId);
     const goesOn = job !== undefined && job.outcome === undefined && !job.deleting;
     return goesOn ? policy !== "Replace" : hasPods === true;
   });

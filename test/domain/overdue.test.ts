@@ -66,6 +66,10 @@ describe("a run is overdue after 30 seconds", () => {
     ["when nothing has decided it", {}],
     ["without a ledger", { ledger: null }],
     ["when it is claimed", claimed()],
+    [
+      "when only a placeholder has its name",
+      { ...claimed(), jobs: [aJobView({ placeholder: "TooLate" })] },
+    ],
     ["when it has not even asked for its mutexes", claimed({ attempts: [], waiting })],
     [
       "when it is manual, in a suspension",
@@ -129,6 +133,21 @@ it("in a suspension, a run that has its mutexes and no Job is overdue", () => {
     spec: { suspend: true },
   });
   expect(standsStillAt({ ...rest, owner: { ...owner, status: {} } })).toBe(NOON + 30_000);
+});
+
+it("a run that takes the place of a refused one goes on with its wait", () => {
+  const after = (miss: object): number => {
+    const refused = {
+      decision: "Missed",
+      reason: "CreateRefused",
+      tick: NOON - HOUR,
+      at: NOON,
+    } as const;
+    return standsStillAt(facts({ ledger: { decisions: [aDecision({ ...refused, ...miss })] } }));
+  };
+  expect(after({})).toBe(NOON - HOUR + 30_000);
+  expect(after({ at: NOON - 1 })).toBe(NOON + 30_000);
+  expect(after({ reason: "JobAlreadyActive" })).toBe(NOON + 30_000);
 });
 
 it("a cluster that goes last in its fleet has the time of its longest pause", () => {

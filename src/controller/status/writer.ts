@@ -11,7 +11,7 @@ import { conditionOf } from "../../domain/condition-of.ts";
 import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
 import { rankOf } from "../../domain/election.ts";
 import { standsStillAt, type LockBackend, type StatusFacts } from "../../domain/conditions.ts";
-import type { JobView } from "../../domain/job.ts";
+import { jobOf, type JobView } from "../../domain/job.ts";
 import type { Ledger } from "../../domain/ledger.ts";
 import { mutexesOf } from "../../domain/lock-terms.ts";
 import { buildStatus } from "../../domain/status.ts";
@@ -164,8 +164,7 @@ function blockOf(
 function isStarting(ledger: Ledger | undefined, jobs: readonly JobView[], now: number): boolean {
   return (ledger?.runs ?? []).some(
     ({ runId, jobUID }) =>
-      jobUID === undefined &&
-      jobs.some((job) => job.runId === runId && now - job.createdAt < STARTING_MOST_MS),
+      jobUID === undefined && now - (jobOf(jobs, runId)?.createdAt ?? -Infinity) < STARTING_MOST_MS,
   );
 }
 
