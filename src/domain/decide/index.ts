@@ -170,9 +170,10 @@ function decideTick(known: Known): Decision {
   if (s.clusterPause !== undefined) return scheduled();
   const trigger = decideTrigger(known);
   if (trigger !== undefined && trigger.do !== "nothing") return trigger;
+  // ORDER: before the calendar. Then the head start of other replicas passes, also while a scheduled run goes first.
+  const backfill = decideBackfill(known);
   const byCalendar = scheduled();
   if (byCalendar.do !== "nothing") return byCalendar;
-  const backfill = decideBackfill(known);
   if (backfill !== undefined && backfill.do !== "nothing") return backfill;
   const event =
     byCalendar.event ??

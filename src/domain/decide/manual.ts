@@ -50,12 +50,12 @@ export function decideBackfill({ s, owner, ledger, schedule }: Known): Decision 
   const tick = schedule.next(cursor);
   // A run that the schedule has still to decide is not started by a backfill as well.
   if (tick === null || tick > Math.min(to, backlogOf(ledger, schedule).from)) return undefined;
-  s.askedForMs(`backfill ${id} ${tick}`);
+  s.askedForMs(`backfill ${id} ${cursor}`);
   const active = activeRuns(ledger);
   if (active.length > 0 && (policy === "Forbid" || active.length >= MAX_RUNS)) return undefined;
   const trouble = mutexTrouble({ s, owner });
   if (trouble !== undefined) return trouble;
-  if (!isOurTurn(s, `backfill ${id} ${tick}`)) return undefined;
+  if (!isOurTurn(s, `backfill ${id} ${cursor}`)) return undefined;
   return {
     do: "launch",
     tick,
