@@ -73,6 +73,15 @@ describe("the judge", () => {
     ]);
   });
 
+  it("gives a second crash within a minute five more seconds", () => {
+    const after = (first: number) => ({
+      faults: [first, 197].map((at) => ({ kind: "crash" as const, from: at * S, to: at * S })),
+    });
+    expect(kindsIn(withSecond(aRun(200, 210)), after(150))).toEqual([]);
+    expect(kindsIn(withSecond(aRun(200, 211)), after(150))).toEqual(["stands still after faults"]);
+    expect(kindsIn(withSecond(aRun(200, 206)), after(130))).toEqual(["stands still after faults"]);
+  });
+
   it("gives the operator a limited time after a fault", () => {
     const faults = [{ kind: "createFails" as const, from: 198 * S, to: 203 * S }];
     expect(kindsIn(withSecond(aRun(200, 228)), { faults })).toEqual([]);

@@ -12,6 +12,9 @@ const LONGEST_PAUSE_MS = 60_000;
 /** The others count on a replica that is gone for 15 s. Only together with another fault does that excuse a delay. */
 const CRASH_MS = 20_000;
 
+/** A replica that joins counts on a dead one for 15 s from its own start. So a crash can add to a much later one. */
+const CRASHES_ADD_UP_MS = 60_000;
+
 export interface Span {
   from: number;
   to: number;
@@ -44,6 +47,14 @@ export function excusesOf(faults: readonly Fault[]): Span[] {
     else spans.push({ from, to });
   }
   return spans;
+}
+
+/** How long nothing may start: one step, or one for each crash of the last minute. */
+export function patienceFor(faults: readonly Fault[], { from, to }: Span): number {
+  const crashes = faults.filter(
+    (fault) => isCrash(fault) && from - CRASHES_ADD_UP_MS < fault.from && fault.from <= to,
+  );
+  return STEP_MS * Math.max(1, crashes.length);
 }
 
 /** From when no fault excuses anything, apart from an outage without an end. */

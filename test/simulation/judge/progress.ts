@@ -1,5 +1,5 @@
 /** No job stands still, and none says Ready while it does. */
-import { afterClear, covers, isCrash, meets, STEP_MS, type Span } from "./faults.ts";
+import { afterClear, covers, isCrash, meets, patienceFor, STEP_MS, type Span } from "./faults.ts";
 import { activeSpan, decidedAt, startableAt, type Model } from "./model.ts";
 import { clock, type Subject, type Violation } from "./seen.ts";
 
@@ -55,7 +55,7 @@ const nameOf = ({ startable }: Piece): string =>
 export function* noStandstill(m: Model, pieces: readonly Piece[]): Iterable<Violation> {
   for (const still of standstillsOf(pieces, ({ from }) => !covers(m.excuses, from))) {
     const { from, to } = still;
-    if (to - from <= STEP_MS) continue;
+    if (to - from <= patienceFor(m.seen.faults, still)) continue;
     const before = m.seen.faults.filter(
       (f) => f.from <= to && f.to > m.seen.subjects[0]!.specs[0]!.from,
     );
