@@ -63,41 +63,41 @@ export async function successOf(
   namespace: string,
   jobUid: string,
 ): Promise<Exit | undefined> {
-  try {
-    const { items } = await client.list(resources.pods, {
-      namespace,
-      labelSelector: `batch.kubernetes.io/controller-uid=${jobUid}`,
-      fieldSelector: "status.phase=Succeeded",
-      metadataOnly: true,
-      atMost: 1,
-      timeoutMs: EXIT_TIMEOUT_MS,
-    });
-    // A program that is told to stop may end with 0 as well.
-    const pod = items.find(({ metadata }) => metadata.deletionTimestamp === undefined);
-    return pod && { pod: pod.metadata.name, container: "", exitCode: 0, exitReason: "Completed" };
-  } catch {
-    return undefined;
-  }
+  const pods = await endedPods(client, namespace, jobUid, "Succeeded");
+  // A program that is told to stop may end with 0 as well.
+  const pod = pods.find(({ metadata }) => metadata.deletionTimestamp === undefined);
+  return pod && { pod: pod.metadata.name, container: "", exitCode: 0, exitReason: "Completed" };
 }
 
-/** How the newest failed pod of a Job ended. No run depends on it, so every error counts as "not known". */
+/** How the newest failed pod of a Job ended. */
 export async function exitOf(
   client: Client,
   namespace: string,
   jobUid: string,
 ): Promise<Exit | undefined> {
+  const pods = await endedPods(client, namespace, jobUid, "Failed");
+  // The first failure ends a pod. Kubernetes stops its sidecars last, and they often fail then.
+  return byTime(pods.flatMap((pod) => byTime(exitsIn(pod)).slice(0, 1))).at(-1)?.exit;
+}
+
+/** No run depends on them, so every error counts as "none". */
+async function endedPods(
+  client: Client,
+  namespace: string,
+  jobUid: string,
+  phase: "Succeeded" | "Failed",
+): Promise<Pod[]> {
   try {
     const { items } = await client.list(resources.pods, {
       namespace,
       labelSelector: `batch.kubernetes.io/controller-uid=${jobUid}`,
-      fieldSelector: "status.phase=Failed",
-      atMost: FAILED_PODS,
+      fieldSelector: `status.phase=${phase}`,
+      atMost: phase === "Failed" ? FAILED_PODS : 1,
       timeoutMs: EXIT_TIMEOUT_MS,
     });
-    // The first failure ends a pod. Kubernetes stops its sidecars last, and they often fail then.
-    return byTime(items.flatMap((pod) => byTime(exitsIn(pod)).slice(0, 1))).at(-1)?.exit;
+    return items;
   } catch {
-    return undefined;
+    return [];
   }
 }
 
