@@ -60,6 +60,16 @@ describe("the summary", () => {
     expect(passed).toBe(false);
   });
 
+  it("names each failure again right before the count", () => {
+    const failed = tallyVitest(
+      "unit",
+      report({ failures: [{ ...FAILURE, message: "it\n  does not" }] }),
+      bad,
+    );
+    const last = summarize([failed]).text.split("\n").slice(-3);
+    expect(last).toEqual(["FAILED a works: it does not", "", "0 passed, 1 failed"]);
+  });
+
   it.each([[[]], [[skipStage("nodes", "needs root")]]])("is bad when no test ran", (tallies) => {
     expect(summarize(tallies).good).toBe(false);
   });

@@ -49,6 +49,8 @@ export function skipStage(stage: string, note: string): Tally {
   return { stage, passed: 0, skipped: 1, seconds: 0, note, failures: [] };
 }
 
+const inOneLine = (message: string): string => message.replaceAll(/\s+/g, " ").slice(0, 400);
+
 /** Table, failed tests and the closing line, which stands alone as the last one. */
 export function summarize(tallies: readonly Tally[]): { text: string; good: boolean } {
   const sum = (pick: (tally: Tally) => number): number =>
@@ -70,6 +72,8 @@ export function summarize(tallies: readonly Tally[]): { text: string; good: bool
     ...tallies.map(row),
     ...(failures.length > 0 ? ["", "failed:"] : []),
     ...failures.flatMap((failure) => [whereToLook(failure), ""]),
+    // Some CI services show only the end of a log.
+    ...failures.map(({ name, message }) => `FAILED ${name}: ${inOneLine(message)}`),
     "",
     `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`,
   ];
