@@ -150,7 +150,7 @@ export type StepResult =
   | { next: "decide"; outcome: string; error?: unknown }
   /** Only this step on a Job waits, for `ms` or for a back-off after `error`. All other steps go on. */
   | { next: "pause"; outcome: string; ms?: number; error?: unknown }
-  | { next: "again"; at: number; outcome: string }
+  | { next: "again"; at: number; outcome: string; lostElection?: true }
   /** The Job exists. The rest of the launch can wait, so other scheduled times go first. */
   | { next: "followUp"; outcome: string }
   | { next: "retry"; error: unknown; outcome: string };
@@ -161,8 +161,6 @@ const MEMBER_RETRY_MS = 1_000;
 /** This process may not send. It can renew its Lease soon, or it is about to end. */
 export const notAMember = (c: Context): StepResult =>
   againIn(c, MEMBER_RETRY_MS, "this process cannot confirm its membership Lease");
-
-export const OTHER_IS_ELECTED = "another replica is elected";
 
 export const decideAgain = (outcome: string): StepResult => ({ next: "decide", outcome });
 

@@ -6,7 +6,7 @@ import { stepId, type Decision } from "../domain/decide/index.ts";
 import type { Setback } from "../domain/overdue.ts";
 import { messageOf } from "../domain/text.ts";
 import { isKubeError } from "../kube/errors.ts";
-import { OTHER_IS_ELECTED, type StepResult } from "./context.ts";
+import type { StepResult } from "./context.ts";
 
 export interface Setbacks {
   note(key: Key, step: Decision, result: StepResult): void;
@@ -64,7 +64,7 @@ export function createSetbacks(clock: Clock): Setbacks {
         last.delete(key);
       } else if (result.next === "again" && STARTING.includes(step.do)) {
         // Replicas that fail alike take turns in the election. To lose it must not hide the error.
-        if (result.outcome === OTHER_IS_ELECTED && before !== undefined) return;
+        if (result.lostElection === true && before !== undefined) return;
         last.set(key, { at, message: result.outcome });
       }
     },

@@ -49,7 +49,7 @@ it("a launch that waits says why, and a Job ends the trouble", () => {
 it("a lost election does not hide the error that each winner meets", () => {
   const { setbacks } = setUp();
   setbacks.note(KEY, launch, { next: "retry", error, outcome: "" });
-  setbacks.note(KEY, launch, { next: "again", at: NOON, outcome: "another replica is elected" });
+  setbacks.note(KEY, launch, { next: "again", at: NOON, outcome: "held", lostElection: true });
   expect(setbacks.of(KEY)).toMatchObject({ message: "denied", since: NOON });
   setbacks.note(KEY, launch, { next: "again", at: NOON, outcome: "this cluster has no turn" });
   expect(setbacks.of(KEY)?.message).toBe("this cluster has no turn");

@@ -4,6 +4,7 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
+import { setTimeout } from "node:timers/promises";
 import { GROUP } from "../../src/api/names.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
 import { openCertificates } from "../cluster/certs.ts";
@@ -20,7 +21,7 @@ export interface Admission {
 /** "down": the connection is cut, so the API server answers 500. undefined: it is admitted as it is. */
 export type Verdict = "down" | { deny: string } | { patch: object[] } | undefined;
 
-export type Policy = (request: Admission) => Verdict;
+export type Policy = (request: Admission) => Verdict | Promise<Verdict>;
 
 export interface Webhook extends AsyncDisposable {
   /** Judges the objects whose names begin like this. @returns how to end that */
@@ -38,8 +39,9 @@ export const addsToleration: Policy = ({ resource, object }) => {
 };
 
 export const DENIAL = "ledgers need a cost center";
+/** It is slow, so that the replicas meet in the election, and each of them loses some. */
 export const deniesLedgers: Policy = ({ resource }) =>
-  resource.resource === "ledgers" ? { deny: DENIAL } : undefined;
+  resource.resource === "ledgers" ? setTimeout(400, { deny: DENIAL }) : undefined;
 
 const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations";
 
@@ -54,11 +56,11 @@ export async function startWebhook(
   let isAsked = false;
 
   const server = createServer({ cert: pair.cert, key: pair.key }, (incoming, outgoing) => {
-    const answer = (review: unknown): void => {
+    const answer = async (review: unknown): Promise<void> => {
       const { request, ...kind } = review as { request: Admission };
       isAsked = true;
       const [, policy] = [...policies].find(([prefix]) => request.name?.startsWith(prefix)) ?? [];
-      const verdict = policy?.(request);
+      const verdict = await policy?.(request);
       if (verdict === "down") return void outgoing.destroy();
       const response = { uid: request.uid, ...responseTo(verdict) };
       outgoing.setHeader("content-type", "application/json");

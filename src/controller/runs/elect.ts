@@ -4,7 +4,6 @@ import { pauseWhenLateMs } from "../../domain/backoff.ts";
 import { rfc3339 } from "../../domain/text.ts";
 import {
   againIn,
-  OTHER_IS_ELECTED,
   tell,
   type Candidate,
   type Context,
@@ -37,6 +36,10 @@ export async function elect(
   return election;
 }
 
+function lost({ clock }: Context, pauseMs: number, outcome: string): StepResult {
+  return { next: "again", at: clock.now() + pauseMs, outcome, lostElection: true };
+}
+
 /** The lock value of a run ends with the uid of its LockedCronJob, and a nonce. */
 const isOfSameOwner = (holder: string, runId: string): boolean =>
   holder.includes(`${runId.slice(runId.lastIndexOf("."))}#`);
@@ -50,7 +53,7 @@ export async function afterLeftOver(
   // Another replica is elected for this same run.
   if (election.holder?.startsWith(`${runId}#`) === true) return undefined;
   const isReleased = await releaseLeftOver(c, key, lockKey, election);
-  return isReleased ? againIn(c, HELD_RETRY_MS, "an earlier run had left its lock") : undefined;
+  return isReleased ? lost(c, HELD_RETRY_MS, "an earlier run had left its lock") : undefined;
 }
 
 /** undefined: this replica may claim the run. Else how long it waits. */
@@ -71,7 +74,7 @@ export function mayClaim(
       tell(c, s, "Warning", EventReason.LockStuck, message);
     }
     const pauseMs = pauseWhenLateMs(lateMs, HELD_RETRY_MS, HELD_PAUSE_MS);
-    return againIn(c, pauseMs * (0.5 + c.random()), OTHER_IS_ELECTED);
+    return lost(c, pauseMs * (0.5 + c.random()), "another replica is elected");
   }
   if (stuck === true) {
     const message = `Redis keys without an expiry time hold the lock ${lockKey}. The operator did not write them. Delete the key on each Redis node (DEL)`;
