@@ -153,6 +153,11 @@ describe("concurrencyPolicy Skip", () => {
       { do: "miss", reason: "JobAlreadyActive" },
     ],
     [
+      "also while pods of a deleted Job still run",
+      { ...active(), ...skip, jobs: [], passOver: new Set(["r1"]) },
+      { do: "miss", reason: "JobAlreadyActive" },
+    ],
+    [
       "also while lock.atLeastSeconds keep the lock of one that has ended",
       {
         ...active({ ended: true, keptUntil: NOON + HOUR }),

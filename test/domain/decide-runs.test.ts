@@ -70,6 +70,12 @@ describe("a started run", () => {
       { do: "lookForJob", reason: "JobGone" },
     ],
     [
+      "but later by a process that has not seen it go: another one may know its result",
+      aStartedRun(),
+      { isUnseen: () => true, oursAt: (_, pauseMs = 0) => NOW + pauseMs },
+      { do: "nothing", at: NOW + 2_500 },
+    ],
+    [
       "also when another Job has its name",
       aStartedRun(),
       { jobs: [aJobView({ uid: "job-2" })] },
