@@ -24,6 +24,11 @@ export const REPLICA_COMPONENT = "replica";
 /** A Lease beside them, set by people: while it exists, no replica starts a run. */
 export const PAUSE_LEASE = "lockedcron-pause";
 export const PAUSE_COMPONENT = "pause";
+/** Another one: the cluster was restored from a backup. What was due before the creation of this Lease may have run. */
+export const RESTORE_LEASE = "lockedcron-restore";
+export const RESTORE_COMPONENT = "restore";
+/** Velero puts it on each object that it restores. */
+export const VELERO_LABEL = "velero.io/restore-name";
 /** On Leases of release 75173a8: the ledger, and how far the migration is (upgrade/leases.ts). */
 export const LEDGER_ANNOTATION = `${GROUP}/ledger`;
 export const MIGRATION_LABEL = `${GROUP}/migration`;
@@ -49,6 +54,10 @@ export const TRIGGER_ANNOTATION = `${GROUP}/trigger`;
 export const TRIGGER_POLICY_ANNOTATION = `${GROUP}/trigger-policy`;
 /** On a LockedCronJob, set by people: run a past range again, once for each id. JSON. */
 export const BACKFILL_ANNOTATION = `${GROUP}/backfill`;
+/** On a LockedCronJob, set by the operator: digests of the trigger and the backfill that it has taken. A copy does not run them. */
+export const TAKEN_ANNOTATION = `${GROUP}/taken`;
+/** On a LockedCronJob, set by people: they have dealt with each restore up to this time. RFC 3339. */
+export const REVIEWED_ANNOTATION = `${GROUP}/restore-reviewed`;
 /** On a LockedCronJob, set by people: end the runs with these Jobs, also before their Job exists. Names, separated by commas. */
 export const STOP_ANNOTATION = `${GROUP}/stop`;
 /** On a Job that only holds the name of a run that was given up: why it was given up. Such a Job never has a pod. */

@@ -41,6 +41,9 @@ export const EventReason = {
   NeverStarted: "NeverStarted",
   NoFleet: "NoFleet",
   ClusterSilent: "ClusterSilent",
+  Restored: "Restored",
+  MarkIgnored: "MarkIgnored",
+  RequestDone: "RequestDone",
 } as const;
 export type EventReason = (typeof EventReason)[keyof typeof EventReason];
 
@@ -108,6 +111,13 @@ export const Reason = {
   VotesLost: "VotesLost",
   ClusterSilent: "ClusterSilent",
   NoFleet: "NoFleet",
+
+  // Restores, and LockedCronJobs that are created again.
+  Restored: "Restored",
+  MayHaveRun: "MayHaveRun",
+  BackupIncomplete: "BackupIncomplete",
+  RequestDone: "RequestDone",
+  JobInherited: "JobInherited",
 
   // Why a run was missed.
   TooLate: "TooLate",

@@ -106,6 +106,20 @@ export interface Locks {
   release(key: string, value: string, leaseMs: number): Promise<unknown>;
 }
 
+/**
+ * High-water marks on the Redis nodes (domain/mark.ts). A mark is the text `<token> <generation> <anything>`, and the two
+ * numbers give its order. Nothing here rejects, and nothing waits for a node that is down.
+ */
+export interface MarkStore {
+  /** What the nodes have under this key. `isSure`: a majority has answered. */
+  read(key: string): Promise<{ texts: string[]; isSure: boolean }>;
+  /**
+   * Each node takes the text, unless it has a mark of a higher order, other than `replaces`. The key expires after `ttlMs`.
+   * Resolves when the command has left for all nodes that are connected.
+   */
+  raise(key: string, text: string, ttlMs: number, replaces?: string): Promise<void>;
+}
+
 /** A mutex as a replica has read it. */
 export interface MutexRecord {
   /** `namespace/name`. */

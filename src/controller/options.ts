@@ -6,12 +6,14 @@ import type { JobFacts } from "../domain/job-gauges.ts";
 import type { Suspension } from "../domain/suspension.ts";
 import type { KubeClient } from "../kube/index.ts";
 import type { WatchHealth } from "./caches.ts";
-import type { EventSink, Fleet, Locks, Observer, StepHook } from "./interfaces.ts";
+import type { EventSink, Fleet, Locks, MarkStore, Observer, StepHook } from "./interfaces.ts";
 import type { WorkQueueOptions } from "./queue/workqueue.ts";
 
 export interface ControllerOptions {
   client: KubeClient;
   locks: Locks;
+  /** Absent without Redis. Then only the living replicas remember. */
+  markStore?: MarkStore | undefined;
   lockBackend(): LockBackend;
   /** Why the client does not write this ledger, or one of these mutexes. */
   whyBlocked?(key: Key, mutexes: readonly string[]): string | undefined;

@@ -88,6 +88,15 @@ export interface Entry {
   replica: string;
 }
 
+/** Scheduled times that may have run between a backup and its restore. They do not start by themselves. */
+export interface MayHaveRun {
+  first: number;
+  last: number;
+  count: number;
+  /** When they were recorded, ms. */
+  at: number;
+}
+
 export interface Ledger extends FleetPart {
   version: number;
   /** uid of the LockedCronJob. */
@@ -121,6 +130,12 @@ export interface Ledger extends FleetPart {
   backfill?: { id: string; cursor: number };
   /** The ones before it, oldest first. */
   backfills?: { id: string; cursor: number }[];
+  /** Digests of older requests, and of those that a predecessor or a lost version carried out: see requests-done.ts. */
+  done?: string[];
+  /** When it was last found to be restored, ms. `problem`: what the backup lacked, and what to do. */
+  restore?: { at: number; problem?: string };
+  /** Oldest first. */
+  mayHaveRun?: MayHaveRun[];
   /** It is suspended or paused, or was not resumed yet. */
   suspended?: boolean;
   /** When the newest suspension ends by itself, ms. Absent: a person has to resume it. */
