@@ -7,6 +7,10 @@ type Rows = Readonly<Record<string, Row>>;
 
 /** Something needs the help of a person. */
 export const TROUBLE: Rows = {
+  BackupIncomplete: [
+    "The job was restored from a backup that lacked something, or had something that cannot be read.",
+    "Follow the message. Then run `lockedcron restored NAME --dismiss`.",
+  ],
   CalendarOutdated: [
     "A calendar in `excludes` was edited, and the operator could not read it to its end. The dates from before the edit still count.",
     "The operator tries again. If a run must not start on a new date, suspend the LockedCronJob.",
@@ -68,6 +72,14 @@ export const TROUBLE: Rows = {
     "A key in Redis blocks the lock for a long time, or for ever.",
     "Follow the message. It names the key.",
   ],
+  MarkIgnored: [
+    "Redis has a record of this job with a time in the future. The operator ignores it, and runs go on.",
+    "Check the clocks of the nodes, and who else writes to this Redis.",
+  ],
+  MayHaveRun: [
+    "After a restore from a backup, no record shows whether this time has run. It does not start by itself.",
+    "Run `lockedcron restored`. See [Times that may have run](../backup-and-restore.md#times-that-may-have-run).",
+  ],
   MutexNotAllowed: [
     "The mutex belongs to another namespace, which does not share it. No run starts.",
     "Ask your administrator for `lock.sharedMutexNamespaces`, or use a mutex of your namespace.",
@@ -103,6 +115,10 @@ export const TROUBLE: Rows = {
   ReconcileFailed: [
     "For 30 seconds or more, the operator has failed at a step that later runs need.",
     "Correct what the message names. The operator tries again.",
+  ],
+  Restored: [
+    "The records of the job were restored from a backup. What happened to a run since that backup is lost. It does not start again.",
+    "Run `lockedcron restored`. For the result of a run, look at the data that the job writes.",
   ],
   RunOverdue: [
     "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more.",
@@ -192,11 +208,14 @@ export const WELL: Rows = {
   Backfill: ["You asked for this run with a backfill."],
   CaughtUp: ["A missed run starts now."],
   Deleted: [
-    "The LockedCronJob is being deleted. Or a deleted one of the same name has claimed this time.",
+    "The LockedCronJob is being deleted, or did not exist at this time. Or a deleted one of the same name has claimed this time.",
   ],
   Due: ["It is time for this run."],
   "JobFinished SawCompletedJob": ["The Job has ended, and none of its pods is running."],
   "JobGone MissingJob": ["A person or a program deleted its Job before the operator saw its end."],
+  JobInherited: [
+    "A Job from before a restore, or of a deleted LockedCronJob of this name, still runs. It counts as an active run.",
+  ],
   "JobObserved SuccessfulCreate": ["The Job exists."],
   LabelRestored: ["A label was missing on a Job. The operator put it back."],
   "LedgerMissing LedgerOfNamesake": [
@@ -214,6 +233,9 @@ export const WELL: Rows = {
   ],
   QuorumReachable: ["Most Redis nodes answer."],
   Replaced: ["A newer run replaced it, because `concurrencyPolicy` is `Replace`."],
+  RequestDone: [
+    "This trigger or backfill was carried out before. Its annotation is a copy, so no run starts.",
+  ],
   Resumed: ["The job is not paused any more."],
   RetryAfterRefusal: ["The API server refused the Job before. The operator tries again."],
   RunsUnaffected: ["No clock change skips or repeats a run in the next year."],
