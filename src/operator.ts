@@ -42,6 +42,8 @@ export interface OperatorOptions extends Telemetry {
   onStep?: StepHook;
   wrapClient?: (client: KubeClient) => KubeClient;
   requestBoundMs?: number;
+  /** For the benchmark that measures what marks cost. */
+  withoutMarks?: boolean;
 }
 
 export interface Operator {
@@ -72,8 +74,7 @@ export function createOperator(o: OperatorOptions): Operator {
   let fleet: FleetConnection | undefined;
 
   async function start(signal: AbortSignal): Promise<void> {
-    const unsubscribe = backend.report(o, writeAllStatuses);
-    signal.addEventListener("abort", unsubscribe, { once: true });
+    signal.addEventListener("abort", backend.report(o, writeAllStatuses), { once: true });
     const cluster = config.clusterId ?? (await clusterId(client, troubles, log, signal));
     const settings = { ...withoutSecrets(config), lockPrefix: `${config.lockPrefix}:${cluster}` };
     const reports = { log, events, troubles, onChange: writeAllStatuses };
@@ -93,6 +94,7 @@ export function createOperator(o: OperatorOptions): Operator {
       process,
       podName: config.podName,
       locks: backend.locks,
+      markStore: o.withoutMarks === true ? undefined : backend.markStore(log),
       lockBackend: backend.state,
       ...migrated,
       events: eventsAtLevel(events, config.logLevel),

@@ -76,8 +76,17 @@ const OPTIONS: OptionTypes<QuorumLockOptions> = {
 
 /** Connects in the background. @throws LockConfigError for a configuration that cannot work */
 export function createQuorumLock(options: QuorumLockOptions): QuorumLock {
+  return createLockAndNodes(options).lock;
+}
+
+/** For the operator, which sends commands of its own over these connections. Not public. */
+export function createLockAndNodes(options: QuorumLockOptions): {
+  lock: QuorumLock;
+  group: LockNodes;
+} {
   checkOptions(options, OPTIONS);
-  return lockOn(connectNodes(options, options.clock ?? systemClock), options, createAlarms());
+  const group = connectNodes(options, options.clock ?? systemClock);
+  return { lock: lockOn(group, options, createAlarms()), group };
 }
 
 /** The lock owns the nodes and the alarms, and closes them. */

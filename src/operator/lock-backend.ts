@@ -1,6 +1,6 @@
 /** What elects a replica for a run before the ledger decides: a majority of Redis nodes, or nothing. */
 import type { Config } from "../config.ts";
-import type { Locks } from "../controller/interfaces.ts";
+import type { Locks, MarkStore } from "../controller/interfaces.ts";
 import type { LockBackend } from "../domain/conditions.ts";
 import { present } from "../domain/present.ts";
 import {
@@ -11,10 +11,13 @@ import {
 } from "../lock/index.ts";
 import type { Health, Logger, Metrics } from "../telemetry/index.ts";
 import { testLock } from "./redis-check.ts";
-import { locksOf, openLock, reportNodes } from "./redis-lock.ts";
+import { locksOf, openRedis, reportNodes } from "./redis-lock.ts";
+import { createMarkStore } from "./redis-marks.ts";
 
 export interface Backend extends AsyncDisposable {
   readonly locks: Locks;
+  /** Keeps high-water marks outside of etcd; undefined without Redis. */
+  markStore(log: Logger): MarkStore | undefined;
   /** As the conditions of LockedCronJobs show it. */
   state(): LockBackend;
   /** Reports in readiness, metrics and log, and calls `changed` when `state` has changed. @returns how to stop that */
@@ -42,7 +45,7 @@ const LEDGER_ALONE = "the ledger alone decides (--lock-backend kubernetes)";
 
 /**
  * Every replica that tries is elected, and the ledger accepts one claim. Because of their ranks the others rarely try. Redis would
- * save some refused writes. It would not make runs safer.
+ * save some refused writes, and remember them after a restore of etcd.
  */
 const LEDGER: Backend = {
   locks: {
@@ -50,6 +53,7 @@ const LEDGER: Backend = {
     extendMany: (entries) => Promise.resolve(entries.map(() => "renewed" as const)),
     release: () => Promise.resolve(),
   },
+  markStore: () => undefined,
   state: () => ({ quorum: true, message: LEDGER_ALONE }),
   report({ health }) {
     health.set("redis-quorum", { ok: true, reason: `not needed: ${LEDGER_ALONE}` });
@@ -61,7 +65,7 @@ const LEDGER: Backend = {
 };
 
 function redisBackend(config: Config, observer?: LockObserver): Backend {
-  const lock = openLock(config, observer);
+  const { lock, group } = openRedis(config, observer);
   let said = "";
 
   function onHealth({ log, metrics, health }: Telemetry, state: LockHealth, changed: () => void) {
@@ -88,6 +92,7 @@ function redisBackend(config: Config, observer?: LockObserver): Backend {
 
   return {
     locks: locksOf(lock),
+    markStore: (log) => createMarkStore(group, log),
     state() {
       const { quorum, needed, nodes } = lock.health();
       const message = quorum

@@ -4,20 +4,23 @@ import type { Config, RedisNode, TlsFiles } from "../config.ts";
 import type { Locks } from "../controller/interfaces.ts";
 import { DEFAULT_LEASE_SECONDS } from "../domain/lock-terms.ts";
 import { present } from "../domain/present.ts";
-import {
-  createQuorumLock,
-  type LockHealth,
-  type LockObserver,
-  type NodeVerdict,
-  type QuorumLock,
-  type QuorumLockOptions,
+import type {
+  LockHealth,
+  LockObserver,
+  NodeVerdict,
+  QuorumLock,
+  QuorumLockOptions,
 } from "../lock/index.ts";
+import { createLockAndNodes } from "../lock/quorum-lock.ts";
 import { quorumOf } from "../lock/quorum.ts";
 import type { Logger, Metrics } from "../telemetry/index.ts";
 
 /** The lock that a configuration describes. */
-export function openLock(config: Config, observer: LockObserver = {}): QuorumLock {
-  return createQuorumLock({
+export const openLock = (config: Config): QuorumLock => openRedis(config).lock;
+
+/** The lock, and its connections. */
+export function openRedis(config: Config, observer: LockObserver = {}) {
+  return createLockAndNodes({
     clientName: "lockedcron",
     nodes: config.redis.map(nodeOf),
     ...(config.redisPrevious !== undefined && {

@@ -1,6 +1,7 @@
 import { Command, type Redis } from "ioredis";
 import type { LockScript } from "../scripts.ts";
 import { type CallHead, callOnWire, type EvalBy, type NodeOp } from "./op.ts";
+import type { NodeFailure } from "./reasons.ts";
 
 /** One command to a server. */
 export interface Call {
@@ -11,10 +12,14 @@ export interface Call {
   readonly head: CallHead;
   readonly words?: readonly string[];
   readonly answered?: (reply: unknown, rttMs: number) => void;
+  /** An error, a time-out or the end of the connection came first. A late answer may still follow. */
+  readonly failed?: (failure: NodeFailure) => void;
   sentAt: number;
   /** The operations have a verdict, perhaps without an answer. */
   settled: boolean;
 }
+
+export type Outcome = Required<Pick<Call, "answered" | "failed">>;
 
 type Done = (error: unknown, reply: unknown) => void;
 

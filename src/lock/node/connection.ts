@@ -2,7 +2,7 @@ import { deferred } from "../deferred.ts";
 import type { NodeVerdict } from "../types.ts";
 import { createBatcher } from "./batcher.ts";
 import type { ReadyClient } from "./client.ts";
-import { type Call, sendCall } from "./command.ts";
+import { type Call, type Outcome, sendCall } from "./command.ts";
 import type { NodeContext } from "./context.ts";
 import { discard } from "./dial.ts";
 import type { Seat } from "./node-list.ts";
@@ -124,6 +124,14 @@ export class Connection {
     this.#send(answered === undefined ? call : { ...call, answered });
   }
 
+  /** As `call`, but it tells of a failure, and does not add to what a silent server has. @returns whether it was sent */
+  ask(words: readonly string[], outcome: Outcome): boolean {
+    if (this.#closed !== undefined || this.#silence.silent) return false;
+    const head = this.#head;
+    this.#send({ script: null, ops: [], head, words, sentAt: 0, settled: false, ...outcome });
+    return true;
+  }
+
   /** All operations without an answer settle as unknown. */
   close(failure: NodeFailure): void {
     if (this.#closed !== undefined) return;
@@ -221,4 +229,5 @@ function settleAll(call: Call, verdict: NodeVerdict): void {
   if (call.settled) return;
   call.settled = true;
   for (const op of call.ops) op.settle(verdict);
+  if ("reason" in verdict) call.failed?.(verdict);
 }

@@ -1,5 +1,6 @@
 import type { NodeConfig } from "../options/node-config.ts";
 import type { NodeVerdict } from "../types.ts";
+import type { Outcome } from "./command.ts";
 import type { NodeContext } from "./context.ts";
 import { keepConnected } from "./link.ts";
 import type { NodeOp, Request } from "./op.ts";
@@ -23,6 +24,8 @@ export interface LockNode extends Pick<NodeState, "exclusion" | "health"> {
   hurry(): void;
   /** Sends a command that is not about locks. `answered` is not called when the node is down or the connection ends. */
   call(words: readonly string[], answered: (reply: unknown) => void): void;
+  /** As `call`, but one outcome comes within the time-out. @returns false when nothing was sent: the node is down or silent */
+  ask(words: readonly string[], outcome: Outcome): boolean;
   /** Another node has news, so this one may turn out to be the same process, or may get a seat now. */
   recheck(): void;
   /** The first attempt to connect has failed, or the server has answered about our seat. */
@@ -62,6 +65,7 @@ export function createNode(config: NodeConfig, context: NodeContext): LockNode {
     giveUp: () => link.connection?.giveUp(),
     hurry: () => link.connection?.hurry(),
     call: (words, answered) => link.connection?.call(words, answered),
+    ask: (words, outcome) => link.connection?.ask(words, outcome) ?? false,
     health: state.health,
     recheck() {
       state.recheck();
