@@ -73,18 +73,21 @@ async function download(tool: Tool): Promise<string | undefined> {
   return (await toolStatus([tool]))[0]?.file;
 }
 
-test("a program comes from an archive that its project publishes, in the pinned version", async () => {
-  const version = await versionOf("etcd");
-  const page = `/github.com/etcd-io/etcd/releases/download/${version}`;
-  const name = `etcd-${version}-linux-${ARCH}`;
-  const archive = await archiveOf(`${name}/etcd`);
-  await publishFiles({
-    [`${page}/SHA256SUMS`]: `${sha256("other")}  other.zip\n${sha256(archive)}  ${name}.tar.gz\n`,
-    [`${page}/${name}.tar.gz`]: archive,
-  });
-  expect(await run((await download("etcd")) ?? "", [])).toBe("published\n");
-  expect(said).toEqual([`downloading etcd ${version}`]);
-});
+test.each(["etcd", "etcdutl"] as const)(
+  "%s comes from the published archive, in the pinned version",
+  async (tool) => {
+    const version = await versionOf(tool);
+    const page = `/github.com/etcd-io/etcd/releases/download/${version}`;
+    const name = `etcd-${version}-linux-${ARCH}`;
+    const archive = await archiveOf(`${name}/${tool}`);
+    await publishFiles({
+      [`${page}/SHA256SUMS`]: `${sha256("other")}  other.zip\n${sha256(archive)}  ${name}.tar.gz\n`,
+      [`${page}/${name}.tar.gz`]: archive,
+    });
+    expect(await run((await download(tool)) ?? "", [])).toBe("published\n");
+    expect(said).toEqual([`downloading ${tool} ${version}`]);
+  },
+);
 
 test("a program that is published without an archive is downloaded, too, but not with OFFLINE=1", async () => {
   const path = `/dl.k8s.io/release/${await versionOf("kubectl")}/bin/linux/${ARCH}/kubectl`;

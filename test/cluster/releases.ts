@@ -31,12 +31,13 @@ export function releaseOf(tool: string, version: string): Release | undefined {
       const address = `dl.k8s.io/release/${version}/bin/linux/${arch}/${tool}`;
       return { address, checksums: `${address}.sha256` };
     }
-    case "etcd": {
+    case "etcd":
+    case "etcdutl": {
       const name = `etcd-${version}-linux-${arch}`;
       return {
         address: github("etcd-io/etcd", `${name}.tar.gz`),
         checksums: github("etcd-io/etcd", "SHA256SUMS"),
-        member: `${name}/etcd`,
+        member: `${name}/${tool}`,
       };
     }
     case "coredns": {
