@@ -22,9 +22,10 @@ kind: ClusterRole
 metadata:
   name: lockedcron-operator
 rules:
+  # patch notes in an annotation which trigger and backfill have run, so that a copy does not run them again.
   - apiGroups: [lockedcron.io]
     resources: [lockedcronjobs]
-    verbs: [get, list, watch]
+    verbs: [get, list, watch, patch]
   - apiGroups: [lockedcron.io]
     resources: [lockedcronjobs/status]
     verbs: [patch]
@@ -44,11 +45,11 @@ rules:
   - apiGroups: [lockedcron.io]
     resources: [ledgers, mutexes]
     verbs: [get, list, watch, create, update]
-  # Runs that are over. Nothing depends on them.
+  # Runs that are over. Nothing depends on them. list finds those whose LockedCronJob is deleted.
   - apiGroups: [lockedcron.io]
     resources: [histories]
-    verbs: [get, create, update]
-  # Needed to give them to a LockedCronJob that was created again, where the cluster has OwnerReferencesPermissionEnforcement.
+    verbs: [get, list, create, update]
+  # Deletes those Histories. Also needed to change the owners of both, where the cluster has OwnerReferencesPermissionEnforcement.
   - apiGroups: [lockedcron.io]
     resources: [ledgers, histories]
     verbs: [delete]

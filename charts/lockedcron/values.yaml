@@ -233,7 +233,7 @@ redis:
     existingSecret: ""
   # -- How many seconds a restarted Redis node stays "not ready". Use more than the longest `spec.lock.leaseSeconds`. Rollouts and drains wait for it.
   quarantineSeconds: 35
-  # -- Memory for the keys of each node. A full node refuses new locks.
+  # -- Memory for the keys of each node. A full node refuses new locks and marks.
   maxmemory: 64mb
   # -- Requests and limits of each Redis node.
   resources:
@@ -243,7 +243,7 @@ redis:
     limits:
       memory: 128Mi
   persistence:
-    # -- Stores the keys on a volume. This is not needed, because a restarted node waits until all old locks have ended. A change of `persistence` replaces all nodes, see docs/upgrade.md.
+    # -- Stores the keys on a volume. Locks do not need it. It keeps the marks when all nodes and all replicas stop at once, see docs/redis.md. A change of `persistence` replaces all nodes, see docs/upgrade.md.
     enabled: false
     # -- Size of each volume.
     size: 1Gi

@@ -292,6 +292,7 @@ rules:
       - get
       - list
       - watch
+      - patch
   - apiGroups:
       - lockedcron.io
     resources:
@@ -339,6 +340,7 @@ rules:
       - histories
     verbs:
       - get
+      - list
       - create
       - update
   - apiGroups:

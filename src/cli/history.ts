@@ -52,7 +52,7 @@ export async function historyOf(named: Named): Promise<Kept & Seen> {
   const { uid } = object.metadata;
   const parsed = parseLedger(record?.spec.contents);
   const ledger = parsed.ok && parsed.ledger.owner === uid ? parsed.ledger : undefined;
-  const kept = await historyIn(found, uid);
+  const kept = await historyIn(found);
   return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
 }
 

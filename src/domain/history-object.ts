@@ -17,14 +17,13 @@ export type Unpack = (packed: string) => Promise<string>;
 
 const NOTHING: Kept = { ...EMPTY, logs: [] };
 
-/** What is in the object; nothing if it belongs to a deleted LockedCronJob of the same name, or cannot be read. */
+/** What is in the object; nothing if it cannot be read. It belongs to each LockedCronJob of its name, whoever owns it. */
 export async function readHistory(
   object: HistoryObject | undefined,
-  owner: string,
   unpack: Unpack,
 ): Promise<Kept> {
-  if (object?.metadata.ownerReferences?.some(({ uid }) => uid === owner) !== true) return NOTHING;
-  const { runs, days, logs, ...others } = object.spec;
+  if (object === undefined) return NOTHING;
+  const { runs, days, logs, ...others } = { ...object.spec };
   const lines = async (text = ""): Promise<string[]> =>
     text === "" ? [] : (await unpack(text)).split("\n").filter((line) => line !== "");
   try {

@@ -2,21 +2,34 @@
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import { API_VERSION, KIND, splitKey, type Key } from "../api/names.ts";
-import type { HistoryObject } from "../api/types.ts";
+import type { HistoryObject, ObjectMeta } from "../api/types.ts";
 import { readHistory, type Kept } from "../domain/history-object.ts";
+import { resources } from "./kinds.ts";
 
 const [zip, unzip] = [promisify(gzip), promisify(gunzip)];
 
 /** Far more than a history has. Only the operator writes it, and still it must not fill the memory. */
 const MAX_BYTES = 1_000_000;
 
-export const historyIn = (object: HistoryObject | undefined, owner: string): Promise<Kept> =>
-  readHistory(object, owner, unpack);
+export const historyIn = (object: HistoryObject | undefined): Promise<Kept> =>
+  readHistory(object, unpack);
 
+export const isOwnedBy = ({ ownerReferences = [] }: ObjectMeta, owner: string): boolean =>
+  ownerReferences.some(({ uid }) => uid === owner);
+
+/** With a second owner, which is the History itself: see controller/history/sweep.ts. */
+export function owningItself(object: HistoryObject): HistoryObject {
+  const { name, uid, ownerReferences = [] } = object.metadata;
+  const itself = { apiVersion: API_VERSION, kind: resources.histories.kind, name, uid };
+  const others = ownerReferences.filter((reference) => reference.uid !== uid);
+  return { ...object, metadata: { ...object.metadata, ownerReferences: [...others, itself] } };
+}
+
+/** @param owner uid of the LockedCronJob: release d0ec88d reads only a History that it owns. undefined: the owners stay */
 export async function objectWith(
   { runs, days, logs }: Kept,
   key: Key,
-  owner: string,
+  owner: string | undefined,
   before: HistoryObject | undefined,
 ): Promise<HistoryObject> {
   const { namespace, name } = splitKey(key);
@@ -25,7 +38,9 @@ export async function objectWith(
       ...before?.metadata,
       namespace,
       name,
-      ownerReferences: [{ apiVersion: API_VERSION, kind: KIND, name, uid: owner }],
+      ...(owner !== undefined && {
+        ownerReferences: [{ apiVersion: API_VERSION, kind: KIND, name, uid: owner }],
+      }),
     },
     spec: {
       runs: await pack(runs),

@@ -201,8 +201,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
 describe.each(recordings().filter((one) => !usesLeases(one)))(
   "the records of $release",
   (stored) => {
-    const historyOf = (name: string) =>
-      historyIn(stored.one("History", name), stored.one("LockedCronJob", name).metadata.uid);
+    const historyOf = (name: string) => historyIn(stored.one("History", name));
 
     it("each Ledger opens", () => {
       for (const object of stored.all("Ledger")) {

@@ -50,7 +50,7 @@ it("a damaged History is kept, and the one that replaces it gets the runs since"
   expect(error).toContain(message);
 
   await admin.delete(resources.histories, key);
-  expect((await historyIn(await until("a new History", stored), uid)).runs).toHaveLength(1);
+  expect((await historyIn(await until("a new History", stored))).runs).toHaveLength(1);
 });
 
 it("neither a change nor a sweep touches a register that cannot be read", async () => {

@@ -74,13 +74,13 @@ test("are applied again without a change", async () => {
 });
 
 test.each([
-  ["work", "lockedcron.io/lockedcronjobs", "get list watch"],
+  ["work", "lockedcron.io/lockedcronjobs", "get list watch patch"],
   ["work", "lockedcron.io/lockedcronjobs/status", "patch"],
   ["work", "lockedcron.io/lockedcronjobs/finalizers", "update"],
   ["work", "batch/jobs", "get list watch create patch delete"],
   ["work", "/pods", "list watch"],
   ["work", "lockedcron.io/ledgers", "get list watch create update delete"],
-  ["work", "lockedcron.io/histories", "get create update delete"],
+  ["work", "lockedcron.io/histories", "get list create update delete"],
   ["work", "lockedcron.io/mutexes", "get list watch create update"],
   ["work", "coordination.k8s.io/leases", "get list watch create update delete"],
   ["work", "/events", "list create patch"],

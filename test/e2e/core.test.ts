@@ -198,6 +198,9 @@ const USED_ELSEWHERE = [
   // The same, when they get another owner: a test of this file.
   "delete lockedcron.io/ledgers",
   "delete lockedcron.io/histories",
+  // After minutes, and after a trigger: test/restore.
+  "list lockedcron.io/histories",
+  "patch lockedcron.io/lockedcronjobs",
 ];
 
 test.skipIf(ON_KIND)(

@@ -73,13 +73,13 @@ function rightsIn(where: Right["where"], role: string): Right[] {
   return rightsOf(where, rules);
 }
 
-/** The operator deletes none of its own kinds. Admission asks for this right when one of them gets another owner. */
+/** The operator deletes none of its own kinds within an hour. Admission asks for this right when one of them gets another owner. */
 const changesOwner = ({ group, verb }: Right): boolean =>
   group === "lockedcron.io" && verb === "delete";
 
-/** Without it the status says less about a pod that does not start. Nothing else needs it. */
-const onlyExplains = ({ resource, verb }: Right): boolean =>
-  resource === "events" && verb === "list";
+/** Without the first, the status says less about a pod that does not start. test/restore has replicas without the others. */
+const isOptional = ({ resource, verb }: Right): boolean =>
+  ["list events", "list histories", "patch lockedcronjobs"].includes(`${verb} ${resource}`);
 
 /** What the audit log calls the use of a right. */
 function useOf(right: Right): string {
@@ -216,7 +216,7 @@ async function judge(missing: Right | undefined, number: number): Promise<string
   const expected = missing === undefined ? [] : [useOf(missing)];
   const used = async (): Promise<Set<string>> =>
     new Set((await trial.uses()).map(({ verb, resource }) => `${verb} ${resource}`));
-  const all = rights.filter((right) => !onlyExplains(right)).map(useOf);
+  const all = rights.filter((right) => !isOptional(right)).map(useOf);
   const isTold = async (): Promise<boolean> =>
     missing === undefined ||
     tells(trial.log(), missing) ||
@@ -264,7 +264,7 @@ function tells(text: string, right: Right): boolean {
 }
 
 test("a replica without one of its rights is refused that one alone and says so; with all of them, none", async () => {
-  const needed = rights.filter((right) => !onlyExplains(right));
+  const needed = rights.filter((right) => !isOptional(right));
   const trials = [undefined, ...needed].map((missing, number) => ({ missing, number }));
   expect(rights.length).toBeGreaterThan(20);
   expect(await each(trials, ({ missing, number }) => judge(missing, number))).toEqual([]);

@@ -21,17 +21,19 @@ it("a full history of the most varied runs has at most 32 KB, and can be read ag
   const history = { ...addRuns(EMPTY, variedRuns(500)), logs };
   const object = await objectWith(history, KEY, "uid-1", undefined);
   expect(JSON.stringify(object).length).toBeLessThan(32_768);
-  expect(await historyIn(object, "uid-1")).toEqual(history);
+  expect(await historyIn(object)).toEqual(history);
 });
 
-it("a LockedCronJob does not get the history of a deleted one with the same name", async () => {
-  const object = await objectWith({ ...NOTHING, runs: variedRuns(1) }, KEY, "uid-1", undefined);
-  expect(await historyIn(object, "uid-2")).toEqual(NOTHING);
+it("a history is read whoever owns it", async () => {
+  const history = { ...NOTHING, runs: variedRuns(1) };
+  const object = await objectWith(history, KEY, undefined, undefined);
+  expect(object.metadata.ownerReferences).toBeUndefined();
+  expect(await historyIn(object)).toEqual(history);
 });
 
 it("a history that was damaged says so", async () => {
   const object = await objectWith(NOTHING, KEY, "uid-1", undefined);
-  expect(await historyIn({ ...object, spec: { runs: "%" } }, "uid-1")).toEqual({
+  expect(await historyIn({ ...object, spec: { runs: "%" } })).toEqual({
     ...NOTHING,
     problem: expect.stringContaining("History team/report cannot be read"),
   });
@@ -44,5 +46,5 @@ it.each([
 ])("a history of a newer release says so: %s", async (problem, lines, fields) => {
   const object = await objectWith({ ...NOTHING, ...lines }, KEY, "uid-1", undefined);
   Object.assign(object.spec, fields);
-  expect((await historyIn(object, "uid-1")).problem).toContain(problem);
+  expect((await historyIn(object)).problem).toContain(problem);
 });

@@ -7,89 +7,115 @@ import { addLogs, endOfLog, type FailedLog } from "../../domain/failed-log.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history.ts";
 import { hasReason, undefinedIfGone } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
-import { historyIn, objectWith } from "../../kube/history.ts";
+import { historyIn, isOwnedBy, objectWith, owningItself } from "../../kube/history.ts";
 import { logPath } from "../../kube/log.ts";
 import type { FailedContainer, HistoryBook } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
 import type { ControllerOptions } from "../options.ts";
 import { createReports } from "../queue/reports.ts";
 import { done } from "../queue/workqueue.ts";
+import { startHistorySweep } from "./sweep.ts";
 
 /** Further runs of the same moment come with it, ms. */
 const DELAY_MS = 1_000;
 
 interface Batch {
-  /** uid of the LockedCronJob. */
-  owner: string;
   lines: readonly string[];
   /** Of runs that failed. Each reads its log once: at the next try the pod may be gone. */
   logs: readonly (() => Promise<FailedLog[]>)[];
 }
 
+/** Only its owners have to be written. */
+const NO_RUNS: Batch = { lines: [], logs: [] };
+
 export function createHistoryBook(
   o: ControllerOptions,
-  owners: Pick<Owners, "cached">,
+  owners: Owners,
   busy: () => boolean,
-): HistoryBook {
+): HistoryBook & { check(key: Key): Promise<string | undefined> } {
   const batches = new Map<Key, Batch>();
+  const sweep = startHistorySweep(o, owners, (key) => add(key, NO_RUNS, 0));
   const queue = createReports(o, {
     busy,
     failed: o.hooks.historyFailed,
     async reconcile(key) {
       const batch = batches.get(key);
       if (batch === undefined) return done();
-      // A deleted LockedCronJob takes its history with it.
-      const isAlive = owners.cached(key)?.metadata.uid === batch.owner;
-      if (isAlive) await write(o, key, batch);
+      const isSwept = await sweep.isPossible(splitKey(key).namespace);
+      const living = owners.cached(key)?.metadata;
+      const owner = living?.deletionTimestamp === undefined ? living?.uid : undefined;
+      await write(o, key, batch, { owner, isSwept });
       if (batches.get(key) === batch) batches.delete(key);
       return done();
     },
   });
 
-  function add(key: Key, { owner, lines, logs }: Batch, delayMs: number): void {
-    const waiting = batches.get(key);
-    const before = waiting?.owner === owner ? waiting : undefined;
+  function add(key: Key, { lines, logs }: Batch, delayMs: number): void {
+    const before = batches.get(key) ?? NO_RUNS;
     batches.set(key, {
-      owner,
       // What has no room in the history need not wait for it.
-      lines: [...new Set([...(before?.lines ?? []), ...lines])].slice(-MAX_PAST_RUNS),
-      logs: [...(before?.logs ?? []), ...logs].slice(-o.keepFailedLogs),
+      lines: [...new Set([...before.lines, ...lines])].slice(-MAX_PAST_RUNS),
+      logs: [...before.logs, ...logs].slice(-o.keepFailedLogs),
     });
     queue.addAfter(key, delayMs);
   }
 
   return {
-    add: (key, { owner, past }) =>
-      add(key, { owner, lines: past?.lines ?? [], logs: [] }, DELAY_MS),
-    addFailed(key, { owner, past }, container) {
+    add: (key, { past }) => add(key, { lines: past?.lines ?? [], logs: [] }, DELAY_MS),
+    addFailed(key, { past }, container) {
       if (o.keepFailedLogs === 0) return;
       let log: Promise<FailedLog[]> | undefined;
       const read = () => (log ??= logOf(o, key, container));
       // Its pod may be deleted in a moment.
-      add(key, { owner, lines: past?.lines ?? [], logs: [read] }, 0);
+      add(key, { lines: past?.lines ?? [], logs: [read] }, 0);
     },
-    stop: queue.drain,
+    check: (key) =>
+      stored(o, key)
+        .then(historyIn)
+        .then(({ problem }) => problem)
+        .catch(() => undefined),
+    stop(graceMs) {
+      sweep.stop();
+      return queue.drain(graceMs);
+    },
   };
 }
 
-async function write(o: ControllerOptions, key: Key, { owner, lines, logs }: Batch) {
+const stored = ({ client }: ControllerOptions, key: Key) =>
+  undefinedIfGone(client.get(resources.histories, splitKey(key), { priority: "low" }));
+
+interface Keeping {
+  /** uid of the LockedCronJob; undefined when it is deleted. */
+  owner: string | undefined;
+  /** undefined: not known. Without a sweep, only the garbage collector can delete the History. */
+  isSwept: boolean | undefined;
+}
+
+async function write(o: ControllerOptions, key: Key, batch: Batch, { owner, isSwept }: Keeping) {
   const { client } = o;
-  const added = await Promise.all(logs.map((read) => read()));
-  const before = await undefinedIfGone(
-    client.get(resources.histories, splitKey(key), { priority: "low" }),
-  );
-  const kept = await historyIn(before, owner);
+  const added = await Promise.all(batch.logs.map((read) => read()));
+  const before = await stored(o, key);
+  const kept = await historyIn(before);
+  const isWanted = owner !== undefined && batch.lines.length + batch.logs.length > 0;
+  if (!isWanted && (before === undefined || kept.problem !== undefined)) return;
   // The batch waits, so its runs go into the object that replaces this one.
   if (kept.problem !== undefined) throw new Error(kept.problem);
   const next = {
-    ...addRuns(kept, lines),
+    ...addRuns(kept, batch.lines),
     logs: addLogs(kept.logs, added.flat(), o.keepFailedLogs),
   };
   const object = await objectWith(next, key, owner, before);
   const how = { priority: "low", fieldValidation: "Ignore", metadataOnly: true } as const;
-  await (before === undefined
-    ? client.create(resources.histories, object, how)
-    : client.update(resources.histories, object, how));
+  if (before === undefined) {
+    const { metadata } = await client.create(resources.histories, object, how);
+    if (isSwept !== true) return;
+    // Only now it has a uid.
+    await client.update(resources.histories, owningItself({ ...object, metadata }), how);
+    return;
+  }
+  const outlives =
+    owner !== undefined && (isSwept ?? isOwnedBy(before.metadata, before.metadata.uid));
+  await client.update(resources.histories, outlives ? owningItself(object) : object, how);
 }
 
 /** More than fit into the history, in most logs. */

@@ -25,7 +25,7 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
   const known = new Map<string, { kept: Signal<Kept | undefined>; count: number }>();
 
   async function read({ metadata }: LockedCronJob): Promise<Kept> {
-    const { namespace, name, uid } = metadata;
+    const { namespace, name } = metadata;
     const fieldSelector = `metadata.name=${name}`;
     // The rows are drawn before. Until then they have the newest runs, from the ledger.
     await new Promise((resolve) => setTimeout(resolve));
@@ -38,7 +38,7 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
         throw error;
       },
     );
-    return readHistory(items[0], uid, unpack);
+    return readHistory(items[0], unpack);
   }
 
   /** Until it succeeds, because no view asks again after a failure. */

@@ -21,11 +21,15 @@ function aBook(
   const written: HistoryObject[] = [];
   const troubles: unknown[] = [];
   const client = aClient({
-    raw,
+    raw: (request: { path: string }) =>
+      request.path.endsWith("/log")
+        ? raw(request)
+        : Promise.resolve({ status: { allowed: false } }),
     get: notFound,
     async create(_: unknown, object: HistoryObject) {
       await beforeWrite();
       written.push(object);
+      return object;
     },
   });
   const options = {
@@ -33,12 +37,13 @@ function aBook(
     ...time,
     client,
     keepFailedLogs,
+    watchNamespaces: [],
     hooks: {
       historyFailed: () => undefined,
       logFailed: (_: string, error: unknown) => troubles.push(error),
     },
   };
-  const owners = { cached: () => aLockedCronJob() };
+  const owners = { cached: () => aLockedCronJob(), read: notFound };
   const book = createHistoryBook(options as unknown as ControllerOptions, owners, () => false);
   return { book, time, written, troubles };
 }
@@ -50,7 +55,7 @@ it("the end of the log of a failed run is written with the runs, in one write", 
   book.addFailed("team/report", aLedger(), failed);
   await time.pass(10_000);
   const object = await until("the history", () => written[0]);
-  const { runs, logs } = await historyIn(object, "owner-1");
+  const { runs, logs } = await historyIn(object);
   expect([runs, logs]).toEqual([
     past.lines,
     [{ job: "report-1", container: "main", text: "no disk" }],
@@ -94,11 +99,12 @@ it("the log is read once, also when another replica was first to write the histo
     await time.pass(10_000);
     return written[0];
   });
-  expect((await historyIn(object, "owner-1")).logs).toMatchObject([{ text: "no disk" }]);
+  expect((await historyIn(object)).logs).toMatchObject([{ text: "no disk" }]);
 });
 
 it("a failed run causes no work unless the settings say so", () => {
   const { book, time } = aBook(0, notFound);
+  const timers = time.pendingTimers();
   book.addFailed("team/report", aLedger(), failed);
-  expect(time.pendingTimers()).toBe(0);
+  expect(time.pendingTimers()).toBe(timers);
 });
