@@ -60,6 +60,8 @@ export const ConditionType = {
   /** kstatus: the operator retries. */
   Reconciling: "Reconciling",
   MutexesAvailable: "MutexesAvailable",
+  /** Only while a person has something to review after a restore. */
+  Restored: "Restored",
 } as const;
 export type ConditionType = (typeof ConditionType)[keyof typeof ConditionType];
 

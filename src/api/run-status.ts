@@ -32,3 +32,11 @@ export interface LockStatus {
   /** @deprecated The operator removes it, because each renewal makes it wrong. */
   validUntil?: string;
 }
+
+/** A restore from a backup that no person has reviewed. Times are RFC 3339. */
+export interface RestoreStatus {
+  /** When the operator recognised it. */
+  time: string;
+  problem?: string;
+  mayHaveRun?: { first: string; last: string; count: number }[];
+}

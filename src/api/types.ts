@@ -4,9 +4,14 @@
  */
 
 import type { FleetSpec } from "./fleet.ts";
-import type { ActiveJobReference, DecisionRecord, LockStatus } from "./run-status.ts";
+import type {
+  ActiveJobReference,
+  DecisionRecord,
+  LockStatus,
+  RestoreStatus,
+} from "./run-status.ts";
 
-export type { ActiveJobReference, DecisionRecord, LockStatus };
+export type { ActiveJobReference, DecisionRecord, LockStatus, RestoreStatus };
 
 export interface OwnerReference {
   apiVersion: string;
@@ -172,6 +177,7 @@ export interface LockedCronJobStatus {
   lastTrigger?: string;
   /** How far the newest backfill is. */
   backfill?: { id?: string; cursor?: string };
+  restore?: RestoreStatus;
   decisions?: DecisionRecord[];
   /** Release of the tz database that was used for these times. */
   tzdata?: string;

@@ -4,7 +4,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Reason } from "../api/reasons.ts";
 import { runOfLine } from "../domain/past-run.ts";
 import { commandFor } from "../domain/requests/change.ts";
-import { retryRequested, type Records, type Retried } from "../domain/requests/retry.ts";
+import { retryRequested, type Retried } from "../domain/requests/retry.ts";
+import type { Records } from "../domain/view/may-have-run.ts";
 import { awaitsStop } from "../domain/view/presence.ts";
 import { whyWaiting } from "../domain/view/problem.ts";
 import { openBackfill, openRuns } from "../domain/view/runs.ts";
@@ -35,10 +36,13 @@ export const retry = clusterCommand(async (cluster, call, io) => {
   return call.switches.has("wait") ? endOf(named, retried, io) : 0;
 });
 
-async function recordsOf(named: Named): Promise<Records> {
+/** @param why for people who may not read the history */
+export async function recordsOf(
+  named: Named,
+  why = "retry needs the history, to see whether the run has succeeded",
+): Promise<Records> {
   const { object, ledger, runs } = await historyOf(named).catch((error: unknown) => {
     if (!hasReason(error, "Forbidden")) throw error;
-    const why = "retry needs the history, to see whether the run has succeeded";
     throw new Error(`${error.message}. ${why}. Ask for the role view`, { cause: error });
   });
   if (ledger === undefined) {

@@ -16,6 +16,7 @@ import type { RedisNode } from "./replica.ts";
 import { describeClockChange, type Schedule } from "./schedule/index.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "./suspension.ts";
 import { cut, rfc3339 } from "./text.ts";
+import { isLostInRestore, restoreStatus, reviewOf } from "./view/restore.ts";
 
 /** Whether Redis can elect a replica. */
 export interface LockBackend {
@@ -79,6 +80,10 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
   const stuck = known === undefined ? standsStill(o) : undefined;
   const ready = known ?? stuck ?? asScheduled(o, runs, schedule);
   const retried = refusal ?? stuck;
+  const review = reviewOf(
+    o.owner,
+    o.ledger ? restoreStatus(o.owner, o.ledger) : o.owner.status?.restore,
+  );
   return [
     toCondition(o, ConditionType.Ready, ready),
     toCondition(o, ConditionType.ScheduleValid, schedule),
@@ -89,6 +94,9 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
     toCondition(o, ConditionType.LockBackendAvailable, lock),
     ...(mutexes === undefined ? [] : [toCondition(o, ConditionType.MutexesAvailable, mutexes)]),
     toCondition(o, ConditionType.Suspended, suspended(o)),
+    ...(review === undefined
+      ? []
+      : [toCondition(o, ConditionType.Restored, { ...review, ok: true })]),
     ...(stalled === undefined
       ? []
       : [toCondition(o, ConditionType.Stalled, { ...stalled, ok: true })]),
@@ -245,7 +253,9 @@ function asScheduled(o: StatusFacts, runs: readonly Run[], { reason }: Verdict):
     const last = ledger.decisions.at(-1);
     // Runs up to the anchor were missed for another reason, for example while it was suspended.
     const isMissed =
-      last?.decision === "Missed" && last.tick > Math.max(active.tick, ledger.anchor);
+      last?.decision === "Missed" &&
+      !isLostInRestore(last.reason) &&
+      last.tick > Math.max(active.tick, ledger.anchor);
     if (isMissed && active.manual === undefined && owner.spec.concurrencyPolicy !== "Replace") {
       const message = `${first} is still active, and a later run was missed`;
       return yes(Reason.JobAlreadyActive, message);

@@ -6,6 +6,7 @@ import { activeRuns, ticksFrom } from "./ledger.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { runOfLine } from "./past-run.ts";
 import { isPaused, isStopped } from "./pause.ts";
+import { needsReview, restoreStatus } from "./view/restore.ts";
 
 export type JobFacts = RunFacts;
 
@@ -71,6 +72,14 @@ export const JOB_GAUGES: readonly JobGauge[] = [
     name: "suspended_timestamp_seconds",
     help: "Since when the job is suspended.",
     of: ({ owner }) => seconds(statusSince(owner, ConditionType.Suspended, "True")),
+  },
+  {
+    name: "unreviewed_restore_timestamp_seconds",
+    help: "When a restore was recognised, while times may have run or the backup had a problem. `lockedcron restored --dismiss` ends it.",
+    of: ({ owner, ledger }) => {
+      const status = ledger === undefined ? owner.status?.restore : restoreStatus(owner, ledger);
+      return needsReview(status) ? seconds(Date.parse(status.time)) : undefined;
+    },
   },
 ];
 

@@ -5,6 +5,7 @@ import type { LockedCronJob } from "../api/types.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
 import type { RunFacts } from "./overdue.ts";
 import { parseTime } from "./text.ts";
+import { isLostInRestore } from "./view/restore.ts";
 
 type Facts = Pick<RunFacts, "owner" | "ledger" | "jobs">;
 
@@ -40,7 +41,8 @@ export function missedAt(owner: LockedCronJob): number | undefined {
   if (conditionOf(owner, ConditionType.Ready)?.reason === Reason.OtherCluster) return undefined;
   const { lastScheduleTime, lastSuccessfulTime } = owner.status ?? {};
   const missed = decisionsOf(owner.status).findLast(
-    ({ decision, reason }) => decision === "Missed" && !WANTED.includes(reason),
+    ({ decision, reason }) =>
+      decision === "Missed" && !WANTED.includes(reason) && !isLostInRestore(reason),
   );
   if (missed === undefined) return undefined;
   const at = Date.parse(missed.time);

@@ -16,6 +16,7 @@ import { present } from "./present.ts";
 import { tzdataVersion, type Schedule } from "./schedule/index.ts";
 import { suspensionOf } from "./suspension.ts";
 import { cut, rfc3339 } from "./text.ts";
+import { restoreStatus } from "./view/restore.ts";
 
 const NEXT_TIMES = 5;
 /** The fields that only the ledger knows. */
@@ -31,6 +32,7 @@ const OF_LEDGER = [
   "lastCluster",
   "decisions",
   "lock",
+  "restore",
 ] as const satisfies readonly (keyof LockedCronJobStatus)[];
 
 /**
@@ -96,6 +98,7 @@ function factsOf({ owner, fleet }: StatusFacts, ledger: Ledger, runs: readonly R
     lastCluster: lastClusterOf(ledger, fleet?.cluster),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),
     consecutiveFailures: ledger.consecutiveFailures,
+    restore: restoreStatus(owner, ledger),
     decisions: ledger.decisions.map(({ at, tick, decision, reason, message, replica }) => ({
       time: new Date(at).toISOString(),
       scheduledTime: rfc3339(tick),

@@ -13,17 +13,23 @@ const LEFT_OUT = {
   name: "lockedcron_jobs_left_out",
   help: "LockedCronJobs without the metrics of each job, because there are more than `--job-metrics`.",
 };
+const RESTORE = {
+  name: "lockedcron_restore_timestamp_seconds",
+  help: "When a restore from a backup was last recognised, for any LockedCronJob on which this replica reports. Absent without one. `--job-metrics` does not limit it.",
+};
 
-/** @param max how many LockedCronJobs get metrics at most */
+/** @param max how many LockedCronJobs get metrics at most. 0: people want none, so none counts as left out. */
 export async function jobMetricsText(jobs: Iterable<JobFacts>, max: number): Promise<string> {
   const samples = JOB_GAUGES.map(() => "");
   let count = 0;
+  let restoredAt = 0;
   let turnAt = performance.now();
   for (const job of jobs) {
     if (performance.now() - turnAt > TURN_MS) {
       await setImmediate();
       turnAt = performance.now();
     }
+    restoredAt = Math.max(restoredAt, job.ledger?.restore?.at ?? 0);
     if (++count > max) continue;
     const labels = labelsOf(job.owner);
     for (const [i, { name, of }] of JOB_GAUGES.entries()) {
@@ -33,12 +39,16 @@ export async function jobMetricsText(jobs: Iterable<JobFacts>, max: number): Pro
   }
   return [
     ...JOB_GAUGES.map(({ name, help }, i) => family(`lockedcron_job_${name}`, help, samples[i])),
-    family(LEFT_OUT.name, LEFT_OUT.help, `${LEFT_OUT.name} ${Math.max(0, count - max)}\n`),
+    max === 0 ? "" : single(LEFT_OUT, Math.max(0, count - max)),
+    restoredAt === 0 ? "" : single(RESTORE, restoredAt / 1000),
   ].join("");
 }
 
 const family = (name: string, help: string, samples = ""): string =>
   samples === "" ? "" : `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${samples}`;
+
+const single = ({ name, help }: typeof LEFT_OUT, value: number): string =>
+  family(name, help, `${name} ${value}\n`);
 
 /**
  * `namespace` is a label of the scraped pod, and Prometheus would rename ours. The API server allows neither quotes nor line
@@ -55,4 +65,5 @@ function labelsOf({ metadata: { namespace, name, labels = {} } }: LockedCronJob)
 export const jobMetricRows = [
   ...JOB_GAUGES.map(({ name, help }) => ({ name: `lockedcron_job_${name}`, help })),
   LEFT_OUT,
+  RESTORE,
 ];

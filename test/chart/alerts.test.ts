@@ -19,6 +19,8 @@ const SILENT = (cluster: string): string =>
   `lockedcron_fleet_cluster_silent_seconds{${POD},fleet_cluster="${cluster}"}`;
 const JOB = (gauge: string, labels = ""): string =>
   `lockedcron_job_${gauge}{${POD},job_namespace="team",lockedcronjob="report"${labels}}`;
+const RESTORE = (pod: string): string =>
+  `lockedcron_restore_timestamp_seconds{namespace="lockedcron-system",pod="${pod}"}`;
 const STATE = (gauge: string, labels = ""): string =>
   `kube_lockedcronjob_${gauge}{namespace="team",lockedcronjob="report"${labels}}`;
 
@@ -86,6 +88,18 @@ test.each<Row>([
     { ...RUNNING, [`lockedcron_clock_skew_seconds{${POD}}`]: "-6x60" },
     6,
     ["LockedCronClockSkew"],
+  ],
+  [
+    "replicas that have just started tell of a restore, which is one alert",
+    { ...RUNNING, [RESTORE("a")]: "_x9 590x60", [RESTORE("b")]: "_x9 595x60" },
+    10,
+    ["LockedCronRestored"],
+  ],
+  [
+    "a restore was more than an hour ago, and its times are not reviewed",
+    { ...FINE, [RESTORE("a")]: "1x70", [JOB("unreviewed_restore_timestamp_seconds")]: "1x70" },
+    65,
+    ["LockedCronJobNeedsReview"],
   ],
   [
     "most votes of the fleet are lost, which is one alert",

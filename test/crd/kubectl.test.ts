@@ -173,6 +173,11 @@ describe("an object with a status", () => {
         replica: "replica-1",
       },
     ],
+    restore: {
+      time: "2026-01-01T00:00:00.123Z",
+      problem: "it had no Ledger",
+      mayHaveRun: [{ first: "2025-12-30T00:00:00Z", last: "2025-12-31T00:00:00Z", count: 2 }],
+    },
   } satisfies Required<LockedCronJobStatus>;
 
   const patchStatus = (body: object) =>

@@ -8,6 +8,7 @@ import { structuralSchema } from "./openapi.ts";
 import { fleetField } from "./fleet-fields.ts";
 import { lockField } from "./lock-fields.ts";
 import { jobTemplateSchema, REPLACEMENTS } from "./job-template.ts";
+import { restoreField } from "./restore-field.ts";
 import { scheduleFields } from "./schedule-fields.ts";
 import { manualRunsField, policyFields } from "./policy-fields.ts";
 import { OBJECT_REFERENCE } from "./source.ts";
@@ -150,6 +151,7 @@ export function statusFields(document: OpenApiDocument): Fields {
         "Deprecated. The operator removes it, because each renewal makes it wrong. Use lockedcron locks.",
       ),
     }),
+    restore: restoreField(),
     decisions: decisionsField(),
   };
 }

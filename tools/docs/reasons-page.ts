@@ -64,6 +64,7 @@ const CONDITIONS = {
     "A run waits.",
   ],
   Suspended: ["The job is paused.", "It is not."],
+  Restored: ["A restore from a backup has left something to review. Otherwise, it is absent.", ""],
   Stalled: ["The job needs an edit. Otherwise, this condition is absent.", ""],
   Reconciling: ["The operator tries again to create a Job. Otherwise, it is absent.", ""],
 };

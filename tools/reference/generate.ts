@@ -40,7 +40,7 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
       "The operator writes these fields. `lockedcron status NAME` shows them in a form for people, and `kubectl get lcj NAME -o yaml` as they are.",
     ],
     groups: {
-      "Is it working?": "conditions observedGeneration",
+      "Is it working?": "conditions observedGeneration restore",
       "Active and past runs":
         "active activeCount decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures lastCluster",
       "Next runs": "nextScheduleTime nextScheduleTimes resolvedSchedules tzdata",

@@ -12,6 +12,7 @@ export async function jsonEntries(types: Types): Promise<string[]> {
   const { out } = await call(["next", "--jsonl"], '{"schedule":"@daily"}\n{}\n');
   const about = foundIn("src/cli/**/*.ts", /const about = \{(.+)\};/g).join();
   return [
+    ...types.ofType("restored: entry", "src/cli/restored/report.ts", "Entry"),
     ...types.ofType("fleet status: report", "src/cli/fleet/report.ts", "Report"),
     ...types.ofType(
       "annotation lockedcron.io/health: health",

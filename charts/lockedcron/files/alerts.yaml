@@ -42,6 +42,14 @@ groups:
         annotations:
           summary: The clock of {{ $labels.pod }} differs from the API server's by {{ printf "%.0f" $value }} s. From 30 s on, it starts no runs. Check NTP on its node.
           runbook_url: docs/on-call.md#lockedcronclockskew
+      - alert: LockedCronRestored
+        expr: time() - max by (namespace) (lockedcron_restore_timestamp_seconds) < 3600
+        keep_firing_for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: LockedCronJobs were restored from a backup. The operator noticed it {{ humanizeDuration $value }} ago.
+          description: "`lockedcron restored --all-namespaces` lists the times that may have run. This alert ends after an hour."
+          runbook_url: docs/on-call.md#lockedcronrestored
       - alert: LockedCronFleetStopped
         expr: max by (namespace) (avg by (namespace, pod) (lockedcron_fleet_vote_up)) < 0.5
         for: 1m
@@ -141,6 +149,13 @@ groups:
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has been suspended for {{ humanizeDuration $value }}."
           runbook_url: docs/on-call.md#lockedcronjobsuspended
+      - alert: LockedCronJobNeedsReview
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_unreviewed_restore_timestamp_seconds)
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} was restored, and times may have run or its backup had a problem. See `lockedcron restored {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          runbook_url: docs/on-call.md#lockedcronjobneedsreview
       - alert: LockedCronJobsLeftOut
         expr: sum by (namespace) (lockedcron_jobs_left_out) > 0
         for: 15m

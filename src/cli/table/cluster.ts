@@ -2,6 +2,7 @@
 import { OUTCOMES } from "../../domain/past-run.ts";
 import type { Flag, Row } from "../command.ts";
 import { CLUSTER, NAME } from "./flags.ts";
+import { restored } from "./restored.ts";
 import { retry, stop } from "./runs.ts";
 
 const ID: Flag = {
@@ -276,6 +277,7 @@ export const CLUSTER_COMMANDS: readonly Row[] = [
   stop,
   retry,
   backfill,
+  restored,
   suspend,
   resume,
   migrate,

@@ -38,6 +38,7 @@ const FIELDS = {
   lock: LOCK,
   lastTrigger: true,
   backfill: { id: true, cursor: true },
+  restore: { time: true, problem: true, mayHaveRun: true },
   decisions: true,
   tzdata: true,
 } satisfies Record<keyof LockedCronJobStatus, true | Fields>;

@@ -3,13 +3,14 @@ import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../condition-of.ts";
-import type { Ledger } from "../ledger.ts";
 import { manualJobName, manualKindOf } from "../manual.ts";
 import type { PastRun } from "../past-run.ts";
 import { isPaused } from "../pause.ts";
 import { parseInstant } from "../schedule/index.ts";
 import { suspensionOf } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
+import { startedSince, type Records } from "../view/may-have-run.ts";
+import { isLostInRestore, reviewedAt } from "../view/restore.ts";
 import { hasCalendar, jobsToStop, openBackfill, openRuns } from "../view/runs.ts";
 import { commandFor, Refusal, type Change } from "./change.ts";
 import {
@@ -20,13 +21,6 @@ import {
   scheduleOf,
   timesIn,
 } from "./manual-runs.ts";
-
-export interface Records {
-  object: LockedCronJob;
-  ledger: Ledger;
-  /** The run that ended last comes last. */
-  past: readonly PastRun[];
-}
 
 export interface Retry {
   id: string;
@@ -56,11 +50,14 @@ export function retryRequested(records: Records, { id, run: wanted }: Retry, now
       return { job, tick, outcome: isEnding === true ? "Ending" : "Active" };
     }),
   ];
+  refuseListed(records, parseInstant(wanted ?? "") ?? NaN);
   const run = wanted === undefined ? newest(object, runs) : named(object, runs, wanted);
   const { tick } = run;
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !isTriggered(object, one));
   for (const one of same) refuseTwice(object, one);
+  refuseListed(records, tick);
+  refuseLost(object, same.at(-1) ?? run);
   if (timesIn(object, tick, tick) === undefined) {
     throw new Refusal(
       `${rfc3339(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object, "trigger")}`,
@@ -192,6 +189,27 @@ function refuseTwice(
     throw new Refusal(`another cluster of the fleet may have run ${time}. Look there. ${anyway}`);
   }
 }
+
+/** It may have run before a restore, and no person has started it since. */
+function refuseListed(records: Records, tick: number): void {
+  const { object, ledger } = records;
+  const range = ledger.mayHaveRun?.findLast(({ first, last }) => first <= tick && tick <= last);
+  if (range === undefined) return;
+  if (startedSince(records, range.at).some(({ from, to }) => from <= tick && tick <= to)) return;
+  const command =
+    range.at > reviewedAt(object)
+      ? commandFor(object, "restored", `--start --run ${rfc3339(tick)}`)
+      : backfillOfTime(object, tick);
+  throw new Refusal(lostText(tick, command));
+}
+
+/** @param run the newest one of its time. If a person has started the time since the restore, that run can be retried. */
+function refuseLost(object: LockedCronJob, { tick, reason }: Run): void {
+  if (isLostInRestore(reason)) throw new Refusal(lostText(tick, backfillOfTime(object, tick)));
+}
+
+const lostText = (tick: number, command: string): string =>
+  `the run of ${rfc3339(tick)} may have succeeded, because its record was lost in a restore. To run it anyway: ${command}`;
 
 const backfillOfTime = (object: LockedCronJob, tick: number): string =>
   commandFor(object, "backfill", `--from ${rfc3339(tick)} --to ${rfc3339(tick)}`);

@@ -44,6 +44,8 @@ export function problemOf(
   // The run that is due waits for a person.
   const paused: readonly string[] = [Reason.PausedAfterFailures, Reason.ClusterPaused];
   if (paused.includes(ready.reason)) return ready.reason;
+  const restored = conditionOf(object, "Restored");
+  if (restored !== undefined) return restored.reason;
   // After spec.notAfter, people want no runs.
   if (ready.reason === Reason.NeverFires && object.spec.notAfter === undefined) return ready.reason;
   if ((object.status?.consecutiveFailures ?? 0) > 0 && !endsElsewhere(object)) return "Failed";

@@ -37,7 +37,15 @@ export function stateOf(
     message: "no replica of the operator has seen it yet",
   };
   const isSaid = failures === 0 || reason === Reason.PausedAfterFailures || endsElsewhere(object);
-  return `${message}${isSaid ? "" : failed}${missed}${lastCluster(object)}`;
+  return `${message}${isSaid ? "" : failed}${missed}${restored(object)}${lastCluster(object)}`;
+}
+
+/** The condition has the details. */
+function restored(object: LockedCronJob): string {
+  const reason = conditionOf(object, "Restored")?.reason;
+  if (reason === undefined) return "";
+  const what = reason === Reason.MayHaveRun ? "times that may have run" : "a problem";
+  return `; a restore has left ${what}`;
 }
 
 const hasError = (ready: Condition | undefined): boolean =>

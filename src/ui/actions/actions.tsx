@@ -2,6 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { isPaused } from "../../domain/pause.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
+import { isLostInRestore } from "../../domain/view/restore.ts";
 import { jobsToStop, openRuns } from "../../domain/view/runs.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import type { Run } from "../runs/runs.ts";
@@ -71,8 +72,9 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
     );
   }
   const isBroken = open !== undefined || ["Failed", "Stopped", "Missed"].includes(run.state);
+  const isLost = isLostInRestore(run.reason);
   // Without the ledger, the page cannot tell whether the time has succeeded since.
-  if (isBroken && run.manual !== "trigger" && ledger !== undefined) {
+  if (isBroken && !isLost && run.manual !== "trigger" && ledger !== undefined) {
     return (
       <button type="button" onClick={() => ask(<Retry object={object} tick={run.tick} />)}>
         Retry
@@ -90,7 +92,7 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
     );
   return (
     <button type="button" onClick={() => ask(question)}>
-      {run.job === undefined ? "Run it now" : "Run again"}
+      {isLost ? "Run it anyway" : run.job === undefined ? "Run it now" : "Run again"}
     </button>
   );
 }

@@ -6,6 +6,7 @@ import { setQuery, to, view } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { timeText } from "../parts/time.tsx";
 import { useNextStep } from "../parts/next-step.ts";
+import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { beginRange, chosenRange, extendRange, isInRange, type Range } from "./range.ts";
@@ -79,7 +80,7 @@ function cellOf(run: Run, job: string, chosen: string, range: Range | undefined)
       class={`cell mark ${run.state}`}
       role="gridcell"
       tabIndex={-1}
-      aria-label={`${run.state}, ${timeText(run.tick)}`}
+      aria-label={`${labelOf(run)}, ${timeText(run.tick)}`}
       aria-selected={isOpen || isInRange(range, job, run.tick)}
       onClick={(event) => {
         if (event.shiftKey) return extendRange(job, run.tick, event);

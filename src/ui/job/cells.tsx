@@ -2,6 +2,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { to } from "../address.ts";
 import { Mark } from "../parts/mark.tsx";
 import { timeText } from "../parts/time.tsx";
+import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";
 
 /** A cell for each run, which leads to it. */
@@ -11,7 +12,7 @@ export function Cells({ object, runs }: { object: LockedCronJob; runs: readonly 
     <p class="runs">
       {runs.map((run) => {
         const id = idOf(run);
-        const words = `${run.state}, ${timeText(run.tick)}`;
+        const words = `${labelOf(run)}, ${timeText(run.tick)}`;
         return (
           <a
             key={id}

@@ -13,6 +13,7 @@ import { Mark } from "../parts/mark.tsx";
 import { sentence } from "../parts/message.ts";
 import { Text } from "../parts/text.tsx";
 import { Time, timeText } from "../parts/time.tsx";
+import { labelOf } from "../runs/run.ts";
 import { idOf, type State } from "../runs/runs.ts";
 import { useRecords, useRuns } from "../runs/use-runs.ts";
 import { Calendar } from "./calendar.tsx";
@@ -89,7 +90,7 @@ function LastTrouble({ object }: { object: LockedCronJob }) {
   if (last === undefined || last.state === "Succeeded") return null;
   return (
     <a href={to(["jobs", namespace, name, "runs", idOf(last)])}>
-      {last.state}: {timeText(last.tick)}
+      {labelOf(last)}: {timeText(last.tick)}
     </a>
   );
 }

@@ -3,9 +3,10 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 
-const TITLES: readonly (readonly [type: ConditionType, title: string])[] = [
+const TITLES: readonly (readonly [type: ConditionType, title: string, when?: "True"])[] = [
   [ConditionType.ScheduleValid, "The schedule cannot be used"],
   [ConditionType.TemplateAccepted, "Kubernetes refuses the Job"],
+  [ConditionType.Restored, "A restore needs a review", "True"],
   [ConditionType.MutexesAvailable, "A run waits for a mutex"],
   [ConditionType.LockBackendAvailable, "Most Redis nodes do not answer"],
   [ConditionType.ClockChangeSafe, "A clock change affects runs"],
@@ -19,9 +20,9 @@ interface Trouble {
 }
 
 export function troublesOf(object: LockedCronJob): Trouble[] {
-  return TITLES.flatMap(([type, title]) => {
+  return TITLES.flatMap(([type, title, when = "False"]) => {
     const condition = conditionOf(object, type);
-    if (condition?.status !== "False") return [];
+    if (condition?.status !== when) return [];
     // The state of the job says the same of the run that could not start.
     const isSaid = conditionOf(object, ConditionType.Ready)?.reason === Reason.CreateRefused;
     if (type === ConditionType.TemplateAccepted && isSaid) return [];

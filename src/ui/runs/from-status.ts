@@ -36,6 +36,7 @@ function stateOf({ decision, reason, message }: DecisionRecord, job = ""): State
   if (decision === "Launched") return "Running";
   if (decision === "Waiting") return "Waiting";
   if (decision === "Missed") {
+    if (reason === Reason.Restored) return "Skipped";
     return missedRun({ tick: 0, reason, replica: "" }, 1).outcome;
   }
   if (message === finishedText(job, "Complete")) return "Succeeded";

@@ -1,5 +1,6 @@
 import type { Manual } from "../../domain/manual.ts";
 import { OUTCOMES, type PastRun } from "../../domain/past-run.ts";
+import { isLostInRestore } from "../../domain/view/restore.ts";
 
 export const STATES = [...OUTCOMES, "Running", "Waiting", "Planned"] as const;
 export type State = (typeof STATES)[number];
@@ -13,3 +14,7 @@ export interface Run extends Omit<PastRun, "outcome"> {
   /** When it gives up waiting for its mutexes, ms. */
   waitsUntil?: number;
 }
+
+/** Its state for people. */
+export const labelOf = ({ state, reason }: Run): string =>
+  isLostInRestore(reason) ? "Result unknown" : state;

@@ -17,6 +17,11 @@ export function adviceFor({ object, run, now }: Asked): Advice | undefined {
   const { name, namespace } = object.metadata;
   const { state, reason } = run;
   const todo = todoOf(reason);
+  if (reason === Reason.MayHaveRun) {
+    const text = "Look in the data of the job whether it has run. Then start it, or dismiss it:";
+    return { text, command: `lockedcron restored ${safeName(name)} -n ${safeName(namespace)}` };
+  }
+  if (reason === Reason.Restored) return { text: "For the result, look in the data of the job." };
   switch (state) {
     case "Waiting":
       if (overdueSince(object, now) !== undefined) {

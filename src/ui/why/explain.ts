@@ -7,6 +7,7 @@ import { valueAt } from "../../domain/is-record.ts";
 import { isUnderWay, underWay } from "../../domain/view/move.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "../../domain/view/presence.ts";
 import { overdueSince } from "../../domain/view/problem.ts";
+import { isLostInRestore } from "../../domain/view/restore.ts";
 import { whyOverdue } from "../../domain/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspension.ts";
 import { duration } from "../../domain/text.ts";
@@ -36,6 +37,7 @@ export function sentenceOf(asked: Asked): string {
   const { state, seconds, startedAt, waitsUntil, message } = run;
   const who = subjectOf(asked);
   const took = seconds === undefined ? "" : ` after ${duration(seconds * 1000)}`;
+  if (isLostInRestore(run.reason)) return lostText(who, run);
   switch (state) {
     case "Succeeded":
       return `${who} succeeded${took}.`;
@@ -66,6 +68,15 @@ export function sentenceOf(asked: Asked): string {
     case "Planned":
       return plannedText(asked);
   }
+}
+
+/** Its outcome says "missed", "skipped" or "stopped", but it may have done its work. */
+function lostText(who: string, { state, reason }: Run): string {
+  if (reason === Reason.MayHaveRun)
+    return `${who} may have run: after a restore, no record shows it.`;
+  return state === "Stopped"
+    ? `${who} has started, but its result was lost in a restore.`
+    : `${who} ran or did not start before a restore. The record is lost.`;
 }
 
 /** Of a run that is not in the history. */

@@ -2965,6 +2965,23 @@ spec:
             x-kubernetes-list-type: atomic
            renewedBy: {description: A live replica that renews it., type: string}
            validUntil: {description: "Deprecated. The operator removes it, because each renewal makes it wrong. Use lockedcron locks.", type: string, format: date-time}
+         restore:
+          description: A restore from a backup, until a person has reviewed it. See lockedcron restored.
+          type: object
+          properties:
+           time: {description: When the operator recognised it., type: string, format: date-time}
+           problem: {description: "What the backup lacked, and what to do.", type: string}
+           mayHaveRun:
+            description: Scheduled times that may have run. They do not start by themselves.
+            type: array
+            items:
+             description: Times in a row.
+             type: object
+             properties:
+              first: {description: The first one., type: string, format: date-time}
+              last: {description: The last one., type: string, format: date-time}
+              count: {description: How many they are., type: integer, format: int64, minimum: 0}
+            x-kubernetes-list-type: atomic
          decisions:
           description: The last ten decisions about runs, newest last. They say why a run started, waits or was missed.
           type: array

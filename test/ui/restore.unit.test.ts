@@ -1,0 +1,39 @@
+import { expect, it } from "vitest";
+import { Reason } from "../../src/api/reasons.ts";
+import { troublesOf } from "../../src/ui/job/troubles.ts";
+import { runsOfStatus } from "../../src/ui/runs/from-status.ts";
+import { labelOf, type Run } from "../../src/ui/runs/run.ts";
+import { adviceFor } from "../../src/ui/why/advice.ts";
+import { sentenceOf } from "../../src/ui/why/explain.ts";
+import { aDecision, aLedger, aLockedCronJob, NOON } from "../builders/objects.ts";
+import { statusOf } from "../builders/status.ts";
+
+const ledger = aLedger({
+  lastTick: NOON,
+  restore: { at: NOON },
+  mayHaveRun: [{ first: NOON, last: NOON, count: 1, at: NOON }],
+  decisions: [aDecision({ decision: "Missed", reason: Reason.Restored })],
+});
+const object = { ...aLockedCronJob(), status: statusOf({ ledger }) };
+
+it.each<[Run["state"], string, string, string?]>([
+  ["Missed", Reason.MayHaveRun, "may have run", "lockedcron restored report -n team"],
+  ["Skipped", Reason.Restored, "The record is lost"],
+  ["Stopped", Reason.Restored, "its result was lost"],
+])(
+  "the page claims no result for a run that is %s with the reason %s",
+  (state, reason, text, command) => {
+    const asked = { object, run: { tick: NOON, state, reason, replica: "a" }, now: NOON };
+    expect(sentenceOf(asked)).toContain(text);
+    expect(labelOf(asked.run)).toBe("Result unknown");
+    expect(adviceFor(asked)?.command).toBe(command);
+  },
+);
+
+it("the page of a job shows what a restore has left", () => {
+  expect(troublesOf(object)).toMatchObject([{ message: expect.stringContaining("may have run") }]);
+});
+
+it("the status gives a lost record the same outcome as the history", () => {
+  expect(runsOfStatus(object, [])).toMatchObject([{ state: "Skipped" }]);
+});
