@@ -9,6 +9,7 @@ import {
   NAME_LABEL,
   PAUSE_COMPONENT,
   REPLICA_COMPONENT,
+  RESTORE_COMPONENT,
   keyOf,
   splitKey,
   type Key,
@@ -69,6 +70,7 @@ export interface CachesOptions {
   /** A pod of this LockedCronJob is terminal or gone. It is a reason to look. Only a live list ends a run. */
   podGone(key: Key): void;
   onHealth(health: WatchHealth): void;
+  onRewound?(): void;
 }
 
 export interface WatchHealth extends ReflectorHealth {
@@ -118,7 +120,7 @@ export function createCaches(o: CachesOptions): Caches {
   const others = [...shared, calendars];
   const replicas = watch(o, resources.leases, o.leases, {
     namespace: o.namespace,
-    labelSelector: `${COMPONENT_LABEL} in (${REPLICA_COMPONENT},${PAUSE_COMPONENT})`,
+    labelSelector: `${COMPONENT_LABEL} in (${REPLICA_COMPONENT},${PAUSE_COMPONENT},${RESTORE_COMPONENT})`,
   });
   const all = [...[...areas, ...others].flatMap(({ reflectors }) => reflectors), replicas];
 
@@ -250,6 +252,7 @@ function watch<T extends KubeObject>(
     onHealth: (health) => o.onHealth({ ...health, watch: id }),
     changed: listener.observe,
     deleted: listener.observeDeleted,
+    rewound: () => o.onRewound?.(),
     ...selection,
   });
 }

@@ -5,6 +5,7 @@ import type { LockedCronJob } from "../api/types.ts";
 import type { Clock } from "../clock.ts";
 import type { AttemptFate, Decision } from "../domain/decide/index.ts";
 import type { Attempt, Ledger, Run } from "../domain/ledger.ts";
+import type { Mark } from "../domain/mark.ts";
 import type { Schedule } from "../domain/schedule/index.ts";
 import type { Suspension } from "../domain/suspension.ts";
 import type { Calendars } from "./calendars.ts";
@@ -45,10 +46,15 @@ export interface Context {
   events: EventSink;
   observe: Observer;
   history: HistoryBook;
+  marks: Marks;
   fleet: Fleet;
   onStep: StepHook;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;
+  /** When an administrator has last declared a restore, ms. */
+  declaredAt(): number | undefined;
+  /** A pod of this LockedCronJob has not ended, as far as the watch has told. */
+  hasPods(key: Key): boolean;
   /** Prefix of lock keys; tells clusters that share a Redis apart. */
   lockPrefix: string;
   /** Namespaces whose mutexes may be used from any other. */
@@ -130,6 +136,21 @@ export interface MutexBook {
   lockKey(mutex: string): string;
 }
 
+/** High-water marks; see marks/book.ts. Nothing here rejects. */
+export interface Marks {
+  /** What is known beyond the cached ledger. */
+  of(key: Key): Mark | undefined;
+  /** Asks the Redis nodes. */
+  recall(key: Key): Promise<void>;
+  /** ORDER: only for a version that the API server has confirmed, and before a POST that it allows. */
+  raise(key: Key, record: LedgerRecord): Promise<void>;
+  /** This was due before the process began, and Redis may still tell that it has run. */
+  awaitsRedis(dueAt: number): boolean;
+  /** The highest token that the mutex is known to have had. */
+  tokenOf(mutex: string): Promise<number>;
+  raiseToken(mutex: string, token: number): Promise<void>;
+}
+
 /** The container whose log tells why a run failed. */
 export interface FailedContainer extends Pick<Exit, "pod" | "container"> {
   job: string;
@@ -141,6 +162,8 @@ export interface HistoryBook {
   add(key: Key, ledger: Ledger): void;
   /** A run has failed. The end of its log is kept as well, if the settings say so. */
   addFailed(key: Key, ledger: Ledger, container: FailedContainer): void;
+  /** Why its History cannot be read, and what to do. Never rejects. */
+  check(key: Key): Promise<string | undefined>;
   stop(graceMs: number): Promise<unknown>;
 }
 

@@ -1,130 +1,74 @@
-/** The controller of one replica: what it knows and what it does, wired together, started and stopped in order. */
-import type { Key } from "../api/names.ts";
-import { fleetSpecs } from "./fleet/specs.ts";
-import { jobFacts } from "./job-facts.ts";
-import { createKnowledge, withAttemptsOf, type Knowledge } from "./knowledge.ts";
-import { lockLost } from "./locks/lost.ts";
-import { createWatchdog } from "./locks/watchdog.ts";
-import type { Controller, ControllerOptions, ControllerStats } from "./options.ts";
-import { watchProgress } from "./progress.ts";
-import { PRIORITY, startPulse } from "./queue/sweeper.ts";
-import { createScheduleCache } from "./schedule-cache.ts";
-import { createScheduler, type Scheduler } from "./scheduler.ts";
-import { createStatusReports } from "./status/index.ts";
+/**
+ * The controller of one replica. After a restore of etcd, all that it has read is from a time that no longer exists, and its
+ * watches wait for versions that will not come. So it begins again, as a new process would, and keeps only the marks.
+ */
+import type { WatchHealth } from "./caches.ts";
+import { createInstance, type Instance } from "./instance.ts";
+import { createMemory } from "./marks/memory.ts";
+import type { Controller, ControllerOptions } from "./options.ts";
 
 export function createController(o: ControllerOptions): Controller {
-  let phase: "starting" | "running" | "stopping" = "starting";
-  let stopPulse = async (): Promise<void> => undefined;
-  const schedules = createScheduleCache((name) => calendars.of(name));
-  /** The replica that ranks first for the key looks at once. The others look later, and once for all changes until then. */
-  const changed = (key: Key): void =>
-    scheduler.add(key, PRIORITY.watch, members.rank(key) * o.rankDelayMs);
-  const known = createKnowledge(o, {
-    changed,
-    jobChanged(key) {
-      crowd.served(key);
-      changed(key);
-    },
-    ownerChanged(key) {
-      changed(key);
-      if (caches.knows(key)) status.edited(key);
-    },
-    ledgerDeleted: (key, last) => watchdog.ledgerDeleted(key, last),
-    clusterPaused: () => sweeper.pauseSeen(),
-  });
-  const { caches, calendars, members, mutexSweep } = known;
-  const scheduler = createScheduler(o, known, schedules, {
-    phase: () => phase,
-    settled: (key) => status.ran(key),
-  });
-  const { context, sweeper, crowd, queue } = scheduler;
-  const watchdog = createWatchdog({
-    ...o,
-    ...known,
-    owners: caches.owners,
-    onLost: (key, run, lockKey) => lockLost(context, key, run, lockKey),
-    onLostFailed: o.hooks.onLostFailed,
-    isStale: caches.isStale,
-  });
-  const status = createStatusReports(o, context, {
-    schedules,
-    busy: scheduler.busy,
-    setbacks: scheduler.setbacks,
-    hasPods: caches.hasPods,
-  });
-  const progress = watchProgress(o.clock, members, caches, queue);
-  const beat = (): void => [sweeper, status, progress].forEach((part) => part.beat());
+  const memory = createMemory(o.clock);
+  const started = Promise.withResolvers<void>();
+  /** The watches that have reported an error. A new watch reports nothing while it is well. */
+  const broken = new Map<string, WatchHealth>();
+  let signal: AbortSignal | undefined;
+  let restarts = 0;
+  let current = begin();
+
+  function begin(): Instance {
+    const n = restarts;
+    const whileCurrent =
+      <A extends unknown[]>(hook: (...args: A) => void) =>
+      (...args: A): void =>
+        n === restarts ? hook(...args) : undefined;
+    const hooks = {
+      ...o.hooks,
+      watchHealth: whileCurrent(watchHealth),
+      membershipHealth: whileCurrent(o.hooks.membershipHealth),
+      superseded: whileCurrent(o.hooks.superseded),
+    };
+    // ORDER: another name. The restored ledgers have attempts under the old one, which this instance would take for unsent.
+    const process = n === 0 ? o.process : `${o.process}-${n}`;
+    return createInstance({ ...o, process, hooks }, memory, whileCurrent(restart));
+  }
+
+  function watchHealth(health: WatchHealth): void {
+    if (health.lastError === undefined) broken.delete(health.watch);
+    else broken.set(health.watch, health);
+    o.hooks.watchHealth(health);
+  }
+
+  function restart(): void {
+    if (signal === undefined) return;
+    restarts++;
+    o.hooks.rewound?.();
+    current.abandon();
+    for (const { lastError: _, ...health } of broken.values()) watchHealth(health);
+    current = begin();
+    start(signal);
+  }
+
+  function start(until: AbortSignal): void {
+    const one = current;
+    one.start(until).then(() => one === current && started.resolve(), started.reject);
+  }
 
   return {
-    async start(signal) {
-      stopPulse = (o.startPulse ?? startPulse)(beat);
-      caches.start();
-      await Promise.all([members.start(), caches.synced(signal).then(calendars.settled)]);
-      signal.throwIfAborted();
-      phase = "running";
-      queue.resume();
-      watchdog.start();
-      mutexSweep.start();
+    start(until) {
+      signal = until;
+      start(until);
+      return started.promise;
     },
-    async stop(graceMs) {
-      phase = "stopping";
-      calendars.close();
-      await stopPulse();
-      const until = o.clock.monotonic() + graceMs;
-      const unfinished = await endLaunches(o, known, scheduler, until);
-      const leftMs = Math.max(0, until - o.clock.monotonic());
-      await Promise.all([status.stop(leftMs), context.history.stop(leftMs)]);
-      await watchdog[Symbol.asyncDispose]();
-      await mutexSweep[Symbol.asyncDispose]();
-      // ORDER: a process that leaves an open attempt, or a claim in flight, keeps its Lease. The Lease can prove its death.
-      const owes = unfinished.length > 0 || openLaunches(o, known).length > 0;
-      await (owes ? members[Symbol.asyncDispose]() : members.resign());
-      await caches[Symbol.asyncDispose]();
-      return { unfinished };
+    stop(graceMs) {
+      signal = undefined;
+      return current.stop(graceMs);
     },
-    lockBackendChanged: () => status.allChanged([...caches.owners.keys()].filter(caches.knows)),
-    busy: crowd.busy,
-    standstill: progress.standstill,
-    stats: () => statsOf(known, scheduler, watchdog.held()),
-    facts: () => jobFacts(context, known, schedules),
-    fleetSpecs: () => (phase === "running" ? fleetSpecs(o, members, caches.owners) : undefined),
+    lockBackendChanged: () => current.lockBackendChanged(),
+    busy: () => current.busy(),
+    standstill: () => current.standstill(),
+    stats: () => current.stats(),
+    facts: () => current.facts(),
+    fleetSpecs: () => current.fleetSpecs(),
   };
-}
-
-function statsOf(
-  known: Knowledge,
-  { queue, sweeper }: Scheduler,
-  locksHeld: number,
-): ControllerStats {
-  return {
-    lockedCronJobs: known.caches.owners.size(),
-    queued: queue.waiting(),
-    replicas: known.members.count(),
-    locksHeld,
-    pulseAt: sweeper.beatAt(),
-    pause: known.clusterPause(),
-  };
-}
-
-const openLaunches = ({ process }: ControllerOptions, { ledgers }: Knowledge): Key[] =>
-  withAttemptsOf(ledgers, (by) => by === process);
-
-/** Starts no more reconciles, and finishes the launches that have begun. @returns the keys that still run after that time */
-async function endLaunches(
-  o: ControllerOptions,
-  known: Knowledge,
-  { context, crowd, queue, reconciler }: Scheduler,
-  until: number,
-): Promise<Key[]> {
-  const leftMs = (): number => Math.max(0, until - o.clock.monotonic());
-  const running = await queue.drain(leftMs());
-  context.elections.close();
-  crowd.close();
-  // ORDER: only launches between two steps. Two reconciles of one key could send an attempt twice.
-  const open = openLaunches(o, known).filter((key) => !running.includes(key));
-  const { promise: deadline, resolve } = Promise.withResolvers<void>();
-  const cancel = o.timers.after(leftMs(), resolve);
-  await Promise.race([Promise.allSettled(open.map(reconciler.reconcile)), deadline]);
-  cancel();
-  return running;
 }

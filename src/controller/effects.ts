@@ -13,6 +13,7 @@ import {
   resume,
 } from "./ledger/change.ts";
 import { initLedger } from "./ledger/make.ts";
+import { inheritJob, mayBeRestored, passRequest, restore } from "./ledger/restore.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
 import { discard, prune, stop } from "./runs/delete.ts";
@@ -30,6 +31,23 @@ export interface World {
   snapshot: Snapshot;
 }
 
+/** These start a run, or record it as missed. So does `launch`, which asks together with its election. */
+const NEEDS_MARK: readonly Decision["do"][] = [
+  "send",
+  "takeOver",
+  "lockMutexes",
+  "takeName",
+  "abandon",
+  "miss",
+  "rebase",
+  "resume",
+];
+
+function dueAtOf(d: Decision): number {
+  if ("run" in d) return d.run.tick;
+  return d.do === "miss" ? d.tick : Infinity;
+}
+
 export async function carryOut(c: Context, world: World, d: Decision): Promise<StepResult> {
   const { key, owner, record, snapshot } = world;
   if (d.do === "initLedger") return initLedger(c, key);
@@ -38,9 +56,20 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
   const ledger = ledgerOf(snapshot);
   if (record === undefined || ledger === undefined) return decideAgain("the ledger is gone");
   const subject: Subject = { key, owner, record, ledger };
+  if (NEEDS_MARK.includes(d.do) && owner !== undefined) {
+    await c.marks.recall(key);
+    const wait = mayBeRestored(c, subject, dueAtOf(d));
+    if (wait !== undefined) return wait;
+  }
   switch (d.do) {
     case "nothing":
       return decideAgain("nothing");
+    case "restore":
+      return restore(c, subject, d);
+    case "inherit":
+      return inheritJob(c, subject, d);
+    case "passRequest":
+      return passRequest(c, subject, d);
     case "launch":
     case "send":
     case "takeOver":

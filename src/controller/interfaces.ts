@@ -10,12 +10,16 @@ import type { FleetState, Place } from "../domain/fleet.ts";
 import type { JobView } from "../domain/job.ts";
 import type { Ledger } from "../domain/ledger.ts";
 import type { PastRun } from "../domain/past-run.ts";
+import type { Trace } from "../domain/succession.ts";
 import type { Exit } from "./runs/pods.ts";
 
 /** One version of a ledger. A write needs the version that it is based on, so it never overwrites an unread change. */
 export interface LedgerRecord {
   uid: string;
   resourceVersion: string;
+  /** Rises with each write of this object. 1: it has not been written since it was created. */
+  generation: number;
+  createdAt: number;
   contents: LedgerState;
   /** Continues even when the contents are lost. */
   token: number;
@@ -33,6 +37,8 @@ export interface Ledgers {
   /** The last ledger that this process read under this name, even if it is deleted or corrupt now. */
   last(key: string): { uid: string; ledger: Ledger } | undefined;
   forget(key: string): void;
+  /** The watch has told of this object, and so of all that came before it. */
+  isWatched(key: string, uid: string): boolean;
   /** Creates the object, without a ledger in it. */
   reserve(owner: LockedCronJob): Promise<LedgerRecord>;
   create(owner: LockedCronJob, ledger: Ledger): Promise<LedgerRecord>;
@@ -67,6 +73,8 @@ export interface Jobs {
   hasLivePods(namespace: string, jobUid: string): Promise<boolean>;
   /** The same by the name of the Job, for any uid. */
   hasLivePodsNamed(namespace: string, jobName: string): Promise<boolean>;
+  /** Linearizable: the pods of this LockedCronJob that have not ended, as their Jobs made them. */
+  livePods(key: string): Promise<Trace[]>;
   /** Linearizable. Of a Job with very many pods, only some. */
   podsOf(job: JobView): Promise<Pod[]>;
   /** The warnings about a Job or a pod, oldest first. Never rejects. */

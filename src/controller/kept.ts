@@ -6,6 +6,7 @@ import {
   NAME_LABEL,
   RECEIVER_LABEL,
   SEVERITY_LABEL,
+  VELERO_LABEL,
 } from "../api/names.ts";
 import type {
   Job,
@@ -114,6 +115,7 @@ function identityOf(metadata: ObjectMeta): ObjectMeta {
     [NAME_LABEL]: labels[NAME_LABEL],
     [SEVERITY_LABEL]: labels[SEVERITY_LABEL],
     [RECEIVER_LABEL]: labels[RECEIVER_LABEL],
+    [VELERO_LABEL]: labels[VELERO_LABEL],
   });
   return { name, namespace, uid, resourceVersion, creationTimestamp, labels: kept };
 }

@@ -1,14 +1,19 @@
 /** What one replica knows: ledgers, Jobs, mutexes, the other replicas, and the watches that keep all of it up to date. */
-import { PAUSE_LEASE, type Key } from "../api/names.ts";
+import { PAUSE_LEASE, RESTORE_LEASE, type Key } from "../api/names.ts";
+import { EventReason } from "../api/reasons.ts";
 import type { Lease } from "../api/types.ts";
 import { withClaims, type Ledger, type Run } from "../domain/ledger.ts";
 import { pauseOf, type Suspension } from "../domain/suspension.ts";
-import { createCaches, type Caches } from "./caches.ts";
+import { rfc3339 } from "../domain/text.ts";
+import { createCaches, type Caches, type Listener } from "./caches.ts";
 import { calendarUsers } from "./calendar-users.ts";
 import { createCalendars, type Calendars } from "./calendars.ts";
 import { correctedClock } from "./corrected-clock.ts";
-import type { MutexBook } from "./context.ts";
+import { tell, type MutexBook } from "./context.ts";
 import { createLedgerStore, type LedgerStore } from "./ledger/store.ts";
+import { createMarkBook, type MarkBook } from "./marks/book.ts";
+import type { Memory } from "./marks/memory.ts";
+import { createMarkSweep, type MarkSweep } from "./marks/sweep.ts";
 import { replicaOf } from "./membership/lease.ts";
 import { createMembership, type Membership } from "./membership/membership.ts";
 import { createMutexBook } from "./mutexes/holders.ts";
@@ -24,14 +29,20 @@ export interface Knowledge {
   members: Membership;
   mutexes: MutexBook;
   mutexSweep: MutexSweep;
+  marks: MarkBook;
+  markSweep: MarkSweep;
   calendars: Calendars;
   caches: Caches;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;
+  /** When an administrator has last declared a restore, ms. */
+  declaredAt(): number | undefined;
+  /** Leaves the marks of all that the caches have to the memory. */
+  remember(): void;
 }
 
 export function createKnowledge(
-  o: ControllerOptions,
+  o: ControllerOptions & { memory: Memory; onRewound(): void },
   on: {
     /** Something about this key is new. */
     changed(key: Key): void;
@@ -52,8 +63,19 @@ export function createKnowledge(
     }),
     on.changed,
   );
-  const ledgers = createLedgerStore({
+  const clock = correctedClock(o);
+  const marks = createMarkBook({
     ...o,
+    clock,
+    last: (key) => ledgers.last(key),
+    onIgnored(key, time) {
+      const message = `Its mark in Redis has the time ${rfc3339(time)}, which lies in the future. The operator ignores and replaces it. Check the clocks`;
+      tell(o, { owner: caches.owners.cached(key) }, "Warning", EventReason.MarkIgnored, message);
+    },
+  });
+  const ledgers: LedgerStore = createLedgerStore({
+    ...o,
+    marks,
     onChange(key) {
       on.changed(key);
       waiters.ledgerChanged(key);
@@ -79,7 +101,13 @@ export function createKnowledge(
   const records = createMutexStore({ ...o, onChange: waiters.mutexChanged });
   const mutexes = createMutexBook({ ...o, records, ledgers, jobs });
   const mutexSweep = createMutexSweep({ ...o, records, mutexes, members });
-  let pauseLease: Lease | undefined;
+  const markSweep = createMarkSweep({ ...o, marks, ledgers, records, onAhead: on.changed });
+  const orders = createOrders(members, {
+    ...on,
+    restoreDeclared() {
+      for (const key of caches.owners.keys()) on.changed(key);
+    },
+  });
   const calendars = createCalendars({ ...o, ...calendarUsers(o, () => caches, on) });
   const caches: Caches = createCaches({
     ...o,
@@ -87,24 +115,54 @@ export function createKnowledge(
     jobs,
     ledgers,
     mutexes: records,
-    leases: {
-      observe(lease) {
-        if (lease.metadata.name !== PAUSE_LEASE) return members.observe(lease);
-        pauseLease = lease;
-        on.clusterPaused();
-      },
-      observeDeleted(lease) {
-        if (lease.metadata.name === PAUSE_LEASE) pauseLease = undefined;
-        else members.observeDeleted(lease);
-      },
-    },
+    leases: orders,
     calendars,
     podGone: on.changed,
     onHealth: hooks.watchHealth,
   });
-  const { now } = correctedClock(o);
-  const clusterPause = () => pauseOf(pauseLease, now());
-  return { ledgers, jobs, members, mutexes, mutexSweep, calendars, caches, clusterPause };
+  return {
+    ledgers,
+    jobs,
+    members,
+    mutexes,
+    mutexSweep,
+    marks,
+    markSweep,
+    calendars,
+    caches,
+    clusterPause: () => pauseOf(orders.pause(), clock.now()),
+    declaredAt: orders.declaredAt,
+    remember: () => marks.keep(ledgers, records),
+  };
+}
+
+/** The Leases that administrators create beside those of the replicas. */
+function createOrders(
+  members: Listener<Lease>,
+  on: { clusterPaused(): void; restoreDeclared(): void },
+) {
+  let pause: Lease | undefined;
+  let declaredAt: number | undefined;
+  return {
+    pause: () => pause,
+    declaredAt: () => declaredAt,
+    observe(lease: Lease): void {
+      const { name, creationTimestamp } = lease.metadata;
+      if (name === PAUSE_LEASE) {
+        pause = lease;
+        on.clusterPaused();
+      } else if (name === RESTORE_LEASE) {
+        declaredAt = Date.parse(creationTimestamp);
+        on.restoreDeclared();
+      } else members.observe(lease);
+    },
+    observeDeleted(lease: Lease): void {
+      const { name } = lease.metadata;
+      if (name === PAUSE_LEASE) pause = undefined;
+      else if (name === RESTORE_LEASE) declaredAt = undefined;
+      else members.observeDeleted(lease);
+    },
+  };
 }
 
 /** Keys with an open attempt of a process for which this holds. */

@@ -47,6 +47,8 @@ export interface ControllerOptions {
     membershipHealth(trouble: string | undefined): void;
     membershipTrouble(what: string, error: unknown): void;
     superseded(by: string): void;
+    /** The API server has older versions than before. The replica reads everything again. */
+    rewound?(): void;
     queue: NonNullable<WorkQueueOptions["hooks"]>;
     onLostFailed(key: Key, error: unknown): void;
     statusFailed(key: Key, error: unknown): void;

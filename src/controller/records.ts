@@ -28,7 +28,9 @@ export function createRecordStore<T extends { uid: string; resourceVersion: stri
   onChange(key: Key): void;
   /** This is the newest version now. */
   onNews?(key: Key, record: T): void;
-  onDeleted?(key: Key, uid: string): void;
+  onDeleted?(key: Key, object: StoredRecord): void;
+  /** A read has found an older version than one that was known before it began. */
+  onRewound?(): void;
 }): RecordStore<T> {
   const known = new Map<Key, T>();
   const deleted = createDeletions();
@@ -56,7 +58,9 @@ export function createRecordStore<T extends { uid: string; resourceVersion: stri
     cached: (key) => known.get(key),
     all: () => known,
     async read(key) {
+      const { resourceVersion: before = "" } = known.get(key) ?? {};
       const object = await undefinedIfGone(o.client.get(o.type, splitKey(key)));
+      if (object !== undefined && isNewer(before, object.metadata.resourceVersion)) o.onRewound?.();
       if (object !== undefined) return learn(object);
       known.delete(key);
       return undefined;
@@ -79,7 +83,7 @@ export function createRecordStore<T extends { uid: string; resourceVersion: stri
       learn(object);
       deleted.add(uid);
       forget(object);
-      o.onDeleted?.(key, uid);
+      o.onDeleted?.(key, object);
       o.onChange(key);
     },
   };

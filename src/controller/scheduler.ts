@@ -65,6 +65,7 @@ export function createScheduler(
   const crowdNowMs = (): number => crowdMs(sweeper.dueAtOnce());
   const elections = createElections({
     ...o,
+    marks: known.marks,
     leaseMs: () => o.electionLeaseMs + crowdNowMs(),
     next: (count, passOver) =>
       queue
@@ -124,6 +125,7 @@ function contextOf(
     ...known,
     ...parts,
     owners: caches.owners,
+    hasPods: caches.hasPods,
     history: createHistoryBook(o, caches.owners, busy),
     attempts: createAttemptBook({ ...o, members }),
     fleet: o.fleet ?? NO_FLEET,

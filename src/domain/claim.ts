@@ -1,13 +1,12 @@
 /** The claim of a run: from then on its scheduled time, or its manual request, is decided. */
 import { addMissed, MAX_REQUESTS, type Entry, type Ledger, type Run } from "./ledger.ts";
 import type { Manual } from "./manual.ts";
+import { cursorOf, withRequest } from "./requests-done.ts";
 
 export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
   [...old, added].slice(-MAX_REQUESTS);
 
-/** Up to where the runs of this backfill were started again, ms; undefined when none was. */
-export const cursorOf = ({ backfill, backfills = [] }: Ledger, id: string): number | undefined =>
-  [backfill, ...backfills].find((b) => b?.id === id)?.cursor;
+export { cursorOf };
 
 type Names = Pick<Run, "tick" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
 
@@ -26,9 +25,9 @@ export function claim(ledger: Ledger, claimed: Claim): Ledger {
   const token = ledger.token + 1;
   const attempts = locks?.waiting === undefined ? [{ n: 1, by, settled: false }] : [];
   const run: Run = { ...names, token, attempts, ...locks, ...(manual && { manual }) };
+  const told = superseded ? addMissed(ledger, superseded.entry, superseded.count) : ledger;
   return {
-    ...(superseded === undefined ? ledger : addMissed(ledger, superseded.entry, superseded.count)),
-    ...(manual ? carriedOut(ledger, manual, names.tick) : decided(ledger, names.tick)),
+    ...(manual ? carriedOut(told, manual, names.tick) : { ...told, ...decided(told, names.tick) }),
     token,
     runs: [...ledger.runs, run],
   };
@@ -41,21 +40,13 @@ function decided({ lastTick }: Ledger, tick: number): Pick<Ledger, "lastTick"> {
 }
 
 /** Each request is carried out once, and changes no scheduled run. */
-function carriedOut(
-  ledger: Ledger,
-  { id, kind }: Manual,
-  tick: number,
-): Pick<Ledger, "triggers" | "backfill" | "backfills"> {
-  const { triggers, backfill, backfills } = ledger;
-  if (kind === "trigger") {
-    if (triggers?.includes(id) === true) throw new Error(`trigger ${id} is carried out already`);
-    return { triggers: remember(triggers, id) };
+function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
+  const { id, kind } = manual;
+  if (kind === "trigger" && ledger.triggers?.includes(id) === true) {
+    throw new Error(`trigger ${id} is carried out already`);
   }
-  if (tick <= (cursorOf(ledger, id) ?? -Infinity)) {
+  if (kind === "backfill" && tick <= (cursorOf(ledger, id) ?? -Infinity)) {
     throw new Error(`run ${tick} of backfill ${id} was started already`);
   }
-  const next = { backfill: { id, cursor: tick } };
-  if (backfill === undefined || backfill.id === id) return next;
-  const others = backfills?.filter((b) => b.id !== id);
-  return { ...next, backfills: remember(others, backfill) };
+  return withRequest(ledger, manual, tick);
 }

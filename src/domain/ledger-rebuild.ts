@@ -4,15 +4,7 @@ import { keyOf, runIdOf } from "../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../api/types.ts";
 import { MAX_CLOCK_SKEW_MS } from "./decide/clock.ts";
 import type { JobView } from "./job.ts";
-import {
-  hasUnsettled,
-  MAX_REQUESTS,
-  MAX_RUNS,
-  newLedger,
-  withClaims,
-  type Ledger,
-  type Run,
-} from "./ledger.ts";
+import { MAX_REQUESTS, MAX_RUNS, newLedger, type Ledger, type Run } from "./ledger.ts";
 import { mayUse, runLockKey, type LockTerms } from "./lock-terms.ts";
 import { resumeOf } from "./pause.ts";
 import { present } from "./present.ts";
@@ -22,10 +14,8 @@ import { parseTime } from "./text.ts";
 export interface Remains {
   owner: LockedCronJob;
   jobs: readonly JobView[];
-  /** The last version that this process saw, if the ledger was of this LockedCronJob. The real one may have been newer. */
+  /** The last version that this process saw, or what a predecessor has left. The real one may have been newer. */
   last: Ledger | undefined;
-  /** The ledger of a deleted LockedCronJob with the same name. Its requests are not carried out again. */
-  namesake?: Ledger | undefined;
   /** The token beside the contents, which may be lost. */
   storedToken: number;
   /** Runs that are known from elsewhere. */
@@ -37,7 +27,7 @@ export interface Remains {
 }
 
 export function rebuildLedger(remains: Remains): Ledger {
-  const { owner, jobs, last, namesake, storedToken, runs: others } = remains;
+  const { owner, jobs, last, storedToken, runs: others } = remains;
   const { status } = owner;
   const resume = resumeOf(owner);
   const started = jobs.flatMap((job) => runOf(job, remains) ?? []).slice(0, MAX_RUNS);
@@ -59,33 +49,12 @@ export function rebuildLedger(remains: Remains): Ledger {
     });
   return {
     ...base,
-    ...manualRunsIn(owner, jobs, last ?? namesake),
-    lastTick: Math.max(launched, decidedBy(last, runs), startedBy(namesake)),
-    ...inFleet(launched, namesake),
+    ...manualRunsIn(owner, jobs, last),
+    lastTick: Math.max(launched, decidedBy(last, runs)),
     ...(launched === 0 ? {} : { lastLaunched: launched }),
     token: Math.max(storedToken, base.token, status?.token ?? 0, ...jobs.map((j) => j.token ?? 0)),
     runs,
   };
-}
-
-/** A replica with an old copy may have started a time for a deleted LockedCronJob that its successor has, too. */
-function startedBy(namesake: Ledger | undefined): number {
-  const tried = withClaims(namesake).filter((run) => run.manual === undefined && hasUnsettled(run));
-  return Math.max(namesake?.lastLaunched ?? 0, ...tried.map(({ tick }) => tick));
-}
-
-/** In a fleet, the turn of a deleted LockedCronJob with the same name goes on. The others do not know yet what it has started. */
-const inFleet = (launched: number, { turn, lastTick }: Partial<Ledger> = {}): Partial<Ledger> =>
-  turn === undefined ? {} : { turn, lastTick: Math.max(launched, lastTick ?? 0) };
-
-/**
- * Runs of a deleted LockedCronJob with the same name, whose POST may still arrive. Without them in the new ledger their
- * finalizers would go too early.
- */
-export function pendingRunsOf(old: Ledger | undefined): Run[] {
-  return withClaims(old)
-    .filter(hasUnsettled)
-    .map((r) => ({ ...r, formerOwner: r.formerOwner ?? old?.owner ?? "" }));
 }
 
 /** How the latest runs ended. */

@@ -56,7 +56,7 @@ export interface Run {
   /** Why it was claimed; becomes the reason of its entry when its Job exists. */
   why: string;
   /**
-   * uid of the deleted LockedCronJob with the same name that this run belonged to. It stays only until its attempts are settled.
+   * uid of the deleted LockedCronJob with the same name that this run belonged to. It gets no Job any more, and has no lock.
    */
   formerOwner?: string;
   /** Set when the run's Job, or its placeholder, is known to exist. From then on no attempt is added. */
@@ -101,6 +101,8 @@ export interface Ledger extends FleetPart {
   version: number;
   /** uid of the LockedCronJob. */
   owner: string;
+  /** The start of the uids of its newest predecessors, oldest first. */
+  formerOwners?: string[];
   /** The schedule that `anchor` belongs to. */
   schedule: string;
   /** Runs count from here: the creation, the last edit of the schedule, or the last resume with onResume FromNow, ms. */
@@ -279,7 +281,9 @@ export function recordRefusal(
 
 /** Claims, and runs that may have live pods. They exclude others, and the status shows them as active. */
 export function activeRuns(ledger: Ledger): Run[] {
-  return ledger.runs.filter((r) => r.formerOwner === undefined && !isOver(r));
+  return ledger.runs.filter(
+    (r) => !isOver(r) && (r.formerOwner === undefined || r.jobUID !== undefined),
+  );
 }
 
 /** It excludes no other run: its pods are gone, and lock.atLeastSeconds does not keep its locks. */

@@ -7,12 +7,19 @@ export interface StoreHandlers<T> {
   changed?(object: T): void;
   /** With the last known state. It may have changed once more before it was deleted. */
   deleted?(object: T): void;
+  /** The server has an older version than the store: its etcd was restored. */
+  rewound?(object: T): void;
   /** What the store keeps of an object, if its reader has a store for the rest. Must keep what `transform` has to keep. */
   kept?(object: T): T;
 }
 
 /** The known objects of one resource by key. They are shared, not copied: readers must not change them. */
-export function createStore<T extends KubeObject>({ changed, deleted, kept }: StoreHandlers<T>) {
+export function createStore<T extends KubeObject>({
+  changed,
+  deleted,
+  rewound,
+  kept,
+}: StoreHandlers<T>) {
   const objects = new Map<string, T>();
 
   function remove(key: string, last = objects.get(key)): void {
@@ -22,6 +29,8 @@ export function createStore<T extends KubeObject>({ changed, deleted, kept }: St
   function put(object: T): void {
     const key = objectKey(object);
     const old = objects.get(key)?.metadata;
+    if (Number(object.metadata.resourceVersion) < Number(old?.resourceVersion))
+      notify(rewound, object);
     // Deleted and created again while no watch was open: two objects, not a change of one.
     if (old?.uid !== object.metadata.uid) remove(key);
     else if (old?.resourceVersion === object.metadata.resourceVersion) return;

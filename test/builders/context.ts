@@ -1,4 +1,4 @@
-import type { Context, Elections, Launchable } from "../../src/controller/context.ts";
+import type { Context, Elections, Launchable, Marks } from "../../src/controller/context.ts";
 import { NO_FLEET } from "../../src/controller/fleet/none.ts";
 import { createElections } from "../../src/controller/locks/elections.ts";
 import type { LedgerRecord, Ledgers, Locks } from "../../src/controller/interfaces.ts";
@@ -11,6 +11,8 @@ export function aRecord(ledger: Ledger, fields: Partial<LedgerRecord> = {}): Led
   return {
     uid: "lease-1",
     resourceVersion: "1",
+    generation: 2,
+    createdAt: 0,
     contents: present(ledger),
     token: ledger.token,
     ...fields,
@@ -49,10 +51,20 @@ function unasked(name: string): () => never {
   };
 }
 
+export const NO_MARKS: Marks = {
+  of: () => undefined,
+  recall: () => Promise.resolve(),
+  raise: () => Promise.resolve(),
+  awaitsRedis: () => false,
+  tokenOf: () => Promise.resolve(0),
+  raiseToken: () => Promise.resolve(),
+};
+
 /** Each on its own, none ahead. */
 export function electionsOver(locks: Locks): Elections {
   return createElections({
     locks,
+    marks: NO_MARKS,
     timers: { after: () => () => undefined },
     random: () => 0.5,
     leaseMs: () => 3_000,
@@ -108,8 +120,12 @@ export function aContext(parts: {
     history: calls("history", {
       add: () => undefined,
       addFailed: () => undefined,
+      check: () => Promise.resolve(undefined),
       ...parts.history,
     }),
+    marks: { ...NO_MARKS, ...parts.marks },
+    declaredAt: (parts.declaredAt as Context["declaredAt"] | undefined) ?? (() => undefined),
+    hasPods: () => false,
     fleet: { ...NO_FLEET, ...parts.fleet },
     onStep: () => Promise.resolve(),
     lockPrefix: "lockedcron:c1",

@@ -20,22 +20,38 @@ export async function writeLedger<S extends Subject>(
 ): Promise<Written<S>> {
   try {
     const record = await c.ledgers.write(s.record, ledger);
-    tellPast(c, s, ledger);
-    return { written: { ...s, record, ledger } };
+    return await confirmed(c, s, record, ledger);
   } catch (error) {
     const lost = await casLost(c, s.key, error);
     const now = c.ledgers.cached(s.key);
     // Only its answer was lost. What follows from the write is done now: nothing else would tell of it.
     if (isUnknown(error) && now !== undefined && isArrived(now, s.record, ledger)) {
-      tellPast(c, s, ledger);
-      return { written: { ...s, record: now, ledger } };
+      return confirmed(c, s, now, ledger);
     }
     return { lost };
   }
 }
 
+async function confirmed<S extends Subject>(
+  c: Context,
+  s: S,
+  record: LedgerRecord,
+  ledger: Ledger,
+): Promise<Written<S>> {
+  tellPast(c, s.key, s.owner, s.ledger, ledger);
+  // ORDER: before a POST that this version allows.
+  await c.marks.raise(s.key, record);
+  return { written: { ...s, record, ledger } };
+}
+
 /** Tells of the runs that this write has ended. The history gets them in batches. */
-function tellPast(c: Context, { key, owner, ledger: before }: Subject, after: Ledger): void {
+export function tellPast(
+  c: Context,
+  key: Key,
+  owner: Subject["owner"],
+  before: Pick<Ledger, "past">,
+  after: Ledger,
+): void {
   for (const line of newIn(before.past, after.past)) {
     const run = runOfLine(line);
     if (run !== undefined) c.observe.past({ key, owner, run });

@@ -7,6 +7,7 @@ import { remember } from "../../domain/claim.ts";
 import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/index.ts";
 import { parseTime, rfc3339 } from "../../domain/text.ts";
 import { miss, skipTo, ticksFrom, type Ledger } from "../../domain/ledger.ts";
+import { leap } from "../../domain/mark.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/pause.ts";
 import {
   allTimes,
@@ -180,7 +181,8 @@ export async function releaseLedger(c: Context, s: Subject): Promise<StepResult>
   try {
     await c.ledgers.release(s.record);
     // CRASH WINDOW: without the next line it is rebuilt from the status.
-    if (lives) await c.ledgers.create(owner, ledger);
+    if (lives)
+      await c.ledgers.create(owner, { ...ledger, token: leap(ledger.token, c.clock.now()) });
   } catch (error) {
     return casLost(c, s.key, error);
   }

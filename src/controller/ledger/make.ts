@@ -1,26 +1,26 @@
 /** How a ledger is created: for a new LockedCronJob, for one that had a deleted namesake, and after a loss. */
 import { ORIGINAL_ANNOTATION } from "../../api/names.ts";
-import { EventReason, Reason } from "../../api/reasons.ts";
+import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import {
-  ledgerOf,
-  ledgerTroubleOf,
-  missedRuns,
-  type LedgerState,
-} from "../../domain/decide/index.ts";
+import { ledgerOf, ledgerTroubleOf, type LedgerState } from "../../domain/decide/index.ts";
 import { newestToken, withBegun } from "../../domain/ahead.ts";
+import { firstLedger } from "../../domain/first-ledger.ts";
 import type { JobView } from "../../domain/job.ts";
-import { pendingRunsOf, rebuildLedger } from "../../domain/ledger-rebuild.ts";
-import { addMissed, withClaims, type Ledger } from "../../domain/ledger.ts";
+import { withClaims, type Ledger } from "../../domain/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/lock-terms.ts";
-import { parseSpec } from "../../domain/schedule/index.ts";
+import type { Mark } from "../../domain/mark.ts";
+import { asRestored, restoredText } from "../../domain/restore.ts";
 import { againIn, decideAgain, tell, type Context, type StepResult } from "../context.ts";
 import type { LedgerRecord } from "../interfaces.ts";
-import { casLost, entryOf } from "./cas.ts";
+import { casLost, tellPast } from "./cas.ts";
 import { isCorrupt } from "./object.ts";
+import { sceneOf } from "./restore.ts";
 
 /** Between looks at a ledger that a person has to fix, ms. */
 const TROUBLE_MS = 30_000;
+/** How long a new ledger waits for the watch, and between two looks, ms. */
+const AWAIT_WATCH_MS = 3_000;
+const WATCH_POLL_MS = 50;
 const OWNER_GONE = "the LockedCronJob is gone";
 const REBUILT =
   "spec.contents of its Ledger could not be read. The operator has rebuilt it, so check the next runs. " +
@@ -34,16 +34,34 @@ const REBUILT =
  */
 export async function initLedger(c: Context, key: string): Promise<StepResult> {
   const known = c.ledgers.cached(key);
+  if (known !== undefined && awaitsWatch(c, key, known)) {
+    return againIn(c, WATCH_POLL_MS, "the watch has still to tell how the last ledger ended");
+  }
   const current = known === undefined ? undefined : await c.ledgers.read(key);
   return current === undefined ? reserve(c, key) : fill(c, key, current);
+}
+
+function awaitsWatch(c: Context, key: string, { uid, createdAt }: LedgerRecord): boolean {
+  const hadLedger = (c.marks.of(key) ?? c.ledgers.last(key)) !== undefined;
+  const isRecent = Math.abs(c.clock.now() - createdAt) < AWAIT_WATCH_MS;
+  return hadLedger && isRecent && !c.ledgers.isWatched(key, uid);
+}
+
+/** A watch that is behind may hide a whole ledger that came after the mark. */
+function markFor(c: Context, key: string, { uid }: LedgerRecord): Mark | undefined {
+  const mark = c.marks.of(key);
+  if (mark === undefined || c.ledgers.isWatched(key, uid)) return mark;
+  const { endedAt: _, ...open } = mark;
+  return open;
 }
 
 async function fill(c: Context, key: string, current: LedgerRecord): Promise<StepResult> {
   const { contents } = current;
   // Our cache was behind, and a newer release has written the ledger: we must not overwrite it.
   if (contents.state === "newer") return decideAgain("the ledger cannot be read");
-  const owner = await c.owners.read(key);
+  const [owner] = await Promise.all([c.owners.read(key), c.marks.recall(key)]);
   if (owner === undefined) return againIn(c, 1_000, OWNER_GONE);
+  if (awaitsWatch(c, key, current)) return decideAgain("Redis knows of an earlier ledger");
   const { uid } = owner.metadata;
   const old = ledgerOf({ ledger: contents });
   if (old?.owner === uid) return decideAgain("exists");
@@ -55,42 +73,61 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
     tell(c, { owner }, "Warning", EventReason.LedgerUnreadable, trouble.message);
     return againIn(c, TROUBLE_MS, "the ledger is corrupt while a POST may be in flight");
   }
-  const runs = trouble === undefined ? pendingRunsOf(old) : (last?.ledger.runs ?? []);
-  const jobs = (await c.jobs.list(key)).filter((j) => j.ownerUid === uid);
-  const rebuilt = rebuildLedger({
-    owner,
-    jobs,
-    last: last?.ledger.owner === uid ? withBegun(last.ledger, jobs) : undefined,
-    namesake: old,
-    storedToken: current.token,
-    runs,
-    lockPrefix: c.lockPrefix,
-    sharedMutexNamespaces: c.sharedMutexNamespaces,
-  });
-  const ledger = old === undefined ? rebuilt : withTakenTimes(c, key, owner, rebuilt);
+  const jobs = await c.jobs.list(key);
+  const mark = markFor(c, key, current);
+  const mayHavePods = (mark ?? old ?? jobs[0]) !== undefined || c.hasPods(key);
+  const pods = mayHavePods ? await c.jobs.livePods(key) : [];
+  const scene = sceneOf(c, key, owner, jobs);
+  const own =
+    last?.ledger.owner === uid && old === undefined ? withBegun(last.ledger, jobs) : undefined;
+  const first = firstLedger(
+    {
+      last: own,
+      namesake: old,
+      isCopy: current.generation === 1 && (old !== undefined || isCorrupt(contents)),
+      mark,
+      pods,
+      declaredAt: c.declaredAt(),
+      storedToken: current.token,
+      runs: trouble === undefined ? [] : (last?.ledger.runs ?? []),
+      lockPrefix: c.lockPrefix,
+      sharedMutexNamespaces: c.sharedMutexNamespaces,
+    },
+    scene,
+  );
+  const isRestored = first.restore?.at === scene.now;
+  const ledger = isRestored ? asRestored(first, scene, await c.history.check(key)) : first;
   try {
-    await c.ledgers.write(current, ledger, owner);
+    await c.marks.raise(key, await c.ledgers.write(current, ledger, owner));
   } catch (error) {
     return casLost(c, key, error);
   }
   if (isCorrupt(contents)) tell(c, { owner }, "Warning", EventReason.LedgerUnreadable, REBUILT);
-  // Runs of a deleted namesake exclude no run here. Their locks must not delay the first runs until they expire.
+  if (isRestored) tell(c, { owner }, "Warning", EventReason.Restored, restoredText(ledger, scene));
+  const before = own ?? old ?? mark ?? {};
+  tellMissed(c, key, owner, before, ledger, scene.now);
+  // The runs of a predecessor have no lock any more. Theirs must not delay the first runs until they expire.
   for (const run of withClaims(old)) {
     if (run.lockKey !== "") void c.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);
   }
   return decideAgain("created");
 }
 
-/** Records the times that a replica with an old copy has claimed for the deleted namesake. They may have run, so they do not start. */
-function withTakenTimes(c: Context, key: string, owner: LockedCronJob, ledger: Ledger): Ledger {
-  const { anchor, lastTick, lastLaunched = 0, turn } = ledger;
-  if (lastTick <= Math.max(anchor, lastLaunched) || turn !== undefined) return ledger;
-  const parsed = parseSpec(owner.spec, key, (name) => c.calendars.of(name));
-  const tick = parsed.ok ? parsed.schedule.lastFire(anchor, lastTick) : null;
-  if (!parsed.ok || tick === null) return ledger;
-  const { count, text } = missedRuns(parsed.schedule, anchor, tick);
-  const message = `${text} missed: the deleted LockedCronJob of this name may have started them`;
-  return addMissed(ledger, entryOf(c, tick, "Missed", { reason: Reason.Deleted, message }), count);
+/** Of the times in the gap before the new ledger. The History gets the last lines of the predecessor, too. */
+function tellMissed(
+  c: Context,
+  key: string,
+  owner: LockedCronJob,
+  before: Pick<Ledger, "past">,
+  ledger: Ledger,
+  now: number,
+): void {
+  tellPast(c, key, owner, before, ledger);
+  if (ledger.past !== undefined) c.history.add(key, ledger);
+  const missed = ledger.decisions.filter(({ at, decision }) => at === now && decision === "Missed");
+  if (ledger.restore?.at === now) return;
+  for (const { message } of missed)
+    tell(c, { owner }, "Warning", EventReason.MissSchedule, message);
 }
 
 async function reserve(c: Context, key: string): Promise<StepResult> {

@@ -66,7 +66,10 @@ export function contentsOf(object: StoredRecord): LedgerState {
   const parsed = parseLedger(object.spec.contents);
   if (parsed.ok) {
     const state = { state: "present", ledger: parsed.ledger } as const;
-    if (object.metadata.deletionTimestamp === undefined) return state;
+    const { deletionTimestamp, creationTimestamp, generation } = object.metadata;
+    if (deletionTimestamp === undefined) {
+      return generation === 1 ? { ...state, copiedAt: Date.parse(creationTimestamp) } : state;
+    }
     return isHeld(object)
       ? { ...state, heldInDeletion: true }
       : { ...state, leaving: otherFinalizers(object) };

@@ -1,6 +1,6 @@
 /** Ledgers, each stored in a Ledger object. */
 import { otherFinalizers } from "../../api/finalizer.ts";
-import type { Key } from "../../api/names.ts";
+import { keyOf, type Key } from "../../api/names.ts";
 import type { StoredRecord } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
 import { serializeLedger } from "../../domain/ledger-json.ts";
@@ -9,6 +9,7 @@ import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { createRecordStore, type RecordStore } from "../records.ts";
 import type { LedgerRecord, Ledgers } from "../interfaces.ts";
+import type { MarkBook, Version } from "../marks/book.ts";
 import { UNTRACKED } from "../untracked.ts";
 import { contentsOf, emptyObject, isCorrupt, withLedger, withOriginal } from "./object.ts";
 
@@ -21,7 +22,8 @@ interface Known extends LedgerRecord {
 }
 
 export interface LedgerStore
-  extends Ledgers, Pick<RecordStore<LedgerRecord>, "observe" | "observeDeleted"> {
+  extends Ledgers, Pick<RecordStore<LedgerRecord>, "all" | "observe" | "observeDeleted"> {
+  last(key: Key): (Version & { uid: string }) | undefined;
   /** The ledgers that have an open run, or a claim ahead of time. */
   inUse(): Iterable<[Key, Ledger]>;
 }
@@ -32,18 +34,31 @@ export function createLedgerStore(o: {
   onChange(key: Key): void;
   /** A ledger was deleted; these are its last contents. */
   onDeleted?(key: Key, last: Ledger): void;
+  onRewound?(): void;
+  marks?: Pick<MarkBook, "replaced" | "deleted">;
 }): LedgerStore {
-  const lasts = new Map<Key, { uid: string; ledger: Ledger }>();
+  const lasts = new Map<Key, Version & { uid: string }>();
+  /** The uid of the newest object that the watch has told of. */
+  const watched = new Map<Key, string>();
   const type = resources.ledgers;
   const store = createRecordStore<Known>({
     ...o,
     type,
     recordOf,
-    onNews(key, { uid, contents }) {
-      if (contents.state === "present") lasts.set(key, { uid, ledger: contents.ledger });
+    onNews(key, { uid, generation, contents }) {
+      if (contents.state !== "present") return;
+      const next = { uid, generation, ledger: contents.ledger };
+      o.marks?.replaced(key, lasts.get(key), next);
+      lasts.set(key, next);
     },
-    onDeleted(key, uid) {
+    onDeleted(key, object) {
       const last = lasts.get(key);
+      const { uid, generation, contents } = recordOf(object);
+      watched.delete(key);
+      // After a gap in the watch, the object comes without its contents. A copy from a backup is not the end of anything.
+      if (contents.state === "present") {
+        o.marks?.deleted(key, { generation, ledger: contents.ledger }, generation !== 1);
+      } else if (last?.uid === uid) o.marks?.deleted(key, last, false);
       if (last?.uid === uid) o.onDeleted?.(key, last.ledger);
     },
   });
@@ -55,6 +70,12 @@ export function createLedgerStore(o: {
 
   return {
     ...store,
+    observe(object) {
+      const { namespace, name, uid } = object.metadata;
+      watched.set(keyOf(namespace, name), uid);
+      store.observe(object);
+    },
+    isWatched: (key, uid) => watched.get(key) === uid,
     last: (key) => lasts.get(key),
     forget: (key) => void lasts.delete(key),
     inUse: () => inUse(store.all()),
@@ -89,10 +110,18 @@ function* inUse(all: Iterable<[Key, LedgerRecord]>): Iterable<[Key, Ledger]> {
 }
 
 function recordOf(object: StoredRecord): Known {
-  const { uid, resourceVersion } = object.metadata;
+  const { uid, resourceVersion, generation = 0, creationTimestamp } = object.metadata;
   const { token = 0 } = object.spec;
   const contents = contentsOf(object);
   const { contents: _, ...spec } = object.spec;
   const rest = contents.state === "present" ? { ...object, spec } : object;
-  return { uid, resourceVersion, contents, token, object: rest };
+  return {
+    uid,
+    resourceVersion,
+    generation,
+    createdAt: Date.parse(creationTimestamp),
+    contents,
+    token,
+    object: rest,
+  };
 }

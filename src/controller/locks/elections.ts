@@ -10,7 +10,7 @@ import type { Timers } from "../../clock.ts";
 import { runLockKey } from "../../domain/lock-terms.ts";
 import { manualJobName } from "../../domain/manual.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
-import type { Candidate, DecisionTo, Election, Elections } from "../context.ts";
+import type { Candidate, DecisionTo, Election, Elections, Marks } from "../context.ts";
 import type { Locks } from "../interfaces.ts";
 
 /** When a replica dies, so many runs wait until their locks expire. */
@@ -25,6 +25,8 @@ interface Held {
 
 export function createElections(o: {
   locks: Pick<Locks, "tryAcquire" | "release">;
+  /** Asked together with the lock, so that it takes no time. */
+  marks: Pick<Marks, "recall">;
   timers: Timers;
   /** In [0, 1), as Math.random. */
   random: () => number;
@@ -35,9 +37,13 @@ export function createElections(o: {
   /** Locks of the next runs, by lock key. */
   const upNext = new Map<string, Held>();
 
-  async function hold({ runId, lockKey }: Candidate): Promise<Election> {
+  async function hold({ key, runId, lockKey }: Candidate): Promise<Election> {
     const [lockValue, leaseMs] = [newLockValue(runId, o.random), o.leaseMs()];
-    return { ...(await o.locks.tryAcquire(lockKey, lockValue, leaseMs)), lockValue, leaseMs };
+    const [attempt] = await Promise.all([
+      o.locks.tryAcquire(lockKey, lockValue, leaseMs),
+      o.marks.recall(key),
+    ]);
+    return { ...attempt, lockValue, leaseMs };
   }
 
   function holdNext(candidates: readonly Candidate[]): void {

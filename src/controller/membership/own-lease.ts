@@ -37,6 +37,8 @@ export interface OwnLeaseOptions {
   onRenewed(lease: Lease): void;
   /** The Lease names another process now. That is final, because this one never takes it back. */
   onTaken(by: string): void;
+  /** The API server has an older version than this process has written. The Lease changes so often that each restore shows here. */
+  onRewound?(): void;
 }
 
 export interface OwnLease extends AsyncDisposable {
@@ -73,7 +75,7 @@ export function createOwnLease(o: OwnLeaseOptions): OwnLease {
     const call = { timeoutMs: pauseMs, priority: "high" as const };
     try {
       current ??= await o.client.get(resources.leases, key, call);
-      licence.judge(current);
+      licence.judgeLive(current);
     } catch (error) {
       if (!hasReason(error, "NotFound")) throw error;
       if (licence.isHeld() && licence.ageMs() > GONE_FOR_GOOD_MS) {
@@ -88,6 +90,8 @@ export function createOwnLease(o: OwnLeaseOptions): OwnLease {
     // After an error the next renewal reads the Lease again.
     current = undefined;
     current = await write(resources.leases, body, call);
+    licence.judgeLive(current);
+    if (licence.isLost()) return;
     licence.renewed({ ...at, version: current.metadata.resourceVersion });
     o.onRenewed(current);
   }
@@ -119,7 +123,7 @@ export function createOwnLease(o: OwnLeaseOptions): OwnLease {
       for (let tries = 0; tries < 2 && !licence.isFresh(); tries++) {
         await renewOnce().catch(() => undefined);
       }
-      return licence.isFresh();
+      return licence.isFresh() && !stopped;
     },
     observeDeleted(lease) {
       if (current?.metadata.uid !== lease.metadata.uid || stopped || licence.isLost()) return;
@@ -183,7 +187,12 @@ function createLicence(o: OwnLeaseOptions) {
   return {
     ageMs,
     lose,
-    judge,
+    /** For the answer to a call that began after the last renewal. */
+    judgeLive(lease: Lease) {
+      if (!isNewer(renewal?.version ?? "", lease.metadata.resourceVersion)) return judge(lease);
+      lost = true;
+      o.onRewound?.();
+    },
     isHeld: () => renewal !== undefined,
     isLost: () => lost,
     isFresh: () => !lost && ageMs() < o.trustMs,

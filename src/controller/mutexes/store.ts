@@ -18,6 +18,7 @@ export function createMutexStore(o: {
   client: KubeClient;
   clock: Clock;
   onChange(mutex: string): void;
+  onRewound?(): void;
 }): MutexStore {
   const type = resources.mutexes;
   const store = createRecordStore<Known>({ ...o, type, recordOf });

@@ -18,6 +18,7 @@ import {
   parseHolder,
   type Waiting,
 } from "../../domain/lock-terms.ts";
+import { leap } from "../../domain/mark.ts";
 import {
   againIn,
   decideAgain,
@@ -139,14 +140,20 @@ async function takeRecords(c: Context, { key, ledger }: Launchable, run: Run): P
   const holder = holderOf(key, run.lockValue);
   const { records } = c.mutexes;
   const base = run.token === ledger.token ? run.token : ledger.token + 1;
+  const mutexes = run.lock?.mutexes ?? [];
+  const marks = await Promise.all(mutexes.map(c.marks.tokenOf));
   const taken: MutexRecord[] = [];
-  for (const mutex of run.lock?.mutexes ?? []) {
+  for (const [i, mutex] of mutexes.entries()) {
     const record = records.cached(mutex);
     if (record?.holder === holder) taken.push(record);
     // Another run was first, between the look and the taking.
     else if (record?.holder !== undefined) throw new Error(`mutex ${mutex} was taken`);
     else {
-      const token = Math.max((record?.token ?? 0) + 1, base);
+      // A Mutex that is missing may have been deleted, and one that is behind its mark was restored.
+      const mark = marks[i] ?? 0;
+      const next =
+        record === undefined || record.token < mark ? leap(mark, c.clock.now()) : record.token + 1;
+      const token = Math.max(next, base);
       taken.push(await records.write(mutex, record, { holder, token }));
     }
   }
@@ -154,6 +161,7 @@ async function takeRecords(c: Context, { key, ledger }: Launchable, run: Run): P
   for (const record of taken) {
     if (record.token < token) await records.write(record.mutex, record, { holder, token });
   }
+  await Promise.all(mutexes.map((mutex) => c.marks.raiseToken(mutex, token)));
   return token;
 }
 

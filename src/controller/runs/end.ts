@@ -149,12 +149,23 @@ function howItEnded(run: Run, job: JobView, at: number): How {
   return { ...finished, failure: at, outcome: "Failed", why: failure };
 }
 
+/** A restore gives a Job a new uid, and its restored pods keep the old one. */
+const hasLivePods = (
+  { jobs }: Context,
+  namespace: string,
+  run: Run,
+  uid: string,
+): Promise<boolean> =>
+  run.formerOwner === undefined
+    ? jobs.hasLivePods(namespace, uid)
+    : jobs.hasLivePodsNamed(namespace, run.jobName);
+
 export async function finish(
   c: Context,
   s: Subject,
   { run, job }: { run: Run; job: JobView },
 ): Promise<StepResult> {
-  if (await c.jobs.hasLivePods(job.namespace, job.uid)) {
+  if (await hasLivePods(c, job.namespace, run, job.uid)) {
     return againIn(c, PODS_POLL_MS, "pods of the finished Job are still running");
   }
   const exit = job.outcome === "Failed" ? await c.jobs.exitOf(job.namespace, job.uid) : undefined;
@@ -184,7 +195,7 @@ export async function lookForJob(
   }
   const last = job ?? c.jobs.ended(jobUID);
   if (last?.outcome !== undefined) return finish(c, s, { run, job: last });
-  if (await c.jobs.hasLivePods(namespace, jobUID)) {
+  if (await hasLivePods(c, namespace, run, jobUID)) {
     // After a deletion in the background, Kubernetes ends the pods only when the last finalizer is gone.
     const isKept = job?.hasLaunchFinalizer === true && job.cascades !== true;
     if (isKept) await c.jobs.delete(job, "Foreground");

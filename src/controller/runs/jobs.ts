@@ -16,7 +16,7 @@ import { createDeletions, isDeletedWith, isNewer } from "../latest.ts";
 import type { Jobs } from "../interfaces.ts";
 import { keptOfJob } from "../kept.ts";
 import { UNTRACKED } from "../untracked.ts";
-import { exitOf, hasLivePods, podsOf, successOf, warningsAbout } from "./pods.ts";
+import { exitOf, hasLivePods, livePods, podsOf, successOf, warningsAbout } from "./pods.ts";
 
 export interface JobStore extends Jobs {
   observe(job: Job): void;
@@ -95,6 +95,7 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
     },
     hasLivePods: (namespace, jobUid) => hasLivePods(o.client, namespace, "controller-uid", jobUid),
     hasLivePodsNamed: (namespace, jobName) => hasLivePods(o.client, namespace, "job-name", jobName),
+    livePods: (key) => livePods(o.client, key),
     podsOf: ({ namespace, uid }) => podsOf(o.client, namespace, uid),
     warningsAbout: (namespace, name) => warningsAbout(o.client, namespace, name),
     successOf: (namespace, jobUid) => successOf(o.client, namespace, jobUid),

@@ -29,6 +29,7 @@ import {
 } from "../context.ts";
 import { mayNotStart } from "../fleet/turn.ts";
 import { entryOf, writeLedger } from "../ledger/cas.ts";
+import { mayBeRestored } from "../ledger/restore.ts";
 import { candidateOf } from "../locks/elections.ts";
 import { replicaOf } from "../membership/lease.ts";
 import { afterLeftOver, elect, mayClaim, QUORUM_RETRY_MS } from "./elect.ts";
@@ -52,13 +53,19 @@ export async function launch(
 
   const candidate = candidateOf(s.owner, due, s.schedule, c.lockPrefix);
   const election = await elect(c, candidate, due);
-  const wait =
-    (await afterLeftOver(c, candidate, election)) ?? mayClaim(c, s, candidate, election, due);
-  if (wait !== undefined) return wait;
   const giveUp = (): void => {
     if (election.outcome !== "won") return;
     void c.locks.release(candidate.lockKey, election.lockValue, election.leaseMs);
   };
+  // Of a request, nothing shows since when it waits.
+  const restored = mayBeRestored(c, s, due.manual === undefined ? due.tick : 0);
+  if (restored !== undefined) {
+    giveUp();
+    return restored;
+  }
+  const wait =
+    (await afterLeftOver(c, candidate, election)) ?? mayClaim(c, s, candidate, election, due);
+  if (wait !== undefined) return wait;
   // CRASH WINDOW elected -> claimed: nothing happened yet. The lock's short lease expires, and another replica is elected.
   await c.onStep("elected", s.key);
   if (election.outcome === "won" && !election.isValid()) {
@@ -163,6 +170,7 @@ export async function sendClaimed(
   if (live?.resourceVersion !== s.record.resourceVersion) {
     return decideAgain("the ledger has changed");
   }
+  await c.marks.raise(s.key, s.record);
   return send(c, s, run, n);
 }
 

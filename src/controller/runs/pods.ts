@@ -1,7 +1,9 @@
 /** What the pods of a Job tell: whether one still runs, and how the last one failed. */
-import { LIVE_PODS } from "../../api/names.ts";
+import { LIVE_PODS, NAME_LABEL, splitKey, type Key } from "../../api/names.ts";
 import type { Event, Pod } from "../../api/types.ts";
 import { containersOf } from "../../domain/containers.ts";
+import { viewOf } from "../../domain/job.ts";
+import type { Trace } from "../../domain/succession.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 
@@ -34,6 +36,26 @@ export async function hasLivePods(
     atMost: 1,
   });
   return items.length > 0;
+}
+
+/** Each as the Job that made it. */
+export async function livePods(client: Client, key: Key): Promise<Trace[]> {
+  const { namespace, name } = splitKey(key);
+  const { items } = await client.list(resources.pods, {
+    namespace,
+    labelSelector: `${NAME_LABEL}=${name}`,
+    fieldSelector: LIVE_PODS,
+    metadataOnly: true,
+  });
+  return items.flatMap(({ metadata }) => {
+    const [job, uid] = ["job-name", "controller-uid"].map(
+      (label) => metadata.labels?.[`batch.kubernetes.io/${label}`],
+    );
+    if (job === undefined || uid === undefined) return [];
+    return [
+      viewOf({ apiVersion: "batch/v1", kind: "Job", metadata: { ...metadata, name: job, uid } }),
+    ];
+  });
 }
 
 export async function podsOf(client: Client, namespace: string, jobUid: string): Promise<Pod[]> {

@@ -25,6 +25,7 @@ import type { ScheduleCache } from "../schedule-cache.ts";
 import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../setbacks.ts";
 import { difference } from "./patch.ts";
+import { noteTaken } from "./taken.ts";
 import { verdictInStatus, type TemplateCheck } from "./template-check.ts";
 import { again, done, type Outcome } from "../queue/workqueue.ts";
 
@@ -106,11 +107,13 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const stillAt = standsStillAt(facts);
     o.alarms.set(key, stillAt > now ? stillAt : now + STILL_MS);
     const patch = difference(owner.status ?? {}, buildStatus(facts));
-    if (patch === undefined) return outcome;
-    // Our watch may be behind, and the run has started.
-    if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
-    await write(o, owner, patch);
-    await o.onStep("statusWritten", key);
+    if (patch !== undefined) {
+      // Our watch may be behind, and the run has started.
+      if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
+      await write(o, owner, patch);
+      await o.onStep("statusWritten", key);
+    }
+    await noteTaken(o.client, owner, ledger);
     return outcome;
   }
 

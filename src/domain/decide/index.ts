@@ -11,8 +11,10 @@ import { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 import { decideBackfill, decideTrigger } from "./manual.ts";
 import { inTurn, leaveFleet } from "./fleet.ts";
 import { decidePause } from "./pause.ts";
+import { decideInherit, decideRestore } from "./restore.ts";
 import { decideRun } from "./runs.ts";
 import { decideStrays, unexpectedJob } from "./strays.ts";
+import { isFromVelero } from "../first-ledger.ts";
 import { isMarked } from "../pause.ts";
 import { specText } from "../schedule/index.ts";
 import { clusterPausedMessage, suspensionOf } from "../suspension.ts";
@@ -72,6 +74,9 @@ function decideNow(s: Look): Decision {
   if (s.ledger.state === "newer") {
     return nothing(Reason.LedgerUnreadable, s.ledger.message);
   }
+  // ORDER: first. A restored ledger has claims whose runs are long over.
+  const restore = decideRestore(s);
+  if (restore !== undefined) return restore;
   for (const run of ledger?.runs ?? []) {
     if (s.passOver?.has(run.runId) === true) continue;
     const step = decideRun(s, run);
@@ -97,6 +102,8 @@ function decideNow(s: Look): Decision {
     const { reason, message } = trouble;
     return leaveFleet(s, ledger) ?? warning(s, reason, EventReason.LedgerBlocked, message);
   }
+  const inherited = decideInherit(s, ledger);
+  if (inherited !== undefined) return inherited;
   if (!schedule.ok) {
     const { reason, message } = schedule;
     const once = `generation ${owner.metadata.generation ?? 0}`;
@@ -126,11 +133,21 @@ export function ledgerTroubleOf(
 
 /** What each rank leaves to the one before it, ms. */
 const LEDGER_HEAD_START_MS = 10_000;
+/** Velero does not replace a Ledger that exists. So it gets this time to restore it, ms. */
+const AWAIT_LEDGER_MS = 20_000;
 
 function initLedger(s: Look, owner: LockedCronJob): Decision {
   // Any replica may do it. Each rank waits longer, because the next one would only meet AlreadyExists. Thousands may be new.
   const createdAt = Date.parse(owner.metadata.creationTimestamp);
-  const first = s.schedule?.ok === true ? s.schedule.schedule.next(createdAt) : null;
+  const isAwaited = s.ledger.state === "absent" && isFromVelero(owner);
+  if (isAwaited && !isTime(s, createdAt + AWAIT_LEDGER_MS)) {
+    return nothing(Reason.Restored, "it was restored, and its ledger not yet");
+  }
+  // A predecessor may have left a time that is due already.
+  const isSuccessor =
+    s.mark !== undefined || (s.ledger.state === "orphan" && s.ledger.why === "namesake");
+  const next = s.schedule?.ok === true ? s.schedule.schedule.next(createdAt) : null;
+  const first = isSuccessor ? createdAt : next;
   // The first run must not wait for a replica that is dead.
   const headStartMs = Math.min(
     LEDGER_HEAD_START_MS * s.rank,

@@ -8,7 +8,7 @@ import { specText, type Schedule } from "../schedule/index.ts";
 import { isClockWrong } from "./clock.ts";
 import { handOver, isLeft } from "./hand-over.ts";
 import { catchUpOf, deadlineOf, dueAtOf, holdsBack, lastStartOf, ON_TIME_MS } from "./lateness.ts";
-import { endWithoutJob, whileSuspended } from "./mutex-wait.ts";
+import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
 import {
   abandon,
@@ -29,7 +29,7 @@ export function decideJobless(s: Look, run: Run): Decision | undefined {
   const end = endWithoutJob(s, run);
   if (end !== undefined) {
     // It gets no new Job. Its open claims only have to end.
-    if (closed) return end;
+    if (closed) return leftToSuccessor(s, run, end);
     if (end.reason === Reason.Deleted && hasMutexes(run)) return giveUp(s, run, end, closed);
     lookSoon(s);
     return settleOver(s, run);

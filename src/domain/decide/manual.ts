@@ -3,9 +3,9 @@ import { TRIGGER_ANNOTATION } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { refusalOf } from "../container-changes.ts";
 import { backlogOf } from "../backlog.ts";
-import { cursorOf } from "../claim.ts";
 import { activeRuns, MAX_RUNS } from "../ledger.ts";
-import { backfillOf, triggerOf } from "../manual.ts";
+import { backfillOf, triggerOf, type Manual } from "../manual.ts";
+import { cursorOf, hasRequest, wasDoneBefore } from "../requests-done.ts";
 import { rfc3339 } from "../text.ts";
 import { mutexTrouble, stopFirst } from "./due.ts";
 import { isOurTurn, warning, type Decision, type Known, type Look } from "./types.ts";
@@ -17,6 +17,8 @@ export function decideTrigger({ s, owner, ledger }: Known): Decision | undefined
   if (!trigger.ok) return invalid(s, trigger.message);
   const { id, policy, changes } = trigger.value;
   if (ledger.triggers?.includes(id) === true) return undefined;
+  const request = { id, kind: "trigger" } as const;
+  if (wasDoneBefore(owner, ledger, request)) return passOver(s, request, 0);
   const refusal = refusalOf(owner.spec, changes);
   if (refusal !== undefined) return invalid(s, `annotation ${TRIGGER_ANNOTATION}: ${refusal}`);
   // The head start of the other replicas passes while it waits for an active run.
@@ -46,6 +48,10 @@ export function decideBackfill({ s, owner, ledger, schedule }: Known): Decision 
   if (backfill === undefined) return undefined;
   if (!backfill.ok) return invalid(s, backfill.message);
   const { id, from, to, policy } = backfill.value;
+  const request = { id, kind: "backfill" } as const;
+  if (!hasRequest(ledger, request) && wasDoneBefore(owner, ledger, request)) {
+    return passOver(s, request, to);
+  }
   const cursor = cursorOf(ledger, id) ?? from - 1;
   const tick = schedule.next(cursor);
   // A run that the schedule has still to decide is not started by a backfill as well.
@@ -64,6 +70,14 @@ export function decideBackfill({ s, owner, ledger, schedule }: Known): Decision 
     reason: Reason.Backfill,
     message: `backfill ${id} starts run ${rfc3339(tick)} again`,
   };
+}
+
+/** Its annotation was copied or restored, or has come back after many others. */
+function passOver(s: Look, request: Manual, cursor: number): Decision | undefined {
+  const name = `${request.kind} ${request.id}`;
+  if (!isOurTurn(s, name)) return undefined;
+  const message = `${name} was carried out before, and does not run again. For a new run, give it a new id`;
+  return { do: "passRequest", request, cursor, reason: Reason.RequestDone, message };
 }
 
 function invalid(s: Look, message: string): Decision {

@@ -13,6 +13,17 @@ export function endWithoutJob(s: Look, run: Run): Decision | undefined {
   return abandon(run, Reason.Deleted, "the LockedCronJob was deleted before its Job was created");
 }
 
+/** When no POST can arrive: the time of a deleted LockedCronJob stays open for its successor, unless that has gone on. */
+export function leftToSuccessor(s: Look, run: Run, end: Decision): Decision {
+  const { turn, lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
+  if (end.do !== "abandon" || end.reason !== Reason.Deleted) return end;
+  const hasGoneOn =
+    lastLaunched > run.tick ||
+    runs.some(({ formerOwner }) => formerOwner === undefined && run.formerOwner !== undefined);
+  const isOpen = run.manual === undefined && turn === undefined && !hasGoneOn;
+  return isOpen ? { ...end, missed: false, later: true } : end;
+}
+
 /** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
 export function whileSuspended(s: Look, run: Run, message: string): Decision {
   const { turn, lastTick } = ledgerOf(s) ?? {};
@@ -30,7 +41,7 @@ export function whileSuspended(s: Look, run: Run, message: string): Decision {
  */
 export function decideWaiting(s: Look, run: Run, { until, on }: Waiting): Decision | undefined {
   const end = endWithoutJob(s, run) ?? handOver(s, run);
-  if (end !== undefined) return end;
+  if (end !== undefined) return leftToSuccessor(s, run, end);
   const stop = stopOf(s, run);
   if (stop !== undefined) return abandon(run, stop.reason, stop.message);
   // A wrong clock cannot tell whether lock.waitSeconds are over.

@@ -6,8 +6,8 @@ import { isClockWrong } from "./clock.ts";
 import { isTime, lookSoon, unlessPaused, type Decision, type Look } from "./types.ts";
 
 /** Why the run has to end now; undefined when it goes on. */
-export function stopOf({ owner }: Look, { stop, jobName, formerOwner }: Run): Run["stop"] {
-  if (stop !== undefined || formerOwner !== undefined) return stop;
+export function stopOf({ owner }: Look, { stop, jobName, jobUID, formerOwner }: Run): Run["stop"] {
+  if (stop !== undefined || (formerOwner !== undefined && jobUID === undefined)) return stop;
   const names = owner?.metadata.annotations?.[STOP_ANNOTATION]?.split(",") ?? [];
   return names.some((name) => name.trim() === jobName)
     ? { reason: Reason.StopRequested, message: `a person stopped Job ${jobName}` }

@@ -5,6 +5,8 @@ import type { JobView } from "../job.ts";
 import type { Attempt, Ledger, Run } from "../ledger.ts";
 import type { Mutexes } from "../lock-terms.ts";
 import type { Manual } from "../manual.ts";
+import type { Mark } from "../mark.ts";
+import type { Loss } from "../restore.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspension.ts";
 
@@ -27,9 +29,15 @@ export type LedgerState =
   | { state: "absent" }
   /**
    * `leaving`: it is being deleted, and only these finalizers, which are not ours, keep it. `heldInDeletion`: it is being
-   * deleted, and our finalizer keeps it.
+   * deleted, and our finalizer keeps it. `copiedAt`: it was created with its contents at this time, as from a backup, ms.
    */
-  | { state: "present"; ledger: Ledger; leaving?: readonly string[]; heldInDeletion?: true }
+  | {
+      state: "present";
+      ledger: Ledger;
+      leaving?: readonly string[];
+      heldInDeletion?: true;
+      copiedAt?: number;
+    }
   /** It belongs to a deleted LockedCronJob of the same name. The new ledger continues its token and its pending runs. */
   | { state: "orphan"; why: "namesake" }
   /** Not filled yet, or corrupt. `held`: its finalizer shows that it knew of a POST that may still arrive. */
@@ -48,6 +56,12 @@ export interface Snapshot {
   owner: LockedCronJob | undefined;
   schedule: ParseScheduleResult | undefined;
   ledger: LedgerState;
+  /** Of the Ledger object. */
+  generation?: number | undefined;
+  /** A mark that was ahead of the cached ledger. */
+  mark?: Mark | undefined;
+  /** When an administrator has last declared a restore, ms. */
+  declaredAt?: number | undefined;
   /** The Jobs with our label that it owns, as the cache has them. */
   jobs: readonly JobView[];
   /** This process has not seen the deletion of the Job with this uid. Default: it has. */
@@ -80,6 +94,12 @@ export interface Snapshot {
 export type Action =
   | { do: "nothing" }
   | { do: "initLedger" }
+  /** Moves a ledger forward that has lost versions. */
+  | { do: "restore"; loss: Loss }
+  /** A Job that still runs becomes an active run. */
+  | { do: "inherit"; job: JobView }
+  /** The request was carried out before. */
+  | { do: "passRequest"; request: Manual; cursor: number }
   | { do: "rebase"; schedule: string }
   | { do: "releaseLedger" }
   /** Marks the ledger as suspended. */
@@ -180,9 +200,10 @@ export function warning(
   return { ...nothing(reason, message), ...(s.rank > 0 ? {} : told) };
 }
 
-/** The run ends without a Job. A scheduled run counts as missed, unless its LockedCronJob was deleted, or another cluster has it. */
+/** The run ends without a Job. A scheduled run counts as missed, unless its LockedCronJob is gone without a successor, or another cluster has it. */
 export function abandon(run: Run, reason: Reason, message: string): Decision {
-  const isOver = reason === Reason.Deleted || reason === Reason.OtherCluster;
+  const isDeleted = reason === Reason.Deleted && run.formerOwner === undefined;
+  const isOver = isDeleted || reason === Reason.OtherCluster;
   const missed = !isOver && run.manual === undefined;
   return { do: "abandon", run, missed, reason, message };
 }

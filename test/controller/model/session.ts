@@ -27,7 +27,7 @@ import { createReconciler } from "../../../src/controller/reconciler.ts";
 import { hasReason, isKubeError, KubeError, type KubeClient } from "../../../src/kube/index.ts";
 import type { JobView } from "../../../src/domain/job.ts";
 import { serializeLedger } from "../../../src/domain/ledger-json.ts";
-import { electionsOver } from "../../builders/context.ts";
+import { electionsOver, NO_MARKS } from "../../builders/context.ts";
 import { noStandBy } from "../../builders/standby.ts";
 import { once } from "./memo.ts";
 import type {
@@ -148,6 +148,9 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
       },
       elections: electionsOver(locks),
       fleet: NO_FLEET,
+      marks: NO_MARKS,
+      declaredAt: () => undefined,
+      hasPods: () => false,
       locks,
       mutexes,
       members,
@@ -162,7 +165,12 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
           if (error instanceof Error && !isKubeError(error)) failure = error;
         },
       },
-      history: { add: () => undefined, addFailed: () => undefined, stop: () => Promise.resolve() },
+      history: {
+        add: () => undefined,
+        addFailed: () => undefined,
+        check: () => Promise.resolve(undefined),
+        stop: () => Promise.resolve(),
+      },
       onStep: () => Promise.resolve(),
       lockPrefix: "lockedcron:c1",
       sharedMutexNamespaces: [],

@@ -1,0 +1,167 @@
+/** What a controller knows and what it does, wired together, started and stopped in order. */
+import type { Key } from "../api/names.ts";
+import { fleetSpecs } from "./fleet/specs.ts";
+import { jobFacts } from "./job-facts.ts";
+import { createKnowledge, withAttemptsOf, type Knowledge } from "./knowledge.ts";
+import { lockLost } from "./locks/lost.ts";
+import { createWatchdog } from "./locks/watchdog.ts";
+import type { Memory } from "./marks/memory.ts";
+import type { Controller, ControllerOptions, ControllerStats } from "./options.ts";
+import { watchProgress } from "./progress.ts";
+import { PRIORITY, startPulse } from "./queue/sweeper.ts";
+import { createScheduleCache } from "./schedule-cache.ts";
+import { createScheduler, type Scheduler } from "./scheduler.ts";
+import { createStatusReports } from "./status/index.ts";
+
+export interface Instance extends Controller {
+  /** Ends at once, and finishes nothing. Its marks go to the memory. */
+  abandon(): void;
+}
+
+export function createInstance(
+  o: ControllerOptions,
+  memory: Memory,
+  onRewound: () => void,
+): Instance {
+  let phase: "starting" | "running" | "stopping" = "starting";
+  let stopPulse = async (): Promise<void> => undefined;
+  const schedules = createScheduleCache((name) => calendars.of(name));
+  /** The replica that ranks first for the key looks at once. The others look later, and once for all changes until then. */
+  const changed = (key: Key): void =>
+    scheduler.add(key, PRIORITY.watch, members.rank(key) * o.rankDelayMs);
+  const known = createKnowledge(
+    { ...o, memory, onRewound },
+    {
+      changed,
+      jobChanged(key) {
+        crowd.served(key);
+        changed(key);
+      },
+      ownerChanged(key) {
+        changed(key);
+        if (caches.knows(key)) status.edited(key);
+      },
+      ledgerDeleted: (key, last) => watchdog.ledgerDeleted(key, last),
+      clusterPaused: () => sweeper.pauseSeen(),
+    },
+  );
+  const { caches, calendars, members, mutexSweep, markSweep } = known;
+  const scheduler = createScheduler(o, known, schedules, {
+    phase: () => phase,
+    settled: (key) => status.ran(key),
+  });
+  const { context, sweeper, crowd, queue } = scheduler;
+  const watchdog = createWatchdog({
+    ...o,
+    ...known,
+    owners: caches.owners,
+    onLost: (key, run, lockKey) => lockLost(context, key, run, lockKey),
+    onLostFailed: o.hooks.onLostFailed,
+    isStale: caches.isStale,
+  });
+  const status = createStatusReports(o, context, {
+    schedules,
+    busy: scheduler.busy,
+    setbacks: scheduler.setbacks,
+    hasPods: caches.hasPods,
+  });
+  const progress = watchProgress(o.clock, members, caches, queue);
+  const beat = (): void => [sweeper, status, progress].forEach((part) => part.beat());
+
+  return {
+    async start(signal) {
+      stopPulse = (o.startPulse ?? startPulse)(beat);
+      caches.start();
+      await Promise.all([members.start(), caches.synced(signal).then(calendars.settled)]);
+      signal.throwIfAborted();
+      if (phase === "stopping") return;
+      phase = "running";
+      queue.resume();
+      watchdog.start();
+      mutexSweep.start();
+      markSweep.start();
+    },
+    async stop(graceMs) {
+      phase = "stopping";
+      calendars.close();
+      markSweep.stop();
+      await stopPulse();
+      const until = o.clock.monotonic() + graceMs;
+      const unfinished = await endLaunches(o, known, scheduler, until);
+      const leftMs = Math.max(0, until - o.clock.monotonic());
+      await Promise.all([status.stop(leftMs), context.history.stop(leftMs)]);
+      await watchdog[Symbol.asyncDispose]();
+      await mutexSweep[Symbol.asyncDispose]();
+      // ORDER: a process that leaves an open attempt, or a claim in flight, keeps its Lease. The Lease can prove its death.
+      const owes = unfinished.length > 0 || openLaunches(o, known).length > 0;
+      await (owes ? members[Symbol.asyncDispose]() : members.resign());
+      await caches[Symbol.asyncDispose]();
+      return { unfinished };
+    },
+    abandon() {
+      phase = "stopping";
+      known.remember();
+      calendars.close();
+      markSweep.stop();
+      context.elections.close();
+      crowd.close();
+      const ends = [members, caches, watchdog, mutexSweep].map((part) =>
+        part[Symbol.asyncDispose](),
+      );
+      void Promise.allSettled([
+        ...ends,
+        stopPulse(),
+        queue.drain(0),
+        status.stop(0),
+        context.history.stop(0),
+      ]);
+    },
+    lockBackendChanged() {
+      markSweep.again();
+      status.allChanged([...caches.owners.keys()].filter(caches.knows));
+    },
+    busy: crowd.busy,
+    standstill: progress.standstill,
+    stats: () => statsOf(known, scheduler, watchdog.held()),
+    facts: () => jobFacts(context, known, schedules),
+    fleetSpecs: () => (phase === "running" ? fleetSpecs(o, members, caches.owners) : undefined),
+  };
+}
+
+function statsOf(
+  known: Knowledge,
+  { queue, sweeper }: Scheduler,
+  locksHeld: number,
+): ControllerStats {
+  return {
+    lockedCronJobs: known.caches.owners.size(),
+    queued: queue.waiting(),
+    replicas: known.members.count(),
+    locksHeld,
+    pulseAt: sweeper.beatAt(),
+    pause: known.clusterPause(),
+  };
+}
+
+const openLaunches = ({ process }: ControllerOptions, { ledgers }: Knowledge): Key[] =>
+  withAttemptsOf(ledgers, (by) => by === process);
+
+/** Starts no more reconciles, and finishes the launches that have begun. @returns the keys that still run after that time */
+async function endLaunches(
+  o: ControllerOptions,
+  known: Knowledge,
+  { context, crowd, queue, reconciler }: Scheduler,
+  until: number,
+): Promise<Key[]> {
+  const leftMs = (): number => Math.max(0, until - o.clock.monotonic());
+  const running = await queue.drain(leftMs());
+  context.elections.close();
+  crowd.close();
+  // ORDER: only launches between two steps. Two reconciles of one key could send an attempt twice.
+  const open = openLaunches(o, known).filter((key) => !running.includes(key));
+  const { promise: deadline, resolve } = Promise.withResolvers<void>();
+  const cancel = o.timers.after(leftMs(), resolve);
+  await Promise.race([Promise.allSettled(open.map(reconciler.reconcile)), deadline]);
+  cancel();
+  return running;
+}

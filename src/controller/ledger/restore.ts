@@ -1,0 +1,111 @@
+/** What follows from a restore, and from a predecessor of the same name: see domain/restore.ts and domain/succession.ts. */
+import type { Key } from "../../api/names.ts";
+import { EventReason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { lossOf } from "../../domain/decide/restore.ts";
+import type { JobView } from "../../domain/job.ts";
+import { leap } from "../../domain/mark.ts";
+import { withRequest } from "../../domain/requests-done.ts";
+import {
+  asRestored,
+  holdRequests,
+  moveForward,
+  restoredText,
+  type Scene,
+} from "../../domain/restore.ts";
+import { allTimes, parseSpec } from "../../domain/schedule/index.ts";
+import { inherit, isToInherit } from "../../domain/succession.ts";
+import {
+  againIn,
+  decideAgain,
+  tell,
+  type Context,
+  type DecisionTo,
+  type StepResult,
+  type Subject,
+} from "../context.ts";
+import { writeLedger } from "./cas.ts";
+
+export function sceneOf(
+  c: Context,
+  key: Key,
+  owner: LockedCronJob,
+  jobs: readonly JobView[],
+): Scene {
+  // A backup may lack a calendar. Then any time may have been a working day.
+  const parsed = parseSpec(owner.spec, key, (name) => {
+    const calendar = c.calendars.of(name);
+    return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
+  });
+  const schedule = parsed.ok ? parsed.schedule : undefined;
+  return { owner, schedule, jobs, now: Math.floor(c.clock.now()), replica: c.replica };
+}
+
+/** What a mark or an administrator says of the ledger that a step is based on. */
+export function lossIn(c: Context, { key, ledger, record }: Subject): ReturnType<typeof lossOf> {
+  const facts = { mark: c.marks.of(key), declaredAt: c.declaredAt() };
+  return lossOf({ ...facts, generation: record.generation }, ledger);
+}
+
+/** Between looks whether Redis answers, ms. */
+const REDIS_MS = 500;
+
+/**
+ * ORDER: after the marks were recalled, and before a step that starts a run or records it as missed.
+ * @returns how the step ends when it must not go on
+ */
+export function mayBeRestored(c: Context, s: Subject, dueAt: number): StepResult | undefined {
+  if (lossIn(c, s) !== undefined) return decideAgain("a mark is ahead of our copy of the ledger");
+  return c.marks.awaitsRedis(dueAt)
+    ? againIn(c, REDIS_MS, "this replica has just started, and waits for the marks in Redis")
+    : undefined;
+}
+
+export async function restore(
+  c: Context,
+  s: Subject,
+  { loss }: DecisionTo<"restore">,
+): Promise<StepResult> {
+  // ORDER: after the mark is known. Mostly our copy is behind, and not the ledger.
+  const live = await c.ledgers.read(s.key);
+  if (live?.resourceVersion !== s.record.resourceVersion) {
+    return decideAgain("the ledger has changed");
+  }
+  const [owner, jobs] = await Promise.all([c.owners.read(s.key), c.jobs.list(s.key)]);
+  if (owner?.metadata.uid !== s.ledger.owner) return againIn(c, 1_000, "the LockedCronJob is gone");
+  const scene = sceneOf(c, s.key, owner, jobs);
+  const moved = moveForward(s.ledger, loss, scene);
+  const { unknownUntil } = loss;
+  const held = unknownUntil === undefined ? moved : holdRequests(moved, scene);
+  const token = leap(held.token, Math.max(scene.now, unknownUntil ?? 0));
+  const ledger = { ...asRestored(held, scene), token };
+  const { lost } = await writeLedger(c, s, ledger);
+  if (lost !== undefined) return lost;
+  c.history.add(s.key, ledger);
+  tell(c, s, "Warning", EventReason.Restored, restoredText(ledger, scene));
+  return decideAgain("moved forward");
+}
+
+export async function inheritJob(
+  c: Context,
+  s: Subject,
+  { job }: DecisionTo<"inherit">,
+): Promise<StepResult> {
+  // ORDER: after the ledger was read. Another replica may have recorded the end of this Job.
+  const live = await c.jobs.read(job.namespace, job.name);
+  if (live?.uid !== job.uid || !isToInherit(live, s.ledger))
+    return decideAgain("the Job has changed");
+  return (await writeLedger(c, s, inherit(s.ledger, live))).lost ?? decideAgain("inherited");
+}
+
+/** The ledger takes the id of a request, and starts no run for it. */
+export async function passRequest(
+  c: Context,
+  s: Subject,
+  { request, cursor, message }: DecisionTo<"passRequest">,
+): Promise<StepResult> {
+  const { lost } = await writeLedger(c, s, withRequest(s.ledger, request, cursor));
+  if (lost !== undefined) return lost;
+  tell(c, s, "Normal", EventReason.RequestDone, message);
+  return decideAgain("it does not run again");
+}

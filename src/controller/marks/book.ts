@@ -1,0 +1,135 @@
+/** The second memory: high-water marks in Redis and in this process (ADR 51). It sends nothing to the API server. */
+import type { Key } from "../../api/names.ts";
+import type { Clock } from "../../clock.ts";
+import type { Ledger } from "../../domain/ledger.ts";
+import {
+  descendsFrom,
+  futureIn,
+  isAhead,
+  MARK_TTL_MS,
+  markOf,
+  markText,
+  parseMark,
+  parseToken,
+  tokenText,
+  type Mark,
+} from "../../domain/mark.ts";
+import type { Marks } from "../context.ts";
+import type { MarkStore, MutexRecord } from "../interfaces.ts";
+import type { Memory } from "./memory.ts";
+
+/** One version of a ledger. */
+export interface Version {
+  ledger: Ledger;
+  generation: number;
+}
+
+export interface MarkBook extends Marks {
+  /** The cache has `next` in place of `last`. */
+  replaced(key: Key, last: Version | undefined, next: Version): void;
+  /** @param isFinal it is surely the last version */
+  deleted(key: Key, last: Version, isFinal: boolean): void;
+  /** These caches are about to be dropped. */
+  keep(
+    ledgers: { all(): Iterable<[Key, unknown]> },
+    mutexes: { all(): Iterable<[string, MutexRecord]> },
+  ): void;
+  /** Writes a mark again: a node may have lost it, and it would expire. */
+  renew(key: Key, mark: Mark): Promise<void>;
+}
+
+export interface MarkBookOptions {
+  markStore?: MarkStore | undefined;
+  memory: Memory;
+  clock: Clock;
+  lockPrefix: string;
+  /** The newest version that the cache has had. */
+  last(key: Key): Version | undefined;
+  /** A mark has this time, which lies in the future. */
+  onIgnored(key: Key, time: number): void;
+}
+
+/** After a restore, Redis may start as late as the operator. What is late already waits so long for it, ms. */
+export const AWAIT_REDIS_MS = 20_000;
+
+export function createMarkBook(o: MarkBookOptions): MarkBook {
+  const { markStore: store, memory, clock } = o;
+  const nameOf = (key: Key): string => `${o.lockPrefix}:mark:${key}`;
+  /** Texts in Redis that count for nothing here. They would keep our marks out. */
+  const ignored = new Map<Key, string>();
+
+  function learn(key: Key, text: string): void {
+    const mark = parseMark(text);
+    const last = o.last(key);
+    if (mark === undefined) return void ignored.set(key, text);
+    if (last !== undefined && !isAhead(mark, last.ledger, last.generation)) return;
+    const future = futureIn(mark, clock.now());
+    if (future !== undefined && ignored.get(key) !== text) o.onIgnored(key, future);
+    if (future !== undefined || (last && !descendsFrom(mark, last.ledger))) ignored.set(key, text);
+    if (future === undefined) memory.keep(key, mark);
+  }
+
+  const remembered = ({ ledger, generation }: Version): Mark => ({
+    ...markOf(ledger, generation),
+    past: ledger.past,
+  });
+
+  async function renew(key: Key, mark: Mark): Promise<void> {
+    const ttlMs = MARK_TTL_MS - Math.max(0, clock.now() - (mark.endedAt ?? Infinity));
+    if (ttlMs >= 1) await store?.raise(nameOf(key), markText(mark), Math.floor(ttlMs));
+  }
+
+  return {
+    renew,
+    of: memory.get,
+    async recall(key) {
+      if (store === undefined) return;
+      const { texts, isSure } = await store.read(nameOf(key));
+      memory.isInformed ||= isSure;
+      for (const text of new Set(texts)) learn(key, text);
+    },
+    async raise(key, { contents, generation }) {
+      if (store === undefined || contents.state !== "present") return;
+      const replaces = ignored.get(key);
+      ignored.delete(key);
+      const text = markText(markOf(contents.ledger, generation));
+      await store.raise(nameOf(key), text, MARK_TTL_MS, replaces);
+    },
+    awaitsRedis: (dueAt) =>
+      store !== undefined &&
+      !memory.isInformed &&
+      dueAt < memory.since &&
+      Math.abs(clock.now() - memory.since) < AWAIT_REDIS_MS,
+    async tokenOf(mutex) {
+      const { texts = [] } = (await store?.read(nameOf(`mutex:${mutex}`))) ?? {};
+      return Math.max(memory.tokens.get(mutex) ?? 0, ...texts.map(parseToken));
+    },
+    async raiseToken(mutex, token) {
+      await store?.raise(nameOf(`mutex:${mutex}`), tokenText(token), MARK_TTL_MS);
+    },
+    replaced(key, last, { ledger, generation }) {
+      // A person has put an older copy in its place.
+      if (last !== undefined && last.ledger.token > ledger.token)
+        memory.keep(key, remembered(last));
+      const mark = memory.get(key);
+      if (mark !== undefined && !isAhead(mark, ledger, generation)) memory.forget(key);
+    },
+    deleted(key, last, isFinal) {
+      const end = isFinal && { generation: last.generation + 1, endedAt: Math.floor(clock.now()) };
+      const mark = { ...remembered(last), ...end };
+      ignored.delete(key);
+      memory.keep(key, mark);
+      memory.prune();
+      if (isFinal) void renew(key, mark);
+    },
+    keep(ledgers, mutexes) {
+      for (const [key] of ledgers.all()) {
+        const last = o.last(key);
+        if (last !== undefined) memory.keep(key, remembered(last));
+      }
+      for (const [mutex, { token }] of mutexes.all()) {
+        memory.tokens.set(mutex, Math.max(token, memory.tokens.get(mutex) ?? 0));
+      }
+    },
+  };
+}

@@ -1,0 +1,48 @@
+/** The marks that this process remembers. They outlive its caches, which a restore makes worthless. */
+import type { Key } from "../../api/names.ts";
+import type { Clock } from "../../clock.ts";
+import { isLater, MARK_TTL_MS, type Mark } from "../../domain/mark.ts";
+
+/** Only what the caches do not know. */
+export interface Memory {
+  get(key: Key): Mark | undefined;
+  /** Keeps the later one. */
+  keep(key: Key, mark: Mark): void;
+  forget(key: Key): void;
+  /** Drops what has expired, and the oldest marks if there are too many. */
+  prune(): void;
+  all(): Iterable<[Key, Mark]>;
+  /** The highest token of each mutex before a restore. */
+  readonly tokens: Map<string, number>;
+  /** When this process began, ms. */
+  readonly since: number;
+  /** It has heard most Redis nodes. */
+  isInformed: boolean;
+}
+
+/** Tenants may delete jobs without end. */
+const MAX_MARKS = 20_000;
+
+export function createMemory(clock: Clock): Memory {
+  const marks = new Map<Key, { mark: Mark; at: number }>();
+  return {
+    get: (key) => marks.get(key)?.mark,
+    keep(key, mark) {
+      const old = marks.get(key)?.mark;
+      if (old !== undefined && !isLater(mark, old)) return;
+      marks.delete(key);
+      marks.set(key, { mark, at: clock.monotonic() });
+    },
+    forget: (key) => void marks.delete(key),
+    prune() {
+      for (const [key, { at }] of marks) {
+        if (marks.size <= MAX_MARKS && clock.monotonic() - at < MARK_TTL_MS) return;
+        marks.delete(key);
+      }
+    },
+    all: () => Array.from(marks, ([key, { mark }]) => [key, mark]),
+    tokens: new Map(),
+    since: clock.now(),
+    isInformed: false,
+  };
+}

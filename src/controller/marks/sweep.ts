@@ -1,0 +1,88 @@
+/**
+ * Compares all ledgers with their marks, and writes the marks again. So a restore is found before the next run is due, a Redis
+ * node that was wiped is filled, and only the marks of deleted jobs expire.
+ */
+import type { Key } from "../../api/names.ts";
+import type { Timers } from "../../clock.ts";
+import { markOf } from "../../domain/mark.ts";
+import type { MutexRecord } from "../interfaces.ts";
+import type { LedgerStore } from "../ledger/store.ts";
+import type { RecordStore } from "../records.ts";
+import type { MarkBook } from "./book.ts";
+import type { Memory } from "./memory.ts";
+
+export interface MarkSweep {
+  /** Now, and then each hour. */
+  start(): void;
+  /** Redis has changed. */
+  again(): void;
+  stop(): void;
+}
+
+const INTERVAL_MS = 3_600_000;
+/** So many keys share a call. Elections go on between two calls. */
+const AT_ONCE = 100;
+
+export function createMarkSweep(o: {
+  marks: MarkBook;
+  memory: Memory;
+  ledgers: Pick<LedgerStore, "all" | "cached">;
+  records: Pick<RecordStore<MutexRecord>, "all">;
+  timers: Timers;
+  /** A mark knows more than the cached ledger. */
+  onAhead(key: Key): void;
+}): MarkSweep {
+  const { marks, memory } = o;
+  let state: "new" | "idle" | "busy" | "busyAndAsked" | "stopped" = "new";
+  let cancel: (() => void) | undefined;
+
+  async function exchange(key: Key): Promise<void> {
+    await marks.recall(key);
+    const [mark, record] = [memory.get(key), o.ledgers.cached(key)];
+    if (record?.contents.state !== "present") {
+      if (mark?.endedAt !== undefined) await marks.renew(key, mark);
+    } else if (mark !== undefined) o.onAhead(key);
+    else await marks.renew(key, markOf(record.contents.ledger, record.generation));
+  }
+
+  async function round(): Promise<void> {
+    memory.prune();
+    const keys = new Set([...o.ledgers.all(), ...memory.all()].map(([key]) => key));
+    const steps = [
+      ...Array.from(keys, (key) => () => exchange(key)),
+      ...Array.from(
+        o.records.all(),
+        ([mutex, { token }]) =>
+          () =>
+            marks.raiseToken(mutex, token),
+      ),
+    ];
+    for (let from = 0; from < steps.length && state !== "stopped"; from += AT_ONCE) {
+      await Promise.all(steps.slice(from, from + AT_ONCE).map((step) => step()));
+    }
+  }
+
+  function begin(): void {
+    cancel?.();
+    state = "busy";
+    void round().finally(() => {
+      if (state === "busyAndAsked") begin();
+      else if (state === "busy") {
+        state = "idle";
+        cancel = o.timers.after(INTERVAL_MS, begin);
+      }
+    });
+  }
+
+  return {
+    start: begin,
+    again() {
+      if (state === "idle") begin();
+      else if (state === "busy") state = "busyAndAsked";
+    },
+    stop() {
+      state = "stopped";
+      cancel?.();
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/** What comes before all other steps after a restore, and after a LockedCronJob was deleted and created again. */
+import { Reason } from "../../api/reasons.ts";
+import type { Ledger } from "../ledger.ts";
+import { descendsFrom, isAhead } from "../mark.ts";
+import type { Loss } from "../restore.ts";
+import { isToInherit } from "../succession.ts";
+import { isClockWrong } from "./clock.ts";
+import {
+  isGone,
+  isTime,
+  lookSoon,
+  nothing,
+  type Decision,
+  type Look,
+  type Snapshot,
+} from "./types.ts";
+
+/** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */
+const AWAIT_OWNER_MS = 600_000;
+
+/** undefined: nothing shows that the ledger has lost a version. */
+export function lossOf(
+  { mark, declaredAt = 0, generation = 0 }: Pick<Snapshot, "mark" | "declaredAt" | "generation">,
+  ledger: Ledger,
+): Loss | undefined {
+  const isLost = mark && descendsFrom(mark, ledger) && isAhead(mark, ledger, generation);
+  // A ledger that was made or moved forward since then has a higher token.
+  const isDeclared = ledger.token < declaredAt;
+  if (isLost !== true && !isDeclared) return undefined;
+  return { ...(isLost && { mark }), ...(isDeclared && { unknownUntil: declaredAt }) };
+}
+
+export function decideRestore(s: Look): Decision | undefined {
+  if (s.ledger.state !== "present") return undefined;
+  const { ledger, copiedAt } = s.ledger;
+  if (s.owner === undefined && copiedAt !== undefined && !isTime(s, copiedAt + AWAIT_OWNER_MS)) {
+    return nothing(Reason.Restored, "the ledger was restored, and its LockedCronJob not yet");
+  }
+  const loss = isGone(s) ? undefined : lossOf(s, ledger);
+  if (loss === undefined) return undefined;
+  if (isClockWrong(s)) {
+    lookSoon(s);
+    return nothing(Reason.ClockSkew, "a replica with a right clock has to move the ledger forward");
+  }
+  const message = "the ledger may have been restored from a backup";
+  return { do: "restore", loss, reason: Reason.Restored, message };
+}
+
+export function decideInherit(s: Look, ledger: Ledger): Decision | undefined {
+  const job = s.jobs.find((one) => isToInherit(one, ledger));
+  if (job === undefined) return undefined;
+  const message = `Job ${job.name} of an earlier LockedCronJob of this name, or from before a restore, still runs`;
+  return { do: "inherit", job, reason: Reason.JobInherited, message };
+}
