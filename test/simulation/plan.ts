@@ -28,7 +28,23 @@ export interface Work {
   fails: boolean;
 }
 
-export type Step = Crash | Disturbance | Act;
+export type Step = Crash | Disturbance | Act | Restore;
+
+/** A snapshot of etcd is taken at `at`. */
+export interface Restore {
+  do: "restore";
+  at: number;
+  /** So long after it, the API server goes down for `downMs`. */
+  ageMs: number;
+  downMs: number;
+  /** --bump-revision and --mark-compacted. */
+  bump: boolean;
+  /** All replicas end, and start again afterwards. */
+  restarts: boolean;
+  wipesRedis: boolean;
+  /** The administrator takes the step for a restore that cannot be recognised. */
+  declared: boolean;
+}
 
 export interface Crash {
   do: "kill" | "stop" | "freeze";
@@ -137,13 +153,15 @@ export function planOf(seed: number): Plan {
     ? [crashOf(frame)]
     : some(pick(0, 1, 1, 2, 2, 3, 4), () => [chance(0.35) ? crashOf(frame) : disturbanceOf(frame)]);
   const acts = some(isOneCrash ? pick(0, 0, 1, 1, 2) : pick(0, 1, 1, 2, 3), () => actsOf(frame));
-  const steps = [...faults, ...acts].sort((a, b) => a.at - b.at);
+  const restores = chance(0.12) ? [restoreOf(frame, faults)] : [];
+  const steps = [...faults, ...acts, ...restores].sort((a, b) => a.at - b.at);
   const last = Math.max(spanMs, ...steps.map(endOf));
   const lastsMs = last + { short: 0, long: 270_000, longest: 1_200_000 }[size];
   return { seed, replicas, jobs, steps, lastsMs };
 }
 
 function endOf(step: Step): number {
+  if (step.do === "restore") return step.at + step.ageMs + step.downMs;
   if ("job" in step) return step.at + ("afterMs" in step ? step.afterMs : 0);
   return step.at + ("forMs" in step ? step.forMs + (step.delayMs ?? 0) : (step.backMs ?? 0));
 }
@@ -222,6 +240,22 @@ function disturbanceOf({ pick, chance, between, moment, replicas, spanMs }: Fram
   // After 90 s of silence the real client opens a new watch.
   const old = { forMs: Math.min(forMs, 80_000), expires: chance(0.3) };
   return { ...step, ...slot, ...only("jobs", "ledgers", "lockedcronjobs", "pods"), ...old };
+}
+
+function restoreOf({ pick, chance, between, moment, spanMs }: Frame, faults: Step[]): Restore {
+  const [restarts, wipesRedis] = [chance(0.5), chance(0.4)];
+  const has = (...kinds: Step["do"][]): boolean => faults.some((one) => kinds.includes(one.do));
+  const replicasForget = restarts || has("kill", "stop", "freeze", "oldWatches", "apiAway");
+  return {
+    do: "restore",
+    at: moment(),
+    ageMs: pick(between(1, 3_000), between(3_000, spanMs), between(3_000, spanMs)),
+    downMs: between(3_000, 25_000),
+    bump: chance(0.5),
+    restarts,
+    wipesRedis,
+    declared: (replicasForget && (wipesRedis || has("redisAway"))) || chance(0.05),
+  };
 }
 
 function actsOf({ pick, chance, between, moment, jobs, intervals, spanMs }: Frame): Act[] {

@@ -12,6 +12,9 @@ const LONGEST_PAUSE_MS = 60_000;
 /** The others count on a replica that is gone for 15 s. Only together with another fault does that excuse a delay. */
 const CRASH_MS = 20_000;
 
+/** "Schedules go on within 60 s", of which the last step takes its part. */
+const RESTORE_MS = 55_000;
+
 /** A replica that joins counts on a dead one for 15 s from its own start. So a crash can add to a much later one. */
 const CRASHES_ADD_UP_MS = 60_000;
 
@@ -41,7 +44,8 @@ export function excusesOf(faults: readonly Fault[]): Span[] {
         other !== fault && Math.abs(other.from - fault.from) < CRASH_MS;
       if (!joins && !harmful.some(isNear)) continue;
       to = fault.from + CRASH_MS;
-    } else if (fault.kind === "outage") to += STEP_MS;
+    } else if (fault.kind === "restore") to += RESTORE_MS;
+    else if (fault.kind === "outage" || fault.kind === "awaitsRedis") to += STEP_MS;
     else to += TIME_OUT_MS + Math.min(LONGEST_PAUSE_MS, 2 * (to - from));
     if (joins) last.to = Math.max(last.to, to);
     else spans.push({ from, to });

@@ -8,16 +8,27 @@
 import { modelOf } from "./model.ts";
 import { noStandstill, piecesOf, trueStatus, warnsOfFinalizers } from "./progress.ts";
 import { allAccountedFor, assignMisses, resultsKept, rightStops, trueReasons } from "./records.ts";
+import { afterRestore, risingTokens } from "./restores.ts";
 import type { Seen, Violation } from "./seen.ts";
 import { neverTwice, noOverlap, onlyAllowedStarts } from "./starts.ts";
+import { withSuccessors } from "./successors.ts";
 
 /** The earliest one first. */
-export function judge(seen: Seen): Violation[] {
+export function judge(all: Seen): Violation[] {
+  const seen = { ...all, subjects: withSuccessors(all) };
+  const restore = seen.faults.find(({ kind }) => kind === "restore");
   const found = [
     ...seen.errors.map((text) => ({ kind: "exception", at: seen.end, text })),
     ...neverTwice(seen),
-    ...noOverlap(seen),
+    ...risingTokens(seen),
+    ...(restore === undefined ? allRules(seen) : afterRestore(seen, restore)),
+    ...(all.beforeRestore === undefined ? [] : judge(all.beforeRestore)),
   ];
+  return found.sort((a, b) => a.at - b.at);
+}
+
+function allRules(seen: Seen): Violation[] {
+  const found = [...noOverlap(seen)];
   for (const subject of seen.subjects) {
     const m = modelOf(seen, subject);
     // ORDER: the other checks need to know which times were missed.
@@ -36,5 +47,5 @@ export function judge(seen: Seen): Violation[] {
     ];
     found.push(...own.map((one) => ({ ...one, text: `${subject.name}: ${one.text}` })));
   }
-  return found.sort((a, b) => a.at - b.at);
+  return found;
 }

@@ -9,7 +9,7 @@ import {
   NOTICE_MS,
   type Span,
 } from "./faults.ts";
-import type { Entry, Run, Seen, Spec, Subject } from "./seen.ts";
+import type { Entry, Fault, Run, Seen, Spec, Subject } from "./seen.ts";
 
 /** With catchUp None a run may start so late. */
 const ON_TIME_MS = 60_000;
@@ -68,7 +68,7 @@ export function modelOf(seen: Seen, subject: Subject): Model {
     versions,
     pauses,
     times: [],
-    excuses: [...excusesOf(seen.faults), ...oldLocks(seen, subject)],
+    excuses: [...excusesOf([...seen.faults, ...absencesOf(subject)]), ...oldLocks(seen, subject)],
     blind: blindOf(seen.faults),
     rivals,
     mutexTaken: rivals.flatMap(({ runs }) => runs.map(activeSpan)),
@@ -84,18 +84,16 @@ export function modelOf(seen: Seen, subject: Subject): Model {
 /** The lease of a lock, by default. */
 const LEASE_MS = 30_000;
 
+/** While it does not exist nothing starts, as in an outage. */
+export const absencesOf = ({ gaps = [] }: Subject): Fault[] =>
+  gaps.map(({ from, to }) => ({ kind: "outage", from, to }));
+
 /** "If no replica saw the deletion, it waits until the old lock expires." */
-function oldLocks({ subjects, faults }: Seen, { name, specs }: Subject): Span[] {
+function oldLocks({ faults }: Seen, { gaps = [] }: Subject): Span[] {
   const outages = faults.filter(({ kind }) => kind === "outage");
-  const { from } = specs[0]!;
-  return subjects
-    .filter(
-      (old) =>
-        old.name === name &&
-        old.deletedAt <= from &&
-        meets(outages, old.deletedAt, old.deletedAt + NOTICE_MS),
-    )
-    .map(({ deletedAt }) => ({ from, to: deletedAt + LEASE_MS }));
+  return gaps
+    .filter(({ from }) => meets(outages, from, from + NOTICE_MS))
+    .map(({ from, to }) => ({ from: to, to: from + LEASE_MS }));
 }
 
 /** By when the operator has noticed what happened at `at`. */
@@ -109,7 +107,8 @@ function timesOf(m: Model): Due[] {
   const candidates = new Set<number>();
   for (const { from: edited, to, every } of m.versions) {
     // "If the operator had no records of the job yet, it counts from the creation."
-    const from = edited <= noticedAt(m, created) ? created : edited;
+    const gap = m.gaps?.findLast(({ to }) => to <= edited && edited <= noticedAt(m, to));
+    const from = edited <= noticedAt(m, created) ? created : (gap?.from ?? edited);
     const until = Math.min(m.seen.end, noticedAt(m, Math.min(to, m.end)));
     const step = every * 1000;
     for (let time = from - (from % step) + step; time <= until; time += step) candidates.add(time);
@@ -129,9 +128,13 @@ function timesOf(m: Model): Due[] {
       // The first spec was edited before the operator had to notice it, and nothing tells of it any more.
       const isUnseen =
         m.versions[0]!.to < noticedAt(m, created) && wantedUntil < noticedAt(m, created);
-      const isSure =
-        time > created && time <= m.end && !isUnseen && possible.every((v) => has(v, time));
       const run = m.runs.find((one) => one.request === undefined && one.time === time);
+      // The successor has another schedule, or no replica knows of its predecessor.
+      const isForgotten = (m.gaps ?? []).some(
+        ({ to, isEdited, isTroubled }) => time <= to && (isEdited || isTroubled),
+      );
+      const isKnown = time > created && time <= m.end && !isUnseen && !isForgotten;
+      const isSure = isKnown && possible.every((v) => has(v, time));
       return { time, isSure, wantedUntil, ...(run && { run }) };
     });
 }
@@ -161,7 +164,7 @@ export function startableAt(m: Model, at: number): string | number | undefined {
   // "If you ask again while a request waits, only the latest request counts."
   for (const kind of ["trigger", "backfill"]) {
     const request = m.requests.findLast((one) => one.kind === kind && one.at <= at);
-    if (request === undefined) continue;
+    if (request === undefined || at >= (request.until ?? Infinity)) continue;
     const started = m.runs.filter((run) => run.request === request.id && run.createdAt <= at);
     // A backfill has the times of the schedule, so an edit changes their number.
     const isEdited = kind === "backfill" && m.specs.some((s) => s.every !== m.specs[0]!.every);

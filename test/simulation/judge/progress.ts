@@ -1,6 +1,6 @@
 /** No job stands still, and none says Ready while it does. */
 import { afterClear, covers, isCrash, meets, patienceFor, STEP_MS, type Span } from "./faults.ts";
-import { activeSpan, decidedAt, startableAt, type Model } from "./model.ts";
+import { absencesOf, activeSpan, decidedAt, startableAt, type Model } from "./model.ts";
 import { clock, type Subject, type Violation } from "./seen.ts";
 
 /** After so long without a Job, or without a pod that runs, the status has to say so. */
@@ -24,7 +24,7 @@ export function piecesOf(m: Model): Piece[] {
     ...spans.flatMap(({ from, to }) => [from, to]),
     ...m.times.flatMap((due) => [due.time, due.wantedUntil, decidedAt(due)]),
     ...m.runs.flatMap(({ stoppingAt, podOverAt }) => [stoppingAt, podOverAt]),
-    ...m.requests.map(({ at }) => at),
+    ...m.requests.flatMap(({ at, until = Infinity }) => [at, until]),
   ]);
   const sorted = [...moments]
     .filter((at) => at >= m.specs[0]!.from && at <= m.end)
@@ -78,7 +78,7 @@ export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violat
     to: m.statuses[i + 1]?.at ?? m.end,
   }));
   // No status can be written, or the writer does not know what is going on.
-  const mute = faults
+  const mute = [...faults, ...absencesOf(m)]
     .filter(({ kind }) => ["outage", "apiAway", "unreliable", "oldWatches"].includes(kind))
     .map(({ from, to }) => ({ from, to: to + Math.min(60_000, 2 * (to - from)) + 10_000 }));
   const crashes = faults.filter(isCrash).map(({ from }) => ({ from, to: from + 1 }));
@@ -147,7 +147,7 @@ const isLong = ({ from, to }: Span): boolean => to - from > STEP_MS;
 
 /** A Job that cannot lose its finalizer blocks nothing, but a person has to hear of it. */
 export function* warnsOfFinalizers(m: Model): Iterable<Violation> {
-  if (m.warnings.some(({ reason }) => reason === "FinalizerStuck")) return;
+  if (m.warnings.some(({ reason }) => reason === "FinalizerStuck") || m.gaps?.length) return;
   for (const { kind, from, to } of m.seen.faults) {
     const run = m.runs.find(({ createdAt }) => createdAt > from);
     if (kind !== "jobUpdatesFail" || run === undefined) continue;

@@ -87,11 +87,12 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
     case "StopRequested":
       return m.stops.some((stop) => stop.time === time && stop.at <= at);
     case "Deleted":
+    case "MayHaveRun":
+      // Without a fault, the successor knows which times its predecessor has left.
       return (
         m.deletedAt <= at ||
-        m.seen.subjects.some(
-          ({ name, deletedAt }) =>
-            name === m.name && deletedAt < time && believedAt(m, time) <= deletedAt,
+        (m.gaps ?? []).some(
+          ({ from, to, isTroubled }) => isTroubled && from <= at && believedAt(m, time) <= to,
         )
       );
     default:
@@ -145,6 +146,10 @@ export function* allAccountedFor(m: Model): Iterable<Violation> {
 export function* resultsKept(m: Model): Iterable<Violation> {
   for (const run of m.runs) {
     const { to: overAt } = activeSpan(run);
+    // Its Job goes with its LockedCronJob, and its result may go with the ledger.
+    const recordedAt = m.entries.find((one) => one.job === run.job)?.at ?? Infinity;
+    if (m.gaps?.some(({ from }) => believedAt(m, run.sentAt) <= from && from <= recordedAt))
+      continue;
     const [entry, second] = m.entries.filter((one) => one.job === run.job && !isMiss(one));
     const text = `${run.job} was ${run.outcome ?? "stopped"}, the history says ${entry?.outcome} ${entry?.reason}`;
     if (second !== undefined) yield { kind: "result twice", at: second.at, text };

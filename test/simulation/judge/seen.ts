@@ -8,6 +8,8 @@ export interface Seen {
   faults: Fault[];
   /** Exceptions that the operator did not expect. */
   errors: string[];
+  /** What had been seen when etcd went down for a restore. */
+  beforeRestore?: Seen;
 }
 
 export interface Fault {
@@ -15,6 +17,7 @@ export interface Fault {
    * crash       one process ends, with or without warning
    * outage      no replica is ready and awake
    * unreliable  writes arrive late, or their answers are lost
+   * awaitsRedis "A replica that starts without Redis waits up to 20 s for it, before it starts a run that is late already."
    */
   kind:
     | "crash"
@@ -26,11 +29,15 @@ export interface Fault {
     | "createFails"
     | "ledgerFails"
     | "jobUpdatesFail"
-    | "redisAway";
+    | "redisAway"
+    | "awaitsRedis"
+    | "restore";
   from: number;
   to: number;
   /** Words of its error, which the status has to repeat. */
   cause?: string;
+  /** When the snapshot of a restore was taken. */
+  backupAt?: number;
 }
 
 /** One LockedCronJob. One that is created again is another subject with the same name. */
@@ -41,6 +48,8 @@ export interface Subject {
   /** The first one begins with its creation. */
   specs: Spec[];
   deletedAt: number;
+  /** When it did not exist: see successors.ts. `isTroubled`: a fault may have hidden how its predecessor ended. */
+  gaps?: { from: number; to: number; isEdited: boolean; isTroubled: boolean }[];
   requests: Request[];
   /** `time` is NaN for a manual run. */
   stops: { at: number; job: string; time: number }[];
@@ -75,6 +84,8 @@ export interface Request {
   kind: "trigger" | "backfill";
   id: string;
   runs: number;
+  /** When its LockedCronJob was deleted. */
+  until?: number;
   /** Its runs may overlap with others. */
   beside: boolean;
 }
@@ -83,6 +94,7 @@ export interface Request {
 export interface Run {
   job: string;
   time: number;
+  token?: number;
   /** The id of the trigger or the backfill. */
   request?: string | undefined;
   /** When its POST left. Where that is not known: when the Job was created. */

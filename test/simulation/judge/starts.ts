@@ -23,8 +23,6 @@ export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
       if (a === b || at === Infinity || at < a.run.podAt || at >= a.run.podOverAt) continue;
       const { policy, mutex } = a.subject.rules;
       const isOwn = a.subject === b.subject;
-      // "The new one does not wait for the old pods."
-      if (!isOwn && a.subject.name === b.subject.name) continue;
       const text = `${b.run.job} runs beside ${a.run.job}`;
       if (mutex !== undefined && mutex === b.subject.rules.mutex) {
         yield { kind: "overlap in a mutex", at, text };

@@ -32,6 +32,7 @@ interface Table {
 
 const FOREGROUND = "foregroundDeletion";
 const COLLECT_MS = 30;
+const BUMP = 1_000_000_000;
 /** The garbage collector tries again after so long, when a webhook refuses its update. */
 const COLLECT_AGAIN_MS = 5_000;
 
@@ -46,6 +47,8 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
   const tables = new Map<string, Table>();
   const living = new Set<string>();
   let version = 1_000;
+  let compacted = 0;
+  let created = 0;
 
   function table(plural: string): Table {
     let found = tables.get(plural);
@@ -99,7 +102,7 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
     if (find(plural, object.metadata) !== undefined) {
       throw refusal(409, "AlreadyExists", `${plural} "${object.metadata.name}" already exists`);
     }
-    const uid = `${(version + 1).toString(16).padStart(8, "0")}-uid`;
+    const uid = `${(dryRun ? 0 : ++created).toString(16).padStart(8, "0")}-uid`;
     const metadata = { ...object.metadata, uid, generation: 1, creationTimestamp: stamp(time.now) };
     const next = { ...object, apiVersion, kind, metadata };
     if (dryRun) return next;
@@ -181,8 +184,33 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
     patch(plural, metadata, { metadata: { finalizers } });
   }
 
+  const backUp = () => ({
+    version,
+    objects: new Map(Array.from(tables, ([plural, { objects }]) => [plural, new Map(objects)])),
+  });
+
+  /** No listener hears of it. */
+  function restore(snapshot: ReturnType<typeof backUp>, bump: boolean): void {
+    living.clear();
+    for (const [plural, { objects, changes }] of tables) {
+      objects.clear();
+      changes.length = changes.findLastIndex((change) => change.version <= snapshot.version) + 1;
+      for (const [key, object] of snapshot.objects.get(plural) ?? []) {
+        objects.set(key, object);
+        living.add(object.metadata.uid);
+      }
+    }
+    version = snapshot.version + (bump ? BUMP : 0);
+    if (bump) compacted = version;
+    collectSoon();
+  }
+
   return {
     version: () => version,
+    /** No watch can begin before this version. */
+    compacted: () => compacted,
+    backUp,
+    restore,
     table,
     find,
     get,

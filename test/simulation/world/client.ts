@@ -29,6 +29,7 @@ const denied = (why: string) =>
   });
 const unreachable = () =>
   noAnswer("ConnectionRefused", "no answer from the API server: connect ECONNREFUSED", "rejected");
+const expired = () => errorOfStatus({ code: 410, reason: "Expired", message: "too old" });
 const connectionLost = () =>
   noAnswer("ConnectionLost", "no answer from the API server: socket hang up", "unknown");
 
@@ -105,7 +106,11 @@ export function createClient(stage: Stage, host: Host, onWrite: (plural: string)
         // The process cannot tell a lost request from a lost answer.
         if (lost !== undefined && random() < 0.3) return;
       }
-      time.after(delayMs, () => arrive(sentAt, isAnswered));
+      const { restores } = stage;
+      time.after(delayMs, () => {
+        if (stage.restores === restores) arrive(sentAt, isAnswered);
+        else if (isAnswered) fail(wayMs(), connectionLost());
+      });
       if (verb !== "get") onWrite(plural);
     });
     return promise;
@@ -139,7 +144,7 @@ export function createClient(stage: Stage, host: Host, onWrite: (plural: string)
       host.after(lastAt - time.now, () => {
         if (!isOpen) return;
         if (old?.expires !== true) run();
-        else close(errorOfStatus({ code: 410, reason: "Expired", message: "too old" }));
+        else close(expired());
       });
     }
 
@@ -148,6 +153,8 @@ export function createClient(stage: Stage, host: Host, onWrite: (plural: string)
     }
 
     function report({ version, before, after }: Change): void {
+      // After a restore without a bump, a watch waits until the old version comes again.
+      if (version <= Number(request.resourceVersion)) return;
       const was = before !== undefined && matches(before);
       if (after !== undefined && matches(after)) send(was ? "MODIFIED" : "ADDED", after);
       else if (was) {
@@ -159,6 +166,7 @@ export function createClient(stage: Stage, host: Host, onWrite: (plural: string)
     function open(): void {
       if (!isOpen) return;
       if (fault("apiAway", host.slot) !== undefined) return close(unreachable());
+      if (Number(request.resourceVersion) < api.compacted()) return close(expired());
       request.onOpen?.();
       if (request.resourceVersion === undefined) {
         for (const object of objects.values()) if (matches(object)) send("ADDED", object);

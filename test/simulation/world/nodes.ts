@@ -9,6 +9,7 @@ export const MISSING_IMAGE = "report:missing";
 
 const SYNC_MS = 40;
 const START_MS = 900;
+const LOST_MS = 8_000;
 
 interface JobSpec {
   suspend?: boolean;
@@ -18,7 +19,7 @@ interface JobSpec {
 }
 
 /** @param workOf what the next pod of this Job does */
-export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Work): void {
+export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Work) {
   /** By the uid of the pod. */
   const works = new Map<string, Work>();
 
@@ -119,4 +120,20 @@ export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Wor
       setStatus("jobs", job, { active: null, ready: 0 });
     });
   });
+
+  return {
+    /** The kubelets do not have the containers of the restored pods, and their Jobs fail. */
+    restored(): void {
+      const [jobs, pods] = ["jobs", "pods"].map((plural) => [
+        ...api.table(plural).objects.values(),
+      ]);
+      time.after(LOST_MS, () => {
+        for (const pod of pods!) if (pod.metadata.ownerReferences !== undefined) exit(pod, 137);
+        for (const job of jobs as Job[]) {
+          const now = current("jobs", job);
+          if (now !== undefined && now.status?.conditions === undefined) finish(now, true);
+        }
+      });
+    },
+  };
 }

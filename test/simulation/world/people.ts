@@ -56,6 +56,8 @@ export function createPeople({ time, api, say }: Stage, seen: Seen, plans: reado
 
   function create(plan: JobPlan): void {
     const { name, every, rules } = plan;
+    // A restore has brought it back.
+    if (api.find("lockedcronjobs", { namespace, name }) !== undefined) return;
     const object = { metadata: { name, namespace }, spec: specOf(plan) };
     const { uid } = api.create(resources.lockedCronJobs, object as Stored).metadata;
     say?.(`PERSON creates ${name}`);
@@ -160,5 +162,18 @@ export function createPeople({ time, api, say }: Stage, seen: Seen, plans: reado
     }
   }
 
-  return { create, act };
+  /** What people did since the backup is undone. */
+  function restored(backupAt: number): void {
+    for (const subject of seen.subjects) {
+      const isThere =
+        api.find("lockedcronjobs", { namespace, name: subject.name })?.metadata.uid === subject.uid;
+      subject.deletedAt = isThere ? Infinity : Math.min(subject.deletedAt, time.now);
+      const spec = subject.specs.findLast(({ from }) => from <= backupAt);
+      if (isThere && spec !== subject.specs.at(-1))
+        subject.specs.push({ ...spec!, from: time.now });
+    }
+    seen.subjects.sort((a, b) => Math.sign(a.deletedAt - b.deletedAt) || 0);
+  }
+
+  return { create, act, restored };
 }

@@ -1,5 +1,5 @@
-/** Keys with leases, in the place of the quorum lock. */
-import type { Locks } from "../../../src/controller/interfaces.ts";
+/** Keys with leases, in the place of the quorum lock, and the marks. */
+import type { Locks, MarkStore } from "../../../src/controller/interfaces.ts";
 import type { Host } from "./host.ts";
 import type { Time } from "./time.ts";
 
@@ -16,6 +16,31 @@ export function createRedis(time: Time, isAway: () => boolean) {
     const entry = keys.get(key);
     return entry !== undefined && entry.until > time.now ? entry.value : undefined;
   }
+
+  const marks = new Map<string, string>();
+  const isLater = (a: string, b: string): boolean => {
+    const [x, y] = [a, b].map((text) => text.split(" ", 2).map(Number));
+    return (x![0]! - y![0]! || x![1]! - y![1]!) > 0;
+  };
+
+  const marksOf = (host: Host): MarkStore => ({
+    read: (key) =>
+      new Promise((resolve) =>
+        host.whenAwake(() => {
+          const texts = isAway() || !marks.has(key) ? [] : [marks.get(key)!];
+          const answer = { texts, isSure: !isAway() };
+          host.after(isAway() ? GIVE_UP_MS : ANSWER_MS, () => resolve(answer));
+        }),
+      ),
+    raise: (key, text, _, replaces) =>
+      new Promise((resolve) =>
+        host.whenAwake(() => {
+          const old = marks.get(key) ?? text;
+          if (!isAway() && (old === replaces || !isLater(old, text))) marks.set(key, text);
+          resolve();
+        }),
+      ),
+  });
 
   function locksOf(host: Host): Locks {
     const ask = <T>(command: () => T, without: () => T): Promise<T> =>
@@ -56,8 +81,9 @@ export function createRedis(time: Time, isAway: () => boolean) {
 
   return {
     locksOf,
+    marksOf,
     comeBack(isEmpty: boolean): void {
-      if (isEmpty) keys.clear();
+      if (isEmpty) [keys, marks].forEach((all) => all.clear());
       for (const release of missedReleases) release();
       missedReleases = [];
     },

@@ -13,7 +13,7 @@ import { createHost, type Host } from "./host.ts";
 import { createRedis } from "./redis.ts";
 import type { Stage } from "./stage.ts";
 
-const NAMESPACE = "lockedcron-system";
+export const NAMESPACE = "lockedcron-system";
 const DEFAULTS = {
   namespace: NAMESPACE,
   watchNamespaces: [],
@@ -30,6 +30,7 @@ const DEFAULTS = {
 const STALL_MS = 5_000;
 /** The kubelet starts a container again that has ended by itself. */
 const RESTART_MS = 2_000;
+const AWAIT_REDIS_MS = 20_000;
 const ignore = (): void => undefined;
 
 interface Replica {
@@ -71,6 +72,7 @@ export function createReplicas(stage: Stage, seen: Seen) {
 
   /** A pod of the operator has no Job, and the kubelet of the simulation does not know it. */
   function deletePod({ metadata }: Stored): void {
+    if (api.find("pods", metadata) === undefined) return;
     api.patch("pods", metadata, { status: { phase: "Failed" } });
     api.delete("pods", metadata);
   }
@@ -93,6 +95,7 @@ export function createReplicas(stage: Stage, seen: Seen) {
       ...reportsOf(host),
       client,
       locks: redis.locksOf(host),
+      markStore: redis.marksOf(host),
       lockBackend: () => ({ quorum: !isRedisAway(), message: "as the plan says" }),
       clock: { now: () => time.now, monotonic: () => time.now },
       timers: host,
@@ -114,6 +117,9 @@ export function createReplicas(stage: Stage, seen: Seen) {
       say?.(`${host.name} is ready`);
       replica.isReady = true;
       noteOutage();
+      const { until } = stage.fault("redisAway") ?? {};
+      const to = Math.min(until ?? 0, time.now + AWAIT_REDIS_MS);
+      if (to > 0) seen.faults.push({ kind: "awaitsRedis", from: time.now, to });
     });
   }
 
@@ -153,6 +159,7 @@ export function createReplicas(stage: Stage, seen: Seen) {
         membershipTrouble: failed,
         superseded: () =>
           host.after(0, () => hit(slots[host.slot]!, { do: "stop", at: 0, backMs: RESTART_MS })),
+        rewound: () => say?.(`    ${host.name} reads everything again`),
         queue: {},
         onLostFailed: failed,
         statusFailed: failed,
@@ -171,7 +178,9 @@ export function createReplicas(stage: Stage, seen: Seen) {
       host.state = "dead";
       if (crash.podGoes === true) deletePod(pod);
       if (backMs === undefined) return;
-      time.after(backMs, () => start(host.slot, crash.podGoes === true ? newPod() : pod));
+      time.after(backMs, () => {
+        if (slots[host.slot] === replica) start(host.slot, crash.podGoes === true ? newPod() : pod);
+      });
     };
     if (crash.do === "freeze") {
       host.state = "frozen";
@@ -187,10 +196,16 @@ export function createReplicas(stage: Stage, seen: Seen) {
   }
 
   function thaw({ host, breakWatches }: Replica, frozenMs: number): void {
+    if (host.state === "dead") return;
     say?.(`${host.name} continues`);
     if (frozenMs > STALL_MS) breakWatches();
     host.thaw();
     noteOutage();
+  }
+
+  function redisChanged(isEmpty: boolean): void {
+    if (!isRedisAway()) redis.comeBack(isEmpty);
+    for (const { host, controller } of slots) host.whenAwake(controller.lockBackendChanged);
   }
 
   return {
@@ -204,9 +219,22 @@ export function createReplicas(stage: Stage, seen: Seen) {
     cutOff(slot: number | undefined): void {
       for (const one of slots) if ((slot ?? one.host.slot) === one.host.slot) one.breakWatches();
     },
-    redisChanged(isEmpty: boolean): void {
-      if (!isRedisAway()) redis.comeBack(isEmpty);
-      for (const { host, controller } of slots) host.whenAwake(controller.lockBackendChanged);
+    redisChanged,
+    wipeRedis(): void {
+      redis.comeBack(true);
+      redisChanged(false);
+    },
+    killAll(): void {
+      for (const one of slots) {
+        one.host.state = "dead";
+        one.isReady = false;
+      }
+      noteOutage();
+    },
+    startAll(): void {
+      for (const { host, pod } of slots.slice()) {
+        if (host.state === "dead") start(host.slot, pod);
+      }
     },
   };
 }

@@ -26,6 +26,8 @@ export function createStage(seed: number, tell: ((at: number, line: string) => v
     api: createApiServer(time, (plural) => plural !== "jobs" || !fault("jobUpdatesFail")),
     random: mulberry32(seed),
     disturbances,
+    /** How often etcd went down for a restore. No request outlasts that. */
+    restores: 0,
     fault,
     say: tell && ((line: string): void => tell(time.now, line)),
     /** While the API server carries out a request of the operator: when that request left. */

@@ -3,6 +3,7 @@ import {
   MANUAL_ANNOTATION,
   PLACEHOLDER_ANNOTATION,
   TICK_ANNOTATION,
+  TOKEN_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
 import { entryOfLine, type Run, type Seen } from "../judge/seen.ts";
@@ -19,13 +20,13 @@ interface Scene extends Partial<Pick<Stage, "say" | "sentAt">> {
   };
 }
 
-export function startWitness(stage: Scene, seen: Seen): void {
+export function startWitness(stage: Scene, seen: Seen) {
   const { time, api, say } = stage;
   const subjectOf = (uid: string | undefined) => seen.subjects.find((one) => one.uid === uid);
   /** By the uid of the Job. */
   const runs = new Map<string, Run>();
-  /** How many lines each ledger has had, by the uid of its LockedCronJob. */
-  const counts = new Map<string, number>();
+  /** The lines that each name has had. A successor takes over some of them. */
+  const lines = new Set<string>();
 
   function noteCreated({ metadata }: Job): void {
     const { name, uid, annotations = {}, ownerReferences } = metadata;
@@ -35,6 +36,7 @@ export function startWitness(stage: Scene, seen: Seen): void {
     const run: Run = {
       job: name,
       time: Date.parse(annotations[TICK_ANNOTATION] ?? ""),
+      token: Number(annotations[TOKEN_ANNOTATION]),
       request: annotations[MANUAL_ANNOTATION]?.split("/")[1],
       sentAt: stage.sentAt ?? time.now,
       createdAt: time.now,
@@ -85,13 +87,15 @@ export function startWitness(stage: Scene, seen: Seen): void {
   });
 
   // `lockedcron history` reads the newest lines here, too.
-  api.on<StoredRecord>("ledgers", ({ after }) => {
+  api.on<StoredRecord>("ledgers", ({ before, after }) => {
     if (after?.spec.contents === undefined) return;
-    const { owner, past } = JSON.parse(after.spec.contents);
-    const added = (past?.count ?? 0) - (counts.get(owner) ?? 0);
-    if (added <= 0) return;
-    counts.set(owner, past.count);
-    for (const line of past.lines.slice(-added)) {
+    const { owner, past = { count: 0, lines: [] } } = JSON.parse(after.spec.contents);
+    const isFirst = before?.spec.contents === undefined;
+    const added = past.count - (JSON.parse(before?.spec.contents ?? "{}").past?.count ?? 0);
+    for (const line of added > 0 ? past.lines.slice(-added) : []) {
+      const id = `${after.metadata.name} ${line}`;
+      if (isFirst && lines.has(id)) continue;
+      lines.add(id);
       say?.(`HISTORY of ${after.metadata.name}: ${line.slice(14)}`);
       subjectOf(owner)?.entries.push(entryOfLine(line, time.now));
     }
@@ -107,4 +111,14 @@ export function startWitness(stage: Scene, seen: Seen): void {
     say?.(`STATUS of ${subject.name}: Ready=${status} ${reason}: ${message.slice(0, 140)}`);
     subject.statuses.push({ at: time.now, ready: status === "True", reason, message });
   });
+
+  return {
+    /** What the snapshot does not have is gone. What it has may be in the way again, for a short time. */
+    restored(): void {
+      for (const run of runs.values()) {
+        run.deletedAt = Math.min(run.deletedAt, time.now);
+        run.podOverAt = Math.min(run.podOverAt, time.now);
+      }
+    },
+  };
 }

@@ -8,6 +8,7 @@ import { LEDGER_REFUSAL, WEBHOOK } from "./client.ts";
 import { startNodes } from "./nodes.ts";
 import { createPeople } from "./people.ts";
 import { createReplicas } from "./replicas.ts";
+import { backUpAndRestore } from "./restore.ts";
 import { createStage } from "./stage.ts";
 import { BEGIN } from "./time.ts";
 import { startWitness } from "./witness.ts";
@@ -34,11 +35,11 @@ export async function play(plan: Plan, tell?: (at: number, line: string) => void
   const stage = createStage(plan.seed, tell);
   const { time, api, say } = stage;
   const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
-  startWitness(stage, seen);
+  const witness = startWitness(stage, seen);
   const replicas = createReplicas(stage, seen);
   const people = createPeople(stage, seen, plan.jobs);
   const started = plan.jobs.map(() => 0);
-  startNodes(time, api, ({ metadata }) => {
+  const nodes = startNodes(time, api, ({ metadata }) => {
     const i = plan.jobs.findIndex(({ name }) => name === metadata.labels?.[NAME_LABEL]);
     const { work } = plan.jobs[i]!;
     return work[started[i]!++ % work.length]!;
@@ -60,7 +61,9 @@ export async function play(plan: Plan, tell?: (at: number, line: string) => void
   }
 
   function take(step: Step): void {
-    if ("job" in step) people.act(step);
+    if (step.do === "restore")
+      backUpAndRestore({ stage, seen, replicas, told: [people, nodes, witness] }, step);
+    else if ("job" in step) people.act(step);
     else if ("forMs" in step) disturb(step);
     else replicas.crash(step);
   }
@@ -74,7 +77,9 @@ export async function play(plan: Plan, tell?: (at: number, line: string) => void
   try {
     await time.runUntil(BEGIN + plan.lastsMs);
     replicas.disarm();
-    await time.runUntil(Math.max(time.now, calmAt(seen.faults)) + TAIL_MS);
+    // After a restore, two more times have to show that the schedule goes on.
+    const moreMs = seen.beforeRestore === undefined ? 0 : 2_000 * plan.jobs[0]!.every;
+    await time.runUntil(Math.max(time.now, calmAt(seen.faults)) + TAIL_MS + moreMs);
   } catch (error) {
     onError(error);
   }
