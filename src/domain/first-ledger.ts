@@ -73,7 +73,7 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
 
 function predecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledger | undefined {
   if (o.namesake === undefined) {
-    return mark && withOwnTimes(fromMark(mark, scene), scene, mark.endedAt);
+    return mark && withOwnTimes(fromMark(mark, scene), scene);
   }
   const ledger = fromLedger(o.namesake, scene);
   return o.isCopy ? withRestoredJobs(ledger, scene, o.pods) : withOwnTimes(ledger, scene);

@@ -20,8 +20,8 @@ export interface Position {
 export interface Mark extends Position {
   /** The start of the uid of the LockedCronJob, after those of its newest predecessors. */
   owners: string[];
-  /** A hash of the schedule. */
-  schedule: number;
+  /** As the ledger has it, or a hash of a long one. */
+  schedule: string;
   /** Each scheduled time up to this one got its Job, or was recorded as missed, ms. */
   settled: number;
   /** No POST was allowed for a later time, ms. */
@@ -45,6 +45,10 @@ export const MARK_TTL_MS = 14 * 86_400_000;
 
 export const shortUid = (uid: string): string => uid.slice(0, 8);
 
+const MAX_SCHEDULE = 500;
+export const shortSchedule = (text: string): string =>
+  text.length <= MAX_SCHEDULE ? text : `#${hash32(text)}`;
+
 export function markOf(ledger: Ledger, generation: number): Mark {
   const { token, lastTick, lastLaunched = 0, carried = [], backfill } = ledger;
   const jobless = withClaims(ledger).filter(({ jobUID }) => jobUID === undefined);
@@ -55,7 +59,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     token,
     generation,
     owners: [...(ledger.formerOwners ?? []), shortUid(ledger.owner)],
-    schedule: hash32(ledger.schedule),
+    schedule: shortSchedule(ledger.schedule),
     settled: Math.min(ticksFrom(ledger), ...open.map((tick) => tick - 1)),
     tried: Math.max(lastLaunched, ...scheduled.filter(hasUnsettled).map(({ tick }) => tick)),
     launched: lastLaunched,
@@ -128,8 +132,8 @@ export function parseMark(text: string): Mark | undefined {
   const { schedule, settled, tried, launched, failures, endedAt = 0, backfill } = rest;
   const cursor = isRecord(backfill) ? backfill["cursor"] : (backfill ?? 0);
   const position = { token: Number(token), generation: Number(generation) };
-  const counts = [position.token, schedule, settled, tried, launched, failures, endedAt];
-  const isValid = counts.every(isCount) && Number.isFinite(cursor);
+  const counts = [position.token, settled, tried, launched, failures, endedAt];
+  const isValid = counts.every(isCount) && typeof schedule === "string" && Number.isFinite(cursor);
   if (!isValid || !areTexts(rest["owners"]) || !areTexts(rest["done"])) return undefined;
   const { past: _, ...stored } = rest;
   return { ...stored, ...position } as Mark;

@@ -35,6 +35,8 @@ export interface Scene {
   owner: LockedCronJob;
   /** undefined when it is not valid. Then it has no times. */
   schedule: Schedule | undefined;
+  /** Reads the schedule of a ledger. */
+  scheduleOf(text: string): Schedule | undefined;
   /** Read after the ledger. */
   jobs: readonly JobView[];
   now: number;

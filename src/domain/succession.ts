@@ -3,12 +3,11 @@ import { DONE_UNTIL_ANNOTATION, runIdOf } from "../api/names.ts";
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { adopt } from "./ahead.ts";
-import { backlogOf } from "./backlog.ts";
+import { backlogOf, carryOver } from "./backlog.ts";
 import { missedRuns } from "./decide/due.ts";
-import { hash32 } from "./hash.ts";
 import { jobOf, type JobView } from "./job.ts";
 import { hasUnsettled, MAX_RUNS, miss, newLedger, type Ledger, type Run } from "./ledger.ts";
-import { shortUid, type Mark } from "./mark.ts";
+import { shortSchedule, shortUid, type Mark } from "./mark.ts";
 import { addPast } from "./past-run.ts";
 import { resumeOf } from "./pause.ts";
 import { present } from "./present.ts";
@@ -47,7 +46,7 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
   const resume = resumeOf(owner);
   return newLedger({
     owner: owner.metadata.uid,
-    schedule: mark.schedule === hash32(schedule) ? schedule : "",
+    schedule: mark.schedule === shortSchedule(schedule) ? schedule : mark.schedule,
     anchor: mark.settled,
     ...present({ past: mark.past, suspended: mark.suspended }),
     // Else an old request would end a pause.
@@ -60,23 +59,23 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
 const createdAt = ({ metadata }: LockedCronJob): number => Date.parse(metadata.creationTimestamp);
 
 /**
- * The open times of the predecessor are not those of this LockedCronJob if the schedule is another one. Nor if a CronJob or
- * another cluster has run them.
- *
- * @param endedAt when the predecessor was deleted, if that is known
+ * Another schedule counts as an edit at the creation. The open times of the predecessor are dropped if a CronJob or another
+ * cluster has run them.
  */
-export function withOwnTimes(ledger: Ledger, { owner }: Scene, endedAt = 0): Ledger {
-  const { metadata, spec } = owner;
+export function withOwnTimes(ledger: Ledger, scene: Scene): Ledger {
+  const { metadata, spec } = scene.owner;
   const schedule = specText(spec);
   const isShared =
     metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined ||
     (spec.fleet ?? ledger.turn) !== undefined;
   if (schedule === ledger.schedule && !isShared) return ledger;
-  const created = createdAt(owner);
-  const isRecent = !isShared && created - endedAt <= LONGEST_GAP_MS;
+  const created = createdAt(scene.owner);
+  const old = isShared ? undefined : scene.scheduleOf(ledger.schedule);
+  if (old !== undefined && scene.schedule !== undefined) {
+    return carryOver({ ...ledger, schedule }, old, scene.schedule, created).ledger;
+  }
   const { carried: _, ...rest } = ledger;
-  const anchor = Math.max(ledger.anchor, isRecent ? Math.min(endedAt, created) : created);
-  return { ...rest, schedule, anchor };
+  return { ...rest, schedule, anchor: Math.max(ledger.anchor, created) };
 }
 
 /** After a long gap, the times before the creation are recorded as missed. */

@@ -199,9 +199,9 @@ describe("a run is given up", () => {
       missed("StopRequested", { message: "no Job was created in time" }),
     ],
     [
-      "with its LockedCronJob, and is not missed",
+      "with its LockedCronJob, and its time stays open for a successor",
       { ...past, owner: undefined },
-      { do: "abandon", missed: false, reason: "Deleted" },
+      { do: "abandon", missed: false, later: true, reason: "Deleted" },
     ],
   ]);
 });

@@ -142,9 +142,9 @@ describe("a request to stop a run", () => {
       { do: "close", reason: "AttemptSettled" },
     ],
     [
-      "does nothing to a run of a deleted namesake",
+      "also stops a run of a predecessor",
       { run: aStartedRun({ formerOwner: "owner-0" }), job: free(), ...stop },
-      idle(),
+      { do: "stop", reason: "StopRequested" },
     ],
     [
       "does nothing to another run",

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { RESUME_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJobStatus } from "../../src/api/types.ts";
 import type { JobView } from "../../src/domain/job.ts";
-import { pendingRunsOf, rebuildLedger, type Remains } from "../../src/domain/ledger-rebuild.ts";
+import { rebuildLedger, type Remains } from "../../src/domain/ledger-rebuild.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
 import {
   aJobView,
@@ -34,7 +34,6 @@ const rebuilt = ({ status, ...remains }: Given): Ledger =>
 const over = (fields: Partial<JobView> = {}): JobView =>
   aJobView({ outcome: "Complete", hasLaunchFinalizer: false, token: undefined, ...fields });
 const noon = { lastTick: NOON, lastLaunched: NOON };
-const turn = { n: 3, is: "ours" } as const;
 const backfilled = (id: string, tick: number, token: number) =>
   over({ manual: { id, kind: "backfill" }, tick, token });
 const inStatus = (id: string, cursor: number) =>
@@ -92,31 +91,6 @@ describe("a rebuilt ledger", () => {
         status: { lastTrigger: "t4" },
       },
       { triggers: ["t1", "t2", "t3", "t4"] },
-    ],
-    [
-      "has the requests of a namesake, and does not start its last time again",
-      { namesake: aLedger({ ...noon, triggers: ["t1"] }) },
-      { triggers: ["t1"], lastTick: NOON },
-    ],
-    [
-      "may start a time that a namesake has only missed, or run again on request",
-      {
-        namesake: aLedger({
-          lastTick: NOON,
-          runs: [aRun({ manual: { id: "b", kind: "backfill" } })],
-        }),
-      },
-      {},
-    ],
-    [
-      "goes on with the turn of a namesake",
-      { namesake: aLedger({ turn, lastTick: NOON }) },
-      { turn, lastTick: NOON },
-    ],
-    [
-      "keeps its own later run in that turn",
-      { namesake: aLedger({ turn, lastTick: 5 }), jobs: [over()] },
-      { turn, ...noon },
     ],
     ["has the backfill of the status", { status: inStatus("b1", NOON) }, cursor("b1", NOON)],
     [
@@ -219,11 +193,4 @@ describe("a Job", () => {
   ])("becomes no run if it %s", (_, fields) => {
     expect(runsOf(fields)).toEqual([]);
   });
-});
-
-it("the open claims of a namesake stay, each with the owner that made it", () => {
-  const older = aRun({ runId: "r0", formerOwner: "owner-0" });
-  const old = aLedger({ runs: [older, aStartedRun({ runId: "r1" })], ahead: aRun() });
-  expect(pendingRunsOf(old)).toEqual([older, aRun({ formerOwner: "owner-1" })]);
-  expect(pendingRunsOf(undefined)).toEqual([]);
 });

@@ -13,7 +13,7 @@ import {
   restoredText,
   type Scene,
 } from "../../domain/restore.ts";
-import { allTimes, parseSpec } from "../../domain/schedule/index.ts";
+import { allTimes, parseSpec, specOfText, type Schedule } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/succession.ts";
 import {
   againIn,
@@ -32,13 +32,22 @@ export function sceneOf(
   owner: LockedCronJob,
   jobs: readonly JobView[],
 ): Scene {
-  // A backup may lack a calendar. Then any time may have been a working day.
-  const parsed = parseSpec(owner.spec, key, (name) => {
-    const calendar = c.calendars.of(name);
-    return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
-  });
-  const schedule = parsed.ok ? parsed.schedule : undefined;
-  return { owner, schedule, jobs, now: Math.floor(c.clock.now()), replica: c.replica };
+  function read(spec: Parameters<typeof parseSpec>[0]): Schedule | undefined {
+    // A backup may lack a calendar. Then any time may have been a working day.
+    const parsed = parseSpec(spec, key, (name) => {
+      const calendar = c.calendars.of(name);
+      return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
+    });
+    return parsed.ok ? parsed.schedule : undefined;
+  }
+  return {
+    owner,
+    schedule: read(owner.spec),
+    scheduleOf: (text) => read(specOfText(text) ?? {}),
+    jobs,
+    now: Math.floor(c.clock.now()),
+    replica: c.replica,
+  };
 }
 
 /** What a mark or an administrator says of the ledger that a step is based on. */

@@ -17,6 +17,8 @@ import {
 } from "../../builders/objects.ts";
 
 const KEY = "team/report";
+/** The clock of the context. */
+const token = NOON + 1_000;
 /** As it is when it was only reserved. */
 const EMPTY: LedgerState = { state: "orphan", why: "empty", held: false };
 
@@ -42,7 +44,7 @@ function making(parts: {
   const context = aContext({
     events: { event: (_, __, reason, message) => void said.push(`${reason}: ${message}`) },
     owners: { read: async () => parts.owner ?? aLockedCronJob() },
-    jobs: { list: async () => parts.jobs ?? [] },
+    jobs: { list: async () => parts.jobs ?? [], livePods: async () => [] },
     locks: { release: async () => undefined },
     ledgers: {
       cached: () => record,
@@ -58,14 +60,14 @@ describe("a ledger that is made", () => {
   it("begins when the LockedCronJob was made", async () => {
     const { context, written } = making({});
     await initLedger(context, KEY);
-    expect(written).toEqual([aLedger()]);
+    expect(written).toEqual([aLedger({ token })]);
   });
 
-  it("knows of the last tick and token that the status tells", async () => {
+  it("knows of the last tick that the status tells", async () => {
     const owner = { ...aLockedCronJob(), status: { lastScheduleTime: at(NOON), token: 8 } };
     const { context, written } = making({ owner });
     await initLedger(context, KEY);
-    expect(written[0]).toMatchObject({ lastTick: NOON, lastLaunched: NOON, token: 8 });
+    expect(written[0]).toMatchObject({ lastTick: NOON, lastLaunched: NOON, token });
   });
 
   it("goes on counting failures from what the status tells", async () => {
@@ -91,7 +93,7 @@ describe("a ledger that is made", () => {
     const jobs = [aJobView({ token: 2 }), aJobView({ ownerUid: "owner-0", tick: NOON + HOUR })];
     const { context, written } = making({ owner, jobs });
     await initLedger(context, KEY);
-    expect(written[0]).toMatchObject({ lastTick: NOON, token: 2 });
+    expect(written[0]).toMatchObject({ lastTick: NOON, token });
     expect(written[0]?.runs.map((r) => [r.runId, r.jobUID])).toEqual([[aRun().runId, "job-1"]]);
   });
 
@@ -106,14 +108,16 @@ describe("a ledger that is made", () => {
     expect(written[0]?.runs.map((r) => r.runId)).toEqual(["j1.owner-1"]);
   });
 
-  it("goes on with a namesake's token, and with those of its runs that may still bring a Job", async () => {
-    const unsettled = aRun({ runId: "open" });
-    const settled = aRun({ runId: "done", attempts: [anAttempt({ settled: true })] });
-    const old = aLedger({ owner: "owner-0", token: 4, runs: [unsettled, settled] });
+  it("takes over the claims of a namesake, which get no Job any more", async () => {
+    const runs = [
+      aRun({ runId: "open" }),
+      aRun({ runId: "refused", attempts: [anAttempt({ settled: true })] }),
+    ];
+    const old = aLedger({ owner: "owner-0", lastTick: NOON, token: 4, runs });
     const { context, written } = making({ old, leaseToken: 5 });
     await initLedger(context, KEY);
-    expect(written[0]).toMatchObject({ owner: "owner-1", token: 5, lastTick: unsettled.tick });
-    expect(written[0]?.runs).toEqual([{ ...unsettled, formerOwner: "owner-0" }]);
+    expect(written[0]).toMatchObject({ owner: "owner-1", token, lastTick: NOON });
+    expect(written[0]?.runs).toEqual(runs.map((run) => ({ ...run, formerOwner: "owner-0" })));
   });
 
   it("carries out no request again that a namesake has carried out", async () => {
@@ -141,7 +145,7 @@ describe("a ledger that is made", () => {
     const newer = { ...record, contents: { state: "newer" as const, message: "upgrade" } };
     const context = aContext({
       owners: { read: async () => aLockedCronJob() },
-      ledgers: { cached: () => record, read: async () => newer },
+      ledgers: { cached: () => record, read: async () => newer, last: () => undefined },
     });
     expect(await initLedger(context, KEY)).toMatchObject({ next: "decide" });
   });
@@ -162,11 +166,14 @@ describe("a ledger that is made", () => {
     expect(reserved).toEqual(["owner-1"]);
   });
 
-  it("keeps its count within the Lease's", async () => {
-    const owner = { ...aLockedCronJob(), status: { token: 2 ** 40 } };
-    const { context, written } = making({ owner, leaseToken: 2 ** 31 - 1 });
+  it.each([
+    ["the status", 2 ** 45, 7],
+    ["the object", 7, 2 ** 45],
+  ])("goes on above a token of %s that is ahead of the clock", async (_, told, leaseToken) => {
+    const owner = { ...aLockedCronJob(), status: { token: told } };
+    const { context, written } = making({ owner, leaseToken });
     await initLedger(context, KEY);
-    expect(written[0]?.token).toBe(2 ** 40);
+    expect(written[0]?.token).toBe(2 ** 45 + 1);
   });
 });
 
@@ -184,7 +191,7 @@ describe("a ledger that was lost", () => {
     const owner = { ...aLockedCronJob(), status: { lastScheduleTime: at(NOON - HOUR), token: 5 } };
     const { context, written } = making({ owner, last: { uid: "lease-0", ledger: last } });
     await initLedger(context, KEY);
-    expect(written).toEqual([last]);
+    expect(written).toEqual([{ ...last, token }]);
   });
 
   it("of which the status tells more is behind", async () => {
@@ -194,7 +201,7 @@ describe("a ledger that was lost", () => {
     };
     const { context, written } = making({ owner, last: { uid: "lease-0", ledger: last } });
     await initLedger(context, KEY);
-    expect(written[0]).toMatchObject({ lastTick: NOON + 2 * HOUR, token: 9, missed: 3 });
+    expect(written[0]).toMatchObject({ lastTick: NOON + 2 * HOUR, token, missed: 3 });
   });
 
   it("had not decided a tick that it had claimed and that brought no Job", async () => {
@@ -208,7 +215,7 @@ describe("a ledger that was lost", () => {
     const ledger = { ...last, owner: "owner-0" };
     const { context, written } = making({ last: { uid: "lease-0", ledger } });
     await initLedger(context, KEY);
-    expect(written).toEqual([aLedger()]);
+    expect(written).toEqual([aLedger({ token })]);
   });
 });
 
@@ -219,7 +226,7 @@ describe("a corrupt ledger", () => {
   it("that knew of no pending POST is made anew", async () => {
     const { context, written } = making({ contents: corrupt(false) });
     await initLedger(context, KEY);
-    expect(written).toEqual([aLedger()]);
+    expect(written).toEqual([aLedger({ token })]);
   });
 
   it("that did is put back as it was, by whoever has read it", async () => {
@@ -229,7 +236,7 @@ describe("a corrupt ledger", () => {
       last: { uid: "lease-1", ledger: last },
     });
     await initLedger(context, KEY);
-    expect(written).toEqual([last]);
+    expect(written).toEqual([{ ...last, token }]);
   });
 
   it.each<[what: string, last: { uid: string; ledger: Ledger } | undefined]>([

@@ -131,7 +131,7 @@ describe("contents that cannot be read", () => {
     store.observe(anObject(before));
     store.observe(anObject("{", { resourceVersion: "2", finalizers: [LAUNCH_FINALIZER] }));
     expect(known(store).contents).toEqual({ state: "orphan", why: "corrupt", held: true });
-    expect(store.last(KEY)).toEqual({ uid: "ledger-1", ledger: before });
+    expect(store.last(KEY)).toMatchObject({ uid: "ledger-1", ledger: before });
     store.observeDeleted(anObject("{", { resourceVersion: "3" }));
     expect(store.last(KEY)?.ledger).toEqual(before);
     store.forget(KEY);

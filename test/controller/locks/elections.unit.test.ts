@@ -48,6 +48,7 @@ function setUp(
   };
   const elections = createElections({
     locks,
+    marks: { recall: () => Promise.resolve() },
     timers: time.timers,
     random: () => ++nonce / 2 ** 48,
     leaseMs: () => LEASE_MS,

@@ -125,6 +125,8 @@ export function createTestCluster(o: {
           return Promise.resolve();
         },
         hasLivePods: () => Promise.resolve(false),
+        hasLivePodsNamed: () => Promise.resolve(false),
+        livePods: () => Promise.resolve([]),
       },
       locks: {
         tryAcquire: () => Promise.resolve({ outcome: "won", isValid: () => true }),

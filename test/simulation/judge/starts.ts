@@ -33,6 +33,10 @@ export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
   }
 }
 
+/** Its POST was on its way when its LockedCronJob was deleted. Kubernetes deletes the Job at once. */
+const isLateForGone = ({ gaps = [] }: Subject, { sentAt, createdAt }: Run): boolean =>
+  gaps.some(({ to }) => sentAt <= to && to < createdAt);
+
 const isBeside = ({ subject, run }: { subject: Subject; run: Run }): boolean =>
   subject.requests.some(({ id, beside }) => id === run.request && beside);
 
@@ -87,7 +91,7 @@ function whyNot(m: Model, run: Run): string | undefined {
   const isOvertaken = others.some(
     (other) => other.request === undefined && other.time > time && other.createdAt < run.createdAt,
   );
-  if (policy !== "Allow" && isOvertaken) return "out of order";
+  if (policy !== "Allow" && isOvertaken && !isLateForGone(m, run)) return "out of order";
   const hasWaited = others
     .map(activeSpan)
     .some(

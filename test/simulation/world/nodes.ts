@@ -15,7 +15,10 @@ interface JobSpec {
   suspend?: boolean;
   parallelism?: number;
   ttlSecondsAfterFinished?: number;
-  template: { metadata?: { labels?: object }; spec: { containers: { image?: string }[] } };
+  template: {
+    metadata?: { labels?: object; annotations?: object };
+    spec: { containers: { image?: string }[] };
+  };
 }
 
 /** @param workOf what the next pod of this Job does */
@@ -46,7 +49,13 @@ export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Wor
     };
     const owner = { apiVersion: "batch/v1", kind: "Job", name, uid, blockOwnerDeletion: true };
     const pod = api.create(resources.pods, {
-      metadata: { name: `${name}-${uid.slice(3, 8)}`, namespace, labels, ownerReferences: [owner] },
+      metadata: {
+        name: `${name}-${uid.slice(3, 8)}`,
+        namespace,
+        labels,
+        annotations: template.metadata?.annotations,
+        ownerReferences: [owner],
+      },
       spec: { nodeName: "node" },
       status: { phase: "Pending" },
     } as unknown as Stored);

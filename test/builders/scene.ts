@@ -1,0 +1,34 @@
+import type { LockedCronJob } from "../../src/api/types.ts";
+import type { Ledger } from "../../src/domain/ledger.ts";
+import { runOfLine } from "../../src/domain/past-run.ts";
+import type { Scene } from "../../src/domain/restore.ts";
+import { parseSpec, specOfText } from "../../src/domain/schedule/index.ts";
+import { aLockedCronJob, HOUR, MINUTE, NOON } from "./objects.ts";
+
+/** So many hours after noon. */
+export const hour = (n: number): number => NOON + n * HOUR;
+
+function read(spec: Parameters<typeof parseSpec>[0]) {
+  const parsed = parseSpec(spec, "team/report");
+  return parsed.ok ? parsed.schedule : undefined;
+}
+
+/** At half past five. */
+export function aScene(owner: LockedCronJob = aLockedCronJob(), more: Partial<Scene> = {}): Scene {
+  return {
+    owner,
+    schedule: read(owner.spec),
+    scheduleOf: (text) => read(specOfText(text) ?? {}),
+    jobs: [],
+    now: hour(5) + 30 * MINUTE,
+    replica: "me",
+    ...more,
+  };
+}
+
+/** Its history in short: hours after noon, outcome, reason, and how many times. */
+export const linesOf = ({ past }: Ledger): string[] =>
+  (past?.lines ?? []).map((line) => {
+    const { tick, outcome, reason, count = 1 } = runOfLine(line)!;
+    return `${(tick - NOON) / HOUR} ${outcome} ${reason} ${count}`;
+  });

@@ -1,0 +1,104 @@
+import { describe, expect, it } from "vitest";
+import type { MarkStore } from "../../../src/controller/interfaces.ts";
+import { AWAIT_REDIS_MS, createMarkBook } from "../../../src/controller/marks/book.ts";
+import { createMemory } from "../../../src/controller/marks/memory.ts";
+import { MARK_TTL_MS, markOf, markText } from "../../../src/domain/mark.ts";
+import { aRecord } from "../../builders/context.ts";
+import { aLedger, NOON } from "../../builders/objects.ts";
+import { hour } from "../../builders/scene.ts";
+
+const KEY = "team/report";
+const version = (token: number, more = {}) => ({
+  ledger: aLedger({ token, ...more }),
+  generation: 2,
+});
+const textOf = (token: number, more = {}): string =>
+  markText(markOf(version(token, more).ledger, 2));
+
+function aBook(texts: string[], isSure = true) {
+  const time = { now: NOON };
+  const clock = { now: () => time.now, monotonic: () => time.now };
+  const raised: Parameters<MarkStore["raise"]>[] = [];
+  const ignored: number[] = [];
+  const memory = createMemory(clock);
+  const book = createMarkBook({
+    markStore: {
+      read: async () => ({ texts, isSure }),
+      raise: async (...args) => void raised.push(args),
+    },
+    memory,
+    clock,
+    lockPrefix: "lockedcron:c1",
+    last: () => version(5),
+    onIgnored: (_, at) => ignored.push(at),
+  });
+  return { book, memory, time, raised, ignored };
+}
+
+describe("the book of marks", () => {
+  it("keeps the latest mark of any node until the ledger has passed it", async () => {
+    const { book } = aBook([textOf(7), textOf(4), textOf(6)]);
+    await book.recall(KEY);
+    book.replaced(KEY, version(5), version(6));
+    expect(book.of(KEY)?.token).toBe(7);
+    book.replaced(KEY, version(6), version(7));
+    expect(book.of(KEY)).toBeUndefined();
+  });
+
+  it("ignores a mark in the future, reports it once, and replaces it", async () => {
+    const future = textOf(9, { lastTick: hour(24) });
+    const { book, raised, ignored } = aBook([future]);
+    await book.recall(KEY);
+    await book.recall(KEY);
+    await book.raise(KEY, aRecord(version(6).ledger));
+    expect([book.of(KEY), ignored]).toEqual([undefined, [hour(24)]]);
+    expect(raised).toEqual([["lockedcron:c1:mark:team/report", textOf(6), MARK_TTL_MS, future]]);
+  });
+
+  it("remembers what an older copy of the ledger has replaced", () => {
+    const { book } = aBook([]);
+    book.replaced(KEY, version(5), version(3));
+    expect(book.of(KEY)?.token).toBe(5);
+  });
+
+  it("tells Redis of the end of a ledger only if that is surely its last version", () => {
+    const { book, raised } = aBook([]);
+    book.deleted(KEY, version(5), false);
+    expect([book.of(KEY)?.endedAt, raised]).toEqual([undefined, []]);
+    book.deleted(KEY, version(5), true);
+    expect([book.of(KEY)?.endedAt, raised.length]).toEqual([NOON, 1]);
+  });
+
+  it("lets the mark of a deleted job expire, however often it is written again", async () => {
+    const { book, memory, time, raised } = aBook([]);
+    book.deleted(KEY, version(5), true);
+    for (const now of [NOON + MARK_TTL_MS - 1_000, NOON + MARK_TTL_MS]) {
+      time.now = now;
+      await book.renew(KEY, book.of(KEY)!);
+    }
+    memory.prune();
+    expect([raised.map(([, , ttlMs]) => ttlMs), book.of(KEY)]).toEqual([
+      [MARK_TTL_MS, 1_000],
+      undefined,
+    ]);
+  });
+
+  it("remembers only so many deleted jobs", () => {
+    const { book, memory } = aBook([]);
+    for (let n = 0; n < 20_005; n++) book.deleted(`team/job-${n}`, version(5), false);
+    expect([[...memory.all()].length, book.of("team/job-4"), book.of("team/job-5")?.token]).toEqual(
+      [20_000, undefined, 5],
+    );
+  });
+
+  it("makes only what was late at the start wait for Redis, and not for ever", async () => {
+    const { book, time } = aBook([], false);
+    await book.recall(KEY);
+    expect([book.awaitsRedis(NOON - 1), book.awaitsRedis(NOON)]).toEqual([true, false]);
+    time.now += AWAIT_REDIS_MS;
+    expect(book.awaitsRedis(NOON - 1)).toBe(false);
+    const informed = aBook([]).book;
+    await informed.recall(KEY);
+    expect(informed.awaitsRedis(NOON - 1)).toBe(false);
+  });
+});
