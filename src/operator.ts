@@ -103,9 +103,8 @@ export function createOperator(o: OperatorOptions): Operator {
       hooks: createHooks({ ...o, replica: config.replica }, troubles),
     });
     controller = running;
-    if (config.jobMetrics > 0) {
-      metrics.addJobs(() => jobMetricsText(running.facts(), config.jobMetrics));
-    }
+    // Also with --job-metrics 0: the alert on restores needs one of them.
+    metrics.addJobs(() => jobMetricsText(running.facts(), config.jobMetrics));
     gauges = setInterval(() => {
       reportClock();
       reportStats(running.stats());

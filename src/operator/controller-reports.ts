@@ -34,6 +34,11 @@ export function createHooks(
       membershipTrouble = `${what} ${reason}`;
       log.warn(what, { event: "MembershipTrouble", reason });
     },
+    rewound: () =>
+      log.warn("the API server has older objects than before: etcd was restored", {
+        event: "Rewound",
+        next: "this replica reads everything again. Then look at: lockedcron restored",
+      }),
     superseded(by) {
       reportSuperseded(o, by);
       o.onSuperseded();
