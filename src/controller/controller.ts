@@ -30,7 +30,7 @@ export function createController(o: ControllerOptions): Controller {
     };
     // ORDER: another name. The restored ledgers have attempts under the old one, which this instance would take for unsent.
     const process = n === 0 ? o.process : `${o.process}-${n}`;
-    return createInstance({ ...o, process, hooks }, memory, whileCurrent(restart));
+    return createInstance({ ...o, process, hooks, memory, onRewound: whileCurrent(restart) });
   }
 
   function watchHealth(health: WatchHealth): void {

@@ -13,41 +13,41 @@ import { createScheduleCache } from "./schedule-cache.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import { createStatusReports } from "./status/index.ts";
 
+interface InstanceOptions extends ControllerOptions {
+  memory: Memory;
+  /** The API server has older versions than before. */
+  onRewound(): void;
+}
+
 export interface Instance extends Controller {
   /** Ends at once, and finishes nothing. Its marks go to the memory. */
   abandon(): void;
 }
 
-export function createInstance(
-  o: ControllerOptions,
-  memory: Memory,
-  onRewound: () => void,
-): Instance {
-  let phase: "starting" | "running" | "stopping" = "starting";
-  let stopPulse = async (): Promise<void> => undefined;
+type Phase = "starting" | "running" | "stopping";
+
+function createParts(o: InstanceOptions, phase: () => Phase) {
   const schedules = createScheduleCache((name) => calendars.of(name));
   /** The replica that ranks first for the key looks at once. The others look later, and once for all changes until then. */
   const changed = (key: Key): void =>
     scheduler.add(key, PRIORITY.watch, members.rank(key) * o.rankDelayMs);
-  const known = createKnowledge(
-    { ...o, memory, onRewound },
-    {
-      changed,
-      jobChanged(key) {
-        crowd.served(key);
-        changed(key);
-      },
-      ownerChanged(key) {
-        changed(key);
-        if (caches.knows(key)) status.edited(key);
-      },
-      ledgerDeleted: (key, last) => watchdog.ledgerDeleted(key, last),
-      clusterPaused: () => sweeper.pauseSeen(),
+  const known = createKnowledge(o, {
+    changed,
+    jobChanged(key) {
+      crowd.served(key);
+      changed(key);
     },
-  );
-  const { caches, calendars, members, mutexSweep, markSweep } = known;
+    ownerChanged(key) {
+      changed(key);
+      if (caches.knows(key)) status.edited(key);
+    },
+    ledgerDeleted: (key, last) => watchdog.ledgerDeleted(key, last),
+    clusterPaused: () => sweeper.pauseSeen(),
+    restoreDeclared: () => Array.from(caches.owners.keys(), changed),
+  });
+  const { caches, calendars, members } = known;
   const scheduler = createScheduler(o, known, schedules, {
-    phase: () => phase,
+    phase,
     settled: (key) => status.ran(key),
   });
   const { context, sweeper, crowd, queue } = scheduler;
@@ -67,6 +67,18 @@ export function createInstance(
   });
   const progress = watchProgress(o.clock, members, caches, queue);
   const beat = (): void => [sweeper, status, progress].forEach((part) => part.beat());
+  return { known, schedules, scheduler, watchdog, status, progress, beat };
+}
+
+export function createInstance(o: InstanceOptions): Instance {
+  let phase: Phase = "starting";
+  let stopPulse = async (): Promise<void> => undefined;
+  const { known, schedules, scheduler, watchdog, status, progress, beat } = createParts(
+    o,
+    () => phase,
+  );
+  const { caches, calendars, members, mutexSweep, markSweep } = known;
+  const { context, crowd, queue } = scheduler;
 
   return {
     async start(signal) {

@@ -1,21 +1,19 @@
 /** What one replica knows: ledgers, Jobs, mutexes, the other replicas, and the watches that keep all of it up to date. */
-import { PAUSE_LEASE, RESTORE_LEASE, type Key } from "../api/names.ts";
-import { EventReason } from "../api/reasons.ts";
-import type { Lease } from "../api/types.ts";
+import type { Key } from "../api/names.ts";
 import { withClaims, type Ledger, type Run } from "../domain/ledger.ts";
 import { pauseOf, type Suspension } from "../domain/suspension.ts";
-import { rfc3339 } from "../domain/text.ts";
-import { createCaches, type Caches, type Listener } from "./caches.ts";
+import { createCaches, type Caches } from "./caches.ts";
 import { calendarUsers } from "./calendar-users.ts";
 import { createCalendars, type Calendars } from "./calendars.ts";
 import { correctedClock } from "./corrected-clock.ts";
-import { tell, type MutexBook } from "./context.ts";
+import type { MutexBook } from "./context.ts";
 import { createLedgerStore, type LedgerStore } from "./ledger/store.ts";
-import { createMarkBook, type MarkBook } from "./marks/book.ts";
+import { createMarkBook, tellIgnored, type MarkBook } from "./marks/book.ts";
 import type { Memory } from "./marks/memory.ts";
 import { createMarkSweep, type MarkSweep } from "./marks/sweep.ts";
 import { replicaOf } from "./membership/lease.ts";
 import { createMembership, type Membership } from "./membership/membership.ts";
+import { createOrders } from "./membership/orders.ts";
 import { createMutexBook } from "./mutexes/holders.ts";
 import { createMutexStore } from "./mutexes/store.ts";
 import { createMutexSweep, type MutexSweep } from "./mutexes/sweep.ts";
@@ -41,16 +39,19 @@ export interface Knowledge {
   remember(): void;
 }
 
+interface KnowledgeHooks {
+  /** Something about this key is new. */
+  changed(key: Key): void;
+  jobChanged(key: Key): void;
+  ownerChanged(key: Key): void;
+  ledgerDeleted(key: Key, last: Ledger): void;
+  clusterPaused(): void;
+  restoreDeclared(): void;
+}
+
 export function createKnowledge(
   o: ControllerOptions & { memory: Memory; onRewound(): void },
-  on: {
-    /** Something about this key is new. */
-    changed(key: Key): void;
-    jobChanged(key: Key): void;
-    ownerChanged(key: Key): void;
-    ledgerDeleted(key: Key, last: Ledger): void;
-    clusterPaused(): void;
-  },
+  on: KnowledgeHooks,
 ): Knowledge {
   const { hooks } = o;
   const waiters: Waiters = createWaiters(
@@ -68,10 +69,7 @@ export function createKnowledge(
     ...o,
     clock,
     last: (key) => ledgers.last(key),
-    onIgnored(key, time) {
-      const message = `Its mark in Redis has the time ${rfc3339(time)}, which lies in the future. The operator ignores and replaces it. Check the clocks`;
-      tell(o, { owner: caches.owners.cached(key) }, "Warning", EventReason.MarkIgnored, message);
-    },
+    onIgnored: (key, time) => tellIgnored(o, caches.owners.cached(key), time),
   });
   const ledgers: LedgerStore = createLedgerStore({
     ...o,
@@ -102,12 +100,7 @@ export function createKnowledge(
   const mutexes = createMutexBook({ ...o, records, ledgers, jobs });
   const mutexSweep = createMutexSweep({ ...o, records, mutexes, members });
   const markSweep = createMarkSweep({ ...o, marks, ledgers, records, onAhead: on.changed });
-  const orders = createOrders(members, {
-    ...on,
-    restoreDeclared() {
-      for (const key of caches.owners.keys()) on.changed(key);
-    },
-  });
+  const orders = createOrders(members, on);
   const calendars = createCalendars({ ...o, ...calendarUsers(o, () => caches, on) });
   const caches: Caches = createCaches({
     ...o,
@@ -133,35 +126,6 @@ export function createKnowledge(
     clusterPause: () => pauseOf(orders.pause(), clock.now()),
     declaredAt: orders.declaredAt,
     remember: () => marks.keep(ledgers, records),
-  };
-}
-
-/** The Leases that administrators create beside those of the replicas. */
-function createOrders(
-  members: Listener<Lease>,
-  on: { clusterPaused(): void; restoreDeclared(): void },
-) {
-  let pause: Lease | undefined;
-  let declaredAt: number | undefined;
-  return {
-    pause: () => pause,
-    declaredAt: () => declaredAt,
-    observe(lease: Lease): void {
-      const { name, creationTimestamp } = lease.metadata;
-      if (name === PAUSE_LEASE) {
-        pause = lease;
-        on.clusterPaused();
-      } else if (name === RESTORE_LEASE) {
-        declaredAt = Date.parse(creationTimestamp);
-        on.restoreDeclared();
-      } else members.observe(lease);
-    },
-    observeDeleted(lease: Lease): void {
-      const { name } = lease.metadata;
-      if (name === PAUSE_LEASE) pause = undefined;
-      else if (name === RESTORE_LEASE) declaredAt = undefined;
-      else members.observeDeleted(lease);
-    },
   };
 }
 

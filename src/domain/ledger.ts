@@ -10,7 +10,7 @@
 import type { Reason } from "../api/reasons.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import type { Manual } from "./manual.ts";
-import { addPast, missedRun, type Past } from "./past-run.ts";
+import { addPast, missedRun, type MayHaveRun, type Past } from "./past-run.ts";
 import type { FleetPart } from "./turn.ts";
 
 /**
@@ -86,15 +86,6 @@ export interface Entry {
   reason: string;
   message: string;
   replica: string;
-}
-
-/** Scheduled times that may have run between a backup and its restore. They do not start by themselves. */
-export interface MayHaveRun {
-  first: number;
-  last: number;
-  count: number;
-  /** When they were recorded, ms. */
-  at: number;
 }
 
 export interface Ledger extends FleetPart {

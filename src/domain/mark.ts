@@ -40,6 +40,13 @@ export interface Mark extends Position {
   past?: Past | undefined;
 }
 
+/** What is known of the lost versions. */
+export interface Loss {
+  mark?: Mark | undefined;
+  /** Each time that was due until then may have run, ms. */
+  unknownUntil?: number | undefined;
+}
+
 /** Longer than most outages and accidents go unnoticed. The marks of living jobs are renewed. */
 export const MARK_TTL_MS = 14 * 86_400_000;
 
@@ -108,7 +115,8 @@ export function futureIn({ settled, tried, launched }: Mark, now: number): numbe
   return latest > now + 2 * MAX_CLOCK_SKEW_MS ? latest : undefined;
 }
 
-export function markText({ token, generation, past: _, ...rest }: Mark): string {
+export function markText(mark: Mark): string {
+  const { token, generation, past: _, ...rest } = mark;
   return `${token} ${generation} ${JSON.stringify(rest)}`;
 }
 

@@ -43,6 +43,15 @@ export function missedRun(
   return { tick, outcome, reason, replica, ...(count > 1 ? { count } : {}) };
 }
 
+/** Scheduled times that may have run between a backup and its restore. They do not start by themselves. */
+export interface MayHaveRun {
+  first: number;
+  last: number;
+  count: number;
+  /** When they were recorded, ms. */
+  at: number;
+}
+
 export const COLUMNS = [
   "scheduled",
   "outcome",

@@ -6,17 +6,10 @@ import { adopt } from "./ahead.ts";
 import { backlogOf, MAX_COUNTED } from "./backlog.ts";
 import { missedRuns } from "./decide/due.ts";
 import { jobOf, type JobView } from "./job.ts";
-import {
-  addMissed,
-  withEntry,
-  type Entry,
-  type Ledger,
-  type MayHaveRun,
-  type Run,
-} from "./ledger.ts";
+import { addMissed, withEntry, type Entry, type Ledger, type Run } from "./ledger.ts";
 import { backfillOf, type Manual } from "./manual.ts";
-import type { Mark } from "./mark.ts";
-import { addPast, missedRun } from "./past-run.ts";
+import type { Loss, Mark } from "./mark.ts";
+import { addPast, missedRun, type MayHaveRun } from "./past-run.ts";
 import { commandFor } from "./requests/change.ts";
 import {
   cursorOf,
@@ -30,7 +23,7 @@ import {
 import type { Schedule } from "./schedule/index.ts";
 import { parseTime, rfc3339 } from "./text.ts";
 
-/** What a ledger is mended with. */
+/** What a ledger is fixed with. */
 export interface Scene {
   owner: LockedCronJob;
   /** undefined when it is not valid. Then it has no times. */
@@ -41,13 +34,6 @@ export interface Scene {
   jobs: readonly JobView[];
   now: number;
   replica: string;
-}
-
-/** What is known of the lost versions. */
-export interface Loss {
-  mark?: Mark | undefined;
-  /** Each time that was due until then may have run, ms. */
-  unknownUntil?: number | undefined;
 }
 
 const WHY = {
@@ -140,7 +126,7 @@ function withRange(ledger: Ledger, times: Omit<MayHaveRun, "at">, scene: Scene):
   const before = ranges.at(-1);
   const goesOn = before?.at === range.at && scene.schedule?.next(before.last) === range.first;
   const mayHaveRun = goesOn
-    ? ranges.with(-1, { ...range, first: before.first, count: before.count + range.count })
+    ? [...ranges.slice(0, -1), { ...range, first: before.first, count: before.count + range.count }]
     : [...ranges, range].slice(-MAX_RANGES);
   return { ...ledger, mayHaveRun };
 }

@@ -23,7 +23,8 @@ export function fromLedger(old: Ledger, { owner, jobs }: Scene): Ledger {
   const ledger = old.ahead === undefined ? old : adopt(old, old.ahead);
   const runs = ledger.runs
     .filter((run) => run.ended !== true || hasUnsettled(run))
-    .map(({ keptUntil: _, ...run }): Run => {
+    .map((kept): Run => {
+      const { keptUntil: _, ...run } = kept;
       const jobUID = run.jobUID ?? jobOf(jobs, run.runId)?.uid;
       return { ...run, ...present({ jobUID }), formerOwner: run.formerOwner ?? old.owner };
     });

@@ -1,5 +1,7 @@
 /** The second memory: high-water marks in Redis and in this process (ADR 51). It sends nothing to the API server. */
 import type { Key } from "../../api/names.ts";
+import { EventReason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
 import type { Ledger } from "../../domain/ledger.ts";
 import {
@@ -14,7 +16,8 @@ import {
   tokenText,
   type Mark,
 } from "../../domain/mark.ts";
-import type { Marks } from "../context.ts";
+import { rfc3339 } from "../../domain/text.ts";
+import { tell, type Context, type Marks } from "../context.ts";
 import type { MarkStore, MutexRecord } from "../interfaces.ts";
 import type { Memory } from "./memory.ts";
 
@@ -52,6 +55,11 @@ export interface MarkBookOptions {
 /** After a restore, Redis may start as late as the operator. What is late already waits so long for it, ms. */
 export const AWAIT_REDIS_MS = 20_000;
 
+const remembered = ({ ledger, generation }: Version): Mark => ({
+  ...markOf(ledger, generation),
+  past: ledger.past,
+});
+
 export function createMarkBook(o: MarkBookOptions): MarkBook {
   const { markStore: store, memory, clock } = o;
   const nameOf = (key: Key): string => `${o.lockPrefix}:mark:${key}`;
@@ -68,11 +76,6 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
     if (future !== undefined || (last && !descendsFrom(mark, last.ledger))) ignored.set(key, text);
     if (future === undefined) memory.keep(key, mark);
   }
-
-  const remembered = ({ ledger, generation }: Version): Mark => ({
-    ...markOf(ledger, generation),
-    past: ledger.past,
-  });
 
   async function renew(key: Key, mark: Mark): Promise<void> {
     const ttlMs = MARK_TTL_MS - Math.max(0, clock.now() - (mark.endedAt ?? Infinity));
@@ -119,7 +122,6 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
       const mark = { ...remembered(last), ...end };
       ignored.delete(key);
       memory.keep(key, mark);
-      memory.prune();
       if (isFinal) void renew(key, mark);
     },
     keep(ledgers, mutexes) {
@@ -132,4 +134,13 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
       }
     },
   };
+}
+
+export function tellIgnored(
+  c: Pick<Context, "events">,
+  owner: LockedCronJob | undefined,
+  time: number,
+): void {
+  const message = `Its mark in Redis has the time ${rfc3339(time)}, which lies in the future. The operator ignores and replaces it. Check the clocks`;
+  tell(c, { owner }, "Warning", EventReason.MarkIgnored, message);
 }

@@ -9,7 +9,7 @@ export interface Memory {
   /** Keeps the later one. */
   keep(key: Key, mark: Mark): void;
   forget(key: Key): void;
-  /** Drops what has expired, and the oldest marks if there are too many. */
+  /** Drops what has expired. */
   prune(): void;
   all(): Iterable<[Key, Mark]>;
   /** The highest token of each mutex before a restore. */
@@ -20,25 +20,32 @@ export interface Memory {
   isInformed: boolean;
 }
 
-/** Tenants may delete jobs without end. */
-const MAX_MARKS = 20_000;
+/** Tenants may delete jobs without end. Redis has the older marks. */
+export const MAX_ENDED = 5_000;
 
 export function createMemory(clock: Clock): Memory {
   const marks = new Map<Key, { mark: Mark; at: number }>();
+  const ended = new Set<Key>();
+
+  function forget(key: Key): void {
+    marks.delete(key);
+    ended.delete(key);
+  }
+
   return {
     get: (key) => marks.get(key)?.mark,
     keep(key, mark) {
       const old = marks.get(key)?.mark;
       if (old !== undefined && !isLater(mark, old)) return;
-      marks.delete(key);
+      forget(key);
       marks.set(key, { mark, at: clock.monotonic() });
+      if (mark.endedAt !== undefined) ended.add(key);
+      const [oldest = ""] = ended;
+      if (ended.size > MAX_ENDED) forget(oldest);
     },
-    forget: (key) => void marks.delete(key),
+    forget,
     prune() {
-      for (const [key, { at }] of marks) {
-        if (marks.size <= MAX_MARKS && clock.monotonic() - at < MARK_TTL_MS) return;
-        marks.delete(key);
-      }
+      for (const [key, { at }] of marks) if (clock.monotonic() - at >= MARK_TTL_MS) forget(key);
     },
     all: () => Array.from(marks, ([key, { mark }]) => [key, mark]),
     tokens: new Map(),

@@ -57,7 +57,8 @@ export function createMarkSweep(o: {
             marks.raiseToken(mutex, token),
       ),
     ];
-    for (let from = 0; from < steps.length && state !== "stopped"; from += AT_ONCE) {
+    for (let from = 0; from < steps.length; from += AT_ONCE) {
+      if (state === "stopped") return;
       await Promise.all(steps.slice(from, from + AT_ONCE).map((step) => step()));
     }
   }

@@ -1,8 +1,9 @@
 /** Mutexes, each stored in a Mutex object. */
 import { isHeld, otherFinalizers } from "../../api/finalizer.ts";
-import { LAUNCH_FINALIZER, splitKey } from "../../api/names.ts";
+import { LAUNCH_FINALIZER, splitKey, VELERO_LABEL } from "../../api/names.ts";
 import type { StoredRecord } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
+import { mayUse, parseHolder } from "../../domain/lock-terms.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { createRecordStore, heldBy, type RecordStore } from "../records.ts";
@@ -19,9 +20,14 @@ export function createMutexStore(o: {
   clock: Clock;
   onChange(mutex: string): void;
   onRewound?(): void;
+  sharedMutexNamespaces?: readonly string[];
 }): MutexStore {
   const type = resources.mutexes;
-  const store = createRecordStore<Known>({ ...o, type, recordOf });
+  const store = createRecordStore<Known>({
+    ...o,
+    type,
+    recordOf: (object, mutex) => recordOf(object, mutex, o.sharedMutexNamespaces ?? []),
+  });
   return {
     ...store,
     write(mutex, record, next) {
@@ -36,10 +42,14 @@ export function createMutexStore(o: {
   };
 }
 
-function recordOf(object: StoredRecord, mutex: string): Known {
-  const { uid, resourceVersion } = object.metadata;
+function recordOf(object: StoredRecord, mutex: string, shared: readonly string[]): Known {
+  const { uid, resourceVersion, generation, labels } = object.metadata;
   const { holder, token = 0 } = object.spec;
-  return { mutex, uid, resourceVersion, holder, token, object };
+  // Velero can restore into a namespace of another name. The run of the old one holds the original.
+  const { key = mutex } = parseHolder(holder ?? "") ?? {};
+  const isCopy = generation === 1 && labels?.[VELERO_LABEL] !== undefined;
+  const isFree = isCopy && !mayUse(splitKey(key).namespace, mutex, shared);
+  return { mutex, uid, resourceVersion, holder: isFree ? undefined : holder, token, object };
 }
 
 function objectFor(

@@ -1,9 +1,7 @@
-import type { Snapshot } from "./types.ts";
-
 /** A clock that is off by more than this must not start runs. Clocks with NTP differ by milliseconds. */
 export const MAX_CLOCK_SKEW_MS = 30_000;
 
-export function isClockWrong(s: Pick<Snapshot, "clockSkewMs">): boolean {
+export function isClockWrong(s: { clockSkewMs: number }): boolean {
   return Math.abs(s.clockSkewMs) > MAX_CLOCK_SKEW_MS;
 }
 

@@ -133,15 +133,14 @@ export function ledgerTroubleOf(
 
 /** What each rank leaves to the one before it, ms. */
 const LEDGER_HEAD_START_MS = 10_000;
-/** Velero does not replace a Ledger that exists. So it gets this time to restore it, ms. */
-const AWAIT_LEDGER_MS = 20_000;
+/** Velero does not replace what exists. So it gets this time for the Ledger, the History and the Jobs, ms. */
+const AWAIT_VELERO_MS = 20_000;
 
 function initLedger(s: Look, owner: LockedCronJob): Decision {
   // Any replica may do it. Each rank waits longer, because the next one would only meet AlreadyExists. Thousands may be new.
   const createdAt = Date.parse(owner.metadata.creationTimestamp);
-  const isAwaited = s.ledger.state === "absent" && isFromVelero(owner);
-  if (isAwaited && !isTime(s, createdAt + AWAIT_LEDGER_MS)) {
-    return nothing(Reason.Restored, "it was restored, and its ledger not yet");
+  if (isFromVelero(owner) && !isTime(s, createdAt + AWAIT_VELERO_MS)) {
+    return nothing(Reason.Restored, "Velero may still restore its records");
   }
   // A predecessor may have left a time that is due already.
   const isSuccessor =

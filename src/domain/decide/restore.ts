@@ -1,8 +1,7 @@
 /** What comes before all other steps after a restore, and after a LockedCronJob was deleted and created again. */
 import { Reason } from "../../api/reasons.ts";
 import type { Ledger } from "../ledger.ts";
-import { descendsFrom, isAhead } from "../mark.ts";
-import type { Loss } from "../restore.ts";
+import { descendsFrom, isAhead, type Loss } from "../mark.ts";
 import { isToInherit } from "../succession.ts";
 import { isClockWrong } from "./clock.ts";
 import {

@@ -5,8 +5,7 @@ import type { JobView } from "../job.ts";
 import type { Attempt, Ledger, Run } from "../ledger.ts";
 import type { Mutexes } from "../lock-terms.ts";
 import type { Manual } from "../manual.ts";
-import type { Mark } from "../mark.ts";
-import type { Loss } from "../restore.ts";
+import type { Loss, Mark } from "../mark.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspension.ts";
 

@@ -1,7 +1,8 @@
 /** After a restore from a backup: starts times that may have run, or leaves them as they are. */
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Ledger, MayHaveRun } from "../ledger.ts";
+import type { Ledger } from "../ledger.ts";
+import type { MayHaveRun } from "../past-run.ts";
 import type { Backfill } from "../manual.ts";
 import { rfc3339 } from "../text.ts";
 import {

@@ -2,9 +2,9 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { MAX_COUNTED } from "../backlog.ts";
-import { MAX_REQUESTS, type Ledger, type MayHaveRun } from "../ledger.ts";
+import { MAX_REQUESTS, type Ledger } from "../ledger.ts";
 import { manualKindOf } from "../manual.ts";
-import type { PastRun } from "../past-run.ts";
+import type { MayHaveRun, PastRun } from "../past-run.ts";
 import { beginFor, MANY_TIMES } from "../requests/manual-runs.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { reviewedAt } from "./restore.ts";

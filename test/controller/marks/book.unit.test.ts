@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { MarkStore } from "../../../src/controller/interfaces.ts";
 import { AWAIT_REDIS_MS, createMarkBook } from "../../../src/controller/marks/book.ts";
-import { createMemory } from "../../../src/controller/marks/memory.ts";
+import { createMemory, MAX_ENDED } from "../../../src/controller/marks/memory.ts";
 import { MARK_TTL_MS, markOf, markText } from "../../../src/domain/mark.ts";
 import { aRecord } from "../../builders/context.ts";
 import { aLedger, NOON } from "../../builders/objects.ts";
@@ -85,9 +85,9 @@ describe("the book of marks", () => {
 
   it("remembers only so many deleted jobs", () => {
     const { book, memory } = aBook([]);
-    for (let n = 0; n < 20_005; n++) book.deleted(`team/job-${n}`, version(5), false);
+    for (let n = 0; n < MAX_ENDED + 5; n++) book.deleted(`team/job-${n}`, version(5), true);
     expect([[...memory.all()].length, book.of("team/job-4"), book.of("team/job-5")?.token]).toEqual(
-      [20_000, undefined, 5],
+      [MAX_ENDED, undefined, 5],
     );
   });
 
