@@ -1,6 +1,6 @@
 /** Fixed plans for the ordinary events after which a job can stand still. */
 import type { Rules } from "./judge/seen.ts";
-import type { Plan, Step } from "./plan.ts";
+import type { Plan, Restore, Step } from "./plan.ts";
 import rare from "./rare.json" with { type: "json" };
 
 function plan(rules: Partial<Rules>, podMs: number, steps: Step[], lastsMs = 120_000): Plan {
@@ -16,6 +16,19 @@ function plan(rules: Partial<Rules>, podMs: number, steps: Step[], lastsMs = 120
 /** Three seconds before the second time. */
 const KILL: Step = { do: "kill", at: 37_000, podGoes: true };
 const WEBHOOK_DOWN: Step = { do: "webhookDown", at: 38_000, forMs: 25_000 };
+
+const QUEUE = { policy: "Queue", catchUp: "All" } as const;
+/** Two times run after the snapshot, and one passes while etcd is down. */
+const RESTORE: Restore = {
+  do: "restore",
+  at: 25_000,
+  ageMs: 45_000,
+  downMs: 12_000,
+  bump: false,
+  restarts: false,
+  wipesRedis: false,
+  declared: false,
+};
 
 export const ROWS: Record<string, Plan> = {
   "crash-replace": plan({ policy: "Replace" }, 60_000, [{ do: "kill", at: 17_000, podGoes: true }]),
@@ -39,6 +52,20 @@ export const ROWS: Record<string, Plan> = {
     { do: "deleteJobAtEnd", at: 21_000, job: 0, afterMs: 500 },
     { do: "kill", at: 25_000, podGoes: true },
   ]),
+  "restore-replicas-live": plan(QUEUE, 2_000, [{ ...RESTORE, wipesRedis: true }]),
+  "restore-bumped": plan(QUEUE, 2_000, [{ ...RESTORE, bump: true, wipesRedis: true }]),
+  "restore-redis-lives": plan({ ...QUEUE, mutex: "books" }, 2_000, [
+    { ...RESTORE, restarts: true },
+    { do: "trigger", at: 24_990, job: 0, beside: false },
+  ]),
+  "restore-redis-comes-late": plan(QUEUE, 2_000, [
+    { ...RESTORE, restarts: true },
+    { do: "redisAway", at: 70_000, forMs: 25_000 },
+  ]),
+  "restore-declared": plan(QUEUE, 2_000, [
+    { ...RESTORE, restarts: true, wipesRedis: true, declared: true },
+  ]),
+  "create-again": plan(QUEUE, 2_000, [{ do: "createAgain", at: 38_000, job: 0, afterMs: 4_000 }]),
   "full-ledger": plan({}, 2_000, [{ do: "ledgerFull", at: 28_000, forMs: 90_000 }]),
 };
 
