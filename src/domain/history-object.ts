@@ -17,7 +17,7 @@ export type Unpack = (packed: string) => Promise<string>;
 
 const NOTHING: Kept = { ...EMPTY, logs: [] };
 
-/** What is in the object; nothing if it cannot be read. It belongs to each LockedCronJob of its name, whoever owns it. */
+/** What is in the object; nothing if it cannot be read. It belongs to each LockedCronJob of its name, also without owners. */
 export async function readHistory(
   object: HistoryObject | undefined,
   unpack: Unpack,

@@ -24,7 +24,7 @@ it("a full history of the most varied runs has at most 32 KB, and can be read ag
   expect(await historyIn(object)).toEqual(history);
 });
 
-it("a history is read whoever owns it", async () => {
+it("a history is read without an owner", async () => {
   const history = { ...NOTHING, runs: variedRuns(1) };
   const object = await objectWith(history, KEY, undefined, undefined);
   expect(object.metadata.ownerReferences).toBeUndefined();
