@@ -37,6 +37,7 @@ const HELP = `usage: node test/demo/main.ts [flags]     or: make demo DEMO_FLAGS
 
 Three replicas of the operator, five Redis and a Kubernetes cluster of its own (as root its pods really run);
 then they are killed, frozen, cut off and wiped, Sentinel replaces a master, and each tick is counted.
+At the end etcd goes back to a snapshot: a CronJob runs twice, and a LockedCronJob once.
 
 ${Object.entries(FLAGS)
   .map(([flag, text]) => `  --${flag.padEnd(14)} ${text}`)

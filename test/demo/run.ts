@@ -1,16 +1,18 @@
 /** The demo of one cluster. */
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
+import { messageOf } from "../cluster/errors.ts";
 import { openBoard, type Board, type Row } from "./board.ts";
 import type { Failover } from "./failover.ts";
 import type { DemoOptions } from "./flags.ts";
 import { playOut, runFrame, type Ended } from "./frame.ts";
+import { openBackup, type Backup } from "./restore.ts";
 import { wrap, type Screen, type Terminal } from "./screen.ts";
 import { perform } from "./script.ts";
-import { createShow, type View } from "./show.ts";
+import { createShow, type Show, type View } from "./show.ts";
 import { openStage, type Sample, type Stage } from "./stage.ts";
 import { header, LEGEND, lines, stateLines } from "./table.ts";
-import { judge } from "./verdict.ts";
+import { judge, type Verdict } from "./verdict.ts";
 
 /**
  * @param name of the cluster; default: chosen
@@ -37,7 +39,14 @@ export function runDemo(o: {
           const list = samples.map(({ name, expression }) => `${name} (${expression})`);
           return [undefined, list.join(", ")];
         });
-        const view = viewOf(stage, board, screen);
+        await using backup = await step("backup", async () => {
+          const opened = await openBackup(stage);
+          return [opened, opened.text];
+        });
+        // The table ends before the restore, which takes the ends of some runs away.
+        let last = Infinity;
+        const rows = (): Row[] => board.rows().filter(({ tick }) => tick <= last);
+        const view = { ...viewOf(stage, board, screen), rows };
         const show = createShow({ screen, view, signal });
         const legend = LEGEND.flatMap((line) => wrap(line, screen.width() - 1, "  "));
         screen.print("", ...legend.map((line) => screen.paint("dim", line)));
@@ -54,17 +63,38 @@ export function runDemo(o: {
           },
         });
         const subject = `${samples.length} LockedCronJobs, mode ${mode}`;
-        return { subject, verdict: judge(stage, board, end, failover) };
+        const verdict = judge(stage, board, end, failover);
+        last = end.until;
+        return { subject, verdict: await withRestore(verdict, backup, show, signal) };
       },
       saveLogs,
     },
   );
 }
 
-function viewOf(stage: Stage, board: Board, { paint }: Screen): View<Row> {
+async function withRestore(
+  before: Verdict,
+  backup: Backup,
+  show: Show,
+  signal: AbortSignal,
+): Promise<Verdict> {
+  // The cluster stays as it is for those who look for the cause.
+  if (!before.good) return before;
+  const { faults, shown } = await backup.restore(show).catch((error: unknown) => {
+    signal.throwIfAborted();
+    return { faults: [messageOf(error)], shown: [] };
+  });
+  return {
+    ...before,
+    good: faults.length === 0,
+    faults,
+    shown: [...(before.shown ?? []), ...shown],
+  };
+}
+
+function viewOf(stage: Stage, board: Board, { paint }: Screen): Omit<View<Row>, "rows"> {
   const { players, samples, mode } = stage;
   return {
-    rows: board.rows,
     header: (width) => header(paint, width),
     lines: (row, width) => lines(row, paint, width, mode !== "nodes"),
     state() {
