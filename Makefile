@@ -72,11 +72,15 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-footprint bench-run-locks bench-tick bench-fair bench-lock ## all of them, one after the other (about 50 min; results in bench/out)
+bench: bench-schedule bench-footprint bench-run-locks bench-tick bench-marks bench-fair bench-lock ## all of them, one after the other (about an hour; results in bench/out)
 
 .PHONY: bench-tick
 bench-tick: setup ## tick to Job, beside native CronJob on the same cluster
 	@node bench/tick.ts $(BENCH)
+
+.PHONY: bench-marks
+bench-marks: setup ## tick to Job, with and without the marks in Redis (bench/out/marks.json)
+	@node bench/marks.ts $(BENCH)
 
 .PHONY: bench-fair
 bench-fair: setup ## how late a run is while another namespace has 10,000 due runs or broken objects (bench/out/fair.json)

@@ -14,7 +14,10 @@ import {
 } from "./telemetry/index.ts";
 
 /** Tests use these to cause failures at the steps of the protocol. */
-export type Seams = Pick<OperatorOptions, "onStep" | "wrapClient" | "requestBoundMs">;
+export type Seams = Pick<
+  OperatorOptions,
+  "onStep" | "wrapClient" | "requestBoundMs" | "withoutMarks"
+>;
 
 /** Resolves with the exit code: 0 after a normal stop, 1 when it cannot continue, 2 when a setting is wrong. */
 export async function runProcess(

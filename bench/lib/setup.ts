@@ -11,6 +11,8 @@ import { clientFor } from "./jobs.ts";
 export interface Setup extends AsyncDisposable {
   cluster: ControlPlaneCluster;
   client: KubeClient;
+  /** Of the operator. */
+  kubeconfig: string;
   redis: RedisServer[];
   replicas: Map<string, Replica>;
   start(name: string): Promise<Replica>;
@@ -60,6 +62,7 @@ export async function setUp(
   return {
     cluster,
     client,
+    kubeconfig,
     redis,
     replicas,
     start,

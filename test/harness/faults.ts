@@ -36,15 +36,18 @@ export interface Faults {
   requestBoundMs?: number;
   /** A file that says how far its clock is ahead, ms. It is read at the start, and again at each SIGUSR2. */
   clock?: string;
+  /** It keeps no marks in Redis (bench/marks.ts). */
+  withoutMarks?: boolean;
 }
 
 export const FAULTS_VARIABLE = "TEST_FAULTS";
 
 export function faultSeams(faults: Faults): Seams {
-  const { steps = [], calls = [], requestBoundMs } = faults;
+  const { steps = [], calls = [], requestBoundMs, withoutMarks = false } = faults;
   return {
     onStep: stepHook(steps),
     wrapClient: wrapper(calls),
+    withoutMarks,
     ...(requestBoundMs === undefined ? {} : { requestBoundMs }),
   };
 }
