@@ -66,11 +66,8 @@ async function lose(place: Place, names: readonly [string, ...string[]]) {
   return { backup, gap: await passTime() };
 }
 
-function bringBack({ client, namespace }: Place, backup: Backup, kinds?: readonly Kind[]) {
-  // In a real new cluster, the namespace would have its old name.
-  const text = JSON.stringify(backup).replaceAll(home.namespace, namespace);
-  return restore(client, namespace, JSON.parse(text) as Backup, kinds);
-}
+const bringBack = ({ client, namespace }: Place, backup: Backup, kinds?: readonly Kind[]) =>
+  restore(client, namespace, backup, kinds);
 
 const conditionWith = ({ seen }: Place, name: string, type: string, reason: string) =>
   seen.until(`${name} has ${type}: ${reason}`, () => {
