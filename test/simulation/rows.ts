@@ -52,7 +52,10 @@ export const ROWS: Record<string, Plan> = {
     { do: "deleteJobAtEnd", at: 21_000, job: 0, afterMs: 500 },
     { do: "kill", at: 25_000, podGoes: true },
   ]),
-  "restore-replicas-live": plan(QUEUE, 2_000, [{ ...RESTORE, wipesRedis: true }]),
+  "restore-replicas-live": plan(QUEUE, 2_000, [
+    { do: "redisAway", at: 5_000, forMs: 190_000 },
+    RESTORE,
+  ]),
   "restore-bumped": plan(QUEUE, 2_000, [{ ...RESTORE, bump: true, wipesRedis: true }]),
   "restore-redis-lives": plan({ ...QUEUE, mutex: "books" }, 2_000, [
     { ...RESTORE, restarts: true },

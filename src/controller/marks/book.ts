@@ -3,7 +3,7 @@ import type { Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
-import type { Ledger } from "../../domain/ledger.ts";
+import { hasUnsettled, withClaims, type Ledger } from "../../domain/ledger.ts";
 import {
   descendsFrom,
   futureIn,
@@ -59,6 +59,14 @@ const remembered = ({ ledger, generation }: Version): Mark => ({
   ...markOf(ledger, generation),
   past: ledger.past,
 });
+
+/** The snapshot may have this very version, and lack a Job that an open attempt of it has created. So it counts as a later one. */
+function beforeRestore(last: Version): Mark {
+  const isOpen = withClaims(last.ledger).some(
+    (run) => run.jobUID === undefined && hasUnsettled(run),
+  );
+  return remembered({ ...last, generation: last.generation + Number(isOpen) });
+}
 
 export function createMarkBook(o: MarkBookOptions): MarkBook {
   const { markStore: store, memory, clock } = o;
@@ -127,7 +135,7 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
     keep(ledgers, mutexes) {
       for (const [key] of ledgers.all()) {
         const last = o.last(key);
-        if (last !== undefined) memory.keep(key, remembered(last));
+        if (last !== undefined) memory.keep(key, beforeRestore(last));
       }
       for (const [mutex, { token }] of mutexes.all()) {
         memory.tokens.set(mutex, Math.max(token, memory.tokens.get(mutex) ?? 0));

@@ -29,8 +29,11 @@ export function decideJobless(s: Look, run: Run): Decision | undefined {
   const end = endWithoutJob(s, run);
   if (end !== undefined) {
     // It gets no new Job. Its open claims only have to end.
-    if (closed) return leftToSuccessor(s, run, end);
-    if (end.reason === Reason.Deleted && hasMutexes(run)) return giveUp(s, run, end, closed);
+    const left = leftToSuccessor(s, run, end);
+    if (closed) return left;
+    // A late Job of a predecessor would run beside those of its successor.
+    const isInTheWay = hasMutexes(run) || (run.formerOwner !== undefined && left === end);
+    if (end.reason === Reason.Deleted && isInTheWay) return giveUp(s, run, end, closed);
     lookSoon(s);
     return settleOver(s, run);
   }

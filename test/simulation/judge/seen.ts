@@ -100,6 +100,8 @@ export interface Run {
   /** When its POST left. Where that is not known: when the Job was created. */
   sentAt: number;
   createdAt: number;
+  /** When the ledger first had the uid of its Job. */
+  recordedAt?: number;
   podAt: number;
   runningAt: number;
   /** When the deletion of its live pod began. */

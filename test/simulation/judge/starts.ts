@@ -1,18 +1,37 @@
 /** What must not start, and what must not run together. */
-import { afterClear, beforeClear, NOTICE_MS, STEP_MS, type Span } from "./faults.ts";
+import { afterClear, beforeClear, isCrash, NOTICE_MS, STEP_MS, type Span } from "./faults.ts";
 import { activeSpan, believedAt, has, type Model } from "./model.ts";
-import { clock, type Run, type Seen, type Subject, type Violation } from "./seen.ts";
+import { clock, type Fault, type Run, type Seen, type Subject, type Violation } from "./seen.ts";
 
-export function* neverTwice({ subjects }: Seen): Iterable<Violation> {
+export function* neverTwice({ subjects, faults }: Seen): Iterable<Violation> {
   const started = new Set<string>();
   for (const { name, runs, requests } of subjects) {
-    for (const { job, time, request, createdAt } of runs) {
+    for (const run of runs) {
+      const { job, time, request, createdAt } = run;
       const isTrigger = requests.some(({ id, kind }) => id === request && kind === "trigger");
       const what = `${name} ${request} ${isTrigger ? "" : time}`;
       if (started.has(what)) yield { kind: "twice", at: createdAt, text: `${job} starts again` };
-      started.add(what);
+      if (!isUntraceable(run, faults)) started.add(what);
     }
   }
+}
+
+/** "The snapshot has a claim whose Job is being created, and no replica records that Job before all of them stop." */
+function isUntraceable(
+  { time, createdAt, recordedAt = Infinity }: Run,
+  faults: readonly Fault[],
+): boolean {
+  const { backupAt = 0, from = 0 } = faults.find(({ kind }) => kind === "restore") ?? {};
+  const isForgotten = faults.some(
+    (one) => (one.kind === "outage" || isCrash(one)) && one.to >= backupAt,
+  );
+  return (
+    isForgotten &&
+    time <= backupAt &&
+    backupAt <= createdAt &&
+    createdAt <= from &&
+    from <= recordedAt
+  );
 }
 
 export function* noOverlap({ subjects }: Seen): Iterable<Violation> {

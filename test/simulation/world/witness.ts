@@ -89,7 +89,11 @@ export function startWitness(stage: Scene, seen: Seen) {
   // `lockedcron history` reads the newest lines here, too.
   api.on<StoredRecord>("ledgers", ({ before, after }) => {
     if (after?.spec.contents === undefined) return;
-    const { owner, past = { count: 0, lines: [] } } = JSON.parse(after.spec.contents);
+    const { owner, runs: open, past = { count: 0, lines: [] } } = JSON.parse(after.spec.contents);
+    for (const { jobUID } of open) {
+      const run = runs.get(jobUID);
+      if (run !== undefined) run.recordedAt ??= time.now;
+    }
     const isFirst = before?.spec.contents === undefined;
     const added = past.count - (JSON.parse(before?.spec.contents ?? "{}").past?.count ?? 0);
     for (const line of added > 0 ? past.lines.slice(-added) : []) {
