@@ -24,6 +24,8 @@ export interface Mark extends Position {
   schedule: string;
   /** Each scheduled time up to this one got its Job, or was recorded as missed, ms. */
   settled: number;
+  /** If later times are decided: up to this one all are, except those of the list, ms. */
+  gaps?: { until: number; open: number[] };
   /** No POST was allowed for a later time, ms. */
   tried: number;
   /** The newest scheduled time that got its Job, ms. */
@@ -52,6 +54,8 @@ export const MARK_TTL_MS = 14 * 86_400_000;
 
 export const shortUid = (uid: string): string => uid.slice(0, 8);
 
+/** So a mark stays small. */
+const MAX_OPEN = 100;
 const MAX_SCHEDULE = 500;
 export const shortSchedule = (text: string): string =>
   text.length <= MAX_SCHEDULE ? text : `#${hash32(text)}`;
@@ -68,6 +72,10 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     owners: [...(ledger.formerOwners ?? []), shortUid(ledger.owner)],
     schedule: shortSchedule(ledger.schedule),
     settled: Math.min(ticksFrom(ledger), ...open.map((tick) => tick - 1)),
+    ...(open.length > 0 &&
+      open.length <= MAX_OPEN && {
+        gaps: { until: ticksFrom(ledger), open: open.toSorted((a, b) => a - b) },
+      }),
     tried: Math.max(lastLaunched, ...scheduled.filter(hasUnsettled).map(({ tick }) => tick)),
     launched: lastLaunched,
     failures: ledger.consecutiveFailures ?? 0,
@@ -110,8 +118,11 @@ export const descendsFrom = ({ owners }: Mark, { owner }: Ledger): boolean =>
   owners.includes(shortUid(owner));
 
 /** The latest time in a mark that lies in the future. Obeyed, it would prevent each run until then. */
-export function futureIn({ settled, tried, launched }: Mark, now: number): number | undefined {
-  const latest = Math.max(settled, tried, launched);
+export function futureIn(
+  { settled, gaps, tried, launched }: Mark,
+  now: number,
+): number | undefined {
+  const latest = Math.max(settled, gaps?.until ?? 0, tried, launched);
   return latest > now + 2 * MAX_CLOCK_SKEW_MS ? latest : undefined;
 }
 
@@ -141,6 +152,10 @@ export function parseMark(text: string): Mark | undefined {
   const cursor = isRecord(backfill) ? backfill["cursor"] : (backfill ?? 0);
   const position = { token: Number(token), generation: Number(generation) };
   const counts = [position.token, settled, tried, launched, failures, endedAt];
+  const { until, open } = isRecord(rest["gaps"])
+    ? rest["gaps"]
+    : { until: rest["gaps"] ?? 0, open: [] };
+  if (!isCount(until) || !Array.isArray(open) || !open.every(isCount)) return undefined;
   const isValid = counts.every(isCount) && typeof schedule === "string" && Number.isFinite(cursor);
   if (!isValid || !areTexts(rest["owners"]) || !areTexts(rest["done"])) return undefined;
   const { past: _, ...stored } = rest;

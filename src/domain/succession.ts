@@ -48,8 +48,8 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
   return newLedger({
     owner: owner.metadata.uid,
     schedule: mark.schedule === shortSchedule(schedule) ? schedule : mark.schedule,
-    anchor: mark.settled,
-    ...present({ past: mark.past, suspended: mark.suspended }),
+    anchor: mark.gaps?.until ?? mark.settled,
+    ...present({ carried: mark.gaps?.open, past: mark.past, suspended: mark.suspended }),
     // Else an old request would end a pause.
     ...(resume !== undefined && { resumes: [resume] }),
     // Without an end it may be the mark of a twin in another cluster.

@@ -53,6 +53,11 @@ export interface ReflectorOptions<T extends KubeObject> extends Selection, Store
  * before a proxy closes a stream that was idle for a minute. The time is random, so that not all watches end together.
  */
 const WATCH_SECONDS = { least: 40, most: 55 };
+/**
+ * While the server was away, its etcd may have been restored. A watch that goes on then skips changes without an error. So with
+ * `rewound` it only catches up, and the next one begins with all objects.
+ */
+const DOUBT_SECONDS = { least: 15, most: 30 };
 /** The server may need this long to send all objects. After the last one, we end such a watch at the usual time. */
 const FIRST_WATCH_SECONDS = 600;
 /** How a server refuses to begin a watch with all objects: the feature is off, or its etcd is too old for it. */
@@ -86,6 +91,8 @@ function newState<T extends KubeObject>(options: ReflectorOptions<T>, signal: Ab
     resourceVersion: undefined as string | undefined,
     complete: Promise.withResolvers<void>(),
     failures: 0,
+    /** It has lost the server since it last read all objects. */
+    isInDoubt: false,
   };
 }
 
@@ -109,6 +116,7 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
         if (isList) await list(state);
         else await watch(state);
         endedWell = !isList;
+        if (state.isInDoubt) state.resourceVersion = undefined;
       } catch (error) {
         if (signal.aborted) return;
         isListNext = !isList && state.resourceVersion === undefined;
@@ -116,6 +124,7 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
         if (isExpired(error)) state.resourceVersion = undefined;
         // Without bookmarks, the version of a healthy watch gets too old.
         if (isExpired(error) && isRenewal) continue;
+        state.isInDoubt = options.rewound !== undefined;
         reportFailure(state, error);
         await pause(retryDelayMs(error, state.failures, BACKOFF, state.random), timers, signal);
       }
@@ -163,6 +172,7 @@ function takeAll<T extends KubeObject>(
   reportContact(state);
   state.store.replace(objects);
   state.resourceVersion = version;
+  state.isInDoubt = false;
   notify(state.options.onAll, state.store.objects, version);
   state.complete.resolve();
 }
@@ -171,7 +181,7 @@ async function watch<T extends KubeObject>(state: State<T>): Promise<void> {
   const { options, clock, random, signal, health } = state;
   const startedAt = clock.monotonic();
   const { timers = systemTimers } = options;
-  const { least, most } = WATCH_SECONDS;
+  const { least, most } = state.isInDoubt ? DOUBT_SECONDS : WATCH_SECONDS;
   const seconds = Math.round(least + (most - least) * random());
   const over = new AbortController();
   let stopTimer: (() => void) | undefined;

@@ -37,7 +37,7 @@ export interface OwnLeaseOptions {
   onRenewed(lease: Lease): void;
   /** The Lease names another process now. That is final, because this one never takes it back. */
   onTaken(by: string): void;
-  /** The API server has an older version than this process has written. The Lease changes so often that each restore shows here. */
+  /** The API server has an older version than this process has written. The Lease changes so often that nearly each restore shows here. */
   onRewound?(): void;
 }
 
