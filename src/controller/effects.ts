@@ -2,6 +2,7 @@
 import type { Key } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { ledgerOf, type Decision, type Snapshot } from "../domain/decide/index.ts";
+import { withClaims, type Ledger } from "../domain/ledger.ts";
 import { againIn, decideAgain, type Context, type StepResult, type Subject } from "./context.ts";
 import { dropTurn, endTurn, takeTurn } from "./fleet/turn.ts";
 import {
@@ -31,21 +32,19 @@ export interface World {
   snapshot: Snapshot;
 }
 
-/** These start a run, or record it as missed. So does `launch`, which asks together with its election. */
-const NEEDS_MARK: readonly Decision["do"][] = [
-  "send",
-  "takeOver",
-  "lockMutexes",
-  "takeName",
-  "abandon",
-  "miss",
-  "rebase",
-  "resume",
-];
+/** These record times as missed. `launch` asks together with its election. */
+const NEEDS_MARK: readonly Decision["do"][] = ["miss", "rebase", "resume"];
 
-function dueAtOf(d: Decision): number {
-  if ("run" in d) return d.run.tick;
-  return d.do === "miss" ? d.tick : Infinity;
+/** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
+function timeInDoubt(d: Decision, ledger: Ledger): number | undefined {
+  if (d.do === "restore" || d.do === "launch") return undefined;
+  // ORDER: before each step while a claim has no Job. A write raises the generation, which may be all that shows the Job of a restored claim.
+  const recorded = d.do === "recordStarted" ? d.run.runId : undefined;
+  const claim = withClaims(ledger).find(
+    (run) => run.jobUID === undefined && run.runId !== recorded,
+  );
+  if (claim === undefined && !NEEDS_MARK.includes(d.do)) return undefined;
+  return Math.min(claim?.tick ?? Infinity, d.do === "miss" ? d.tick : Infinity);
 }
 
 export async function carryOut(c: Context, world: World, d: Decision): Promise<StepResult> {
@@ -56,9 +55,10 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
   const ledger = ledgerOf(snapshot);
   if (record === undefined || ledger === undefined) return decideAgain("the ledger is gone");
   const subject: Subject = { key, owner, record, ledger };
-  if (NEEDS_MARK.includes(d.do) && owner !== undefined) {
+  const dueAt = owner === undefined ? undefined : timeInDoubt(d, ledger);
+  if (dueAt !== undefined) {
     await c.marks.recall(key);
-    const wait = mayBeRestored(c, subject, dueAtOf(d));
+    const wait = mayBeRestored(c, subject, dueAt);
     if (wait !== undefined) return wait;
   }
   switch (d.do) {
