@@ -5,7 +5,8 @@ import { ConditionType, Reason } from "../../src/api/reasons.ts";
 import { historyIn } from "../../src/kube/history.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { conditionOf, useWorld } from "../chaos/world.ts";
+import { conditionOf, lockPrefix, useWorld } from "../chaos/world.ts";
+import type { Replica } from "../harness/replica.ts";
 import { until } from "../until.ts";
 import { withOldRights } from "./rights.ts";
 import {
@@ -30,6 +31,7 @@ const places: Place[] = [];
 let home: Place;
 /** As a new cluster: nothing there knows of the jobs. Its replica has no Redis, and the rights of release d0ec88d. */
 let elsewhere: Place;
+let limitedReplica: Replica;
 
 async function openPlace(): Promise<Place> {
   const place = { ...(await world().lab()), client: world().client };
@@ -43,8 +45,7 @@ beforeAll(async () => {
   const user = await withOldRights(cluster, elsewhere.namespace);
   const { path: kubeconfig } = await cluster.userKubeconfig({ user });
   const limited = { kubeconfig, redis: [], flags: ["--cluster-id=new"] };
-  const replicas = await Promise.all([home.replica("a"), elsewhere.replica("b", limited)]);
-  await replicas[1].ready();
+  [limitedReplica] = await Promise.all([elsewhere.replica("b", limited), home.replica("a")]);
 });
 afterAll(() => Promise.all(places.map((place) => place[Symbol.asyncDispose]())));
 
@@ -144,6 +145,12 @@ test.concurrent("Redis alone remembers the runs after the backup, and a pause wi
   const replica = await place.replica("a");
   await Promise.all([startBilling(place, "billing"), startPaused(place, "paused")]);
   const { backup, gap } = await lose(place, ["billing", "paused"]);
+  const prefix = `${await lockPrefix(place.client)}:mark`;
+  await until("each node knows of both deletions", async () => {
+    const keys = ["billing", "paused"].map((name) => `${prefix}:${place.key(name)}`);
+    const marks = await Promise.all(world().redis.map((node) => node.command("MGET", ...keys)));
+    return marks.flat().every((mark) => String(mark).includes("endedAt"));
+  });
   await replica.stop();
   const ledgers = backup.ledgers.filter(({ metadata }) => metadata.name === "billing");
   await bringBack(place, { ...backup, ledgers });
@@ -221,7 +228,7 @@ test.concurrent("a corrupt History is kept, and a condition names it", async () 
   await home.remove(name);
 });
 
-test.concurrent("with the rights of release d0ec88d, requests run once, and are not noted", async () => {
+test.concurrent("with the rights of release d0ec88d, a replica is ready, runs requests once, and does not complain", async () => {
   const name = "old-rights";
   await elsewhere.client.create(resources.lockedCronJobs, billing(elsewhere, name));
   const requested = () => jobsOf(name, elsewhere).filter(({ manual }) => manual !== undefined);
@@ -231,5 +238,7 @@ test.concurrent("with the rights of release d0ec88d, requests run once, and are 
   });
   await expectOnce(name, elsewhere);
   expect(elsewhere.seen.owner(name)?.metadata.annotations?.[TAKEN_ANNOTATION]).toBeUndefined();
+  await limitedReplica.ready();
+  expect(JSON.stringify(limitedReplica.lines)).not.toMatch(/cannot (patch|list) resource/);
   await elsewhere.remove(name);
 });
