@@ -2,6 +2,7 @@
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import type { KubeClient, KubeObject, ResourceType } from "../../../src/kube/index.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import type { Outage } from "../../cluster/snapshot.ts";
 import { judge } from "../../simulation/judge/judge.ts";
 import type { Fault, Rules, Seen, Violation } from "../../simulation/judge/seen.ts";
 import { startWitness } from "../../simulation/world/witness.ts";
@@ -12,6 +13,11 @@ export interface Trial extends AsyncDisposable {
   add(object: LockedCronJob, every: number): void;
   /** @param what as `createFaults` names it */
   during(what: string, over: Promise<void>): Promise<void>;
+  /** @param restore calls `whileDown` when the API server has ended */
+  acrossRestore(
+    backupAt: number,
+    restore: (whileDown: () => Promise<unknown>) => Promise<Outage>,
+  ): Promise<Outage>;
   verdict(): Violation[];
 }
 
@@ -30,20 +36,21 @@ const BY_A_WRONG_CLOCK = ["starts early", "missed a time that was not due"];
 export async function openTrial(client: KubeClient, namespace: string): Promise<Trial> {
   const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
   const wrongClocks: Fault[] = [];
-  const opening: Promise<Stream>[] = [];
+  const openers: (() => Promise<Stream>)[] = [];
   const types: ResourceType[] = Object.values(resources);
 
   function on<T>(plural: string, tell: (change: { before?: T; after?: T }) => void): void {
     const known = new Map<string | undefined, KubeObject>();
     const type = types.find((one) => one.plural === plural)!;
-    const stream = openStream(client, type, namespace, (change, object) => {
-      const { uid } = object.metadata;
-      const before = known.get(uid) as T;
-      known.set(uid, object);
-      if (before === undefined || change !== "DELETED") tell({ before, after: object as T });
-      if (change === "DELETED") tell({ before: object as T });
-    });
-    opening.push(stream);
+    const open = () =>
+      openStream(client, type, namespace, (change, object) => {
+        const { uid } = object.metadata;
+        const before = known.get(uid) as T;
+        known.set(uid, object);
+        if (before === undefined || change !== "DELETED") tell({ before, after: object as T });
+        if (change === "DELETED") tell({ before: object as T });
+      });
+    openers.push(open);
   }
 
   const time = {
@@ -51,7 +58,7 @@ export async function openTrial(client: KubeClient, namespace: string): Promise<
       return Date.now();
     },
   };
-  startWitness(
+  const witness = startWitness(
     {
       api: { on },
       time,
@@ -62,7 +69,9 @@ export async function openTrial(client: KubeClient, namespace: string): Promise<
     },
     seen,
   );
-  const streams = await Promise.all(opening);
+  const openAll = () => Promise.all(openers.map((open) => open()));
+  let streams = await openAll();
+  const closeAll = () => Promise.all(streams.map((stream) => stream.close()));
 
   return {
     add({ metadata: { name, uid, creationTimestamp }, spec }, every) {
@@ -81,6 +90,15 @@ export async function openTrial(client: KubeClient, namespace: string): Promise<
       await over;
       fault.to = Date.now();
     },
+    async acrossRestore(backupAt, restore) {
+      seen.beforeRestore = structuredClone({ ...seen, end: Date.now() });
+      // Their resourceVersions mean nothing to the restored cluster.
+      const outage = await restore(closeAll);
+      seen.faults.push({ kind: "restore", from: outage.downAt, to: outage.backAt, backupAt });
+      witness.restored();
+      streams = await openAll();
+      return outage;
+    },
     verdict: () =>
       judge({ ...seen, end: Date.now() }).filter(
         ({ kind, at }) =>
@@ -88,7 +106,7 @@ export async function openTrial(client: KubeClient, namespace: string): Promise<
           !wrongClocks.some(({ from, to }) => from <= at && at <= to),
       ),
     async [Symbol.asyncDispose]() {
-      await Promise.all(streams.map((stream) => stream.close()));
+      await closeAll();
     },
   };
 }

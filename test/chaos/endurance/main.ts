@@ -22,6 +22,8 @@ import { playRound } from "./round.ts";
 import { openStage, type Stage } from "./stage.ts";
 
 const ROUND = { jobs: 60, faults: 16 };
+/** By the seed of a round. Only a round without a restore is checked by all rules until everything has settled. */
+const RESTORES = [{ bump: false }, undefined, { bump: true }, undefined];
 /** Each wait ends after a quarter of an hour. This is for what hangs beyond that. */
 const LIMIT_MS = 60 * 60_000;
 /** So many rounds in a row may fail. */
@@ -147,6 +149,7 @@ while (account.runs < goal && failedInARow < PATIENCE) {
       ...ROUND,
       stage,
       seed: roundSeed,
+      restore: RESTORES[roundSeed % RESTORES.length],
       progress(runs, faults, next) {
         note("faults", `${new Date().toISOString()} ${next}`);
         sayProgress(account.runs + runs, faults, account.ms + passed());

@@ -2,12 +2,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { namespaces } from "../../../src/kube/index.ts";
 import { mulberry32 } from "../../builders/random.ts";
-import { createFaults } from "../../run-locks/soak-faults.ts";
+import { takeSnapshot, type Snapshot } from "../../cluster/snapshot.ts";
+import { createFaults, type Fault } from "../../run-locks/soak-faults.ts";
 import type { Violation } from "../../simulation/judge/seen.ts";
 import { until } from "../../until.ts";
 import { FINISHES_AT_ONCE, type Lab, type SpecChange } from "../lab.ts";
 import { moreFaults } from "./faults.ts";
 import { openTrial } from "./judged.ts";
+import { nameOfRestore, playRestore } from "./restore.ts";
 import { SURVIVOR, type Stage } from "./stage.ts";
 
 export interface RoundOptions {
@@ -18,6 +20,8 @@ export interface RoundOptions {
   readonly faults: number;
   /** It does not wait until each attempt is settled. After a crash that takes four minutes. */
   readonly isShort?: boolean;
+  /** At the end, etcd goes back to a snapshot from before the last two faults. */
+  readonly restore?: { readonly bump: boolean } | undefined;
   /** Before the next faults: how many Jobs and faults there were. */
   progress(runs: number, faults: number, next: string): void;
 }
@@ -39,6 +43,12 @@ const POLICIES = ["Forbid", "Queue", "Skip", "Replace", "Allow"] as const;
 /** Seconds between two runs. The judge allows a delay of five, so two cores must have time to spare. */
 const INTERVALS = [5, 6, 10, 12, 15];
 
+/** A restore ends and starts it. */
+const API_SERVER_IS_LEFT_ALONE: Record<string, Fault> = {
+  "API server restarted": () => undefined,
+  "API server slow": () => undefined,
+};
+
 export async function playRound(o: RoundOptions): Promise<Round> {
   const { stage } = o;
   const random = mulberry32(o.seed);
@@ -50,15 +60,19 @@ export async function playRound(o: RoundOptions): Promise<Round> {
     trial.add(await lab.create(`job-${i}`, specOf(i, seconds, below)), seconds);
   }
 
-  const faults = createFaults({
-    scene: stage,
-    random,
-    pauseMs: () => 2_000 + below(18_000),
-    survivor: SURVIVOR,
-    more: (kit) => moreFaults(stage, kit),
-  });
+  const faultsWith = (changed: Record<string, Fault>) =>
+    createFaults({
+      scene: stage,
+      random,
+      pauseMs: () => 2_000 + below(18_000),
+      survivor: SURVIVOR,
+      more: (kit) => ({ ...moreFaults(stage, kit), ...changed }),
+    });
+  const faults = faultsWith({});
+  let snapshot: Snapshot | undefined;
   // Two at a time, and none before both are undone: so the state of the parts, and with it the choice, depends on the seed alone.
   for (let i = 0; i < o.faults; i += 2) {
+    if (o.restore !== undefined && i + 2 >= o.faults) snapshot = await takeSnapshot(stage.cluster);
     const pair = [faults.next(), faults.next()].filter((fault) => fault !== undefined);
     o.progress(runsOf(lab), i, pair.map(({ what }) => what).join(" + "));
     await Promise.all(pair.map(({ what, over }) => trial.during(what, over)));
@@ -66,10 +80,24 @@ export async function playRound(o: RoundOptions): Promise<Round> {
     await sleep(5_000 + below(30_000));
   }
   await lab.seen.until("a run has started", () => runsOf(lab) > 0);
+  const counts = Object.fromEntries(faults.counts);
+  let restored: Awaited<ReturnType<typeof playRestore>> | undefined;
+  if (o.restore !== undefined && snapshot !== undefined) {
+    const others = faultsWith(API_SERVER_IS_LEFT_ALONE);
+    let other = others.next();
+    while (other === undefined) other = others.next();
+    const pair = [nameOfRestore(o.restore.bump), other.what];
+    for (const what of pair) counts[what] = (counts[what] ?? 0) + 1;
+    o.progress(runsOf(lab), o.faults, pair.join(" + "));
+    const beside = trial.during(other.what, other.over);
+    restored = await playRestore({ stage, lab, trial, snapshot, beside, ...o.restore });
+  }
   const verdict = trial.verdict();
-  const violations = o.isShort === true ? lab.seen.violationsSoFar() : await lab.violationsAtEnd();
+  const violations =
+    restored?.violations ??
+    (o.isShort === true ? lab.seen.violationsSoFar() : await lab.violationsAtEnd());
   const missed = [...lab.seen.names()].reduce((sum, name) => sum + lab.seen.missed(name), 0);
-  const runs = runsOf(lab);
+  const runs = runsOf(lab) + (restored?.runs ?? 0);
   if (o.isShort !== true) await remove(stage, lab.namespace);
   const ended = stage.replicas
     .filter((replica) => !replica.alive())
@@ -77,7 +105,7 @@ export async function playRound(o: RoundOptions): Promise<Round> {
   return {
     runs,
     missed,
-    faults: Object.fromEntries(faults.counts),
+    faults: counts,
     violations: [...violations, ...ended],
     verdict,
   };

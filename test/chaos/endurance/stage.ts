@@ -62,12 +62,21 @@ export async function openStage(onLine: (replica: string, line: LogLine) => void
     );
     const sentinels = through.slice(-group.sentinels.length);
     const nodes = [
-      ...through.slice(0, redis.length),
+      ...redis.map(({ url }) => url),
       { masterName: group.masterName, sentinels, natMap },
     ];
     const file = join(within, `${name}.redis.json`);
     writeFileSync(file, JSON.stringify({ nodes }));
     return file;
+  }
+
+  function detoursOf(name: string): Record<string, string> {
+    const through = ways.get(name)?.redis ?? [];
+    const ports = redis.map(({ port }, i) => [port, new URL(through[i] ?? "").port] as const);
+    return {
+      NODE_OPTIONS: `--import=${new URL("detour.ts", import.meta.url).href}`,
+      TEST_DETOURS: JSON.stringify(Object.fromEntries(ports)),
+    };
   }
 
   async function start(name: string): Promise<Replica> {
@@ -76,6 +85,7 @@ export async function openStage(onLine: (replica: string, line: LogLine) => void
       kubeconfig: ways.get(name)?.kubeconfig ?? "",
       redis: redisConfig(name),
       namespace: "default",
+      env: detoursOf(name),
       faults: { clock: clockOf(name) },
       onLine: (line) => onLine(name, line),
     });
