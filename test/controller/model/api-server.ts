@@ -7,16 +7,20 @@ import {
   LAUNCH_FINALIZER,
   NAME_LABEL,
   PLACEHOLDER_ANNOTATION,
+  RUN_ID_ANNOTATION,
+  runIdOf,
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { Job, StoredRecord, LockedCronJob, ObjectMeta } from "../../../src/api/types.ts";
 import { withClaims } from "../../../src/domain/ledger.ts";
-import { at, HOUR } from "../../builders/objects.ts";
+import { at, HOUR, MINUTE } from "../../builders/objects.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";
+import { withRecords } from "./records.ts";
+import { raise } from "./redis.ts";
 import { brokenByRival, podsNamed, rivalLedger } from "./rival.ts";
-import type { Answer, Failure, Request, WatchEvent, Cluster } from "./types.ts";
+import type { Answer, Failure, Redis, Request, WatchEvent, Cluster } from "./types.ts";
 
 type Served = { cluster: Cluster; answer: Answer };
 
@@ -34,6 +38,10 @@ export function serve(cluster: Cluster, request: Request): Served {
   switch (request.verb) {
     case "elect":
       return { cluster, answer: { elected: "won" } };
+    case "recall":
+      return { cluster, answer: recalled(cluster, request.of) };
+    case "raise":
+      return { cluster: raise(cluster, request), answer: ok(undefined) };
     case "get":
       if (request.of === "owner") return found(cluster, cluster.owner);
       if (request.of === "record") return found(cluster, cluster.record);
@@ -68,12 +76,36 @@ export function serve(cluster: Cluster, request: Request): Served {
   }
 }
 
+function recalled({ redis }: Cluster, of: keyof Redis): Answer {
+  return ok(once(ANSWERS, `${of} ${redis?.[of]}`, () => ({ [of]: redis?.[of] })));
+}
+
 function listed(cluster: Cluster, request: Extract<Request, { verb: "list" }>): object {
   if (request.of === "podsNamed") return { items: podsNamed(cluster, request.jobName) };
+  if (request.of === "allPods") return { items: cluster.pods.map((p) => podOf(cluster, p.jobUid)) };
   if (request.of === "pods") {
     return { items: cluster.pods.filter((p) => p.jobUid === request.jobUid) };
   }
   return { items: cluster.jobs.filter((j) => j.metadata.labels?.[NAME_LABEL] !== undefined) };
+}
+
+function podOf({ created }: Cluster, jobUid: string): object {
+  const {
+    ownerUid = "",
+    tick = 0,
+    token = 0,
+  } = created[Number(jobUid.slice("job-".length)) - 1] ?? {};
+  const job = `report-${tick / MINUTE}`;
+  const labels = {
+    "batch.kubernetes.io/job-name": job,
+    "batch.kubernetes.io/controller-uid": jobUid,
+  };
+  const annotations = {
+    [RUN_ID_ANNOTATION]: runIdOf(job, ownerUid),
+    [TICK_ANNOTATION]: at(tick),
+    [TOKEN_ANNOTATION]: String(token),
+  };
+  return { metadata: { namespace: "team", labels, annotations } };
 }
 
 export function jobNamed(cluster: Cluster, name: string): Job | undefined {
@@ -94,6 +126,7 @@ function createRecord(cluster: Cluster, body: StoredRecord): Served {
   return setRecord(cluster, body, `create ${now}`, (writes) => ({
     uid: `record-${writes}`,
     creationTimestamp: now,
+    generation: 1,
   }));
 }
 
@@ -116,7 +149,11 @@ function updateRecord(cluster: Cluster, body: StoredRecord): Served {
   const back = (body.spec.token ?? 0) < (record.spec.token ?? 0);
   const judged = back ? { ...cluster, broken: "the fencing token went back" } : cluster;
   const { creationTimestamp } = record.metadata;
-  return setRecord(judged, body, `update ${record.metadata.uid} ${deletionTimestamp}`, () => ({
+  const isEdited = body.spec.contents !== record.spec.contents;
+  const generation = (record.metadata.generation ?? 0) + Number(isEdited);
+  const change = `update ${record.metadata.uid} ${generation} ${deletionTimestamp}`;
+  return setRecord(judged, body, change, () => ({
+    generation,
     uid: record.metadata.uid,
     creationTimestamp,
     ...(deletionTimestamp === undefined ? {} : { deletionTimestamp }),
@@ -175,16 +212,13 @@ function setRecord(
     }),
   );
   const gone = isOver(record.metadata);
-  const missed = cluster.missed + newlyMissed(cluster, record);
-  const next = { ...cluster, recordWrites, missed, record: gone ? undefined : record };
+  const next = {
+    ...withRecords(cluster, ledgerOf(record)),
+    recordWrites,
+    record: gone ? undefined : record,
+    ...(gone && cluster.remembers && { ended: record }),
+  };
   return { cluster: tell(next, { of: "record", gone, object: record }), answer: ok(record) };
-}
-
-function newlyMissed({ owner, record: old }: Cluster, record: StoredRecord): number {
-  const ledger = ledgerOf(record);
-  const before = ledgerOf(old);
-  if (ledger === undefined || ledger.owner !== owner?.metadata.uid) return 0;
-  return Math.max(0, ledger.missed - (before?.owner === ledger.owner ? before.missed : 0));
 }
 
 function createJob(cluster: Cluster, body: Job): Served {
@@ -219,16 +253,15 @@ function brokenBy(cluster: Cluster, made: Cluster["created"][number]): string | 
   if (ledger?.suspended === true && !isClaimed) {
     return "a run started after the ledger had the suspension";
   }
-  if (ledger?.past?.lines.some((line) => line.startsWith(`${at(made.tick)},Missed`)) === true) {
-    return "a run started that was recorded as missed";
-  }
-  const before = cluster.created.filter((c) => c.ownerUid === made.ownerUid);
+  // Of each LockedCronJob that has had the name, and from before each restore.
+  const before = cluster.created.filter((c) => c.inWindow !== true || c.tick !== made.tick);
   if (before.some((c) => c.tick === made.tick)) return "a second Job was made for the tick";
+  if (cluster.recorded.includes(made.tick)) return "a run started that was recorded as missed";
   // With policy Allow an older tick's Job may be made later; its token is older, too.
   if (before.some((c) => c.tick < made.tick !== c.token < made.token)) {
     return "the fencing token did not grow";
   }
-  if (cluster.forbid && cluster.pods.some((p) => p.ownerUid === made.ownerUid)) {
+  if (cluster.forbid && cluster.pods.length > 0) {
     return "two runs are active at once though the policy forbids it";
   }
   return brokenByRival(cluster, made.token);
@@ -267,8 +300,13 @@ export function deleteJob(cluster: Cluster, job: Job): Cluster {
 export function deleteRecord(cluster: Cluster, record: StoredRecord): Cluster {
   if (record.metadata.deletionTimestamp !== undefined) return cluster;
   const deletionTimestamp = at(cluster.now);
-  return setRecord(cluster, record, `delete ${deletionTimestamp}`, () => ({ deletionTimestamp }))
-    .cluster;
+  // It counts as an edit if a finalizer delays it.
+  const { generation: before = 0, finalizers = [] } = record.metadata;
+  const generation = before + Number(finalizers.length > 0);
+  return setRecord(cluster, record, `delete ${deletionTimestamp}`, () => ({
+    deletionTimestamp,
+    generation,
+  })).cluster;
 }
 
 export function setOwner(cluster: Cluster, owner: LockedCronJob, gone: boolean): Cluster {

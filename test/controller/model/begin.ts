@@ -4,14 +4,8 @@ import { buildJob } from "../../../src/domain/build-job.ts";
 import { serializeLedger } from "../../../src/domain/ledger-json.ts";
 import { aJob, aLedger, anAttempt, aRun } from "../../builders/objects.ts";
 import { serve } from "./api-server.ts";
-import {
-  FAULTS,
-  type Cluster,
-  type Known,
-  type Request,
-  type Scenario,
-  type World,
-} from "./types.ts";
+import { backupOf, listedIn } from "./restore.ts";
+import { FAULTS, type Cluster, type Request, type Scenario, type World } from "./types.ts";
 
 /** A due tick, nothing done about it yet, and every cache up to date. */
 export function begin(scenario: Scenario): World {
@@ -29,7 +23,10 @@ export function begin(scenario: Scenario): World {
     recordWrites: 0,
     jobWrites: 0,
     created: [],
-    missed: 0,
+    recorded: [],
+    forgotten: [],
+    owed: { owner: owner.metadata.uid, since: Date.parse(owner.metadata.creationTimestamp) },
+    redis: scenario.redis === true ? {} : undefined,
     flights: scenario.ahead === true ? [{ by: OLD, request: oldPost(owner) }] : [],
     watches: [],
     dead: scenario.ahead === true ? [OLD] : [],
@@ -37,17 +34,27 @@ export function begin(scenario: Scenario): World {
     faults: Object.fromEntries(FAULTS.map((f) => [f, 0])) as Cluster["faults"],
     forbid: owner.spec.concurrencyPolicy !== "Allow",
     everyVersion: scenario.everyVersion === true,
+    remembers: scenario.remembers === true,
   };
-  const made =
-    scenario.noLedger === true
-      ? empty
-      : serve(empty, { verb: "create", of: "record", body: newRecord(owner, scenario) }).cluster;
-  const known: Known = { owner, record: made.record, jobs: [] };
+  const made = scenario.noLedger === true ? empty : withRecord(empty, newRecord(owner, scenario));
+  const known = listedIn(made);
   return {
     // What has been made by now was there before the watches began.
-    cluster: { ...made, watches: scenario.processes.map(() => []) },
+    cluster: {
+      ...made,
+      watches: scenario.processes.map(() => []),
+      ...(scenario.oldBackup === true && { backup: backupOf(made) }),
+    },
     processes: scenario.processes.map((name) => ({ name, dead: false, known, notes: [] })),
   };
+}
+
+/** In two writes, as the operator makes it. An object that is created with contents is a copy from a backup. */
+function withRecord(cluster: Cluster, record: StoredRecord): Cluster {
+  const body = { ...record, spec: { token: 0 } };
+  const reserved = serve(cluster, { verb: "create", of: "record", body }).cluster;
+  const filled = { ...record, ...reserved.record, spec: record.spec };
+  return serve(reserved, { verb: "update", of: "record", body: filled }).cluster;
 }
 
 const OLD = "old/1";

@@ -6,7 +6,7 @@ import { at } from "../../builders/objects.ts";
 import { deleteJob, deleteRecord, setJob, setOwner } from "./api-server.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";
-import { blame, may, type Move } from "./move.ts";
+import { aSecondLater, blame, may, type Move } from "./move.ts";
 import { rivalMoves } from "./rival-moves.ts";
 import type { Scenario, Cluster } from "./types.ts";
 
@@ -102,11 +102,9 @@ function peopleMoves(cluster: Cluster, scenario: Scenario): Move[] {
   }
   if (owner === undefined && may(cluster, scenario, "ownerCreated")) {
     const ownersMade = cluster.ownersMade + 1;
-    const next = setOwner(
-      { ...cluster, ownersMade, missed: 0 },
-      scenario.owner(ownersMade, cluster.now),
-      false,
-    );
+    // With one tick there are no tokens to compare, and a second moment would multiply the states.
+    const later = scenario.times.length > 1 ? aSecondLater(cluster) : cluster;
+    const next = setOwner({ ...later, ownersMade }, scenario.owner(ownersMade, later.now), false);
     list.push(fault("one of the same name is made", blame(next, "ownerCreated")));
   }
   if (owner !== undefined && may(cluster, scenario, "suspended")) {

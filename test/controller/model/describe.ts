@@ -20,6 +20,10 @@ export function describe(process: Process, request: Request): string {
   switch (request.verb) {
     case "elect":
       return `${who} elects`;
+    case "recall":
+      return `${who} recalls the ${SAID[request.of] ?? request.of}`;
+    case "raise":
+      return `${who} raises the ${SAID[request.of] ?? request.of} to ${request.text.split(" ", 2).join(" ")}`;
     case "get":
       return `${who} reads the ${SAID[request.of] ?? request.of}`;
     case "list":
@@ -41,7 +45,11 @@ export function describe(process: Process, request: Request): string {
   }
 }
 
-const SAID: Partial<Record<string, string>> = { record: "ledger", rival: "rival's ledger" };
+const SAID: Partial<Record<string, string>> = {
+  record: "ledger",
+  rival: "rival's ledger",
+  mutexMark: "mutex's mark",
+};
 
 function holderIn({ spec }: StoredRecord): string {
   return spec.holder === undefined ? "free" : `${spec.holder}, ${spec.token}`;
@@ -56,6 +64,7 @@ function changes(from: Ledger | undefined, to: Ledger | undefined): string {
   for (const run of from?.runs ?? []) {
     if (!to.runs.some((r) => r.runId === run.runId)) said.push(`${run.jobName} ends`);
   }
+  if (to.restore?.at !== from?.restore?.at) said.push("moves it forward");
   if (to.missed !== (from?.missed ?? 0)) said.push("a tick is missed");
   return said.length === 0 ? "the same" : said.join(", ");
 }

@@ -27,7 +27,7 @@ export async function explore(scenario: Scenario, tamper: Tamper = {}): Promise<
   const twins =
     first === undefined || second === undefined ? undefined : ([first, second] as const);
   const ids = createIdentities(twins);
-  const rules: Rules = { scenario, tamper, ids, mind: createMind(ids, tamper) };
+  const rules: Rules = { scenario, tamper, ids, mind: createMind(ids, scenario, tamper) };
   const turns = createTurns(rules);
   const graph = createGraph();
   const seen = new Map<string, number>();

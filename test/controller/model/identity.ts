@@ -94,9 +94,10 @@ export function createIdentities(twins?: readonly [string, string]): Identities 
         write([
           Math.floor(c.now / 1000),
           c.ownersMade,
-          c.missed,
+          Math.floor((c.declaredAt ?? 0) / 1000),
           ...FAULTS.map((fault) => c.faults[fault]),
           ...[owner, record, fence, rival, dead, past, created].map(side),
+          ...[c.recorded, c.forgotten, c.owed, c.ended, c.redis, c.backup].map(side),
           ...[c.jobs, c.pods, c.flights].flatMap(set),
           ...c.watches.flatMap((queue = []) => [queue.length, ...queue.map(side)]),
         ]),

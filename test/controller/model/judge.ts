@@ -5,27 +5,28 @@ import { hasUnsettled, type Run } from "../../../src/domain/ledger.ts";
 import { holderOf } from "../../../src/domain/lock-terms.ts";
 import { HOUR, NOON } from "../../builders/objects.ts";
 import { ledgerOf } from "./describe.ts";
-import { KEY } from "./session.ts";
+import { KEY } from "./stores.ts";
 import type { Cluster } from "./types.ts";
 
 /**
  * Every tick that is due was launched or is recorded as one that will not run; or a Job was refused and waits to be tried
- * again, of which the ledger says why and when, and what comes after it waits with it.
+ * again, of which the ledger says why and when, and what comes after it waits with it. A Job that a restore has
+ * taken away needs a record, too.
  */
 export function isDecided(cluster: Cluster): boolean {
-  const { owner, created, missed, now } = cluster;
+  const { owner, created, recorded, owed, now } = cluster;
   // What is due after an edit is judged in test/simulation.
   const { suspend, onScheduleChange } = owner?.spec ?? {};
   if (owner === undefined || suspend === true || onScheduleChange !== undefined) return true;
   const { uid, creationTimestamp } = owner.metadata;
   const ledger = ledgerOf(cluster.record);
   if (ledger?.owner === uid && ledger.runs.some((r) => waits(r, now))) return true;
-  let open = 0;
+  const since = owed.owner === uid ? owed.since : Date.parse(creationTimestamp);
   for (let tick = NOON; tick <= now; tick += HOUR) {
-    if (tick <= Date.parse(creationTimestamp)) continue;
-    if (!created.some((c) => c.ownerUid === uid && c.tick === tick)) open++;
+    if (tick <= since || recorded.includes(tick)) continue;
+    if (!created.some((c) => c.tick === tick && c.lost !== true)) return false;
   }
-  return open <= missed;
+  return true;
 }
 
 /** Nothing bears our finalizer and no run is open, or only until a refused Job is tried again. */

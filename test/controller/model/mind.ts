@@ -4,7 +4,8 @@
  * states of the world.
  */
 import type { Identities } from "./identity.ts";
-import { begin, learn, type Session, type Standing } from "./session.ts";
+import { begin, type Session, type Standing } from "./session.ts";
+import { learn } from "./stores.ts";
 import type {
   Answer,
   Cluster,
@@ -13,6 +14,7 @@ import type {
   Process,
   Program,
   Request,
+  Scenario,
   Start,
   Tamper,
   WatchEvent,
@@ -32,12 +34,16 @@ export interface Mind {
     program?: Program,
   ): Process;
   /** The process after its watch has told it something; the same object when that was no news. */
-  told(process: Process, event: WatchEvent): Process;
+  told(process: Process, event: WatchEvent, now: number): Process;
   /** How many situations were put to the code. */
   situations(): number;
 }
 
-export function createMind(ids: Identities, tamper: Tamper): Mind {
+/** What a step reads of the cluster without a request. */
+const around = ({ now, declaredAt, past }: Cluster): string =>
+  `${now} ${declaredAt} ${past.join()}`;
+
+export function createMind(ids: Identities, scenario: Scenario, tamper: Tamper): Mind {
   const requests = new Map<string, Request | undefined>();
   const processes = new Map<string, Process>();
   const learned = new Map<string, Known>();
@@ -49,7 +55,7 @@ export function createMind(ids: Identities, tamper: Tamper): Mind {
     situations++;
     const said = [name, ids.of(start), ...items.map(ids.of)];
     const session = last?.at === said.slice(0, -1).join() ? last.session : undefined;
-    const played = session ?? begin(name, start, tamper);
+    const played = session ?? begin(name, start, scenario, tamper);
     for (const item of session === undefined ? items : items.slice(-1)) await played.tell(item);
     last = { at: said.join(), session: played };
     return played.standing();
@@ -62,6 +68,7 @@ export function createMind(ids: Identities, tamper: Tamper): Mind {
       notes: process.notes,
       now: cluster.now,
       past: cluster.past,
+      declaredAt: cluster.declaredAt,
     };
 
   function afterwards(process: Process, start: Start, standing: Standing, items: object): Process {
@@ -75,7 +82,7 @@ export function createMind(ids: Identities, tamper: Tamper): Mind {
   return {
     async request(process, cluster, program) {
       if (process.busy !== undefined) return process.busy.request;
-      const key = `${ids.of(process)} ${cluster.now} ${cluster.past.join()} ${program}`;
+      const key = `${ids.of(process)} ${around(cluster)} ${program}`;
       if (requests.has(key)) return requests.get(key);
       const standing = await play(process.name, startOf(process, cluster, program), []);
       const request = "request" in standing ? standing.request : undefined;
@@ -85,7 +92,7 @@ export function createMind(ids: Identities, tamper: Tamper): Mind {
 
     async answered(process, cluster, answer, program) {
       const start = startOf(process, cluster, program);
-      const key = `${ids.of(process)} ${ids.of(answer)} ${cluster.now} ${cluster.past.join()} ${program}`;
+      const key = `${ids.of(process)} ${ids.of(answer)} ${around(cluster)} ${program}`;
       let next = processes.get(key);
       if (next === undefined) {
         const items = [...(process.busy?.items ?? []), { answer }];
@@ -102,14 +109,15 @@ export function createMind(ids: Identities, tamper: Tamper): Mind {
       return ids.one({ name: process.name, dead: false, known, notes, busy });
     },
 
-    told(process, event) {
+    told(process, event, now) {
       if (process.busy !== undefined) {
         const items = [...process.busy.items, { event }];
         return ids.one({ ...process, busy: { ...process.busy, items } });
       }
-      const key = `${ids.of(process.known)} ${ids.of(event)}`;
+      const key = `${ids.of(process.known)} ${ids.of(event)} ${now}`;
       let known = learned.get(key);
-      if (known === undefined) learned.set(key, (known = ids.one(learn(process.known, event))));
+      if (known === undefined)
+        learned.set(key, (known = ids.one(learn(process.known, [event], now))));
       return ids.one({ ...process, known });
     },
     situations: () => situations,

@@ -6,6 +6,8 @@ export interface Move {
   cluster: Cluster;
   by?: number;
   process?: Process;
+  /** What becomes of each process, if it meets all of them. */
+  everyone?: (process: Process) => Process;
   /** Something went wrong. What is fair happens sooner or later; a fault need not. */
   fault: boolean;
   /** Time passes. */
@@ -14,10 +16,17 @@ export interface Move {
   dies?: boolean;
 }
 
-export function after(world: World, { cluster, by, process }: Move): World {
+export function after(world: World, { cluster, by, process, everyone }: Move): World {
+  if (everyone !== undefined) return { cluster, processes: world.processes.map(everyone) };
   if (process === undefined) return { cluster, processes: world.processes };
   return { cluster, processes: world.processes.map((p, i) => (i === by ? process : p)) };
 }
+
+/** Tokens leap to the clock, and count on the fact that it runs faster than they do. So some moves take a second. */
+export const aSecondLater = (cluster: Cluster): Cluster => ({
+  ...cluster,
+  now: cluster.now + 1_000,
+});
 
 export function may(cluster: Cluster, scenario: Scenario, fault: Fault): boolean {
   return cluster.faults[fault] < (scenario.faults[fault] ?? 0);

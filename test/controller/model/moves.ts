@@ -1,5 +1,6 @@
 /** Every move that can be made in a state of the world: by a process, by a watch, by a fault, by the rest of the cluster. */
 import { ATTEMPT_ANNOTATION, RUN_ID_ANNOTATION, NAME_LABEL } from "../../../src/api/names.ts";
+import type { StoredRecord } from "../../../src/api/types.ts";
 import { withClaims } from "../../../src/domain/ledger.ts";
 import { serve } from "./api-server.ts";
 import { describe, ledgerOf } from "./describe.ts";
@@ -8,11 +9,13 @@ import type { Identities } from "./identity.ts";
 import { once } from "./memo.ts";
 import { blame, may, type Move } from "./move.ts";
 import type { Mind } from "./mind.ts";
+import { listedIn, restoreMoves } from "./restore.ts";
 import type {
   Answer,
   Cluster,
   Fault,
   Flight,
+  Known,
   Process,
   Program,
   Request,
@@ -56,6 +59,7 @@ export function clusterSources(cluster: Cluster, { scenario, tamper }: Rules): S
     () => cluster.flights.map((flight) => arrival(cluster, flight)),
     () => clusterMoves(cluster, scenario),
     () => clockMoves(cluster, scenario),
+    () => restoreMoves(cluster, scenario, tamper),
   ];
 }
 
@@ -69,10 +73,11 @@ async function nextSteps(place: Place, rules: Rules): Promise<Move[]> {
     ];
   }
   const moves: Move[] = [];
-  const programs: (Program | undefined)[] =
-    process.busy === undefined && process.known.fence?.spec.holder !== undefined
-      ? [undefined, "sweep"]
-      : [undefined];
+  const programs: (Program | undefined)[] = [undefined];
+  if (process.busy === undefined) {
+    if (process.known.fence?.spec.holder !== undefined) programs.push("sweep");
+    if (rules.scenario.markSweep === true) programs.push("markSweep");
+  }
   for (const program of programs) {
     const request = await rules.mind.request(process, cluster, program);
     if (request !== undefined) moves.push(...(await stepMoves(place, rules, request, "", program)));
@@ -85,6 +90,8 @@ async function nextSteps(place: Place, rules: Rules): Promise<Move[]> {
  *
  * Two requests are answered together with the one that follows, which hides nothing: an election touches nothing that
  * others see, and a compare-and-set that has come too late stays too late, however long the next look is put off.
+ * So are the requests to Redis that change nothing. A mark that is raised between one of them and the next request is
+ * of a version that the API server has, and that request meets it there.
  */
 async function stepMoves(
   place: Place,
@@ -135,6 +142,10 @@ async function stepMoves(
     return list;
   }
   const { answer, cluster: served } = serve(cluster, request);
+  if (request.verb === "recall" || request.verb === "raise") {
+    await (served === cluster ? goOn("", answer) : add("", served, answer));
+    return list;
+  }
   if (request.verb === "update" && request.of === "record" && "failed" in answer)
     await goOn(`: ${answer.failed}`, answer);
   else await add("failed" in answer ? `: ${answer.failed}` : "", served, answer);
@@ -162,7 +173,7 @@ function watchMoves(place: Place, { mind, scenario }: Rules): Move[] {
   for (const kind of ["record", "fence", "job", "owner"] as const) {
     const event = queue.find((e) => e.of === kind);
     if (event === undefined) continue;
-    const next = mind.told(process, event);
+    const next = mind.told(process, event, cluster.now);
     if (next === process && !cluster.everyVersion) continue;
     const what = kind === "record" ? "ledger" : kind;
     const label = `${process.name} is told of the ${what}${event.gone ? " (gone)" : ""}`;
@@ -179,7 +190,9 @@ function event(of: WatchEvent["of"], object: object, gone: boolean): WatchEvent 
 function newsFor({ known }: Process, cluster: Cluster): WatchEvent[] {
   const { record, owner, jobs } = cluster;
   const news: WatchEvent[] = [];
-  if (known.record !== record) {
+  const end = known.memory && endFor(known, cluster);
+  if (end !== undefined) news.push(event("record", end, true));
+  else if (known.record !== record || known.memory?.watched !== record?.metadata.uid) {
     if (record !== undefined) news.push(event("record", record, false));
     else if (known.record) news.push(event("record", known.record, true));
   }
@@ -202,6 +215,20 @@ function newsFor({ known }: Process, cluster: Cluster): WatchEvent[] {
     else if (known.owner) news.push(event("owner", known.owner, true));
   }
   return news;
+}
+
+/** A ledger that is gone: its last version, or no contents if the watch has had a gap. A mark is made of it. */
+function endFor({ record, memory }: Known, cluster: Cluster): StoredRecord | undefined {
+  const uid = memory?.watched ?? record?.metadata.uid;
+  const { ended } = cluster;
+  if (uid === undefined || uid === cluster.record?.metadata.uid || ended === undefined)
+    return undefined;
+  if (uid === ended.metadata.uid) return ended;
+  return once(ended, uid, () => ({
+    ...ended,
+    metadata: { ...ended.metadata, uid, resourceVersion: "0" },
+    spec: {},
+  }));
 }
 
 function heard(cluster: Cluster, i: number, event: WatchEvent): Cluster {
@@ -271,15 +298,9 @@ function proveDead(cluster: Cluster, tamper: Tamper, name: string): Move {
 /** Another process of the same replica. */
 function restart({ cluster, process, i }: Place, { scenario }: Rules): Move[] {
   if (!may(cluster, scenario, "restarted")) return [];
-  const [replica, nonce] = process.name.split("/");
-  const { owner, record, fence, jobs } = cluster;
-  const known = {
-    owner,
-    record,
-    ...(fence === undefined ? {} : { fence }),
-    jobs: jobs.filter((j) => j.metadata.labels?.[NAME_LABEL] !== undefined),
-  };
-  const born = { name: `${replica}/${Number(nonce) + 1}`, dead: false, known, notes: [] };
+  const [replica, nonce = ""] = process.name.split("/");
+  const name = `${replica}/${Number.parseInt(nonce, 10) + 1}`;
+  const born = { name, dead: false, known: listedIn(cluster), notes: [] };
   const watches = cluster.watches.map((queue, j) => (i === j ? [] : queue));
   const next = blame({ ...cluster, watches }, "restarted");
   return [{ label: `${born.name} starts`, by: i, fault: true, cluster: next, process: born }];

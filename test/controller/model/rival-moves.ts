@@ -1,9 +1,11 @@
 /** What the other LockedCronJob does that shares the mutex. */
 import { API_VERSION, LAUNCH_FINALIZER, MUTEX_KIND } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
+import { leap, parseToken, tokenText } from "../../../src/domain/mark.ts";
 import { writeFence } from "./api-server.ts";
 import { once } from "./memo.ts";
 import { blame, may, type Move } from "./move.ts";
+import { raise } from "./redis.ts";
 import { brokenByUs, rivalHolder } from "./rival.ts";
 import type { Rival, Scenario, Cluster } from "./types.ts";
 
@@ -64,9 +66,12 @@ function to(cluster: Cluster, rival: Rival, phase: Rival["phase"]): Cluster {
 }
 
 function take(cluster: Cluster, rival: Rival): { fenced: Cluster; token: number } {
-  const token = (cluster.fence?.spec.token ?? 0) + 1;
+  const last = cluster.fence?.spec.token ?? 0;
+  const mark = parseToken(cluster.redis?.mutexMark ?? "");
+  // Its own ledger has leapt at a restore that was declared.
+  const token = Math.max(last < mark ? leap(mark, cluster.now) : last + 1, cluster.declaredAt ?? 0);
   const fenced = put(cluster, rivalHolder(rival), token, [LAUNCH_FINALIZER]);
-  return { fenced, token };
+  return { fenced: raise(fenced, { of: "mutexMark", text: tokenText(token) }), token };
 }
 
 function free(cluster: Cluster, rival: Rival): Cluster {

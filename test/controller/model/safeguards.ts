@@ -7,6 +7,7 @@ import {
 import type { StoredRecord, ObjectMeta } from "../../../src/api/types.ts";
 import { serializeLedger } from "../../../src/domain/ledger-json.ts";
 import { mustStay, type Ledger, type Run } from "../../../src/domain/ledger.ts";
+import { parseMark } from "../../../src/domain/mark.ts";
 import { ledgerOf } from "./describe.ts";
 import type { Request, Tamper } from "./types.ts";
 
@@ -64,6 +65,14 @@ export const namesakeForgotten: Tamper = onLedger((ledger) => ({
   ...ledger,
   runs: ledger.runs.filter((r) => r.formerOwner === undefined),
 }));
+
+/** A new ledger does not look for pods whose Job is gone. */
+export const podsOfNamesakeIgnored: Tamper = {
+  request: (request) =>
+    request.verb === "list" && request.of === "allPods"
+      ? { verb: "list", of: "podsNamed", jobName: "nobody" }
+      : request,
+};
 
 /** A process that is proven dead counts as past at once, with its requests still on their way. */
 export const noRequestBound: Tamper = { impatient: true };
@@ -137,6 +146,27 @@ export const fenceTokenForgotten: Tamper = {
   },
 };
 
+/** A version that allows a POST gets no mark. The next one does. */
+export const noRaiseBeforePost: Tamper = {
+  request(request) {
+    const mark = request.verb === "raise" ? parseMark(request.text) : undefined;
+    return mark !== undefined && mark.tried > mark.launched ? NOT_RAISED : request;
+  },
+};
+
+/** Below every mark, and no mark itself. */
+const NOT_RAISED: Request = { verb: "raise", of: "mutexMark", text: "0 0 {}" };
+
+/** The mark of the LockedCronJob is written, and never read. */
+export const noRecall: Tamper = {
+  request: (request) => (request.verb === "recall" ? { ...request, of: "mutexMark" } : request),
+};
+
+/** The mark of the mutex is written, and never read. */
+export const noRecallOfMutex: Tamper = {
+  request: (request) => (request.verb === "recall" ? { ...request, of: "mark" } : request),
+};
+
 // The rest is no safeguard against a second Job, but shows that everything else that is checked can fail.
 
 /** The tick counts as decided, but nobody is to launch it. */
@@ -150,6 +180,12 @@ export const startedRunForgotten: Tamper = onLedger((ledger) => ({
   ...ledger,
   runs: ledger.runs.filter((r) => r.jobUID === undefined),
 }));
+
+/** Each mark says that it is of a later version than it is. */
+export const markRunsAhead: Tamper = {
+  request: (request) =>
+    request.verb === "raise" ? { ...request, text: request.text.replace(" ", " 1") } : request,
+};
 
 export const tokenLost: Tamper = onLedger((ledger) => ({ ...ledger, token: 1 }));
 

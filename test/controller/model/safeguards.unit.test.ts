@@ -1,9 +1,10 @@
 /** Each safeguard is needed: without it the model finds a violation. And each check can fail. */
 import { describe, expect, it } from "vitest";
 import { explore } from "./explore.ts";
+import { PREVENTED } from "./records.ts";
 import { TOGETHER } from "./rival.ts";
 import * as safeguards from "./safeguards.ts";
-import { ofOne, ofTwo } from "./scenarios.ts";
+import { ofMarks, ofOne, ofTwo } from "./scenarios.ts";
 import type { Scenario, Tamper } from "./types.ts";
 
 const TWICE = "a second Job was made for the tick";
@@ -30,6 +31,28 @@ describe("a tick runs twice without", () => {
   ])("%s", async (name, scenario, tamper) => {
     const violation = await violationOf(name, scenario, tamper);
     expect(violation?.what).toBe(TWICE);
+  });
+});
+
+describe("after a restore a tick runs twice without", () => {
+  const { restoredAlone, rememberedAlone, declaredWithoutLedger } = ofMarks;
+  const inRedis = { ...restoredAlone, allForget: true };
+  it.each<[safeguard: string, scenario: Scenario, tamper: Tamper]>([
+    ["the raise before the POST", inRedis, safeguards.noRaiseBeforePost],
+    ["the recall", inRedis, safeguards.noRecall],
+    ["the memory of the process", { ...rememberedAlone, allForget: true }, {}],
+    ["the administrator's step", { ...declaredWithoutLedger, declared: false }, {}],
+  ])("%s", async (name, scenario, tamper) => {
+    const violation = await violationOf(name, scenario, tamper);
+    expect(violation?.what).toBe(TWICE);
+  });
+
+  it("any fault, if the backup and the restore lie around one POST", async () => {
+    const violation = await violationOf("the window", inRedis, { noWindow: true });
+    expect(violation?.what).toBe(TWICE);
+    expect(violation?.schedule.join("\n")).toMatch(
+      /a backup is made\n(.* raises .*\n)?.* POSTs the Job \(attempt 1\)\nthe backup is restored\n/,
+    );
   });
 });
 
@@ -61,6 +84,12 @@ describe("runs that share a mutex meet, or get a token that is too low, without"
     ["compare-and-set on the fence", ofOne.mutexTwiceAlone, safeguards.fenceWithoutCas, LOW],
     ["fences before the first attempt", ofOne.mutexAlone, safeguards.attemptBeforeMutexes, LOW],
     ["a token that the fence keeps", ofOne.mutexAlone, safeguards.fenceTokenForgotten, LOW],
+    [
+      "its mark, after a restore",
+      { ...ofMarks.restoredMutex, oldBackup: false, rivalRuns: 2 },
+      safeguards.noRecallOfMutex,
+      LOW,
+    ],
   ])("%s", async (name, scenario, tamper, says) => {
     const violation = await violationOf(name, scenario, tamper);
     expect(violation?.what).toBe(says);
@@ -93,6 +122,12 @@ describe("it is noticed when", () => {
       ofOne.nextTickAlone,
       safeguards.startedRunForgotten,
       "two runs are active at once though the policy forbids it",
+    ],
+    [
+      "a mark prevents a run without a restore",
+      ofMarks.marksUnneeded,
+      safeguards.markRunsAhead,
+      PREVENTED,
     ],
     [
       "the fencing token goes back",

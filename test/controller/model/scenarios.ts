@@ -160,7 +160,72 @@ export const ofOne = {
   namesakeAlone: { ...alone, faults: { ownerDeleted: 1, ownerCreated: 1, lost: 1 } },
 } satisfies Record<string, Scenario>;
 
-/** The same with wider bounds: minutes each, and up to 4 GB. */
+/** Marks are in Redis and in the memory of each process. After a restore a process has that memory, or not. */
+const marked: Scenario = { ...alone, elections: ["won"], redis: true, remembers: true };
+const restored: Scenario = { ...marked, faults: { restored: 1 } };
+/** Redis is lost as well, and the process lives. */
+const remembered: Scenario = { ...restored, redis: false };
+/** Nothing remembers anything, and an administrator says so. */
+const declared: Scenario = { ...restored, redis: false, remembers: false, declared: true };
+const NAMESAKE = { ownerDeleted: 1, ownerCreated: 1 };
+
+/** With marks, and with etcd going back. */
+export const ofMarks = {
+  /** No restore: the marks must prevent nothing, whichever replica is behind. */
+  marksUnneeded: { ...marked, processes: TWO },
+  restoredAlone: restored,
+  restoredWithoutLedger: { ...restored, noLedger: true },
+  /** The next tick comes due before the restore, or after it. */
+  restoredNextTick: { ...restored, maxAttempts: 1, oldBackup: true, times: minutes(0, 60) },
+  restoredTwoReplicas: {
+    ...restored,
+    processes: TWO,
+    maxAttempts: 1,
+    oldBackup: true,
+    allForget: true,
+  },
+  restoredMutex: {
+    ...restored,
+    owner: owners(MUTEX),
+    maxAttempts: 1,
+    oldBackup: true,
+    allForget: true,
+    rivalRuns: 1,
+  },
+  rememberedAlone: { ...remembered, faults: { restored: 1, lost: 1 } },
+  declaredWithoutLedger: { ...declared, noLedger: true, faults: { restored: 1, lost: 1 } },
+} satisfies Record<string, Scenario>;
+
+/** The same with wider bounds. */
+export const wideMarks = {
+  marksUnneeded: { ...ofMarks.marksUnneeded, markSweep: true, faults: { lost: 1, buried: 1 } },
+  restoredAlone: { ...restored, markSweep: true, faults: { restored: 1, lost: 1 } },
+  restoredTwice: { ...restored, faults: { restored: 2 } },
+  restoredNextTick: { ...restored, times: minutes(0, 60) },
+  /** Both are due at once. The end of one run is written while the other one has no Job. */
+  restoredTwoRuns: {
+    ...restored,
+    owner: owners({ concurrencyPolicy: "Allow", catchUp: { policy: "All" } }),
+    times: minutes(60),
+    allForget: true,
+  },
+  restoredTwoReplicas: { ...restored, processes: TWO, allForget: true },
+  restoredMutex: { ...restored, owner: owners(MUTEX), allForget: true, rivalRuns: 1 },
+  rememberedNextTick: { ...remembered, times: minutes(0, 60) },
+  declaredNextTick: { ...declared, times: minutes(0, 60) },
+  /** The ledger of the predecessor is handed over, or only its mark is left. */
+  namesakeMarked: { ...marked, maxAttempts: 1, markSweep: true, faults: NAMESAKE },
+  /** Its pods outlive the predecessor. */
+  namesakeNextTick: {
+    ...oneAttempt,
+    processes: ONE,
+    times: minutes(0, 60),
+    slowPods: true,
+    faults: NAMESAKE,
+  },
+} satisfies Record<string, Scenario>;
+
+/** Those without marks with wider bounds: minutes each, and up to 4 GB. */
 export const wide = {
   launch: { ...oneTick, faults: { lost: 2, buried: 1, killed: 1 } },
   launchFourAttempts: { ...oneTick, maxAttempts: 4, faults: { lost: 1, buried: 1 } },
@@ -246,6 +311,9 @@ const anything: Scenario = {
   slowPods: true,
 };
 
+const withMarks: Scenario = { ...anything, redis: true, remembers: true, markSweep: true };
+const RESTORES = { ...anything.faults, restored: 3 };
+
 export const walks = {
   forbid: anything,
   allow: { ...anything, owner: owners({ concurrencyPolicy: "Allow" }) },
@@ -263,5 +331,14 @@ export const walks = {
     owner: owners({ lock: { mutexes: ["db"], waitSeconds: 3600 } }),
     rivalRuns: 8,
     faults: { ...anything.faults, rivalCrashed: 3, rivalDeleted: 1 },
+  },
+  namesakes: { ...withMarks, faults: { ...anything.faults, ownerDeleted: 2, ownerCreated: 2 } },
+  restores: { ...withMarks, faults: RESTORES },
+  declared: { ...anything, declared: true, faults: RESTORES },
+  restoredMutex: {
+    ...withMarks,
+    owner: owners({ lock: { mutexes: ["db"], waitSeconds: 3600 } }),
+    rivalRuns: 8,
+    faults: RESTORES,
   },
 } satisfies Record<string, Scenario>;

@@ -1,35 +1,26 @@
 /**
  * Runs the real reconciler for one step of one process, from the caches and notes that it had when the step began and
  * with the answers that have come in since, up to the next request or to the end of the step. Everything below the
- * reconciler is real too (ledger and job stores, attempt book); only the client, the lock and membership are not. No replica
- * waits for another one.
+ * reconciler is real too (ledger and job stores, attempt book, mark book); only the client, Redis and membership are not. No
+ * replica waits for another one.
  */
 import { createScheduleCache } from "../../../src/controller/schedule-cache.ts";
 import { createSetbacks } from "../../../src/controller/setbacks.ts";
-import { keyOf } from "../../../src/api/names.ts";
-import type { Job, StoredRecord, LockedCronJob } from "../../../src/api/types.ts";
+import type { LockedCronJob } from "../../../src/api/types.ts";
 import type { Clock } from "../../../src/clock.ts";
 import { createAttemptBook, REQUEST_BOUND_MS } from "../../../src/controller/runs/attempts.ts";
 import type { AttemptBook } from "../../../src/controller/context.ts";
-import { createJobStore } from "../../../src/controller/runs/jobs.ts";
-import { createLedgerStore } from "../../../src/controller/ledger/store.ts";
+import { createElections } from "../../../src/controller/locks/elections.ts";
+import { createMarkSweep } from "../../../src/controller/marks/sweep.ts";
 import { createMutexBook } from "../../../src/controller/mutexes/holders.ts";
-import { createMutexStore } from "../../../src/controller/mutexes/store.ts";
 import { createMutexSweep } from "../../../src/controller/mutexes/sweep.ts";
-import type {
-  ElectionOutcome,
-  LedgerRecord,
-  Locks,
-  Members,
-} from "../../../src/controller/interfaces.ts";
+import type { ElectionOutcome, Locks, Members } from "../../../src/controller/interfaces.ts";
 import { NO_FLEET } from "../../../src/controller/fleet/none.ts";
 import { createReconciler } from "../../../src/controller/reconciler.ts";
-import { hasReason, isKubeError, KubeError, type KubeClient } from "../../../src/kube/index.ts";
-import type { JobView } from "../../../src/domain/job.ts";
-import { serializeLedger } from "../../../src/domain/ledger-json.ts";
-import { electionsOver, NO_MARKS } from "../../builders/context.ts";
+import { hasReason, isKubeError, KubeError } from "../../../src/kube/index.ts";
 import { noStandBy } from "../../builders/standby.ts";
 import { once } from "./memo.ts";
+import { KEY, LOCK_PREFIX, openStores, type Ask } from "./stores.ts";
 import type {
   Answer,
   Failure,
@@ -37,15 +28,10 @@ import type {
   Known,
   Note,
   Request,
+  Scenario,
   Start,
   Tamper,
-  WatchEvent,
 } from "./types.ts";
-
-/** The mutex, and the other LockedCronJob that uses it. */
-export const MUTEX = keyOf("team", "db");
-export const RIVAL = "rival";
-export const KEY = keyOf("team", "report");
 
 /** How a step stands: it waits for an answer, or it is over. */
 export type Standing = { request: Request } | { known: Known; notes: readonly Note[] };
@@ -62,8 +48,10 @@ export interface Session {
   standing(): Promise<Standing>;
 }
 
-export function begin(process: string, start: Start, tamper: Tamper): Session {
-  let pending: { request: Request; settle: (answer: Answer) => void } | undefined;
+export function begin(process: string, start: Start, scenario: Scenario, tamper: Tamper): Session {
+  /** Requests that leave together are answered in the order in which they were made. */
+  const pending: { request: Request; settle: (answer: Answer) => void }[] = [];
+  let { now } = start;
   let stepped = false;
   let over = false;
   let failure: Error | undefined;
@@ -72,21 +60,20 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
   const ask: Ask = (asked) => {
     const request = tamper.request?.(asked) ?? asked;
     return new Promise((resolve, reject) => {
-      pending = {
+      pending.push({
         request,
         settle(answer) {
-          pending = undefined;
           if ("failed" in answer) reject(errorOf(answer.failed, request.verb));
           else resolve("elected" in answer ? answer : answer.ok);
         },
-      };
+      });
       wake();
     });
   };
 
-  const stores = openStores(start.known, ask);
-  const { ledgers, jobs } = stores;
-  const clock: Clock = { now: () => start.now, monotonic: () => start.now };
+  const clock: Clock = { now: () => now, monotonic: () => now };
+  const stores = openStores(start.known, clock, ask, scenario.redis === true);
+  const { ledgers, jobs, marks } = stores;
 
   const members: Members = {
     live: () => [replicaOf(process)],
@@ -110,7 +97,7 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
     ledgers,
     jobs,
     locks,
-    lockPrefix: "lockedcron:c1",
+    lockPrefix: LOCK_PREFIX,
   });
   const mutexes = {
     ...real,
@@ -125,7 +112,17 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
       mutexes,
       members,
       replica: replicaOf(process),
-      timers: { after: () => () => undefined },
+      timers: NO_TIMERS,
+    }).round();
+  const markSweep = () =>
+    new Promise<void>((resolve) => {
+      // It sets its timer when a round is over.
+      const after = (): (() => void) => {
+        resolve();
+        return () => undefined;
+      };
+      const onAhead = (): void => undefined;
+      createMarkSweep({ ...stores, records: fences, timers: { after }, onAhead }).start();
     });
   const reconciler = createReconciler({
     context: {
@@ -143,14 +140,26 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
         },
         async read() {
           const object = await ask({ verb: "get", of: "owner" }).catch(undefinedIfGone);
-          return object as LockedCronJob | undefined;
+          const owner = object as LockedCronJob | undefined;
+          // The clock stands still within a step, but not before the creation of what it reads.
+          if (owner !== undefined)
+            now = Math.max(now, Date.parse(owner.metadata.creationTimestamp));
+          return owner;
         },
       },
-      elections: electionsOver(locks),
+      elections: createElections({
+        locks,
+        marks,
+        timers: NO_TIMERS,
+        random: () => 0.5,
+        leaseMs: () => ELECTION_LEASE_MS,
+        next: () => [],
+      }),
       fleet: NO_FLEET,
-      marks: NO_MARKS,
-      declaredAt: () => undefined,
-      hasPods: () => false,
+      marks,
+      declaredAt: () => start.declaredAt,
+      // It only saves a list that would be empty.
+      hasPods: () => true,
       locks,
       mutexes,
       members,
@@ -172,7 +181,7 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
         stop: () => Promise.resolve(),
       },
       onStep: () => Promise.resolve(),
-      lockPrefix: "lockedcron:c1",
+      lockPrefix: LOCK_PREFIX,
       sharedMutexNamespaces: [],
     },
     // Nobody waits for anybody: in the model any process may act at any moment.
@@ -196,7 +205,7 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
     wake();
   };
   const begun: Promise<unknown> =
-    start.program === "sweep" ? sweep().round() : reconciler.reconcile(KEY);
+    start.program === undefined ? reconciler.reconcile(KEY) : { sweep, markSweep }[start.program]();
   begun.then(ended, (error: unknown) => {
     if (error !== STEP_OVER) failure = new Error("the reconcile threw", { cause: error });
     ended();
@@ -209,81 +218,18 @@ export function begin(process: string, start: Start, tamper: Tamper): Session {
         stores.observe(item.event);
         return;
       }
-      if (pending === undefined) throw new Error("an answer to a question that was not asked");
-      parked = new Promise<void>((resolve) => (wake = resolve));
-      pending.settle(item.answer);
+      const asked = pending.shift();
+      if (asked === undefined) throw new Error("an answer to a question that was not asked");
+      // Nothing waits for the other reads any more.
+      if ("failed" in item.answer && item.answer.failed === "Lost") pending.length = 0;
+      if (pending.length === 0) parked = new Promise<void>((resolve) => (wake = resolve));
+      asked.settle(item.answer);
     },
     async standing() {
       await parked;
       if (failure !== undefined) throw failure;
-      if (!over && pending !== undefined) return { request: pending.request };
+      if (!over && pending[0] !== undefined) return { request: pending[0].request };
       return { known: stores.known(), notes: notes() };
-    },
-  };
-}
-
-/** What the caches hold after the watch has told this. */
-export function learn(known: Known, event: WatchEvent): Known {
-  const stores = openStores(known, () => Promise.reject(new Error("a watch asks nothing")));
-  stores.observe(event);
-  return stores.known();
-}
-
-/** The store keeps the object without its contents. */
-function recordIn(cached: LedgerRecord | undefined): StoredRecord | undefined {
-  if (cached === undefined) return undefined;
-  const { object } = cached as LedgerRecord & { object: StoredRecord };
-  const { contents } = cached;
-  if (contents.state !== "present") return object;
-  return { ...object, spec: { ...object.spec, contents: serializeLedger(contents.ledger) } };
-}
-
-type Ask = (request: Request) => Promise<object | undefined>;
-
-/** The real stores, holding what the process knew. */
-function openStores(before: Known, ask: Ask) {
-  let { owner } = before;
-  /** The Jobs that the store has been given, so that its views can be told in full again. */
-  const given = [...before.jobs];
-  const client = clientOf(ask, (job) => given.push(job));
-  const clock: Clock = { now: () => 0, monotonic: () => 0 };
-  const onChange = (): void => undefined;
-  const ledgers = createLedgerStore({ client, clock, onChange });
-  const jobs = createJobStore({ client, onChange });
-  const fences = createMutexStore({ client, clock, onChange });
-  if (before.record !== undefined) ledgers.observe(before.record);
-  if (before.fence !== undefined) fences.observe(before.fence);
-  for (const job of before.jobs) jobs.observe(job);
-
-  function inFull({ uid, resourceVersion }: JobView): Job {
-    const job = given.find(
-      ({ metadata: m }) => m.uid === uid && m.resourceVersion === resourceVersion,
-    );
-    if (job === undefined) throw new Error(`the cache holds job ${uid}, which nobody gave it`);
-    return job;
-  }
-
-  return {
-    ledgers,
-    jobs,
-    fences,
-    owner: () => owner,
-    observe(event: WatchEvent): void {
-      if (event.of === "owner") owner = event.gone ? undefined : event.object;
-      else if (event.of === "fence") {
-        (event.gone ? fences.observeDeleted : fences.observe)(event.object);
-      } else if (event.of === "record") {
-        (event.gone ? ledgers.observeDeleted : ledgers.observe)(event.object);
-      } else {
-        given.push(event.object);
-        (event.gone ? jobs.observeDeleted : jobs.observe)(event.object);
-      }
-    },
-    known(): Known {
-      const record = recordIn(ledgers.cached(KEY));
-      const fence = (fences.cached(MUTEX) as { object: StoredRecord } | undefined)?.object;
-      const known = { owner, record, jobs: jobs.cached(KEY).map(inFull) };
-      return fence === undefined ? known : { ...known, fence };
     },
   };
 }
@@ -341,58 +287,8 @@ function bookOf(process: string, start: Start, members: Members, tamper: Tamper)
   return { book, notes: () => [...all.values()] };
 }
 
-function clientOf(ask: Ask, seen: (job: Job) => void): KubeClient {
-  const askForJob = async (request: Request): Promise<object | undefined> => {
-    const job = (await ask(request)) as Job | undefined;
-    if (job !== undefined) seen(job);
-    return job;
-  };
-  const client: Partial<Record<keyof KubeClient, unknown>> = {
-    get: (type: { plural: string }, { name }: { name: string }) =>
-      type.plural === "jobs"
-        ? askForJob({ verb: "get", of: "job", name })
-        : ask({ verb: "get", of: name === RIVAL ? "rival" : kindOf(type) }),
-    async list(type: { plural: string }, { labelSelector = "" }: { labelSelector?: string }) {
-      if (type.plural === "pods") {
-        const [label = "", value = ""] = labelSelector.split("=");
-        return label.endsWith("/job-name")
-          ? ask({ verb: "list", of: "podsNamed", jobName: value })
-          : ask({ verb: "list", of: "pods", jobUid: value });
-      }
-      const list = (await ask({ verb: "list", of: "jobs" })) as { items: Job[] };
-      list.items.forEach(seen);
-      return list;
-    },
-    create: (type: { plural: string }, body: unknown) =>
-      type.plural === "jobs"
-        ? askForJob({ verb: "create", of: "job", body: withoutSpec(body as Job) })
-        : ask({ verb: "create", of: kindOf(type), body: body as StoredRecord }),
-    update: (type: { plural: string }, body: unknown) =>
-      ask({ verb: "update", of: kindOf(type), body: body as StoredRecord }),
-    patch: (_: unknown, { name }: { name: string }, patch: { body: unknown }) => {
-      const { uid } = (patch.body as { metadata: { uid: string } }).metadata;
-      return askForJob({ verb: "unhold", of: "job", name, uid });
-    },
-    delete: (
-      _: unknown,
-      { name }: { name: string },
-      { preconditions = {} }: { preconditions?: { uid?: string } },
-    ) => ask({ verb: "delete", of: "job", name, uid: preconditions.uid ?? "" }),
-  };
-  return client as unknown as KubeClient;
-}
-
 const ELECTION_LEASE_MS = 3_000;
-
-/** What the model calls the objects of a type. */
-function kindOf({ plural }: { plural: string }): "record" | "fence" {
-  return plural === "mutexes" ? "fence" : "record";
-}
-
-function withoutSpec(job: Job): Job {
-  const { spec: _, ...rest } = job;
-  return rest;
-}
+const NO_TIMERS = { after: () => () => undefined };
 
 function undefinedIfGone(error: unknown): undefined {
   if (!hasReason(error, "NotFound")) throw error;

@@ -34,9 +34,10 @@ export interface State {
   processes: readonly Numbered<Process>[];
 }
 
-export type NumberedMove = Omit<Move, "cluster" | "process"> & {
+export type NumberedMove = Omit<Move, "cluster" | "process" | "everyone"> & {
   cluster: NumberedCluster;
   process: Numbered<Process> | undefined;
+  everyone: ((process: Numbered<Process>) => Numbered<Process>) | undefined;
 };
 
 interface Turn {
@@ -84,10 +85,12 @@ export function createTurns(rules: Rules): Turns {
           continue;
         }
         const left = withoutLameFlights(move.cluster);
+        const { everyone } = move;
         moves.push({
           ...move,
           cluster: left === from.it ? from : numberedCluster(left),
           process: move.process && numberedProcess(move.process),
+          everyone: everyone && (({ it }) => numberedProcess(everyone(it))),
         });
       }
     }
@@ -119,7 +122,11 @@ export function createTurns(rules: Rules): Turns {
   };
 }
 
-export function after({ processes }: State, { cluster, by, process }: NumberedMove): State {
+export function after(
+  { processes }: State,
+  { cluster, by, process, everyone }: NumberedMove,
+): State {
+  if (everyone !== undefined) return { cluster, processes: processes.map(everyone) };
   if (process === undefined) return { cluster, processes };
   return { cluster, processes: processes.map((p, i) => (i === by ? process : p)) };
 }

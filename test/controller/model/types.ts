@@ -2,10 +2,13 @@
 import type { Job, StoredRecord, LockedCronJob } from "../../../src/api/types.ts";
 import type { ElectionOutcome } from "../../../src/controller/interfaces.ts";
 import type { AttemptFate } from "../../../src/domain/decide/index.ts";
+import type { Mark } from "../../../src/domain/mark.ts";
 
 /** What a replica asks of the world. Between asking and being answered anything else may happen. */
 export type Request =
   | { verb: "elect" }
+  | { verb: "recall"; of: keyof Redis }
+  | { verb: "raise"; of: keyof Redis; text: string; replaces?: string | undefined }
   | { verb: "get"; of: "owner" }
   | { verb: "get"; of: "record" }
   | { verb: "get"; of: "fence" }
@@ -15,6 +18,8 @@ export type Request =
   | { verb: "list"; of: "jobs" }
   | { verb: "list"; of: "pods"; jobUid: string }
   | { verb: "list"; of: "podsNamed"; jobName: string }
+  /** Those of each LockedCronJob that has had the name. */
+  | { verb: "list"; of: "allPods" }
   | { verb: "create"; of: "record"; body: StoredRecord }
   | { verb: "update"; of: "record"; body: StoredRecord }
   | { verb: "create"; of: "fence"; body: StoredRecord }
@@ -37,12 +42,30 @@ export type WatchEvent =
   | { of: "job"; gone: boolean; object: Job }
   | { of: "owner"; gone: boolean; object: LockedCronJob };
 
+/** The texts of the marks, as one node has them. */
+export interface Redis {
+  mark?: string | undefined;
+  mutexMark?: string | undefined;
+}
+
 /** What a replica's caches hold. */
 export interface Known {
   owner: LockedCronJob | undefined;
   record: StoredRecord | undefined;
   fence?: StoredRecord;
   jobs: readonly Job[];
+  /** Only if the scenario `remembers`. */
+  memory?: Remembered;
+}
+
+/** What a replica knows beyond the objects in its caches. */
+export interface Remembered {
+  mark?: Mark | undefined;
+  mutexToken?: number | undefined;
+  /** The last ledger that it has seen, if that has left the cache. */
+  last?: StoredRecord | undefined;
+  /** The uid of the Ledger object that its watch has told of. */
+  watched?: string | undefined;
 }
 
 /** What a replica remembers of its own POSTs; `over`: sent longer ago than a request can be on its way. */
@@ -59,12 +82,13 @@ export interface Start {
   notes: readonly Note[];
   now: number;
   past: readonly string[];
+  declaredAt: number | undefined;
   /** What the step is of; a reconcile if absent. */
   program?: Program;
 }
 
-/** The sweep of fences whose run is over. */
-export type Program = "sweep";
+/** The sweep of fences whose run is over, and that of the marks. */
+export type Program = "sweep" | "markSweep";
 
 /**
  * Another LockedCronJob with the same mutex, as the protocol has it: it claims, takes the fence when that is free, has pods,
@@ -108,7 +132,30 @@ export interface Created {
   ownerUid: string;
   tick: number;
   token: number;
+  /** A restore has taken it away. */
+  lost?: true;
+  /** And nothing can know that it was made: see `isInWindow` in restore.ts. */
+  inWindow?: true;
 }
+
+/** What etcd has, and what the model has counted of it. */
+export type Backup = Pick<
+  Cluster,
+  | "owner"
+  | "record"
+  | "fence"
+  | "rival"
+  | "jobs"
+  | "pods"
+  | "recordWrites"
+  | "fenceWrites"
+  | "jobWrites"
+  | "recorded"
+  | "owed"
+> & {
+  /** So many Jobs were made before it. */
+  made: number;
+};
 
 /** Faults so far; each kind has a bound. */
 export const FAULTS = [
@@ -130,6 +177,8 @@ export const FAULTS = [
   /** The rival ends and leaves its fence behind. */
   "rivalCrashed",
   "rivalDeleted",
+  /** A backup is made at any moment, and etcd goes back to it at any later one. */
+  "restored",
 ] as const;
 export type Fault = (typeof FAULTS)[number];
 
@@ -149,8 +198,18 @@ export interface Cluster {
   recordWrites: number;
   jobWrites: number;
   created: readonly Created[];
-  /** Ticks of the present LockedCronJob that were recorded as missed, by whichever ledger. */
-  missed: number;
+  /** Ticks that a line of the history has as missed or skipped, by whichever ledger. */
+  recorded: readonly number[];
+  /** Those of which a restore has taken the line away. */
+  forgotten: readonly number[];
+  /** The LockedCronJob of the newest ledger owes each tick after `since`: also those that a predecessor has left to it. */
+  owed: { owner: string; since: number };
+  /** The last version of the newest Ledger object that is gone. Only if the scenario `remembers`. */
+  ended?: StoredRecord | undefined;
+  redis: Redis | undefined;
+  backup?: Backup | undefined;
+  /** When an administrator has declared a restore. */
+  declaredAt?: number;
   flights: readonly Flight[];
   /**
    * What each process's watches have still to tell it, nothing for one that is dead; used only when they tell every
@@ -166,6 +225,8 @@ export interface Cluster {
   forbid: boolean;
   /** Watches tell every version of an object; else they may skip to the newest. */
   everyVersion: boolean;
+  /** As in the scenario. */
+  remembers: boolean;
   /** What was violated. */
   broken?: string;
 }
@@ -204,6 +265,18 @@ export interface Scenario {
   slowAnswers?: boolean;
   /** Runs of a rival for the mutex. */
   rivalRuns?: number;
+  /** Marks are kept in Redis, and outlive a restore. It needs `remembers`: one step recalls, and the next one obeys. */
+  redis?: boolean;
+  /** A process sweeps the marks at any moment between two steps. */
+  markSweep?: boolean;
+  /** A process keeps its marks and the last ledger. Else it begins each step with its caches alone, as after a start. */
+  remembers?: boolean;
+  /** No process keeps its memory through a restore. */
+  allForget?: boolean;
+  /** The backup is made at the beginning, and at no other moment. */
+  oldBackup?: boolean;
+  /** An administrator declares each restore before the processes begin again. */
+  declared?: boolean;
 }
 
 /** Takes one safeguard away. */
@@ -215,4 +288,6 @@ export interface Tamper {
   impatient?: boolean;
   /** What isOver answers instead. */
   holderOver?(over: boolean): boolean;
+  /** A second Job is a violation even in the window that marks leave open. */
+  noWindow?: boolean;
 }

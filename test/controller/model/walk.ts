@@ -32,7 +32,7 @@ export async function walk(
   const random = mulberry32(o.seed);
   const ids = createIdentities();
   const tamper = o.tamper ?? {};
-  const rules: Rules = { scenario, tamper, ids, mind: createMind(ids, tamper) };
+  const rules: Rules = { scenario, tamper, ids, mind: createMind(ids, scenario, tamper) };
   const schedule: string[] = [];
   let world = begin(scenario);
 
@@ -66,7 +66,7 @@ export async function walk(
 }
 
 function isAtRest({ cluster, processes }: World, { times }: Scenario): boolean {
-  const last = cluster.now === times.at(-1);
+  const last = times.every((time) => time <= cluster.now);
   const alive = processes.some((p) => !p.dead);
   return !alive || (last && isClean(cluster) && isDecided(cluster));
 }
