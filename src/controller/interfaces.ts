@@ -41,7 +41,6 @@ export interface Ledgers {
   isWatched(key: string, uid: string): boolean;
   /** Creates the object, without a ledger in it. */
   reserve(owner: LockedCronJob): Promise<LedgerRecord>;
-  create(owner: LockedCronJob, ledger: Ledger): Promise<LedgerRecord>;
   /** PUT with resourceVersion and uid. With `owner` the ledger changes its owner (the old one had the same name). */
   write(record: LedgerRecord, ledger: Ledger, owner?: LockedCronJob): Promise<LedgerRecord>;
   /** PUT as well: removes our finalizer from a ledger that is being deleted. */

@@ -52,8 +52,10 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
     ...present({ carried: mark.gaps?.open, past: mark.past, suspended: mark.suspended }),
     // Else an old request would end a pause.
     ...(resume !== undefined && { resumes: [resume] }),
-    // Without an end it may be the mark of a twin in another cluster.
-    ...(mark.endedAt !== undefined && { formerOwners: mark.owners.slice(-MAX_FORMER_OWNERS) }),
+    // Else it may be the mark of a twin in another cluster.
+    ...((mark.endedAt !== undefined || mark.isSeen === true) && {
+      formerOwners: mark.owners.slice(-MAX_FORMER_OWNERS),
+    }),
   });
 }
 

@@ -115,8 +115,8 @@ async function tellPast(
   })) as unknown as LockedCronJob;
   const ledgers = createLedgerStore({ client, clock: systemClock, onChange: () => {} });
   const [schedule, tick] = [specText(owner.spec), last.getTime()];
-  await ledgers.create(
-    owner,
+  await ledgers.write(
+    await ledgers.reserve(owner),
     newLedger({
       owner: owner.metadata.uid,
       schedule,

@@ -180,9 +180,12 @@ export async function releaseLedger(c: Context, s: Subject): Promise<StepResult>
   }
   try {
     await c.ledgers.release(s.record);
-    // CRASH WINDOW: without the next line it is rebuilt from the status.
-    if (lives)
-      await c.ledgers.create(owner, { ...ledger, token: leap(ledger.token, c.clock.now()) });
+    // CRASH WINDOW: without the next lines it is rebuilt from the status.
+    if (lives) {
+      // In two writes. An object that is created with its contents counts as a copy from a backup.
+      const next = { ...ledger, token: leap(ledger.token, c.clock.now()) };
+      await c.marks.raise(s.key, await c.ledgers.write(await c.ledgers.reserve(owner), next));
+    }
   } catch (error) {
     return casLost(c, s.key, error);
   }

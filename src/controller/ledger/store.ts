@@ -46,9 +46,12 @@ export function createLedgerStore(o: {
     type,
     recordOf,
     onNews(key, { uid, generation, contents }) {
+      const last = lasts.get(key);
+      // The watch may not have told of its deletion yet.
+      if (last !== undefined && last.uid !== uid) o.marks?.deleted(key, last, false);
       if (contents.state !== "present") return;
       const next = { uid, generation, ledger: contents.ledger };
-      o.marks?.replaced(key, lasts.get(key), next);
+      o.marks?.replaced(key, last, next);
       lasts.set(key, next);
     },
     onDeleted(key, object) {
@@ -80,10 +83,6 @@ export function createLedgerStore(o: {
     forget: (key) => void lasts.delete(key),
     inUse: () => inUse(store.all()),
     reserve: (owner) => store.written(o.client.create(type, emptyObject(owner))),
-    create(owner, ledger) {
-      const body = withLedger(emptyObject(owner), ledger, o.clock.now());
-      return store.written(o.client.create(type, body));
-    },
     write(record, ledger, owner) {
       const { object, contents } = record as Known;
       const before = isCorrupt(contents) ? withOriginal(object) : object;

@@ -58,6 +58,7 @@ export const AWAIT_REDIS_MS = 20_000;
 const remembered = ({ ledger, generation }: Version): Mark => ({
   ...markOf(ledger, generation),
   past: ledger.past,
+  isSeen: true,
 });
 
 /** The snapshot may have this very version, and lack a Job that an open attempt of it has created. So it counts as a later one. */

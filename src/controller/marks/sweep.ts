@@ -4,7 +4,7 @@
  */
 import type { Key } from "../../api/names.ts";
 import type { Timers } from "../../clock.ts";
-import { markOf } from "../../domain/mark.ts";
+import { isAhead, markOf } from "../../domain/mark.ts";
 import type { MutexRecord } from "../interfaces.ts";
 import type { LedgerStore } from "../ledger/store.ts";
 import type { RecordStore } from "../records.ts";
@@ -41,8 +41,11 @@ export function createMarkSweep(o: {
     const [mark, record] = [memory.get(key), o.ledgers.cached(key)];
     if (record?.contents.state !== "present") {
       if (mark?.endedAt !== undefined) await marks.renew(key, mark);
-    } else if (mark !== undefined) o.onAhead(key);
-    else await marks.renew(key, markOf(record.contents.ledger, record.generation));
+      return;
+    }
+    const { ledger } = record.contents;
+    if (mark !== undefined && isAhead(mark, ledger, record.generation)) o.onAhead(key);
+    else await marks.renew(key, markOf(ledger, record.generation));
   }
 
   async function round(): Promise<void> {

@@ -198,16 +198,15 @@ describe("a read", () => {
 describe("a ledger that is made", () => {
   it("has the name of its LockedCronJob, and is owned by it", async () => {
     const { store, sent } = aStore();
-    await store.create(aLockedCronJob(), aLedger({ token: 2 }));
+    await store.reserve(aLockedCronJob());
     expect(sent).toMatchObject([
       {
         metadata: {
           name: "report",
           namespace: "team",
           ownerReferences: [{ kind: "LockedCronJob", uid: "owner-1", controller: true }],
-          finalizers: [],
         },
-        spec: { token: 2, contents: expect.any(String) },
+        spec: { token: 0 },
       },
     ]);
     expect(known(store).token).toBe(2);

@@ -99,7 +99,6 @@ export function createTestCluster(o: {
           record = { ...aRecord(aLedger()), contents, resourceVersion: String(++version) };
           return Promise.resolve(record);
         },
-        create: (_, ledger) => write(ledger),
         write: (_, ledger) => write(ledger),
       },
       jobs: {

@@ -16,7 +16,7 @@ export function* neverTwice({ subjects, faults }: Seen): Iterable<Violation> {
   }
 }
 
-/** "The snapshot has a claim whose Job is being created, and no replica records that Job before all of them stop." */
+/** "The snapshot has a claim whose Job is being created. No replica records that Job before all of them stop." */
 function isUntraceable(
   { time, createdAt, recordedAt = Infinity }: Run,
   faults: readonly Fault[],
