@@ -209,7 +209,7 @@ describe("a ledger that is made", () => {
         spec: { token: 0 },
       },
     ]);
-    expect(known(store).token).toBe(2);
+    expect(known(store).contents).toMatchObject({ state: "orphan", why: "empty" });
   });
 });
 
