@@ -44,8 +44,10 @@ export function createMarkSweep(o: {
       return;
     }
     const { ledger } = record.contents;
-    if (mark !== undefined && isAhead(mark, ledger, record.generation)) o.onAhead(key);
-    else await marks.renew(key, markOf(ledger, record.generation));
+    const isBehind = mark !== undefined && isAhead(mark, ledger, record.generation);
+    if (isBehind) o.onAhead(key);
+    // A new replica may know less than this one.
+    await marks.renew(key, isBehind ? mark : markOf(ledger, record.generation));
   }
 
   async function round(): Promise<void> {

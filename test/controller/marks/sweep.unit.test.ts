@@ -34,7 +34,7 @@ it("the sweep renews the marks each hour, and writes over none that is ahead", a
     timers: { after: (ms, run) => (timers.push([ms, run]), () => undefined) },
     onAhead: (key) => ahead.push(key),
   });
-  const all = ["books 9", "deleted 3", "passed 5", "plain 5"];
+  const all = ["books 9", "deleted 3", "passed 5", "plain 5", "restored 6"];
 
   sweep.start();
   await settled();
