@@ -36,11 +36,12 @@ const BY_A_WRONG_CLOCK = ["starts early", "missed a time that was not due"];
 export async function openTrial(client: KubeClient, namespace: string): Promise<Trial> {
   const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
   const wrongClocks: Fault[] = [];
+  const ledgers = new Map<string | undefined, KubeObject>();
   const openers: (() => Promise<Stream>)[] = [];
   const types: ResourceType[] = Object.values(resources);
 
   function on<T>(plural: string, tell: (change: { before?: T; after?: T }) => void): void {
-    const known = new Map<string | undefined, KubeObject>();
+    const known = plural === "ledgers" ? ledgers : new Map<string | undefined, KubeObject>();
     const type = types.find((one) => one.plural === plural)!;
     const open = () =>
       openStream(client, type, namespace, (change, object) => {
@@ -96,6 +97,8 @@ export async function openTrial(client: KubeClient, namespace: string): Promise<
       const outage = await restore(closeAll);
       seen.faults.push({ kind: "restore", from: outage.downAt, to: outage.backAt, backupAt });
       witness.restored();
+      // A restored ledger counts fewer lines than the lost one, so its new lines would go unseen.
+      ledgers.clear();
       streams = await openAll();
       return outage;
     },
