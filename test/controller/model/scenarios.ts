@@ -192,7 +192,9 @@ export const ofMarks = {
     allForget: true,
     rivalRuns: 1,
   },
-  rememberedAlone: { ...remembered, faults: { restored: 1, lost: 1 } },
+  /** The ledger of the predecessor is handed over, or only its mark is left. */
+  namesakeMarked: { ...marked, maxAttempts: 1, markSweep: true, faults: NAMESAKE },
+  rememberedAlone: remembered,
   declaredWithoutLedger: { ...declared, noLedger: true, faults: { restored: 1, lost: 1 } },
 } satisfies Record<string, Scenario>;
 
@@ -211,13 +213,16 @@ export const wideMarks = {
   },
   restoredTwoReplicas: { ...restored, processes: TWO, allForget: true },
   restoredMutex: { ...restored, owner: owners(MUTEX), allForget: true, rivalRuns: 1 },
+  rememberedAlone: { ...remembered, faults: { restored: 1, lost: 1 } },
   rememberedNextTick: { ...remembered, times: minutes(0, 60) },
   declaredNextTick: { ...declared, times: minutes(0, 60) },
-  /** The ledger of the predecessor is handed over, or only its mark is left. */
-  namesakeMarked: { ...marked, maxAttempts: 1, markSweep: true, faults: NAMESAKE },
-  /** Its pods outlive the predecessor. */
+  /**
+   * Its pods outlive the predecessor. It needs a memory: a replica whose watch is behind may launch a tick of the successor in
+   * the old ledger, and then only the mark is left of that run.
+   */
   namesakeNextTick: {
     ...oneAttempt,
+    remembers: true,
     processes: ONE,
     times: minutes(0, 60),
     slowPods: true,
@@ -320,7 +325,7 @@ export const walks = {
   replace: { ...anything, owner: owners(REPLACE) },
   deadline: { ...anything, owner: owners({ startingDeadlineSeconds: 300 }) },
   people: {
-    ...anything,
+    ...withMarks,
     noLedger: true,
     foreignJob: true,
     faults: { ...anything.faults, foreignDeleted: 1, ownerDeleted: 2, ownerCreated: 2 },
@@ -332,8 +337,12 @@ export const walks = {
     rivalRuns: 8,
     faults: { ...anything.faults, rivalCrashed: 3, rivalDeleted: 1 },
   },
-  namesakes: { ...withMarks, faults: { ...anything.faults, ownerDeleted: 2, ownerCreated: 2 } },
   restores: { ...withMarks, faults: RESTORES },
+  restoresAllowed: {
+    ...withMarks,
+    owner: owners({ concurrencyPolicy: "Allow" }),
+    faults: RESTORES,
+  },
   declared: { ...anything, declared: true, faults: RESTORES },
   restoredMutex: {
     ...withMarks,
