@@ -36,7 +36,10 @@ export function creatorFor(client: KubeClient): (object: KubeObject) => Promise<
     const owner = (await client.create(KINDS.ours, object)) as LockedCronJob;
     const { uid } = owner.metadata;
     const anchor = Date.now();
-    await ledgers.create(owner, newLedger({ owner: uid, schedule: specText(owner.spec), anchor }));
+    await ledgers.write(
+      await ledgers.reserve(owner),
+      newLedger({ owner: uid, schedule: specText(owner.spec), anchor }),
+    );
   };
 }
 

@@ -96,7 +96,11 @@ export function createKnowledge(
       for (const [key] of ledgers.inUse()) on.changed(key);
     },
   });
-  const records = createMutexStore({ ...o, onChange: waiters.mutexChanged });
+  const records = createMutexStore({
+    ...o,
+    tokens: o.memory.tokens,
+    onChange: waiters.mutexChanged,
+  });
   const mutexes = createMutexBook({ ...o, records, ledgers, jobs });
   const mutexSweep = createMutexSweep({ ...o, records, mutexes, members });
   const markSweep = createMarkSweep({ ...o, marks, ledgers, records, onAhead: on.changed });
@@ -125,7 +129,7 @@ export function createKnowledge(
     caches,
     clusterPause: () => pauseOf(orders.pause(), clock.now()),
     declaredAt: orders.declaredAt,
-    remember: () => marks.keep(ledgers, records),
+    remember: () => marks.keep(ledgers),
   };
 }
 

@@ -102,9 +102,10 @@ describe("the release of a ledger", () => {
           did.push("release");
           if (fails) await conflict();
         },
-        async create(_, made) {
+        reserve: async () => aRecord(aLedger()),
+        async write(_, made) {
           did.push("create");
-          expect(made).toBe(ledger);
+          expect(made).toEqual({ ...ledger, token: NOON + 1_000 });
           return aRecord(made);
         },
         read: async () => undefined,

@@ -186,10 +186,15 @@ test("with the roles of d0ec88d a replica works, and keeps the text of a Ledger 
   await site.grant(false);
   await site.addJob("job");
   const spec = { token: 4, contents: "{oops" };
-  await admin().create(resources.ledgers, { metadata: { namespace, name: "job" }, spec } as never);
+  // In two writes, as the operator makes it. Else it would count as restored.
+  const empty = { metadata: { namespace, name: "job" }, spec: {} };
+  await admin().update(resources.ledgers, {
+    ...(await admin().create(resources.ledgers, empty as never)),
+    spec,
+  });
   await using _replica = await site.start();
   const job = await until("it runs", () => site.jobOf("job"));
-  expect(job.metadata.annotations?.["lockedcron.io/token"]).toBe("5");
+  expect(Number(job.metadata.annotations?.["lockedcron.io/token"])).toBeGreaterThan(4);
   expect((await site.ledgerOf("job"))?.metadata.annotations).toEqual({
     "lockedcron.io/original": "{oops",
   });

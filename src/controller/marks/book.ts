@@ -18,7 +18,7 @@ import {
 } from "../../domain/mark.ts";
 import { rfc3339 } from "../../domain/text.ts";
 import { tell, type Context, type Marks } from "../context.ts";
-import type { MarkStore, MutexRecord } from "../interfaces.ts";
+import type { MarkStore } from "../interfaces.ts";
 import type { Memory } from "./memory.ts";
 
 /** One version of a ledger. */
@@ -32,11 +32,8 @@ export interface MarkBook extends Marks {
   replaced(key: Key, last: Version | undefined, next: Version): void;
   /** @param isFinal it is surely the last version */
   deleted(key: Key, last: Version, isFinal: boolean): void;
-  /** These caches are about to be dropped. */
-  keep(
-    ledgers: { all(): Iterable<[Key, unknown]> },
-    mutexes: { all(): Iterable<[string, MutexRecord]> },
-  ): void;
+  /** This cache is about to be dropped. */
+  keep(ledgers: { all(): Iterable<[Key, unknown]> }): void;
   /** Writes a mark again: a node may have lost it, and it would expire. */
   renew(key: Key, mark: Mark): Promise<void>;
 }
@@ -133,13 +130,10 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
       memory.keep(key, mark);
       if (isFinal) void renew(key, mark);
     },
-    keep(ledgers, mutexes) {
+    keep(ledgers) {
       for (const [key] of ledgers.all()) {
         const last = o.last(key);
         if (last !== undefined) memory.keep(key, beforeRestore(last));
-      }
-      for (const [mutex, { token }] of mutexes.all()) {
-        memory.tokens.set(mutex, Math.max(token, memory.tokens.get(mutex) ?? 0));
       }
     },
   };

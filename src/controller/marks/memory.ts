@@ -12,7 +12,7 @@ export interface Memory {
   /** Drops what has expired. */
   prune(): void;
   all(): Iterable<[Key, Mark]>;
-  /** The highest token of each mutex before a restore. */
+  /** The highest token that it has seen of each mutex. */
   readonly tokens: Map<string, number>;
   /** When this process began, ms. */
   readonly since: number;

@@ -59,7 +59,7 @@ export function createMarkSweep(o: {
         o.records.all(),
         ([mutex, { token }]) =>
           () =>
-            marks.raiseToken(mutex, token),
+            marks.raiseToken(mutex, Math.max(token, memory.tokens.get(mutex) ?? 0)),
       ),
     ];
     for (let from = 0; from < steps.length; from += AT_ONCE) {

@@ -21,11 +21,16 @@ export function createMutexStore(o: {
   onChange(mutex: string): void;
   onRewound?(): void;
   sharedMutexNamespaces?: readonly string[];
+  /** The highest token of each mutex. A restored one may be written before this replica notices the restore. */
+  tokens?: Map<string, number>;
 }): MutexStore {
   const type = resources.mutexes;
   const store = createRecordStore<Known>({
     ...o,
     type,
+    onNews: (mutex, { token }) => o.tokens?.set(mutex, Math.max(token, o.tokens.get(mutex) ?? 0)),
+    // The next one begins at the clock.
+    onDeleted: (mutex) => o.tokens?.delete(mutex),
     recordOf: (object, mutex) => recordOf(object, mutex, o.sharedMutexNamespaces ?? []),
   });
   return {

@@ -34,7 +34,10 @@ export function learn(known: Known, events: readonly WatchEvent[], now: number):
 /** What is left when a process drops its caches. */
 export function leftOf(known: Known): Remembered {
   const { marks, memory, ledgers, fences } = openStores(known, clockAt(0), unasked, false);
-  marks.keep(ledgers, fences);
+  marks.keep(ledgers);
+  for (const [mutex, { token }] of fences.all()) {
+    memory.tokens.set(mutex, Math.max(token, memory.tokens.get(mutex) ?? 0));
+  }
   return { mark: memory.get(KEY), mutexToken: memory.tokens.get(MUTEX) };
 }
 

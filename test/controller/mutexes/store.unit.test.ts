@@ -1,0 +1,26 @@
+import { expect, it } from "vitest";
+import type { StoredRecord } from "../../../src/api/types.ts";
+import { systemClock } from "../../../src/clock.ts";
+import { createMutexStore } from "../../../src/controller/mutexes/store.ts";
+import { aClient } from "../../builders/client.ts";
+
+const aMutex = (resourceVersion: string, token: number) =>
+  ({
+    metadata: { namespace: "team", name: "db", uid: "1", resourceVersion },
+    spec: { token },
+  }) as StoredRecord;
+
+it("a replica remembers the highest token of a mutex, also if a later version has a lower one", () => {
+  const tokens = new Map<string, number>();
+  const store = createMutexStore({
+    client: aClient({}),
+    clock: systemClock,
+    onChange() {},
+    tokens,
+  });
+  store.observe(aMutex("5", 9));
+  store.observe(aMutex("1000000004", 4));
+  expect([store.cached("team/db")?.token, tokens.get("team/db")]).toEqual([4, 9]);
+  store.observeDeleted(aMutex("1000000005", 4));
+  expect(tokens.size).toBe(0);
+});
