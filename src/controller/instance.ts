@@ -112,7 +112,7 @@ export function createInstance(o: InstanceOptions): Instance {
     },
     abandon() {
       phase = "stopping";
-      known.remember();
+      known.marks.keep(known.ledgers);
       calendars.close();
       markSweep.stop();
       context.elections.close();

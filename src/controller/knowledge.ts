@@ -35,8 +35,6 @@ export interface Knowledge {
   clusterPause(): Suspension | undefined;
   /** When an administrator has last declared a restore, ms. */
   declaredAt(): number | undefined;
-  /** Leaves the marks of all that the caches have to the memory. */
-  remember(): void;
 }
 
 interface KnowledgeHooks {
@@ -129,7 +127,6 @@ export function createKnowledge(
     caches,
     clusterPause: () => pauseOf(orders.pause(), clock.now()),
     declaredAt: orders.declaredAt,
-    remember: () => marks.keep(ledgers),
   };
 }
 
