@@ -1,4 +1,5 @@
 /** `lockedcron history`: the runs of one LockedCronJob that are over, also when their Jobs are deleted. */
+import { Reason } from "../api/reasons.ts";
 import type { Kept } from "../domain/history-object.ts";
 import { addRuns, DAY_COLUMNS } from "../domain/history.ts";
 import { parseLedger } from "../domain/ledger-json.ts";
@@ -93,10 +94,12 @@ function runsTable(lines: readonly string[]): string {
 
 function rowOf({ tick, outcome, count = 1, startedAt, seconds, ...run }: PastRun): string[] {
   const exit = run.exitCode === undefined ? "" : `exit code ${run.exitCode}`;
+  // "Missed" would read as a call to run it again.
+  const what = run.reason === Reason.MayHaveRun ? "May have run" : outcome;
   const exitReason = run.exitReason === "Error" ? "" : run.exitReason;
   return [
     rfc3339(tick),
-    count > 1 ? `${outcome} (${count} runs up to this one)` : outcome,
+    count > 1 ? `${what} (${count} runs up to this one)` : what,
     startedAt === undefined ? "-" : rfc3339(startedAt),
     seconds === undefined ? "-" : span(seconds * 1000),
     [run.reason, exit, exitReason].filter(Boolean).join(", ") || "-",

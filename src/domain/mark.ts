@@ -30,6 +30,8 @@ export interface Mark extends Position {
   tried: number;
   /** The newest scheduled time that got its Job, ms. */
   launched: number;
+  /** When the last run succeeded, ms. */
+  succeeded?: number;
   failures: number;
   suspended?: boolean;
   /** Digests of the requests that were carried out. */
@@ -82,7 +84,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     launched: lastLaunched,
     failures: ledger.consecutiveFailures ?? 0,
     done: doneIn(ledger, unsent),
-    ...present({ suspended: ledger.suspended }),
+    ...present({ succeeded: ledger.lastSuccess, suspended: ledger.suspended }),
     ...(backfill && { backfill: progressOf(backfill, unsent) }),
   };
 }
@@ -150,10 +152,19 @@ export function parseMark(text: string): Mark | undefined {
     return undefined;
   }
   if (!isRecord(rest)) return undefined;
-  const { schedule, settled, tried, launched, failures, endedAt = 0, backfill } = rest;
+  const {
+    schedule,
+    settled,
+    tried,
+    launched,
+    failures,
+    endedAt = 0,
+    succeeded = 0,
+    backfill,
+  } = rest;
   const cursor = isRecord(backfill) ? backfill["cursor"] : (backfill ?? 0);
   const position = { token: Number(token), generation: Number(generation) };
-  const counts = [position.token, settled, tried, launched, failures, endedAt];
+  const counts = [position.token, settled, tried, launched, failures, endedAt, succeeded];
   const { until, open } = isRecord(rest["gaps"])
     ? rest["gaps"]
     : { until: rest["gaps"] ?? 0, open: [] };

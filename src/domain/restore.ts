@@ -38,7 +38,7 @@ export interface Scene {
 
 const WHY = {
   [Reason.Restored]: "decided before the restore, and the record is lost",
-  [Reason.MayHaveRun]: "not started, because no record shows whether that has happened before",
+  [Reason.MayHaveRun]: "held back: no record shows whether that ran before the restore",
 } as const;
 type Why = keyof typeof WHY;
 
@@ -141,13 +141,14 @@ export function asRestored(ledger: Ledger, { owner, now }: Scene, problem?: stri
 }
 
 function withFacts(before: Ledger, mark: Mark, owner: LockedCronJob): Ledger {
-  const { token, failures, launched, tried } = mark;
+  const { token, failures, launched, tried, succeeded = 0 } = mark;
   const ledger: Ledger = {
     ...withDone(before, mark.done),
     token: Math.max(token, before.token),
     // The schedule of the mark may have had other times.
     lastTick: Math.max(before.lastTick, tried),
     ...(launched > (before.lastLaunched ?? 0) && { lastLaunched: launched }),
+    ...(succeeded > (before.lastSuccess ?? 0) && { lastSuccess: succeeded }),
     ...(token >= before.token &&
       failures !== (before.consecutiveFailures ?? 0) && { consecutiveFailures: failures }),
   };
@@ -169,7 +170,7 @@ function withCancelled(ledger: Ledger, { done }: Mark, owner: LockedCronJob): Le
 }
 
 const triggerHeld = ({ id }: Manual, owner: LockedCronJob): string =>
-  `trigger ${id} had no Job in the backup, and may have run since. To start a run now: ${commandFor(owner, "trigger")}`;
+  `Trigger ${id} had no Job in the backup, and may have run since. To start a run now: ${commandFor(owner, "trigger")}`;
 
 /** What the annotations still ask for may have been carried out after the backup. So it does not start. */
 export function holdRequests(before: Ledger, scene: Scene): Ledger {

@@ -92,7 +92,7 @@ describe("a ledger that is behind its mark", () => {
     const ledger = moved(waiting, markAt(0, { triggers: ["t1"] }));
     expect([ledger.runs, ledger.restore?.problem]).toEqual([
       [],
-      expect.stringContaining("trigger t1"),
+      expect.stringContaining("Trigger t1"),
     ]);
   });
 
@@ -163,7 +163,7 @@ const first = (origins: Partial<Origins>, owner = successor(), jobs: JobView[] =
 const ended = (mark: Mark, endedAt = hour(5) - MINUTE): Mark => ({ ...mark, endedAt });
 
 describe("a LockedCronJob with the name of a deleted one", () => {
-  const paused = { consecutiveFailures: 3, suspended: true };
+  const paused = { lastSuccess: hour(1), consecutiveFailures: 3, suspended: true };
 
   it("is not a really new one, which catches nothing up", () => {
     expect([nextOf(first({})), first({}).token]).toEqual([6, now]);

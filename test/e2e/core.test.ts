@@ -76,14 +76,21 @@ test("a LockedCronJob that is created again takes over its ledger and its histor
   await kubectl("patch", "ledger/broken", "history/broken", ...orphan);
   await site.cluster.kubectl(["replace", "--force", "--filename=-"], { stdin });
   const uid = await kubectl("get", "lockedcronjob/broken", "--output=jsonpath={.metadata.uid}");
-  const owners = "--output=jsonpath={..ownerReferences[*].uid}";
+  const owners = '--output=jsonpath={..ownerReferences[?(@.kind=="LockedCronJob")].uid}';
   await until(
     "both have the new owner",
     () => kubectl("get", "ledger/broken", "history/broken", owners),
     (found) => found === `${uid} ${uid}`,
   );
-  const jobs = await kubectl("get", "jobs", "--selector=lockedcron.io/name=broken", owners);
-  expect(jobs).toContain(uid);
+  const jobs = () => kubectl("get", "jobs", "--selector=lockedcron.io/name=broken", owners);
+  await until("it has a Job", jobs, (found) => found.includes(uid));
+  const history = [
+    "history",
+    "broken",
+    `--kubeconfig=${site.cluster.kubeconfigPath}`,
+    `--namespace=${WORK}`,
+  ];
+  expect((await call(history)).out).toMatch(/Failed .* broken-m\w+/);
   await kubectl("delete", "lockedcronjob", "broken");
 });
 

@@ -76,7 +76,7 @@ export function decideBackfill({ s, owner, ledger, schedule }: Known): Decision 
 function passOver(s: Look, request: Manual, cursor: number): Decision | undefined {
   const name = `${request.kind} ${request.id}`;
   if (!isOurTurn(s, name)) return undefined;
-  const message = `${name} was carried out before, and does not run again. For a new run, give it a new id`;
+  const message = `${name} was taken before, and does not start again. For a new run, use lockedcron ${request.kind}`;
   return { do: "passRequest", request, cursor, reason: Reason.RequestDone, message };
 }
 

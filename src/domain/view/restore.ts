@@ -61,4 +61,4 @@ export function reviewOf(
 }
 
 export const timesText = (count: number, first: string, last: string): string =>
-  first === last ? `the time ${first}` : `${count} times from ${first} to ${last}`;
+  first === last ? `the time ${first}` : `${count} of the times from ${first} to ${last}`;
