@@ -66,7 +66,8 @@ function createParts(o: InstanceOptions, phase: () => Phase) {
     hasPods: caches.hasPods,
   });
   const progress = watchProgress(o.clock, members, caches, queue);
-  const beat = (): void => [sweeper, status, progress].forEach((part) => part.beat());
+  const beat = (): void =>
+    [sweeper, scheduler.earlyMarks, status, progress].forEach((part) => part.beat());
   return { known, schedules, scheduler, watchdog, status, progress, beat };
 }
 

@@ -122,7 +122,7 @@ export interface MarkStore {
   read(key: string): Promise<{ texts: string[]; isSure: boolean }>;
   /**
    * Each node takes the text, unless it has a mark of a higher order, other than `replaces`. The key expires after `ttlMs`.
-   * Resolves when the command has left for all nodes that are connected.
+   * Resolves when the command has left for a majority, or for all nodes that are connected. The others get it a moment later.
    */
   raise(key: string, text: string, ttlMs: number, replaces?: string): Promise<void>;
 }

@@ -94,11 +94,8 @@ export function createKnowledge(
       for (const [key] of ledgers.inUse()) on.changed(key);
     },
   });
-  const records = createMutexStore({
-    ...o,
-    tokens: o.memory.tokens,
-    onChange: waiters.mutexChanged,
-  });
+  const { tokens } = o.memory;
+  const records = createMutexStore({ ...o, tokens, onChange: waiters.mutexChanged });
   const mutexes = createMutexBook({ ...o, records, ledgers, jobs });
   const mutexSweep = createMutexSweep({ ...o, records, mutexes, members });
   const markSweep = createMarkSweep({ ...o, marks, ledgers, records, onAhead: on.changed });

@@ -7,8 +7,9 @@ import { NO_FLEET } from "./fleet/none.ts";
 import { createHistoryBook } from "./history/book.ts";
 import type { Knowledge } from "./knowledge.ts";
 import { createElections } from "./locks/elections.ts";
+import { createEarlyMarks, type EarlyMarks } from "./marks/early.ts";
 import type { ControllerOptions } from "./options.ts";
-import { createAgenda } from "./queue/agenda.ts";
+import { createAgenda, type Agenda } from "./queue/agenda.ts";
 import { createCrowd, type Crowd } from "./queue/crowd.ts";
 import { createSweeper, PRIORITY, type Sweeper } from "./queue/sweeper.ts";
 import { again, createWorkQueue, done, type WorkQueue } from "./queue/workqueue.ts";
@@ -24,6 +25,7 @@ const UNKNOWN_MS = 1_000;
 export interface Scheduler {
   context: Context;
   sweeper: Sweeper;
+  earlyMarks: EarlyMarks;
   crowd: Crowd;
   queue: WorkQueue;
   reconciler: Reconciler;
@@ -63,9 +65,11 @@ export function createScheduler(
     else queue.addAfter(key, waitMs, priority);
   }
   const crowdNowMs = (): number => crowdMs(sweeper.dueAtOnce());
+  const clock = correctedClock(o);
+  const earlyMarks = createEarlyMarks({ ...o, clock, marks: known.marks, rank: members.rank });
   const elections = createElections({
     ...o,
-    marks: known.marks,
+    marks: earlyMarks,
     leaseMs: () => o.electionLeaseMs + crowdNowMs(),
     next: (count, passOver) =>
       queue
@@ -75,7 +79,6 @@ export function createScheduler(
   });
   const busy = (): boolean =>
     on.phase() === "starting" || crowd.busy() || queue.waiting(PRIORITY.dueLater) > 0;
-  const clock = correctedClock(o);
   const context = contextOf(o, known, { elections, clock, busy });
   const setbacks = createSetbacks(clock);
   const reconciler = createReconciler({
@@ -84,7 +87,8 @@ export function createScheduler(
     context,
     schedules,
     standBy: createStandBy({ ...o, clock, members, crowdMs: crowdNowMs }),
-    ...moments,
+    chores: moments.chores,
+    agenda: both(moments.agenda, earlyMarks),
     rank: members.rank,
     dueAtOnce: sweeper.dueAtOnce,
     followUp: (key) => queue.add(key, PRIORITY.followUp),
@@ -111,8 +115,15 @@ export function createScheduler(
       return done();
     },
   });
-  return { context, sweeper, crowd, queue, reconciler, setbacks, busy, add };
+  return { context, sweeper, earlyMarks, crowd, queue, reconciler, setbacks, busy, add };
 }
+
+type Moments = Pick<Agenda, "set" | "delete">;
+
+const both = (...all: Moments[]): Moments => ({
+  set: (key, at) => all.forEach((one) => one.set(key, at)),
+  delete: (key) => all.forEach((one) => one.delete(key)),
+});
 
 function contextOf(
   o: ControllerOptions,

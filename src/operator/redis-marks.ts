@@ -60,7 +60,7 @@ export function createMarkStore(group: Nodes, log: Logger): MarkStore {
   const reads = inChunks<{ key: string; resolve(found: Found): void }>(async (calls) => {
     const keys = calls.map(({ key }) => key);
     if (!group.allTried) await group.started();
-    const answers = await run(READ, keys, []);
+    const answers = await run(READ, keys, [], false);
     for (const [i, call] of calls.entries()) {
       const texts = answers.map((answer) => answer[i] ?? "").filter((text) => text !== "");
       call.resolve({ texts, isSure: answers.length >= quorum });
@@ -69,7 +69,7 @@ export function createMarkStore(group: Nodes, log: Logger): MarkStore {
   const raises = inChunks<{ key: string; args: string[]; resolve(): void }>((calls) => {
     const keys = calls.map(({ key }) => key);
     const args = calls.flatMap((call) => call.args);
-    const answered = run(RAISE, keys, args);
+    const answered = run(RAISE, keys, args, true);
     for (const call of calls) call.resolve();
     return answered;
   });
@@ -102,7 +102,13 @@ function inChunks<Call>(send: (calls: Call[]) => Promise<unknown>): (call: Call)
   };
 }
 
-/** Runs a script on all nodes that are connected. Resolves with the answers of a majority, or with all that come in time. */
+/** The nodes beyond a majority wait so long, ms. They would take time from the launch. */
+const SPARE_MS = 25;
+
+/**
+ * Runs a script on a majority of the nodes at once, and on another one for each that fails. The rest follow if there is no result
+ * soon, or with `isForAll`. Resolves with the answers of a majority, or with all that come in time.
+ */
 function createRunner({ nodes }: Nodes, log: Logger) {
   const quorum = quorumOf(nodes.length);
   const told = new Set<string>();
@@ -116,30 +122,39 @@ function createRunner({ nodes }: Nodes, log: Logger) {
     log.warn(text, { event: "MarksRefused", node, reason, next });
   }
 
-  return (script: string, keys: string[], args: string[]): Promise<string[][]> =>
+  return (script: string, keys: string[], args: string[], isForAll: boolean): Promise<string[][]> =>
     new Promise((resolve) => {
       // Not EVALSHA: a server without the script would need a second command, and the POST would not wait for it.
       const words = ["eval", script, String(keys.length), ...keys, ...args];
       const answers: string[][] = [];
-      const open = new Set(nodes);
-      for (const node of nodes) {
-        const over = (): void => {
-          open.delete(node);
-          if (open.size === 0 || answers.length >= quorum) resolve([...answers]);
-        };
+      const unasked = [...nodes];
+      let open = nodes.length;
+      const spares = setTimeout(() => unasked.splice(0).forEach(ask), SPARE_MS);
+
+      function over(hasFailed: boolean): void {
+        open--;
+        if (hasFailed) unasked.splice(0, 1).forEach(ask);
+        if (open > 0 && answers.length < quorum) return;
+        if (!isForAll || open === 0) clearTimeout(spares);
+        resolve([...answers]);
+      }
+
+      function ask(node: Nodes["nodes"][number]): void {
         const isSent = node.ask(words, {
           // The scripts return an error as a text: some errors would end the connection of the lock.
           answered(reply) {
             if (Array.isArray(reply)) answers.push(reply as string[]);
             else refused(node.name, replyReason(String(reply)));
-            over();
+            over(!Array.isArray(reply));
           },
           failed({ reason }) {
             refused(node.name, reason);
-            over();
+            over(true);
           },
         });
-        if (!isSent) over();
+        if (!isSent) over(true);
       }
+
+      unasked.splice(0, quorum).forEach(ask);
     });
 }

@@ -165,7 +165,7 @@ describe("--start", () => {
   it("stops before a time that was started, and says what is left", () => {
     const change = start({ past: [backfilled(3)] });
     expect(asked(change)).toEqual([1, 2, false]);
-    expect(change.text).toContain(`Not requested yet: 2 times from ${at(hour(4))}`);
+    expect(change.text).toContain(`Not requested yet: 2 of the times from ${at(hour(4))}`);
   });
 
   it("ends the review with the last open time, unless the backup had a problem", () => {
@@ -208,7 +208,7 @@ describe("--start", () => {
 it("--dismiss covers the restore that was read, and says what does not start", () => {
   const { body, text } = dismissed(records({ past: [backfilled(1)] }));
   expect(body?.annotations).toEqual(REVIEWED);
-  expect(text).toContain(`Not started: 4 times from ${at(hour(2))}`);
+  expect(text).toContain(`Not started: 4 of the times from ${at(hour(2))}`);
   expect(dismissed(records({ annotations: REVIEWED })).body).toBeUndefined();
 });
 

@@ -88,6 +88,11 @@ test("a value of another type, and a huge one, are not read, and are replaced", 
   for (const key of keys) {
     expect(await store.read(key)).toEqual({ texts: [], isSure: true });
     await store.raise(key, "1 1 {}", TTL_MS);
+    await until(
+      "each node has a text",
+      () => bed.all("TYPE", key),
+      (types) => types.every((type) => type === "string"),
+    );
     await bed.everywhere(key, "1 1 {}");
   }
 });
@@ -109,7 +114,7 @@ test("the calls of one turn share commands, and a lock does not wait for 10,000 
   expect((await evalCalls()) - before).toBeLessThan(keys.length / 20);
 });
 
-test("a node that hangs delays nothing, and without a majority a read ends with the time-out", async () => {
+test("another node answers for one that hangs, and without a majority a read ends with the time-out", async () => {
   const time = new LockTime();
   const { store } = await opened({ ...time, nodeTimeoutMs: TIMEOUT_MS });
   const key = freshKey();

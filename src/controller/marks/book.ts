@@ -28,6 +28,8 @@ export interface Version {
 }
 
 export interface MarkBook extends Marks {
+  /** As `recall`. @returns whether a majority has answered */
+  read(key: Key): Promise<boolean>;
   /** The cache has `next` in place of `last`. */
   replaced(key: Key, last: Version | undefined, next: Version): void;
   /** @param isFinal it is surely the last version */
@@ -83,6 +85,14 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
     if (future === undefined) memory.keep(key, mark);
   }
 
+  async function read(key: Key): Promise<boolean> {
+    if (store === undefined) return true;
+    const { texts, isSure } = await store.read(nameOf(key));
+    memory.isInformed ||= isSure;
+    for (const text of new Set(texts)) learn(key, text);
+    return isSure;
+  }
+
   async function renew(key: Key, mark: Mark): Promise<void> {
     const ttlMs = MARK_TTL_MS - Math.max(0, clock.now() - (mark.endedAt ?? Infinity));
     if (ttlMs >= 1) await store?.raise(nameOf(key), markText(mark), Math.floor(ttlMs));
@@ -91,12 +101,8 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
   return {
     renew,
     of: memory.get,
-    async recall(key) {
-      if (store === undefined) return;
-      const { texts, isSure } = await store.read(nameOf(key));
-      memory.isInformed ||= isSure;
-      for (const text of new Set(texts)) learn(key, text);
-    },
+    read,
+    recall: async (key) => void (await read(key)),
     async raise(key, { contents, generation }) {
       if (store === undefined || contents.state !== "present") return;
       const replaces = ignored.get(key);

@@ -1,0 +1,31 @@
+import { expect, it } from "vitest";
+import { createEarlyMarks } from "../../../src/controller/marks/early.ts";
+
+it.each([
+  ["needs no further read", true, 10_000, 1],
+  ["reads again if no majority had answered", false, 10_000, 2],
+  ["reads again if it is late", true, 10_500, 2],
+])("a launch whose mark was read early %s", async (_, isSure, launchAt, reads) => {
+  let now = 9_000;
+  const asked: string[] = [];
+  const timers: (() => void)[] = [];
+  const early = createEarlyMarks({
+    marks: { read: async (key) => (asked.push(key), isSure) },
+    clock: { now: () => now, monotonic: () => now },
+    timers: { after: (_ms, run) => (timers.push(run), () => undefined) },
+    rank: (key) => (key === "of another replica" ? 1 : 0),
+  });
+  early.set("due", 10_000);
+  early.set("later", 11_000);
+  early.set("of another replica", 10_000);
+  early.beat();
+  now = 9_500;
+  timers[0]!();
+  await new Promise((resolve) => setImmediate(resolve));
+  now = launchAt;
+  await early.recall("due");
+  expect(asked).toEqual(Array.from({ length: reads }, () => "due"));
+  // A second try may come after a refusal that a restore has caused.
+  await early.recall("due");
+  expect(asked).toHaveLength(reads + 1);
+});
