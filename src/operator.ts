@@ -4,7 +4,7 @@ import { systemClock, systemTimers } from "./clock.ts";
 import type { Config } from "./config.ts";
 import { createController } from "./controller/controller.ts";
 import type { Controller, ControllerStats } from "./controller/options.ts";
-import type { StepHook } from "./controller/interfaces.ts";
+import type { MarkStore, StepHook } from "./controller/interfaces.ts";
 import { present } from "./domain/present.ts";
 import { tzdataVersion } from "./domain/schedule/index.ts";
 import { createSkewMeter, type SkewMeter } from "./kube/clock-skew.ts";
@@ -43,7 +43,7 @@ export interface OperatorOptions extends Telemetry {
   wrapClient?: (client: KubeClient) => KubeClient;
   requestBoundMs?: number;
   /** For the benchmark that measures what marks cost. */
-  withoutMarks?: boolean;
+  wrapMarkStore?: (store: MarkStore) => MarkStore;
 }
 
 export interface Operator {
@@ -85,6 +85,7 @@ export function createOperator(o: OperatorOptions): Operator {
     const process = `${config.replica}/${randomBytes(6).toString("hex")}`;
     const specs = () => controller?.fleetSpecs();
     fleet = connectFleet({ ...config, clusterId: cluster, process, log, metrics, specs });
+    const markStore = backend.markStore(log);
     const running = createController({
       ...settings,
       ...present({ onStep: o.onStep, requestBoundMs: o.requestBoundMs, fleet }),
@@ -94,7 +95,7 @@ export function createOperator(o: OperatorOptions): Operator {
       process,
       podName: config.podName,
       locks: backend.locks,
-      markStore: o.withoutMarks === true ? undefined : backend.markStore(log),
+      markStore: markStore && (o.wrapMarkStore?.(markStore) ?? markStore),
       lockBackend: backend.state,
       ...migrated,
       events: eventsAtLevel(events, config.logLevel),

@@ -16,7 +16,7 @@ import {
 /** Tests use these to cause failures at the steps of the protocol. */
 export type Seams = Pick<
   OperatorOptions,
-  "onStep" | "wrapClient" | "requestBoundMs" | "withoutMarks"
+  "onStep" | "wrapClient" | "requestBoundMs" | "wrapMarkStore"
 >;
 
 /** Resolves with the exit code: 0 after a normal stop, 1 when it cannot continue, 2 when a setting is wrong. */

@@ -4,6 +4,7 @@ import type { KubeClient } from "../../src/kube/index.ts";
 import { startCluster } from "../../test/cluster/cluster.ts";
 import type { ControlPlaneCluster } from "../../test/cluster/types.ts";
 import { writeKubeconfig } from "../../test/cluster/kubeconfig.ts";
+import type { Faults } from "../../test/harness/faults.ts";
 import { startReplica, type Replica } from "../../test/harness/replica.ts";
 import { startRedis, type RedisServer } from "../../test/redis/server.ts";
 import { clientFor } from "./jobs.ts";
@@ -30,6 +31,7 @@ const NAMES = ["replica-a", "replica-b", "replica-c"];
 export async function setUp(
   nodeOptions = "",
   mode: "control-plane" | "simulated" = "control-plane",
+  faults?: Faults,
 ): Promise<Setup> {
   const cluster: ControlPlaneCluster = await startCluster({
     mode,
@@ -53,6 +55,7 @@ export async function setUp(
       kubeconfig,
       redis: redis.map((r) => r.url),
       env: { NODE_OPTIONS: nodeOptions },
+      ...(faults && { faults }),
     });
     replicas.set(name, replica);
     await replica.ready();

@@ -1,7 +1,8 @@
 /** Faults that a replica of the tests commits on itself: at a step of the launch protocol, or on one call's answer. */
+import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { KubeError, type KubeClient } from "../../src/kube/index.ts";
-import type { StepHook } from "../../src/controller/interfaces.ts";
+import type { MarkStore, StepHook } from "../../src/controller/interfaces.ts";
 import type { Seams } from "../../src/process.ts";
 
 export interface StepFault {
@@ -36,19 +37,40 @@ export interface Faults {
   requestBoundMs?: number;
   /** A file that says how far its clock is ahead, ms. It is read at the start, and again at each SIGUSR2. */
   clock?: string;
-  /** It keeps no marks in Redis (bench/marks.ts). */
-  withoutMarks?: boolean;
+  /** It uses the marks in Redis only around the seconds of `hasMarks` (bench/marks.ts). */
+  marksInTurns?: boolean;
 }
 
 export const FAULTS_VARIABLE = "TEST_FAULTS";
 
 export function faultSeams(faults: Faults): Seams {
-  const { steps = [], calls = [], requestBoundMs, withoutMarks = false } = faults;
+  const { steps = [], calls = [], requestBoundMs, marksInTurns = false } = faults;
   return {
     onStep: stepHook(steps),
     wrapClient: wrapper(calls),
-    withoutMarks,
+    ...(marksInTurns && { wrapMarkStore: inTurns }),
     ...(requestBoundMs === undefined ? {} : { requestBoundMs }),
+  };
+}
+
+/** One second of each pair has marks. Which one has no period, so it cannot follow a timer of the operator or of the cluster. */
+export function hasMarks(second: number): boolean {
+  const pair = String(Math.floor(second / 2));
+  return hash("sha256", pair, "buffer").readUInt8() % 2 === second % 2;
+}
+
+function inTurns(store: MarkStore): MarkStore {
+  let isOn = true;
+  // Between the work for two seconds, and so in no launch.
+  const decide = (): void => {
+    const next = Math.floor(Date.now() / 1_000) + 1;
+    isOn = hasMarks(next);
+    setTimeout(decide, next * 1_000 + 400 - Date.now()).unref();
+  };
+  decide();
+  return {
+    read: (key) => (isOn ? store.read(key) : Promise.resolve({ texts: [], isSure: true })),
+    raise: (...args) => (isOn ? store.raise(...args) : Promise.resolve()),
   };
 }
 
