@@ -17,8 +17,10 @@ import type { Exit } from "./runs/pods.ts";
 export interface LedgerRecord {
   uid: string;
   resourceVersion: string;
-  /** Rises with each write of this object. 1: it has not been written since it was created. */
+  /** Rises with each write of this object. */
   generation: number;
+  /** It was created with its contents, as from a backup, and has not been written since. */
+  isCopy: boolean;
   createdAt: number;
   contents: LedgerState;
   /** Continues even when the contents are lost. */

@@ -12,6 +12,7 @@ export function aRecord(ledger: Ledger, fields: Partial<LedgerRecord> = {}): Led
     uid: "lease-1",
     resourceVersion: "1",
     generation: 2,
+    isCopy: false,
     createdAt: 0,
     contents: present(ledger),
     token: ledger.token,

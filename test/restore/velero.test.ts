@@ -1,6 +1,11 @@
 /** LockedCronJobs are lost, and come back from a backup as Velero brings them: with new uids, and without status and owners. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { NAME_LABEL, ORIGINAL_ANNOTATION, TAKEN_ANNOTATION } from "../../src/api/names.ts";
+import {
+  LAUNCH_FINALIZER,
+  NAME_LABEL,
+  ORIGINAL_ANNOTATION,
+  TAKEN_ANNOTATION,
+} from "../../src/api/names.ts";
 import { ConditionType, Reason } from "../../src/api/reasons.ts";
 import { historyIn } from "../../src/kube/history.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
@@ -190,7 +195,11 @@ test.concurrent.each([
 ])("a backup that %s repeats nothing, and a condition names it", async (_, name, why, contents) => {
   await startBilling(home, name);
   const { backup } = await lose(home, [name]);
-  const damaged = backup.ledgers.map((one) => ({ ...one, spec: { ...one.spec, contents } }));
+  // A backup that is taken during a launch has the finalizer.
+  const damaged = backup.ledgers.map(({ metadata, spec }) => ({
+    metadata: { ...metadata, finalizers: [LAUNCH_FINALIZER] },
+    spec: { ...spec, contents },
+  }));
   await bringBack(elsewhere, { ...backup, ledgers: contents === undefined ? [] : damaged });
 
   const { Restored } = ConditionType;

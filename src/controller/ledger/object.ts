@@ -62,13 +62,17 @@ export function withOriginal(object: StoredRecord): StoredRecord {
 export const isCorrupt = (contents: LedgerState): boolean =>
   contents.state === "orphan" && contents.why === "corrupt";
 
+/** The operator creates the object empty, and fills it by a second write. So this one comes from a backup, and nothing was claimed in it. */
+export const isCopy = ({ metadata, spec }: StoredRecord): boolean =>
+  metadata.generation === 1 && (spec.contents ?? "") !== "";
+
 export function contentsOf(object: StoredRecord): LedgerState {
   const parsed = parseLedger(object.spec.contents);
   if (parsed.ok) {
     const state = { state: "present", ledger: parsed.ledger } as const;
-    const { deletionTimestamp, creationTimestamp, generation } = object.metadata;
+    const { deletionTimestamp, creationTimestamp } = object.metadata;
     if (deletionTimestamp === undefined) {
-      return generation === 1 ? { ...state, copiedAt: Date.parse(creationTimestamp) } : state;
+      return isCopy(object) ? { ...state, copiedAt: Date.parse(creationTimestamp) } : state;
     }
     return isHeld(object)
       ? { ...state, heldInDeletion: true }
@@ -76,7 +80,7 @@ export function contentsOf(object: StoredRecord): LedgerState {
   }
   return parsed.reason === "newer"
     ? { state: "newer", message: parsed.message }
-    : { state: "orphan", why: parsed.reason, held: isHeld(object) };
+    : { state: "orphan", why: parsed.reason, held: isHeld(object) && !isCopy(object) };
 }
 
 function isHeldInDeletion(object: StoredRecord): boolean {

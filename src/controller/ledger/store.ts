@@ -11,7 +11,7 @@ import { createRecordStore, type RecordStore } from "../records.ts";
 import type { LedgerRecord, Ledgers } from "../interfaces.ts";
 import type { MarkBook, Version } from "../marks/book.ts";
 import { UNTRACKED } from "../untracked.ts";
-import { contentsOf, emptyObject, isCorrupt, withLedger, withOriginal } from "./object.ts";
+import { contentsOf, emptyObject, isCopy, isCorrupt, withLedger, withOriginal } from "./object.ts";
 
 /** We wrote all of it: the server need not decode it again to find unknown fields. */
 const LEAN_PUT = { priority: "high", fieldValidation: "Ignore" } as const;
@@ -60,7 +60,7 @@ export function createLedgerStore(o: {
       watched.delete(key);
       // After a gap in the watch, the object comes without its contents. A copy from a backup is not the end of anything.
       if (contents.state === "present") {
-        o.marks?.deleted(key, { generation, ledger: contents.ledger }, generation !== 1);
+        o.marks?.deleted(key, { generation, ledger: contents.ledger }, !isCopy(object));
       } else if (last?.uid === uid) o.marks?.deleted(key, last, false);
       if (last?.uid === uid) o.onDeleted?.(key, last.ledger);
     },
@@ -118,6 +118,7 @@ function recordOf(object: StoredRecord): Known {
     uid,
     resourceVersion,
     generation,
+    isCopy: isCopy(object),
     createdAt: Date.parse(creationTimestamp),
     contents,
     token,

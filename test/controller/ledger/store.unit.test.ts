@@ -138,6 +138,12 @@ describe("contents that cannot be read", () => {
     expect(store.last(KEY)).toBeUndefined();
   });
 
+  it("know of no POST in this cluster when they come from a backup", () => {
+    const { store } = aStore();
+    store.observe(anObject("{", { generation: 1, finalizers: [LAUNCH_FINALIZER] }));
+    expect(known(store)).toMatchObject({ isCopy: true, contents: { why: "corrupt", held: false } });
+  });
+
   it.each([
     ["nonsense is to be made anew", "{", { state: "orphan", why: "corrupt", held: false }],
     ["nothing is to be filled", "", { state: "orphan", why: "empty", held: false }],
