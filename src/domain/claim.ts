@@ -6,8 +6,6 @@ import { cursorOf, withRequest } from "./requests-done.ts";
 export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
   [...old, added].slice(-MAX_REQUESTS);
 
-export { cursorOf };
-
 type Names = Pick<Run, "tick" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
 
 export interface Claim extends Names {

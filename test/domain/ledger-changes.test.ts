@@ -1,7 +1,8 @@
 /** Each change of the ledger, with all that it changes and nothing else. */
 import { describe, expect, it } from "vitest";
 import { adopt, newestToken, withBegun } from "../../src/domain/ahead.ts";
-import { claim, cursorOf, remember } from "../../src/domain/claim.ts";
+import { claim, remember } from "../../src/domain/claim.ts";
+import { cursorOf } from "../../src/domain/requests-done.ts";
 import { endRun, nameTaken, releaseKept } from "../../src/domain/ledger-end.ts";
 import { grant, keepWaiting } from "../../src/domain/ledger-locks.ts";
 import {

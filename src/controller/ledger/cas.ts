@@ -12,6 +12,11 @@ export type Written<S extends Subject> =
   | { written: S; lost?: undefined }
   | { written?: undefined; lost: StepResult };
 
+/** By a live read: the step is based on an older version. */
+export async function hasChanged(c: Context, { key, record }: Subject): Promise<boolean> {
+  return (await c.ledgers.read(key))?.resourceVersion !== record.resourceVersion;
+}
+
 /** Writes the next version of the ledger. */
 export async function writeLedger<S extends Subject>(
   c: Context,
@@ -49,7 +54,7 @@ export function tellPast(
   c: Context,
   key: Key,
   owner: Subject["owner"],
-  before: Pick<Ledger, "past">,
+  before: { past?: Ledger["past"] },
   after: Ledger,
 ): void {
   for (const line of newIn(before.past, after.past)) {

@@ -1,5 +1,5 @@
 /** Changes of a ledger that belong to no single run: schedule edits, suspension, missed runs, deletion. */
-import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
+import { DONE_UNTIL_ANNOTATION, type Key } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf, carryOver, type Edit } from "../../domain/backlog.ts";
@@ -68,19 +68,33 @@ function editOf(
   { spec }: LockedCronJob,
   edited: Schedule,
 ): Edit {
-  // A calendar may be missing: often that is why the schedule was edited. Then any time may have been a holiday.
-  let isKnown = true;
-  const old = parseSpec(specOfText(ledger.schedule) ?? {}, key, (name) => {
-    const calendar = c.calendars.of(name);
-    isKnown &&= calendar.ok;
-    return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
-  });
+  // Often a missing calendar is why the schedule was edited.
+  const { parsed: old, isKnown } = withoutMissingCalendars(
+    c,
+    key,
+    specOfText(ledger.schedule) ?? {},
+  );
   const now = c.clock.now();
   const next = { ...ledger, schedule: specText(spec) };
   if (!old.ok)
     return { ledger: { ...next, anchor: Math.max(now, ledger.anchor) }, dropped: undefined };
   const isWanted = (tick: number): boolean => isKnown || tick <= ledger.anchor;
   return carryOver(next, old.schedule, edited, now, isWanted);
+}
+
+/** @returns `isKnown` is false if a calendar is missing. Then any time of the schedule may have been a holiday */
+export function withoutMissingCalendars(
+  c: Context,
+  key: Key,
+  spec: Parameters<typeof parseSpec>[0],
+): { parsed: ParseScheduleResult; isKnown: boolean } {
+  let isKnown = true;
+  const parsed = parseSpec(spec, key, (name) => {
+    const calendar = c.calendars.of(name);
+    isKnown &&= calendar.ok;
+    return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
+  });
+  return { parsed, isKnown };
 }
 
 /** Marks the ledger as suspended, so that onResume can be obeyed later. */
@@ -193,7 +207,7 @@ export async function releaseLedger(c: Context, s: Subject): Promise<StepResult>
 }
 
 /** The LockedCronJob as it is now; undefined when the ledger is not its own. */
-async function liveOwner(c: Context, s: Subject): Promise<LockedCronJob | undefined> {
+export async function liveOwner(c: Context, s: Subject): Promise<LockedCronJob | undefined> {
   const owner = await c.owners.read(s.key);
   return owner?.metadata.uid === s.ledger.owner ? owner : undefined;
 }

@@ -9,8 +9,16 @@ import type { JobView } from "../../domain/job.ts";
 import { withClaims, type Ledger } from "../../domain/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/lock-terms.ts";
 import type { Mark } from "../../domain/mark.ts";
+import { runOfLine } from "../../domain/past-run.ts";
 import { asRestored, restoredText } from "../../domain/restore.ts";
-import { againIn, decideAgain, tell, type Context, type StepResult } from "../context.ts";
+import {
+  againIn,
+  decideAgain,
+  tell,
+  type Context,
+  type StepResult,
+  type Subject,
+} from "../context.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 import { casLost, tellPast } from "./cas.ts";
 import { isCorrupt } from "./object.ts";
@@ -84,7 +92,7 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
     {
       last: own,
       namesake: old,
-      isCopy: current.generation === 1 && (old !== undefined || isCorrupt(contents)),
+      isCopy: current.isCopy,
       mark,
       pods,
       declaredAt: c.declaredAt(),
@@ -104,8 +112,10 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
   }
   if (isCorrupt(contents)) tell(c, { owner }, "Warning", EventReason.LedgerUnreadable, REBUILT);
   if (isRestored) tell(c, { owner }, "Warning", EventReason.Restored, restoredText(ledger, scene));
-  const before = own ?? old ?? mark ?? {};
-  tellMissed(c, key, owner, before, ledger, scene.now);
+  tellPast(c, key, owner, own ?? old ?? mark ?? {}, ledger);
+  // The History gets the last lines of the predecessor, too.
+  if (ledger.past !== undefined) c.history.add(key, ledger);
+  if (ledger.restore?.at !== scene.now) tellMissed(c, { key, owner }, ledger, scene.now);
   // The runs of a predecessor have no lock any more. Theirs must not delay the first runs until they expire.
   for (const run of withClaims(old)) {
     if (run.lockKey !== "") void c.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);
@@ -113,21 +123,20 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
   return decideAgain("created");
 }
 
-/** Of the times in the gap before the new ledger. The History gets the last lines of the predecessor, too. */
+/** Of the times in the gap before the new ledger. */
 function tellMissed(
   c: Context,
-  key: string,
-  owner: LockedCronJob,
-  before: Pick<Ledger, "past">,
-  ledger: Ledger,
+  s: Pick<Subject, "key" | "owner">,
+  { decisions, past }: Ledger,
   now: number,
 ): void {
-  tellPast(c, key, owner, before, ledger);
-  if (ledger.past !== undefined) c.history.add(key, ledger);
-  const missed = ledger.decisions.filter(({ at, decision }) => at === now && decision === "Missed");
-  if (ledger.restore?.at === now) return;
-  for (const { message } of missed)
-    tell(c, { owner }, "Warning", EventReason.MissSchedule, message);
+  const runs = past?.lines.flatMap((line) => runOfLine(line) ?? []) ?? [];
+  for (const { at, decision, tick, reason, message } of decisions) {
+    if (at !== now || decision !== "Missed") continue;
+    const { count = 1 } = runs.findLast((run) => run.tick === tick) ?? {};
+    c.observe.missed({ key: s.key, reason, count });
+    tell(c, s, "Warning", EventReason.MissSchedule, message);
+  }
 }
 
 async function reserve(c: Context, key: string): Promise<StepResult> {

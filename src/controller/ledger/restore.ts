@@ -13,7 +13,7 @@ import {
   restoredText,
   type Scene,
 } from "../../domain/restore.ts";
-import { allTimes, parseSpec, specOfText, type Schedule } from "../../domain/schedule/index.ts";
+import { type parseSpec, specOfText, type Schedule } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/succession.ts";
 import {
   againIn,
@@ -24,7 +24,8 @@ import {
   type StepResult,
   type Subject,
 } from "../context.ts";
-import { writeLedger } from "./cas.ts";
+import { hasChanged, writeLedger } from "./cas.ts";
+import { liveOwner, withoutMissingCalendars } from "./change.ts";
 
 export function sceneOf(
   c: Context,
@@ -34,10 +35,7 @@ export function sceneOf(
 ): Scene {
   function read(spec: Parameters<typeof parseSpec>[0]): Schedule | undefined {
     // A backup may lack a calendar. Then any time may have been a working day.
-    const parsed = parseSpec(spec, key, (name) => {
-      const calendar = c.calendars.of(name);
-      return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
-    });
+    const { parsed } = withoutMissingCalendars(c, key, spec);
     return parsed.ok ? parsed.schedule : undefined;
   }
   return {
@@ -76,12 +74,9 @@ export async function restore(
   { loss }: DecisionTo<"restore">,
 ): Promise<StepResult> {
   // ORDER: after the mark is known. Mostly our copy is behind, and not the ledger.
-  const live = await c.ledgers.read(s.key);
-  if (live?.resourceVersion !== s.record.resourceVersion) {
-    return decideAgain("the ledger has changed");
-  }
-  const [owner, jobs] = await Promise.all([c.owners.read(s.key), c.jobs.list(s.key)]);
-  if (owner?.metadata.uid !== s.ledger.owner) return againIn(c, 1_000, "the LockedCronJob is gone");
+  if (await hasChanged(c, s)) return decideAgain("the ledger has changed");
+  const [owner, jobs] = await Promise.all([liveOwner(c, s), c.jobs.list(s.key)]);
+  if (owner === undefined) return againIn(c, 1_000, "the LockedCronJob is gone");
   const scene = sceneOf(c, s.key, owner, jobs);
   const moved = moveForward(s.ledger, loss, scene);
   const { unknownUntil } = loss;

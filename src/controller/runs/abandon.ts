@@ -18,6 +18,7 @@ import {
   type StepResult,
   type Subject,
 } from "../context.ts";
+import { hasChanged } from "../ledger/cas.ts";
 import { discard } from "./delete.ts";
 import { runEnded } from "./end.ts";
 import { putLabel } from "./record.ts";
@@ -84,10 +85,7 @@ export async function takeName(
 ): Promise<StepResult> {
   if (await isStillThere(c, s, run, reason)) return againIn(c, 1_000, STILL_THERE);
   // ORDER: by our copy of the ledger, a run that is long over may still be open.
-  const live = await c.ledgers.read(s.key);
-  if (live?.resourceVersion !== s.record.resourceVersion) {
-    return decideAgain("the ledger has changed");
-  }
+  if (await hasChanged(c, s)) return decideAgain("the ledger has changed");
   let placeholder: JobView;
   try {
     placeholder = await c.jobs.create(buildPlaceholder(s.key, s.owner, run, reason));

@@ -28,7 +28,7 @@ import {
   type StepResult,
 } from "../context.ts";
 import { mayNotStart } from "../fleet/turn.ts";
-import { entryOf, writeLedger } from "../ledger/cas.ts";
+import { entryOf, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { mayBeRestored } from "../ledger/restore.ts";
 import { candidateOf } from "../locks/elections.ts";
 import { replicaOf } from "../membership/lease.ts";
@@ -166,10 +166,7 @@ export async function sendClaimed(
   { run, n }: DecisionTo<"send">,
 ): Promise<StepResult> {
   // ORDER: make sure that the attempt is still open before its only POST leaves.
-  const live = await c.ledgers.read(s.key);
-  if (live?.resourceVersion !== s.record.resourceVersion) {
-    return decideAgain("the ledger has changed");
-  }
+  if (await hasChanged(c, s)) return decideAgain("the ledger has changed");
   await c.marks.raise(s.key, s.record);
   return send(c, s, run, n);
 }

@@ -1,7 +1,7 @@
 /** The runs that are active, and the requests that wait. The status tells of them seconds later than the ledger. */
 import { keyOf, PLACEHOLDER_ANNOTATION, STOP_ANNOTATION } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
-import { cursorOf } from "../claim.ts";
+import { cursorOf } from "../requests-done.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger.ts";
 import { backfillOf, manualJobName, waitingTrigger, type Backfill } from "../manual.ts";
 import { parseSpec, type Schedule } from "../schedule/index.ts";

@@ -41,7 +41,9 @@ function making(parts: {
     return aRecord(ledger);
   };
   const said: string[] = [];
+  const missed: unknown[] = [];
   const context = aContext({
+    observe: { missed: (runs) => void missed.push(runs) },
     events: { event: (_, __, reason, message) => void said.push(`${reason}: ${message}`) },
     owners: { read: async () => parts.owner ?? aLockedCronJob() },
     jobs: { list: async () => parts.jobs ?? [], livePods: async () => [] },
@@ -53,7 +55,7 @@ function making(parts: {
       write: (_, ledger) => save(ledger),
     },
   });
-  return { context, written, said };
+  return { context, written, said, missed };
 }
 
 describe("a ledger that is made", () => {
@@ -125,6 +127,13 @@ describe("a ledger that is made", () => {
     const { context, written } = making({ old: aLedger({ owner: "owner-0", ...requests }) });
     await initLedger(context, KEY);
     expect(written[0]).toMatchObject(requests);
+  });
+
+  it("counts the times of a long gap after a namesake as missed", async () => {
+    const old = aLedger({ owner: "owner-0", anchor: NOON - 5 * HOUR, lastTick: NOON - 4 * HOUR });
+    const { context, missed } = making({ old });
+    await initLedger(context, KEY);
+    expect(missed).toEqual([{ key: KEY, reason: "Deleted", count: 3 }]);
   });
 
   it("remembers of which namesake a run was, through a second one", async () => {
