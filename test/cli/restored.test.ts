@@ -240,6 +240,11 @@ describe("retry", () => {
       { past: [line(7, "Stopped", { reason: Reason.Restored, job: "j" })] },
       BACKFILL,
     ],
+    [
+      "a failure of the backup, which a lost retry may have repeated",
+      { past: [line(0, "Failed", { token: 7 })] },
+      `would not show. ${BACKFILL}`,
+    ],
   ])("refuses %s", (_, scene, way, n) => {
     expect(() => retry(scene, n)).toThrow(way);
   });

@@ -27,7 +27,7 @@ export const retry: Row = {
   example: "lockedcron retry report --namespace team --wait",
   details: `Runs its scheduled time again, with the present Job template. It also works if the LockedCronJob is suspended. If another run is active, the new run waits for it, unless concurrencyPolicy is Allow.
 
-It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill. It also refuses a time whose record was lost in a restore.`,
+It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill. It also refuses a time from before a restore.`,
   operand: NAME,
   flags: [
     {

@@ -10,7 +10,7 @@ import { parseInstant } from "../schedule/index.ts";
 import { suspensionOf } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
-import { isLostInRestore, reviewedAt } from "../view/restore.ts";
+import { isLostInRestore, restoredAt, reviewedAt } from "../view/restore.ts";
 import { hasCalendar, jobsToStop, openBackfill, openRuns } from "../view/runs.ts";
 import { commandFor, Refusal, type Change } from "./change.ts";
 import {
@@ -57,7 +57,7 @@ export function retryRequested(records: Records, { id, run: wanted }: Retry, now
   const same = runs.filter((one) => one.tick === tick && !isTriggered(object, one));
   for (const one of same) refuseTwice(object, one);
   refuseListed(records, tick);
-  refuseLost(object, same.at(-1) ?? run);
+  refuseLost(records, same.at(-1) ?? run);
   if (timesIn(object, tick, tick) === undefined) {
     throw new Refusal(
       `${rfc3339(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object, "trigger")}`,
@@ -204,8 +204,15 @@ function refuseListed(records: Records, tick: number): void {
 }
 
 /** @param run the newest one of its time. If a person has started the time since the restore, that run can be retried. */
-function refuseLost(object: LockedCronJob, { tick, reason }: Run): void {
-  if (isLostInRestore(reason)) throw new Refusal(lostText(tick, backfillOfTime(object, tick)));
+function refuseLost({ object, ledger }: Records, { tick, reason, token = tick }: Run): void {
+  const command = backfillOfTime(object, tick);
+  if (isLostInRestore(reason)) throw new Refusal(lostText(tick, command));
+  // After a restore, tokens go on from the clock.
+  if (token < restoredAt(ledger)) {
+    throw new Refusal(
+      `the run of ${rfc3339(tick)} is older than a restore, and a retry since the backup would not show. To run it anyway: ${command}`,
+    );
+  }
 }
 
 const lostText = (tick: number, command: string): string =>
