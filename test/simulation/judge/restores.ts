@@ -1,5 +1,5 @@
 /** A restore loses records, and undoes what people did. So fewer rules hold across it. */
-import { afterClear, excusesOf, STEP_MS } from "./faults.ts";
+import { afterClear, excusesOf, NOTICE_MS, STEP_MS } from "./faults.ts";
 import { modelOf } from "./model.ts";
 import { noStandstill, piecesOf } from "./progress.ts";
 import { assignMisses } from "./records.ts";
@@ -29,7 +29,10 @@ export function* risingTokens({ subjects }: Seen): Iterable<Violation> {
 export function* afterRestore(seen: Seen, restore: Fault): Iterable<Violation> {
   const calm = restore.to + GOES_ON_MS;
   for (const subject of seen.subjects.filter(({ deletedAt }) => deletedAt === Infinity)) {
-    const m = modelOf(seen, since(subject, calm));
+    // Another fault may hide an edit for longer.
+    const edits = subject.specs.slice(1).filter(({ from }) => from <= calm);
+    const noticed = edits.map(({ from }) => afterClear(excusesOf(seen.faults), from, NOTICE_MS));
+    const m = modelOf(seen, since(subject, Math.max(calm, ...noticed)));
     void [...assignMisses(m)];
     const own = [...noStandstill(m, piecesOf(m)), ...recorded(seen, subject, restore)];
     for (const one of own) yield { ...one, text: `${subject.name}: ${one.text}` };

@@ -3,6 +3,9 @@ import { afterClear, beforeClear, isCrash, NOTICE_MS, STEP_MS, type Span } from 
 import { activeSpan, believedAt, has, type Model } from "./model.ts";
 import { clock, type Fault, type Run, type Seen, type Subject, type Violation } from "./seen.ts";
 
+/** No answer of the simulated API server takes longer. */
+const ANSWER_MS = 20;
+
 export function* neverTwice({ subjects, faults }: Seen): Iterable<Violation> {
   const started = new Set<string>();
   for (const { name, runs, requests } of subjects) {
@@ -16,7 +19,7 @@ export function* neverTwice({ subjects, faults }: Seen): Iterable<Violation> {
   }
 }
 
-/** "The snapshot has a claim whose Job is being created. No replica records that Job before all of them stop." */
+/** "The snapshot has a claim whose Job is being created. No replica writes that Job into the mark before all of them stop." */
 function isUntraceable(
   { time, createdAt, recordedAt = Infinity }: Run,
   faults: readonly Fault[],
@@ -25,12 +28,14 @@ function isUntraceable(
   const isForgotten = faults.some(
     (one) => (one.kind === "outage" || isCrash(one)) && one.to >= backupAt,
   );
+  // The mark follows the answer to the write of the ledger.
+  const isUnmarked =
+    from <= recordedAt ||
+    faults.some(
+      (one) => isCrash(one) && one.from >= recordedAt && one.from <= recordedAt + ANSWER_MS,
+    );
   return (
-    isForgotten &&
-    time <= backupAt &&
-    backupAt <= createdAt &&
-    createdAt <= from &&
-    from <= recordedAt
+    isForgotten && time <= backupAt && backupAt <= createdAt && createdAt <= from && isUnmarked
   );
 }
 
