@@ -76,7 +76,7 @@ export function createOperator(o: OperatorOptions): Operator {
   async function start(signal: AbortSignal): Promise<void> {
     signal.addEventListener("abort", backend.report(o, writeAllStatuses), { once: true });
     const cluster = config.clusterId ?? (await clusterId(client, troubles, log, signal));
-    const settings = { ...withoutSecrets(config), lockPrefix: `${config.lockPrefix}:${cluster}` };
+    const settings = settingsIn(config, cluster);
     const reports = { log, events, troubles, onChange: writeAllStatuses };
     const hasQuorum = (): boolean => backend.state().quorum;
     const migrated = await runMigration({ ...settings, ...reports, client, hasQuorum, signal });
@@ -152,6 +152,12 @@ function withoutSecrets(config: Config) {
   const { redis: _, redisPrevious: __, heartbeatUrl: ___, cloudEventsUrl: ____, ...rest } = config;
   return rest;
 }
+
+const settingsIn = (config: Config, cluster: string) => ({
+  ...withoutSecrets(config),
+  lockPrefix: `${config.lockPrefix}:${cluster}`,
+  mayHaveTwin: config.clusterId !== undefined,
+});
 
 function createClient({ config, metrics, wrapClient }: OperatorOptions, skew: SkewMeter) {
   const client = createKubeClient({

@@ -69,6 +69,8 @@ export interface Subject {
   record: LedgerRecord;
   /** What `record` contains. */
   ledger: Ledger;
+  /** When the step began, wall clock, ms. */
+  begunAt: number;
 }
 
 /** One whose Jobs can be built. */

@@ -54,7 +54,7 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
   if (d.do === "discard") return discard(c, world, d);
   const ledger = ledgerOf(snapshot);
   if (record === undefined || ledger === undefined) return decideAgain("the ledger is gone");
-  const subject: Subject = { key, owner, record, ledger };
+  const subject: Subject = { key, owner, record, ledger, begunAt: snapshot.now };
   const dueAt = owner === undefined ? undefined : timeInDoubt(d, ledger);
   if (dueAt !== undefined) {
     await c.marks.recall(key);

@@ -58,6 +58,8 @@ export interface ControllerOptions {
     /** A read of a calendar did not come to an end. */
     calendarFailed?(name: string, why: string, next: string): void;
   };
+  /** A person chose the id of this cluster, so another one may have it, too. */
+  mayHaveTwin?: boolean;
   /** Only in a fleet. */
   fleet?: Fleet;
   onStep?: StepHook;

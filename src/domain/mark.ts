@@ -42,8 +42,8 @@ export interface Mark extends Position {
   endedAt?: number;
   /** Only in the memory of a replica. */
   past?: Past | undefined;
-  /** Only there as well: the replica has seen this ledger in its own cluster. */
-  isSeen?: boolean;
+  /** Only there as well: this ledger is known to be of this cluster. */
+  isHere?: boolean;
 }
 
 /** What is known of the lost versions. */
@@ -131,7 +131,7 @@ export function futureIn(
 }
 
 export function markText(mark: Mark): string {
-  const { token, generation, past: _, isSeen: __, ...rest } = mark;
+  const { token, generation, past: _, isHere: __, ...rest } = mark;
   return `${token} ${generation} ${JSON.stringify(rest)}`;
 }
 
@@ -171,7 +171,7 @@ export function parseMark(text: string): Mark | undefined {
   if (!isCount(until) || !Array.isArray(open) || !open.every(isCount)) return undefined;
   const isValid = counts.every(isCount) && typeof schedule === "string" && Number.isFinite(cursor);
   if (!isValid || !areTexts(rest["owners"]) || !areTexts(rest["done"])) return undefined;
-  const { past: _, isSeen: __, ...stored } = rest;
+  const { past: _, isHere: __, ...stored } = rest;
   return { ...stored, ...position } as Mark;
 }
 

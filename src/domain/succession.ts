@@ -53,7 +53,7 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
     // Else an old request would end a pause.
     ...(resume !== undefined && { resumes: [resume] }),
     // Else it may be the mark of a twin in another cluster.
-    ...((mark.endedAt !== undefined || mark.isSeen === true) && {
+    ...((mark.endedAt !== undefined || mark.isHere === true) && {
       formerOwners: mark.owners.slice(-MAX_FORMER_OWNERS),
     }),
   });

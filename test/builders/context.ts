@@ -39,6 +39,7 @@ export function aSubject(ledger: Ledger = aLedger(), fields: Partial<Launchable>
     owner: aLockedCronJob(),
     schedule: parsed.schedule,
     rank: 0,
+    begunAt: NOON + 1_000,
     record: aRecord(ledger),
     ledger,
     ...fields,

@@ -68,6 +68,16 @@ export function mayBeRestored(c: Context, s: Subject, dueAt: number): StepResult
     : undefined;
 }
 
+/** No restore of etcd is as fast, ms. */
+const NO_RESTORE_MS = 2_000;
+
+/** This process may have been paused during the step. A restore meanwhile has lost its claim, and the Job that would stop its POST. */
+export async function hasLostClaim(c: Context, s: Subject): Promise<boolean> {
+  if (c.clock.now() - s.begunAt < NO_RESTORE_MS) return false;
+  await c.marks.recall(s.key);
+  return lossIn(c, s) !== undefined || (await hasChanged(c, s));
+}
+
 export async function restore(
   c: Context,
   s: Subject,

@@ -80,7 +80,12 @@ export function createLedgerStore(o: {
     },
     isWatched: (key, uid) => watched.get(key) === uid,
     last: (key) => lasts.get(key),
-    forget: (key) => void lasts.delete(key),
+    forget(key) {
+      const last = lasts.get(key);
+      // A read may have shown the deletion before the watch.
+      if (last !== undefined) o.marks?.deleted(key, last, false);
+      lasts.delete(key);
+    },
     inUse: () => inUse(store.all()),
     reserve: (owner) => store.written(o.client.create(type, emptyObject(owner))),
     write(record, ledger, owner) {

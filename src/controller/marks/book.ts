@@ -45,6 +45,8 @@ export interface MarkBookOptions {
   memory: Memory;
   clock: Clock;
   lockPrefix: string;
+  /** A person chose the id of this cluster, so another one may have it, too. */
+  mayHaveTwin?: boolean;
   /** The newest version that the cache has had. */
   last(key: Key): Version | undefined;
   /** A mark has this time, which lies in the future. */
@@ -57,7 +59,7 @@ export const AWAIT_REDIS_MS = 20_000;
 const remembered = ({ ledger, generation }: Version): Mark => ({
   ...markOf(ledger, generation),
   past: ledger.past,
-  isSeen: true,
+  isHere: true,
 });
 
 /** The snapshot may have this very version, and lack a Job that an open attempt of it has created. So it counts as a later one. */
@@ -82,7 +84,7 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
     const future = futureIn(mark, clock.now());
     if (future !== undefined && ignored.get(key) !== text) o.onIgnored(key, future);
     if (future !== undefined || (last && !descendsFrom(mark, last.ledger))) ignored.set(key, text);
-    if (future === undefined) memory.keep(key, mark);
+    if (future === undefined) memory.keep(key, { ...mark, isHere: o.mayHaveTwin !== true });
   }
 
   async function read(key: Key): Promise<boolean> {

@@ -38,8 +38,8 @@ export function createMemory(clock: Clock): Memory {
       const old = marks.get(key)?.mark;
       if (old !== undefined && !isLater(mark, old)) return;
       forget(key);
-      const isSeen = old?.isSeen === true && mark.owners.includes(old.owners.at(-1) ?? "");
-      marks.set(key, { mark: isSeen ? { ...mark, isSeen } : mark, at: clock.monotonic() });
+      const isHere = old?.isHere === true && mark.owners.includes(old.owners.at(-1) ?? "");
+      marks.set(key, { mark: isHere ? { ...mark, isHere } : mark, at: clock.monotonic() });
       if (mark.endedAt !== undefined) ended.add(key);
       const [oldest = ""] = ended;
       if (ended.size > MAX_ENDED) forget(oldest);

@@ -29,7 +29,7 @@ import {
 } from "../context.ts";
 import { mayNotStart } from "../fleet/turn.ts";
 import { entryOf, hasChanged, writeLedger } from "../ledger/cas.ts";
-import { mayBeRestored } from "../ledger/restore.ts";
+import { hasLostClaim, mayBeRestored } from "../ledger/restore.ts";
 import { candidateOf } from "../locks/elections.ts";
 import { replicaOf } from "../membership/lease.ts";
 import { afterLeftOver, elect, mayClaim, QUORUM_RETRY_MS } from "./elect.ts";
@@ -128,6 +128,7 @@ export async function send(c: Context, s: Launchable, run: Run, n: number): Prom
     if (!isKubeError(error)) throw error;
     return createFailed(c, s, run, n, error);
   }
+  if (await hasLostClaim(c, s)) return decideAgain("the ledger has changed");
   // ORDER: right before the POST. This process may have been paused since the claim, and fenced meanwhile. Then the other
   // replicas do not wait for this POST, and the Job that has to stop it may be gone.
   const trouble = await mayNotStart(c, s);

@@ -159,6 +159,22 @@ describe("contents that cannot be read", () => {
   });
 });
 
+it("leaves a mark of a ledger that it forgets before the watch has told of its deletion", () => {
+  const tokens: number[] = [];
+  const store = createLedgerStore({
+    client: aClient({}),
+    clock: { now: () => NOON, monotonic: () => 0 },
+    onChange: () => undefined,
+    marks: {
+      replaced: () => undefined,
+      deleted: (_, { ledger }) => void tokens.push(ledger.token),
+    },
+  });
+  store.observe(anObject(aLedger({ token: 9 })));
+  store.forget(KEY);
+  expect(tokens).toEqual([9]);
+});
+
 describe("open runs", () => {
   it("are found, and those with attempts of one process", () => {
     const { store } = aStore();

@@ -15,7 +15,7 @@ const version = (token: number, more = {}) => ({
 const textOf = (token: number, more = {}): string =>
   markText(markOf(version(token, more).ledger, 2));
 
-function aBook(texts: string[], isSure = true) {
+function aBook(texts: string[], isSure = true, mayHaveTwin = false) {
   const time = { now: NOON };
   const clock = { now: () => time.now, monotonic: () => time.now };
   const raised: Parameters<MarkStore["raise"]>[] = [];
@@ -29,6 +29,7 @@ function aBook(texts: string[], isSure = true) {
     memory,
     clock,
     lockPrefix: "lockedcron:c1",
+    mayHaveTwin,
     last: () => version(5),
     onIgnored: (_, at) => ignored.push(at),
   });
@@ -54,6 +55,15 @@ describe("the book of marks", () => {
     expect([book.of(KEY), ignored]).toEqual([undefined, [hour(24)]]);
     expect(raised).toEqual([["lockedcron:c1:mark:team/report", textOf(6), MARK_TTL_MS, future]]);
   });
+
+  it.each([true, false])(
+    "takes a mark for one of this cluster, unless it may have a twin: %s",
+    async (mayHaveTwin) => {
+      const { book } = aBook([textOf(7)], true, mayHaveTwin);
+      await book.recall(KEY);
+      expect(book.of(KEY)?.isHere).toBe(!mayHaveTwin);
+    },
+  );
 
   it("remembers what an older copy of the ledger has replaced", () => {
     const { book } = aBook([]);

@@ -113,6 +113,8 @@ function timesOf(m: Model): Due[] {
     const step = every * 1000;
     for (let time = from - (from % step) + step; time <= until; time += step) candidates.add(time);
   }
+  const isEditedBy = (time: number, at: number): boolean =>
+    m.versions.some((v) => time <= v.from && v.from < at && !has(v, time));
   return [...candidates]
     .sort((a, b) => a - b)
     .map((time) => {
@@ -127,7 +129,8 @@ function timesOf(m: Model): Due[] {
       );
       // The first spec was edited before the operator had to notice it, and nothing tells of it any more.
       const isUnseen =
-        m.versions[0]!.to < noticedAt(m, created) && wantedUntil < noticedAt(m, created);
+        (m.versions[0]!.to < noticedAt(m, created) && wantedUntil < noticedAt(m, created)) ||
+        (m.gaps ?? []).some(({ to }) => to < time && isEditedBy(time, noticedAt(m, to)));
       const run = m.runs.find((one) => one.request === undefined && one.time === time);
       // The successor has another schedule, or no replica knows of its predecessor.
       const isForgotten = (m.gaps ?? []).some(

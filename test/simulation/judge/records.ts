@@ -24,6 +24,8 @@ export function* assignMisses(m: Model): Iterable<Violation> {
     const { at, time, count, reason } = entry;
     const text = `${count} up to ${clock(time)} (${reason})`;
     const last = m.times.find((due) => due.time === time);
+    // The line of a time that may have run is true if it has.
+    if (last?.run !== undefined && reason === "MayHaveRun") continue;
     if (last?.run !== undefined) yield { kind: "missed and started", at, text };
     else if (last?.miss !== undefined) yield { kind: "missed twice", at, text };
     const open = m.times.filter((due) => due.time < time && !due.run && !due.miss).reverse();
