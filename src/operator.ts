@@ -17,7 +17,7 @@ import {
 } from "./kube/index.ts";
 import { createBackend, type Telemetry } from "./operator/lock-backend.ts";
 import { clusterId } from "./operator/cluster-id.ts";
-import { connectFleet, type FleetConnection } from "./operator/fleet.ts";
+import { connectFleet, type FleetConnection } from "./operator/fleet/connect.ts";
 import { createHooks } from "./operator/controller-reports.ts";
 import { runMigration } from "./operator/migration.ts";
 import { createNotifier, type Notifier } from "./operator/notifier/index.ts";

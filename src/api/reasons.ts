@@ -62,6 +62,8 @@ export const ConditionType = {
   MutexesAvailable: "MutexesAvailable",
   /** Only while a person has something to review after a restore. */
   Restored: "Restored",
+  /** Only with spec.fleet. */
+  FleetInSync: "FleetInSync",
 } as const;
 export type ConditionType = (typeof ConditionType)[keyof typeof ConditionType];
 
@@ -113,6 +115,11 @@ export const Reason = {
   VotesLost: "VotesLost",
   ClusterSilent: "ClusterSilent",
   NoFleet: "NoFleet",
+  InSync: "InSync",
+  ScheduleDiffers: "ScheduleDiffers",
+  RunsOutsideFleet: "RunsOutsideFleet",
+  UnknownCluster: "UnknownCluster",
+  DuplicateCluster: "DuplicateCluster",
 
   // Restores, and LockedCronJobs that are created again.
   Restored: "Restored",

@@ -3,7 +3,7 @@
  * they are; typed clients would drop them.
  */
 
-import type { FleetSpec } from "./fleet.ts";
+import type { FleetSpec, FleetStatus } from "./fleet.ts";
 import type {
   ActiveJobReference,
   DecisionRecord,
@@ -163,6 +163,7 @@ export interface LockedCronJobStatus {
   lastScheduleTime?: string;
   /** Only in a fleet: where the newest run started. */
   lastCluster?: string;
+  fleet?: FleetStatus;
   lastSuccessfulTime?: string;
   lastFailureTime?: string;
   consecutiveFailures?: number;

@@ -11,7 +11,7 @@ import { readCall } from "../../src/cli/table/call.ts";
 import { commandIn } from "../../src/cli/table/commands.ts";
 import type { Io } from "../../src/cli/command.ts";
 import { turnTaken } from "../../src/domain/fleet.ts";
-import { connectFleet, type FleetConnection } from "../../src/operator/fleet.ts";
+import { connectFleet, type FleetConnection } from "../../src/operator/fleet/connect.ts";
 import { createMetrics } from "../../src/telemetry/index.ts";
 import { call } from "../cli/call.ts";
 import { startCluster, type ControlPlaneCluster } from "../cluster/cluster.ts";

@@ -31,6 +31,7 @@ const FIELDS = {
   lastFailureTime: true,
   consecutiveFailures: true,
   lastCluster: true,
+  fleet: true,
   nextScheduleTime: true,
   nextScheduleTimes: true,
   resolvedSchedules: true,

@@ -6,7 +6,7 @@ import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import type { Fleet } from "../../../src/controller/interfaces.ts";
 import type { FleetState } from "../../../src/domain/fleet.ts";
 import { TRUST_MS } from "../../../src/fleet/roster.ts";
-import { SURELY_SILENT_MS } from "../../../src/operator/fleet.ts";
+import { SURELY_SILENT_MS } from "../../../src/operator/fleet/member.ts";
 import { aLockedCronJob, at } from "../../builders/objects.ts";
 import { createTestCluster, type Ran, type TestCluster } from "../outages/cluster.ts";
 import { isUp, pass, type Up } from "../outages/world.ts";
