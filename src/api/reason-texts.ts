@@ -44,6 +44,10 @@ export const TROUBLE: Rows = {
     "Another cluster of the fleet has the newest run, and gives no sign of life. The next run waits for it, so that nothing runs twice.",
     "Repair the connection of that cluster. If it is lost for good, run the command of the message.",
   ],
+  DuplicateCluster: [
+    "Two living clusters of the fleet have the same name. Runs go on, but `prefer` and `fleet drain` mean both.",
+    "Change `fleet.cluster` in the chart of one of them.",
+  ],
   HeartbeatFailed: [
     "`spec.heartbeat` is true, but the monitoring service refused the report of a run, or the operator has no URL for it.",
     "Read the message. The runs themselves are not affected.",
@@ -121,12 +125,20 @@ export const TROUBLE: Rows = {
     "Run `lockedcron restored`. For the result of a run, look at the data that the job writes.",
   ],
   RunOverdue: [
-    "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more.",
-    "The message has the last error. If it has none, read the log of the operator.",
+    "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more. In a fleet, no cluster has started it.",
+    "The message has the last error. If it has none, read the log of the operator. In a fleet, run `lockedcron fleet status`.",
   ],
   RunsAffected: [
     "At a clock change in the next year, some times do not run, or run twice.",
     "Set `dstPolicy: RunOnce`. See [When clocks change](../schedules.md#when-clocks-change).",
+  ],
+  RunsOutsideFleet: [
+    "Another cluster has this LockedCronJob without `spec.fleet`, and starts all runs. The other clusters stand back.",
+    "Add `spec.fleet` in the cluster that the message names. Or suspend or delete the LockedCronJob there.",
+  ],
+  ScheduleDiffers: [
+    "The clusters of the fleet have different schedules for this job. Only one counts. A cluster with another one starts no scheduled runs.",
+    "Give all clusters the same manifest. During a rollout, this ends by itself.",
   ],
   TemplateRejected: [
     "The API server would refuse the Job. The operator has tried it without creating it.",
@@ -139,6 +151,10 @@ export const TROUBLE: Rows = {
   UnexpectedJob: [
     "A Job of this LockedCronJob is running, but the operator did not record it.",
     "Nothing, if a person created it. It does not block other runs.",
+  ],
+  UnknownCluster: [
+    "`fleet.prefer` has a name that no cluster of the fleet has. Runs go on in the other clusters.",
+    "Correct the name. `lockedcron fleet status` lists the clusters.",
   ],
   UnknownTimeZone: [
     "`timeZone` does not exist.",
@@ -211,6 +227,7 @@ export const WELL: Rows = {
     "The LockedCronJob is being deleted, or did not exist at this time. Or a deleted one of the same name has claimed this time.",
   ],
   Due: ["It is time for this run."],
+  InSync: ["The clusters of the fleet agree on this LockedCronJob."],
   "JobFinished SawCompletedJob": ["The Job has ended, and none of its pods is running."],
   "JobGone MissingJob": ["A person or a program deleted its Job before the operator saw its end."],
   JobInherited: [

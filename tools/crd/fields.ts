@@ -5,7 +5,7 @@
 import { object, type Field, type Fields } from "./object.ts";
 import type { OpenApiDocument, ValidationRule } from "./openapi.ts";
 import { structuralSchema } from "./openapi.ts";
-import { fleetField } from "./fleet-fields.ts";
+import { fleetField, fleetStatusField } from "./fleet-fields.ts";
 import { lockField } from "./lock-fields.ts";
 import { jobTemplateSchema, REPLACEMENTS } from "./job-template.ts";
 import { restoreField } from "./restore-field.ts";
@@ -152,6 +152,7 @@ export function statusFields(document: OpenApiDocument): Fields {
       ),
     }),
     restore: restoreField(),
+    fleet: fleetStatusField(),
     decisions: decisionsField(),
   };
 }

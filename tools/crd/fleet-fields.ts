@@ -22,3 +22,28 @@ export function fleetField(): Field {
     },
   );
 }
+
+const text = (description: string): Field => ({ description, type: "string" });
+const clusters = (description: string): Field => ({
+  description,
+  type: "array",
+  items: { type: "string" },
+  "x-kubernetes-list-type": "atomic",
+});
+
+export function fleetStatusField(): Field {
+  return object("In a fleet: what this cluster knows of the LockedCronJob in the others.", {
+    cluster: text("The name of this cluster."),
+    turn: text("Another cluster that has the turn: it starts a run, or has an active one."),
+    active: clusters(
+      "The other clusters that have this LockedCronJob, and would start its runs. One with an older release is not listed.",
+    ),
+    inactive: clusters(
+      "The other clusters that have it, and start no scheduled runs. It is suspended there, or the cluster is paused or drained.",
+    ),
+    passedOn: object("A trigger of this cluster that runs in the cluster that has the turn.", {
+      trigger: text("The id of the trigger."),
+      cluster: text("The cluster in which it runs."),
+    }),
+  });
+}

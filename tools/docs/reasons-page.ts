@@ -63,6 +63,10 @@ const CONDITIONS = {
     "No run waits for a mutex. Only there if the job has mutexes.",
     "A run waits.",
   ],
+  FleetInSync: [
+    "The clusters of the fleet agree on this job. Only there with `spec.fleet`.",
+    "They do not. `Ready` says whether runs start.",
+  ],
   Suspended: ["The job is paused.", "It is not."],
   Restored: ["A restore from a backup has left something to review. Otherwise, it is absent.", ""],
   Stalled: ["The job needs an edit. Otherwise, this condition is absent.", ""],

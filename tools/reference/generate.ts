@@ -42,10 +42,11 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
     groups: {
       "Is it working?": "conditions observedGeneration restore",
       "Active and past runs":
-        "active activeCount decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures lastCluster",
+        "active activeCount decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures",
       "Next runs": "nextScheduleTime nextScheduleTimes resolvedSchedules tzdata",
       "Requested runs": "lastTrigger backfill",
       Locks: "lock token",
+      "Several clusters": "lastCluster fleet",
     },
     elsewhere: { active: `${KUBERNETES}/common-definitions/object-reference/` },
   },

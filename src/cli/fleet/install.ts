@@ -28,7 +28,7 @@ const OBJECTS: readonly [ResourceType, KubeObject][] = [
         {
           apiGroups: [""],
           resources: ["configmaps"],
-          verbs: ["get", "list", "create", "update", "patch", "delete"],
+          verbs: ["get", "list", "watch", "create", "update", "patch", "delete"],
         },
       ],
     } as KubeObject,

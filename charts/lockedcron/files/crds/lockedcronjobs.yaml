@@ -2982,6 +2982,28 @@ spec:
               last: {description: The last one., type: string, format: date-time}
               count: {description: How many they are., type: integer, format: int64, minimum: 0}
             x-kubernetes-list-type: atomic
+         fleet:
+          description: "In a fleet: what this cluster knows of the LockedCronJob in the others."
+          type: object
+          properties:
+           cluster: {description: The name of this cluster., type: string}
+           turn: {description: "Another cluster that has the turn: it starts a run, or has an active one.", type: string}
+           active:
+            description: The other clusters that have this LockedCronJob, and would start its runs. One with an older release is not listed.
+            type: array
+            items: {type: string}
+            x-kubernetes-list-type: atomic
+           inactive:
+            description: The other clusters that have it, and start no scheduled runs. It is suspended there, or the cluster is paused or drained.
+            type: array
+            items: {type: string}
+            x-kubernetes-list-type: atomic
+           passedOn:
+            description: A trigger of this cluster that runs in the cluster that has the turn.
+            type: object
+            properties:
+             trigger: {description: The id of the trigger., type: string}
+             cluster: {description: The cluster in which it runs., type: string}
          decisions:
           description: The last ten decisions about runs, newest last. They say why a run started, waits or was missed.
           type: array
