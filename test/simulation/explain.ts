@@ -1,14 +1,14 @@
 /** Makes a plan that fails as small as it can be, and tells its story. */
-import { judge } from "./judge/judge.ts";
+import type { FleetPlan } from "./fleet/plan.ts";
 import { clock, type Rules } from "./judge/seen.ts";
 import type { Plan } from "./plan.ts";
-import { play } from "./world/world.ts";
+import { tryPlan, type AnyPlan } from "./trial.ts";
 
 const OPTIONAL = ["limit", "deadlineSeconds", "pendingSeconds", "ttlSeconds", "mutex"] as const;
 /** The timeline goes on for so long after the violation. */
 const AFTER_MS = 15_000;
 
-function* simplerThan(plan: Plan): Iterable<Plan> {
+function* smallerCluster(plan: Plan): Iterable<Plan> {
   const { steps, jobs, replicas } = plan;
   for (const i of steps.keys()) yield { ...plan, steps: steps.toSpliced(i, 1) };
   if (jobs.length > 1 && !steps.some((step) => "job" in step && step.job > 0)) {
@@ -17,6 +17,29 @@ function* simplerThan(plan: Plan): Iterable<Plan> {
   if (replicas > 1 && !steps.some((step) => "slot" in step && step.slot === replicas - 1)) {
     yield { ...plan, replicas: replicas - 1 };
   }
+}
+
+function* smallerFleet(plan: FleetPlan): Iterable<FleetPlan> {
+  const { steps, jobs, sites } = plan;
+  if (jobs.length > 1) {
+    const first = steps.filter((step) => !("job" in step) || step.job === 0);
+    yield { ...plan, jobs: jobs.slice(0, 1), steps: first };
+  }
+  for (const [i, step] of steps.entries()) {
+    // Without these, two namesakes could run outside the fleet, or a cluster could join that does not exist.
+    if (step.do !== "build" && step.do !== "create")
+      yield { ...plan, steps: steps.toSpliced(i, 1) };
+  }
+  for (const [i, site] of sites.entries()) {
+    const isNamed = steps.some((step) => step.site === i && "slot" in step && step.slot === 1);
+    if (site.replicas > 1 && !isNamed)
+      yield { ...plan, sites: sites.with(i, { ...site, replicas: 1 }) };
+  }
+}
+
+function* simplerThan(plan: AnyPlan): Iterable<AnyPlan> {
+  yield* "sites" in plan ? smallerFleet(plan) : smallerCluster(plan);
+  const { jobs } = plan;
   for (const [i, job] of jobs.entries()) {
     for (const field of OPTIONAL.filter((name) => name in job.rules)) {
       const rules: Rules = { ...job.rules };
@@ -27,17 +50,18 @@ function* simplerThan(plan: Plan): Iterable<Plan> {
 }
 
 /** Drops what this kind of violation does not need. */
-export async function shrink(plan: Plan, kind: string): Promise<Plan> {
+export async function shrink(plan: AnyPlan, kind: string): Promise<AnyPlan> {
   for (const simpler of simplerThan(plan)) {
-    if (judge(await play(simpler)).some((one) => one.kind === kind)) return shrink(simpler, kind);
+    const { violations } = await tryPlan(simpler);
+    if (violations.some((one) => one.kind === kind)) return shrink(simpler, kind);
   }
   return plan;
 }
 
 /** The plan, and what happened in it. With `kind`, it ends soon after the first such violation. */
-export async function timelineOf(plan: Plan, kind?: string): Promise<string> {
+export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> {
   const lines: { at: number; line: string }[] = [];
-  const violations = judge(await play(plan, (at, line) => lines.push({ at, line })));
+  const { violations } = await tryPlan(plan, (at, line) => lines.push({ at, line }));
   for (const one of violations) {
     lines.push({ at: one.at, line: `VIOLATION ${one.kind}: ${one.text}` });
   }
@@ -50,9 +74,12 @@ export async function timelineOf(plan: Plan, kind?: string): Promise<string> {
     else if (told.at(-1) !== "          …") told.push("          …");
   }
   return [
-    `replicas: ${plan.replicas}`,
+    "sites" in plan
+      ? `replicas: ${plan.sites.map(({ name, replicas }) => `${name} ${replicas}`).join(", ")}`
+      : `replicas: ${plan.replicas}`,
     ...plan.jobs.map(
-      ({ name, every, rules }) => `${name}: every ${every} s ${JSON.stringify(rules)}`,
+      ({ name, every, rules, fleet, isInterval }) =>
+        `${name}: ${isInterval === true ? "@" : ""}every ${every} s ${JSON.stringify({ ...rules, fleet })}`,
     ),
     ...plan.steps.map((step) => `step: ${JSON.stringify(step)}`),
     ...told,

@@ -3,20 +3,27 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { shrink, timelineOf } from "./explain.ts";
-import { judge } from "./judge/judge.ts";
+import { fleetPlanOf } from "./fleet/plan.ts";
+import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
 import { planOf } from "./plan.ts";
 import { RARE, ROWS } from "./rows.ts";
-import { play } from "./world/world.ts";
+import { tryPlan, type AnyPlan } from "./trial.ts";
+
+const IS_FLEET = process.argv.includes("--fleet");
+const FLEET_FLAG = IS_FLEET ? ["--fleet"] : [];
+const draw = IS_FLEET ? fleetPlanOf : planOf;
+const ALL_ROWS: Record<string, AnyPlan> = { ...ROWS, ...FLEET_ROWS };
 
 const USAGE = `node test/simulation/main.ts [options]
+  --fleet            plans of fleets, and not of one cluster
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
   --brief            only count the violations
   --seed N           shrink one plan, and print its timeline
   --kind TEXT        with --seed: the violation to keep (default: the first)
   --whole            with --seed: do not shrink
-  --rare             play the plans of rare.json
-  --row NAME         print the timeline of a fixed plan: ${Object.keys(ROWS).join(", ")}`;
+  --rare             play the plans of rare.json; with --fleet, all fixed plans of fleets
+  --row NAME         print the timeline of a fixed plan: ${Object.keys(ALL_ROWS).join(", ")}`;
 
 interface Tally {
   /** By the kind of violation. */
@@ -30,12 +37,12 @@ async function playAll(from: number, to: number): Promise<Tally> {
   const tally: Tally = { seeds: {}, runs: 0, virtualMs: 0, cpuMs: 0 };
   const before = process.cpuUsage();
   for (let seed = from; seed <= to; seed++) {
-    const seen = await play(planOf(seed));
-    for (const kind of new Set(judge(seen).map((one) => one.kind))) {
+    const { violations, runs, virtualMs } = await tryPlan(draw(seed));
+    for (const kind of new Set(violations.map((one) => one.kind))) {
       (tally.seeds[kind] ??= []).push(seed);
     }
-    for (const { runs } of seen.subjects) tally.runs += runs.length;
-    tally.virtualMs += seen.end - seen.faults[0]!.from;
+    tally.runs += runs;
+    tally.virtualMs += virtualMs;
   }
   const { user, system } = process.cpuUsage(before);
   return { ...tally, cpuMs: (user + system) / 1000 };
@@ -45,7 +52,7 @@ async function playAll(from: number, to: number): Promise<Tally> {
 const NODE_FLAGS = ["--max-semi-space-size=64", "--min-semi-space-size=64", "--single-threaded-gc"];
 
 async function playApart(from: number, to: number): Promise<Tally> {
-  const child = fork(import.meta.filename, ["--part", "--seeds", `${from}..${to}`], {
+  const child = fork(import.meta.filename, ["--part", ...FLEET_FLAG, "--seeds", `${from}..${to}`], {
     execArgv: NODE_FLAGS,
   });
   let tally: Tally | undefined;
@@ -56,14 +63,18 @@ async function playApart(from: number, to: number): Promise<Tally> {
 }
 
 async function explain(seed: number, wanted: string | undefined, whole = false): Promise<boolean> {
-  const plan = planOf(seed);
-  const violations = judge(await play(plan));
+  const plan = draw(seed);
+  const { violations } = await tryPlan(plan);
   const kind = violations.find((one) => one.kind.includes(wanted ?? ""))?.kind;
   const isWhole = whole || kind === undefined;
   console.log(`\nseed ${seed}: ${kind ?? "no such violation"}`);
   console.log(await (isWhole ? timelineOf(plan) : timelineOf(await shrink(plan, kind), kind)));
   if (kind !== undefined) {
-    console.log(`again: node test/simulation/main.ts --seed ${seed} --kind "${kind}"`);
+    console.log(
+      "again: node test/simulation/main.ts",
+      ...FLEET_FLAG,
+      `--seed ${seed} --kind "${kind}"`,
+    );
   }
   return violations.length === 0;
 }
@@ -94,8 +105,9 @@ async function playMany(from: number, to: number, processes: number, brief: bool
 
 async function playRare(): Promise<boolean> {
   let isWell = true;
-  for (const [name, plan] of Object.entries(RARE)) {
-    if (judge(await play(plan)).length === 0) continue;
+  const plans: Record<string, AnyPlan> = IS_FLEET ? { ...FLEET_ROWS, ...FLEET_RARE } : RARE;
+  for (const [name, plan] of Object.entries(plans)) {
+    if ((await tryPlan(plan)).violations.length === 0) continue;
     isWell = false;
     console.log(`${name}:\n${await timelineOf(plan)}`);
   }
@@ -112,6 +124,7 @@ async function main(): Promise<boolean> {
       seed: text,
       kind: text,
       row: text,
+      fleet: flag,
       brief: flag,
       rare: flag,
       whole: flag,
@@ -123,7 +136,7 @@ async function main(): Promise<boolean> {
     .split("..")
     .map(Number);
   const processes = Number(values.processes ?? 1);
-  const row = ROWS[values.row ?? ""];
+  const row = ALL_ROWS[values.row ?? ""];
   const isValid = [from, to, processes].every(Number.isInteger) && from <= to && processes > 0;
   if (values.help === true || !isValid || (values.row !== undefined && row === undefined)) {
     console.log(USAGE);
@@ -131,7 +144,7 @@ async function main(): Promise<boolean> {
   }
   if (row !== undefined) {
     console.log(await timelineOf(row));
-    return judge(await play(row)).length === 0;
+    return (await tryPlan(row)).violations.length === 0;
   }
   if (values.rare === true) return playRare();
   if (values.seed !== undefined) return explain(from, values.kind, values.whole);

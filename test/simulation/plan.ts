@@ -1,4 +1,5 @@
 /** A plan is plain data: which jobs exist, what breaks, and what people do. Times are ms since the history began. */
+import type { FleetSpec } from "../../src/api/fleet.ts";
 import { mulberry32 } from "../builders/random.ts";
 import type { Rules } from "./judge/seen.ts";
 
@@ -19,6 +20,9 @@ export interface JobPlan {
   rules: Rules;
   /** What its pods do, in turn. */
   work: Work[];
+  /** Its schedule is `@every`. */
+  isInterval?: boolean;
+  fleet?: FleetSpec;
 }
 
 export interface Work {
@@ -68,6 +72,8 @@ export interface Disturbance {
     | "webhookDown"
     | "webhookHangs"
     | "webhookRefuses"
+    | "jobQuota"
+    | "podQuota"
     | "jobUpdatesFail"
     | "ledgerFull"
     | "redisAway";
@@ -86,7 +92,11 @@ export interface Disturbance {
 export type Act = { at: number; job: number } & (
   | { do: "editSchedule"; every: number }
   | { do: "editNoTime" | "suspend" | "resume" | "stopRuns" | "breakImage" | "fixImage" }
-  | { do: "trigger" | "backfill"; beside: boolean }
+  | { do: "trigger" | "backfill"; beside: boolean; id?: string }
+  | { do: "create"; suspended?: boolean; isOutside?: boolean }
+  /** `joinFleet` ends a suspension, too. */
+  | { do: "delete" | "joinFleet" | "leaveFleet" }
+  | { do: "resumeWhenPaused"; afterMs: number }
   | { do: "deleteJob"; foreground: boolean }
   | { do: "deleteJobAtEnd" | "createAgain"; afterMs: number }
 );
@@ -104,7 +114,7 @@ const POINTS = [
 ];
 const MUTEX_POINTS = ["mutexesTaken", "granted", "write mutexes"];
 
-function diceOf(seed: number) {
+export function diceOf(seed: number) {
   const random = mulberry32(Math.imul(seed, 0x9e3779b1));
   const pick = <T>(...values: T[]): T => values[Math.floor(random() * values.length)]!;
   return {
@@ -114,10 +124,10 @@ function diceOf(seed: number) {
   };
 }
 
-type Dice = ReturnType<typeof diceOf>;
+export type Dice = ReturnType<typeof diceOf>;
 
 /** What the steps of one plan are drawn for. */
-interface Frame extends Dice {
+export interface Frame extends Dice {
   replicas: number;
   jobs: JobPlan[];
   /** Steps come before this moment. */
@@ -160,13 +170,13 @@ export function planOf(seed: number): Plan {
   return { seed, replicas, jobs, steps, lastsMs };
 }
 
-function endOf(step: Step): number {
+export function endOf(step: Step): number {
   if (step.do === "restore") return step.at + step.ageMs + step.downMs;
   if ("job" in step) return step.at + ("afterMs" in step ? step.afterMs : 0);
   return step.at + ("forMs" in step ? step.forMs + (step.delayMs ?? 0) : (step.backMs ?? 0));
 }
 
-function jobOf(dice: Dice, name: string, every: number, mutex: string | undefined): JobPlan {
+export function jobOf(dice: Dice, name: string, every: number, mutex: string | undefined): JobPlan {
   const { pick, chance, between } = dice;
   const policy = pick<Rules["policy"]>("Forbid", "Queue", "Skip", "Replace", "Allow");
   const other = policy === "Replace" ? "Latest" : "All";
@@ -196,7 +206,7 @@ function jobOf(dice: Dice, name: string, every: number, mutex: string | undefine
   return { name, every, rules, work };
 }
 
-function crashOf({ pick, chance, between, moment, replicas, jobs, spanMs }: Frame): Crash {
+export function crashOf({ pick, chance, between, moment, replicas, jobs, spanMs }: Frame): Crash {
   const kind = pick<Crash["do"]>("kill", "kill", "kill", "freeze", "stop");
   const points = jobs.length > 1 ? [...POINTS, ...MUTEX_POINTS] : POINTS;
   const backMs = pick(between(500, 5_000), between(5_000, 30_000), between(5_000, spanMs));
@@ -211,7 +221,14 @@ function crashOf({ pick, chance, between, moment, replicas, jobs, spanMs }: Fram
   };
 }
 
-function disturbanceOf({ pick, chance, between, moment, replicas, spanMs }: Frame): Disturbance {
+export function disturbanceOf({
+  pick,
+  chance,
+  between,
+  moment,
+  replicas,
+  spanMs,
+}: Frame): Disturbance {
   const kind = pick<Disturbance["do"]>(
     "apiAway",
     "lostAnswers",
@@ -242,7 +259,10 @@ function disturbanceOf({ pick, chance, between, moment, replicas, spanMs }: Fram
   return { ...step, ...slot, ...only("jobs", "ledgers", "lockedcronjobs", "pods"), ...old };
 }
 
-function restoreOf({ pick, chance, between, moment, spanMs }: Frame, faults: Step[]): Restore {
+export function restoreOf(
+  { pick, chance, between, moment, spanMs }: Frame,
+  faults: Step[],
+): Restore {
   const [restarts, wipesRedis] = [chance(0.5), chance(0.4)];
   const has = (...kinds: Step["do"][]): boolean => faults.some((one) => kinds.includes(one.do));
   const replicasForget = restarts || has("kill", "stop", "freeze", "oldWatches", "apiAway");

@@ -23,7 +23,7 @@ export interface Span {
   to: number;
 }
 
-const HARMLESS = new Set<Fault["kind"]>(["jobUpdatesFail", "redisAway"]);
+const HARMLESS = new Set<Fault["kind"]>(["jobUpdatesFail", "redisAway", "noPods", "standsBy"]);
 export const isCrash = ({ kind }: Fault): boolean => kind === "crash" || kind === "freeze";
 export const covers = (spans: readonly Span[], at: number): boolean =>
   spans.some(({ from, to }) => from <= at && at < to);
@@ -46,7 +46,8 @@ export function excusesOf(faults: readonly Fault[]): Span[] {
       to = fault.from + CRASH_MS;
     } else if (fault.kind === "restore") to += RESTORE_MS;
     else if (fault.kind === "outage" || fault.kind === "awaitsRedis") to += STEP_MS;
-    else to += TIME_OUT_MS + Math.min(LONGEST_PAUSE_MS, 2 * (to - from));
+    else if (fault.kind !== "waits" && fault.kind !== "rollout")
+      to += TIME_OUT_MS + Math.min(LONGEST_PAUSE_MS, 2 * (to - from));
     if (joins) last.to = Math.max(last.to, to);
     else spans.push({ from, to });
   }
@@ -58,8 +59,12 @@ export function patienceFor(faults: readonly Fault[], { from, to }: Span): numbe
   const crashes = faults.filter(
     (fault) => isCrash(fault) && from - CRASHES_ADD_UP_MS < fault.from && fault.from <= to,
   );
-  return STEP_MS * Math.max(1, crashes.length);
+  return STEP_MS * Math.max(1, crashes.length) + ranksMs(faults, from, to);
 }
+
+/** In a fleet: for how long the clusters that start nothing may delay a step. */
+export const ranksMs = (faults: readonly Fault[], from: number, to: number): number =>
+  faults.reduce((sum, one) => sum + (meets([one], from, to) ? (one.delayMs ?? 0) : 0), 0);
 
 /** From when no fault excuses anything, apart from an outage without an end. */
 export const calmAt = (faults: readonly Fault[]): number =>
@@ -68,7 +73,7 @@ export const calmAt = (faults: readonly Fault[]): number =>
 /** When a replica may act on an old spec. A broken watch opens again within 5 s. */
 export const blindOf = (faults: readonly Fault[]): Span[] =>
   faults
-    .filter(({ kind }) => kind === "oldWatches" || kind === "apiAway" || kind === "freeze")
+    .filter(({ kind }) => ["oldWatches", "apiAway", "freeze", "rollout"].includes(kind))
     .map(({ from, to }) => ({ from, to: to + STEP_MS + NOTICE_MS }));
 
 /** The moment at which `ms` in a row have passed outside of the spans, counted from `at`. */

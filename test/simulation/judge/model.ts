@@ -41,7 +41,8 @@ export interface Model extends Subject {
   mostLateMs: number;
 }
 
-export const has = ({ every }: Spec, time: number): boolean => time % (every * 1000) === 0;
+export const has = ({ every, offsetMs = 0 }: Spec, time: number): boolean =>
+  (time - offsetMs) % (every * 1000) === 0;
 
 /** "A run is active until its Job has ended and none of its pods is running." */
 export function activeSpan({ createdAt, endedAt, deletedAt, podAt, podOverAt }: Run): Span {
@@ -105,13 +106,14 @@ export const believedAt = (m: Model, at: number): number => beforeClear(m.blind,
 function timesOf(m: Model): Due[] {
   const created = m.specs[0]!.from;
   const candidates = new Set<number>();
-  for (const { from: edited, to, every } of m.versions) {
+  for (const { from: edited, to, every, offsetMs = 0 } of m.versions) {
     // "If the operator had no records of the job yet, it counts from the creation."
     const gap = m.gaps?.findLast(({ to }) => to <= edited && edited <= noticedAt(m, to));
     const from = edited <= noticedAt(m, created) ? created : (gap?.from ?? edited);
     const until = Math.min(m.seen.end, noticedAt(m, Math.min(to, m.end)));
     const step = every * 1000;
-    for (let time = from - (from % step) + step; time <= until; time += step) candidates.add(time);
+    const first = from - ((from - offsetMs) % step) + step;
+    for (let time = first; time <= until; time += step) candidates.add(time);
   }
   const isEditedBy = (time: number, at: number): boolean =>
     m.versions.some((v) => time <= v.from && v.from < at && !has(v, time));
@@ -165,9 +167,11 @@ export function startableAt(m: Model, at: number): string | number | undefined {
     if (due !== undefined) return due.time;
   }
   // "If you ask again while a request waits, only the latest request counts."
-  for (const kind of ["trigger", "backfill"]) {
-    const request = m.requests.findLast((one) => one.kind === kind && one.at <= at);
-    if (request === undefined || at >= (request.until ?? Infinity)) continue;
+  const asked = m.requests.filter((one) => one.at <= at);
+  for (const request of asked) {
+    const { kind, site, until = Infinity } = request;
+    const latest = asked.findLast((one) => one.kind === kind && one.site === site);
+    if (request !== latest || at >= until) continue;
     const started = m.runs.filter((run) => run.request === request.id && run.createdAt <= at);
     // A backfill has the times of the schedule, so an edit changes their number.
     const isEdited = kind === "backfill" && m.specs.some((s) => s.every !== m.specs[0]!.every);

@@ -70,7 +70,12 @@ export function* noStandstill(m: Model, pieces: readonly Piece[]): Iterable<Viol
   }
 }
 
-export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violation> {
+/** @param moreMs how much longer the status may take to tell of a standstill */
+export function* trueStatus(
+  m: Model,
+  pieces: readonly Piece[],
+  moreMs: (still: Span) => number = () => 0,
+): Iterable<Violation> {
   const { faults } = m.seen;
   const statuses = m.statuses.map((one, i) => ({
     ...one,
@@ -97,7 +102,8 @@ export function* trueStatus(m: Model, pieces: readonly Piece[]): Iterable<Violat
     // A replica that takes over may have to count for itself.
     // The cause of pods that wait goes through the ledger. If that fails, the failure shows after its own 30 s.
     const isUnwritable = !("startable" in trouble) && meets(unwritable, trouble.from, trouble.to);
-    const patienceMs = isUnwritable ? 2 * OVERDUE_MS : OVERDUE_MS;
+    const patienceMs =
+      (isUnwritable ? 2 : 1) * OVERDUE_MS + ("startable" in trouble ? moreMs(trouble) : 0);
     const overdueAt = afterClear([...mute, ...crashes], trouble.from, patienceMs);
     const near = faults.filter(({ from, to }) => from < trouble.to && to > trouble.from);
     const [only] = near.length === 1 && "startable" in trouble ? near : [];

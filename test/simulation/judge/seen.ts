@@ -18,6 +18,15 @@ export interface Fault {
    * outage      no replica is ready and awake
    * unreliable  writes arrive late, or their answers are lost
    * awaitsRedis "A replica that starts without Redis waits up to 20 s for it, before it starts a run that is late already."
+   *
+   * Of one cluster in a fleet:
+   * cutOff      most votes do not answer it, or do not count
+   * noPods      a quota refuses all pods
+   *
+   * Of a fleet, seen as one cluster (fleet/delays.ts):
+   * waits       the docs say that nothing starts
+   * rollout     the same, and an edit need not count yet
+   * standsBy    a cluster that starts nothing may go first, so each step takes `delayMs` more
    */
   kind:
     | "crash"
@@ -31,13 +40,21 @@ export interface Fault {
     | "jobUpdatesFail"
     | "redisAway"
     | "awaitsRedis"
-    | "restore";
+    | "restore"
+    | "cutOff"
+    | "noPods"
+    | "waits"
+    | "rollout"
+    | "standsBy";
   from: number;
   to: number;
   /** Words of its error, which the status has to repeat. */
   cause?: string;
   /** When the snapshot of a restore was taken. */
   backupAt?: number;
+  delayMs?: number;
+  /** It hits only one replica. */
+  isPartial?: boolean;
 }
 
 /** One LockedCronJob. One that is created again is another subject with the same name. */
@@ -57,6 +74,10 @@ export interface Subject {
   entries: Entry[];
   statuses: { at: number; ready: boolean; reason: string; message: string }[];
   warnings: { at: number; reason: string }[];
+  /** When a person ended a pause after failures. */
+  resumes?: number[];
+  /** Only in a fleet. `sync` is the reason of the condition FleetInSync. */
+  reports?: { at: number; sync: string; failures: number }[];
 }
 
 /** The part of the spec that is never edited. */
@@ -70,13 +91,18 @@ export interface Rules {
   pendingSeconds?: number;
   ttlSeconds?: number;
   mutex?: string;
+  pauseAfter?: number;
 }
 
 export interface Spec {
   from: number;
   /** Its times are the multiples of so many seconds. */
   every: number;
+  /** With `@every` they are so much later. */
+  offsetMs?: number;
   suspended: boolean;
+  /** It has no spec.fleet, in a cluster of a fleet. */
+  isOutside?: boolean;
 }
 
 export interface Request {
@@ -88,6 +114,8 @@ export interface Request {
   until?: number;
   /** Its runs may overlap with others. */
   beside: boolean;
+  /** In a fleet: the cluster that was asked. */
+  site?: number;
 }
 
 /** A Job and its pod. A placeholder is no run. */
@@ -95,6 +123,10 @@ export interface Run {
   job: string;
   time: number;
   token?: number;
+  /** In a fleet: its cluster. */
+  site?: number;
+  /** In a fleet: from then on the other clusters may act as if it did not exist. */
+  apartFrom?: number;
   /** The id of the trigger or the backfill. */
   request?: string | undefined;
   /** When its POST left. Where that is not known: when the Job was created. */
@@ -123,6 +155,8 @@ export interface Entry {
   job: string;
   /** So many times up to `time` were missed together. */
   count: number;
+  /** In a fleet: the cluster that has it. */
+  site?: number;
 }
 
 /** @param line as `lockedcron history -o csv` prints it */

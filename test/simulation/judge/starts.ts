@@ -45,6 +45,8 @@ export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
     for (const b of all) {
       const at = b.run.podAt;
       if (a === b || at === Infinity || at < a.run.podAt || at >= a.run.podOverAt) continue;
+      const apartFrom = Math.min(a.run.apartFrom ?? Infinity, b.run.apartFrom ?? Infinity);
+      if (a.run.site !== b.run.site && apartFrom <= at) continue;
       const { policy, mutex } = a.subject.rules;
       const isOwn = a.subject === b.subject;
       const text = `${b.run.job} runs beside ${a.run.job}`;

@@ -42,13 +42,16 @@ const refusal = (code: number, reason: string, message: string) =>
 
 export type ApiServer = ReturnType<typeof createApiServer>;
 
-/** @param mayUpdate false while a webhook refuses updates of this resource */
-export function createApiServer(time: Time, mayUpdate: (plural: string) => boolean) {
+/**
+ * @param mayUpdate false while a webhook refuses updates of this resource
+ * @param index keeps its uids apart from those of other clusters
+ */
+export function createApiServer(time: Time, mayUpdate: (plural: string) => boolean, index = 0) {
   const tables = new Map<string, Table>();
   const living = new Set<string>();
   let version = 1_000;
   let compacted = 0;
-  let created = 0;
+  let created = index * 0x10000;
 
   function table(plural: string): Table {
     let found = tables.get(plural);

@@ -12,6 +12,8 @@ type Verb = "get" | "create" | "update" | "delete";
 
 export const WEBHOOK = "policy.example.com";
 export const LEDGER_REFUSAL = "etcdserver: mvcc: database space exceeded";
+export const QUOTA = "exceeded quota";
+const QUOTA_REFUSAL = `jobs.batch is forbidden: ${QUOTA}: jobs, requested: count/jobs.batch=1`;
 /** The default of Kubernetes for a webhook. */
 const WEBHOOK_TIMEOUT_MS = 10_000;
 const WATCH_MS = 3;
@@ -44,6 +46,9 @@ function refusalOf({ fault }: Stage, verb: Verb, plural: string): Error | undefi
     return errorOfStatus({ code: 422, reason: "Invalid", message });
   }
   if (verb !== "create") return undefined;
+  if (fault("jobQuota") !== undefined) {
+    return errorOfStatus({ code: 403, reason: "Forbidden", message: QUOTA_REFUSAL });
+  }
   if (fault("webhookDown") !== undefined) return webhookFailed("connect: connection refused");
   return fault("webhookRefuses") === undefined ? undefined : denied("no Jobs now");
 }
@@ -52,10 +57,17 @@ const onlyMetadata = ({ apiVersion, kind, metadata }: Stored) => ({ apiVersion, 
 const shaped = (object: Stored, how: { metadataOnly?: boolean | undefined }) =>
   how.metadataOnly === true ? onlyMetadata(object) : object;
 
+const NEARBY = { distanceMs: 0, timeoutMs: OPTIONS.kubeTimeoutMs.fallback };
+
 /** @param onWrite a write has left the process */
-export function createClient(stage: Stage, host: Host, onWrite: (plural: string) => void) {
+export function createClient(
+  stage: Stage,
+  host: Host,
+  onWrite: (plural: string) => void,
+  way = NEARBY,
+) {
   const { time, api, fault, random } = stage;
-  const wayMs = (): number => 1 + random() * 6;
+  const wayMs = (): number => way.distanceMs + 1 + random() * 6;
 
   function call(
     verb: Verb,
@@ -64,7 +76,7 @@ export function createClient(stage: Stage, host: Host, onWrite: (plural: string)
     serve: (sentAt: number) => unknown,
   ): Promise<never> {
     const { promise, resolve, reject } = Promise.withResolvers<never>();
-    const timeoutMs = how.timeoutMs ?? OPTIONS.kubeTimeoutMs.fallback;
+    const timeoutMs = how.timeoutMs ?? way.timeoutMs;
     const timeOut = (): void => {
       const message = `no answer from the API server within ${timeoutMs} ms`;
       host.after(timeoutMs, () => reject(noAnswer("DeadlineExceeded", message, "unknown")));
@@ -87,6 +99,7 @@ export function createClient(stage: Stage, host: Host, onWrite: (plural: string)
       const away = fault("apiAway", host.slot);
       let delayMs = wayMs();
       let isAnswered = true;
+      if (away?.hangs === true) return timeOut();
       if (away !== undefined) {
         // The real client repeats a read until its time is over.
         if (verb !== "get") return fail(delayMs, unreachable());
@@ -140,7 +153,7 @@ export function createClient(stage: Stage, host: Host, onWrite: (plural: string)
     function deliver(run: () => void): void {
       if (host.state === "dead") return close();
       const old = fault("oldWatches", host.slot, type.plural);
-      lastAt = Math.max(lastAt, time.now + WATCH_MS, old?.until ?? 0);
+      lastAt = Math.max(lastAt, time.now + WATCH_MS + way.distanceMs, old?.until ?? 0);
       host.after(lastAt - time.now, () => {
         if (!isOpen) return;
         if (old?.expires !== true) run();

@@ -2,27 +2,35 @@
 import type { Job, Pod } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Work } from "../plan.ts";
-import type { ApiServer, Stored } from "./api-server.ts";
-import { stamp, type Time } from "./time.ts";
+import type { Stored } from "./api-server.ts";
+import type { Stage } from "./stage.ts";
+import { stamp } from "./time.ts";
 
 export const MISSING_IMAGE = "report:missing";
 
 const SYNC_MS = 40;
 const START_MS = 900;
 const LOST_MS = 8_000;
+/** The Job controller tries again to create a pod, later and later. */
+const FIRST_RETRY_MS = 1_000;
+const LAST_RETRY_MS = 60_000;
 
 interface JobSpec {
   suspend?: boolean;
   parallelism?: number;
   ttlSecondsAfterFinished?: number;
+  activeDeadlineSeconds?: number;
   template: {
     metadata?: { labels?: object; annotations?: object };
     spec: { containers: { image?: string }[] };
   };
 }
 
+const deadlineOf = (job: Job | undefined): number | undefined =>
+  (job?.spec as JobSpec | undefined)?.activeDeadlineSeconds;
+
 /** @param workOf what the next pod of this Job does */
-export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Work) {
+export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Work) {
   /** By the uid of the pod. */
   const works = new Map<string, Work>();
 
@@ -36,11 +44,16 @@ export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Wor
     if (current(plural, object) !== undefined) api.patch(plural, object.metadata, { status });
   }
 
-  function createPod(created: Job): void {
+  function createPod(created: Job, retryMs = FIRST_RETRY_MS): void {
     const job = current("jobs", created);
     if (job === undefined || job.metadata.deletionTimestamp !== undefined) return;
     const { suspend, parallelism, template } = job.spec as unknown as JobSpec;
-    if (suspend === true || parallelism === 0) return;
+    if (suspend === true || parallelism === 0 || job.status?.conditions !== undefined) return;
+    const startTime = job.status?.startTime ?? stamp(time.now);
+    if (fault("podQuota") !== undefined) {
+      if (job.status?.startTime === undefined) setStatus("jobs", job, { startTime, ready: 0 });
+      return void time.after(retryMs, () => createPod(job, Math.min(2 * retryMs, LAST_RETRY_MS)));
+    }
     const { name, namespace, uid } = job.metadata;
     const labels = {
       ...template.metadata?.labels,
@@ -59,7 +72,7 @@ export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Wor
       spec: { nodeName: "node" },
       status: { phase: "Pending" },
     } as unknown as Stored);
-    setStatus("jobs", job, { startTime: stamp(time.now), active: 1, ready: 0 });
+    setStatus("jobs", job, { startTime, active: 1, ready: 0 });
     const canStart = template.spec.containers[0]?.image !== MISSING_IMAGE;
     time.after(START_MS, () => (canStart ? run(job, pod) : failToPull(pod)));
   }
@@ -107,6 +120,32 @@ export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Wor
       conditions: [{ ...condition, status: "True", lastTransitionTime: at }],
       ...(fails ? { failed: 1 } : { succeeded: 1, completionTime: at }),
     });
+    expire(job);
+  }
+
+  /** A pod that is ended for the deadline counts as failed. The Job fails when that pod is over. */
+  function exceedDeadline(patched: Job): void {
+    const job = current("jobs", patched);
+    if (job === undefined || job.status?.conditions !== undefined) return;
+    const pods = [...api.table("pods").objects.values()].filter(
+      ({ metadata }) => metadata.ownerReferences?.[0]?.uid === job.metadata.uid,
+    );
+    for (const pod of pods) api.delete("pods", pod.metadata);
+    const fail = (): void => {
+      const how = {
+        status: "True",
+        reason: "DeadlineExceeded",
+        lastTransitionTime: stamp(time.now),
+      };
+      const conditions = ["FailureTarget", "Failed"].map((type) => ({ type, ...how }));
+      setStatus("jobs", job, { active: null, ready: 0, conditions, failed: pods.length || null });
+      expire(job);
+    };
+    if (pods.length === 0) fail();
+    else time.after((works.get(pods[0]!.metadata.uid)?.stopsMs ?? SYNC_MS) + SYNC_MS, fail);
+  }
+
+  function expire(job: Job): void {
     const { ttlSecondsAfterFinished: ttl } = job.spec as unknown as JobSpec;
     if (ttl === undefined) return;
     time.after(ttl * 1000 + SYNC_MS, () => {
@@ -118,6 +157,10 @@ export function startNodes(time: Time, api: ApiServer, workOf: (job: Job) => Wor
 
   api.on<Job>("jobs", ({ before, after }) => {
     if (before === undefined) time.after(SYNC_MS, () => createPod(after!));
+    const seconds = deadlineOf(after);
+    if (seconds === undefined || seconds === deadlineOf(before)) return;
+    const end = Date.parse(after!.status?.startTime ?? stamp(time.now)) + seconds * 1000;
+    time.after(Math.max(SYNC_MS, end - time.now), () => exceedDeadline(after!));
   });
   api.on<Pod>("pods", ({ before, after }) => {
     if (after?.metadata.deletionTimestamp === undefined) return;

@@ -2,6 +2,7 @@
 import {
   BACKFILL_ANNOTATION,
   NAME_LABEL,
+  RESUME_ANNOTATION,
   STOP_ANNOTATION,
   TRIGGER_ANNOTATION,
   TRIGGER_POLICY_ANNOTATION,
@@ -25,16 +26,18 @@ const podSpecWith = (image: string) => ({
   containers: [{ name: "main", image }],
 });
 
-function specOf({ every, rules }: JobPlan): LockedCronJobSpec {
+function specOf({ every, rules, isInterval, fleet }: JobPlan, suspend: boolean): LockedCronJobSpec {
   const { policy, catchUp, limit, deadlineSeconds, pendingSeconds, ttlSeconds, mutex } = rules;
   const spec = {
-    schedule: cronOf(every),
+    schedule: isInterval === true ? `@every ${every}s` : cronOf(every),
+    fleet,
+    pauseAfterFailures: rules.pauseAfter,
     concurrencyPolicy: policy,
     ...(policy === "Queue" ? { queueLimit: limit } : { catchUp: { policy: catchUp, limit } }),
     onResume: rules.onResume,
     startingDeadlineSeconds: deadlineSeconds,
     pendingTimeoutSeconds: pendingSeconds,
-    suspend: false,
+    suspend,
     successfulJobsHistoryLimit: 3,
     failedJobsHistoryLimit: 1,
     lock: { leaseSeconds: 30, mutexes: mutex === undefined ? undefined : [mutex] },
@@ -49,24 +52,32 @@ function specOf({ every, rules }: JobPlan): LockedCronJobSpec {
   return JSON.parse(JSON.stringify(spec));
 }
 
-export function createPeople({ time, api, say }: Stage, seen: Seen, plans: readonly JobPlan[]) {
+export function createPeople(
+  { time, api, say, fault }: Stage,
+  seen: Seen,
+  plans: readonly JobPlan[],
+) {
   let requests = 0;
   /** For each LockedCronJob: its next Job that ends is deleted so long after. */
   const deleteAfterEnd = new Map<string, number>();
+  /** And it is resumed so long after its status says that failures have paused it. */
+  const resumeAfterPause = new Map<string, number>();
 
-  function create(plan: JobPlan): void {
+  function create(plan: JobPlan, { suspended = false, isOutside = false } = {}): void {
     const { name, every, rules } = plan;
     // A restore has brought it back.
     if (api.find("lockedcronjobs", { namespace, name }) !== undefined) return;
-    const object = { metadata: { name, namespace }, spec: specOf(plan) };
+    const spec = specOf(plan, suspended);
+    if (isOutside) delete spec.fleet;
+    const object = { metadata: { name, namespace }, spec };
     const { uid } = api.create(resources.lockedCronJobs, object as Stored).metadata;
-    say?.(`PERSON creates ${name}`);
+    say?.(`PERSON creates ${name}${suspended ? ", suspended" : ""}${isOutside ? ", outside" : ""}`);
     seen.subjects.push({
       name,
       uid,
       rules,
       deletedAt: Infinity,
-      specs: [{ from: time.now, every, suspended: false }],
+      specs: [{ from: time.now, every, suspended, isOutside }],
       requests: [],
       stops: [],
       runs: [],
@@ -94,6 +105,21 @@ export function createPeople({ time, api, say }: Stage, seen: Seen, plans: reado
     if (deleteAfterEnd.delete(name)) time.after(delayMs!, () => deleteJob(after));
   });
 
+  api.on<LockedCronJob>("lockedcronjobs", ({ after }) => {
+    if (!after?.status?.conditions?.some(({ reason }) => reason === "PausedAfterFailures")) return;
+    const { metadata } = after;
+    const delayMs = resumeAfterPause.get(metadata.name);
+    if (!resumeAfterPause.delete(metadata.name)) return;
+    time.after(delayMs!, () => {
+      const subject = seen.subjects.find(({ uid }) => uid === metadata.uid)!;
+      if (subject.deletedAt <= time.now || fault("apiAway") !== undefined) return;
+      say?.(`PERSON resumes ${metadata.name} after its failures`);
+      (subject.resumes ??= []).push(time.now);
+      const annotations = { [RESUME_ANNOTATION]: `${time.now}` };
+      api.patch("lockedcronjobs", metadata, { metadata: { annotations } });
+    });
+  });
+
   /** The runs that the status shows, as `lockedcron stop` names them. */
   function stop(subject: Subject, { metadata, status }: LockedCronJob): object {
     for (const { name: job, uid } of status?.active ?? []) {
@@ -109,6 +135,7 @@ export function createPeople({ time, api, say }: Stage, seen: Seen, plans: reado
 
   function act(step: Act): void {
     const plan = plans[step.job]!;
+    if (step.do === "create") return create(plan, step);
     const place = { namespace, name: plan.name };
     const subject = seen.subjects.findLast(({ name }) => name === plan.name);
     if (subject === undefined || subject.deletedAt <= time.now) return;
@@ -118,7 +145,8 @@ export function createPeople({ time, api, say }: Stage, seen: Seen, plans: reado
     const edit = (spec: object): void => void api.patch("lockedcronjobs", place, { spec });
     const annotate = (annotations: object): void =>
       void api.patch("lockedcronjobs", place, { metadata: { annotations } });
-    const id = `request-${++requests}`;
+    requests++;
+    const id = ("id" in step ? step.id : undefined) ?? `request-${requests}`;
     switch (step.do) {
       case "editSchedule":
         subject.specs.push({ ...now, from: time.now, every: step.every });
@@ -155,10 +183,19 @@ export function createPeople({ time, api, say }: Stage, seen: Seen, plans: reado
       }
       case "deleteJobAtEnd":
         return void deleteAfterEnd.set(plan.name, step.afterMs);
+      case "delete":
       case "createAgain":
         subject.deletedAt = time.now;
         api.delete("lockedcronjobs", place);
-        return void time.after(step.afterMs, () => create(plan));
+        return void ("afterMs" in step && time.after(step.afterMs, () => create(plan)));
+      case "joinFleet":
+        subject.specs.push({ ...now, from: time.now, suspended: false, isOutside: false });
+        return edit({ fleet: plan.fleet, suspend: false });
+      case "leaveFleet":
+        subject.specs.push({ ...now, from: time.now, isOutside: true });
+        return edit({ fleet: null });
+      case "resumeWhenPaused":
+        return void resumeAfterPause.set(plan.name, step.afterMs);
     }
   }
 

@@ -39,11 +39,21 @@ interface Replica {
   controller: Controller;
   isReady: boolean;
   breakWatches(): void;
+  member: ReturnType<Connect> | undefined;
 }
 
 export type Replicas = ReturnType<typeof createReplicas>;
 
-export function createReplicas(stage: Stage, seen: Seen) {
+/** The part of one process in a fleet. */
+export type Connect = (o: {
+  host: Host;
+  process: string;
+  specs: Controller["fleetSpecs"];
+  /** It has come to this step of the protocol. */
+  reach(point: string): void;
+}) => { fleet: NonNullable<ControllerOptions["fleet"]>; breakWatches(): void };
+
+export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
   const { time, api, say } = stage;
   const isRedisAway = (): boolean => stage.fault("redisAway") !== undefined;
   const redis = createRedis(time, isRedisAway);
@@ -52,6 +62,8 @@ export function createReplicas(stage: Stage, seen: Seen) {
   const armed = new Set<Crash>();
   let lastWriter = 0;
   let processes = 0;
+  /** No process can start. */
+  let isDown = false;
   let outage: Fault | undefined;
 
   function noteOutage(): void {
@@ -78,6 +90,7 @@ export function createReplicas(stage: Stage, seen: Seen) {
   }
 
   function start(slot: number, pod = newPod()): void {
+    if (isDown) return;
     const host = createHost(time, `${"ABC"[slot]}${++processes}`, slot);
     const reach = (point: string): void => {
       for (const crash of armed) {
@@ -90,8 +103,13 @@ export function createReplicas(stage: Stage, seen: Seen) {
       if (plural === "ledgers") lastWriter = slot;
       if (plural !== "leases") reach(`write ${plural}`);
     });
+    const process = `${pod.metadata.uid}/${host.name}`;
+    const specs = () =>
+      slots[slot]?.host === host ? slots[slot].controller.fleetSpecs() : undefined;
+    const member = connect?.({ host, process, reach, specs });
     const controller = createController({
       ...DEFAULTS,
+      ...(member && { fleet: member.fleet }),
       ...reportsOf(host),
       client,
       locks: redis.locksOf(host),
@@ -103,14 +121,14 @@ export function createReplicas(stage: Stage, seen: Seen) {
       random: stage.random,
       clockSkewMs: () => 0,
       replica: pod.metadata.uid,
-      process: `${pod.metadata.uid}/${host.name}`,
+      process,
       podName: pod.metadata.name,
       onStep(point) {
         reach(point);
         return new Promise((resolve) => host.whenAwake(resolve));
       },
     });
-    const replica = { host, pod, controller, breakWatches, isReady: false };
+    const replica = { host, pod, controller, breakWatches, member, isReady: false };
     slots[slot] = replica;
     noteOutage();
     void controller.start(new AbortController().signal).then(() => {
@@ -195,10 +213,13 @@ export function createReplicas(stage: Stage, seen: Seen) {
     noteOutage();
   }
 
-  function thaw({ host, breakWatches }: Replica, frozenMs: number): void {
+  function thaw({ host, breakWatches, member }: Replica, frozenMs: number): void {
     if (host.state === "dead") return;
     say?.(`${host.name} continues`);
-    if (frozenMs > STALL_MS) breakWatches();
+    if (frozenMs > STALL_MS) {
+      breakWatches();
+      member?.breakWatches();
+    }
     host.thaw();
     noteOutage();
   }
@@ -224,16 +245,28 @@ export function createReplicas(stage: Stage, seen: Seen) {
       redis.comeBack(true);
       redisChanged(false);
     },
-    killAll(): void {
+    /** @param staysDown until `startAll` */
+    killAll(staysDown = false): void {
+      isDown = staysDown;
       for (const one of slots) {
         one.host.state = "dead";
         one.isReady = false;
       }
       noteOutage();
     },
+    /** One after the other, as a Deployment does. */
+    restartAll(): void {
+      for (const slot of slots.keys()) {
+        const stop = { do: "stop", at: 0, backMs: RESTART_MS, podGoes: true } as const;
+        time.after(slot * 2 * RESTART_MS, () => hit(slots[slot]!, stop));
+      }
+    },
     startAll(): void {
+      const wasDown = isDown;
+      isDown = false;
       for (const { host, pod } of slots.slice()) {
-        if (host.state === "dead") start(host.slot, pod);
+        const isGone = wasDown && api.find("pods", pod.metadata) === undefined;
+        if (host.state === "dead") start(host.slot, isGone ? newPod() : pod);
       }
     },
   };

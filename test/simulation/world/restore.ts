@@ -31,7 +31,7 @@ export function backUpAndRestore({ stage, seen, replicas, told }: Parts, step: R
       until: time.now + step.downMs,
     } as const;
     seen.faults.push({ kind: "restore", from: time.now, to: away.until, backupAt });
-    stage.disturbances.add(away);
+    const comeBack = stage.disturb(away);
     stage.restores++;
     replicas.cutOff(undefined);
     if (step.restarts) replicas.killAll();
@@ -41,7 +41,7 @@ export function backUpAndRestore({ stage, seen, replicas, told }: Parts, step: R
       for (const part of told) part.restored(backupAt);
       if (step.wipesRedis) replicas.wipeRedis();
       if (step.declared) declare();
-      stage.disturbances.delete(away);
+      comeBack();
       if (step.restarts) replicas.startAll();
     });
   }

@@ -1,4 +1,4 @@
-/** What all parts of one simulated history share. */
+/** What all parts of one simulated cluster share. */
 import { mulberry32 } from "../../builders/random.ts";
 import type { Disturbance } from "../plan.ts";
 import { createApiServer } from "./api-server.ts";
@@ -6,10 +6,16 @@ import { createTime } from "./time.ts";
 
 export type Stage = ReturnType<typeof createStage>;
 
-/** @param tell gets the lines of the timeline. Without it they are never put together */
-export function createStage(seed: number, tell: ((at: number, line: string) => void) | undefined) {
-  const time = createTime();
-  const disturbances = new Set<Disturbance & { until: number }>();
+/** Gets the lines of the timeline. Without it they are never put together. */
+export type Tell = ((at: number, line: string) => void) | undefined;
+
+/** `hangs`: requests get no answer, not even a refusal. */
+export type Ongoing = Disturbance & { until: number; hangs?: boolean };
+
+/** @param index of the cluster in its fleet */
+export function createStage(seed: number, tell: Tell, time = createTime(), index = 0) {
+  const disturbances = new Set<Ongoing>();
+  const listeners: (() => void)[] = [];
 
   /** The disturbance of this kind that now hits this replica and this resource. */
   function fault(kind: Disturbance["do"], slot?: number, plural?: string) {
@@ -23,9 +29,19 @@ export function createStage(seed: number, tell: ((at: number, line: string) => v
 
   const stage = {
     time,
-    api: createApiServer(time, (plural) => plural !== "jobs" || !fault("jobUpdatesFail")),
-    random: mulberry32(seed),
-    disturbances,
+    api: createApiServer(time, (plural) => plural !== "jobs" || !fault("jobUpdatesFail"), index),
+    random: mulberry32(seed + index),
+    /** @returns how to end it */
+    disturb(one: Ongoing): () => void {
+      disturbances.add(one);
+      for (const listener of listeners) listener();
+      return () => {
+        disturbances.delete(one);
+        for (const listener of listeners) listener();
+      };
+    },
+    /** A disturbance has begun or ended. */
+    onChange: (listener: () => void): void => void listeners.push(listener),
     /** How often etcd went down for a restore. No request outlasts that. */
     restores: 0,
     fault,

@@ -3,13 +3,35 @@
  * controller binds some of them when it is loaded: import this file first.
  */
 import { syncBuiltinESMExports } from "node:module";
+import timers from "node:timers/promises";
 import zlib from "node:zlib";
+import type { Time } from "./time.ts";
 
 /** Node packs on other threads, which know nothing of virtual time. */
 const asItIs = (data: string | Buffer, ...rest: unknown[]): void =>
   (rest.at(-1) as (error: null, result: Buffer) => void)(null, Buffer.from(data));
 Object.defineProperties(zlib, { gzip: { value: asItIs }, gunzip: { value: asItIs } });
+
+/** `lockedcron fleet join` waits with this. */
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+Object.defineProperty(timers, "setTimeout", { value: sleep });
 syncBuiltinESMExports();
+
+/** Commands ask the machine for the time. @returns how to give the real one back */
+export function lendTime(time: Time, random: () => number): () => void {
+  const real = [{ setTimeout, clearTimeout }, Date.now, Math.random] as const;
+  Object.assign(globalThis, {
+    setTimeout: (ring: () => void, ms: number) => time.after(ms, ring),
+    clearTimeout: (cancel: () => void) => cancel(),
+  });
+  Date.now = performance.now = () => time.now;
+  Math.random = random;
+  return () => {
+    Object.assign(globalThis, real[0]);
+    [, Date.now, Math.random] = real;
+    Reflect.deleteProperty(performance, "now");
+  };
+}
 
 /** Node keeps each combined signal that has a listener, and with it the whole history. That needs a quarter of the CPU time. */
 class PlainAbortController {

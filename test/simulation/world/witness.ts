@@ -106,6 +106,17 @@ export function startWitness(stage: Scene, seen: Seen) {
   });
 
   api.on<LockedCronJob>("lockedcronjobs", ({ after }) => {
+    const { conditions, consecutiveFailures: failures = 0 } = after?.status ?? {};
+    const sync = conditions?.find(({ type }) => type === "FleetInSync")?.reason;
+    const reporter = subjectOf(after?.metadata.uid);
+    if (reporter === undefined || sync === undefined) return;
+    const last = reporter.reports?.at(-1);
+    if (last?.sync === sync && last.failures === failures) return;
+    say?.(`STATUS of ${reporter.name}: FleetInSync ${sync}, ${failures} failures`);
+    (reporter.reports ??= []).push({ at: time.now, sync, failures });
+  });
+
+  api.on<LockedCronJob>("lockedcronjobs", ({ after }) => {
     const ready = after?.status?.conditions?.find(({ type }) => type === "Ready");
     const subject = subjectOf(after?.metadata.uid);
     if (ready === undefined || subject === undefined) return;

@@ -1,0 +1,179 @@
+/** What each cluster of a fleet has to do by itself: keep its results, stand back, and tell the truth. */
+import {
+  afterClear,
+  beforeClear,
+  covers,
+  excusesOf,
+  meets,
+  NOTICE_MS,
+  STEP_MS,
+} from "../faults.ts";
+import { activeSpan, believedAt, type Model } from "../model.ts";
+import { piecesOf, trueStatus } from "../progress.ts";
+import { resultsKept, rightStops } from "../records.ts";
+import type { Fault, Run, Subject, Violation } from "../seen.ts";
+import { withSuccessors } from "../successors.ts";
+import { RANK_MS, type Merged } from "./delays.ts";
+import { hasNeverBegun } from "./merge.ts";
+import { failuresOf, type Phase } from "./phases.ts";
+import {
+  copiesOf,
+  drainsOf,
+  isSilence,
+  joined,
+  ORDER_MS,
+  troublesOf,
+  type FleetSeen,
+} from "./seen.ts";
+
+/** "After 60 s of silence", and the next look at the votes. Its signs may go on until its Lease is over. */
+const TELL_SILENT_MS = 60_000;
+/** A Job that has had no pod for 30 s is ended. */
+const NO_POD_MS = 30_000;
+/** Until all clusters report a change of the fleet. */
+const REPORT_MS = 20_000;
+
+export function* ofCluster(fleet: FleetSeen, i: number, merged: Merged, m: Model) {
+  const site = fleet.sites[i]!;
+  const copy = withSuccessors(site).find(({ name }) => name === m.name);
+  if (copy === undefined) return;
+  const own: Model = {
+    ...m,
+    seen: { ...m.seen, faults: site.faults },
+    end: Math.min(site.end, copy.deletedAt),
+    deletedAt: copy.deletedAt,
+    gaps: copy.gaps ?? [],
+    runs: m.runs.filter((run) => run.site === i),
+    entries: copy.entries,
+    statuses: copy.statuses,
+    excuses: joined([...m.excuses, ...troublesOf(site)]),
+    blind: [...m.blind, ...site.faults.filter(({ kind }) => kind === "apiAway")],
+    rivals: site.subjects.filter(({ name }) => m.rivals.some((rival) => rival.name === name)),
+  };
+  const begun = { ...own, runs: own.runs.filter((run) => !hasNeverBegun(run)) };
+  const found = [
+    ...resultsKept(begun),
+    ...rightStops(begun),
+    ...standsBack(fleet, i, merged, own),
+    ...givesUpWithoutPods(i, merged, own),
+    ...trueReady(fleet, i, merged, { own, all: m }),
+    ...trueReports(fleet, i, merged, copy),
+  ];
+  for (const one of found) yield { ...one, text: `in ${site.name}: ${one.text}` };
+}
+
+/** A cluster starts no scheduled run while it is drained, suspended, has another schedule, or a namesake runs outside the fleet. */
+function* standsBack(
+  fleet: FleetSeen,
+  i: number,
+  { phases }: Merged,
+  m: Model,
+): Iterable<Violation> {
+  const drains = drainsOf(fleet.sites[i]!);
+  const delays = [...m.excuses, ...m.mutexTaken];
+  for (const run of m.runs.filter(({ request }) => request === undefined)) {
+    const { sentAt, createdAt: at, job: text } = run;
+    const chosen = Math.max(run.time, beforeClear(delays, sentAt, STEP_MS));
+    const since = believedAt(m, chosen);
+    const near = phases.filter((phase) => meets([phase], since, sentAt));
+    if (near.some(({ able }) => able.includes(i))) continue;
+    if (near.every(({ specs }) => specs[i]?.suspended !== false)) {
+      yield { kind: "starts in a cluster in which it is suspended", at, text };
+    } else if (near.every(({ specs, every }) => specs[i]?.every !== every)) {
+      yield { kind: "starts in a cluster with another schedule", at, text };
+    } else if (
+      drains.some(({ from, to }) => from < beforeClear(m.excuses, since, ORDER_MS) && sentAt < to)
+    ) {
+      yield { kind: "starts in a drained cluster", at, text };
+    } else if (run.apartFrom !== 0 && near.every((phase) => isOutside(phase, i))) {
+      yield { kind: "starts beside a namesake outside the fleet", at, text };
+    }
+  }
+}
+
+/** In another cluster than this one. */
+const isOutside = ({ specs }: Phase, i: number): boolean =>
+  specs.some((spec, other) => other !== i && spec?.isOutside === true && !spec.suspended);
+
+function* givesUpWithoutPods(i: number, { phases }: Merged, m: Model): Iterable<Violation> {
+  const isAlone = ({ able }: Phase): boolean => able.every((other) => other === i);
+  for (const run of m.runs.filter(({ request }: Run) => request === undefined)) {
+    const spans = [...m.excuses, ...phases.filter(isAlone)];
+    const at = afterClear(spans, run.createdAt, NO_POD_MS + 2 * STEP_MS);
+    if (at >= Math.min(run.podAt, activeSpan(run).to, m.end)) continue;
+    yield { kind: "a Job without a pod keeps the turn", at, text: run.job };
+  }
+}
+
+/** "When no cluster runs a due time, each living cluster says so." */
+function trueReady(
+  { sites }: FleetSeen,
+  i: number,
+  { phases }: Merged,
+  { own, all }: { own: Model; all: Model },
+): Iterable<Violation> {
+  const isOff = ({ specs }: Phase): boolean =>
+    specs[i]?.suspended !== false || specs[i].isOutside === true;
+  const off = joined(phases.filter(isOff)).map((span): Fault => ({ kind: "outage", ...span }));
+  // Without their causes: another cluster may be the one that stands still.
+  const faults = own.seen.faults.map(({ kind, from, to }) => ({ kind, from, to }));
+  const silences = sites.flatMap((site) => site.faults.filter(isSilence));
+  const ranksMs = RANK_MS * (sites.filter(({ builtAt }) => builtAt < Infinity).length - 1);
+  const m = {
+    ...own,
+    seen: { ...own.seen, faults: [...faults, ...off] },
+    excuses: joined([
+      ...own.excuses,
+      ...excusesOf(silences.filter(({ kind }) => kind === "cutOff")),
+    ]),
+    statuses: own.statuses.map((one) =>
+      one.reason === "PausedAfterFailures" && covers(all.pauses, one.at)
+        ? { ...one, ready: true }
+        : one,
+    ),
+  };
+  const pieces = piecesOf({ ...all, requests: all.requests.filter(({ site }) => site === i) });
+  return trueStatus(m, pieces, ({ from, to }) =>
+    meets(silences, from, to) ? TELL_SILENT_MS : ranksMs,
+  );
+}
+
+/** All clusters report the same count of failures, and name a difference between them. */
+function* trueReports(fleet: FleetSeen, i: number, merged: Merged, copy: Subject) {
+  const { phases, job } = merged;
+  const copies = fleet.sites.flatMap((site) => copiesOf(site, job.name));
+  const troubles = fleet.sites.flatMap(troublesOf);
+  const reports = copiesOf(fleet.sites[i]!, job.name).flatMap((one) => one.reports ?? []);
+  const reportAt = (at: number) => reports.findLast((one) => one.at <= at);
+  for (const phase of phases) {
+    const at = Math.min(phase.to, fleet.end) - NOTICE_MS;
+    const spec = phase.specs[i];
+    if (spec === undefined || spec.isOutside === true) continue;
+    if (beforeClear(troubles, at, REPORT_MS) < Math.max(phase.from, at - REPORT_MS)) continue;
+    const wanted = syncOf(fleet, i, phase, merged);
+    const sync = reportAt(at)?.sync;
+    if (wanted.includes(sync ?? "")) continue;
+    yield { kind: `FleetInSync says ${sync} and not ${wanted[0]}`, at, text: copy.name };
+  }
+  if (job.rules.pauseAfter === undefined) return;
+  for (const { from, to, count } of failuresOf(job, copies).counts) {
+    const at = afterClear(troubles, from, REPORT_MS);
+    const failures = reportAt(at)?.failures;
+    if (at >= Math.min(to, fleet.end) || failures === count) continue;
+    yield { kind: "false count of failures", at, text: `${failures} and not ${count}` };
+  }
+}
+
+/** The reasons that are true. The best one comes first. */
+function syncOf({ sites }: FleetSeen, i: number, phase: Phase, { job, subject }: Merged): string[] {
+  const { specs, from, to } = phase;
+  const isUnknown = job.fleet?.prefer?.some((name) => sites.every((site) => site.name !== name));
+  const usual = isUnknown === true ? "UnknownCluster" : "InSync";
+  if (isOutside(phase, i)) return ["RunsOutsideFleet", ...(isUnknown === true ? [usual] : [])];
+  const hasOutside = subject.runs.some(
+    (run) => specs[run.site!]?.isOutside !== false && meets([activeSpan(run)], from, to),
+  );
+  if (hasOutside) return [usual, "RunsOutsideFleet"];
+  if (specs.every((spec) => spec === undefined || spec.every === phase.every)) return [usual];
+  return ["ScheduleDiffers", ...(isUnknown === true ? [usual] : [])];
+}

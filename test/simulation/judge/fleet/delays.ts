@@ -1,0 +1,161 @@
+/** What the faults of its clusters mean for a fleet as a whole. Most of them may cost it only some seconds. */
+import {
+  afterClear,
+  covers,
+  excusesOf,
+  isCrash,
+  meets,
+  NOTICE_MS,
+  STEP_MS,
+  type Span,
+} from "../faults.ts";
+import { activeSpan, decidedAt, has, modelOf, type Model } from "../model.ts";
+import { assignMisses } from "../records.ts";
+import type { Fault, Subject } from "../seen.ts";
+import type { Phase } from "./phases.ts";
+import {
+  edgesOf,
+  isSilence,
+  joined,
+  ORDER_MS,
+  stretchesOf,
+  troublesOf,
+  type FleetJob,
+  type FleetSeen,
+  type SiteSeen,
+} from "./seen.ts";
+import { silencesOf } from "./silences.ts";
+
+/** "The next cluster starts it 5 seconds late, and the one after it 10 seconds late." */
+export const RANK_MS = 5_000;
+/** "A cluster that cannot create a Job leaves the run to another one. This takes some seconds." */
+const HAND_OVER_MS = 15_000;
+
+export interface Merged {
+  job: FleetJob;
+  phases: Phase[];
+  subject: Subject;
+}
+
+/** The API server says why. */
+const isRefusal = ({ kind, cause }: Fault): boolean =>
+  kind === "createFails" && cause !== undefined;
+
+export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
+  // The cluster is heard, and may have the turn while it is slow.
+  const slow = fleet.sites.flatMap(({ faults }) =>
+    faults.filter((one) => !isSilence(one) && !isRefusal(one)),
+  );
+  const subjects = all.map(({ subject }) => subject);
+  const seen = { end: fleet.end, errors: [], subjects, faults: slow };
+  const own = all.flatMap((merged) => {
+    const m = modelOf(seen, merged.subject);
+    void [...assignMisses(m)];
+    const waits = [...withoutCluster(fleet, merged), ...forSilent(fleet, merged, m)];
+    const known = excusesOf([...slow, ...waits]);
+    return [...waits, ...rolloutsOf(fleet, merged, known)];
+  });
+  return [...slow, ...own, ...ranksOf(fleet, all)];
+}
+
+/** When it starts nothing, and while it recovers. */
+const unableOf = ({ faults }: SiteSeen): Span[] =>
+  excusesOf(faults.filter((one) => isSilence(one) || isRefusal(one)));
+
+function* ranksOf({ sites }: FleetSeen, all: readonly Merged[]): Iterable<Fault> {
+  for (const [i, site] of sites.entries()) {
+    const idle = all.flatMap(({ phases }) => phases.filter(({ able }) => !able.includes(i)));
+    for (const { from, to } of joined([...idle, ...unableOf(site)])) {
+      if (to <= site.builtAt) continue;
+      yield { kind: "standsBy", from: Math.max(from, site.builtAt), to, delayMs: RANK_MS };
+    }
+    for (const { from, to } of joined(site.faults.filter(isRefusal))) {
+      yield { kind: "standsBy", from, to: to + HAND_OVER_MS, delayMs: HAND_OVER_MS - RANK_MS };
+    }
+  }
+  // "The first run after the very first join may be up to 5 s late."
+  for (const { phases } of all) {
+    const first = phases.find(({ specs }) => specs.some((spec) => spec && spec.isOutside !== true));
+    if (first === undefined) continue;
+    yield { kind: "standsBy", from: first.from, to: first.from + RANK_MS, delayMs: RANK_MS };
+  }
+}
+
+/** Each cluster is drained, has another schedule, or cannot act. */
+function* withoutCluster({ sites }: FleetSeen, { phases }: Merged): Iterable<Fault> {
+  const unable = sites.map(unableOf);
+  const none = stretchesOf(edgesOf([...phases, ...unable.flat()])).filter(({ from }) => {
+    const phase = phases.find((one) => covers([one], from));
+    return phase?.suspended === false && phase.able.every((i) => covers(unable[i]!, from));
+  });
+  for (const span of joined(none)) {
+    yield { kind: "waits", ...span };
+    const refusals = sites.flatMap(({ faults }) => faults.filter(isRefusal));
+    yield* refusals.filter((one) => meets([one], span.from, span.to));
+  }
+}
+
+/** "It has an active run, and concurrencyPolicy is not Allow: the others wait." */
+function* forSilent(fleet: FleetSeen, merged: Merged, m: Model): Iterable<Fault> {
+  for (const [i, site] of fleet.sites.entries()) {
+    for (const { from, recoveredAt, mustEndAt } of silencesOf(fleet, site, merged.job)) {
+      if (!mayHaveTurn(site, i, merged.phases, m, from)) continue;
+      yield { kind: "rollout", from, to: Math.min(recoveredAt, mustEndAt) };
+    }
+  }
+}
+
+/** It has a run, or was about to start one, or had something else to settle. */
+function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Model, at: number) {
+  const recent = phases.filter((phase) => meets([phase], at - ORDER_MS, at));
+  if (recent.every(({ specs }) => specs[i] === undefined) && !m.runs.some((run) => run.site === i))
+    return false;
+  if (recent.some(({ specs }) => specs[i]?.isOutside === true && !specs[i].suspended)) return true;
+  const excludes = m.rules.policy !== "Allow" || m.rules.mutex !== undefined;
+  const turns = m.runs.map((run) => ({
+    site: run.site,
+    from: run.sentAt,
+    to: (excludes ? activeSpan(run).to : run.createdAt) + NOTICE_MS,
+  }));
+  if (turns.some((turn) => turn.site === i && covers([turn], at))) return true;
+  if (turns.some(({ from, to }) => from < at - NOTICE_MS && at + NOTICE_MS < to)) {
+    if (m.rules.mutex === undefined) return false;
+  }
+  const earlier = site.faults.filter(({ from }) => site.builtAt < from && from < at);
+  const crashes = earlier.filter(isCrash).map(({ from }) => ({ from, to: from + 2 * STEP_MS }));
+  const isAsked = m.requests.some(
+    ({ id, site: asked, at: since, runs }) =>
+      asked === i &&
+      since <= at &&
+      m.runs.filter((run) => run.request === id && run.createdAt < at).length < runs,
+  );
+  return (
+    isAsked ||
+    covers([...excusesOf(earlier), ...crashes], at) ||
+    phases.some(({ from }) => from <= at && at < from + NOTICE_MS) ||
+    m.times.some((due) => due.time <= at && at < decidedAt(due) + NOTICE_MS)
+  );
+}
+
+/** "An edit counts as soon as that cluster can get the turn. So while another cluster has an active run, only after it." */
+function* rolloutsOf(fleet: FleetSeen, merged: Merged, waits: Span[]): Iterable<Fault> {
+  const { phases, subject } = merged;
+  const orders = fleet.sites.flatMap((site) => site.orders);
+  const unheard = orders.map(({ at }) => ({ from: at, to: at + ORDER_MS }));
+  for (const [i, phase] of phases.entries()) {
+    const before = phases[i - 1];
+    if (before === undefined || before.every === phase.every) continue;
+    const hasIt = (site: number): boolean => phase.specs[site]?.every === phase.every;
+    const others = subject.runs.filter(({ site }) => !hasIt(site!)).map(activeSpan);
+    const troubles = fleet.sites.flatMap((site, n) =>
+      phase.specs[n] === before.specs[n] && !hasIt(n) ? [] : troublesOf(site),
+    );
+    const ranks = fleet.sites.filter(({ builtAt }) => builtAt < Infinity).length;
+    const spans = [...others, ...troubles, ...unheard, ...waits];
+    const first = subject.runs.find(
+      ({ request, time }) => request === undefined && time > phase.from && !has(before, time),
+    );
+    const to = Math.min(afterClear(spans, phase.from, ranks * RANK_MS), first?.sentAt ?? Infinity);
+    yield { kind: "rollout", from: phase.from, to };
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * "Seen from outside, a fleet behaves like one cluster." So what was seen in all clusters is merged (merge.ts, delays.ts), and gets the
+ * rules for one cluster. clusters.ts has what each of them owes by itself.
+ */
+import { modelOf } from "../model.ts";
+import { noStandstill, piecesOf } from "../progress.ts";
+import { allAccountedFor, assignMisses, trueReasons } from "../records.ts";
+import { afterRestore, risingTokens } from "../restores.ts";
+import type { Seen, Violation } from "../seen.ts";
+import { neverTwice, noOverlap, onlyAllowedStarts } from "../starts.ts";
+import { ofCluster } from "./clusters.ts";
+import { faultsOf, type Merged } from "./delays.ts";
+import { mergedOf } from "./merge.ts";
+import { phasesOf } from "./phases.ts";
+import type { FleetSeen } from "./seen.ts";
+
+/** The earliest one first. */
+export function judgeFleet(fleet: FleetSeen): Violation[] {
+  const all = fleet.jobs.flatMap((job): Merged[] => {
+    const phases = phasesOf(fleet, job);
+    return phases.length === 0 ? [] : [{ job, phases, subject: mergedOf(fleet, job, phases) }];
+  });
+  const seen: Seen = {
+    end: fleet.end,
+    subjects: all.map(({ subject }) => subject),
+    faults: faultsOf(fleet, all),
+    errors: [...fleet.errors, ...fleet.sites.flatMap(({ errors }) => errors)],
+  };
+  const restore = seen.faults.find(({ kind }) => kind === "restore");
+  const found = [
+    ...seen.errors.map((text) => ({ kind: "exception", at: seen.end, text })),
+    ...neverTwice(seen),
+    ...risingTokens(seen),
+    ...(restore === undefined ? allRules(fleet, all, seen) : afterRestore(seen, restore)),
+    ...(fleet.beforeRestore === undefined ? [] : judgeFleet(fleet.beforeRestore)),
+  ];
+  return found.sort((a, b) => a.at - b.at);
+}
+
+function allRules(fleet: FleetSeen, all: readonly Merged[], seen: Seen): Violation[] {
+  const found = [...noOverlap(seen)];
+  for (const merged of all) {
+    const m = modelOf(seen, merged.subject);
+    // ORDER: the other checks need to know which times were missed.
+    const misses = [...assignMisses(m)];
+    const own = [
+      ...misses,
+      ...onlyAllowedStarts(m),
+      ...trueReasons(m),
+      ...allAccountedFor(m),
+      ...noStandstill(m, piecesOf(m)),
+      ...fleet.sites.flatMap((_, i) => [...ofCluster(fleet, i, merged, m)]),
+    ];
+    found.push(...own.map((one) => ({ ...one, text: `${m.name}: ${one.text}` })));
+  }
+  return found;
+}

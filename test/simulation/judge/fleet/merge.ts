@@ -1,0 +1,154 @@
+/** The copies of a LockedCronJob in all clusters, as one. */
+import { afterClear, beforeClear, meets, NOTICE_MS, STEP_MS, type Span } from "../faults.ts";
+import { activeSpan } from "../model.ts";
+import type { Entry, Request, Run, Spec, Subject } from "../seen.ts";
+import type { Phase } from "./phases.ts";
+import {
+  copiesOf,
+  drainsOf,
+  isSilence,
+  joined,
+  troublesOf,
+  type FleetJob,
+  type FleetSeen,
+  type SiteSeen,
+} from "./seen.ts";
+import { silencesOf } from "./silences.ts";
+
+/** A Job that does not count for its time or its request gets this request. So it is only in the way while it is active. */
+export const VOID = "void";
+
+export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase[]): Subject {
+  const { name, rules } = job;
+  const ofAll = <T>(of: (copy: Subject, site: SiteSeen) => T[]) =>
+    fleet.sites.flatMap((site, i) =>
+      copiesOf(site, name).flatMap((copy) => of(copy, site).map((one) => ({ ...one, site: i }))),
+    );
+  const runs = ofAll(({ runs }, site) => runs.map((run) => untilGone(run, site)));
+  runs.sort((a, b) => a.createdAt - b.createdAt);
+  const requests: Request[] = ofAll((copy, site) =>
+    copy.requests.map((one) => ({ ...one, until: ableUntil(site, copy, one.at) })),
+  );
+  for (const run of runs) run.apartFrom = apartFrom(fleet, job, phases, run);
+  for (const [i, run] of runs.entries()) {
+    const isSame = (other: Run): boolean =>
+      other.site !== run.site &&
+      other.request === run.request &&
+      (other.time === run.time || requests.some((one) => isTrigger(one, run)));
+    const isRepeated = runs.some((other) => isSame(other) && other.createdAt >= run.apartFrom!);
+    if (run.apartFrom === 0) delete run.token;
+    if (!hasNeverBegun(run) && !isRepeated && run.apartFrom !== 0) continue;
+    if (!hasNeverBegun(run) && !isRepeated && !runs.some(isSame)) continue;
+    run.request = `${VOID} ${i}`;
+    const at = run.sentAt;
+    requests.unshift({ at, until: at, kind: "trigger", id: run.request, runs: 1, beside: false });
+  }
+  const absences = joined(phases.filter(({ specs }) => specs.every((spec) => spec === undefined)));
+  return {
+    name,
+    uid: name,
+    rules,
+    specs: specsOf(job, phases, runs),
+    deletedAt: absences.find(({ to }) => to === Infinity)?.from ?? Infinity,
+    gaps: absences
+      .filter(({ to }) => to < Infinity)
+      .map((gap) => ({ ...gap, isEdited: false, isTroubled: true })),
+    requests,
+    runs,
+    entries: ofAll((copy, site) => copy.entries.filter((one) => !isGivenUp(one, copy, site))).sort(
+      (a, b) => a.at - b.at,
+    ),
+    stops: [],
+    statuses: [],
+    warnings: [],
+  };
+}
+
+const isTrigger = ({ id, kind }: Request, { request }: Run): boolean =>
+  id === request && kind === "trigger";
+
+/** A manual run that its cluster could not start ends there. It would hold up the others. */
+function isGivenUp(
+  { at, reason, job }: Entry,
+  { requests }: Subject,
+  { faults }: SiteSeen,
+): boolean {
+  const refusals = faults.filter(({ kind }) => kind === "createFails");
+  const isManual = job !== "" && !/-\d+$/.test(job);
+  return (
+    isManual && reason === "CreateRefused" && requests.some((one) => meets(refusals, one.at, at))
+  );
+}
+
+/** Its Job has failed without a pod. So its time moves on. */
+export const hasNeverBegun = ({ outcome, podAt }: Run): boolean =>
+  outcome === "Failed" && podAt === Infinity;
+
+const untilGone = (run: Run, { goneAt }: SiteSeen): Run => ({
+  ...run,
+  deletedAt: Math.min(run.deletedAt, goneAt),
+  podOverAt: Math.min(run.podOverAt, goneAt),
+});
+
+/** "They run in the cluster in which you ask for them." So a request need not start any more when that cluster cannot start it. */
+function ableUntil(site: SiteSeen, { deletedAt }: Subject, at: number): number {
+  const faults = site.faults.filter((one) => isSilence(one) || one.kind === "createFails");
+  const quotas = site.faults.filter(({ kind }) => kind === "noPods");
+  const spans = [...faults, ...quotas, ...drainsOf(site)].filter(({ to }) => to + 70_000 > at);
+  return Math.min(deletedAt, ...spans.map(({ from }) => from));
+}
+
+/** From when the other clusters may act as if this run did not exist. */
+function apartFrom(fleet: FleetSeen, job: FleetJob, phases: readonly Phase[], run: Run): number {
+  const { to: overAt } = activeSpan(run);
+  const isUnwarned = fleet.sites.some(
+    (site, i) =>
+      i !== run.site &&
+      unheardOf(site, i, phases).some(({ from, to }) => from < overAt && run.sentAt < to),
+  );
+  if (isUnwarned) return 0;
+  // "After a take-over, catchUp decides whether the lost run starts again. Its pods may even still run."
+  const site = fleet.sites[run.site!]!;
+  const toldAt = afterClear(troublesOf(site), overAt, NOTICE_MS);
+  const silences = silencesOf(fleet, site, job).filter(
+    ({ from, mayEndAt }) => from < toldAt && run.sentAt < mayEndAt,
+  );
+  return Math.min(...silences.map(({ mayEndAt }) => mayEndAt));
+}
+
+/** When it runs in this cluster without spec.fleet. */
+export const outsideOf = (i: number, phases: readonly Phase[]): Span[] =>
+  joined(phases.filter(({ specs }) => specs[i]?.isOutside === true && !specs[i].suspended));
+
+/** "A namesake without spec.fleet runs as if alone." It needs a moment to tell the others, and longer during its faults. */
+export function unheardOf(site: SiteSeen, i: number, phases: readonly Phase[]): Span[] {
+  const troubles = troublesOf(site);
+  const inside = phases.find(({ specs }) => specs.some((spec) => spec && spec.isOutside !== true));
+  return outsideOf(i, phases).flatMap((span) => {
+    const since = Math.max(span.from, inside?.from ?? Infinity);
+    const to = afterClear(troubles, since, NOTICE_MS);
+    // A new register waits for it.
+    if (since > span.from && to === since + NOTICE_MS) return [];
+    return since > span.to ? [] : [{ from: beforeClear(troubles, since, STEP_MS), to }];
+  });
+}
+
+function specsOf(job: FleetJob, phases: readonly Phase[], runs: readonly Run[]): Spec[] {
+  const specs = phases
+    .map(({ from, every, suspended }) => ({ from, every, suspended }))
+    .filter(
+      (one, i, all) => one.every !== all[i - 1]?.every || one.suspended !== all[i - 1]?.suspended,
+    );
+  if (job.isInterval !== true) return specs;
+  // `@every` counts from the second in which it was created, in one of the clusters.
+  const stepMs = specs[0]!.every * 1000;
+  const seconds = phases
+    .filter((phase, i) => phase.specs.some((spec, site) => spec && !phases[i - 1]?.specs[site]))
+    .map(({ from }) => from - (from % 1000));
+  const first = runs.find(({ request }) => request === undefined)?.time ?? NaN;
+  const anchor = seconds.findLast((at) => at < first && (first - at) % stepMs === 0) ?? seconds[0]!;
+  const since = specs.findLastIndex(({ from }) => from <= anchor);
+  return specs
+    .slice(Math.max(0, since))
+    .map((spec) => ({ ...spec, from: Math.max(spec.from, anchor), offsetMs: anchor % stepMs }));
+}

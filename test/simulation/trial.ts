@@ -1,0 +1,31 @@
+/** Plays the plan of a cluster or of a fleet, and puts it before the judge. */
+import "./world/stand-ins.ts";
+import type { FleetPlan } from "./fleet/plan.ts";
+import { playFleet } from "./fleet/world.ts";
+import { judgeFleet } from "./judge/fleet/judge.ts";
+import { judge } from "./judge/judge.ts";
+import type { Seen, Violation } from "./judge/seen.ts";
+import type { Plan } from "./plan.ts";
+import type { Tell } from "./world/stage.ts";
+import { BEGIN } from "./world/time.ts";
+import { play } from "./world/world.ts";
+
+export type AnyPlan = Plan | FleetPlan;
+
+export interface Verdict {
+  violations: Violation[];
+  runs: number;
+  virtualMs: number;
+}
+
+export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
+  if ("sites" in plan) {
+    const seen = await playFleet(plan, tell);
+    return { violations: judgeFleet(seen), runs: runsIn(seen.sites), virtualMs: seen.end - BEGIN };
+  }
+  const seen = await play(plan, tell);
+  return { violations: judge(seen), runs: runsIn([seen]), virtualMs: seen.end - BEGIN };
+}
+
+const runsIn = (clusters: readonly Seen[]): number =>
+  clusters.flatMap(({ subjects }) => subjects.flatMap(({ runs }) => runs)).length;
