@@ -205,6 +205,7 @@ export interface Job extends KubeObject {
     completionTime?: string;
     active?: number;
     ready?: number;
+    terminating?: number;
     succeeded?: number;
     failed?: number;
   };

@@ -47,7 +47,8 @@ export interface Context {
   observe: Observer;
   history: HistoryBook;
   marks: Marks;
-  fleet: Fleet;
+  /** Only in a fleet. */
+  fleet?: Fleet | undefined;
   onStep: StepHook;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;

@@ -1,10 +1,10 @@
 /** What the controller does for each decision. */
 import type { Key } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import { ledgerOf, type Decision, type Snapshot } from "../domain/decide/index.ts";
+import { isFleetStep, ledgerOf, type Decision, type Snapshot } from "../domain/decide/index.ts";
 import { withClaims, type Ledger } from "../domain/ledger.ts";
 import { againIn, decideAgain, type Context, type StepResult, type Subject } from "./context.ts";
-import { dropTurn, endTurn, takeTurn } from "./fleet/turn.ts";
+import { fleetStep } from "./fleet/index.ts";
 import {
   noteSuspend,
   rebase,
@@ -19,7 +19,7 @@ import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
 import { discard, prune, stop } from "./runs/delete.ts";
 import { abandon, takeName } from "./runs/abandon.ts";
-import { close, finish, lookForJob, releaseLock } from "./runs/end.ts";
+import { close, finish, lookForJob, neverBegan, releaseLock } from "./runs/end.ts";
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
 import { lookAtPods } from "./runs/pending.ts";
 import { adoptClaim, dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
@@ -53,7 +53,11 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
   if (d.do === "dropFinalizer") return dropFinalizer(c, world, d);
   if (d.do === "discard") return discard(c, world, d);
   const ledger = ledgerOf(snapshot);
-  if (record === undefined || ledger === undefined) return decideAgain("the ledger is gone");
+  if (record === undefined || ledger === undefined) {
+    return isFleetStep(d)
+      ? fleetStep(c, world, undefined, d.do)
+      : decideAgain("the ledger is gone");
+  }
   const subject: Subject = { key, owner, record, ledger, begunAt: snapshot.now };
   const dueAt = owner === undefined ? undefined : timeInDoubt(d, ledger);
   if (dueAt !== undefined) {
@@ -61,6 +65,7 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
     const wait = mayBeRestored(c, subject, dueAt);
     if (wait !== undefined) return wait;
   }
+  if (isFleetStep(d)) return fleetStep(c, world, subject, d.do);
   switch (d.do) {
     case "nothing":
       return decideAgain("nothing");
@@ -84,7 +89,7 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
     case "lookForJob":
       return lookForJob(c, subject, d);
     case "finish":
-      return finish(c, subject, d);
+      return (d.again === true ? neverBegan : finish)(c, subject, d);
     case "close":
       return close(c, subject, d);
     case "releaseLock":
@@ -97,12 +102,6 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
       return lookAtPods(c, subject, d);
     case "adopt":
       return adoptClaim(c, subject, d);
-    case "takeTurn":
-      return takeTurn(c, subject, d);
-    case "endTurn":
-      return endTurn(c, subject);
-    case "dropTurn":
-      return dropTurn(c, subject);
     case "miss":
       return recordMiss(c, subject, d);
     case "prune":

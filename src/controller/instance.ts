@@ -1,6 +1,6 @@
 /** What a controller knows and what it does, wired together, started and stopped in order. */
 import type { Key } from "../api/names.ts";
-import { fleetSpecs } from "./fleet/specs.ts";
+import { attachFleet, fleetSpecs } from "./fleet/index.ts";
 import { jobFacts } from "./job-facts.ts";
 import { createKnowledge, withAttemptsOf, type Knowledge } from "./knowledge.ts";
 import { lockLost } from "./locks/lost.ts";
@@ -68,16 +68,14 @@ function createParts(o: InstanceOptions, phase: () => Phase) {
   const progress = watchProgress(o.clock, members, caches, queue);
   const beat = (): void =>
     [sweeper, scheduler.earlyMarks, status, progress].forEach((part) => part.beat());
-  return { known, schedules, scheduler, watchdog, status, progress, beat };
+  return { known, schedules, scheduler, watchdog, status, progress, beat, changed };
 }
 
 export function createInstance(o: InstanceOptions): Instance {
   let phase: Phase = "starting";
   let stopPulse = async (): Promise<void> => undefined;
-  const { known, schedules, scheduler, watchdog, status, progress, beat } = createParts(
-    o,
-    () => phase,
-  );
+  const parts = createParts(o, () => phase);
+  const { known, schedules, scheduler, watchdog, status, progress, beat } = parts;
   const { caches, calendars, members, mutexSweep, markSweep } = known;
   const { context, crowd, queue } = scheduler;
 
@@ -89,6 +87,7 @@ export function createInstance(o: InstanceOptions): Instance {
       signal.throwIfAborted();
       if (phase === "stopping") return;
       phase = "running";
+      attachFleet(o, known, parts.changed);
       queue.resume();
       watchdog.start();
       mutexSweep.start();

@@ -6,7 +6,8 @@ import type { EventReason, Reason } from "../api/reasons.ts";
 import type { Event, KubeObject, LockedCronJob, Pod } from "../api/types.ts";
 import type { NewJob } from "../domain/build-job.ts";
 import type { LedgerState } from "../domain/decide/index.ts";
-import type { FleetState, Place } from "../domain/fleet.ts";
+import type { Sight } from "../domain/fleet/sight.ts";
+import type { FleetState } from "../domain/fleet/state.ts";
 import type { JobView } from "../domain/job.ts";
 import type { Ledger } from "../domain/ledger.ts";
 import type { PastRun } from "../domain/past-run.ts";
@@ -70,6 +71,8 @@ export interface Jobs {
   delete(job: JobView, propagation?: "Background" | "Foreground"): Promise<void>;
   /** Ends its pods. No new ones start until a person resumes it. A Job that is gone is no error. */
   suspend(job: JobView): Promise<void>;
+  /** Makes the Job controller fail this very version of it. A Job that has changed or is gone is no error. */
+  expire(job: JobView): Promise<void>;
   /** Linearizable: whether a pod of this Job is neither terminal nor deleted. */
   hasLivePods(namespace: string, jobUid: string): Promise<boolean>;
   /** The same by the name of the Job, for any uid. */
@@ -178,23 +181,8 @@ export interface Members {
 
 /** The clusters that have the same LockedCronJobs. */
 export interface Fleet {
-  /** This cluster. */
-  cluster: string;
-  /** undefined: this cluster is in no fleet. */
-  place(key: string, prefer: readonly string[] | undefined): Place | undefined;
-  /**
-   * This cluster still has turn `n`, as far as it may rely on that. It is false after each gap in its connection with most votes:
-   * another cluster may have taken over.
-   */
-  isSure(key: string, n: number): boolean;
-  /** The cluster that had the turn at the last look. undefined: none, or there was a gap in the connection since then. */
-  holderOf(key: string): string | undefined;
-  /** Most votes answer. Without them it cannot know or change anything. */
-  isConnected(): boolean;
-  /** For how long most votes had no sign of the cluster, ms. */
-  silentMs(cluster: string): number;
-  /** The cluster starts nothing more: a person has said so, or it was silent for `afterMs`. */
-  isLost(cluster: string, afterMs?: number): boolean;
+  /** Asks nobody. */
+  sightOf(key: string): Sight;
   /**
    * Changes what the votes know. `to` may be called several times. Rejects when the result is unknown.
    * @returns what a majority knows now
@@ -203,6 +191,17 @@ export interface Fleet {
     key: string,
     to: (state: FleetState | undefined) => FleetState | undefined,
   ): Promise<FleetState | undefined>;
+  /** From now on this replica gives signs of life, and hears of the others. */
+  attach(host: FleetHost): void;
+}
+
+export interface FleetHost {
+  /** This replica can write to its own API server. Never rejects. */
+  canAct(): Promise<boolean>;
+  /** The register of this LockedCronJob has changed. */
+  changed(key: string): void;
+  /** Other clusters live now, or are drained. @param keys all that have a register */
+  allChanged(keys: Iterable<string>): void;
 }
 
 export interface EventSink {

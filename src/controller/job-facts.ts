@@ -1,7 +1,7 @@
 import { isAlive, ledgerOf } from "../domain/decide/index.ts";
+import { standingOf } from "../domain/fleet/standing.ts";
 import type { JobFacts } from "../domain/job-gauges.ts";
 import type { Context } from "./context.ts";
-import { standingOf } from "./fleet/standing.ts";
 import type { Knowledge } from "./knowledge.ts";
 import { ledgerFor } from "./ledger/make.ts";
 import { fairly } from "./queue/priority-queue.ts";
@@ -17,15 +17,15 @@ export function* jobFacts(
     const owner = caches.owners.cached(key);
     if (!isAlive(owner) || !caches.knows(key) || members.rank(key) > 0) continue;
     const known = jobs.cached(key);
-    yield {
+    const here = {
       owner,
       schedule: schedules.of(key, owner),
       ledger: ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key), known) }),
       jobs: known,
       hasPods: caches.hasPods(key),
       clusterPause: clusterPause(),
-      fleet: standingOf(fleet, key, owner),
       now: clock.now(),
     };
+    yield { ...here, fleet: standingOf(fleet?.sightOf(key), here) };
   }
 }

@@ -16,7 +16,7 @@ import type {
   ObjectMeta,
   StoredRecord,
 } from "../api/types.ts";
-import { CASCADE_FINALIZERS } from "../domain/job.ts";
+import { CASCADE_FINALIZERS, countsEachPod } from "../domain/job.ts";
 import { present } from "../domain/present.ts";
 import { KubeError } from "../kube/errors.ts";
 
@@ -70,13 +70,28 @@ function packed({ jobTemplate, ...spec }: LockedCronJob["spec"]): LockedCronJob[
 /** Whose it is, which run it belongs to, and how it ended. */
 export function keptOfJob({ apiVersion, kind, metadata, spec, status = {} }: Job): Job {
   const { conditions, startTime, completionTime, ready, succeeded, failed } = status;
+  const { active, terminating } = status;
   const { ttlSecondsAfterFinished } = spec ?? {};
+  // It stands for each reason why the counts of its pods prove nothing.
+  const kept = present({
+    ttlSecondsAfterFinished,
+    managedBy: countsEachPod(spec) ? undefined : "",
+  });
   return {
     apiVersion,
     kind,
     metadata: keptMetadata(metadata),
-    ...(ttlSecondsAfterFinished !== undefined && { spec: { ttlSecondsAfterFinished } }),
-    status: present({ conditions, startTime, completionTime, ready, succeeded, failed }),
+    ...(Object.keys(kept).length > 0 && { spec: kept }),
+    status: present({
+      conditions,
+      startTime,
+      completionTime,
+      ready,
+      succeeded,
+      failed,
+      active,
+      terminating,
+    }),
   };
 }
 

@@ -10,6 +10,7 @@ import type { Run } from "../domain/ledger.ts";
 import { mutexesOf } from "../domain/lock-terms.ts";
 import { tell, type Candidate, type Context, type StepResult } from "./context.ts";
 import { carryOut, type World } from "./effects.ts";
+import { inSight } from "./fleet/index.ts";
 import { ledgerFor } from "./ledger/make.ts";
 import { candidateOf } from "./locks/elections.ts";
 import type { Agenda } from "./queue/agenda.ts";
@@ -191,7 +192,7 @@ function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): W
     clusterPause: c.clusterPause(),
     owner,
     schedule: owner === undefined ? undefined : o.schedules.of(key, owner),
-    ledger,
+    ...inSight(c, key, owner, ledger),
     generation: record?.generation,
     mark: c.marks.of(key),
     declaredAt: c.declaredAt(),
@@ -205,9 +206,6 @@ function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): W
     ...(owner?.spec.lock?.mutexes === undefined
       ? {}
       : { mutexes: mutexesOf(owner, c.sharedMutexNamespaces) }),
-    ...((owner?.spec.fleet ?? present?.turn) === undefined
-      ? {}
-      : { fleet: c.fleet.place(key, owner?.spec.fleet?.prefer) }),
     busyOn: (run: Run) => present && c.mutexes.busyOn(key, present, run),
   };
   return { key, owner, record, snapshot };

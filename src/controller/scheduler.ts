@@ -3,7 +3,6 @@ import type { Key } from "../api/names.ts";
 import { crowdMs } from "../domain/election.ts";
 import type { Context } from "./context.ts";
 import { correctedClock } from "./corrected-clock.ts";
-import { NO_FLEET } from "./fleet/none.ts";
 import { createHistoryBook } from "./history/book.ts";
 import type { Knowledge } from "./knowledge.ts";
 import { createElections } from "./locks/elections.ts";
@@ -139,7 +138,6 @@ function contextOf(
     hasPods: caches.hasPods,
     history: createHistoryBook(o, caches.owners, busy),
     attempts: createAttemptBook({ ...o, members }),
-    fleet: o.fleet ?? NO_FLEET,
     onStep: o.onStep ?? (() => Promise.resolve()),
   };
 }

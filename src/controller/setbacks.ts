@@ -35,7 +35,13 @@ const BACKOFF = { baseMs: 500, maxMs: 60_000 };
 /** An older error explains nothing, and a pause that has been over for so long is not needed, ms. */
 const FORGET_MS = 300_000;
 /** No run waits for these. */
-const CLEANING: readonly Decision["do"][] = ["prune", "dropFinalizer", "discard"];
+const CLEANING: readonly Decision["do"][] = [
+  "prune",
+  "dropFinalizer",
+  "discard",
+  "tellFleet",
+  "leaveFleet",
+];
 const STARTING: readonly Decision["do"][] = ["launch", "send", "takeOver", "takeTurn"];
 
 export function createSetbacks(clock: Clock): Setbacks {

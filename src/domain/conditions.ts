@@ -6,7 +6,7 @@ import { ConditionType, Reason } from "../api/reasons.ts";
 import type { Condition } from "../api/types.ts";
 import { backlogOf } from "./backlog.ts";
 import { conditionOf } from "./condition-of.ts";
-import { NO_FLEET_TEXT } from "./fleet.ts";
+import { NO_FLEET_TEXT } from "./fleet/standing.ts";
 import { MAX_RUNS, type Ledger, type Run } from "./ledger.ts";
 import type { Mutexes } from "./lock-terms.ts";
 import { resumedAt } from "./last-runs.ts";
@@ -93,6 +93,7 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
       : []),
     toCondition(o, ConditionType.LockBackendAvailable, lock),
     ...(mutexes === undefined ? [] : [toCondition(o, ConditionType.MutexesAvailable, mutexes)]),
+    ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),
     toCondition(o, ConditionType.Suspended, suspended(o)),
     ...(review === undefined
       ? []
@@ -222,9 +223,11 @@ function standsStill(o: StatusFacts): Verdict | undefined {
   if (!isStill) return undefined;
   const error = setback === undefined ? "" : `. Last error: ${setback.message}`;
   const run = overdueAt(o) <= now ? awaitedRun(o) : undefined;
+  const where =
+    o.fleet === undefined ? "has no Job" : `no cluster has started it. ${o.fleet.advice}`;
   return run === undefined
     ? no(Reason.ReconcileFailed, `the operator cannot go on, and tries again${error}`)
-    : no(Reason.RunOverdue, `run ${rfc3339(run.tick)} is due, and has no Job${error}`);
+    : no(Reason.RunOverdue, `run ${rfc3339(run.tick)} is due, and ${where}${error}`);
 }
 
 function asScheduled(o: StatusFacts, runs: readonly Run[], { reason }: Verdict): Verdict {
@@ -243,7 +246,7 @@ function asScheduled(o: StatusFacts, runs: readonly Run[], { reason }: Verdict):
     schedule.ok && ledger !== undefined && (mayWait || owner.spec.fleet !== undefined)
       ? lastDue(ledger, schedule.schedule, now)
       : null;
-  const elsewhere = due === null ? undefined : fleet?.elsewhere();
+  const elsewhere = due === null ? undefined : fleet?.elsewhere;
   if (elsewhere !== undefined) return elsewhere;
   if (ledger !== undefined && mayWait) {
     // Without its mutexes, a run has no Job.

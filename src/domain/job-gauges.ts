@@ -69,6 +69,11 @@ export const JOB_GAUGES: readonly JobGauge[] = [
         : seconds(statusSince(owner, ConditionType.Ready, "False")),
   },
   {
+    name: "fleet_out_of_sync_timestamp_seconds",
+    help: "Since when the condition `FleetInSync` is `False`.",
+    of: ({ owner }) => seconds(statusSince(owner, ConditionType.FleetInSync, "False")),
+  },
+  {
     name: "suspended_timestamp_seconds",
     help: "Since when the job is suspended.",
     of: ({ owner }) => seconds(statusSince(owner, ConditionType.Suspended, "True")),
@@ -106,6 +111,7 @@ function nextRun({
   now,
 }: JobFacts): number | undefined {
   if (!schedule.ok || clusterPause !== undefined || isStopped(owner, ledger, now)) return undefined;
+  if (fleet?.left !== undefined) return schedule.schedule.dueAt(fleet.left.tick);
   const created = Date.parse(owner.metadata.creationTimestamp);
   const { lastLaunched = 0, anchor } = ledger ?? { anchor: created };
   const dueAfter = (from: number): number | undefined => {
@@ -116,7 +122,7 @@ function nextRun({
   const isClaimed = active.some((run) => !run.jobUID && !run.manual && !run.waiting);
   const next = dueAfter(ledger === undefined ? created : ticksFrom(ledger));
   if (!isClaimed && (next === undefined || next > now)) return next;
-  if (fleet?.elsewhere()?.ok === true) return undefined;
+  if (fleet?.elsewhere?.ok === true) return undefined;
   const waits = !isClaimed && active.length > 0 && owner.spec.concurrencyPolicy !== "Allow";
   return waits ? undefined : dueAfter(Math.max(lastLaunched, anchor));
 }

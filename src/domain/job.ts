@@ -50,6 +50,8 @@ export interface JobView {
   shortLived?: true;
   /** It should have a pod that is ready, and has none. */
   unready?: true;
+  /** It has had no pod so far. If it has failed, it never gets one. */
+  podless?: true;
   /** It goes on, and some of its pods have ended. */
   hasEndedPods?: true;
   /** It only holds the name of a run that was given up for this reason. */
@@ -115,16 +117,31 @@ export const CASCADE_FINALIZERS: readonly string[] = ["foregroundDeletion", "orp
 /** No operator is away for so long without an alert, seconds. */
 const SHORT_TTL = 3_600;
 
+/** Nor those that a podFailurePolicy ignores. Of another controller nothing is known. */
+export function countsEachPod(spec: Job["spec"]): boolean {
+  const { rules = [] } = (spec?.["podFailurePolicy"] ?? {}) as { rules?: { action?: string }[] };
+  const isIgnoring = rules.some(({ action }) => action === "Ignore");
+  return !isIgnoring && (spec?.["managedBy"] ?? JOB_CONTROLLER) === JOB_CONTROLLER;
+}
+const JOB_CONTROLLER = "kubernetes.io/job-controller";
+
 /** What few Jobs have. */
 function rareOf({ metadata, spec, status = {} }: Job, isOver: boolean): Partial<JobView> {
-  const { ready = 0, succeeded = 0, failed = 0 } = status;
-  const isSuspended = conditionOf({ status }, "Suspended")?.status === "True";
+  const { ready = 0, succeeded = 0, failed = 0, active = 0, terminating = 0 } = status;
+  const suspended = conditionOf({ status }, "Suspended");
+  const isSuspended = suspended?.status === "True";
+  // The Job controller does not count the pods that a suspension has ended.
+  const isCounted = suspended === undefined && countsEachPod(spec);
+  const isComplete = conditionOf({ status }, "Complete")?.status === "True";
   const flag = (is: boolean | undefined): true | undefined => (is === true ? true : undefined);
   return present({
     deletedAt: time(metadata.deletionTimestamp),
     cascades: flag(metadata.finalizers?.some((name) => CASCADE_FINALIZERS.includes(name))),
     shortLived: flag((spec?.ttlSecondsAfterFinished ?? Infinity) < SHORT_TTL),
     unready: flag(!isOver && !isSuspended && ready === 0),
+    podless: flag(
+      isCounted && !isComplete && ready + active + terminating + succeeded + failed === 0,
+    ),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
     placeholder: short(metadata.annotations?.[PLACEHOLDER_ANNOTATION]),
   });

@@ -1,5 +1,7 @@
 /** How a run leaves the ledger. Pure. */
+import { Reason } from "../api/reasons.ts";
 import { putBack } from "./backlog.ts";
+import { hasFailedToStart } from "./fleet/turn.ts";
 import {
   addMissed,
   changeRun,
@@ -9,6 +11,7 @@ import {
   withEntry,
   type Entry,
   type Ledger,
+  type Run,
 } from "./ledger.ts";
 import { addPast, type PastRun } from "./past-run.ts";
 
@@ -33,7 +36,8 @@ export interface Ending {
 /** The run is over. It leaves the ledger now, or when its last attempt is settled. */
 export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const run = findRun(before, runId);
-  const ledger = ending.later === true && run !== undefined ? putBack(before, run.tick) : before;
+  const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
+  const ledger = withStart(isOpen ? putBack(before, run.tick) : before, run, ending);
   const { entry, past, success, failure } = ending;
   const told: Ledger = {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
@@ -41,12 +45,6 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
     ...(success === undefined
       ? {}
       : { lastSuccess: Math.max(success, ledger.lastSuccess ?? 0), consecutiveFailures: 0 }),
-    ...(ending.again === true && run !== undefined
-      ? {
-          lastTick: run.tick - 1,
-          handedOver: { at: entry.at, count: (ledger.handedOver?.count ?? 0) + 1 },
-        }
-      : {}),
     ...(failure === undefined
       ? {}
       : {
@@ -58,6 +56,14 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   return run !== undefined && (hasUnsettled(run) || kept !== undefined)
     ? replaceRun(told, { ...run, ...kept, ended: true })
     : closeRun(told, runId);
+}
+
+/** In a fleet, a cluster that cannot start runs goes last, until one of its runs has begun. */
+function withStart(ledger: Ledger, run: Run | undefined, { again, entry }: Ending): Ledger {
+  if (again === true) return hasFailedToStart(ledger, entry.at, run?.tick);
+  if (entry.reason === Reason.NeverStarted) return hasFailedToStart(ledger, entry.at);
+  const { handedOver: _, ...able } = ledger;
+  return entry.decision === "Finished" ? able : ledger;
 }
 
 /** A placeholder has the name of the run's Job. So its open attempts can create nothing. */

@@ -171,7 +171,14 @@ const LEDGER = shape({
   lastCluster: optional(text),
   handedOver: optional(shape({ at: number, count: number })),
   turn: optional(
-    shape({ n: number, is: oneOf("over", "asked", "ours", "ended"), from: optional(number) }),
+    shape({
+      n: number,
+      is: oneOf("over", "asked", "ours", "ended"),
+      from: optional(number),
+      behind: optional(flag),
+      left: optional(number),
+      endedAt: optional(number),
+    }),
   ),
 });
 

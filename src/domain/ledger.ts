@@ -11,7 +11,7 @@ import type { Reason } from "../api/reasons.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import type { Manual } from "./manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "./past-run.ts";
-import type { FleetPart } from "./turn.ts";
+import type { FleetPart } from "./fleet/turn.ts";
 
 /**
  * Version of its JSON (ledger-json.ts). The second version has runs that wait for mutexes or keep their locks. The third one has
@@ -227,9 +227,8 @@ export function recordStarted(
   entry: Entry,
 ): Ledger {
   const isManual = findRun(ledger, runId)?.manual !== undefined;
-  const { handedOver: _, ...able } = ledger;
   const started: Ledger = {
-    ...withEntry(able, entry),
+    ...withEntry(ledger, entry),
     ...(isManual ? {} : { lastLaunched: Math.max(entry.tick, ledger.lastLaunched ?? 0) }),
   };
   return changeRun(started, runId, (run) => {

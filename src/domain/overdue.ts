@@ -2,7 +2,7 @@
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { backlogOf } from "./backlog.ts";
-import { LONGEST_PAUSE_MS, type Standing } from "./fleet.ts";
+import type { Standing } from "./fleet/standing.ts";
 import { jobOf, type JobView } from "./job.ts";
 import { activeRuns, MAX_RUNS, type Ledger, type Run } from "./ledger.ts";
 import { isStopped } from "./pause.ts";
@@ -49,7 +49,12 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
   const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
   const active = ledger === undefined ? [] : activeRuns(ledger);
   const claimed = active.find((run) => isJobless(o, run) && (!isOff || isAwaitedInSuspension(run)));
-  const mayStart = !isOff && !isHeldBack(o, active) && o.fleet?.elsewhere() === undefined;
+  const left = isOff ? undefined : o.fleet?.left;
+  if (left !== undefined) {
+    const at = (o.fleet?.patience(left.at) ?? left.at) + OVERDUE_MS;
+    return { tick: left.tick, at, isClaimed: true };
+  }
+  const mayStart = !isOff && !isHeldBack(o, active) && o.fleet?.elsewhere === undefined;
   const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
   if (tick === null) return undefined;
   // It may have waited for long behind the run before it.
@@ -57,13 +62,9 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
   const before = ledger?.decisions.findLast(({ decision }) => decision === kind);
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
   const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : (before?.at ?? 0));
-  // In a fleet, a cluster that goes last does not ask for so long whether another one has started the run.
-  const goesLast = claimed === undefined && ledger?.handedOver !== undefined;
-  return {
-    tick,
-    at: since + (goesLast ? LONGEST_PAUSE_MS : 0) + OVERDUE_MS,
-    isClaimed: claimed !== undefined,
-  };
+  const isClaimed = claimed !== undefined;
+  const from = isClaimed ? since : (o.fleet?.patience(since) ?? since);
+  return { tick, at: from + OVERDUE_MS, isClaimed };
 }
 
 /** A run that takes the place of a refused one goes on with its wait. Else the status would be Ready in between. */

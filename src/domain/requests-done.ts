@@ -19,14 +19,19 @@ export function digestOf({ kind, id }: Manual): string {
   return `${RANDOM_ID.test(id) ? RANDOM : ""}${bits.toString(36)}`;
 }
 
-/** When the list is full, random ids leave it first. */
 export function withDone(ledger: Ledger, digests: readonly string[]): Ledger {
-  const done = [...new Set([...(ledger.done ?? []), ...digests])];
+  const done = fewDone([...(ledger.done ?? []), ...digests]);
+  return done.length === 0 ? ledger : { ...ledger, done };
+}
+
+/** When the list is full, random ids leave it first. */
+export function fewDone(digests: readonly string[]): string[] {
+  const done = [...new Set(digests)];
   while (done.length > MAX_DONE) {
     const random = done.findIndex((digest) => digest.startsWith(RANDOM));
     done.splice(Math.max(0, random), 1);
   }
-  return done.length === 0 ? ledger : { ...ledger, done };
+  return done;
 }
 
 /** Up to where the runs of this backfill were started again, ms; undefined when none was. */

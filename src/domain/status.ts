@@ -7,7 +7,7 @@ import type {
 } from "../api/types.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "./election.ts";
-import { lastClusterOf } from "./fleet.ts";
+import { lastClusterOf } from "./fleet/turns.ts";
 import { lastSuccessOf } from "./last-runs.ts";
 import { activeRuns, ticksFrom, type Ledger, type Run } from "./ledger.ts";
 import { triggerOf } from "./manual.ts";
@@ -51,6 +51,7 @@ export function buildStatus(o: StatusFacts): LockedCronJobStatus {
     nextScheduleTime: next[0],
     nextScheduleTimes: next.length === 0 ? undefined : next,
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
+    fleet: o.fleet?.status,
     tzdata: o.tzdata ?? tzdataVersion,
     ...(ledger === undefined ? {} : { lock: lockOf(o, runs) }),
   });
@@ -95,7 +96,7 @@ function factsOf({ owner, fleet }: StatusFacts, ledger: Ledger, runs: readonly R
       triggers?.find((id) => asked?.ok === true && id === asked.value.id) ?? triggers?.at(-1),
     backfill: backfill && { id: backfill.id, cursor: rfc3339(backfill.cursor) },
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
-    lastCluster: lastClusterOf(ledger, fleet?.cluster),
+    lastCluster: lastClusterOf(ledger, fleet?.status.cluster),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),
     consecutiveFailures: ledger.consecutiveFailures,
     restore: restoreStatus(owner, ledger),

@@ -2,7 +2,7 @@
  * A cell as JSON. It has no version, and a change writes all of it again. So a field that this release does not know would be
  * lost, and makes the cell unreadable.
  */
-import type { FleetState } from "../domain/fleet.ts";
+import type { Calendar, FleetState, MutexUser, Part, Shared } from "../domain/fleet/state.ts";
 import { isRecord } from "../domain/is-record.ts";
 import type { Cell } from "./cell.ts";
 
@@ -12,6 +12,7 @@ type Check = (value: unknown, path: string) => string | undefined;
 const wrong = (path: string): string => `${path} is missing or has a wrong type`;
 const number: Check = (value, path) => (Number.isFinite(value) ? undefined : wrong(path));
 const text: Check = (value, path) => (typeof value === "string" ? undefined : wrong(path));
+const yes: Check = (value, path) => (value === true ? undefined : wrong(path));
 const optional =
   (check: Check): Check =>
   (value, path) =>
@@ -36,7 +37,14 @@ const shape =
       .find(Boolean);
   };
 
-type Shared = FleetState["shared"];
+const PART = shape<Part>({
+  cluster: text,
+  schedule: text,
+  off: optional(yes),
+  outside: optional(yes),
+  asks: optional(shape<NonNullable<Part["asks"]>>({ id: text, policy: text })),
+  took: optional(list(text)),
+});
 
 const SHARED = shape<Shared>({
   lastTick: number,
@@ -48,12 +56,30 @@ const SHARED = shape<Shared>({
   consecutiveFailures: optional(number),
   triggers: list(text),
   backfills: list(shape<Shared["backfills"][number]>({ id: text, cursor: number })),
+  resumes: optional(list(text)),
+  done: optional(list(text)),
+  calendar: optional(
+    shape<Calendar>({ schedule: text, anchor: number, carried: optional(list(number)) }),
+  ),
+  parts: optional(list(PART)),
+  goneAt: optional(number),
+  decidedAt: optional(number),
+  left: optional(shape<NonNullable<Shared["left"]>>({ tick: number, at: number })),
+  wasOutside: optional(yes),
+});
+
+const STATE = shape<FleetState>({
+  turn: number,
+  holder: optional(text),
+  outside: optional(yes),
+  shared: SHARED,
+  users: optional(list(shape<MutexUser>({ key: text, turn: number }))),
 });
 
 const CELL = shape<Cell<FleetState>>({
   promised: number,
   accepted: number,
-  value: optional(shape<FleetState>({ turn: number, holder: optional(text), shared: SHARED })),
+  value: optional(STATE),
 });
 
 export function parseCell(json: string): { cell: Cell<FleetState> } | { problem: string } {

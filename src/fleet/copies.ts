@@ -38,6 +38,14 @@ export function createCopies<V>(votes: readonly Vote<V>[]) {
   return {
     highestIn,
     see,
+    /** What a watch has told. It saves a read. @param stored undefined: it is gone */
+    hint(vote: number, register: string, stored: Stored<V> | undefined): void {
+      const cells = knownOf(register);
+      const { promised = 0 } = cells[vote]?.cell ?? {};
+      if (stored === undefined || stored.cell.promised >= promised) cells[vote] = stored;
+      see(register, stored?.cell.promised ?? 0);
+      if (cells.every((one) => one === undefined)) known.delete(register);
+    },
     async read(vote: number, register: string): Promise<Outcome<Cell<V>>> {
       const stored = await (votes[vote] as Vote<V>).read(register);
       knownOf(register)[vote] = stored;

@@ -1,6 +1,6 @@
 /** What each vote keeps: ConfigMaps in one namespace. */
 import type { Key } from "../api/names.ts";
-import type { Cluster } from "../domain/fleet.ts";
+import { MUTEX_KEY, mutexKey, type Cluster } from "../domain/fleet/state.ts";
 import { hash32 } from "../domain/hash.ts";
 
 export const FLEET_NAMESPACE = "lockedcron-fleet";
@@ -42,15 +42,20 @@ const clusterBehind = (prefix: string, text: string): Cluster | undefined =>
 export const fieldOf = (key: Key): string => key.replace("/", ".");
 export const keyOfField = (field: string): Key => field.replace(".", "/");
 
-/** The ConfigMap with the register of a LockedCronJob. */
+/** The ConfigMap with the register of a LockedCronJob, or of a mutex. */
 const REGISTER = "job.";
+const MUTEX = "mutex.";
 export const registerOf = (key: Key) => ({
   namespace: FLEET_NAMESPACE,
-  name: `${REGISTER}${fieldOf(key)}`,
+  name: key.startsWith(MUTEX_KEY)
+    ? `${MUTEX}${fieldOf(key.slice(MUTEX_KEY.length))}`
+    : `${REGISTER}${fieldOf(key)}`,
 });
 /** undefined: the ConfigMap of this name is no register. */
-export const keyOfRegister = (name: string): Key | undefined =>
-  name.startsWith(REGISTER) ? keyOfField(name.slice(REGISTER.length)) : undefined;
+export function keyOfRegister(name: string): Key | undefined {
+  if (name.startsWith(MUTEX)) return mutexKey(keyOfField(name.slice(MUTEX.length)));
+  return name.startsWith(REGISTER) ? keyOfField(name.slice(REGISTER.length)) : undefined;
+}
 
 /** The ConfigMap in which a cluster tells its LockedCronJobs: one field for each, with a hash of its spec. */
 const SPECS = "specs.";

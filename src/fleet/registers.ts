@@ -4,8 +4,9 @@
  */
 import type { Clock, Timers } from "../clock.ts";
 import { accept, newest, promise } from "./cell.ts";
-import { createCopies, type Vote } from "./copies.ts";
+import { createCopies, type Stored, type Vote } from "./copies.ts";
 import { poll, type Outcome } from "./poll.ts";
+import type { Committed } from "./seen.ts";
 
 export interface Registers<V> {
   /**
@@ -14,6 +15,8 @@ export interface Registers<V> {
    * @throws NoMajority: the change may have happened, or may still happen
    */
   change(register: string, to: (value: V | undefined) => V | undefined): Promise<V | undefined>;
+  /** What a watch has told of the copy at one vote. @param stored undefined: it is gone */
+  hint(vote: number, register: string, stored: Stored<V> | undefined): void;
 }
 
 interface Options<V> {
@@ -24,6 +27,11 @@ interface Options<V> {
   random: () => number;
   /** How long to wait for a majority, ms. */
   timeoutMs: number;
+  /** What is known of the values. It saves requests, and may be old. */
+  seen?: {
+    of(register: string): Committed<V> | undefined;
+    commit(register: string, committed: Committed<V>): void;
+  };
 }
 
 /** A majority has this value, and has promised this ballot to this process. */
@@ -45,7 +53,9 @@ export function createRegisters<V>(o: Options<V>): Registers<V> {
   async function look(register: string): Promise<{ value: V | undefined } | undefined> {
     const [first, ...others] = (await ask((vote) => copies.read(vote, register))) ?? [];
     const isCommitted = others.every(({ accepted }) => accepted === first?.accepted);
-    return isCommitted ? { value: first?.value } : undefined;
+    if (!isCommitted) return undefined;
+    o.seen?.commit(register, { value: first?.value, version: first?.accepted ?? 0 });
+    return { value: first?.value };
   }
 
   /** First half of a change. @returns undefined when another process has a higher ballot */
@@ -66,21 +76,26 @@ export function createRegisters<V>(o: Options<V>): Registers<V> {
     const cells = await ask((vote) =>
       copies.change(vote, register, (cell) => accept(cell, ballot, value)),
     );
-    if (cells !== undefined) ready.set(register, { ballot: next, value });
-    return cells !== undefined;
+    if (cells === undefined) return false;
+    ready.set(register, { ballot: next, value });
+    o.seen?.commit(register, { value, version: ballot });
+    return true;
   }
 
   return {
+    hint: copies.hint,
     async change(register, to) {
       const prepared = ready.get(register);
       // ORDER: before the first write. Two changes of this process must not have the same ballot.
       ready.delete(register);
-      if (prepared !== undefined) {
+      if (prepared?.ballot === copies.highestIn(register)) {
         const value = to(prepared.value);
         const { ballot } = prepared;
         if (value !== prepared.value && (await commit(register, ballot, value))) return value;
       }
-      const seen = await look(register);
+      const known = o.seen?.of(register);
+      const isChange = known !== undefined && to(known.value) !== known.value;
+      const seen = isChange ? undefined : await look(register);
       if (seen !== undefined && to(seen.value) === seen.value) return seen.value;
       for (;;) {
         const begun = o.clock.monotonic();

@@ -3,7 +3,7 @@
  * signs of all others. Pure, except for the clock.
  */
 import type { Clock } from "../clock.ts";
-import { nameOf, type Cluster } from "../domain/fleet.ts";
+import { nameOf, type Cluster } from "../domain/fleet/state.ts";
 import { createAnswers, type Answer, type Data, type Instant } from "./answers.ts";
 import { clusterOfSign, orderField, signPrefix, type Order } from "./names.ts";
 
@@ -16,12 +16,19 @@ const SAME_MS = 1_000;
 /** A cluster starts runs only if most votes had a sign of it within this time, ms. */
 export const TRUST_MS = 45_000;
 
+interface Lists {
+  known: readonly Cluster[];
+  live: readonly Cluster[];
+  /** Those that live and may get new runs. */
+  ready: readonly Cluster[];
+}
+
 export function createRoster(o: { cluster: Cluster; votes: readonly string[]; clock: Clock }) {
   const { clock } = o;
   const { add, ageOf, agoMs, all, isOlder, needed, ofMost, problemWith } = createAnswers(o);
   /** Grows when most votes had no sign of this cluster for longer than TRUST_MS. */
   let session = 0;
-  let known: { at: number; ready: readonly Cluster[] } = { at: -Infinity, ready: [] };
+  let last: { at: number; lists: Lists } | undefined;
 
   /** How long ago the newest sign was sent that most votes have, ms. */
   function ageMs(): number {
@@ -51,6 +58,19 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
     return cluster === o.cluster || all().some((answer) => signAt(answer, cluster) > since);
   }
 
+  function lists(): Lists {
+    const at = clock.monotonic();
+    if (last === undefined || at - last.at > SAME_MS) {
+      const known = [...clusters()].toSorted();
+      const live = known.filter(isLive);
+      last = {
+        at,
+        lists: { known, live, ready: live.filter((one) => orderFor(one) === undefined) },
+      };
+    }
+    return last.lists;
+  }
+
   return {
     problemWith,
     orderFor,
@@ -60,15 +80,13 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
     answered(vote: string, answer: Pick<Answer, "data" | "version">, sent: Instant): void {
       if (ageMs() > TRUST_MS) session += 1;
       add(vote, answer, sent);
+      last = undefined;
     },
     /** The same as long as most votes had a sign of this cluster all the time; undefined while they have none. */
     session: (): number | undefined => (ageMs() <= TRUST_MS ? session : undefined),
-    /** Those that live and may get new runs. */
-    ready(): readonly Cluster[] {
-      const at = clock.monotonic();
-      if (at - known.at > SAME_MS) known = { at, ready: inUse().filter(isLive) };
-      return known.ready;
-    },
+    known: (): readonly Cluster[] => lists().known,
+    live: (): readonly Cluster[] => lists().live,
+    ready: (): readonly Cluster[] => lists().ready,
     silentMs,
     /** A live cluster has its name: it was built again. */
     isReplaced: (cluster: Cluster): boolean =>

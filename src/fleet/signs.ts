@@ -1,6 +1,6 @@
 /** Writes the signs of life of this replica, and reads those of the others from the answers. */
 import type { Clock } from "../clock.ts";
-import type { Cluster } from "../domain/fleet.ts";
+import type { Cluster } from "../domain/fleet/state.ts";
 import { hasReason, type KubeClient } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import type { Answer, Data } from "./answers.ts";

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Key } from "../api/names.ts";
 import type { ConfigMap } from "../api/types.ts";
-import type { Cluster } from "../domain/fleet.ts";
+import type { Cluster } from "../domain/fleet/state.ts";
 import { undefinedIfGone, type KubeClient } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import { fieldOf, FLEET_NAMESPACE, specsNameOf } from "./names.ts";

@@ -1,7 +1,7 @@
 /** Removes the registers of LockedCronJobs that no cluster has any more. */
 import type { Key } from "../api/names.ts";
 import type { ConfigMap } from "../api/types.ts";
-import type { FleetState } from "../domain/fleet.ts";
+import type { FleetState } from "../domain/fleet/state.ts";
 import { undefinedIfGone, type KubeClient } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import { clusterOfSpecs, fieldOf, FLEET_NAMESPACE, keyOfRegister, registerOf } from "./names.ts";
@@ -60,7 +60,8 @@ function copiesIn(client: KubeClient, object: ConfigMap): Copy[] {
   const key = keyOfRegister(object.metadata.name);
   if (key === undefined) return [];
   const { cell, version } = storedIn(object);
-  const isHeld = cell.value?.holder !== undefined;
+  // A turn outside the fleet lasts for ever, and matters only while a cluster has spec.fleet.
+  const isHeld = cell.value?.holder !== undefined && cell.value.outside !== true;
   return [{ client, key, version, ...cell, isHeld }];
 }
 

@@ -1,6 +1,6 @@
 /** An API server that votes: it keeps one ConfigMap for each register. */
 import type { ConfigMap } from "../api/types.ts";
-import type { FleetState } from "../domain/fleet.ts";
+import type { FleetState } from "../domain/fleet/state.ts";
 import { hasReason, isKubeError, undefinedIfGone } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import { parseCell } from "./cell-json.ts";

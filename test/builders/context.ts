@@ -1,5 +1,4 @@
 import type { Context, Elections, Launchable, Marks } from "../../src/controller/context.ts";
-import { NO_FLEET } from "../../src/controller/fleet/none.ts";
 import { createElections } from "../../src/controller/locks/elections.ts";
 import type { LedgerRecord, Ledgers, Locks } from "../../src/controller/interfaces.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
@@ -128,7 +127,7 @@ export function aContext(parts: {
     marks: { ...NO_MARKS, ...parts.marks },
     declaredAt: (parts.declaredAt as Context["declaredAt"] | undefined) ?? (() => undefined),
     hasPods: () => false,
-    fleet: { ...NO_FLEET, ...parts.fleet },
+    fleet: parts.fleet,
     onStep: () => Promise.resolve(),
     lockPrefix: "lockedcron:c1",
     sharedMutexNamespaces: [],

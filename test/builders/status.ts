@@ -2,7 +2,7 @@
 import type { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../src/api/types.ts";
 import type { TemplateVerdict } from "../../src/domain/conditions.ts";
-import type { Standing } from "../../src/domain/fleet.ts";
+import type { Standing } from "../../src/domain/fleet/standing.ts";
 import type { JobView } from "../../src/domain/job.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";

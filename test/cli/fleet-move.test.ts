@@ -5,7 +5,7 @@ import type { List } from "../../src/cli/fleet/lists.ts";
 import { moveTo } from "../../src/cli/fleet/move.ts";
 import type { Vote } from "../../src/cli/fleet/votes.ts";
 import { systemClock, systemTimers } from "../../src/clock.ts";
-import { NEW, type FleetState } from "../../src/domain/fleet.ts";
+import { NEW, type FleetState } from "../../src/domain/fleet/state.ts";
 import { VOTES, votesText } from "../../src/fleet/names.ts";
 import { createRegisters } from "../../src/fleet/registers.ts";
 import { createVote } from "../../src/fleet/vote.ts";

@@ -1,7 +1,9 @@
 /** What `lockedcron fleet` says of its words, and of the answers of the votes. */
 import { describe, expect, it, test } from "vitest";
-import { reportOf, type Answer } from "../../src/cli/fleet/report.ts";
-import type { FleetState } from "../../src/domain/fleet.ts";
+import type { Answer } from "../../src/cli/fleet/answer.ts";
+import { reportOf } from "../../src/cli/fleet/report.ts";
+import { NEW, type FleetState } from "../../src/domain/fleet/state.ts";
+import { aLockedCronJob } from "../builders/objects.ts";
 import { call, NOW } from "./call.ts";
 
 test.each([
@@ -118,7 +120,45 @@ describe("lockedcron fleet status", () => {
     const newer = { registers: new Map([["team/report", cell("as-1.4f", 2)]]) };
     expect(problemsIn([{ ...a, ...old }, b, c])).toEqual([]);
     expect(problemsIn([{ ...a, ...old }, { ...b, ...newer }, c])).toEqual([
-      "report: waits for as-1, which has given no sign of life",
+      "report: waits for as-1, which has given no sign of life. Repair it. If it is lost for good, run: lockedcron fleet drain as-1 --lost",
+    ]);
+  });
+
+  /** The register of one key, at all votes. */
+  const register = (key: string, state: object): Partial<Answer> => ({
+    registers: new Map([
+      [key, { cell: { promised: 1, accepted: 1, value: { ...NEW, ...state } } }],
+    ]),
+  });
+
+  it("does not ask for an order that a person has given", () => {
+    const lost = { "sign.eu-1.1f.r": `${NOW - MINUTE}`, "order.eu-1": "lost" };
+    expect(problemsIn(answers(lost, register("team/report", { holder: "eu-1.1f" })))).toEqual([
+      "report: waits for eu-1, which is silent for 60s. Another cluster takes over 5 minutes after its last sign of life",
+    ]);
+  });
+
+  it("names a cluster that runs a job without spec.fleet", () => {
+    const held = register("team/report", { holder: "eu-1.1f", outside: true });
+    expect(problemsIn(answers({}, held))).toEqual([
+      "report: runs only in eu-1, which has it without spec.fleet. Add spec.fleet there, or suspend or delete it there",
+    ]);
+  });
+
+  it("does not take a mutex for a job", () => {
+    expect(problemsIn(answers({}, register("mutex:team/db", { holder: "as-1.4f" })))).toEqual([]);
+  });
+
+  it("names a typo in prefer", () => {
+    const objects = [["eu-1", "eu1"], ["us-1"]].map((prefer) =>
+      aLockedCronJob({ fleet: { prefer } }),
+    );
+    expect(reportOf(answers(), NOW, objects).lockedCronJobs).toEqual([
+      {
+        namespace: "team",
+        name: "report",
+        problem: "fleet.prefer has eu1, but the clusters are eu-1, us-1. Correct it",
+      },
     ]);
   });
 

@@ -9,7 +9,8 @@ import { systemClock } from "../../src/clock.ts";
 import { contentsOf } from "../../src/controller/ledger/object.ts";
 import { createMutexStore } from "../../src/controller/mutexes/store.ts";
 import { decide } from "../../src/domain/decide/index.ts";
-import { learn, turnTaken } from "../../src/domain/fleet.ts";
+import { learn } from "../../src/domain/fleet/learn.ts";
+import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { addRuns, EMPTY } from "../../src/domain/history.ts";
 import { buildJob, occasionOf } from "../../src/domain/build-job.ts";
 import { viewOf, type JobView } from "../../src/domain/job.ts";
@@ -32,6 +33,7 @@ import { clustersIn } from "../../src/fleet/roster.ts";
 import { storedIn } from "../../src/fleet/vote.ts";
 import { historyIn } from "../../src/kube/history.ts";
 import { aClient } from "../builders/client.ts";
+import { aStanding } from "../builders/fleet.ts";
 import { aLedger } from "../builders/objects.ts";
 import { aSnapshot, present } from "../builders/snapshot.ts";
 import { NAMESPACE } from "./scenes.ts";
@@ -105,7 +107,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
         owner: { status = {}, ...owner },
         ...opened
       } = open(stored, name);
-      const fleet = { cluster: "east", elsewhere: () => undefined };
+      const fleet = aStanding("east");
       // These depend on the moment, or on the replicas.
       const {
         conditions: _,

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { ConfigMap } from "../../src/api/types.ts";
 import { systemClock, systemTimers } from "../../src/clock.ts";
-import { NEW } from "../../src/domain/fleet.ts";
+import { NEW } from "../../src/domain/fleet/state.ts";
 import { FLEET_NAMESPACE, registerOf } from "../../src/fleet/names.ts";
 import { createRegisters } from "../../src/fleet/registers.ts";
 import { sweepRegisters } from "../../src/fleet/sweep.ts";

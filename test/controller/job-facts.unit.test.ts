@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { NO_FLEET } from "../../src/controller/fleet/none.ts";
 import { jobFacts } from "../../src/controller/job-facts.ts";
 import type { Knowledge } from "../../src/controller/knowledge.ts";
 import { createScheduleCache } from "../../src/controller/schedule-cache.ts";
@@ -24,7 +23,7 @@ it("a namespace with many LockedCronJobs does not keep the others out of the met
     clusterPause: () => undefined,
   } as unknown as Knowledge;
   const clock = { now: () => NOON, monotonic: () => 0 };
-  const found = [...jobFacts({ clock, fleet: NO_FLEET }, known, createScheduleCache())];
+  const found = [...jobFacts({ clock }, known, createScheduleCache())];
   const namespaces = found.map(({ owner }) => owner.metadata.namespace);
   expect(namespaces).toEqual(["big", "small", "big", "small", "big"]);
 });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { ScheduleSpec } from "../../src/api/types.ts";
 import { backlogOf, carryOver, handOverAt, putBack } from "../../src/domain/backlog.ts";
-import { join } from "../../src/domain/fleet.ts";
+import { join } from "../../src/domain/fleet/tell.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger-json.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
 import { parseSpec, type Schedule } from "../../src/domain/schedule/index.ts";

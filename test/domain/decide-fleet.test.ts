@@ -2,7 +2,9 @@
 import { describe } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { Ledger, Run } from "../../src/domain/ledger.ts";
-import type { Turn } from "../../src/domain/turn.ts";
+import { nameOf } from "../../src/domain/fleet/state.ts";
+import type { Turn } from "../../src/domain/fleet/turn.ts";
+import { AS, aSight, EU, US } from "../builders/fleet.ts";
 import {
   aJobView,
   aLedger,
@@ -27,14 +29,21 @@ import {
   type Want,
 } from "./whole-decisions.ts";
 
+const NAMES = [EU, US, AS];
+/** @param others how many of the other two may get runs */
+const place = (rank: number, others = 2) => {
+  const cluster = NAMES[rank] ?? EU;
+  const rest = NAMES.filter((one) => one !== cluster).slice(0, others);
+  return { fleet: aSight({ cluster, ready: () => (rank < Infinity ? [cluster, ...rest] : rest) }) };
+};
+
 /** The first of three clusters, at this point of turn 4. */
 const inFleet = (is: Turn["is"] | undefined, more: Given = {}): Given => ({
-  fleet: { rank: 0, others: 2 },
+  ...place(0),
   ...more,
-  spec: { fleet: {}, ...more.spec },
+  spec: { fleet: { prefer: NAMES.map(nameOf) }, ...more.spec },
   stored: { ...(is && { turn: { n: 4, is, from: 0 } }), ...more.stored },
 });
-const place = (rank: number) => ({ fleet: { rank, others: 2 } });
 const askedFor = (ms: number) => ({ askedForMs: () => ms });
 const decided = { stored: { lastTick: NOON } };
 const running = { run: aStartedRun(), job: aJobView({ hasLaunchFinalizer: false }) };
@@ -42,7 +51,7 @@ const allow = { spec: { concurrencyPolicy: "Allow" } } as const;
 
 const reason = "OtherCluster";
 const launch: Want = { do: "launch", tick: NOON, reason: "Due" };
-const ask = (waitedMs: number, more = {}): Want => ({ do: "takeTurn", waitedMs, reason, ...more });
+const ask = (more = {}): Want => ({ do: "takeTurn", reason, nextRunAt: ONE_PM, ...more });
 const endTurn: Want = { do: "endTurn", reason };
 const dropTurn: Want = { do: "dropTurn", reason };
 const othersFirst = (ms: number): Want => ({ ...idle(NOW + ms, reason), nextRunAt: ONE_PM });
@@ -71,25 +80,17 @@ describe("a LockedCronJob", () => {
 describe("a cluster without the turn", () => {
   const trigger = { ...decided, annotations: { [TRIGGER_ANNOTATION]: "t1" } };
   checkWhole([
-    ["joins the fleet at once", inFleet(undefined, { ...decided, ...place(1) }), ask(0)],
+    ["joins the fleet at once", inFleet(undefined, { ...decided, ...place(1) }), ask()],
     ["joins by its first replica", inFleet(undefined, { rank: 1 }), idle(NOW + 3_000, "StandBy")],
-    ["asks for it while a run is active", inFleet("over", running), ask(0)],
+    ["asks for it while a run is active", inFleet("over", running), ask()],
     ["needs none for a Job that may overlap", inFleet("over", { ...running, ...allow }), idle()],
     ["needs none while nothing is due", inFleet("over", decided), idle()],
-    [
-      "asks for it when a run is due, and says how late that is",
-      inFleet("over"),
-      ask(1_000, { tick: NOON, message: saying("is due") }),
-    ],
-    [
-      "asks at once on any replica if it goes first",
-      inFleet("over", { rank: 1 }),
-      ask(1_000, { tick: NOON }),
-    ],
+    ["asks for it when a run is due", inFleet("over"), ask({ message: saying("is due") })],
+    ["asks at once on any replica if it goes first", inFleet("over", { rank: 1 }), ask()],
     [
       "counts for a missed run only the time since it saw that",
       inFleet("over", { spec: { startingDeadlineSeconds: 0 }, ...askedFor(7) }),
-      ask(7, { tick: NOON }),
+      ask(),
     ],
     [
       "leaves five seconds to each cluster before it",
@@ -104,12 +105,12 @@ describe("a cluster without the turn", () => {
     [
       "asks when the others have had their time",
       inFleet("over", { ...place(1), ...askedFor(5_000) }),
-      ask(5_000, { tick: NOON }),
+      ask(),
     ],
     [
       "leaves a trigger to no other cluster",
       inFleet("over", { ...trigger, ...place(2) }),
-      ask(0, { message: saying("trigger t1") }),
+      ask({ message: saying("trigger t1") }),
     ],
     [
       "starts no trigger while it is drained",
@@ -135,7 +136,7 @@ describe("a turn", () => {
   const used = { stored: { token: 1 } };
   const second = { ...decided, rank: 1 };
   checkWhole([
-    ["that was asked for is asked for again", inFleet("asked", askedFor(70)), ask(70)],
+    ["that was asked for is asked for again", inFleet("asked", askedFor(70)), ask()],
     [
       "is asked for by the first replica",
       inFleet("asked", { rank: 1 }),
@@ -227,17 +228,8 @@ describe("a run without a Job", () => {
       ours(aRun(), { fate: "past", ...stored({ handedOver: { at: NOON, count: 1 } }) }),
       { do: "takeOver", reason: "TakeOver" },
     ],
-    [
-      "stays when no other cluster may run it",
-      ours(refused(3), { fleet: { rank: 0, others: 0 } }),
-      retried,
-      NOW + 100,
-    ],
-    [
-      "is left when one other cluster may",
-      ours(refused(3), { fleet: { rank: 0, others: 1 } }),
-      left,
-    ],
+    ["stays when no other cluster may run it", ours(refused(3), place(0, 0)), retried, NOW + 100],
+    ["is left when one other cluster may", ours(refused(3), place(0, 1)), left],
     [
       "stays when the turn is not ours",
       inFleet("asked", { run: refused(3), now: NOW + 100 }),

@@ -7,6 +7,7 @@ import type { Ledger } from "../../src/domain/ledger.ts";
 import { awaitedRun } from "../../src/domain/overdue.ts";
 import { parseSpec, specText } from "../../src/domain/schedule/index.ts";
 import { buildStatus } from "../../src/domain/status.ts";
+import { aStanding } from "../builders/fleet.ts";
 import {
   aDecision,
   aJobView,
@@ -217,16 +218,8 @@ describe("the run that has to get the next Job", () => {
     ["is none without a valid schedule", { spec: { schedule: "never" } }, undefined],
     ["is none until the mark of a suspension is gone", { ledger: { suspended: true } }, undefined],
     ["is no scheduled claim in a suspension", { ...claimed(), spec: { suspend: true } }, undefined],
-    [
-      "is none while another cluster goes first",
-      { fleet: { cluster: "a", elsewhere: () => elsewhere } },
-      undefined,
-    ],
-    [
-      "is the due one in the cluster that goes first",
-      { fleet: { cluster: "a", elsewhere: () => undefined } },
-      due(NOON),
-    ],
+    ["is none while another cluster goes first", { fleet: aStanding("a", elsewhere) }, undefined],
+    ["is the due one in the cluster that goes first", { fleet: aStanding("a") }, due(NOON)],
     ["is the due one beside 249 others", crowd(249), due(NOON)],
     ["is none beside 250", crowd(250), undefined],
     ["is none for 30 seconds after lock.atLeastSeconds", kept(NOON + 1), undefined],

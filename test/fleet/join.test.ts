@@ -10,7 +10,7 @@ import { joining } from "../../src/cli/fleet/join.ts";
 import { readCall } from "../../src/cli/table/call.ts";
 import { commandIn } from "../../src/cli/table/commands.ts";
 import type { Io } from "../../src/cli/command.ts";
-import { turnTaken } from "../../src/domain/fleet.ts";
+import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { connectFleet, type FleetConnection } from "../../src/operator/fleet/connect.ts";
 import { createMetrics } from "../../src/telemetry/index.ts";
 import { call } from "../cli/call.ts";
@@ -118,6 +118,7 @@ async function startMember(
     metrics: createMetrics({ processMetrics: false }),
   })!;
   members.push(member);
+  member.attach({ canAct: async () => true, changed: nothing, allChanged: nothing });
   return member;
 }
 
@@ -183,12 +184,13 @@ it("one cluster cannot have two votes", async () => {
 
 it("status shows the clusters that live, and a drained one", async () => {
   const eu = await startMember(0);
+  const { cluster } = eu.sightOf("team/report").clusters;
   await startMember(1);
   await until("eu-1 has the turn", async () => {
     const state = await eu
-      .change("team/report", (old) => turnTaken(old, 1, eu.cluster, () => false))
+      .change("team/report", (old) => turnTaken(old, 1, cluster, () => false))
       .catch(() => undefined);
-    return state?.holder === eu.cluster;
+    return state?.holder === cluster;
   });
   const live = await until(
     "both live",
@@ -202,6 +204,24 @@ it("status shows the clusters that live, and a drained one", async () => {
   expect((await fleet("status")).out).toMatch(/^us-1 +live, drained /m);
   expect((await fleet("undrain", "us-1")).code).toBe(0);
   expect((await fleet("status")).out).toMatch(/^us-1 +live /m);
+});
+
+it("after an upgrade, status asks for a join, which gives the right to watch and stops nothing", async () => {
+  const verbs = ["get", "list", "create", "update", "patch", "delete"];
+  const patch = JSON.stringify([{ op: "replace", path: "/rules/0/verbs", value: verbs }]);
+  const role = ["role/lockedcron-fleet", "-n", "lockedcron-fleet"];
+  await clusters[2]!.kubectl(["patch", ...role, "--type=json", "--patch", patch]);
+  const old = await until(
+    "the warning",
+    () => fleet("status"),
+    ({ error }) => error.includes("Warning: vote witness: the operators may not watch it"),
+  );
+  expect(old.code).toBe(0);
+  expect((await checkOf(0)).out).toContain("ok    fleet: 3 votes count\n");
+  const { number } = (await votesOf(2)).data;
+  expect((await fleet("join", ...VOTES)).out).not.toMatch(/starts no runs|Restart/);
+  expect((await votesOf(2)).data["number"]).toBe(number);
+  await until("no warning", async () => (await fleet("status")).error === "");
 });
 
 it("check and status name two clusters with the same name", async () => {

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ConfigMap, LockedCronJob } from "../../src/api/types.ts";
-import { nameOf } from "../../src/domain/fleet.ts";
+import { nameOf } from "../../src/domain/fleet/state.ts";
 import { newest } from "../../src/fleet/cell.ts";
 import {
   FLEET_NAMESPACE,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { placeIn } from "../../src/fleet/place.ts";
+import { placeIn } from "../../src/domain/fleet/place.ts";
 
 const READY = ["as-1.3", "eu-1.1", "us-1.2"];
 

@@ -2,12 +2,13 @@ import { expect, it } from "vitest";
 import { RECEIVER_LABEL, SEVERITY_LABEL } from "../../src/api/names.ts";
 import { Reason } from "../../src/api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../src/api/types.ts";
-import type { Elsewhere } from "../../src/domain/fleet.ts";
+import type { Elsewhere } from "../../src/domain/fleet/standing.ts";
 import type { JobFacts } from "../../src/domain/job-gauges.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
 import { lineOf } from "../../src/domain/past-run.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { jobMetricsText } from "../../src/telemetry/job-metrics.ts";
+import { aStanding } from "../builders/fleet.ts";
 import {
   aJobView,
   aLedger,
@@ -64,7 +65,7 @@ const missed = (reason: string): LockedCronJobStatus => ({
 /** Another cluster of the fleet has the newest run. */
 function inFleet(job: JobFacts, elsewhere?: Elsewhere): JobFacts {
   job.owner.spec.fleet = {};
-  return { ...job, fleet: { cluster: "us-1", elsewhere: () => elsewhere } };
+  return { ...job, fleet: aStanding("us-1", elsewhere) };
 }
 const HELD = { ok: true, reason: Reason.OtherCluster, message: "cluster eu-1 has the turn" };
 const SILENT = { ok: false, reason: Reason.ClusterSilent, message: "cluster eu-1 is silent" };
@@ -165,6 +166,22 @@ it.each<[string, JobFacts, Record<string, number | undefined>]>([
     ),
     { consecutive_failures: 3 },
   ],
+  [
+    "the fleet has one count of failures, also while another cluster runs the next time",
+    inFleet(
+      facts(
+        { consecutiveFailures: 3 },
+        { lastScheduleTime: at(NOON), fleet: { cluster: "us-1", turn: "eu-1" } },
+      ),
+    ),
+    { consecutive_failures: 3 },
+  ],
+  [
+    "its clusters differ",
+    facts({}, condition("FleetInSync", "False")),
+    { fleet_out_of_sync: NOON },
+  ],
+  ["its clusters agree", facts({}, condition("FleetInSync", "True")), {}],
   ["it is not ready", facts({}, condition("Ready", "False")), { not_ready: NOON }],
   ["it is suspended", facts({}, condition("Suspended", "True")), { suspended: NOON }],
 ])("%s", async (_, job, different) => {

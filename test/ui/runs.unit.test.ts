@@ -2,12 +2,13 @@ import { expect, it } from "vitest";
 import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
 import { EMPTY } from "../../src/domain/history.ts";
-import type { Standing } from "../../src/domain/fleet.ts";
+import type { Standing } from "../../src/domain/fleet/standing.ts";
 import { manualJobName } from "../../src/domain/manual.ts";
 import { lineOf, type PastRun } from "../../src/domain/past-run.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
 import { runsOfStatus } from "../../src/ui/runs/from-status.ts";
 import { runIn, runsOf } from "../../src/ui/runs/runs.ts";
+import { aStanding } from "../builders/fleet.ts";
 import {
   aDecision,
   aLedger,
@@ -75,7 +76,7 @@ it("a run that is over is there once, also while its locks are kept", () => {
 it("a run that another cluster of the fleet has is skipped here", () => {
   const [now, reason] = [NOON + MINUTE, Reason.OtherCluster];
   const held = { ok: true, reason, message: "cluster eu-1 has the turn" };
-  const fleet = { cluster: "us-1", elsewhere: () => held };
+  const fleet = aStanding("us-1", held);
   const next = { tick: NOON + HOUR, state: "Planned" };
   expect(shown(now, { lastTick: 0 }, { fleet: {} }, fleet)).toMatchObject([
     { tick: NOON, state: "Skipped", message: held.message },

@@ -1,21 +1,31 @@
 /** Asks all votes what they know of the fleet. */
-import type { ConfigMap } from "../../api/types.ts";
-import type { Cluster } from "../../domain/fleet.ts";
+import type { ConfigMap, LockedCronJob } from "../../api/types.ts";
+import type { Cluster } from "../../domain/fleet/state.ts";
 import type { Data } from "../../fleet/answers.ts";
 import { clusterOfSpecs, FLEET_NAMESPACE, MEMBERS } from "../../fleet/names.ts";
 import { hasReason } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
+import { isAllowed } from "../../kube/rights.ts";
 import { explain } from "../command.ts";
-import { reportOf, type Answer, type Report } from "./report.ts";
+import type { Answer } from "./answer.ts";
+import { reportOf, type Report } from "./report.ts";
 import { registersIn, type Vote } from "./votes.ts";
 
-export const reportOn = async (votes: readonly Vote[], now: number): Promise<Report> =>
-  reportOf(await Promise.all(votes.map(ask)), now);
+/** @param objects those of one cluster */
+export const reportOn = async (
+  votes: readonly Vote[],
+  now: number,
+  objects: readonly LockedCronJob[] = [],
+): Promise<Report> => reportOf(await Promise.all(votes.map(ask)), now, objects);
+
+const WATCH = { namespace: FLEET_NAMESPACE, verb: "watch", group: "", resource: "configmaps" };
 
 async function ask({ name: vote, client, skewMs }: Vote): Promise<Answer> {
   try {
     const { items } = await client.list(resources.configMaps, { namespace: FLEET_NAMESPACE });
-    return { vote, skewMs: skewMs(), ...contentsOf(items) };
+    // A vote that refuses this question counts all the same.
+    const mayWatch = await isAllowed(client, WATCH).catch(() => true);
+    return { vote, skewMs: skewMs(), ...contentsOf(items), mayWatch };
   } catch (error) {
     const isRefused = hasReason(error, "Unauthorized", "Forbidden");
     const text = isRefused

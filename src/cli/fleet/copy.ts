@@ -1,6 +1,6 @@
 /** Copies registers from votes that have stopped. */
 import type { Key } from "../../api/names.ts";
-import type { FleetState } from "../../domain/fleet.ts";
+import type { FleetState } from "../../domain/fleet/state.ts";
 import { EMPTY, newest, type Cell } from "../../fleet/cell.ts";
 import { registerOf } from "../../fleet/names.ts";
 import { createVote } from "../../fleet/vote.ts";

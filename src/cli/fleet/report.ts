@@ -1,30 +1,18 @@
 /** What is right and wrong in a fleet, from the answers of its votes. Pure. */
-import { splitKey, type Key } from "../../api/names.ts";
+import { splitKey } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { MAX_CLOCK_SKEW_MS } from "../../domain/decide/index.ts";
-import { nameOf, type Cluster, type FleetState } from "../../domain/fleet.ts";
+import { nameOf, type Cluster } from "../../domain/fleet/state.ts";
 import { present } from "../../domain/present.ts";
 import { span } from "../../domain/text.ts";
-import { newest } from "../../fleet/cell.ts";
-import { keyOfField, signPrefix, type Order } from "../../fleet/names.ts";
-import type { Data } from "../../fleet/answers.ts";
+import { signPrefix, type Order } from "../../fleet/names.ts";
 import { clustersIn as idsIn, createRoster, SILENT_MS } from "../../fleet/roster.ts";
-import type { StoredRegisters } from "./votes.ts";
+import type { Answer } from "./answer.ts";
+import { jobProblems } from "./jobs.ts";
 
-export interface Answer {
-  vote: string;
-  /** Why there is none. */
-  error?: string;
-  /** How far our clock is ahead of that of the vote, ms. */
-  skewMs: number;
-  members: Data;
-  registers: StoredRegisters;
-  /** For each cluster the hash of the spec of each LockedCronJob. */
-  specs: ReadonlyMap<Cluster, Data>;
-}
-
-/** `problem`: what is wrong, and what to do. */
+/** `problem`: what is wrong, and what to do. `warning`: the same, of what only makes the fleet slower. */
 export interface Report {
-  votes: { name: string; clockMs: number; problem?: string }[];
+  votes: { name: string; clockMs: number; problem?: string; warning?: string }[];
   clusters: {
     id: Cluster;
     name: string;
@@ -37,7 +25,12 @@ export interface Report {
   lockedCronJobs: { namespace: string; name: string; problem: string }[];
 }
 
-export function reportOf(answers: readonly Answer[], now: number): Report {
+/** @param objects those of one cluster */
+export function reportOf(
+  answers: readonly Answer[],
+  now: number,
+  objects: readonly LockedCronJob[] = [],
+): Report {
   // Our own clock may be wrong. The middle one of the votes is right more often.
   const skews = answers.filter(({ error }) => error === undefined).map(({ skewMs }) => skewMs);
   const middle = skews.toSorted((a, b) => a - b)[Math.floor(skews.length / 2)] ?? 0;
@@ -45,17 +38,19 @@ export function reportOf(answers: readonly Answer[], now: number): Report {
   const roster = rosterOf(answers, now);
   const clusters = clustersIn(answers, roster, fleetTime);
   return {
-    votes: answers.map(({ vote, error, skewMs }) => {
+    votes: answers.map(({ vote, error, skewMs, mayWatch = true }) => {
       const aheadMs = middle - skewMs;
       const clock = Math.abs(aheadMs) > MAX_CLOCK_SKEW_MS ? wrongClock(aheadMs) : undefined;
       const unused = clusters.length === 0 ? NO_CLUSTER : undefined;
       const problem = error ?? roster.problemWith(vote) ?? clock ?? unused;
-      return { name: vote, clockMs: 0 - skewMs, ...present({ problem }) };
+      const warning = mayWatch ? undefined : NO_WATCH;
+      return { name: vote, clockMs: 0 - skewMs, ...present({ problem, warning }) };
     }),
     clusters,
-    lockedCronJobs: [...waiting(answers, clusters, fleetTime), ...differing(answers, clusters)].map(
-      ([key, problem]) => ({ ...splitKey(key), problem }),
-    ),
+    lockedCronJobs: jobProblems(answers, clusters, objects, fleetTime).map(([key, problem]) => ({
+      ...splitKey(key),
+      problem,
+    })),
   };
 }
 
@@ -63,6 +58,9 @@ export const aheadText = (ms: number): string =>
   `${span(Math.abs(ms))} ${ms > 0 ? "ahead" : "behind"}`;
 
 const NO_CLUSTER = "no operator uses it yet. Set fleet.cluster in the chart of each cluster";
+
+const NO_WATCH =
+  "the operators may not watch it, so they hear of changes some seconds late. Repeat lockedcron fleet join with the same votes. Runs go on meanwhile";
 
 const wrongClock = (aheadMs: number): string => `its clock is ${aheadText(aheadMs)}. Check NTP`;
 
@@ -136,53 +134,4 @@ function problemOf(
   if (hasLiveTwin) return "another cluster has the same name. Change fleet.cluster in one of them";
   if (lastSign - now > MAX_CLOCK_SKEW_MS) return wrongClock(lastSign - now);
   return order === "lost" ? `lives again. Run: lockedcron fleet undrain ${name}` : undefined;
-}
-
-/** Those whose turn has a silent cluster. */
-function waiting(
-  answers: readonly Answer[],
-  clusters: readonly Member[],
-  now: number,
-): [Key, string][] {
-  const keys = new Set(answers.flatMap(({ registers }) => [...registers.keys()]));
-  return [...keys].flatMap((key) => {
-    const cells = answers.flatMap(({ registers }) => registers.get(key)?.cell ?? []);
-    const { holder } = newest<FleetState>(cells).value ?? {};
-    const cluster = clusters.find(({ id }) => id === holder);
-    if (holder === undefined || cluster?.state === "live") return [];
-    const silence =
-      cluster === undefined
-        ? "has given no sign of life"
-        : `is silent for ${span(now - cluster.lastSign)}`;
-    return [[key, `waits for ${nameOf(holder)}, which ${silence}`]];
-  });
-}
-
-/** Those that are not the same in all live clusters. A vote may be late, so only what all of them say counts. */
-function differing(answers: readonly Answer[], clusters: readonly Member[]): [Key, string][] {
-  const live = new Set(clusters.filter(({ state }) => state === "live").map(({ id }) => id));
-  const [first = [], ...others] = answers
-    .filter(({ specs }) => specs.size > 0)
-    .map(({ specs }) => differencesIn(new Map([...specs].filter(([id]) => live.has(id)))));
-  return first.filter(([key, text]) =>
-    others.every((list) => list.some((one) => one[0] === key && one[1] === text)),
-  );
-}
-
-function differencesIn(specs: Answer["specs"]): [Key, string][] {
-  const fields = new Set(Array.from(specs.values(), (data) => Object.keys(data)).flat());
-  return [...fields].toSorted().flatMap((field) => {
-    const clusters = new Map<string | undefined, string[]>();
-    for (const [cluster, data] of specs) {
-      clusters.set(data[field], [...(clusters.get(data[field]) ?? []), nameOf(cluster)]);
-    }
-    const missing = clusters.get(undefined);
-    clusters.delete(undefined);
-    const kinds = Array.from(clusters.values(), (names) => names.join(", "));
-    const texts = [
-      ...(missing === undefined ? [] : [`is missing in ${missing.join(", ")}`]),
-      ...(kinds.length > 1 ? [`has different specs in ${kinds.join(" and ")}`] : []),
-    ];
-    return texts.length === 0 ? [] : [[keyOfField(field), texts.join(", and ")]];
-  });
 }

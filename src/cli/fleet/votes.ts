@@ -3,7 +3,7 @@ import { KubeConfig } from "@kubernetes/client-node";
 import { systemClock } from "../../clock.ts";
 import type { Key } from "../../api/names.ts";
 import type { ConfigMap } from "../../api/types.ts";
-import type { FleetState } from "../../domain/fleet.ts";
+import type { FleetState } from "../../domain/fleet/state.ts";
 import { FLEET_NAMESPACE, keyOfRegister, MEMBERS } from "../../fleet/names.ts";
 import type { Stored } from "../../fleet/copies.ts";
 import type { Data } from "../../fleet/answers.ts";

@@ -1,61 +1,59 @@
 /** The turn of this cluster in a fleet: how it begins and ends. Each step goes on after a crash. */
-import { EventReason } from "../../api/reasons.ts";
-import { pauseWhenLateMs } from "../../domain/backoff.ts";
-import {
-  join,
-  learn,
-  NEW,
-  turnEnded,
-  turnTaken,
-  turnOf,
-  type FleetState,
-} from "../../domain/fleet.ts";
-import { activeRuns, skipTo } from "../../domain/ledger.ts";
-import type { Turn } from "../../domain/turn.ts";
+import { learn } from "../../domain/fleet/learn.ts";
+import { withNews } from "../../domain/fleet/news.ts";
+import { runsAlone } from "../../domain/fleet/own-part.ts";
+import { isLostFor, type Sight } from "../../domain/fleet/sight.ts";
+import { NEW, type FleetState } from "../../domain/fleet/state.ts";
+import { join } from "../../domain/fleet/tell.ts";
+import { turnOf, withTurn } from "../../domain/fleet/turn.ts";
+import { outsideTaken, turnEnded, turnTaken } from "../../domain/fleet/turns.ts";
+import { ledgerOf, type Snapshot } from "../../domain/decide/index.ts";
+import { activeRuns, skipTo, type Ledger } from "../../domain/ledger.ts";
 import { serializeLedger } from "../../domain/ledger-json.ts";
-import {
-  againIn,
-  decideAgain,
-  notAMember,
-  tell,
-  type Context,
-  type DecisionTo,
-  type StepResult,
-  type Subject,
-} from "../context.ts";
+import { specText } from "../../domain/schedule/index.ts";
+import { againIn, decideAgain, type Context, type StepResult, type Subject } from "../context.ts";
+import type { Fleet } from "../interfaces.ts";
 import { writeLedger } from "../ledger/cas.ts";
-import { standingBehind } from "./standing.ts";
 
-/** Between looks whether another cluster has ended its turn, ms. They become rarer while it takes long. */
-const HELD = { minMs: 5_000, maxMs: 60_000 };
+/** A step of a cluster that is in a fleet. */
+export interface InFleet extends Subject {
+  fleet: Fleet;
+  sight: Sight;
+  snapshot: Snapshot;
+}
 
-const unchanged = (state: FleetState | undefined): FleetState | undefined => state;
+export const unchanged = (state: FleetState | undefined): FleetState | undefined => state;
 
-export async function takeTurn(
-  c: Context,
-  s: Subject,
-  { waitedMs, tick = Infinity }: DecisionTo<"takeTurn">,
-): Promise<StepResult> {
-  const { fleet } = c;
-  if (!fleet.isConnected()) return disconnected(c);
+/** The ledger as it has to be by this state. */
+export const learned = (
+  { owner, ledger }: Pick<Subject, "owner" | "ledger">,
+  state: FleetState,
+  cluster: string,
+): Ledger => learn(ledger, state, cluster, owner && specText(owner.spec));
+
+export async function takeTurn(c: Context, s: InFleet): Promise<StepResult> {
+  const { fleet, sight } = s;
+  const { cluster } = sight.clusters;
   if (s.ledger.turn === undefined) return joinFleet(c, s);
-  const isLost = (holder: string): boolean => isLostFor(c, s, holder);
+  const { turn = 0, holder } = sight.seen?.state ?? {};
   let subject = s;
   if (turnOf(s.ledger).is !== "asked") {
-    // Mostly another cluster has decided the run already. Then there is nothing to ask for.
-    const seen = (await fleet.change(s.key, unchanged)) ?? NEW;
-    const { holder, shared } = seen;
-    const isFree = holder === undefined ? tick > shared.lastTick : isLost(holder);
-    if (!isFree) return follow(c, s, seen, waitedMs);
-    const n = Math.max(seen.turn, turnOf(s.ledger).n) + 1;
-    const ledger = learn(s.ledger, seen, fleet.cluster);
-    const { written, lost } = await writeTurn(c, { ...s, ledger }, { n, is: "asked" });
+    if (holder === cluster) return follow(c, s, await fleet.change(s.key, unchanged));
+    // ORDER: first. It also shows that the API server works. Else this cluster would take a turn that it cannot use.
+    const n = Math.max(turn, turnOf(s.ledger).n) + 1;
+    const { written, lost } = await writeLedger(c, s, withTurn(s.ledger, { n, is: "asked" }));
     if (written === undefined) return lost;
     subject = written;
   }
   const { n } = turnOf(subject.ledger);
-  const state = await fleet.change(s.key, (old) => turnTaken(old, n, fleet.cluster, isLost));
-  return follow(c, subject, state, waitedMs);
+  const isLost = (other: string): boolean => isLostFor(sight, s.owner?.spec, other);
+  const state = await fleet.change(s.key, (old) =>
+    turnTaken(old, n, cluster, isLost, c.clock.now()),
+  );
+  const isOurs = state?.holder === cluster && state.turn === n;
+  // The next write of the ledger has it: see withTurnGiven.
+  if (isOurs && fleet.sightOf(s.key).seen?.isSure === true) return decideAgain("it has the turn");
+  return follow(c, subject, state);
 }
 
 /** A LockedCronJob that is as young as this has not run in any cluster, ms. */
@@ -67,80 +65,92 @@ const NEW_MS = 60_000;
  *
  * ORDER: the fleet knows the newest token before this cluster may have a turn.
  */
-async function joinFleet(c: Context, s: Subject): Promise<StepResult> {
-  const state = (await c.fleet.change(s.key, (old) => join(old, s.ledger))) ?? NEW;
+async function joinFleet(c: Context, s: InFleet): Promise<StepResult> {
+  const { cluster } = s.sight.clusters;
+  const member = { ...s, ledger: withTurn(s.ledger, { n: 0, is: "over" }) };
+  const state = (await s.fleet.change(s.key, (old) => told(join(old, s.ledger), member))) ?? NEW;
   const now = c.clock.now();
   const created = Date.parse(s.owner?.metadata.creationTimestamp ?? "");
-  const isNews = state.turn === 0 && state.shared.lastTick === 0 && now - created > NEW_MS;
-  const mayHaveRun =
-    activeRuns(s.ledger).length === 0 && (isNews || state.holder === c.fleet.cluster);
+  const wasPassive = s.ledger.suspended === true || s.ledger.lastLaunched === undefined;
+  const isNews = state.turn === 0 && wasPassive && now - created > NEW_MS;
+  const hasLostTurn = state.holder === cluster && state.outside !== true;
+  const mayHaveRun = activeRuns(s.ledger).length === 0 && (isNews || hasLostTurn);
   const ledger = mayHaveRun ? skipTo(s.ledger, now, created) : s.ledger;
-  const { lost } = await writeLedger(c, s, learn(ledger, state, c.fleet.cluster));
+  const { lost } = await writeLedger(c, s, learned({ ...s, ledger }, state, cluster));
   return lost ?? decideAgain("this cluster has joined the fleet");
 }
 
-export async function endTurn(c: Context, s: Subject): Promise<StepResult> {
-  const { fleet } = c;
-  if (!fleet.isConnected()) return disconnected(c);
+/** With what the register lacks of this cluster. */
+export function told(
+  state: FleetState | undefined,
+  { owner, ledger, sight, snapshot }: InFleet,
+): FleetState | undefined {
+  return owner === undefined ? state : withNews(state, sight, { ...snapshot, owner, ledger });
+}
+
+export async function endTurn(c: Context, s: InFleet): Promise<StepResult> {
+  const { cluster } = s.sight.clusters;
   const { n, is } = turnOf(s.ledger);
   const { written, lost } =
-    is === "ended" ? { written: s } : await writeTurn(c, s, { n, is: "ended" });
+    is === "ended"
+      ? { written: s }
+      : await writeLedger(c, s, withTurn(s.ledger, { n, is: "ended" }));
   if (written === undefined) return lost;
-  const state = await fleet.change(s.key, (old) =>
-    turnEnded(old, n, fleet.cluster, written.ledger),
+  const state = await s.fleet.change(s.key, (old) =>
+    told(turnEnded(old, n, cluster, written.ledger), written),
   );
-  return follow(c, written, state);
+  const turn = { ...turnOf(written.ledger), endedAt: c.clock.now() };
+  return follow(c, { ...written, ledger: { ...written.ledger, turn } }, state);
 }
-
-export async function dropTurn(c: Context, s: Subject): Promise<StepResult> {
-  const { turn: _, lastCluster: __, handedOver: ___, ...ledger } = s.ledger;
-  return (await writeLedger(c, s, ledger)).lost ?? decideAgain("the turn is dropped");
-}
-
-/** Why this process may not start a run now; undefined when it may. */
-export async function mayNotStart(c: Context, s: Subject): Promise<StepResult | undefined> {
-  const hasTurn = (): boolean =>
-    s.owner?.spec.fleet === undefined ||
-    (turnOf(s.ledger).is === "ours" && c.fleet.isSure(s.key, turnOf(s.ledger).n));
-  if (!hasTurn() && !c.fleet.isConnected()) return disconnected(c);
-  if (!hasTurn()) await follow(c, s, await c.fleet.change(s.key, unchanged));
-  if (!(await c.members.confirm())) return notAMember(c);
-  // ORDER: last. The machine may have slept until now, and another cluster may have taken over.
-  return hasTurn() ? undefined : againIn(c, HELD.minMs, "this cluster has no turn");
-}
-
-const disconnected = (c: Context): StepResult =>
-  againIn(c, HELD.minMs * (1 + c.random()), "most votes of the fleet do not answer");
-
-const writeTurn = (c: Context, s: Subject, turn: Turn) => writeLedger(c, s, { ...s.ledger, turn });
 
 /** Writes what the register says into the ledger. */
-async function follow(
+export async function follow(
+  c: Context,
+  s: Subject & Pick<InFleet, "sight">,
+  state: FleetState = NEW,
+): Promise<StepResult> {
+  const next = learned(s, state, s.sight.clusters.cluster);
+  const stored = ledgerOf({ ledger: s.record.contents }) ?? s.ledger;
+  if (serializeLedger(next) === serializeLedger(stored)) return decideAgain("the turn is known");
+  return (await writeLedger(c, s, next)).lost ?? decideAgain("the ledger follows the fleet");
+}
+
+/** From now on the schedule of this cluster counts, as after an edit. */
+export async function takeSchedule(c: Context, s: InFleet): Promise<StepResult> {
+  const owner = await c.owners.read(s.key);
+  if (
+    owner?.metadata.uid !== s.ledger.owner ||
+    owner.metadata.generation !== s.owner?.metadata.generation
+  ) {
+    return againIn(c, 1_000, "our copy of the LockedCronJob is out of date");
+  }
+  const { carried: _, ...rest } = s.ledger;
+  const { behind: __, ...turn } = turnOf(s.ledger);
+  const anchor = Math.max(c.clock.now(), rest.anchor);
+  const next = { ...rest, turn, anchor, schedule: specText(owner.spec) };
+  return (await writeLedger(c, s, next)).lost ?? decideAgain("runs count from now on");
+}
+
+/** ORDER: while others have spec.fleet, this cluster runs alone only after it has told them. */
+export async function dropTurn(
   c: Context,
   s: Subject,
-  state: FleetState = NEW,
-  waitedMs = 0,
+  inFleet: InFleet | undefined,
 ): Promise<StepResult> {
-  const { cluster } = c.fleet;
-  const next = learn(s.ledger, state, cluster);
-  if (serializeLedger(next) !== serializeLedger(s.ledger)) {
-    const { lost } = await writeLedger(c, s, next);
-    if (lost !== undefined) return lost;
+  let { ledger } = s;
+  if (inFleet?.sight.clusters.isConnected() === true && s.owner !== undefined) {
+    const { cluster, live } = inFleet.sight.clusters;
+    const isRunning = runsAlone({ ...inFleet.snapshot, owner: s.owner, ledger });
+    const state = await inFleet.fleet.change(s.key, (old) =>
+      old !== undefined && isRunning ? outsideTaken(old, cluster) : old,
+    );
+    const { holder = cluster, outside } = state ?? {};
+    if (isRunning && holder !== cluster && outside !== true && live().includes(holder)) {
+      return decideAgain("another cluster has the turn");
+    }
+    // As a cluster without the turn: its ledger has decided nothing in this one.
+    ledger = learned(s, state ?? NEW, "");
   }
-  const { holder } = state;
-  if (holder === undefined || holder === cluster) return decideAgain("the turn is known");
-  return waitFor(c, s, holder, waitedMs);
-}
-
-function waitFor(c: Context, s: Subject, holder: string, waitedMs: number): StepResult {
-  const { ok, message } = standingBehind(c.fleet, holder);
-  if (!ok) tell(c, s, "Warning", EventReason.ClusterSilent, message);
-  const pauseMs = pauseWhenLateMs(waitedMs, HELD.minMs, HELD.maxMs);
-  return againIn(c, pauseMs, message);
-}
-
-function isLostFor({ fleet }: Context, { owner }: Subject, holder: string): boolean {
-  const { takeOverAfterSeconds } = owner?.spec.fleet ?? {};
-  const afterMs = takeOverAfterSeconds === undefined ? undefined : takeOverAfterSeconds * 1000;
-  return fleet.isLost(holder, afterMs);
+  const { turn: _, lastCluster: __, handedOver: ___, ...alone } = ledger;
+  return (await writeLedger(c, s, alone)).lost ?? decideAgain("the turn is dropped");
 }

@@ -28,6 +28,7 @@ import {
   type Launchable,
   type StepResult,
 } from "../context.ts";
+import { takeFleetMutexes } from "../fleet/index.ts";
 import { entryOf, isRefused, readAgain, writeLedger } from "../ledger/cas.ts";
 import type { MutexRecord } from "../interfaces.ts";
 import { acquire } from "../locks/left-over.ts";
@@ -51,12 +52,14 @@ export async function lockMutexes(
 ): Promise<StepResult> {
   const { waiting } = run;
   if (waiting === undefined) return decideAgain("it waits no more");
-  const busy = (await busyInCluster(c, s, run)) ?? (await lockInRedis(c, s, run));
+  const here = await busyInCluster(c, s, run);
+  const others = here === undefined ? await takeFleetMutexes(c, s, run) : undefined;
+  const busy = here ?? others?.busy ?? (await lockInRedis(c, s, run));
   if (busy !== undefined) return keptWaiting(c, s, run, waiting, busy);
 
   let token: number;
   try {
-    token = await takeRecords(c, s, run);
+    token = await takeRecords(c, s, run, others?.token ?? 0);
   } catch (error) {
     return recordLost(c, s, run, error);
   }
@@ -136,10 +139,15 @@ function unlockInRedis(c: Context, run: Run, mutexes = run.lock?.mutexes ?? []):
  * this LockedCronJob and of any of its mutexes, and all of them have it before the run gets it. (The ticket of a Lamport
  * clock; L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978.)
  */
-async function takeRecords(c: Context, { key, ledger }: Launchable, run: Run): Promise<number> {
+async function takeRecords(
+  c: Context,
+  { key, ledger }: Launchable,
+  run: Run,
+  above: number,
+): Promise<number> {
   const holder = holderOf(key, run.lockValue);
   const { records } = c.mutexes;
-  const base = run.token === ledger.token ? run.token : ledger.token + 1;
+  const base = Math.max(run.token === ledger.token ? run.token : ledger.token + 1, above + 1);
   const mutexes = run.lock?.mutexes ?? [];
   const marks = await Promise.all(mutexes.map(c.marks.tokenOf));
   const taken: MutexRecord[] = [];

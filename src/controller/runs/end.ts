@@ -18,6 +18,7 @@ import {
 } from "../context.ts";
 import type { HoldEnd } from "../interfaces.ts";
 import { entryOf, writeLedger } from "../ledger/cas.ts";
+import { discard } from "./delete.ts";
 import { reportHold } from "../locks/held.ts";
 import { replicaOf } from "../membership/lease.ts";
 import type { Exit } from "./pods.ts";
@@ -159,6 +160,20 @@ const hasLivePods = (
   run.formerOwner === undefined
     ? jobs.hasLivePods(namespace, uid)
     : jobs.hasLivePodsNamed(namespace, run.jobName);
+
+/** The Job has failed before it had a pod. It has to go, because this cluster may get the same time again. */
+export async function neverBegan(
+  c: Context,
+  s: Subject,
+  { run, job, reason, message }: DecisionTo<"finish">,
+): Promise<StepResult> {
+  const { jobUID: _, ...jobless } = run;
+  const lost = await runEnded(c, s, jobless, { reason, message, again: true });
+  if (lost !== undefined) return lost;
+  tell(c, s, "Warning", EventReason.PodsPending, message);
+  await discard(c, s, { job });
+  return decideAgain("it never began");
+}
 
 export async function finish(
   c: Context,

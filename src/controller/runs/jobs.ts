@@ -82,6 +82,11 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
     putLabel: (job, name) =>
       patch(job, "strategic", { metadata: { labels: { [NAME_LABEL]: name } } }),
     suspend: (job) => patch(job, "merge", { spec: { suspend: true } }),
+    async expire(job) {
+      const { resourceVersion } = job;
+      const body = { metadata: { resourceVersion }, spec: { activeDeadlineSeconds: 1 } };
+      await patch(job, "merge", body);
+    },
     async delete(job, propagationPolicy = "Background") {
       const { namespace, name, uid } = job;
       try {

@@ -27,12 +27,12 @@ import {
   type Launchable,
   type StepResult,
 } from "../context.ts";
-import { mayNotStart } from "../fleet/turn.ts";
 import { entryOf, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { hasLostClaim, mayBeRestored } from "../ledger/restore.ts";
 import { candidateOf } from "../locks/elections.ts";
 import { replicaOf } from "../membership/lease.ts";
 import { afterLeftOver, elect, mayClaim, QUORUM_RETRY_MS } from "./elect.ts";
+import { mayNotStart } from "./licence.ts";
 import { postArrived, putLabel } from "./record.ts";
 
 const REFUSAL_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };

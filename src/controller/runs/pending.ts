@@ -24,13 +24,18 @@ const PAUSE = { minMs: 15_000, maxMs: 300_000 };
 export async function lookAtPods(
   c: Context,
   s: Subject,
-  { run, job, isLate }: DecisionTo<"lookAtPods">,
+  { run, job, isLate, moves }: DecisionTo<"lookAtPods">,
 ): Promise<StepResult> {
   let found: Pending | undefined;
   try {
     found = job.unready === true ? await find(c, job) : undefined;
   } catch (error) {
     return { next: "pause", error, outcome: "its pods could not be read" };
+  }
+  if (moves === true && found?.hasBegun === false && found.pod === undefined) {
+    // Only the Job controller can prove that no pod comes: it counts each one before it calls the Job failed.
+    const error = await c.jobs.expire(job).then(undefined, (failed: unknown) => failed);
+    if (error === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };
   }
   if (found?.hasBegun === false && isLate) {
     // ORDER: after its pods were read. Our copy may be old, and the Job may have run and lost its pods.

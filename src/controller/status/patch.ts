@@ -31,7 +31,7 @@ const FIELDS = {
   lastFailureTime: true,
   consecutiveFailures: true,
   lastCluster: true,
-  fleet: true,
+  fleet: { cluster: true, turn: true, active: true, inactive: true, passedOn: true },
   nextScheduleTime: true,
   nextScheduleTimes: true,
   resolvedSchedules: true,

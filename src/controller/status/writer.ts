@@ -13,13 +13,13 @@ import { rankOf } from "../../domain/election.ts";
 import { standsStillAt, type LockBackend, type StatusFacts } from "../../domain/conditions.ts";
 import { jobOf, type JobView } from "../../domain/job.ts";
 import type { Ledger } from "../../domain/ledger.ts";
+import { standingOf } from "../../domain/fleet/standing.ts";
 import { mutexesOf } from "../../domain/lock-terms.ts";
 import { buildStatus } from "../../domain/status.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Context } from "../context.ts";
 import type { Jobs, LedgerRecord, Ledgers, Members, Owners, StepHook } from "../interfaces.ts";
-import { standingOf } from "../fleet/standing.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../schedule-cache.ts";
 import type { Agenda } from "../queue/agenda.ts";
@@ -39,7 +39,7 @@ export interface StatusWriterOptions {
   /** How far our wall clock is ahead of the API server's, ms. */
   clockSkewMs(): number;
   clusterPause: Context["clusterPause"];
-  fleet: Context["fleet"];
+  fleet?: Context["fleet"];
   replica: string;
   sharedMutexNamespaces: readonly string[];
   schedules: ScheduleCache;
@@ -127,12 +127,11 @@ function factsOf(
   rank: number,
 ): StatusFacts {
   const { owner } = known;
+  const here = { ...known, clusterPause: o.clusterPause(), schedule: o.schedules.of(key, owner) };
   return {
-    ...known,
+    ...here,
     replicas: o.members.live(owner.metadata.namespace),
-    clusterPause: o.clusterPause(),
-    fleet: standingOf(o.fleet, key, owner),
-    schedule: o.schedules.of(key, owner),
+    fleet: standingOf(o.fleet?.sightOf(key), here),
     // During an upgrade, replicas of two releases must not overwrite each other's value.
     tzdata: rank > 0 ? owner.status?.tzdata : undefined,
     mutexes: mutexesOf(owner, o.sharedMutexNamespaces),

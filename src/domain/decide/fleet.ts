@@ -1,93 +1,197 @@
-/** In a fleet, a cluster acts only while it has the turn: see domain/fleet.ts. */
+/** In a fleet, a cluster acts only while it has the turn: see fleet/state.ts. */
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { hasUsedTurn, LONGEST_PAUSE_MS, needsTurn, NO_FLEET_TEXT, turnOf } from "../fleet.ts";
-import type { Ledger } from "../ledger.ts";
+import { backlogOf } from "../backlog.ts";
 import { backoffMs } from "../backoff.ts";
-import { present } from "../present.ts";
+import { hasToLearn } from "../fleet/learn.ts";
+import { keepersOf, passedTrigger, runsAlone, type Here } from "../fleet/own-part.ts";
+import { HEAD_START_MS, placeOf } from "../fleet/place.ts";
+import { isLostFor, otherHolder, type Sight } from "../fleet/sight.ts";
+import { NO_FLEET_TEXT, standingBehind, TELL_AFTER_MS, VOTES_LOST } from "../fleet/standing.ts";
+import { turnOf } from "../fleet/turn.ts";
+import { hasUsedTurn, needsTurn } from "../fleet/turns.ts";
+import type { Ledger } from "../ledger.ts";
+import { specText } from "../schedule/index.ts";
 import { isClockWrong } from "./clock.ts";
-import { goesLast } from "./hand-over.ts";
+import { awaitsPod, goesLast } from "./hand-over.ts";
+import { dueAtOf } from "./lateness.ts";
 import {
   isOurTurn,
   isTime,
+  lookSoon,
   nothing,
   warning,
   type Decision,
+  type FleetStep,
   type Known,
   type Look,
 } from "./types.ts";
 
-/** Each cluster leaves a step to the clusters before it for so long, ms. */
-const HEAD_START_MS = 5_000;
-/** In a cluster that waits, each replica leaves the look at the votes to the replicas before it for so long, ms. */
+/** In a cluster that waits, each replica leaves the step to the replicas before it for so long, ms. */
 const REPLICA_HEAD_START_MS = 3_000;
 /** How long a replica with a wrong clock leaves the end of a turn to the others, ms. */
 const WRONG_CLOCK_MS = 60_000;
+/** A cluster that left a run to the others tries again later and later, up to this time, ms. */
+const LONGEST_PAUSE_MS = 300_000;
+/** A namesake without spec.fleet has so long to answer a new register, ms. */
+const ANSWER_MS = 5_000;
 
-/** @param step what this cluster would do if it was alone */
-export function inTurn({ s, owner, ledger }: Known, step: Decision): Decision {
-  const { spec } = owner;
-  const isMember = spec.fleet !== undefined;
-  if (!isMember && ledger.turn === undefined) return step;
-  if (s.fleet === undefined) {
-    return isMember ? warning(s, Reason.NoFleet, EventReason.NoFleet, NO_FLEET_TEXT) : DROP_TURN;
+const stepOf = (step: FleetStep, message: string): Decision => ({
+  do: step,
+  reason: Reason.OtherCluster,
+  message,
+});
+
+const DROP_TURN = stepOf(
+  "dropTurn",
+  "this LockedCronJob, or this cluster, is in no fleet any more",
+);
+
+/** @param alone what this cluster would do if it was alone */
+export function inTurn(known: Known, alone: (known: Known) => Decision): Decision {
+  const { s, owner, ledger } = known;
+  const { fleet, concurrencyPolicy } = owner.spec;
+  if (fleet === undefined && ledger.turn === undefined) return alone(known);
+  const sight = s.fleet;
+  if (sight === undefined) {
+    return fleet ? warning(s, Reason.NoFleet, EventReason.NoFleet, NO_FLEET_TEXT) : DROP_TURN;
   }
+  const here = { ...s, owner, ledger };
+  const step = asMember(known, sight, here, alone);
   if (turnOf(ledger).is !== "over") {
     // The others learn of each run before the next one starts.
-    const isIdle = hasUsedTurn(ledger) || (step.do === "nothing" && step.reason !== Reason.StandBy);
-    return goOn(s, ledger, isIdle && !needsTurn(ledger, spec.concurrencyPolicy)) ?? step;
+    const rests = step.do === "nothing" && step.reason !== Reason.StandBy;
+    const isNeeded = needsTurn(ledger, concurrencyPolicy) || (rests && awaitsPod(s, ledger));
+    return goOn(s, ledger, (hasUsedTurn(ledger) || rests) && !isNeeded) ?? step;
   }
-  if (!isMember) return DROP_TURN;
-  if (ledger.turn === undefined || needsTurn(ledger, spec.concurrencyPolicy)) {
+  const later = (decision: Decision): Decision => ({ ...decision, nextRunAt: step.nextRunAt });
+  if (fleet === undefined) return later(leave(s, sight, here));
+  if (ledger.turn === undefined)
+    return later(byRank(s, "takeTurn", "this cluster joins the fleet"));
+  const caughtUp = follow(s, sight, here);
+  if (caughtUp !== undefined) return later(caughtUp);
+  const isNew = sight.seen?.state?.turn === 0;
+  const isAnswered = !isNew || isTime(s, s.now + ANSWER_MS - s.askedForMs("register new"));
+  if (needsTurn(ledger, concurrencyPolicy)) {
     const message = "the fleet has to know of the runs in this cluster";
-    return isOurTurn(s, "join fleet") ? ask({ message }, 0) : nothing(Reason.StandBy, message);
+    return later(behindHolder(s, sight) ?? byRank(s, "takeTurn", message));
   }
-  return step.do === "nothing" ? step : afterOthers(s, ledger, step);
+  if (step.do === "nothing" || isLocal(known, step)) return step;
+  if (!isAnswered) return later(nothing(Reason.OtherCluster, "another cluster may run it alone"));
+  return later(behindHolder(s, sight) ?? afterOthers(known, sight, step));
+}
+
+/** The step, with the schedule of the fleet and the triggers of the others. */
+function asMember(
+  known: Known,
+  sight: Sight,
+  here: Here,
+  alone: (known: Known) => Decision,
+): Decision {
+  const { s, ledger } = known;
+  const isBehind = turnOf(ledger).behind === true;
+  const stands = keepersOf(sight, here).length > 0;
+  // Without the register, nothing tells who has the schedule that counts.
+  if (isBehind && !stands && sight.seen?.state !== undefined && !isClockWrong(s)) {
+    return stepOf("takeSchedule", "no other cluster has the schedule that counts in the fleet");
+  }
+  // No watch reports when a silent cluster is lost.
+  if (stands) lookSoon(s);
+  const standsBack = nothing(Reason.ScheduleDiffers, "another schedule counts in the fleet");
+  const trigger = passedTrigger(sight, here);
+  return alone({ ...known, trigger, ...((stands || isBehind) && { standsBack }) });
+}
+
+/** It changes nothing that belongs to the fleet. */
+function isLocal({ s, ledger, schedule }: Known, step: Decision): boolean {
+  if (step.do !== "resume") return step.do === "noteSuspend" || step.do === "passRequest";
+  const { from, schedule: open } = backlogOf(ledger, schedule);
+  return turnOf(ledger).behind === true || open.lastDue(from, s.now) === null;
+}
+
+function byRank(s: Look, step: FleetStep, message: string): Decision {
+  const isOurs = isOurTurn(s, `${step} ${s.fleet?.seen?.version}`);
+  return isOurs ? stepOf(step, message) : nothing(Reason.StandBy, message);
+}
+
+/** The ledger, which has no turn, follows the register. */
+function follow(s: Look, { seen, clusters }: Sight, { owner, ledger }: Here): Decision | undefined {
+  const state = seen?.state;
+  if (state === undefined) return undefined;
+  if (state.holder === clusters.cluster) {
+    // Mostly the watch has still to tell of the end of the turn.
+    const isKnown = state.turn <= turnOf(ledger).n;
+    if (isKnown && !isTime(s, s.now + ANSWER_MS - s.askedForMs(`held ${state.turn}`))) {
+      return nothing(Reason.StandBy, `turn ${state.turn} has ended`);
+    }
+    return byRank(s, "takeTurn", `the votes say that this cluster has turn ${state.turn}`);
+  }
+  return hasToLearn(ledger, state, specText(owner.spec))
+    ? byRank(s, "learn", "the fleet has gone on")
+    : undefined;
+}
+
+/** Another cluster has the turn, and is not lost. The watch of the registers ends the wait. */
+function behindHolder(s: Look, sight: Sight): Decision | undefined {
+  if (!sight.clusters.isConnected()) return nothing(Reason.VotesLost, VOTES_LOST);
+  const holder = otherHolder(sight);
+  if (holder === undefined || isLostFor(sight, s.owner?.spec, holder)) return undefined;
+  // No watch reports for how long it is silent.
+  s.wait(s.now + Math.max(HEAD_START_MS, TELL_AFTER_MS - sight.clusters.silentMs(holder)));
+  const { ok, reason, message } = standingBehind(sight, holder);
+  return ok ? nothing(reason, message) : warning(s, reason, EventReason.ClusterSilent, message);
 }
 
 /** Asks for the turn, once the clusters before this one had time for the step. */
-function afterOthers(s: Look, ledger: Ledger, step: Decision): Decision {
+function afterOthers(known: Known, sight: Sight, step: Decision): Decision {
+  const { s, ledger } = known;
   const waitedMs = s.askedForMs(`turn ${step.do} ${ledger.lastTick} ${ledger.token}`);
-  const rank = rankOf(s, ledger);
-  const lateMs = step.do === "launch" ? Math.max(waitedMs, s.now - step.tick) : waitedMs;
-  const headStart = headStartMs(s, rank, ledger, step);
-  if (isTime(s, s.now + headStart - waitedMs)) {
-    return ask(isManual(step) ? { message: step.message } : step, lateMs);
+  if (isTime(s, s.now + headStartMs(known, sight, step) - waitedMs)) {
+    return stepOf("takeTurn", step.message);
   }
-  const message = `another cluster of the fleet goes first: ${step.message}`;
-  return { ...nothing(Reason.OtherCluster, message), nextRunAt: step.nextRunAt };
+  return nothing(Reason.OtherCluster, `another cluster of the fleet goes first: ${step.message}`);
 }
 
-/** How many clusters go before this one. */
-function rankOf(s: Look, ledger: Ledger): number {
-  const { rank, others } = s.fleet ?? { rank: 0, others: 0 };
-  return goesLast(s, ledger) ? rank + others + 1 : rank;
-}
+/** Mostly a person has asked only this cluster for them. It does them even while it is drained. */
+const EDITS: readonly Decision["do"][] = ["rebase", "resetFailures", "takeSchedule"];
 
 /** How long this replica leaves the step to the clusters before this one, and to the replicas before it, ms. */
-function headStartMs(s: Look, rank: number, ledger: Ledger, step: Decision): number {
-  if (rank === 0 || (isManual(step) && rank < Infinity)) return 0;
-  const { count = 0 } = goesLast(s, ledger) ? (ledger.handedOver ?? {}) : {};
-  const forClusters = Math.max(
-    rank * HEAD_START_MS,
-    backoffMs(count, HEAD_START_MS, LONGEST_PAUSE_MS),
-  );
-  return forClusters + s.rank * REPLICA_HEAD_START_MS;
+function headStartMs({ s, owner, ledger }: Known, sight: Sight, step: Decision): number {
+  const forReplicas = s.rank * REPLICA_HEAD_START_MS;
+  if (EDITS.includes(step.do)) return forReplicas;
+  const { rank, others } = placeOf(sight, owner);
+  if (rank === Infinity) return Infinity;
+  if (step.do === "launch" && step.manual !== undefined) return 0;
+  if (goesLast(s, ledger)) {
+    const pauseMs = backoffMs(ledger.handedOver?.count ?? 0, HEAD_START_MS, LONGEST_PAUSE_MS);
+    return Math.max((rank + others + 1) * HEAD_START_MS, pauseMs) + forReplicas;
+  }
+  // The clusters before it have not taken the run before this one.
+  const { endedAt = 0 } = turnOf(ledger);
+  const isBacklog = step.do === "launch" && dueAtOf(s, step.tick) <= endedAt;
+  return rank === 0 || isBacklog ? 0 : rank * HEAD_START_MS + forReplicas;
 }
 
-/** Mostly a person has asked only this cluster. */
-const isManual = (step: Decision): boolean => step.do === "launch" && step.manual !== undefined;
+/** spec.fleet was removed. Without the votes, or with a silent holder, this is the way out and waits for nothing. */
+function leave(s: Look, sight: Sight, here: Here): Decision {
+  const holder = otherHolder(sight);
+  const { clusters, seen } = sight;
+  const isRunning = holder !== undefined && seen?.state?.outside !== true;
+  if (!isRunning || !runsAlone(here) || !clusters.isConnected()) return DROP_TURN;
+  return clusters.live().includes(holder) ? (behindHolder(s, sight) ?? DROP_TURN) : DROP_TURN;
+}
 
 /** It can start nothing now. So a turn that it still has must end. */
 export function leaveFleet(s: Look, ledger: Ledger): Decision | undefined {
-  if (turnOf(ledger).is === "over") return undefined;
-  return s.fleet === undefined ? DROP_TURN : goOn(s, ledger, !needsTurn(ledger, undefined));
+  const { n, is } = turnOf(ledger);
+  if (is !== "over") {
+    return s.fleet === undefined ? DROP_TURN : goOn(s, ledger, !needsTurn(ledger, undefined));
+  }
+  const { holder, turn = 0 } = s.fleet?.seen?.state ?? {};
+  const isHeld = ledger.turn !== undefined && holder === s.fleet?.clusters.cluster && turn > n;
+  return isHeld
+    ? byRank(s, "takeTurn", `the votes say that this cluster has turn ${turn}`)
+    : undefined;
 }
-
-const DROP_TURN: Decision = {
-  do: "dropTurn",
-  reason: Reason.OtherCluster,
-  message: "this LockedCronJob, or this cluster, is in no fleet any more",
-};
 
 /** The next step of a turn that has begun; undefined while it lasts. */
 function goOn(s: Look, ledger: Ledger, isIdle: boolean): Decision | undefined {
@@ -95,7 +199,7 @@ function goOn(s: Look, ledger: Ledger, isIdle: boolean): Decision | undefined {
   if (is === "asked") {
     const message = `turn ${n} is asked for`;
     return isOurTurn(s, `ask ${n}`)
-      ? ask({ message }, s.askedForMs(`turn ${n}`))
+      ? stepOf("takeTurn", message)
       : nothing(Reason.StandBy, message);
   }
   if (is === "ours" && !isIdle) return undefined;
@@ -103,13 +207,6 @@ function goOn(s: Look, ledger: Ledger, isIdle: boolean): Decision | undefined {
   // A replica with a right clock may be about to start a run.
   const patienceMs = isClockWrong(s) ? WRONG_CLOCK_MS : 0;
   const isTimeToEnd = isTime(s, s.now + patienceMs - s.askedForMs(`idle ${n}`));
-  if (isTimeToEnd && isOurTurn(s, `end ${n}`))
-    return { do: "endTurn", reason: Reason.OtherCluster, message };
+  if (isTimeToEnd && isOurTurn(s, `end ${n}`)) return stepOf("endTurn", message);
   return is === "ours" ? undefined : nothing(Reason.StandBy, message);
-}
-
-/** @param step for which it needs the turn */
-function ask(step: { message: string; tick?: number }, waitedMs: number): Decision {
-  const { message, tick } = step;
-  return { do: "takeTurn", waitedMs, ...present({ tick }), reason: Reason.OtherCluster, message };
 }

@@ -1,6 +1,8 @@
-/** In a fleet, a run that has no Job may be left to another cluster. */
+/** In a fleet, a run that has not begun may be left to another cluster. */
 import { Reason } from "../../api/reasons.ts";
-import type { Ledger, Run } from "../ledger.ts";
+import { placeOf } from "../fleet/place.ts";
+import type { JobView } from "../job.ts";
+import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger.ts";
 import { abandon, ledgerOf, type Decision, type Look } from "./types.ts";
 
 /** After so many tries, another cluster starts the run. If the API server refuses it, that takes a few seconds. */
@@ -8,15 +10,22 @@ const MOST_TRIES = 3;
 /** For so long after that, this cluster goes last in the fleet, ms. */
 const LAST_FOR_MS = 3_600_000;
 
-/** One that could not create a Job goes last for a while. */
-export const goesLast = ({ now }: Look, { handedOver }: Ledger): boolean =>
-  handedOver !== undefined && now - handedOver.at < LAST_FOR_MS;
+/** One that could not start a run goes last for a while. So does one with a run whose pods wait. */
+export const goesLast = ({ now }: Look, { handedOver, runs }: Ledger): boolean =>
+  (handedOver !== undefined && now - handedOver.at < LAST_FOR_MS) ||
+  runs.some(({ pending, ended }) => pending !== undefined && ended !== true);
+
+/** Another cluster may get runs. */
+export const hasOthers = (s: Look): boolean =>
+  s.fleet !== undefined && placeOf(s.fleet, s.owner).others > 0;
 
 /** This cluster has tried often enough to create the Job, and another one may run it. */
 export function isLeft(s: Look, run: Run): boolean {
   const ledger = ledgerOf(s);
-  if (ledger?.turn?.is !== "ours" || (s.fleet?.others ?? 0) === 0) return false;
-  const { refusal, attempts } = run;
+  if (ledger?.turn?.is !== "ours" || !hasOthers(s)) return false;
+  const { refusal, attempts, token } = run;
+  // It was claimed before the cluster joined, so its time is decided for the others.
+  if (token <= (ledger.turn.from ?? 0)) return false;
   const isRefused = (refusal?.count ?? 0) >= (goesLast(s, ledger) ? 1 : MOST_TRIES);
   return isRefused || (attempts.at(-1)?.n ?? 0) >= MOST_TRIES || s.clusterPause !== undefined;
 }
@@ -43,13 +52,26 @@ export function overruled(s: Look, run: Run): Decision | undefined {
   return leave(s, run, message) ?? abandon(run, Reason.OtherCluster, message);
 }
 
-/**
- * The run ends here, and its scheduled time is open again: the fleet knows whether another cluster has run it. undefined for a manual
- * run, and when a later scheduled time is decided.
- */
-function leave({ schedule, ...s }: Look, run: Run, message: string): Decision | undefined {
-  if (run.manual !== undefined || schedule?.ok !== true) return undefined;
-  const next = schedule.schedule.next(run.tick) ?? Infinity;
-  if (next <= (ledgerOf(s)?.lastTick ?? 0)) return undefined;
+/** The run ends here, and its scheduled time is open again: the fleet knows whether another cluster has run it. */
+function leave(s: Look, run: Run, message: string): Decision | undefined {
+  if (!isNewest(s, run)) return undefined;
   return { do: "abandon", run, missed: false, again: true, reason: Reason.OtherCluster, message };
 }
+
+/** A scheduled run, and no later one was claimed. The other clusters learn only `lastTick`, and would start those again. */
+function isNewest(s: Look, { tick, manual }: Run): boolean {
+  const { lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
+  const isLater = (run: Run): boolean => run.manual === undefined && run.tick > tick;
+  return manual === undefined && lastLaunched <= tick && !runs.some(isLater);
+}
+
+/** Its Job has had no pod, and the fleet has not heard of the run. So it can still move to another cluster. */
+export function mayMove(s: Look, run: Run, job: JobView | undefined): boolean {
+  const { is, from = Infinity } = ledgerOf(s)?.turn ?? {};
+  if (is !== "ours" || run.token <= from || job?.podless !== true) return false;
+  return run.stop === undefined && !hasUnsettled(run) && isNewest(s, run);
+}
+
+/** The turn lasts until the run cannot move any more. */
+export const awaitsPod = (s: Look, ledger: Ledger): boolean =>
+  hasOthers(s) && activeRuns(ledger).some((run) => mayMove(s, run, s.jobsByName.get(run.jobName)));

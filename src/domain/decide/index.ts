@@ -37,8 +37,8 @@ import { upkeepOf } from "./upkeep.ts";
 
 export { missedRuns } from "./due.ts";
 export { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
-export { isAlive, ledgerOf, overAttempts, stepId } from "./types.ts";
-export type { AttemptFate, Decision, LedgerState, Snapshot } from "./types.ts";
+export { isAlive, isFleetStep, ledgerOf, overAttempts, stepId } from "./types.ts";
+export type { AttemptFate, Decision, FleetStep, LedgerState, Snapshot } from "./types.ts";
 
 /** As long as a request may take by default, ms. */
 const HANGS_MS = 10_000;
@@ -110,7 +110,7 @@ function decideNow(s: Look): Decision {
     return leaveFleet(s, ledger) ?? warning(s, reason, reason, message, once);
   }
   const known = { s, owner, ledger, schedule: schedule.schedule };
-  return inTurn(known, decideTick(known));
+  return inTurn(known, decideTick);
 }
 
 /** What is wrong with a ledger that only a person can fix, and what to do. */
@@ -173,7 +173,7 @@ function decideTick(known: Known): Decision {
     return nothing(Reason.ClockSkew, clockSkewMessage(s.clockSkewMs));
   }
   const schedule = specText(owner.spec);
-  if (ledger.schedule !== schedule) {
+  if (ledger.schedule !== schedule && known.standsBack === undefined) {
     const then =
       owner.spec.onScheduleChange === "CatchUp"
         ? "missed runs of the new one start late"
@@ -182,7 +182,7 @@ function decideTick(known: Known): Decision {
     return { do: "rebase", schedule, reason: Reason.ScheduleChanged, message };
   }
   const scheduled = (): Decision =>
-    decidePause(known) ?? decideSuspension(known) ?? decideCalendar(known);
+    decidePause(known) ?? decideSuspension(known) ?? known.standsBack ?? decideCalendar(known);
   if (s.clusterPause !== undefined) return scheduled();
   const trigger = decideTrigger(known);
   if (trigger !== undefined && trigger.do !== "nothing") return trigger;

@@ -11,8 +11,8 @@ import { mutexTrouble, stopFirst } from "./due.ts";
 import { isOurTurn, warning, type Decision, type Known, type Look } from "./types.ts";
 
 /** One run now; undefined when none was requested, or it has to wait. */
-export function decideTrigger({ s, owner, ledger }: Known): Decision | undefined {
-  const trigger = triggerOf(owner);
+export function decideTrigger({ s, owner, ledger, ...known }: Known): Decision | undefined {
+  const trigger = known.trigger ? { ok: true as const, value: known.trigger } : triggerOf(owner);
   if (trigger === undefined) return undefined;
   if (!trigger.ok) return invalid(s, trigger.message);
   const { id, policy, changes } = trigger.value;

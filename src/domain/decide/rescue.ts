@@ -3,6 +3,7 @@ import { STOP_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Run } from "../ledger.ts";
 import { isClockWrong } from "./clock.ts";
+import { hasOthers, mayMove } from "./hand-over.ts";
 import { isTime, lookSoon, unlessPaused, type Decision, type Look } from "./types.ts";
 
 /** Why the run has to end now; undefined when it goes on. */
@@ -35,5 +36,8 @@ export function lookAtPods(s: Look, run: Run): Decision | undefined {
   // The start of a Job has a time in whole seconds, and no run gets less than its time.
   const isLate = isTime(s, job.startedAt + (seconds + 1) * 1000 + s.rank * HEAD_START_MS);
   if (!isLate && !isTime(s, job.startedAt + FIRST_LOOK_MS)) return undefined;
-  return isLate || s.rank === 0 ? unlessPaused(s, { ...step, isLate }) : lookSoon(s);
+  const moves = mayMove(s, run, job) && hasOthers(s);
+  return isLate || s.rank === 0
+    ? unlessPaused(s, { ...step, isLate, ...(moves && { moves }) })
+    : lookSoon(s);
 }

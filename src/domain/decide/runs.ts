@@ -4,6 +4,7 @@ import { occasionOf } from "../build-job.ts";
 import { reasonOfPlaceholder, type JobView } from "../job.ts";
 import { hasUnsettled, type Run } from "../ledger.ts";
 import { isClockWrong } from "./clock.ts";
+import { mayMove } from "./hand-over.ts";
 import { decideJobless } from "./jobless.ts";
 import { decideWaiting } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
@@ -132,6 +133,10 @@ function decideEnd(
     const message = `Job ${run.jobName} seems to be deleted: ask the API server`;
     const stop = run.stop === undefined ? stopOf(s, run) : undefined;
     return { do: "lookForJob", run, ...(stop && { stop }), reason: Reason.JobGone, message };
+  }
+  if (mayMove(s, run, job)) {
+    const message = `Job ${job.name} got no pod, so another cluster may start the run`;
+    return { do: "finish", run, job, again: true, reason: Reason.OtherCluster, message };
   }
   const message = `Job ${job.name} finished: ${job.outcome}`;
   return { do: "finish", run, job, reason: Reason.JobFinished, message };

@@ -1,10 +1,10 @@
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Place } from "../fleet.ts";
+import type { Sight } from "../fleet/sight.ts";
 import type { JobView } from "../job.ts";
 import type { Attempt, Ledger, Run } from "../ledger.ts";
 import type { Mutexes } from "../lock-terms.ts";
-import type { Manual } from "../manual.ts";
+import type { Manual, Trigger } from "../manual.ts";
 import type { Loss, Mark } from "../mark.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspension.ts";
@@ -86,8 +86,22 @@ export interface Snapshot {
   /** The mutex that this waiting run cannot have yet, by what the caches know; undefined when all may be free. */
   busyOn?(run: Run): string | undefined;
   /** Only if this cluster is in a fleet. */
-  fleet?: Place | undefined;
+  fleet?: Sight | undefined;
 }
+
+/** See controller/fleet. */
+const FLEET_STEPS = [
+  "takeTurn",
+  "endTurn",
+  "dropTurn",
+  "learn",
+  "takeSchedule",
+  "tellFleet",
+  "leaveFleet",
+] as const;
+export type FleetStep = (typeof FLEET_STEPS)[number];
+export const isFleetStep = (step: Action): step is { do: FleetStep } =>
+  FLEET_STEPS.includes(step.do as FleetStep);
 
 /** One step. The controller carries it out, then decides again. */
 export type Action =
@@ -117,12 +131,7 @@ export type Action =
     }
   /** A claim ahead of time becomes this run. */
   | { do: "adopt"; run: Run }
-  /** From now on this cluster decides about the runs of the fleet. */
-  | { do: "takeTurn"; waitedMs: number; tick?: number }
-  /** From now on another one may. */
-  | { do: "endTurn" }
-  /** It is in no fleet any more. */
-  | { do: "dropTurn" }
+  | { do: FleetStep }
   | { do: "miss"; tick: number; count: number }
   | { do: "send"; run: Run; n: number }
   | { do: "takeOver"; run: Run }
@@ -135,14 +144,14 @@ export type Action =
   | { do: "stop"; run: Run; job: JobView }
   /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
   | { do: "lookForJob"; run: Run; stop?: Run["stop"] }
-  /** Finds out why no pod of the Job is ready. `isLate`: spec.pendingTimeoutSeconds are over. */
-  | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean }
+  /** Finds out why no pod of the Job is ready. `isLate`: spec.pendingTimeoutSeconds are over. `moves`: see hand-over.ts. */
+  | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean; moves?: boolean }
   /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */
   | { do: "takeName"; run: Run }
   /** Deletes a placeholder. Its finalizer keeps it while it is needed. */
   | { do: "discard"; job: JobView }
-  /** Only after a live read shows that no pod of the Job runs. */
-  | { do: "finish"; run: Run; job: JobView }
+  /** Only after a live read shows that no pod of the Job runs. `again`: it never began, and its time is open again. */
+  | { do: "finish"; run: Run; job: JobView; again?: true }
   /** lock.atLeastSeconds are over. */
   | { do: "releaseLock"; run: Run }
   | { do: "close"; run: Run }
@@ -181,6 +190,10 @@ export interface Known {
   owner: LockedCronJob;
   ledger: Ledger;
   schedule: Schedule;
+  /** It takes the place of the trigger in the annotation. */
+  trigger?: Trigger | undefined;
+  /** It takes the place of each step by the calendar. */
+  standsBack?: Decision;
 }
 
 export function nothing(reason: Reason, message: string): Decision {

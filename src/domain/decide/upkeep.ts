@@ -1,11 +1,14 @@
 /** What is done when there is nothing else to do, mostly by the first replica in rank. */
 import { Reason } from "../../api/reasons.ts";
 import { mustStay } from "../ledger.ts";
+import { tellFleet } from "./fleet-upkeep.ts";
 import { beyondHistory } from "./history.ts";
 import { lookAtPods } from "./rescue.ts";
 import { isGone, ledgerOf, lookSoon, type Decision, type Look, type Snapshot } from "./types.ts";
 
 export function upkeepOf(s: Look): Decision | undefined {
+  const news = tellFleet(s);
+  if (news !== undefined) return news;
   for (const run of ledgerOf(s)?.runs ?? []) {
     const look = s.passOver?.has(run.runId) === true ? undefined : lookAtPods(s, run);
     if (look !== undefined) return look;

@@ -1,17 +1,19 @@
 /** The part of one replica in its fleet: signs of life, registers and reports, wired together. */
 import type { Clock, Timers } from "../../clock.ts";
-import type { Fleet } from "../../controller/interfaces.ts";
+import type { Fleet, FleetHost } from "../../controller/interfaces.ts";
 import { repeat } from "../../controller/repeat.ts";
 import { REQUEST_BOUND_MS } from "../../controller/runs/attempts.ts";
-import type { Cluster, FleetState } from "../../domain/fleet.ts";
+import type { Clusters } from "../../domain/fleet/sight.ts";
+import { MUTEX_KEY, type Cluster, type FleetState } from "../../domain/fleet/state.ts";
 import { messageOf } from "../../domain/text.ts";
-import { placeIn } from "../../fleet/place.ts";
 import { createRegisters, type Registers } from "../../fleet/registers.ts";
-import { createRoster, SIGN_MS, TRUST_MS } from "../../fleet/roster.ts";
-import { createSigns, type VotingServer } from "../../fleet/signs.ts";
+import { createRoster, SIGN_MS, TRUST_MS, type Roster } from "../../fleet/roster.ts";
+import { createSeen } from "../../fleet/seen.ts";
+import { createSigns, type Signs, type VotingServer } from "../../fleet/signs.ts";
 import { createSpecs } from "../../fleet/specs.ts";
 import { sweepRegisters } from "../../fleet/sweep.ts";
 import { createVote } from "../../fleet/vote.ts";
+import { watchRegisters } from "../../fleet/watch.ts";
 
 /** How long to wait for a vote, ms. */
 export const VOTE_MS = 5_000;
@@ -48,52 +50,128 @@ export interface FleetOptions {
 
 export function createFleet(o: FleetOptions): Fleet & AsyncDisposable {
   const { cluster, timers } = o;
+  let host: FleetHost | undefined;
   const roster = createRoster({ ...o, votes: o.votes.map(({ name }) => name) });
   const onVote = (vote: string, error: unknown): void =>
     o.onVote(vote, error === undefined ? roster.problemWith(vote) : messageOf(error));
   const signs = createSigns({ ...o, roster, onVote });
-  const registers = createRegisters<FleetState>({
-    ...o,
-    votes: o.votes.map((server) => createVote(server, signs)),
-    timeoutMs: VOTE_MS,
+  const seen = createSeen<FleetState>(o.votes.length, (key) => {
+    if (!key.startsWith(MUTEX_KEY)) host?.changed(key);
   });
-  /** Who has the turn, as the register last said, and in which session that was. */
-  const turns = new Map<string, { holder: Cluster; n: number; session: number }>();
-  const holderOf = (key: string): Cluster | undefined => {
-    const turn = turns.get(key);
-    return turn?.session === roster.session() ? turn?.holder : undefined;
-  };
-  const round = async (): Promise<void> => {
-    await signs.round();
+  const votes = o.votes.map((server) => createVote(server, signs));
+  const registers = createRegisters<FleetState>({ ...o, votes, seen, timeoutMs: VOTE_MS });
+  const clusters = clustersOf(cluster, roster, signs);
+  /** The turns of this cluster that the votes have confirmed, and in which session that was. */
+  const turns = new Map<string, { n: number; session: number }>();
+  const wake = (): void => host?.allChanged(seen.keys());
+  let last = "";
+
+  async function round(): Promise<void> {
+    // A cluster that cannot act has to count as silent.
+    if ((await host?.canAct()) === true) {
+      await signs.round();
+      for (const key of seen.inDoubt()) {
+        change(key, (state) => state).then(() => seen.settled(key), o.onReportFailed);
+      }
+    }
     o.onSilence(roster.silence());
+    const now = JSON.stringify([
+      signs.isConnected(),
+      roster.known(),
+      roster.live(),
+      roster.ready(),
+    ]);
+    if (now !== last) wake();
+    last = now;
+  }
+
+  const change: Fleet["change"] = async (key, to) => {
+    // A request to a vote may begin with a sign of life.
+    if ((await host?.canAct()) !== true) throw new Error("this replica cannot renew its Lease");
+    // ORDER: before the look at the register.
+    const session = roster.session();
+    const state = await registers.change(key, to);
+    const isOurs = state?.holder === cluster && session !== undefined;
+    if (isOurs) turns.set(key, { n: state.turn, session });
+    else turns.delete(key);
+    return state;
   };
-  const report = createReports(o, registers);
-  const stops = [repeat(timers, SIGN_MS, round), repeat(timers, REPORT_MS, report)];
+
+  const stops: (() => unknown)[] = [];
+  function start(): void {
+    const watches = watchAll(o, { seen, registers, onSynced: wake });
+    stops.push(
+      repeat(timers, SIGN_MS, round),
+      repeat(timers, REPORT_MS, createReports(o, registers)),
+    );
+    stops.push(...watches.map((watch) => () => watch[Symbol.asyncDispose]()));
+  }
+
+  return {
+    change,
+    sightOf(key) {
+      const { value: state, version } = seen.of(key) ?? {};
+      const { n, session } = turns.get(key) ?? {};
+      const isSure = state?.holder === cluster && n === state.turn && session === roster.session();
+      return {
+        key,
+        clusters,
+        seen: version === undefined ? undefined : { state, version, isSure },
+      };
+    },
+    attach(next) {
+      const isFirst = host === undefined;
+      host = next;
+      if (isFirst) start();
+      else wake();
+    },
+    [Symbol.asyncDispose]: async () => void (await Promise.all(stops.map((stop) => stop()))),
+  };
+}
+
+function clustersOf(cluster: Cluster, roster: Roster, { isConnected }: Signs): Clusters {
+  const { known, live, ready, silentMs } = roster;
   return {
     cluster,
-    place: (key, prefer) => placeIn(roster.ready(), { cluster, key, prefer }),
-    isSure: (key, n) => holderOf(key) === cluster && turns.get(key)?.n === n,
-    holderOf,
-    isConnected: signs.isConnected,
-    silentMs: roster.silentMs,
+    isConnected,
+    known,
+    live,
+    ready,
+    silentMs,
+    isDrained: (other) => roster.orderFor(other) !== undefined,
     isLost(other, afterMs = Infinity) {
       const isGone = roster.orderFor(other) === "lost" || roster.isReplaced(other);
       const neededMs = isGone ? SURELY_SILENT_MS : afterMs;
-      return roster.silentMs(other) >= neededMs;
-    },
-    async change(key, to) {
-      // ORDER: before the look at the register.
-      const session = roster.session();
-      const state = await registers.change(key, to);
-      const { holder, turn: n = 0 } = state ?? {};
-      if (holder !== undefined && session !== undefined) turns.set(key, { holder, n, session });
-      else turns.delete(key);
-      return state;
-    },
-    async [Symbol.asyncDispose]() {
-      for (const stop of stops) stop();
+      return neededMs < Infinity && silentMs(other) >= neededMs;
     },
   };
+}
+
+function watchAll(
+  o: FleetOptions,
+  to: {
+    seen: ReturnType<typeof createSeen<FleetState>>;
+    registers: Registers<FleetState>;
+    /** Most votes have told of all registers. */
+    onSynced(): void;
+  },
+): AsyncDisposable[] {
+  return o.votes.map(({ client }, vote) =>
+    watchRegisters(
+      { clock: o.clock, timers: o.timers, random: o.random, client },
+      {
+        stored(key, stored) {
+          to.registers.hint(vote, key, stored);
+          to.seen.stored(vote, key, stored.cell);
+        },
+        removed(key) {
+          to.registers.hint(vote, key, undefined);
+          to.seen.removed(vote, key);
+        },
+        synced: () => (to.seen.synced(vote) ? to.onSynced() : undefined),
+      },
+    ),
+  );
 }
 
 /** Tells the fleet which LockedCronJobs this cluster has, and removes registers that no cluster needs. */

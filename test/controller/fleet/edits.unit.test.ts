@@ -4,7 +4,7 @@ import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { at, HOUR, MINUTE } from "../../builders/objects.ts";
 import type { Up } from "../outages/world.ts";
-import { createFleetWorld, type Fate, type FleetWorld } from "./fleet.ts";
+import { createFleetWorld, NAMES, type Fate, type FleetWorld } from "./fleet.ts";
 
 const BEGIN = Date.UTC(2026, 9, 18);
 const ALWAYS: Up = [[BEGIN, BEGIN + 24 * HOUR]];
@@ -62,7 +62,7 @@ it("keeps the queue of the others when another cluster joins", async () => {
   });
   fleet.clusters[0]?.edit({ ...ALONE, suspend: true });
   await fleet.live(BEGIN + 2.6 * HOUR);
-  fleet.clusters[0]?.edit({ fleet: {}, suspend: false });
+  fleet.clusters[0]?.edit({ fleet: { prefer: NAMES }, suspend: false });
   await fleet.live(BEGIN + 6 * HOUR - 1);
   const ticks = fleet.runs().map(({ tick }) => (tick - BEGIN) / (10 * MINUTE));
   expect(ticks).toEqual(ticks.map((_, i) => i + 1));
@@ -79,7 +79,7 @@ it("does not repeat what another cluster ran before both joined the fleet", asyn
   const fleet = aFleet({ schedule: "0 */6 * * *", ...ALONE });
   fleet.clusters[1]?.edit({ suspend: true });
   await fleet.live(BEGIN + 15 * HOUR);
-  await editAll(fleet, { fleet: {}, suspend: false });
+  await editAll(fleet, { fleet: { prefer: NAMES }, suspend: false });
   await fleet.live(BEGIN + 19 * HOUR);
   expect(runsOf(fleet)).toEqual(["eu-1 6 +0", "eu-1 12 +0", "eu-1 18 +0"]);
 });
@@ -89,7 +89,7 @@ it("goes on with a run that waits for its Job while the cluster joins", async ()
   const spec = { schedule: "0 * * * *", catchUp: { policy: "All" as const }, ...ALONE };
   const fleet = aFleet(spec, [{ ...CALM, refuses }]);
   await fleet.live(BEGIN + 1.1 * HOUR);
-  await editAll(fleet, { fleet: {} });
+  await editAll(fleet, { fleet: { prefer: NAMES } });
   await fleet.live(BEGIN + 2.5 * HOUR);
   expect(fleet.runs().map(({ tick }) => (tick - BEGIN) / HOUR)).toEqual([1, 2]);
 });

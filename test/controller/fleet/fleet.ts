@@ -4,7 +4,8 @@
  */
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import type { Fleet } from "../../../src/controller/interfaces.ts";
-import type { FleetState } from "../../../src/domain/fleet.ts";
+import type { Clusters } from "../../../src/domain/fleet/sight.ts";
+import type { FleetState } from "../../../src/domain/fleet/state.ts";
 import { TRUST_MS } from "../../../src/fleet/roster.ts";
 import { SURELY_SILENT_MS } from "../../../src/operator/fleet/member.ts";
 import { aLockedCronJob, at } from "../../builders/objects.ts";
@@ -35,7 +36,7 @@ export interface Fate {
   loses?: number;
 }
 
-const NAMES = ["eu-1", "us-1", "as-1"];
+export const NAMES = ["eu-1", "us-1", "as-1"];
 
 export function createFleetWorld(o: {
   spec: Partial<LockedCronJobSpec>;
@@ -60,37 +61,52 @@ export function createFleetWorld(o: {
     return after?.[0] ?? Infinity;
   };
 
-  const isReady = (fate: Fate | undefined, silent: number): boolean =>
-    fate !== undefined && silent < 30_000 && !isUp(fate.drained ?? [], time.now);
+  let version = 0;
+  const all = [...signs.keys()];
+  const isDrained = (name: string) => isUp(o.fates[NAMES.indexOf(name)]?.drained ?? [], time.now);
 
   const fleetOf = (name: string): Fleet => {
     let ours = { at: -Infinity, turn: 0 };
-    return {
+    let seen = { state, version };
+    const live = () => all.filter((one) => one === name || silentMs(one) < 30_000);
+    const clusters: Clusters = {
       cluster: name,
-      place() {
-        const ready = NAMES.filter((one, i) =>
-          isReady(o.fates[i], one === name ? 0 : silentMs(one)),
-        );
-        const rank = ready.indexOf(name);
-        const others = ready.filter((one) => one !== name).length;
-        return { rank: rank < 0 ? Infinity : rank, others };
-      },
-      isSure: (_, n) => silentMs(name) <= TRUST_MS && ours.at >= sureFrom(name) && ours.turn === n,
-      holderOf: () => state?.holder,
       isConnected: () => silentMs(name) === 0,
+      known: () => all,
+      live,
+      ready: () => live().filter((one) => !isDrained(one)),
+      isDrained,
       silentMs,
       isLost: (other, afterMs = Infinity) => silentMs(other) >= Math.max(afterMs, SURELY_SILENT_MS),
+    };
+    return {
+      attach: () => undefined,
+      sightOf(key) {
+        if (silentMs(name) === 0) seen = { state, version };
+        const isTrusted = silentMs(name) <= TRUST_MS && ours.at >= sureFrom(name);
+        const isSure = isTrusted && seen.state?.holder === name && ours.turn === seen.state.turn;
+        return { key, clusters, seen: { ...seen, isSure } };
+      },
       async change(_, to) {
         const fault = o.random?.() ?? 1;
         if (silentMs(name) > 0 || fault < 0.05) throw new Error("not sent");
-        state = to(state);
+        const next = to(state);
+        if (next !== state) version++;
+        state = next;
         if (fault < 0.1) throw new Error("the answer was lost");
         ours = { at: state?.holder === name ? time.now : -Infinity, turn: state?.turn ?? 0 };
         return state;
       },
     };
   };
-  const owner = aLockedCronJob({ fleet: {}, ...o.spec }, { creationTimestamp: at(o.begin) });
+  const owner = aLockedCronJob(
+    {
+      ...o.spec,
+      fleet:
+        "fleet" in o.spec && !o.spec.fleet ? o.spec.fleet! : { prefer: NAMES, ...o.spec.fleet },
+    },
+    { creationTimestamp: at(o.begin) },
+  );
   const clusters = o.fates.map(({ up, refuses = [], paused = [], loses }, i) => {
     const fleet = fleetOf(NAMES[i] ?? "");
     const world = {
@@ -101,9 +117,12 @@ export function createFleetWorld(o: {
     };
     return { up, cluster: createTestCluster({ ...o, ...world, owner, fleet }) };
   });
+  const moments = o.fates.flatMap(({ linked, drained = [], paused = [] }) =>
+    [linked, drained, paused].flat(2),
+  );
   return {
     clusters: clusters.map(({ cluster }) => cluster),
-    live: (end) => pass(time, clusters, end),
+    live: (end) => pass(time, clusters, end, { version: () => version, moments }),
     runs: () =>
       clusters
         .flatMap(({ cluster }, i) =>

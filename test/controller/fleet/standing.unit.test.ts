@@ -1,12 +1,13 @@
 /** What people see of a LockedCronJob in a cluster that stands by. */
 import { expect, it } from "vitest";
 import type { LockedCronJob } from "../../../src/api/types.ts";
-import { standingOf } from "../../../src/controller/fleet/standing.ts";
-import { NO_FLEET } from "../../../src/controller/fleet/none.ts";
-import type { Fleet } from "../../../src/controller/interfaces.ts";
+import type { Clusters } from "../../../src/domain/fleet/sight.ts";
+import { standingOf } from "../../../src/domain/fleet/standing.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
+import { parseSpec } from "../../../src/domain/schedule/index.ts";
 import { problemOf } from "../../../src/domain/view/problem.ts";
 import { stateOf } from "../../../src/domain/view/state.ts";
+import { aSight, aState, EU, US } from "../../builders/fleet.ts";
 import {
   aDecision,
   aJobView,
@@ -21,15 +22,16 @@ import {
 import { statusOf } from "../../builders/status.ts";
 
 /** In cluster us-1, half an hour after the run of noon was due. */
-function seen(ledger: Partial<Ledger>, fleet: Partial<Fleet> = {}) {
+function seen(
+  ledger: Partial<Ledger>,
+  { holder, ...clusters }: Partial<Clusters> & { holder?: string } = {},
+) {
   const conditions = [{ type: "Suspended", status: "False", lastTransitionTime: at(NOON - HOUR) }];
   const owner = { ...aLockedCronJob({ fleet: {} }), status: { conditions } } as LockedCronJob;
   const now = NOON + 30 * MINUTE;
-  const standing = standingOf(
-    { ...NO_FLEET, cluster: "us-1.x", place: () => ({ rank: 1, others: 1 }), ...fleet },
-    "team/report",
-    owner,
-  );
+  const sight = aSight({ cluster: US, ...clusters }, aState(holder ? { turn: 1, holder } : {}));
+  const schedule = parseSpec(owner.spec, "team/report");
+  const standing = standingOf(sight, { owner, ledger: aLedger(ledger), schedule, now });
   const jobs = (ledger.runs ?? []).map(({ runId }) => aJobView({ runId }));
   const status = statusOf({ owner, jobs, ledger: aLedger(ledger), fleet: standing, now });
   const object = { ...owner, status };
@@ -43,18 +45,18 @@ const MISSED = [aDecision({ decision: "Missed", reason: "TooLate", tick: NOON - 
 it.each<[string, ReturnType<typeof seen>, string, string?]>([
   [
     "another cluster has the run that is due",
-    seen({ ...DUE, decisions: MISSED }, { holderOf: () => "eu-1.x" }),
+    seen({ ...DUE, decisions: MISSED }, { holder: EU }),
     "cluster eu-1 has the turn; last run in cluster eu-1",
   ],
   [
     "that cluster is silent",
-    seen(DUE, { holderOf: () => "eu-1.x", silentMs: () => 2 * MINUTE }),
+    seen(DUE, { holder: EU, live: () => [US], silentMs: () => 2 * MINUTE }),
     "cluster eu-1 has the newest run, and is silent. The next run waits until it returns. If it is lost for good, run: lockedcron fleet drain eu-1 --lost; last run in cluster eu-1",
     "ClusterSilent",
   ],
   [
     "this cluster is drained",
-    seen(DUE, { place: () => ({ rank: Infinity, others: 1 }) }),
+    seen(DUE, { isDrained: () => true }),
     "this cluster is drained; last run in cluster eu-1",
   ],
   [
@@ -72,7 +74,7 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
     "the newest run is here, and the others do not know it yet",
     seen(
       { ...STARTED, runs: [aStartedRun()], decisions: [aDecision()], consecutiveFailures: 1 },
-      { holderOf: () => "us-1.x" },
+      { holder: US },
     ),
     "runs start as scheduled; the last run failed; last run in cluster us-1",
     "Failed",
@@ -81,7 +83,7 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
     "the run that is due waits for one in this cluster",
     seen(
       { ...DUE, runs: [aStartedRun({ tick: NOON - HOUR, jobName: "report-1" })] },
-      { holderOf: () => "us-1.x" },
+      { holder: US },
     ),
     `run ${at(NOON)} waits until Job report-1 has ended; last run in cluster us-1`,
     "JobAlreadyActive",

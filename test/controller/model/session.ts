@@ -15,7 +15,6 @@ import { createMarkSweep } from "../../../src/controller/marks/sweep.ts";
 import { createMutexBook } from "../../../src/controller/mutexes/holders.ts";
 import { createMutexSweep } from "../../../src/controller/mutexes/sweep.ts";
 import type { ElectionOutcome, Locks, Members } from "../../../src/controller/interfaces.ts";
-import { NO_FLEET } from "../../../src/controller/fleet/none.ts";
 import { createReconciler } from "../../../src/controller/reconciler.ts";
 import { hasReason, isKubeError, KubeError } from "../../../src/kube/index.ts";
 import { noStandBy } from "../../builders/standby.ts";
@@ -155,7 +154,6 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
         leaseMs: () => ELECTION_LEASE_MS,
         next: () => [],
       }),
-      fleet: NO_FLEET,
       marks,
       declaredAt: () => start.declaredAt,
       // It only saves a list that would be empty.

@@ -29,8 +29,11 @@ export async function pass(
   time: { now: number },
   clusters: readonly { cluster: TestCluster; up: Up }[],
   end: number,
+  /** Each cluster looks again when the version changes, and at these moments. */
+  fleet = { version: (): number => 0, moments: [] as number[] },
 ): Promise<void> {
   for (;;) {
+    const version = fleet.version();
     for (const { cluster, up } of clusters) {
       cluster.endJobs();
       if (isUp(up, time.now)) await cluster.look();
@@ -40,7 +43,8 @@ export async function pass(
       cluster.nextEnd(),
       ...up.flat().filter((when) => when > time.now),
     ]);
-    const at = Math.min(...next);
+    if (fleet.version() !== version) continue;
+    const at = Math.min(...next, ...fleet.moments.filter((when) => when > time.now));
     if (at >= end) break;
     time.now = Math.max(time.now, at);
   }

@@ -1,4 +1,3 @@
-import { NO_FLEET } from "../../../src/controller/fleet/none.ts";
 import { describe, expect, it } from "vitest";
 import { decisionsOf } from "../../../src/api/deprecated.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../../src/api/types.ts";
@@ -52,7 +51,6 @@ function setUp(
   const steps: string[] = [];
   const writerOf = (replica: string, quorum?: boolean) =>
     createStatusWriter({
-      fleet: NO_FLEET,
       sharedMutexNamespaces: [],
       client: aClient({
         async patch(_: unknown, key: unknown, { body }: { body: object }, options: unknown) {

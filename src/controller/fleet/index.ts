@@ -1,0 +1,160 @@
+/** All that the rest of the controller needs of a fleet. In a cluster that is in none, each function does nothing. */
+import { splitKey, type Key } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import {
+  ledgerOf,
+  type FleetStep,
+  type LedgerState,
+  type Snapshot,
+} from "../../domain/decide/index.ts";
+import { withoutCluster } from "../../domain/fleet/news.ts";
+import type { Sight } from "../../domain/fleet/sight.ts";
+import { turnOf } from "../../domain/fleet/turn.ts";
+import { againIn, decideAgain, type Context, type StepResult, type Subject } from "../context.ts";
+import type { Fleet } from "../interfaces.ts";
+import type { Knowledge } from "../knowledge.ts";
+import { hasChanged } from "../ledger/cas.ts";
+import type { ControllerOptions } from "../options.ts";
+import {
+  dropTurn,
+  endTurn,
+  follow,
+  learned,
+  takeSchedule,
+  takeTurn,
+  told,
+  unchanged,
+  type InFleet,
+} from "./turn.ts";
+
+export { takeFleetMutexes } from "./mutexes.ts";
+export { fleetSpecs } from "./specs.ts";
+
+/** Between looks at what no watch reports, ms. */
+const POLL_MS = 5_000;
+
+/** Each change in the fleet wakes the LockedCronJobs that may wait for it. */
+export function attachFleet(
+  { fleet, watchNamespaces }: Pick<ControllerOptions, "fleet" | "watchNamespaces">,
+  { members, caches: { owners } }: Knowledge,
+  wake: (key: Key) => void,
+): void {
+  function changed(key: Key): void {
+    const isWatched = watchNamespaces.includes(splitKey(key).namespace);
+    if (isWatched || watchNamespaces.length === 0) wake(key);
+  }
+  fleet?.attach({
+    canAct: members.confirm,
+    changed,
+    allChanged(keys) {
+      const own = [...owners.keys()].filter((key) => owners.cached(key)?.spec.fleet !== undefined);
+      new Set([...keys, ...own]).forEach(changed);
+    },
+  });
+}
+
+/** What a decision needs to know of the fleet. */
+export function inSight(
+  { fleet }: Pick<Context, "fleet">,
+  key: Key,
+  owner: LockedCronJob | undefined,
+  ledger: LedgerState,
+): Pick<Snapshot, "fleet" | "ledger"> {
+  const sight = fleet?.sightOf(key);
+  const isOfInterest = owner?.spec.fleet ?? ledgerOf({ ledger })?.turn ?? sight?.seen?.state;
+  if (sight === undefined || isOfInterest === undefined) return { ledger };
+  return { fleet: sight, ledger: withTurnGiven(ledger, owner, sight) };
+}
+
+/** The turn that the ledger has asked for counts as soon as the votes have given it. That saves a write before each run. */
+function withTurnGiven(
+  stored: LedgerState,
+  owner: LockedCronJob | undefined,
+  { seen, clusters }: Sight,
+): LedgerState {
+  if (stored.state !== "present" || seen?.isSure !== true) return stored;
+  const { n, is } = turnOf(stored.ledger);
+  if (is !== "asked" || seen.state?.turn !== n) return stored;
+  return { ...stored, ledger: learned({ ...stored, owner }, seen.state, clusters.cluster) };
+}
+
+export async function fleetStep(
+  c: Context,
+  { key, snapshot }: { key: Key; snapshot: Snapshot },
+  subject: Subject | undefined,
+  step: FleetStep,
+): Promise<StepResult> {
+  const { fleet } = c;
+  const sight = snapshot.fleet;
+  if (step === "leaveFleet" && fleet !== undefined) return asChore(leaveFleet(c, fleet, key));
+  if (subject === undefined) return decideAgain("the ledger is gone");
+  const s = fleet && sight && { ...subject, fleet, sight, snapshot };
+  if (step === "dropTurn" || s === undefined) return dropTurn(c, subject, s);
+  if (step === "learn") return follow(c, s, s.sight.seen?.state);
+  if (step === "takeSchedule") return takeSchedule(c, s);
+  if (step === "tellFleet") return asChore(tellFleet(c, s));
+  if (!s.sight.clusters.isConnected()) return disconnected(c);
+  return step === "takeTurn" ? takeTurn(c, s) : endTurn(c, s);
+}
+
+/** If it fails, only this step waits. */
+const asChore = (step: Promise<StepResult>): Promise<StepResult> =>
+  step.catch((error: unknown) => ({ next: "pause", error, outcome: "the fleet was not told" }));
+
+async function tellFleet(c: Context, s: InFleet): Promise<StepResult> {
+  // ORDER: without spec.fleet, a turn ends with the ledger as it is. Our copy may lack a run.
+  const isOutside = s.ledger.turn === undefined;
+  if (isOutside && (await hasChanged(c, s))) return decideAgain("the ledger has changed");
+  const { turn } = s.sight.seen?.state ?? {};
+  await s.fleet.change(s.key, (old) => (isOutside && old?.turn !== turn ? old : told(old, s)));
+  return decideAgain("told");
+}
+
+/** The LockedCronJob is gone. ORDER: the register is read first. A new LockedCronJob of this name may have the turn by now. */
+async function leaveFleet(c: Context, fleet: Fleet, key: Key): Promise<StepResult> {
+  const { cluster } = fleet.sightOf(key).clusters;
+  const before = await fleet.change(key, unchanged);
+  const owner = await c.owners.read(key);
+  if (owner !== undefined && owner.metadata.deletionTimestamp === undefined) {
+    return { next: "pause", ms: POLL_MS, outcome: "our copy lacks the LockedCronJob" };
+  }
+  if (before?.holder === cluster) {
+    const { turn } = ledgerOf({ ledger: (await c.ledgers.read(key))?.contents ?? ABSENT }) ?? {};
+    if ((turn?.is ?? "over") !== "over" || (await c.jobs.livePods(key)).length > 0) {
+      return { next: "pause", ms: POLL_MS, outcome: "its last run is not over" };
+    }
+  }
+  await fleet.change(key, (old) =>
+    old !== undefined && old.turn === before?.turn
+      ? withoutCluster(old, cluster, c.clock.now())
+      : old,
+  );
+  return decideAgain("told");
+}
+
+const ABSENT: LedgerState = { state: "absent" };
+
+const disconnected = (c: Context): StepResult =>
+  againIn(c, POLL_MS * (1 + c.random()), "most votes of the fleet do not answer");
+
+/** Whether this cluster may start a run. It asks nobody, so nothing can happen between the answer and the POST. */
+export function hasTurn({ fleet }: Context, { key, owner, ledger }: Subject): boolean {
+  if (owner?.spec.fleet === undefined && ledger.turn === undefined) return true;
+  const { n, is } = turnOf(ledger);
+  const seen = fleet?.sightOf(key).seen;
+  const isLeaving =
+    owner?.spec.fleet === undefined && fleet?.sightOf(key).clusters.isConnected() !== true;
+  return isLeaving || (is === "ours" && seen?.isSure === true && seen.state?.turn === n);
+}
+
+/** After a gap in the connection, the votes have to confirm the turn. @returns how the step ends when they cannot be asked */
+export async function confirmTurn(c: Context, s: Subject): Promise<StepResult | undefined> {
+  const { fleet } = c;
+  if (fleet === undefined || hasTurn(c, s)) return undefined;
+  const sight = fleet.sightOf(s.key);
+  if (!sight.clusters.isConnected()) return disconnected(c);
+  const state = await fleet.change(s.key, unchanged);
+  return hasTurn(c, s) ? undefined : follow(c, { ...s, sight }, state).then(() => noTurn(c));
+}
+
+export const noTurn = (c: Context): StepResult => againIn(c, POLL_MS, "this cluster has no turn");

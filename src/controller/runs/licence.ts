@@ -1,0 +1,12 @@
+/** The last check before a claim, and before each POST. */
+import { notAMember, type Context, type StepResult, type Subject } from "../context.ts";
+import { confirmTurn, hasTurn, noTurn } from "../fleet/index.ts";
+
+/** Why this process may not start a run now; undefined when it may. */
+export async function mayNotStart(c: Context, s: Subject): Promise<StepResult | undefined> {
+  const unsure = await confirmTurn(c, s);
+  if (unsure !== undefined) return unsure;
+  if (!(await c.members.confirm())) return notAMember(c);
+  // ORDER: last. The machine may have slept until now, and another cluster may have taken over.
+  return hasTurn(c, s) ? undefined : noTurn(c);
+}

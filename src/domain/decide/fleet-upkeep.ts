@@ -1,0 +1,24 @@
+/** When no run needs a step: the register gets what it lacks of this cluster. */
+import { Reason } from "../../api/reasons.ts";
+import { withNews, withoutCluster } from "../fleet/news.ts";
+import { turnOf } from "../fleet/turn.ts";
+import { isClockWrong } from "./clock.ts";
+import { isAlive, isOurTurn, ledgerOf, unlessPaused, type Decision, type Look } from "./types.ts";
+
+export function tellFleet(s: Look): Decision | undefined {
+  const { fleet: sight, owner, now } = s;
+  if (sight?.seen === undefined || !sight.clusters.isConnected() || isClockWrong(s))
+    return undefined;
+  const { state, version } = sight.seen;
+  const ledger = ledgerOf(s);
+  let step: "tellFleet" | "leaveFleet" | undefined;
+  if (isAlive(owner)) {
+    const next = ledger && withNews(state, sight, { ...s, owner, ledger });
+    if (ledger !== undefined && next !== state) step = "tellFleet";
+  } else if (state !== undefined && turnOf(ledger ?? {}).is === "over") {
+    if (withoutCluster(state, sight.clusters.cluster, now) !== state) step = "leaveFleet";
+  }
+  if (step === undefined || !isOurTurn(s, `${step} ${version}`)) return undefined;
+  const message = "the fleet has old news of this cluster";
+  return unlessPaused(s, { do: step, reason: Reason.OtherCluster, message });
+}

@@ -1,0 +1,62 @@
+/** All that the register lacks of this cluster, outside its turns. Pure. */
+import type { JobView } from "../job.ts";
+import { ownPart, runsAlone, type Here } from "./own-part.ts";
+import type { Sight } from "./sight.ts";
+import { NEW, type FleetState } from "./state.ts";
+import { join, withPart, withResults, withRunBegun } from "./tell.ts";
+import { turnOf } from "./turn.ts";
+import { outsideTaken, turnEnded, turnLost } from "./turns.ts";
+
+export interface Teller extends Here {
+  jobs: readonly JobView[];
+}
+
+/** @returns the state that it got when there is no news */
+export function withNews(
+  old: FleetState | undefined,
+  sight: Sight,
+  here: Teller,
+): FleetState | undefined {
+  const { owner, ledger, now } = here;
+  const { cluster } = sight.clusters;
+  const isMember = owner.spec.fleet !== undefined;
+  // It is about to join, or to leave.
+  if (isMember === (ledger.turn === undefined) || (old === undefined && !isMember)) return old;
+  const state = isMember
+    ? asMember(old ?? NEW, cluster, here)
+    : asOutsider(old ?? NEW, cluster, here);
+  const current = { ...sight, seen: { state, version: 0, isSure: false } };
+  return withPart(state, cluster, ownPart(current, here), now);
+}
+
+function asMember(state: FleetState, cluster: string, { ledger, jobs }: Teller): FleetState {
+  const { is, n, from = Infinity } = turnOf(ledger);
+  if (is === "over") return withResults(state, ledger);
+  const hasBegun = ledger.runs.some(
+    ({ jobUID, token, manual }) =>
+      token > from &&
+      manual === undefined &&
+      jobs.some((job) => job.uid === jobUID && !job.podless),
+  );
+  return hasBegun && state.turn === n ? withRunBegun(state, cluster) : state;
+}
+
+/**
+ * A rollout has given spec.fleet to other clusters, and not yet to this one. It runs as before, and the others stand back.
+ * Beside a fleet that runs already, it is a job of its own.
+ */
+function asOutsider(state: FleetState, cluster: string, here: Here): FleetState {
+  const isRunning = runsAlone(here);
+  if (state.holder === cluster) {
+    // A new ledger under a turn that the fleet had given.
+    if (state.outside !== true) return { ...state, outside: true };
+    return isRunning ? state : turnEnded(state, state.turn, cluster, here.ledger);
+  }
+  if (state.turn > 0 && state.shared.wasOutside !== true) return state;
+  return isRunning ? outsideTaken(state, cluster) : join(state, here.ledger);
+}
+
+/** This cluster has neither the LockedCronJob nor a pod of it. */
+export function withoutCluster(state: FleetState, cluster: string, now: number): FleetState {
+  return withPart(turnLost(state, cluster, now), cluster, undefined, now);
+}

@@ -1,0 +1,118 @@
+/** What this cluster has to say of itself, and whether its schedule counts. Pure. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { activeRuns, ticksFrom, type Ledger } from "../ledger.ts";
+import { triggerOf } from "../manual.ts";
+import { isStopped } from "../pause.ts";
+import { present } from "../present.ts";
+import { hasRequest, wasDoneBefore } from "../requests-done.ts";
+import { specText, type ParseScheduleResult } from "../schedule/index.ts";
+import { suspensionOf, type Suspension } from "../suspension.ts";
+import { isLostFor, otherHolder, type Sight } from "./sight.ts";
+import { scheduleId, type Part } from "./state.ts";
+import { partOf } from "./tell.ts";
+import { turnOf } from "./turn.ts";
+
+/** One LockedCronJob in this cluster. */
+export interface Here {
+  owner: LockedCronJob;
+  ledger: Ledger;
+  schedule: ParseScheduleResult | undefined;
+  clusterPause?: Suspension | undefined;
+  now: number;
+}
+
+/** A pause after failures is not named: all clusters have it. */
+function isOff({ owner, ledger, schedule, clusterPause, now }: Here): boolean {
+  if (schedule?.ok !== true || clusterPause !== undefined) return true;
+  if (suspensionOf(owner, now) !== undefined) return true;
+  return schedule.schedule.next(Math.min(now, ticksFrom(ledger))) === null;
+}
+
+/** Without spec.fleet: it starts runs, or has an active one. */
+export function runsAlone(here: Here): boolean {
+  const { owner, ledger, now } = here;
+  if (activeRuns(ledger).length > 0) return true;
+  // ORDER: until the ledger has the mark, a replica with an old copy may start a run.
+  const isGoing = isStopped(owner, ledger, now) ? ledger.suspended !== true : !isOff(here);
+  return isGoing && here.schedule?.ok === true;
+}
+
+const MOST_TAKEN = 3;
+
+/** undefined: it has no part in the fleet. */
+export function ownPart(sight: Sight, here: Here): Part | undefined {
+  const { owner, ledger } = here;
+  const { cluster } = sight.clusters;
+  const schedule = scheduleId(ledger.schedule);
+  if (owner.spec.fleet === undefined)
+    return runsAlone(here) ? { cluster, schedule, outside: true } : undefined;
+  const state = sight.seen?.state;
+  const told = partOf(state, cluster);
+  const asked = state?.shared.parts?.filter((part) => part !== told).map(({ asks }) => asks?.id);
+  const started = ledger.runs
+    .flatMap(({ manual }) => (manual?.kind === "trigger" ? [manual.id] : []))
+    .filter((id) => asked?.includes(id));
+  const took = [...new Set([...(told?.took ?? []), ...started])].slice(-MOST_TAKEN);
+  const asks = urgentTrigger(here);
+  const isAsking = otherHolder(sight) !== undefined || told?.asks?.id === asks?.id;
+  return present({
+    cluster,
+    schedule,
+    off: isOff(here) ? (true as const) : undefined,
+    asks: isAsking ? asks : undefined,
+    took: took.length === 0 ? undefined : took,
+  });
+}
+
+/** In one cluster it would not wait for an active run. Its changes may be secret, so one with changes stays here. */
+function urgentTrigger({ owner, ledger, clusterPause }: Here): Part["asks"] {
+  const trigger = triggerOf(owner);
+  if (trigger?.ok !== true || clusterPause !== undefined) return undefined;
+  const { id, policy, changes } = trigger.value;
+  const isUrgent = policy === "Override" || owner.spec.concurrencyPolicy === "Replace";
+  return isUrgent && changes === undefined && !isDone(owner, ledger, id)
+    ? { id, policy }
+    : undefined;
+}
+
+function isDone(owner: LockedCronJob, ledger: Ledger, id: string): boolean {
+  const request = { kind: "trigger", id } as const;
+  return hasRequest(ledger, request) || wasDoneBefore(owner, ledger, request);
+}
+
+/** A trigger of another cluster, for the one that has the turn. */
+export function passedTrigger({ seen, clusters }: Sight, { owner, ledger }: Here): Part["asks"] {
+  if (turnOf(ledger).is !== "ours" || activeRuns(ledger).length === 0) return undefined;
+  return seen?.state?.shared.parts
+    ?.filter(({ cluster }) => cluster !== clusters.cluster)
+    .map(({ asks }) => asks)
+    .find((asks) => asks !== undefined && !isDone(owner, ledger, asks.id));
+}
+
+/**
+ * One schedule counts at a time. An edit counts where the schedule that counted is edited. A cluster that has another one waits
+ * for the rollout, unless no cluster is left that has the one that counts.
+ *
+ * @returns the other clusters for whose schedule it stands back; none: its own counts, or will
+ */
+export function keepersOf(sight: Sight, here: Here): Part[] {
+  const { owner, ledger } = here;
+  const { clusters } = sight;
+  const isBehind = turnOf(ledger).behind === true;
+  if (!isBehind && ledger.schedule === specText(owner.spec)) return [];
+  const { parts = [], calendar } = sight.seen?.state?.shared ?? {};
+  const counting = isBehind ? calendar?.schedule : scheduleId(ledger.schedule);
+  const keepers = parts.filter(
+    ({ cluster, schedule, outside }) =>
+      cluster !== clusters.cluster &&
+      schedule === counting &&
+      outside !== true &&
+      clusters.known().includes(cluster) &&
+      !isLostFor(sight, owner.spec, cluster),
+  );
+  const inUse = keepers.filter(({ cluster }) => !clusters.isDrained(cluster));
+  const isAble = !isOff(here) && !clusters.isDrained(clusters.cluster);
+  // Two that start no runs must not take the schedule from each other for ever.
+  if (isBehind) return isAble ? inUse : keepers;
+  return isAble ? [] : inUse.filter(({ off }) => off !== true);
+}

@@ -1,0 +1,166 @@
+/** What people read of a LockedCronJob in its fleet. Pure. */
+import type { FleetStatus } from "../../api/fleet.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { triggerOf } from "../manual.ts";
+import { present } from "../present.ts";
+import { keepersOf, type Here } from "./own-part.ts";
+import { HEAD_START_MS } from "./place.ts";
+import { otherHolder, type Sight } from "./sight.ts";
+import { lastResult, nameOf, scheduleId, type Cluster, type Part } from "./state.ts";
+
+export interface Standing {
+  status: FleetStatus;
+  /** For the condition FleetInSync. */
+  sync: Elsewhere;
+  /** Why a run that is due does not start in this cluster; undefined: this one or another has to start it. */
+  elsewhere: Elsewhere | undefined;
+  /** Until then, each cluster had its time for a run that was due before, ms. */
+  patience(dueAt: number): number;
+  /** A run that a cluster has left to the others, and since when. No run has begun since then. */
+  left: { tick: number; at: number } | undefined;
+  /** Ends the message of a run that is overdue. */
+  advice: string;
+}
+
+export interface Elsewhere {
+  /** No person has to do anything. */
+  ok: boolean;
+  reason: Reason;
+  message: string;
+}
+
+export const NO_FLEET_TEXT =
+  "no run starts: spec.fleet is set, but this cluster is in no fleet. Set fleet.cluster in the chart, or remove spec.fleet";
+export const VOTES_LOST =
+  "no run starts: most votes of the fleet do not answer. To see why, run: lockedcron fleet status";
+
+/** Another cluster has the turn, and was silent for so long: people hear of it, ms. */
+export const TELL_AFTER_MS = 60_000;
+
+type Facts = Omit<Here, "ledger"> & { ledger: Here["ledger"] | undefined };
+
+/** @returns undefined when this cluster is in no fleet, or the LockedCronJob has no spec.fleet */
+export function standingOf(sight: Sight | undefined, facts: Facts): Standing | undefined {
+  const { owner, ledger } = facts;
+  if (sight === undefined || owner.spec.fleet === undefined) return undefined;
+  const { clusters } = sight;
+  const shared = sight.seen?.state?.shared;
+  const others = (shared?.parts ?? []).filter(
+    ({ cluster }) => cluster !== clusters.cluster && clusters.live().includes(cluster),
+  );
+  const keepers = ledger === undefined ? [] : keepersOf(sight, { ...facts, ledger });
+  const counting = shared?.calendar?.schedule ?? (ledger && scheduleId(ledger.schedule));
+  const behind = others.filter((part) => part.outside !== true && part.schedule !== counting);
+  const able = others.filter(
+    (part) => part.off !== true && !behind.includes(part) && !clusters.isDrained(part.cluster),
+  );
+  const differs = keepers.length === 0 ? undefined : behindKeepers(keepers, able);
+  const decidedAt = shared === undefined ? 0 : Math.max(shared.decidedAt ?? 0, lastResult(shared));
+  const isDrained = clusters.isDrained(clusters.cluster);
+  return {
+    status: statusOf(sight, owner, others, able),
+    sync: differs ? { ...differs, ok: false } : syncOf(sight, owner, others, behind),
+    elsewhere: blockOf(sight) ?? differs,
+    patience: (dueAt) => Math.max(dueAt, decidedAt) + (clusters.live().length - 1) * HEAD_START_MS,
+    left: shared?.left,
+    advice: `${isDrained ? "This cluster is drained. " : ""}To see the clusters, run: lockedcron fleet status`,
+  };
+}
+
+const namesOf = (parts: readonly Pick<Part, "cluster">[]): string[] =>
+  [...new Set(parts.map(({ cluster }) => nameOf(cluster)))].toSorted();
+const listOf = (parts: readonly Pick<Part, "cluster">[]): string => namesOf(parts).join(", ");
+const orNone = (names: string[]): string[] | undefined => (names.length === 0 ? undefined : names);
+
+function statusOf(
+  sight: Sight,
+  owner: LockedCronJob,
+  others: readonly Part[],
+  able: readonly Part[],
+): FleetStatus {
+  const holder = otherHolder(sight);
+  const asked = triggerOf(owner);
+  const trigger = asked?.ok === true ? asked.value.id : "";
+  const taker = others.find(({ took }) => took?.includes(trigger));
+  return present({
+    cluster: nameOf(sight.clusters.cluster),
+    turn: holder === undefined ? undefined : nameOf(holder),
+    active: orNone(namesOf(able)),
+    inactive: orNone(namesOf(others.filter((part) => !able.includes(part)))),
+    passedOn: taker && { trigger, cluster: nameOf(taker.cluster) },
+  });
+}
+
+function blockOf(sight: Sight): Elsewhere | undefined {
+  if (!sight.clusters.isConnected()) {
+    return { ok: false, reason: Reason.VotesLost, message: VOTES_LOST };
+  }
+  const holder = otherHolder(sight);
+  return holder === undefined ? undefined : standingBehind(sight, holder);
+}
+
+/** @param holder another cluster, which has the turn */
+export function standingBehind({ clusters, seen }: Sight, holder: Cluster): Elsewhere {
+  const name = nameOf(holder);
+  if (clusters.silentMs(holder) > TELL_AFTER_MS) {
+    // An order for the name would hit the new cluster as well.
+    const isReplaced = clusters.live().some((one) => nameOf(one) === name);
+    const wayOut = isReplaced
+      ? "A new cluster has its name. So the next run waits until 5 minutes after its last sign of life"
+      : `The next run waits until it returns. If it is lost for good, run: lockedcron fleet drain ${name} --lost`;
+    const message = `cluster ${name} has the newest run, and is silent. ${wayOut}`;
+    return { ok: false, reason: Reason.ClusterSilent, message };
+  }
+  return seen?.state?.shared.parts?.some((part) => part.cluster === holder && part.outside)
+    ? { ok: true, reason: Reason.RunsOutsideFleet, message: runsOutside(name) }
+    : { ok: true, reason: Reason.OtherCluster, message: `cluster ${name} has the turn` };
+}
+
+const runsOutside = (name: string): string =>
+  `cluster ${name} runs it without spec.fleet, so no run starts here. Add spec.fleet there, or suspend it there`;
+
+function behindKeepers(keepers: readonly Part[], able: readonly Part[]): Elsewhere {
+  const ok = keepers.some((part) => able.includes(part));
+  const what = ok
+    ? "so no scheduled run starts here"
+    : "and it is suspended or silent there. So no scheduled run starts";
+  const message = `another schedule counts in the fleet, that of ${listOf(keepers)}, ${what}. Give all clusters the same schedule`;
+  return { ok, reason: Reason.ScheduleDiffers, message };
+}
+
+function syncOf(
+  sight: Sight,
+  { spec }: LockedCronJob,
+  others: readonly Part[],
+  behind: readonly Part[],
+): Elsewhere {
+  const { clusters } = sight;
+  const no = (reason: Reason, message: string): Elsewhere => ({ ok: false, reason, message });
+  const outside = others.find((part) => part.outside === true);
+  if (outside !== undefined) {
+    const name = nameOf(outside.cluster);
+    const beside = `cluster ${name} runs it without spec.fleet, in addition to the fleet. Add spec.fleet there, or give it another name`;
+    const isHeld = sight.seen?.state?.outside === true;
+    return no(Reason.RunsOutsideFleet, isHeld ? runsOutside(name) : beside);
+  }
+  if (behind.length > 0) {
+    const message = `the schedule differs in ${listOf(behind)}, and does not count. Give all clusters the same schedule`;
+    return no(Reason.ScheduleDiffers, message);
+  }
+  const live = clusters.live().map(nameOf);
+  const twice = live.find((name, i) => live.indexOf(name) < i);
+  if (twice !== undefined) {
+    const message = `two clusters have the name ${twice}, so prefer and drain mean both. Give one of them another fleet.cluster in the chart`;
+    return no(Reason.DuplicateCluster, message);
+  }
+  const known = namesOf(clusters.known().map((cluster) => ({ cluster })));
+  const unknown = clusters.isConnected()
+    ? spec.fleet?.prefer?.find((name) => !known.includes(name))
+    : undefined;
+  if (unknown !== undefined) {
+    const message = `spec.fleet.prefer has "${unknown}", and the fleet has no such cluster. It has ${known.join(", ")}`;
+    return no(Reason.UnknownCluster, message);
+  }
+  return { ok: true, reason: Reason.InSync, message: "all clusters that have it agree" };
+}

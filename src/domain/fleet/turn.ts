@@ -1,0 +1,46 @@
+/** What a ledger knows of the fleet: see state.ts. */
+export interface FleetPart {
+  /** The name of the cluster that started the newest run. */
+  lastCluster?: string;
+  /** When this cluster last could not start a run, ms, and how often that happened since a run of it last began. */
+  handedOver?: { at: number; count: number };
+  turn?: Turn;
+}
+
+/** How far this cluster is with a turn. */
+export interface Turn {
+  n: number;
+  /**
+   *   over   the turn has ended, and this ledger knows what it has decided
+   *   asked  this cluster may get it
+   *   ours   this cluster has it
+   *   ended  this cluster decides nothing more in it, but the register may not know
+   */
+  is: "over" | "asked" | "ours" | "ended";
+  /** The newest token when this cluster got it. */
+  from?: number;
+  /** The schedule of the ledger is not the one that counts in the fleet. */
+  behind?: true;
+  /** The scheduled time that this cluster has left to the others in it. */
+  left?: number;
+  /** When it ended, if it was a turn of this cluster, ms. */
+  endedAt?: number;
+}
+
+const NO_TURN: Turn = { n: 0, is: "over" };
+
+export const turnOf = ({ turn = NO_TURN }: FleetPart): Turn => turn;
+
+/** The next step of the same turn, or the first one of the next. */
+export function withTurn<L extends FleetPart>(ledger: L, next: Pick<Turn, "n" | "is">): L {
+  const { endedAt: _, ...turn } = turnOf(ledger);
+  return { ...ledger, turn: { ...turn, ...next } };
+}
+
+/** This cluster could not start a run, and goes last for a while. @param left the time that is open again */
+export function hasFailedToStart<L extends FleetPart>(ledger: L, at: number, left?: number): L {
+  if (ledger.turn === undefined) return ledger;
+  const handedOver = { at, count: (ledger.handedOver?.count ?? 0) + 1 };
+  const isLeft = left !== undefined && ledger.turn.is === "ours";
+  return { ...ledger, handedOver, turn: { ...ledger.turn, ...(isLeft && { left }) } };
+}

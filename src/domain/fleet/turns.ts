@@ -1,0 +1,117 @@
+/**
+ * How a turn begins and ends in the register. Pure.
+ * ORDER: the ledger changes before the register. So after a crash, any replica can go on.
+ */
+import { activeRuns, type Ledger, type Run } from "../ledger.ts";
+import { present } from "../present.ts";
+import { mergeRequests } from "./requests.ts";
+import {
+  lastResult,
+  latestOf,
+  nameOf,
+  NEW,
+  scheduleId,
+  type Calendar,
+  type Cluster,
+  type FleetState,
+  type Shared,
+} from "./state.ts";
+import { turnOf } from "./turn.ts";
+
+/** No cluster starts so many runs in one turn. So the runs after a lost cluster have higher tokens than all of its runs. */
+const TOKENS_OF_A_TURN = 1_000_000;
+
+/** A ledger that is made again takes the clock as its token. */
+export const tokenAfterLoss = (token: number, now: number): number =>
+  Math.max(token + TOKENS_OF_A_TURN, Math.floor(now));
+
+/** The cluster takes turn `n`, if no other cluster was faster, or has it and still lives. */
+export function turnTaken(
+  state: FleetState = NEW,
+  n: number,
+  cluster: Cluster,
+  isLost: (holder: Cluster) => boolean,
+  now = 0,
+): FleetState {
+  const { holder, shared } = state;
+  // It is smaller than n - 1 when the votes have lost the register.
+  if (state.turn >= n) return state;
+  if (holder === undefined) return { turn: n, holder: cluster, shared };
+  if (holder === cluster || !isLost(holder)) return state;
+  const token = tokenAfterLoss(shared.token, now);
+  return { turn: n, holder: cluster, shared: { ...shared, token } };
+}
+
+/** The cluster runs it without spec.fleet, and the others have to stand back. */
+export const outsideTaken = (state: FleetState, cluster: Cluster): FleetState =>
+  state.holder === undefined
+    ? { turn: state.turn + 1, holder: cluster, outside: true, shared: state.shared }
+    : state;
+
+/** The cluster ends turn `n`. */
+export function turnEnded(
+  state: FleetState = NEW,
+  n: number,
+  cluster: Cluster,
+  ledger: Ledger,
+): FleetState {
+  // Its turn is smaller when the votes have lost the register.
+  if (state.turn > n || (state.turn === n && state.holder !== cluster)) return state;
+  const old = state.shared;
+  const { lastLaunched = 0, lastTick, decisions } = ledger;
+  // A time that was handed over is launched, and not decided.
+  const hasRun = lastLaunched > old.lastTick && lastLaunched <= lastTick;
+  const decided = decisions.findLast(({ decision }) => decision !== "Waiting");
+  const left = leftIn(old, ledger);
+  const shared = {
+    ...old,
+    ...latestOf(old, ledger),
+    ...mergeRequests(old, ledger),
+    lastCluster: hasRun ? nameOf(cluster) : old.lastCluster,
+    consecutiveFailures: (lastResult(old) > lastResult(ledger) ? old : ledger).consecutiveFailures,
+    calendar: turnOf(ledger).behind === true ? old.calendar : calendarOf(ledger),
+    decidedAt: Math.max(old.decidedAt ?? 0, decided?.at ?? 0),
+    left,
+    wasOutside: ledger.turn === undefined ? (true as const) : undefined,
+  };
+  return { turn: n, shared: present(shared) };
+}
+
+function leftIn({ left, lastTick }: Shared, ledger: Ledger): Shared["left"] {
+  const tick = turnOf(ledger).left ?? 0;
+  if (tick > ledger.lastTick) return left ?? { tick, at: ledger.handedOver?.at ?? 0 };
+  return ledger.lastTick > lastTick || ledger.anchor > (left?.tick ?? 0) ? undefined : left;
+}
+
+function calendarOf({ schedule, anchor, carried = [], lastTick }: Ledger): Calendar {
+  const open = carried.filter((tick) => tick > lastTick);
+  return { schedule: scheduleId(schedule), anchor, ...(open.length > 0 && { carried: open }) };
+}
+
+/** The cluster has the turn, and no ledger that tells what it did with it. So each time until now may have run. */
+export function turnLost(state: FleetState, cluster: Cluster, now: number): FleetState {
+  if (state.holder !== cluster) return state;
+  const { shared } = state;
+  const lastTick = Math.max(shared.lastTick, now);
+  const token = tokenAfterLoss(shared.token, now);
+  // `@every` counts from the last time.
+  return { turn: state.turn, shared: { ...shared, lastTick, token } };
+}
+
+/** Where the newest run started. The others hear of a run when its turn ends, and only then is it in `lastCluster`. */
+export function lastClusterOf(ledger: Ledger, own: string | undefined): string | undefined {
+  const isNewest = ({ tick, jobUID, manual }: Run): boolean =>
+    tick === ledger.lastLaunched && jobUID !== undefined && manual === undefined;
+  return own !== undefined && ledger.runs.some(isNewest) ? own : ledger.lastCluster;
+}
+
+/** This cluster has started something in its turn. */
+export const hasUsedTurn = ({ token, turn }: Ledger): boolean => token > (turn?.from ?? Infinity);
+
+/** The turn cannot end yet: a run has no Job, or excludes other runs. */
+export function needsTurn(ledger: Ledger, policy: string | undefined): boolean {
+  if (ledger.ahead !== undefined) return true;
+  const isOpen = ({ jobUID, lock }: Run): boolean =>
+    policy !== "Allow" || jobUID === undefined || lock?.mutexes !== undefined;
+  return activeRuns(ledger).some(isOpen);
+}
