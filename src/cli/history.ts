@@ -7,6 +7,7 @@ import { COLUMNS, runOfLine, type PastRun } from "../domain/past-run.ts";
 import { parseInstant } from "../domain/schedule/index.ts";
 import { rfc3339, span } from "../domain/text.ts";
 import type { Seen } from "../domain/view/runs.ts";
+import { here, otherRuns } from "../domain/view/fleet.ts";
 import { historyIn } from "../kube/history.ts";
 import { resources } from "../kube/kinds.ts";
 import { clusterCommand, find, ledgers, lockedCronJobs, table, type Named } from "./cluster.ts";
@@ -37,8 +38,10 @@ export const history: Command = {
       await io.out(`${JSON.stringify(objects, null, 2)}\n`);
     } else if (lines.length === 0) {
       const isFiltered = (values.from ?? values.to ?? values.outcome) !== undefined;
-      io.error(isFiltered ? "No run matches.\n" : "No run has ended yet.\n");
+      io.error(`No run${here(kept.object)} ${isFiltered ? "matches" : "has ended yet"}.\n`);
     } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(lines));
+    const others = otherRuns(kept.object);
+    if (others !== undefined) io.error(`${others}.\n`);
     return 0;
   }),
 };

@@ -7,6 +7,7 @@ import { isRecord } from "../domain/is-record.ts";
 import { quote, type Command } from "./command.ts";
 import schema from "./crd-schema.json" with { type: "json" };
 import { checkHints } from "./lint/hints.ts";
+import { mixedMutexes, type CheckMutexes } from "./lint/mutexes.ts";
 import { checkRepeated } from "./lint/repeated.ts";
 import { checkDoubts, checkName, checkRules, checkSchedule } from "./lint/rules.ts";
 import { checkSchema, type Report, type Schema } from "./lint/schema.ts";
@@ -35,9 +36,12 @@ export const lint: Command = {
     const lockedCronJobs = objects.filter(isOurs);
     const counts = { error: unreadable.length, warning: 0, hint: 0 };
     const calendars = objects.filter(isCalendar);
+    const checkMutexes = mixedMutexes(lockedCronJobs);
     for (const manifest of [...lockedCronJobs, ...calendars]) {
-      const judgeIt = isOurs(manifest) ? judge : judgeCalendar;
-      for (const { line, severity, text } of await judgeIt(manifest, io.now())) {
+      const findings = isOurs(manifest)
+        ? judge(manifest, io.now(), checkMutexes)
+        : await judgeCalendar(manifest, io.now());
+      for (const { line, severity, text } of findings) {
         counts[severity] += 1;
         await io.out(`${manifest.file}:${line}: ${severity}: ${text}\n`);
       }
@@ -86,7 +90,7 @@ async function judgeCalendar({ lineOf, value }: Manifest, now: number): Promise<
   return findings;
 }
 
-function judge(manifest: Manifest, now: number): Finding[] {
+function judge(manifest: Manifest, now: number, checkMutexes: CheckMutexes): Finding[] {
   const findings: Finding[] = [];
   const reporter =
     (severity: Finding["severity"]): Report =>
@@ -115,6 +119,7 @@ function judge(manifest: Manifest, now: number): Finding[] {
     const subject = { name, namespace, spec: value.spec as LockedCronJobSpec };
     checkRules(subject, error);
     checkDoubts(subject, now, reporter("warning"));
+    checkMutexes(manifest, reporter("warning"));
     checkHints(subject.spec, reporter("hint"));
   } else if (isRecord(value.spec)) {
     // People should not find a wrong schedule only after they have corrected everything else.

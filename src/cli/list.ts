@@ -8,6 +8,7 @@ import { blocksOf } from "../domain/view/pods.ts";
 import { problemOf } from "../domain/view/problem.ts";
 import { suspensionOf, untilAndWhy } from "../domain/suspension.ts";
 import { ago } from "../domain/text.ts";
+import { activeIn, goesOnElsewhere, standsBack, withoutUs } from "../domain/view/fleet.ts";
 import { clusterCommand, lockedCronJobs, scheduleText, table } from "./cluster.ts";
 import { findBlocks } from "./pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "./presence.ts";
@@ -99,13 +100,21 @@ const short = (schedule: string): string =>
 
 function noteOf(item: LockedCronJob, now: number): string {
   const suspension = suspensionOf(item, now);
-  return suspension === undefined ? "" : untilAndWhy(suspension).trim();
+  const other = activeIn(item);
+  return [
+    suspension && untilAndWhy(suspension).trim(),
+    suspension && goesOnElsewhere(item) && withoutUs(item),
+    other && `active in cluster ${other}`,
+  ]
+    .filter(Boolean)
+    .join("; ");
 }
 
 function nextOf(item: LockedCronJob, now: number): string {
   if (suspensionOf(item, now) !== undefined) return "suspended";
   if (isPaused(item.spec, item.status)) return "paused";
   if (conditionOf(item, "Ready")?.reason === Reason.NeverFires) return "never";
+  if (standsBack(item) !== undefined) return "not here";
   const next = item.status?.nextScheduleTime;
   const isPast = Date.parse(next ?? "") <= now;
   return `${ago(next, now)}${isPast ? " ago" : ""}`;

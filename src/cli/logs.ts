@@ -10,7 +10,17 @@ import { runOfLine, type PastRun } from "../domain/past-run.ts";
 import { whyWaiting } from "../domain/view/problem.ts";
 import { isRun } from "../domain/view/runs.ts";
 import { formatInstant, parseInstant } from "../domain/schedule/index.ts";
-import { ago } from "../domain/text.ts";
+import { ago, parseTime } from "../domain/text.ts";
+import {
+  activeIn,
+  askThere,
+  here,
+  isInFleet,
+  newestRun,
+  noFleet,
+  otherRuns,
+  passedTo,
+} from "../domain/view/fleet.ts";
 import { hasReason } from "../kube/index.ts";
 import { clusterCommand, jobs, type Cluster } from "./cluster.ts";
 import { quote, type Call, type Command, type ExitCode, type Io } from "./command.ts";
@@ -56,6 +66,7 @@ export const logs: Command = {
 async function logsOfRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const known = await look(cluster, call, io);
   const run = choose(known, call);
+  if (call.values.run === undefined) warnOfNewer(known, run, io);
   const isActive = run.outcome === undefined;
   const print = isActive && call.switches.has("follow") ? followLogs : printLogs;
   if (await print(cluster, run.job, io)) return 0;
@@ -63,6 +74,15 @@ async function logsOfRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode
   const why = await whyNoLog(cluster, run.job, io);
   io.error(`Job ${run.job} has no log yet: ${why}\n--follow waits for it.\n`);
   return 1;
+}
+
+/** People ask for the newest run, and another cluster of the fleet has a newer one. */
+function warnOfNewer({ object, runs }: Known, { job }: Run, io: Io): void {
+  const newest = newestRun(object);
+  const last = parseTime(object.status?.lastScheduleTime);
+  const isOlder = activeIn(object) !== undefined || runs.every(({ tick = 0 }) => tick < last);
+  if (newest === undefined || !isOlder) return;
+  io.error(`Job ${job} is an older run. ${newest.text}. ${askThere(newest.cluster)}.\n`);
 }
 
 /** With --follow, waits for a run that was requested a moment ago and has no Job yet. */
@@ -73,12 +93,21 @@ async function look(cluster: Cluster, call: Call, io: Io): Promise<Known> {
   for (;;) {
     const known = await read(cluster, call);
     if (!waits || !isStarting(known)) return known;
+    refuseToWait(known.object);
     const why = whyWaiting(known.object);
     const text = `Waiting for the next run to start${why === undefined ? "." : `: ${why}`}\n`;
     if (text !== told) io.error(text);
     told = text;
     await sleep(LOOK_MS);
   }
+}
+
+/** @throws when the requested run never gets a Job in this cluster */
+function refuseToWait(object: LockedCronJob): void {
+  const there = passedTo(object, waitingTrigger(object));
+  const why = there && `the requested run starts in cluster ${there}. ${askThere(there)}`;
+  const never = why ?? noFleet(object);
+  if (never !== undefined) throw new Error(never);
 }
 
 async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<Known> {
@@ -119,19 +148,29 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
     if (run !== undefined) return run;
     throw new Error(
       runs.length === 0
-        ? `${name} has not run yet. To start a run now: lockedcron trigger ${name}`
-        : `${name} has run only once. Its log: lockedcron logs ${name}`,
+        ? neverRan(object)
+        : `${name} has run only once${here(object)}. Its log: lockedcron logs ${name}`,
     );
   }
   const tick = parseInstant(wanted);
   const run = runs.findLast((one) => one.job === wanted || one.tick === tick);
   if (run !== undefined) return run;
   const missed = past.findLast((one) => one.tick === tick);
-  throw new Error(
+  const text =
     missed === undefined
-      ? `--run: ${quote(wanted)} is no run of ${name}. lockedcron history ${name} lists its runs. Write the name of a Job, or a scheduled time`
-      : `the run of ${wanted} has no log, because it did not start: ${missed.outcome}, ${missed.reason}`,
-  );
+      ? `--run: ${quote(wanted)} is no run of ${name}${here(object)}. lockedcron history ${name} lists its runs. Write the name of a Job, or a scheduled time`
+      : `the run of ${wanted} has no log, because it did not start${here(object)}: ${missed.outcome}, ${missed.reason}`;
+  throw new Error([text, otherRuns(object)].filter(Boolean).join(". "));
+}
+
+function neverRan(object: LockedCronJob): string {
+  const { metadata, status } = object;
+  const newest = newestRun(object);
+  const none = `${metadata.name} has not run${here(object)} yet`;
+  if (newest !== undefined) return `${none}. ${newest.text}. ${askThere(newest.cluster)}`;
+  // Each run of the fleet raises the token, also one on request.
+  if (isInFleet(object) && (status?.token ?? 0) > 0) return `${none}. ${otherRuns(object)}`;
+  return `${none}. ${noFleet(object) ?? `To start a run now: lockedcron trigger ${metadata.name}`}`;
 }
 
 /** The pods are gone. */

@@ -6,7 +6,7 @@ import type { LockedCronJob } from "../api/types.ts";
 import { finishedText, viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger, type Backfill } from "../domain/manual.ts";
 import { present } from "../domain/present.ts";
-import type { Change } from "../domain/requests/change.ts";
+import { commandFor, type Change } from "../domain/requests/change.ts";
 import {
   backfillAnnotations,
   backfillRequested,
@@ -18,6 +18,7 @@ import { parseInstant } from "../domain/schedule/index.ts";
 import { ANSWER_MS } from "../domain/view/presence.ts";
 import { whyWaiting } from "../domain/view/problem.ts";
 import { isRun } from "../domain/view/runs.ts";
+import { isInFleet, noFleet, passedTo } from "../domain/view/fleet.ts";
 import { hasReason } from "../kube/index.ts";
 import { writeChange } from "../kube/requests.ts";
 import {
@@ -105,6 +106,7 @@ async function endOf(
 /** How a run ended whose Job is not there; undefined while it has still to start. @throws when it cannot be known */
 async function ended(cluster: Cluster, call: Call, job: string, id: string) {
   const object = await read(cluster, call);
+  refuseToWait(object, job, id);
   const { status = {} } = object;
   if (waitingTrigger(object) === id || status.active?.some(({ name }) => name === job)) {
     return undefined;
@@ -117,10 +119,26 @@ async function ended(cluster: Cluster, call: Call, job: string, id: string) {
   if (end?.reason === Reason.StopRequested || end?.reason === Reason.NeverStarted) {
     throw new Error(`${end.reason}: ${end.message}`);
   }
+  const gone = isInFleet(object)
+    ? "is in another cluster of the fleet, or was deleted"
+    : "was deleted";
   throw new Error(
     status.lastTrigger === id
-      ? `Job ${job} was deleted, and its result is not known`
+      ? `Job ${job} ${gone}, and its result is not known`
       : `another request has replaced ${id}, whose run had not started`,
+  );
+}
+
+/** Exit code 0 would say that the run has succeeded. @throws when this cluster never gets the Job */
+function refuseToWait(object: LockedCronJob, job: string, id: string): void {
+  const alone = noFleet(object);
+  if (alone !== undefined) throw new Error(alone);
+  const there = passedTo(object, id);
+  if (there === undefined) return;
+  throw new Error(
+    `Job ${job} runs in cluster ${there}, so its result is not known here. ` +
+      `To wait for it, repeat the command with --id ${id} and --context for cluster ${there}. ` +
+      `Its log there: ${commandFor(object, "logs", `--run ${job}`)}`,
   );
 }
 

@@ -8,6 +8,7 @@ import type { LockedCronJob } from "../api/types.ts";
 import { isUnderWay, markIn, markOf } from "../domain/view/move.ts";
 import { suspensionOf } from "../domain/suspension.ts";
 import { parseTime, rfc3339 } from "../domain/text.ts";
+import { clustersText, runners } from "../domain/view/fleet.ts";
 import type { KubeObject, ResourceType } from "../kube/index.ts";
 import { retryConflicts } from "../kube/requests.ts";
 import { change, clusterCommand, cronJobs, find, lockedCronJobs } from "./cluster.ts";
@@ -155,6 +156,12 @@ export async function back(move: Move): Promise<Step[]> {
   const isActive = suspensionOf(locked, io.now()) === undefined || isUnderWay(locked);
   if (existing !== undefined && existing.spec.suspend !== true && locked.spec.suspend === true) {
     return isUnderWay(locked) ? [unmark(move, lockedCronJobs)] : [];
+  }
+  const others = runners(locked);
+  if (isActive && others.length > 0 && !isUnderWay(locked)) {
+    throw new Error(
+      `${name} also runs in ${clustersText(others)} of the fleet. Beside a CronJob, each time would run twice. Suspend or delete it there first`,
+    );
   }
   const annotations = isActive ? markOf("back") : UNMARKED;
   const native = asOther(locked, io.now());

@@ -9,11 +9,12 @@ import {
 import type { ObjectMeta } from "../api/types.ts";
 import { present } from "../domain/present.ts";
 import { isLive, REPLICAS } from "../domain/replica.ts";
-import { pauseOf, untilAndWhy, type Suspension } from "../domain/suspension.ts";
+import { pauseOf, suspensionOf, untilAndWhy, type Suspension } from "../domain/suspension.ts";
 import { rfc3339 } from "../domain/text.ts";
-import { hasReason, undefinedIfGone } from "../kube/index.ts";
+import { stillRunning } from "../domain/view/fleet.ts";
+import { hasReason, isKubeError, undefinedIfGone } from "../kube/index.ts";
 import { retryConflicts } from "../kube/requests.ts";
-import { leases, listIn, type Cluster } from "./cluster.ts";
+import { leases, listIn, lockedCronJobs, type Cluster } from "./cluster.ts";
 import type { Call, ExitCode, Io } from "./command.ts";
 
 const keyIn = ({ values }: Call) => ({
@@ -52,6 +53,7 @@ export async function pauseCluster(
       ? `No run of the cluster starts${untilAndWhy(wanted)}. Active runs continue.\n`
       : `Already paused${untilAndWhy(before)}.\n`,
   );
+  await warnOfFleet(client, io);
   const replicas = await listIn(client, leases, [key.namespace], REPLICAS);
   if (replicas.some((lease) => isLive(lease, io.now()))) return 0;
   io.error(
@@ -59,6 +61,17 @@ export async function pauseCluster(
       "If it runs in another one, repeat the command with that namespace.\n",
   );
   return 1;
+}
+
+async function warnOfFleet(client: Cluster["client"], io: Io): Promise<void> {
+  const all = await listIn(client, lockedCronJobs, [undefined], {}).catch((error: unknown) => {
+    // The pause is written. It needs no right to list LockedCronJobs.
+    if (isKubeError(error)) return [];
+    throw error;
+  });
+  const text = stillRunning(all.filter((object) => suspensionOf(object, io.now()) === undefined));
+  if (text === undefined) return;
+  io.error(`${text} To stop all runs, repeat the command with --context for each cluster.\n`);
 }
 
 export async function resumeCluster({ client }: Cluster, call: Call, io: Io): Promise<ExitCode> {

@@ -15,6 +15,14 @@ import { parseSpec } from "../domain/schedule/index.ts";
 import { stateOf } from "../domain/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../domain/suspension.ts";
 import { ago, rfc3339 } from "../domain/text.ts";
+import {
+  activeIn,
+  goesOnElsewhere,
+  membersText,
+  otherRuns,
+  passedTo,
+  standsBack,
+} from "../domain/view/fleet.ts";
 import { clusterCommand, jobs, lockedCronJobs, scheduleText, table } from "./cluster.ts";
 import { onClocks } from "./next.ts";
 import { podsOf, warningsIn } from "./pods.ts";
@@ -61,9 +69,11 @@ export function describe(
   );
   const behind = (s.observedGeneration ?? 0) < (metadata.generation ?? 0);
   const { successfulJobsHistoryLimit: good = 3, failedJobsHistoryLimit: bad = 1 } = spec;
+  const [members, others, back] = [membersText(object), otherRuns(object), standsBack(object)];
   const facts = table([
     ["Name:", `${metadata.namespace}/${metadata.name}`],
     ["State:", stateOf(object, found, now, presence)],
+    ...(members === undefined ? [] : [["Fleet:", members]]),
     ["Schedule:", `${scheduleText(object)} (${spec.timeZone ?? "UTC"})`],
     ...(resolved.length > 0 ? [["Resolved:", resolved.join("; ")]] : []),
     ["Suspended:", suspendedText(object, now)],
@@ -76,10 +86,7 @@ export function describe(
     ["Last failure:", timeAndAge(s.lastFailureTime, now)],
     ...(s.restore === undefined ? [] : [["Restored:", timeAndAge(s.restore.time, now)]]),
     ["Failures in a row:", String(s.consecutiveFailures ?? 0)],
-    [
-      "Lock:",
-      s.lock?.holder === undefined ? "free" : `held by ${s.lock.holder} (${s.lock.key ?? ""})`,
-    ],
+    ["Lock:", lockText(object)],
     ["Token:", String(s.token ?? 0)],
     ["Time zones:", s.tzdata ?? "-"],
     ["Operator:", OPERATOR[presence]],
@@ -90,12 +97,14 @@ export function describe(
   return [
     note + facts,
     section("Next", nextRows(object, now)),
+    back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
     section(
       "Conditions",
       (s.conditions ?? []).map((c) => [c.type, c.status, c.reason, c.message]),
     ),
     section("Runs", runRows(object, found, now), ["NAME", "STATE", "CREATED", "WHY"]),
     (s.active ?? []).length > 0 ? `  To stop a run: ${commandFor(object, "stop")}\n` : "",
+    others === undefined ? "" : `  ${others}.\n`,
     section(
       "Decisions",
       decisionsOf(s)
@@ -106,9 +115,17 @@ export function describe(
   ].join("");
 }
 
+function lockText(object: LockedCronJob): string {
+  const { holder, key = "" } = object.status?.lock ?? {};
+  if (holder !== undefined) return `held by ${holder} (${key})`;
+  const other = activeIn(object);
+  return other === undefined ? "free" : `held in cluster ${other}`;
+}
+
 function suspendedText(object: LockedCronJob, now: number): string {
   const suspension = suspensionOf(object, now);
-  if (suspension !== undefined) return `yes${untilAndWhy(suspension)}`;
+  const where = goesOnElsewhere(object) ? ", in this cluster" : "";
+  if (suspension !== undefined) return `yes${untilAndWhy(suspension)}${where}`;
   return isPaused(object.spec, object.status) ? "yes, after failures" : "no";
 }
 
@@ -120,6 +137,7 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
   );
   const waits = whyWaiting(object);
   const asked = waitingTrigger(object);
+  const there = passedTo(object, asked);
   const again = openBackfill({ object });
   return [
     ...(again === undefined
@@ -130,9 +148,9 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
       : [
           [
             triggeredJob(object.metadata.name, asked),
-            "Waiting",
+            there === undefined ? "Waiting" : "Passed on",
             "-",
-            "requested by lockedcron trigger",
+            `requested by lockedcron trigger${there === undefined ? "" : `; it runs in cluster ${there}`}`,
           ],
         ]),
     ...withoutJob.map(({ name, uid }) => {

@@ -5,6 +5,7 @@ import type { LockedCronJob } from "../api/types.ts";
 import { Refusal, type Change } from "../domain/requests/change.ts";
 import { isNote, NOTE_FORM, resumed, suspended } from "../domain/requests/suspend.ts";
 import { parseInstant } from "../domain/schedule/index.ts";
+import { stillRunning } from "../domain/view/fleet.ts";
 import { isKubeError } from "../kube/index.ts";
 import { refuseBesideCronJob, writeChange } from "../kube/requests.ts";
 import { clusterCommand, FIELD_MANAGER, lockedCronJobs, type Cluster } from "./cluster.ts";
@@ -93,6 +94,9 @@ function endOf(text: string, now: number): number | null {
   return now + Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS];
 }
 
+const EVERYWHERE =
+  "To stop all runs, repeat the command with --context for each cluster, or set suspend: true in git.";
+
 /** A failure of one does not stop the others. */
 async function changeEach(
   cluster: Cluster,
@@ -109,6 +113,7 @@ async function changeEach(
     ? [...new Set(operands)].map((name) => () => client.get(lockedCronJobs, { namespace, name }))
     : (await client.list(lockedCronJobs, { ...where, ...labels })).items.map((item) => () => item);
   const written: LockedCronJob[] = [];
+  const done: LockedCronJob[] = [];
   let failed = 0;
   for (const read of found) {
     try {
@@ -119,6 +124,7 @@ async function changeEach(
         await writeChange(client, object, body, FIELD_MANAGER);
         written.push(object);
       }
+      done.push(object);
       const key = keyOf(namespace, name);
       if (isNamed || body !== undefined) await io.out(`${key}: ${text}\n`);
     } catch (error) {
@@ -146,5 +152,7 @@ async function changeEach(
     const what = command === "suspend" ? "Suspended" : "Resumed";
     await io.out(`${what}: ${changed} of ${found.length}${rest}\n`);
   }
+  const elsewhere = command === "suspend" ? stillRunning(done) : undefined;
+  if (elsewhere !== undefined) io.error(`${elsewhere} ${EVERYWHERE}\n`);
   return failed > 0 ? 1 : 0;
 }

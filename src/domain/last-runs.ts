@@ -18,8 +18,12 @@ export function lastSuccessOf({ owner, ledger, jobs }: Facts): number {
   return Math.max(ledger?.lastSuccess ?? 0, told, ...its.map((job) => job.finishedAt ?? 0));
 }
 
-/** In a fleet: the newest run started in another cluster, and how it ended is not known here. */
+/**
+ * In a fleet: the newest run started in another cluster, and how it ended is not known here. An operator that writes
+ * `status.fleet` knows the results of all clusters.
+ */
 export function endsElsewhere({ spec, status = {} }: LockedCronJob): boolean {
+  if (status.fleet !== undefined) return false;
   const { lastScheduleTime, lastFailureTime } = status;
   const isHere = decisionsOf(status).some(
     ({ decision, scheduledTime }) => decision === "Launched" && scheduledTime === lastScheduleTime,

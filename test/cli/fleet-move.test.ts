@@ -5,7 +5,7 @@ import type { List } from "../../src/cli/fleet/lists.ts";
 import { moveTo } from "../../src/cli/fleet/move.ts";
 import type { Vote } from "../../src/cli/fleet/votes.ts";
 import { systemClock, systemTimers } from "../../src/clock.ts";
-import { NEW, type FleetState } from "../../src/domain/fleet/state.ts";
+import { mutexKey, NEW, type FleetState } from "../../src/domain/fleet/state.ts";
 import { VOTES, votesText } from "../../src/fleet/names.ts";
 import { createRegisters } from "../../src/fleet/registers.ts";
 import { createVote } from "../../src/fleet/vote.ts";
@@ -55,7 +55,7 @@ function clientOf(server: Server, mayAsk = () => true): KubeClient {
 
 const ALL = ["a", "b", "c", "d", "e"];
 
-function createFleet(random: () => number) {
+function createFleet(random: () => number, key: string) {
   const servers = new Map(
     ALL.map((name) => [name, { isUp: true, objects: new Map() } satisfies Server as Server]),
   );
@@ -130,7 +130,7 @@ function createFleet(random: () => number) {
       timeoutMs: 10_000,
     });
     try {
-      const state = await registers.change("team/report", (old) => {
+      const state = await registers.change(key, (old) => {
         return { ...NEW, turn: (old?.turn ?? 0) + 1 };
       });
       return state?.turn;
@@ -162,11 +162,11 @@ function createFleet(random: () => number) {
 const WALKS = 30;
 const STEPS = 40;
 
-it("no register forgets a change, wherever the command stops", async () => {
+it("no register of a job or a mutex forgets a change, wherever the command stops", async () => {
   let changes = 0;
   for (let seed = 0; seed < WALKS; seed++) {
     const random = mulberry32(seed);
-    const fleet = createFleet(random);
+    const fleet = createFleet(random, seed % 2 === 0 ? "team/report" : mutexKey("team/db"));
     await fleet.join(["a", "b", "c"], Infinity);
     let last = 0;
     for (let step = 0; step < STEPS; step++) {

@@ -2,7 +2,7 @@
 import { describe, expect, it, test } from "vitest";
 import type { Answer } from "../../src/cli/fleet/answer.ts";
 import { reportOf } from "../../src/cli/fleet/report.ts";
-import { NEW, type FleetState } from "../../src/domain/fleet/state.ts";
+import { NEW } from "../../src/domain/fleet/state.ts";
 import { aLockedCronJob } from "../builders/objects.ts";
 import { call, NOW } from "./call.ts";
 
@@ -113,7 +113,7 @@ describe("lockedcron fleet status", () => {
 
   it("names LockedCronJobs that wait for a silent cluster", () => {
     const cell = (holder: string, accepted: number) => ({
-      cell: { promised: 9, accepted, value: { turn: 1, holder } as FleetState },
+      cell: { promised: 9, accepted, value: { ...NEW, turn: 1, holder } },
     });
     const [a, b, c] = answers() as [Answer, Answer, Answer];
     const old = { registers: new Map([["team/report", cell("eu-1.1f", 1)]]) };
@@ -138,10 +138,56 @@ describe("lockedcron fleet status", () => {
     ]);
   });
 
+  it("advises no order that would also hit a new cluster of the same name", () => {
+    expect(problemsIn(answers({}, register("team/report", { holder: "eu-1.0f" })))).toEqual([
+      expect.stringContaining("Another cluster takes over"),
+    ]);
+  });
+
   it("names a cluster that runs a job without spec.fleet", () => {
     const held = register("team/report", { holder: "eu-1.1f", outside: true });
     expect(problemsIn(answers({}, held))).toEqual([
       "report: runs only in eu-1, which has it without spec.fleet. Add spec.fleet there, or suspend or delete it there",
+    ]);
+  });
+
+  const withParts = (...parts: object[]) =>
+    register("team/report", { shared: { ...NEW.shared, calendar: { schedule: "new" }, parts } });
+
+  it("names a cluster that runs a job in addition to the fleet, once", () => {
+    const specs = new Map([
+      ["eu-1.1f", {}],
+      ["us-1.2f", { "team.report": "1" }],
+    ]);
+    const both = withParts(
+      { cluster: "eu-1.1f", schedule: "old", outside: true },
+      { cluster: "us-1.2f", schedule: "new" },
+    );
+    expect(problemsIn(answers({}, { ...both, specs }))).toEqual([
+      "report: also runs in eu-1, without spec.fleet, so a time can run twice. Add spec.fleet there, or give it another name",
+    ]);
+  });
+
+  it("says whose schedule counts, and ignores that of a cluster that is gone", () => {
+    const us = { cluster: "us-1.2f", schedule: "new" };
+    expect(problemsIn(answers({}, withParts({ cluster: "eu-1.1f", schedule: "old" }, us)))).toEqual(
+      [
+        "report: its schedule in eu-1 starts no runs, because that of us-1 counts. Give all clusters the same schedule",
+      ],
+    );
+    expect(problemsIn(answers({}, withParts({ cluster: "as-1.4f", schedule: "old" }, us)))).toEqual(
+      [],
+    );
+  });
+
+  it("counts the turns that a cluster still has", () => {
+    const turns = (key: string): number[] =>
+      reportOf(answers({}, register(key, { holder: "eu-1.1f" })), NOW).clusters.map(
+        (one) => one.turns,
+      );
+    expect([turns("team/report"), turns("mutex:team/db")]).toEqual([
+      [1, 0],
+      [0, 0],
     ]);
   });
 
@@ -168,8 +214,8 @@ describe("lockedcron fleet status", () => {
       ["us-1.2f", { "team.same": "1", "team.other": "2" }],
     ]);
     expect(problemsIn(answers({}, { specs }))).toEqual([
-      "other: has different specs in eu-1 and us-1",
-      "some: is missing in us-1",
+      "other: has different specs in eu-1 and us-1. Give all clusters the same manifest",
+      "some: is missing in us-1. Give all clusters the same manifest",
     ]);
     const [a, b, c] = answers({}, { specs }) as [Answer, Answer, Answer];
     const eu = specs.get("eu-1.1f") ?? {};

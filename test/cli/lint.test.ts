@@ -20,6 +20,22 @@ const withJob = (text: string, ...fields: string[]): string =>
   text.replace("    spec:\n", `    spec:\n${fields.map((field) => `      ${field}\n`).join("")}`);
 
 describe("lockedcron lint", () => {
+  test("warns of a mutex that jobs with and without spec.fleet share", async () => {
+    const job = (name: string, mutex: string, ...more: string[]): string =>
+      lockedCronJob("schedule: 0 9 * * *", `lock: {mutexes: [${mutex}]}`, ...more).replace(
+        "report",
+        name,
+      );
+    const beside = (other: string) => findings(`${other}---\n${job("backup", "db", "fleet: {}")}`);
+    expect(await beside(job("report", "team/db"))).toEqual([
+      "8: warning: spec.lock.mutexes[0]: team/backup also uses the mutex team/db, and has spec.fleet. Its runs in other clusters do not wait for this job. Give spec.fleet to both, or to none",
+    ]);
+    expect(await beside(job("report", "db", "fleet: {}"))).toEqual([]);
+    expect(await beside(job("report", "other/db"))).toEqual([]);
+    // The same job, in the files of two clusters.
+    expect(await beside(job("backup", "db"))).toEqual([]);
+  });
+
   test("has nothing to say of a good manifest", async () => {
     const good = withJob(sound, "backoffLimit: 0", "activeDeadlineSeconds: 3600");
     expect(await lint(good)).toEqual({

@@ -157,6 +157,13 @@ describe("an object with a status", () => {
     lastFailureTime: "2026-11-28T00:00:05.123Z",
     consecutiveFailures: 2,
     lastCluster: "eu-1",
+    fleet: {
+      cluster: "eu-1",
+      turn: "us-1",
+      active: ["us-1"],
+      inactive: ["as-1"],
+      passedOn: { trigger: "x", cluster: "us-1" },
+    },
     nextScheduleTime: "2099-01-01T00:00:00Z",
     nextScheduleTimes: ["2099-01-01T00:00:00Z", "2099-01-02T00:00:00Z"],
     token: Number.MAX_SAFE_INTEGER,

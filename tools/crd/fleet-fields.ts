@@ -39,7 +39,7 @@ export function fleetStatusField(): Field {
       "The other clusters that have this LockedCronJob, and would start its runs. One with an older release is not listed.",
     ),
     inactive: clusters(
-      "The other clusters that have it, and start no scheduled runs. It is suspended there, or the cluster is paused or drained.",
+      "The other clusters that have it, and start no scheduled runs. It is suspended there, or has a schedule that does not count. Or the cluster is paused or drained.",
     ),
     passedOn: object("A trigger of this cluster that runs in the cluster that has the turn.", {
       trigger: text("The id of the trigger."),

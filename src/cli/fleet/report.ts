@@ -8,7 +8,7 @@ import { span } from "../../domain/text.ts";
 import { signPrefix, type Order } from "../../fleet/names.ts";
 import { clustersIn as idsIn, createRoster, SILENT_MS } from "../../fleet/roster.ts";
 import type { Answer } from "./answer.ts";
-import { jobProblems } from "./jobs.ts";
+import { jobProblems, turnsIn } from "./jobs.ts";
 
 /** `problem`: what is wrong, and what to do. `warning`: the same, of what only makes the fleet slower. */
 export interface Report {
@@ -20,6 +20,8 @@ export interface Report {
     /** ms since the epoch. */
     lastSign: number;
     order?: Order;
+    /** For how many LockedCronJobs it starts a run, or has one that the next run waits for. */
+    turns: number;
     problem?: string;
   }[];
   lockedCronJobs: { namespace: string; name: string; problem: string }[];
@@ -82,10 +84,12 @@ type Member = Report["clusters"][number];
 function clustersIn(answers: readonly Answer[], roster: Roster, now: number): Member[] {
   const found = [...idsIn(answers.map(({ members }) => members))];
   const counting = answers.filter(({ vote }) => roster.problemWith(vote) === undefined);
+  const turnsOf = turnsIn(answers);
   const members = found.map((id) => {
     const lastSign = lastSignOf(id, answers);
     const state = now - lastSign > SILENT_MS ? ("silent" as const) : ("live" as const);
-    return { id, name: nameOf(id), state, lastSign, ...present({ order: roster.orderFor(id) }) };
+    const order = roster.orderFor(id);
+    return { id, name: nameOf(id), state, lastSign, turns: turnsOf(id), ...present({ order }) };
   });
   return members
     .map((member) => {

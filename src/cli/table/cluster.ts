@@ -56,7 +56,9 @@ const history: Row = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
   details: `Shows how the last 500 runs ended, also when their Jobs are deleted. The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one.
 
-With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.`,
+With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
+
+In a fleet, each cluster has only its own runs.`,
   operand: NAME,
   flags: [
     {
@@ -106,7 +108,7 @@ const trigger: Row = {
   summary: "start one run now",
   example: "lockedcron trigger report --namespace team",
   details:
-    "Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run. With Allow, both run.",
+    "Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run. With Allow, both run.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it starts in that cluster instead. Then --wait names the cluster, and ends with exit code 1.",
   operand: NAME,
   flags: [
     { name: "override", help: "Start the run at once, beside any run that is active." },
@@ -199,7 +201,9 @@ const suspend: Row = {
   example: "lockedcron suspend report nightly --namespace team --until 2h",
   details: `Starts no new runs. Active runs continue. What is suspended for longer already stays as it is.
 
-With --cluster, no run of the whole cluster starts, whatever its LockedCronJob says. This also holds for runs that you request.`,
+With --cluster, no run of the whole cluster starts, whatever its LockedCronJob says. This also holds for runs that you request.
+
+In a fleet, only this cluster stops. The command names the clusters that go on.`,
   operand: { ...NAME, many: true, optional: true },
   flags: [
     {

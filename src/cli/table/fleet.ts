@@ -21,7 +21,9 @@ const join: Row = {
 
 The command creates the namespace lockedcron-fleet in each vote, and a Secret with the addresses of all votes beside each operator.
 
-To change the votes, name all that you want to have. Do the same after a cluster was restored or built again. The fleet then starts no runs for about two minutes. Runs that are due start after that. If the command stops, repeat it.`,
+To change the votes, name all that you want to have. Do the same after a cluster was restored or built again. The fleet then starts no runs for about two minutes. Runs that are due start after that. If the command stops, repeat it.
+
+After an upgrade, repeat it with the same votes. It then only updates the rights of the operators, and runs go on.`,
   operand: { value: "VOTE", many: true, suggest: "context" },
   flags: [NAMESPACE, KUBECONFIG],
   load: async () => (await import("../fleet/join.ts")).join,
@@ -32,7 +34,7 @@ const status: Row = {
   summary: "show the clusters and votes of the fleet, and what is wrong",
   example: "lockedcron fleet status",
   details:
-    "Asks each vote. Shows which clusters live, and LockedCronJobs that wait for a silent cluster or differ between clusters. The exit code is 1 if something is wrong.",
+    "Asks each vote. Shows which clusters live, and LockedCronJobs that wait for a silent cluster or differ between clusters. It also finds names in fleet.prefer that no cluster has, in the LockedCronJobs of this cluster. The exit code is 1 if something is wrong.",
   flags: [
     { name: "output", short: "o", value: "json", help: "Print JSON.", oneOf: ["json"] },
     ...HERE,
@@ -44,7 +46,7 @@ const drain: Row = {
   name: "fleet drain",
   summary: "give a cluster no new runs",
   example: "lockedcron fleet drain eu-1",
-  details: `The other clusters start all new runs. Active runs continue.
+  details: `The other clusters start all new runs. Active runs continue. lockedcron fleet status counts their jobs, except those with concurrencyPolicy Allow.
 
 With --lost, the others also take over the runs that the cluster has. Use it only when the cluster will not return soon. They wait until 5 minutes after its last sign of life.`,
   operand: CLUSTER,

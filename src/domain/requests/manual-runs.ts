@@ -14,6 +14,7 @@ import { isUnderWay, underWay } from "../view/move.ts";
 import { hasCalendar } from "../view/runs.ts";
 import { formatInstant, parseSpec, type Schedule } from "../schedule/index.ts";
 import { Refusal, type Change } from "./change.ts";
+import { activeIn, askThere, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
 
 export interface RunNow {
   id: string;
@@ -23,14 +24,19 @@ export interface RunNow {
 }
 
 /** @throws Refusal when the operator would not start it */
-export function runRequested(
-  object: LockedCronJob,
-  { id, override, changes }: RunNow,
-): Required<Change> {
+export function runRequested(object: LockedCronJob, wanted: RunNow): Required<Change> {
+  const { id, override, changes } = wanted;
   refuseStuck(object);
   const annotations = triggerAnnotations(requestOf(object, id, changes), override);
+  const other = inTheWay(object);
+  if (other !== undefined && override && Object.keys(changes).length > 0) {
+    throw new Refusal(
+      `${object.metadata.name}: cluster ${other} runs it now, so only that cluster can start a run beside it. ` +
+        `Variables and arguments are not passed on. ${askThere(other)}`,
+    );
+  }
   const job = triggeredJob(object.metadata.name, id);
-  const text = [`run requested. Its Job is ${job} (id ${id})`, ...besides(object, id, override)];
+  const text = [`run requested. Its Job is ${job} (id ${id})`, ...besides(object, wanted)];
   return { text: text.join("\n"), body: { annotations } };
 }
 
@@ -47,7 +53,8 @@ export function backfillAnnotations({ id, from, to, policy }: Backfill): Annotat
 }
 
 /** What a new run means for others. */
-export function besides(object: LockedCronJob, id: string, override: boolean): string[] {
+export function besides(object: LockedCronJob, wanted: RunNow): string[] {
+  const { id, override } = wanted;
   const { spec, status } = object;
   const before = waitingTrigger(object);
   const [active] = status?.active ?? [];
@@ -64,7 +71,25 @@ export function besides(object: LockedCronJob, id: string, override: boolean): s
             ? `It stops Job ${active.name} first.`
             : `It starts when Job ${active.name} has ended.`,
         ]),
+    ...inFleet(object, wanted),
   ];
+}
+
+/** The living cluster whose run is in the way. With Allow, none is. */
+const inTheWay = (object: LockedCronJob): string | undefined =>
+  object.spec.concurrencyPolicy === "Allow" || silence(object) !== undefined
+    ? undefined
+    : activeIn(object);
+
+/** A run that does not wait goes to the cluster that has the turn, unless it changes the containers. */
+function inFleet(object: LockedCronJob, { override, changes }: RunNow): string[] {
+  const other = inTheWay(object);
+  const goesAhead = override || object.spec.concurrencyPolicy === "Replace";
+  if (other === undefined || !goesAhead || Object.keys(changes).length > 0) {
+    return [waitsForTurn(object) ?? []].flat();
+  }
+  const how = override ? "beside that run" : "and stops that run first";
+  return [`Cluster ${other} has an active run. So the new one starts there, ${how}.`];
 }
 
 /** The text of the annotation. */
@@ -88,16 +113,16 @@ export function backfillRequested(
   const first = firstIn(object, from, to, now);
   refuseToCancel(object, id, now);
   const annotations = backfillAnnotations({ ...wanted, from: beginFor(scheduleOf(object), from) });
-  return {
-    text: `backfill requested for the runs ${onwards(object, first)} (id ${id})`,
-    body: { annotations },
-  };
+  const text = `backfill requested for the runs ${onwards(object, first)} (id ${id})`;
+  return { text: [text, waitsForTurn(object)].filter(Boolean).join("\n"), body: { annotations } };
 }
 
-/** During a move, or when the schedule cannot be used, the request would wait until a person repairs it, maybe for days. */
+/** During a move, without its fleet, or when the schedule cannot be used, the request would wait until a person repairs it, maybe for days. */
 export function refuseStuck(object: LockedCronJob): void {
   const { name, generation } = object.metadata;
   if (isUnderWay(object)) throw new Refusal(`${name}: ${underWay(object)}`);
+  const alone = noFleet(object);
+  if (alone !== undefined) throw new Refusal(`${name}: ${alone}`);
   const schedule = conditionOf(object, ConditionType.ScheduleValid);
   if (schedule?.status === "False" && schedule.observedGeneration === generation) {
     throw new Refusal(`${name}: no run can start. ${schedule.message}`);

@@ -24,6 +24,7 @@ import {
   refuseStuck,
   scheduleOf,
 } from "./manual-runs.ts";
+import { isInFleet } from "../view/fleet.ts";
 
 export type Choice = Span & Pick<Backfill, "policy">;
 
@@ -65,7 +66,7 @@ export function startRequested(records: Records, choice: Choice): Change {
     `backfill requested for ${textOf(next)}`,
     ...(policy === "Forbid" ? ["Each run starts when no other run is active."] : []),
     ...(hasCalendar(object) ? ["Times that a calendar excludes do not start."] : []),
-    ...(object.spec.fleet === undefined ? [] : ["Only the runs of this cluster were checked."]),
+    ...(isInFleet(object) ? ["Only the runs of this cluster were checked."] : []),
     ...rest
       .filter(isLeft)
       .map(

@@ -8,7 +8,7 @@ import type { PastRun } from "../past-run.ts";
 import { isPaused } from "../pause.ts";
 import { parseInstant } from "../schedule/index.ts";
 import { suspensionOf } from "../suspension.ts";
-import { rfc3339 } from "../text.ts";
+import { parseTime, rfc3339 } from "../text.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../view/restore.ts";
 import { hasCalendar, jobsToStop, openBackfill, openRuns } from "../view/runs.ts";
@@ -21,6 +21,7 @@ import {
   scheduleOf,
   timesIn,
 } from "./manual-runs.ts";
+import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 
 export interface Retry {
   id: string;
@@ -109,12 +110,14 @@ function newest(object: LockedCronJob, runs: readonly Run[]): Run {
   const active = runs.find(({ outcome }) => outcome === "Active");
   if (last === undefined) {
     if (active !== undefined) return active;
+    const wayOut = otherRuns(object) ?? `To start a run now: ${commandFor(object, "trigger")}`;
     throw new Refusal(
-      `${object.metadata.name} has no run that failed, was stopped or was missed. To start a run now: ${commandFor(object, "trigger")}`,
+      `${object.metadata.name} has no run${here(object)} that failed, was stopped or was missed. ${wayOut}`,
     );
   }
   const broken = runs.findLast(isBroken);
   const run = broken !== undefined && hasBlocked(broken, last) ? broken : last;
+  refuseOlder(object, run);
   const later = runs.slice(runs.indexOf(run));
   const isOld = later.some(({ outcome }) => outcome === "Succeeded");
   if (active === undefined || !isOld || active.tick === run.tick) return run;
@@ -123,6 +126,22 @@ function newest(object: LockedCronJob, runs: readonly Run[]): Run {
   throw new Refusal(
     `Job ${active.job} is still active. To end it first: ${commandFor(object, "stop", `--run ${active.job}`)}\n` +
       `For the older run of ${time}, which ${ENDS[run.outcome]}: ${commandFor(object, "retry", `--run ${time}`)}`,
+  );
+}
+
+/** The history and the status round the end of a run in different ways, ms. */
+const SAME_END_MS = 5_000;
+
+/** The status has the failures of the whole fleet. People mean the newest one. */
+function refuseOlder(object: LockedCronJob, run: Run): void {
+  const { tick, startedAt = tick, seconds = 0, outcome } = run;
+  const failedAt = parseTime(object.status?.lastFailureTime);
+  const isOlder = outcome !== "Ending" && failedAt > startedAt + seconds * 1000 + SAME_END_MS;
+  if (!isOlder || !isInFleet(object)) return;
+  const time = rfc3339(tick);
+  throw new Refusal(
+    `a later run of the fleet failed at ${rfc3339(failedAt)}. ${otherRuns(object)}\n` +
+      `For the older run of ${time}, which ${ENDS[outcome]}: ${commandFor(object, "retry", `--run ${time}`)}`,
   );
 }
 
@@ -147,10 +166,8 @@ function named(object: LockedCronJob, runs: readonly Run[], wanted: string): Run
     tick === null
       ? "Write the name of a Job, or a scheduled time such as 2026-01-31T00:00:00Z"
       : `To run a time that is not there: ${backfillOfTime(object, tick)}`;
-  const here = object.spec.fleet === undefined ? "" : " in this cluster";
-  throw new Refusal(
-    `"${wanted}" is no run of ${name}${here}. ${commandFor(object, "history")} lists its runs. ${other}`,
-  );
+  const none = `"${wanted}" is no run of ${name}${here(object)}. ${commandFor(object, "history")} lists its runs`;
+  throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
 }
 
 const isTriggered = ({ metadata }: LockedCronJob, { job = "" }: Run): boolean =>
@@ -233,10 +250,11 @@ function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string
   const notes: [isTrue: boolean, text: string][] = [
     [count > 1, `${count} runs up to this one were missed. For the others, use backfill.`],
     [hasCalendar(object), "It does not start if a calendar excludes this time now."],
-    [suspensionOf(object, now) !== undefined, "The scheduled runs stay suspended."],
+    [suspensionOf(object, now) !== undefined, `The scheduled runs stay suspended${here(object)}.`],
     [isPaused(object.spec, object.status), "If it succeeds, the scheduled runs start again."],
     [ready?.reason === Reason.ClusterPaused, `It waits: ${ready?.message}.`],
-    [object.spec.fleet !== undefined, "Only the runs of this cluster were checked."],
+    [waitsForTurn(object) !== undefined, `${waitsForTurn(object)}`],
+    [isInFleet(object), "Only the runs of this cluster were checked."],
   ];
   return notes.flatMap(([isTrue, text]) => (isTrue ? [text] : []));
 }

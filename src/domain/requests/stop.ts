@@ -6,8 +6,9 @@ import { conditionOf } from "../condition-of.ts";
 import { endsElsewhere } from "../last-runs.ts";
 import { ticksFrom } from "../ledger.ts";
 import { triggeredJob } from "../manual.ts";
-import { isStopped } from "../pause.ts";
+import { isPaused, isStopped } from "../pause.ts";
 import { parseInstant } from "../schedule/index.ts";
+import { suspensionOf } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
 import {
   jobsToStop,
@@ -20,6 +21,16 @@ import {
 } from "../view/runs.ts";
 import { commandFor, Refusal, type Change } from "./change.ts";
 import { cancelBackfill } from "./manual-runs.ts";
+import {
+  activeIn,
+  askThere,
+  goesOnElsewhere,
+  here,
+  isInFleet,
+  newestRun,
+  outsider,
+  withoutUs,
+} from "../view/fleet.ts";
 
 export interface Stop {
   /** The name of a Job, or a scheduled time. */
@@ -37,6 +48,9 @@ export function stopRequested(seen: Seen, wanted: Stop, now: number): Change & {
     .filter((job) => before.includes(job) || jobs.includes(job));
   const which = `${jobs.length === 1 ? "Job" : "Jobs"} ${few(jobs)}`;
   const next = names.length < open.length ? [] : [whatStartsNext(seen, now)];
+  if (wanted.all === true && mayRunBeside(seen.object)) {
+    next.push("Runs in other clusters of the fleet go on. To stop them, add --context.");
+  }
   if (jobs.every((job) => before.includes(job))) {
     return { jobs, text: [`stop already requested for ${which}.`, ...next].join("\n") };
   }
@@ -49,23 +63,31 @@ export function stopRequested(seen: Seen, wanted: Stop, now: number): Change & {
 
 function choose(object: LockedCronJob, open: readonly OpenRun[], { run, all }: Stop): OpenRun[] {
   const { name } = object.metadata;
-  if (open.length === 0) {
-    const elsewhere = endsElsewhere(object)
-      ? `. Its newest run started in cluster ${object.status?.lastCluster}. To stop it there, add --context`
-      : "";
-    throw new Refusal(`${name} has no active run${elsewhere}`);
-  }
+  if (open.length === 0) throw new Refusal(`${name} has no active run${elsewhere(object)}`);
   const tick = parseInstant(run ?? "");
   const meant = open.filter((one) => run === undefined || one.job === run || one.tick === tick);
   if (meant.length === 0) {
     const active = few(open.map(({ job }) => job));
-    throw new Refusal(`"${run}" is no active run of ${name}. Active: ${active}`);
+    throw new Refusal(`"${run}" is no active run of ${name}${here(object)}. Active: ${active}`);
   }
   if (meant.length === 1 || all === true) return meant;
   throw new Refusal(
     `${name} has ${meant.length} active runs: ${few(meant.map(({ job }) => job))}. ` +
       `Choose one with --run JOB, or stop all: ${commandFor(object, "stop", "--all")}`,
   );
+}
+
+/** With Allow, a cluster keeps no turn for its active runs. So any cluster may have some. */
+const mayRunBeside = (object: LockedCronJob): boolean =>
+  isInFleet(object) && object.spec.concurrencyPolicy === "Allow";
+
+function elsewhere(object: LockedCronJob): string {
+  const hasTurn = (activeIn(object) ?? outsider(object)) !== undefined;
+  if (!hasTurn && !mayRunBeside(object) && !endsElsewhere(object)) return "";
+  const newest = newestRun(object);
+  return newest === undefined
+    ? `${here(object)}. For another cluster of the fleet, add --context`
+    : `${here(object)}. ${newest.text}. ${askThere(newest.cluster)}`;
 }
 
 const MAX_NAMES = 10;
@@ -95,6 +117,8 @@ function whatStartsNext(seen: Seen, now: number): string {
     return `Then a backfill starts the run of ${rfc3339(backfill.next)} at once. To cancel it: ${cancelBackfill(object)}`;
   }
   const next = object.status?.nextScheduleTime;
+  const isOff = suspensionOf(object, now) !== undefined && !isPaused(object.spec, ledger);
+  if (isOff && goesOnElsewhere(object)) return `It is suspended here, but ${withoutUs(object)}.`;
   if (next !== undefined) return `The next run starts at ${next}.`;
   return isIdle ? "No run starts next, because it is suspended." : "No run starts next.";
 }

@@ -7,6 +7,7 @@ import { isPaused, pausedText } from "../pause.ts";
 import { MAX_NOTE, suspensionOf, untilAndWhy, type Suspension } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
 import { Refusal, type Change } from "./change.ts";
+import { clustersText, isInFleet, offIn, runners, withoutUs } from "../view/fleet.ts";
 
 export const isNote = (text: string): boolean => text.length <= MAX_NOTE && !/\p{C}/u.test(text);
 export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
@@ -15,7 +16,7 @@ export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
 export function suspended(object: LockedCronJob, wanted: Suspension, now: number): Change {
   const before = suspensionOf(object, now);
   if (before !== undefined && before.until >= wanted.until) {
-    return { text: `already suspended${untilAndWhy(before)}` };
+    return { text: parts(`already suspended${untilAndWhy(before)}`, withoutUs(object)) };
   }
   const { until, note = null } = wanted;
   const spec =
@@ -27,9 +28,12 @@ export function suspended(object: LockedCronJob, wanted: Suspension, now: number
   // With its own note, what was suspended before is not resumed with the others.
   const kept = before === undefined ? note : (before.note ?? null);
   const why = untilAndWhy({ until, ...(kept !== null && { note: kept }) });
-  const text = `suspended${why}${active === 0 ? "" : `; ${rest}`}`;
+  const text = parts(`suspended${why}`, active > 0 && rest, withoutUs(object));
   return { text, body: { spec, annotations: { [SUSPEND_NOTE_ANNOTATION]: kept } } };
 }
+
+const parts = (...texts: (string | false | undefined)[]): string =>
+  texts.filter(Boolean).join("; ");
 
 export interface Resumption {
   /** Only what was suspended with this note. */
@@ -45,19 +49,30 @@ export function resumed(object: LockedCronJob, { note, id }: Resumption, now: nu
   if (isUnderWay(object)) throw new Refusal(`${metadata.name}: ${underWay(object)}`);
   // The end of a maintenance says nothing about a job that keeps failing.
   const hasFailed = note === undefined && isPaused(spec, object.status);
-  if (before === undefined && !hasFailed) return { text: "not suspended" };
+  const off = offIn(object);
+  if (before === undefined && !hasFailed) return { text: parts("not suspended", off) };
   if (note !== undefined && note !== before?.note) {
     return { text: `still suspended${before ? untilAndWhy(before) : ""}: it has another note` };
   }
   const staysPaused = !hasFailed && isPaused(spec, object.status);
   const text = staysPaused
     ? `no longer suspended, but ${pausedText(object)}`
-    : `resumed; ${missedText(spec)}`;
+    : parts(resumedText(object, hasFailed), off);
   const annotations = {
     [SUSPEND_NOTE_ANNOTATION]: null,
     ...(hasFailed ? { [RESUME_ANNOTATION]: id } : {}),
   };
   return { text, body: { spec: { suspend: false, suspendUntil: null }, annotations } };
+}
+
+/** A fleet has one pause after failures. A suspension is that of one cluster. */
+function resumedText(object: LockedCronJob, hasFailed: boolean): string {
+  const others = runners(object);
+  if (!hasFailed && others.length > 0) {
+    return `resumed; this cluster shares the runs with ${clustersText(others)} again`;
+  }
+  const where = hasFailed && isInFleet(object) ? " in the fleet" : "";
+  return `resumed${where}; ${missedText(object.spec)}`;
 }
 
 /** What happens to the runs that were missed until now. */

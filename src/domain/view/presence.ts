@@ -6,6 +6,7 @@ import { activeRuns } from "../ledger.ts";
 import { triggerOf } from "../manual.ts";
 import { healthIn, isFence, isLive, namespacesOf, processOf, runsIn } from "../replica.ts";
 import { hasCalendar, jobsToStop, openBackfill, openRuns, openTrigger, type Seen } from "./runs.ts";
+import { isInFleet } from "./fleet.ts";
 
 /** `active` and `absent`: by the Leases of all namespaces. The others are for people who may not list them. */
 export type Presence = "active" | "absent" | "unanswered" | "unknown";
@@ -58,7 +59,7 @@ function awaitsStart(seen: Seen): boolean {
   const ready = conditionOf(object, "Ready");
   const isHeld = ready?.status === "False" || ready?.reason === Reason.ClusterPaused;
   // In a fleet, a run of another cluster may be in the way.
-  if (isHeld || object.spec.fleet !== undefined) return false;
+  if (isHeld || isInFleet(object)) return false;
   const isFree = (ledger === undefined ? openRuns(seen) : activeRuns(ledger)).length === 0;
   const trigger = triggerOf(object);
   const isBeside =

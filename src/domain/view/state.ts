@@ -7,6 +7,7 @@ import { podTrouble, type Found } from "./pods.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { overdueSince } from "./problem.ts";
 import { ago } from "../text.ts";
+import { activeIn, isInFleet, withoutUs } from "./fleet.ts";
 
 /** The first thing to know of a LockedCronJob, in one sentence. */
 export function stateOf(
@@ -37,7 +38,7 @@ export function stateOf(
     message: "no replica of the operator has seen it yet",
   };
   const isSaid = failures === 0 || reason === Reason.PausedAfterFailures || endsElsewhere(object);
-  return `${message}${isSaid ? "" : failed}${missed}${restored(object)}${lastCluster(object)}`;
+  return `${message}${isSaid ? "" : failed}${missed}${restored(object)}${otherClusters(object, message)}`;
 }
 
 /** The condition has the details. */
@@ -60,7 +61,13 @@ export function whyOverdue(object: LockedCronJob, presence?: Presence): string {
     : `${NO_REPLICA}${last}`;
 }
 
-const lastCluster = ({ spec, status }: LockedCronJob): string =>
-  spec.fleet === undefined || status?.lastCluster === undefined
-    ? ""
-    : `; last run in cluster ${status.lastCluster}`;
+/** @param said what the operator says of this cluster */
+function otherClusters(object: LockedCronJob, said: string): string {
+  const { reason } = conditionOf(object, "Ready") ?? {};
+  const isOff = reason === Reason.Suspended || reason === Reason.ClusterPaused;
+  const active = activeIn(object);
+  const last = isInFleet(object) ? object.status?.lastCluster : undefined;
+  const isNews = active !== undefined && !said.includes(`cluster ${active} `);
+  const where = isNews ? `cluster ${active} runs it now` : last && `last run in cluster ${last}`;
+  return [isOff && withoutUs(object), where].map((text) => (text ? `; ${text}` : "")).join("");
+}

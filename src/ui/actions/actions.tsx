@@ -1,4 +1,5 @@
 /** What a person can do. Each action is offered only to those who may do it. */
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isPaused } from "../../domain/pause.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
@@ -83,6 +84,7 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
   }
   if (["Running", "Waiting", "Planned"].includes(run.state)) return null;
   const { tick, manual } = run;
+  const hasRun = run.job !== undefined || run.reason === Reason.OtherCluster;
   // Only scheduled times can be run again.
   const question =
     manual === "trigger" ? (
@@ -92,7 +94,7 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
     );
   return (
     <button type="button" onClick={() => ask(question)}>
-      {isLost ? "Run it anyway" : run.job === undefined ? "Run it now" : "Run again"}
+      {isLost ? "Run it anyway" : hasRun ? "Run again" : "Run it now"}
     </button>
   );
 }

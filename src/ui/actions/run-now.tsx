@@ -4,6 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { triggeredJob } from "../../domain/manual.ts";
 import { present } from "../../domain/present.ts";
 import { besides, runRequested } from "../../domain/requests/manual-runs.ts";
+import { activeIn } from "../../domain/view/fleet.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Check } from "./fields.tsx";
 import { Question } from "./question.tsx";
@@ -25,10 +26,11 @@ export function RunNow({ object }: { object: LockedCronJob }) {
   });
   const changeOf = (newest: LockedCronJob) => {
     const { body } = runRequested(newest, { id, override, changes });
-    const others = besides(newest, id, override);
+    const others = besides(newest, { id, override, changes });
     const text = `run requested: Job ${triggeredJob(metadata.name, id)}`;
     return { body, text: [text, ...others].join(". ") };
   };
+  const hasActive = (status?.activeCount ?? 0) > 0 || activeIn(object) !== undefined;
   const { env: names = [], args: hasArgs = false } = spec.manualRuns ?? {};
   return (
     <Question
@@ -39,10 +41,10 @@ export function RunNow({ object }: { object: LockedCronJob }) {
       refusal={tryOut(() => changeOf(object)).refusal}
     >
       <p>One run starts now. The scheduled times do not change.</p>
-      {besides(object, id, override).map((text) => (
+      {besides(object, { id, override, changes }).map((text) => (
         <p key={text}>{text}</p>
       ))}
-      {(status?.activeCount ?? 0) > 0 && spec.concurrencyPolicy !== "Allow" && (
+      {hasActive && spec.concurrencyPolicy !== "Allow" && (
         <Check label="Start it beside active runs" isOn={override} change={setOverride} />
       )}
       {names.map((name) => (

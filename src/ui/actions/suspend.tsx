@@ -3,6 +3,7 @@ import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isNote, NOTE_FORM, resumed, suspended } from "../../domain/requests/suspend.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
+import { stillRunning } from "../../domain/view/fleet.ts";
 import { refuseBesideCronJob } from "../../kube/requests.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { timeText } from "../parts/time.tsx";
@@ -21,6 +22,7 @@ export function Suspend({ objects }: Props) {
   const wanted = { until: until ?? Infinity, ...(note !== "" && { note }) };
   const changeOf = (object: LockedCronJob) => suspended(object, wanted, now.peek());
   const end = until === undefined ? "you resume them" : timeText(until);
+  const elsewhere = stillRunning(objects);
   return (
     <Question
       title={`Suspend ${nameOf(objects)}`}
@@ -29,6 +31,12 @@ export function Suspend({ objects }: Props) {
       refusal={isNote(note) ? undefined : `Note: ${NOTE_FORM}.`}
     >
       <p>Scheduled runs do not start until {end}. Active runs continue.</p>
+      {elsewhere !== undefined && (
+        <p>
+          <strong>{elsewhere}</strong> To stop all runs, suspend in each cluster, or set{" "}
+          <code>suspend: true</code> in git.
+        </p>
+      )}
       <label>
         Note (optional)
         <input value={note} onInput={({ currentTarget }) => setNote(currentTarget.value)} />

@@ -2,6 +2,7 @@ import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
 import { ago } from "../../domain/text.ts";
+import { activeIn, goesOnElsewhere } from "../../domain/view/fleet.ts";
 import { setQuery, to, view } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { timeText } from "../parts/time.tsx";
@@ -56,8 +57,12 @@ function State({ object, problem }: { object: LockedCronJob; problem: string | u
   const { now } = useCluster();
   const suspension = suspensionOf(object, now.value);
   const { activeCount = 0, nextScheduleTime } = object.status ?? {};
-  const next = activeCount > 0 ? "Running" : `Next ${ago(nextScheduleTime, now.value)}`;
-  const said = [suspension && "Suspended", problem && inWords(problem)].filter(Boolean).join(". ");
+  const other = activeIn(object);
+  const idle =
+    other === undefined ? `Next ${ago(nextScheduleTime, now.value)}` : `Running in ${other}`;
+  const next = activeCount > 0 ? "Running" : idle;
+  const off = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
+  const said = [suspension && off, problem && inWords(problem)].filter(Boolean).join(". ");
   return (
     <span class={`state ${problem === undefined ? "quiet" : "wrong"}`} title={suspension?.note}>
       {said || next}

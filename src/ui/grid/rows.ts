@@ -6,6 +6,7 @@ import type { blocksOf } from "../../domain/view/pods.ts";
 import type { Presence } from "../../domain/view/presence.ts";
 import { problemOf } from "../../domain/view/problem.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
+import { activeIn } from "../../domain/view/fleet.ts";
 
 export interface Row {
   readonly key: string;
@@ -85,7 +86,7 @@ function hasState({ object, problem }: Row, only: Only, now: number): boolean {
     case "problems":
       return problem !== undefined;
     case "active":
-      return (object.status?.activeCount ?? 0) > 0;
+      return (object.status?.activeCount ?? 0) > 0 || activeIn(object) !== undefined;
     case "suspended":
       return suspensionOf(object, now) !== undefined || isPaused(object.spec, object.status);
   }

@@ -6,6 +6,7 @@ import type { Presence } from "../../domain/view/presence.ts";
 import { problemOf } from "../../domain/view/problem.ts";
 import { stateOf } from "../../domain/view/state.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
+import { activeIn, isInFleet, membersText } from "../../domain/view/fleet.ts";
 import { JobActions } from "../actions/actions.tsx";
 import { to } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -100,7 +101,7 @@ const ENDS: readonly State[] = ["Succeeded", "Failed", "Stopped", "Missed"];
 function signOf(object: LockedCronJob, now: number, presence: Presence): State {
   if (problemOf(object, now, undefined, presence) !== undefined) return "Failed";
   const { activeCount = 0, nextScheduleTime } = object.status ?? {};
-  if (activeCount > 0) return "Running";
+  if (activeCount > 0 || activeIn(object) !== undefined) return "Running";
   const isIdle = nextScheduleTime === undefined || suspensionOf(object, now) !== undefined;
   return isIdle ? "Skipped" : "Succeeded";
 }
@@ -109,9 +110,15 @@ const LAST_RUNS = 60;
 
 function LastRuns({ object }: { object: LockedCronJob }) {
   const runs = useRuns(object, LAST_RUNS).filter(({ state }) => state !== "Planned");
+  const members = membersText(object);
   return (
     <section>
       <h2>Last runs</h2>
+      {isInFleet(object) && (
+        <p class="quiet">
+          Each cluster of the fleet shows only its own runs. {members && sentence(members)}
+        </p>
+      )}
       {runs.length === 0 ? <p class="quiet">None yet.</p> : <Cells object={object} runs={runs} />}
     </section>
   );

@@ -8,6 +8,7 @@ const TITLES: readonly (readonly [type: ConditionType, title: string, when?: "Tr
   [ConditionType.TemplateAccepted, "Kubernetes refuses the Job"],
   [ConditionType.Restored, "A restore needs a review", "True"],
   [ConditionType.MutexesAvailable, "A run waits for a mutex"],
+  [ConditionType.FleetInSync, "The clusters of the fleet do not agree"],
   [ConditionType.LockBackendAvailable, "Most Redis nodes do not answer"],
   [ConditionType.ClockChangeSafe, "A clock change affects runs"],
 ];

@@ -1,6 +1,7 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { ago } from "../../domain/text.ts";
+import { here, standsBack } from "../../domain/view/fleet.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
 import { partsOf, timeInWords, type Part } from "./schedule.ts";
@@ -32,7 +33,9 @@ export function When({ object }: { object: LockedCronJob }) {
 function NextTimes({ object, parts }: { object: LockedCronJob; parts: readonly Part[] }) {
   const now = useCluster().now.value;
   const times = object.status?.nextScheduleTimes ?? [];
-  if (times.length === 0) return <p class="quiet">No run is planned.</p>;
+  const back = standsBack(object);
+  if (back !== undefined) return <p class="quiet">This cluster starts no scheduled run: {back}.</p>;
+  if (times.length === 0) return <p class="quiet">No run is planned{here(object)}.</p>;
   return (
     <ol class="times">
       {times.map((time) => (

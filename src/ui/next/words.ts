@@ -2,6 +2,7 @@
 import { isPaused } from "../../domain/pause.ts";
 import { effectText } from "../../domain/schedule/index.ts";
 import { duration } from "../../domain/text.ts";
+import { goesOnElsewhere, standsBack } from "../../domain/view/fleet.ts";
 import { dateOf, timeOf, type OffsetAt } from "../parts/clock.ts";
 import type { Bar, Period } from "./bars.ts";
 import { busiest, DAY, HALF_HOUR, MINUTE, quietest, type Load } from "./load.ts";
@@ -32,8 +33,11 @@ function manyText(runs: number): string {
 export function notesOf(plan: Plan, clock: OffsetAt, period: Period): string[] {
   const { row, stopped, excluded, calendars, clockChange, error } = plan;
   if (error !== undefined) return [`Wrong schedule: ${error}`];
-  const what = isPaused(row.object.spec, row.object.status) ? "Paused after failures" : "Suspended";
+  const off = goesOnElsewhere(row.object) ? "Suspended here" : "Suspended";
+  const what = isPaused(row.object.spec, row.object.status) ? "Paused after failures" : off;
+  const back = standsBack(row.object);
   return [
+    ...(back === undefined ? [] : [`Not here: ${back}`]),
     ...(stopped === undefined
       ? []
       : [stopped === Infinity ? what : `${what} until ${whenText(stopped, clock, period)}`]),

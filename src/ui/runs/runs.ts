@@ -13,6 +13,7 @@ import { present } from "../../domain/present.ts";
 import { whyWaiting } from "../../domain/view/problem.ts";
 import { hasCalendar, openBackfill } from "../../domain/view/runs.ts";
 import { rfc3339 } from "../../domain/text.ts";
+import { activeIn, lastIn, passedTo, standsBack } from "../../domain/view/fleet.ts";
 import { runsOfStatus } from "./from-status.ts";
 import type { Run } from "./run.ts";
 import { scheduleOf } from "./schedule.ts";
@@ -52,15 +53,22 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
 }
 
 /** The newest run of the fleet, if another cluster has it. Nothing here knows the older ones. */
-function newestElsewhere({ spec, status }: LockedCronJob, here: readonly Run[]): Run[] {
-  const { lastCluster, lastScheduleTime } = status ?? {};
+function newestElsewhere(object: LockedCronJob, here: readonly Run[]): Run[] {
+  const { lastScheduleTime } = object.status ?? {};
+  const cluster = lastIn(object);
   const tick = Date.parse(lastScheduleTime ?? "");
   const isHere = here.some((run) => run.tick === tick && run.manual === undefined);
-  if (spec.fleet === undefined || lastCluster === undefined || Number.isNaN(tick) || isHere)
-    return [];
-  const message = `it started in cluster ${lastCluster}`;
-  return [{ tick, state: "Skipped", reason: Reason.OtherCluster, message, replica: "" }];
+  if (cluster === undefined || Number.isNaN(tick) || isHere) return [];
+  return [elsewhere(tick, `it started in cluster ${cluster}`)];
 }
+
+const elsewhere = (tick: number, message: string): Run => ({
+  tick,
+  state: "Skipped",
+  reason: Reason.OtherCluster,
+  message,
+  replica: "",
+});
 
 function pastRun(object: LockedCronJob, { outcome, ...run }: PastRun): Run {
   const manual = run.job === undefined ? undefined : manualKindOf(object.metadata.name, run.job);
@@ -117,7 +125,11 @@ function requestedRun(object: LockedCronJob, active: readonly Run[], now: number
   const id = waitingTrigger(object);
   const job = id === undefined ? undefined : triggeredJob(object.metadata.name, id);
   if (job === undefined || active.some((run) => run.job === job)) return [];
-  return [{ tick: now, job, state: "Waiting", manual: "trigger", ...waitsFor(object) }];
+  const [there, other] = [passedTo(object, id), activeIn(object)];
+  const asked = { tick: now, job, manual: "trigger" } as const;
+  if (there !== undefined) return [{ ...elsewhere(now, `it runs in cluster ${there}`), ...asked }];
+  const why = other !== undefined && { message: `cluster ${other} has an active run` };
+  return [{ ...asked, state: "Waiting", ...why, ...waitsFor(object) }];
 }
 
 /** The next run of a retry or a backfill. */
@@ -182,6 +194,8 @@ const planned = (tick: number, reason = ""): Run => ({
 /** It waits, or another cluster of the fleet has it. */
 function dueRun(object: LockedCronJob, tick: number): Run {
   const why = waitsFor(object);
+  const back = conditionOf(object, "Ready")?.status === "True" ? standsBack(object) : undefined;
+  if (back !== undefined) return elsewhere(tick, back);
   return { tick, state: why.reason === Reason.OtherCluster ? "Skipped" : "Waiting", ...why };
 }
 

@@ -11,6 +11,7 @@ import { isLostInRestore } from "../../domain/view/restore.ts";
 import { whyOverdue } from "../../domain/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspension.ts";
 import { duration } from "../../domain/text.ts";
+import { goesOnElsewhere, isInFleet, standsBack, withoutUs } from "../../domain/view/fleet.ts";
 import { Reason } from "../../api/reasons.ts";
 import { exitText } from "../parts/exit.ts";
 import { withTimes } from "../parts/message.ts";
@@ -80,10 +81,10 @@ function lostText(who: string, { state, reason }: Run): string {
 }
 
 /** Of a run that is not in the history. */
-export const unknownText = ({ spec }: LockedCronJob): string =>
-  spec.fleet === undefined
-    ? "The history does not have this run, or not yet."
-    : "This cluster does not have this run. Another cluster of the fleet may have started it.";
+export const unknownText = (object: LockedCronJob): string =>
+  isInFleet(object)
+    ? "This cluster does not have this run. Another cluster of the fleet may have started it."
+    : "The history does not have this run, or not yet.";
 
 function subjectOf({ run, timeZone }: Asked): string {
   const { tick, manual, count = 1 } = run;
@@ -136,6 +137,9 @@ function plannedText({ object, run, now, timeZone, presence }: Asked): string {
     const suspension = suspensionOf(object, now);
     const why = suspension && `the job is suspended${untilAndWhy(suspension)}`;
     const time = timeText(tick, timeZone);
+    if (reason === Reason.Suspended && goesOnElsewhere(object)) {
+      return `From ${time} on, this cluster starts no runs: ${why}. But ${withoutUs(object)}.`;
+    }
     const since = tick > now ? `Runs do not start from ${time} on` : `No run starts since ${time}`;
     return `${since}: ${why ?? meaningOf(reason, object)}.`;
   }
@@ -143,6 +147,8 @@ function plannedText({ object, run, now, timeZone, presence }: Asked): string {
   if (isUnderWay(object)) return `The next run is due on ${time}, but ${underWay(object)}.`;
   if (presence === "absent") return `The next run is due on ${time}, but ${NO_REPLICA}.`;
   const ready = conditionOf(object, "Ready");
+  const back = standsBack(object);
+  if (back !== undefined) return `This cluster does not start the run of ${time}: ${back}.`;
   const isStopped = ready?.status === "False" || ready?.reason === Reason.ClusterPaused;
   return isStopped
     ? `The next run is due on ${time}, but ${withTimes(ready.message, timeZone)}.`
