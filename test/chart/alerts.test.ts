@@ -126,6 +126,47 @@ test.each<Row>([
     ["LockedCronFleetClusterSilent"],
   ],
   [
+    "no cluster of the fleet has started a run for a minute and a half",
+    {
+      ...FINE,
+      [VOTE("a")]: "1x60",
+      [SILENT("eu-1")]: "0x60",
+      [JOB("next_run_timestamp_seconds")]: "630x60",
+      [JOB("not_ready_timestamp_seconds")]: "_x10 660x50",
+    },
+    12,
+    ["LockedCronJobLate"],
+  ],
+  [
+    "a run waits for a silent cluster of the fleet",
+    {
+      ...FINE,
+      [SILENT("eu-1")]: "0+60x60",
+      [JOB("next_run_timestamp_seconds")]: "60x60",
+      [JOB("not_ready_timestamp_seconds")]: "60x60",
+    },
+    20,
+    ["LockedCronFleetClusterSilent", "LockedCronJobLate"],
+  ],
+  [
+    "another cluster of the fleet takes the turn for a run, and keeps it for an hour",
+    { ...FINE, [SILENT("eu-1")]: "0x70", [JOB("next_run_timestamp_seconds")]: "600x10 stale" },
+    12,
+    [],
+  ],
+  [
+    "a rollout has not reached all clusters of the fleet for 59 minutes",
+    { ...FINE, [JOB("fleet_out_of_sync_timestamp_seconds")]: "0x70" },
+    59,
+    [],
+  ],
+  [
+    "a rollout has not reached all clusters of the fleet for more than an hour",
+    { ...FINE, [JOB("fleet_out_of_sync_timestamp_seconds")]: "0x70" },
+    61,
+    ["LockedCronJobFleetOutOfSync"],
+  ],
+  [
     "a job has failed once",
     { ...FINE, [JOB("consecutive_failures")]: "0x9 1x9" },
     11,

@@ -142,6 +142,13 @@ groups:
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} cannot start. `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}` says why."
           runbook_url: docs/on-call.md#lockedcronjobnotready
+      - alert: LockedCronJobFleetOutOfSync
+        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_fleet_out_of_sync_timestamp_seconds) > 3600
+        keep_firing_for: 2m
+        labels: {severity: warning, namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "The clusters of the fleet have not agreed on {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} for {{ humanizeDuration $value }}. The condition FleetInSync says why: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
+          runbook_url: docs/on-call.md#lockedcronjobfleetoutofsync
       - alert: LockedCronJobSuspended
         expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_suspended_timestamp_seconds) > 7 * 86400
         keep_firing_for: 2m
