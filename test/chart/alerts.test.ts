@@ -126,12 +126,12 @@ test.each<Row>([
     ["LockedCronFleetClusterSilent"],
   ],
   [
-    "no cluster of the fleet has started a run for a minute and a half",
+    "no cluster of the fleet has started a run for two minutes",
     {
       ...FINE,
       [VOTE("a")]: "1x60",
       [SILENT("eu-1")]: "0x60",
-      [JOB("next_run_timestamp_seconds")]: "630x60",
+      [JOB("next_run_timestamp_seconds")]: "600x60",
       [JOB("not_ready_timestamp_seconds")]: "_x10 660x50",
     },
     12,
@@ -149,7 +149,7 @@ test.each<Row>([
     ["LockedCronFleetClusterSilent", "LockedCronJobLate"],
   ],
   [
-    "another cluster of the fleet takes the turn for a run, and keeps it for an hour",
+    "another cluster of the fleet has the turn for the run that is due",
     { ...FINE, [SILENT("eu-1")]: "0x70", [JOB("next_run_timestamp_seconds")]: "600x10 stale" },
     12,
     [],
