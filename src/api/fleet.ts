@@ -10,6 +10,8 @@ export interface FleetSpec {
 export interface FleetStatus {
   /** This cluster. */
   cluster: string;
+  /** This cluster gets no new runs, also no triggers and backfills. */
+  drained?: true;
   /** Another cluster that has the turn: it starts a run, or has an active one. */
   turn?: string;
   /** The other clusters that have it, and would start its runs. One with an older release is not listed. */

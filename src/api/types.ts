@@ -206,6 +206,7 @@ export interface Job extends KubeObject {
     active?: number;
     ready?: number;
     terminating?: number;
+    uncountedTerminatedPods?: { succeeded?: string[]; failed?: string[] };
     succeeded?: number;
     failed?: number;
   };

@@ -181,7 +181,7 @@ export interface Members {
 
 /** The clusters that have the same LockedCronJobs. */
 export interface Fleet {
-  /** Asks nobody. */
+  /** It sends no request. */
   sightOf(key: string): Sight;
   /**
    * Changes what the votes know. `to` may be called several times. Rejects when the result is unknown.
@@ -198,6 +198,8 @@ export interface Fleet {
 export interface FleetHost {
   /** This replica can write to its own API server. Never rejects. */
   canAct(): Promise<boolean>;
+  /** Linearizable: this cluster has the Lease of the replica of this process. */
+  isHere(process: string): Promise<boolean>;
   /** The register of this LockedCronJob has changed. */
   changed(key: string): void;
   /** Other clusters live now, or are drained. @param keys all that have a register */

@@ -16,7 +16,7 @@ import type {
   ObjectMeta,
   StoredRecord,
 } from "../api/types.ts";
-import { CASCADE_FINALIZERS, countsEachPod } from "../domain/job.ts";
+import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS } from "../domain/job.ts";
 import { present } from "../domain/present.ts";
 import { KubeError } from "../kube/errors.ts";
 
@@ -68,30 +68,25 @@ function packed({ jobTemplate, ...spec }: LockedCronJob["spec"]): LockedCronJob[
 }
 
 /** Whose it is, which run it belongs to, and how it ended. */
-export function keptOfJob({ apiVersion, kind, metadata, spec, status = {} }: Job): Job {
+export function keptOfJob(job: Job): Job {
+  const { apiVersion, kind, metadata, spec = {}, status = {} } = job;
   const { conditions, startTime, completionTime, ready, succeeded, failed } = status;
-  const { active, terminating } = status;
-  const { ttlSecondsAfterFinished } = spec ?? {};
-  // It stands for each reason why the counts of its pods prove nothing.
+  const { active, terminating, uncountedTerminatedPods: uncounted = {} } = status;
   const kept = present({
-    ttlSecondsAfterFinished,
-    managedBy: countsEachPod(spec) ? undefined : "",
+    ttlSecondsAfterFinished: spec.ttlSecondsAfterFinished,
+    activeDeadlineSeconds:
+      spec["activeDeadlineSeconds"] === EXPIRED_SECONDS ? EXPIRED_SECONDS : undefined,
+    // It stands for each reason why the counts of its pods prove nothing.
+    parallelism: countsEachPod(job) ? undefined : 0,
   });
+  const counts = { ready, succeeded, failed, active, terminating };
+  const uncountedTerminatedPods = Object.keys(uncounted).length > 0 ? uncounted : undefined;
   return {
     apiVersion,
     kind,
     metadata: keptMetadata(metadata),
     ...(Object.keys(kept).length > 0 && { spec: kept }),
-    status: present({
-      conditions,
-      startTime,
-      completionTime,
-      ready,
-      succeeded,
-      failed,
-      active,
-      terminating,
-    }),
+    status: present({ conditions, startTime, completionTime, ...counts, uncountedTerminatedPods }),
   };
 }
 

@@ -61,7 +61,7 @@ export interface ControllerOptions {
   /** A person chose the id of this cluster, so another one may have it, too. */
   mayHaveTwin?: boolean;
   /** Only in a fleet. */
-  fleet?: Fleet;
+  fleet?: Fleet | undefined;
   onStep?: StepHook;
 }
 

@@ -85,7 +85,8 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
       // Its Jobs may still have a step that waits.
       if (world.snapshot.jobs.length === 0 && at === Infinity) o.setbacks.forget(key);
       schedules.forget(key);
-      o.standBy.forget(key);
+      // A head start that begins again at each look never ends.
+      if (at === Infinity) o.standBy.forget(key);
       if (record === undefined) c.ledgers.forget(key);
     }
     if (decision.reason !== Reason.StandBy) o.onServed(key);

@@ -50,7 +50,7 @@ export interface JobView {
   shortLived?: true;
   /** It should have a pod that is ready, and has none. */
   unready?: true;
-  /** It has had no pod so far. If it has failed, it never gets one. */
+  /** It has had no pod so far, as the Job controller reports. If it has failed, it never gets one. */
   podless?: true;
   /** It goes on, and some of its pods have ended. */
   hasEndedPods?: true;
@@ -117,31 +117,40 @@ export const CASCADE_FINALIZERS: readonly string[] = ["foregroundDeletion", "orp
 /** No operator is away for so long without an alert, seconds. */
 const SHORT_TTL = 3_600;
 
-/** Nor those that a podFailurePolicy ignores. Of another controller nothing is known. */
-export function countsEachPod(spec: Job["spec"]): boolean {
-  const { rules = [] } = (spec?.["podFailurePolicy"] ?? {}) as { rules?: { action?: string }[] };
-  const isIgnoring = rules.some(({ action }) => action === "Ignore");
-  return !isIgnoring && (spec?.["managedBy"] ?? JOB_CONTROLLER) === JOB_CONTROLLER;
-}
+/** With this deadline, the operator has the Job controller end a Job that has no pod. */
+export const EXPIRED_SECONDS = 1;
 const JOB_CONTROLLER = "kubernetes.io/job-controller";
 
-/** What few Jobs have. */
-function rareOf({ metadata, spec, status = {} }: Job, isOver: boolean): Partial<JobView> {
+/** The status does not count pods that a podFailurePolicy ignores, or that an edit has ended. Of another controller nothing is known. */
+export function countsEachPod({ metadata: { generation = 1 }, spec = {} }: Job): boolean {
+  const { podFailurePolicy = {}, managedBy = JOB_CONTROLLER, parallelism } = spec;
+  const { rules = [] } = podFailurePolicy as { rules?: { action?: string }[] };
+  const isEdited = generation > (spec["activeDeadlineSeconds"] === EXPIRED_SECONDS ? 2 : 1);
+  const isIgnoring = rules.some(({ action }) => action === "Ignore");
+  return !isEdited && !isIgnoring && managedBy === JOB_CONTROLLER && parallelism !== 0;
+}
+
+function isPodless(job: Job): boolean {
+  const { status = {} } = job;
   const { ready = 0, succeeded = 0, failed = 0, active = 0, terminating = 0 } = status;
-  const suspended = conditionOf({ status }, "Suspended");
-  const isSuspended = suspended?.status === "True";
-  // The Job controller does not count the pods that a suspension has ended.
-  const isCounted = suspended === undefined && countsEachPod(spec);
-  const isComplete = conditionOf({ status }, "Complete")?.status === "True";
+  const uncounted = Object.values(status.uncountedTerminatedPods ?? {}).flat().length;
+  if (ready + active + terminating + succeeded + failed + uncounted > 0) return false;
+  const has = (type: string): boolean => conditionOf({ status }, type) !== undefined;
+  return !has("Suspended") && !has("Complete") && countsEachPod(job);
+}
+
+/** What few Jobs have. */
+function rareOf(job: Job, isOver: boolean): Partial<JobView> {
+  const { metadata, spec, status = {} } = job;
+  const { ready = 0, succeeded = 0, failed = 0 } = status;
+  const isSuspended = conditionOf({ status }, "Suspended")?.status === "True";
   const flag = (is: boolean | undefined): true | undefined => (is === true ? true : undefined);
   return present({
     deletedAt: time(metadata.deletionTimestamp),
     cascades: flag(metadata.finalizers?.some((name) => CASCADE_FINALIZERS.includes(name))),
     shortLived: flag((spec?.ttlSecondsAfterFinished ?? Infinity) < SHORT_TTL),
     unready: flag(!isOver && !isSuspended && ready === 0),
-    podless: flag(
-      isCounted && !isComplete && ready + active + terminating + succeeded + failed === 0,
-    ),
+    podless: flag(isPodless(job)),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
     placeholder: short(metadata.annotations?.[PLACEHOLDER_ANNOTATION]),
   });

@@ -40,6 +40,8 @@ const shape =
 const PART = shape<Part>({
   cluster: text,
   schedule: text,
+  wants: optional(text),
+  lastUntil: optional(number),
   off: optional(yes),
   outside: optional(yes),
   asks: optional(shape<NonNullable<Part["asks"]>>({ id: text, policy: text })),

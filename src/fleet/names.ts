@@ -26,6 +26,12 @@ export type Order = "drained" | "lost";
 export const SIGN = "sign.";
 export const signField = (cluster: string, replica: string): string =>
   `${SIGN}${cluster}.${replica}`;
+/** How the signs of one installation of the operator begin. The name of a process follows, with `_` for its slash. */
+export const installationPrefix = (cluster: Cluster, namespaces: readonly string[]): string =>
+  signField(cluster, `${scopeOf(namespaces)}_`);
+/** @param namespaces that an installation watches; none: all */
+const scopeOf = (namespaces: readonly string[]): string =>
+  hash32(namespaces.toSorted().join()).toString(16);
 export const signPrefix = (cluster: string): string => signField(cluster, "");
 export const clusterOfSign = (field: string): Cluster | undefined => clusterBehind(SIGN, field);
 /** The name in the field of an order or a sign. */
@@ -59,8 +65,7 @@ export function keyOfRegister(name: string): Key | undefined {
 
 /** The ConfigMap in which a cluster tells its LockedCronJobs: one field for each, with a hash of its spec. */
 const SPECS = "specs.";
-/** @param namespaces that this installation of the operator watches; none: all */
 export const specsNameOf = (cluster: Cluster, namespaces: readonly string[]): string =>
-  `${SPECS}${cluster}.${hash32(namespaces.toSorted().join()).toString(16)}`;
+  `${SPECS}${cluster}.${scopeOf(namespaces)}`;
 /** undefined: the ConfigMap of this name tells no LockedCronJobs. */
 export const clusterOfSpecs = (name: string): Cluster | undefined => clusterBehind(SPECS, name);

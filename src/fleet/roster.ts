@@ -17,6 +17,8 @@ const SAME_MS = 1_000;
 export const TRUST_MS = 45_000;
 
 interface Lists {
+  /** When they were made, monotonic, ms. */
+  at: number;
   known: readonly Cluster[];
   live: readonly Cluster[];
   /** Those that live and may get new runs. */
@@ -28,7 +30,7 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
   const { add, ageOf, agoMs, all, isOlder, needed, ofMost, problemWith } = createAnswers(o);
   /** Grows when most votes had no sign of this cluster for longer than TRUST_MS. */
   let session = 0;
-  let last: { at: number; lists: Lists } | undefined;
+  let last: Lists | undefined;
 
   /** How long ago the newest sign was sent that most votes have, ms. */
   function ageMs(): number {
@@ -60,15 +62,10 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
 
   function lists(): Lists {
     const at = clock.monotonic();
-    if (last === undefined || at - last.at > SAME_MS) {
-      const known = [...clusters()].toSorted();
-      const live = known.filter(isLive);
-      last = {
-        at,
-        lists: { known, live, ready: live.filter((one) => orderFor(one) === undefined) },
-      };
-    }
-    return last.lists;
+    if (last !== undefined && at - last.at <= SAME_MS) return last;
+    const known = [...clusters()].toSorted();
+    const live = known.filter(isLive);
+    return (last = { at, known, live, ready: inUse().filter((one) => live.includes(one)) });
   }
 
   return {
@@ -84,6 +81,7 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
     },
     /** The same as long as most votes had a sign of this cluster all the time; undefined while they have none. */
     session: (): number | undefined => (ageMs() <= TRUST_MS ? session : undefined),
+    signs: () => signsIn(all()),
     known: (): readonly Cluster[] => lists().known,
     live: (): readonly Cluster[] => lists().live,
     ready: (): readonly Cluster[] => lists().ready,
@@ -103,6 +101,14 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
     },
   };
 }
+
+/** Those at all votes, the newest last. */
+const signsIn = (answers: readonly Answer[]): (readonly [field: string, sign: number])[] =>
+  answers
+    .flatMap(({ data }) => Object.entries(data))
+    .filter(([field]) => clusterOfSign(field) !== undefined)
+    .map(([field, sign]) => [field, Number(sign)] as const)
+    .toSorted(([, a], [, b]) => a - b);
 
 /** All that have given a sign. */
 export function clustersIn(answers: readonly Data[]): Set<Cluster> {

@@ -4,7 +4,7 @@ import type { Cluster } from "../domain/fleet/state.ts";
 import { hasReason, type KubeClient } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import type { Answer, Data } from "./answers.ts";
-import { clusterOfSign, MEMBERS, SIGN, signField, VOTES } from "./names.ts";
+import { clusterOfSign, installationPrefix, MEMBERS, SIGN, VOTES } from "./names.ts";
 import { majorityOf } from "./poll.ts";
 import type { Roster } from "./roster.ts";
 
@@ -23,6 +23,8 @@ export interface Signs {
   round(): Promise<void>;
   /** Most votes counted in the last round. */
   isConnected(): boolean;
+  /** The newest sign of each other process of this installation. */
+  ofPeers(): Map<string, number>;
   /** The vote has not answered a request. It may have been restored from a backup since. */
   lost(vote: string): void;
   /** Resolves when the vote may be used; rejects with the reason why not. */
@@ -33,6 +35,7 @@ export function createSigns(o: {
   cluster: Cluster;
   /** Unique. */
   process: string;
+  watchNamespaces: readonly string[];
   votes: readonly VotingServer[];
   roster: Roster;
   clock: Clock;
@@ -40,7 +43,8 @@ export function createSigns(o: {
   onVote(name: string, error: unknown): void;
 }): Signs {
   const { roster, clock } = o;
-  const own = signField(o.cluster, o.process.replaceAll("/", "."));
+  const prefix = installationPrefix(o.cluster, o.watchNamespaces);
+  const own = `${prefix}${o.process.replaceAll("/", "_")}`;
   /** These need a new sign before they are used again. */
   const lost = new Set(o.votes.map(({ name }) => name));
   const underWay = new Map<VotingServer, Promise<void>>();
@@ -88,6 +92,12 @@ export function createSigns(o: {
       isConnected = counting >= majorityOf(o.votes.length);
     },
     isConnected: () => isConnected,
+    ofPeers() {
+      const signs = roster.signs().filter(([field]) => field !== own && field.startsWith(prefix));
+      return new Map(
+        signs.map(([field, sign]) => [field.slice(prefix.length).replaceAll("_", "/"), sign]),
+      );
+    },
     lost: (name) => void lost.add(name),
     async ready(name) {
       const vote = o.votes.find((one) => one.name === name);

@@ -38,7 +38,7 @@ export function watchRegisters(
     fieldSelector: `metadata.name!=${MEMBERS.name}`,
     changed: (object) => report(object),
     deleted: (object) => report(object, true),
-    kept: ({ data: _, ...rest }) => rest,
+    kept: (object) => ({ ...object, data: {} }),
     // With it, all is read again after the vote was away.
     rewound: () => undefined,
     onAll: () => on.synced(),

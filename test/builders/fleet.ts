@@ -10,10 +10,12 @@ export function someClusters(more: Partial<Clusters> = {}): Clusters {
   return {
     cluster: EU,
     isConnected: () => true,
+    hasTwin: () => false,
     known: all,
     live: all,
     ready: all,
     isDrained: () => false,
+    isGone: () => false,
     silentMs: () => 0,
     isLost: () => false,
     ...more,

@@ -266,14 +266,17 @@ describe("a run without a Job", () => {
       ends("ClusterPaused", false),
     ],
     [
-      "is missed when a later time is decided",
-      ours(refused(3), stored({ lastTick: ONE_PM })),
+      "is missed when a later run has started",
+      ours(refused(3), stored({ lastTick: ONE_PM, lastLaunched: ONE_PM })),
       ends("CreateRefused", true),
     ],
+    ["is left when a later time was missed", ours(refused(3), stored({ lastTick: ONE_PM })), left],
+    ["is left when the schedule is invalid", ours(refused(3), INVALID), left],
     [
-      "is missed when the schedule is invalid",
-      ours(refused(3), INVALID),
-      ends("CreateRefused", true),
+      "stays if it was claimed before the cluster joined",
+      ours(refused(3), stored({ turn: { n: 4, is: "ours", from: 1 } })),
+      retried,
+      NOW + 100,
     ],
     [
       "is left if it is the last one of its schedule",
@@ -282,8 +285,8 @@ describe("a run without a Job", () => {
     ],
     ["is left when another cluster has taken over", ours(refused(1, { overruled: true })), left],
     [
-      "does not count as missed then, also when a later time is decided",
-      ours(refused(1, { overruled: true }), stored({ lastTick: ONE_PM })),
+      "does not count as missed then, also when a later run has started",
+      ours(refused(1, { overruled: true }), stored({ lastTick: ONE_PM, lastLaunched: ONE_PM })),
       ends(reason, false),
     ],
   ]);

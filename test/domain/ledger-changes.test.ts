@@ -190,13 +190,6 @@ describe("a run that waits for mutexes", () => {
 });
 
 describe("a run", () => {
-  it("that gets its Job ends the count of runs that were left to other clusters", () => {
-    const before = having(aRun(), { handedOver: { at: 1, count: 2 } });
-    expect(recordStarted(before, runId, "job-1", 1, entry)).toEqual(
-      having(aStartedRun(), { lastLaunched: NOON, decisions: [entry] }),
-    );
-  });
-
   it("that is manual loses its changes to the Job, and is not the last scheduled run", () => {
     expect(recordStarted(having(aRun(secret)), runId, "job-1", 1, entry)).toEqual(
       having(aStartedRun({ manual: trigger }), { decisions: [entry] }),
@@ -223,10 +216,29 @@ describe("the end of a run", () => {
 
   it("that another cluster starts opens its time again, and is counted", () => {
     const again = { entry, again: true } as const;
+    const turn = { n: 1, is: "ours" } as const;
     const left = (count: number) =>
-      after({ lastTick: NOON - 1, handedOver: { at: entry.at, count } });
-    expect(endRun(before, runId, again)).toEqual(left(1));
-    expect(endRun({ ...before, handedOver: { at: 1, count: 2 } }, runId, again)).toEqual(left(3));
+      after({
+        lastTick: NOON - 1,
+        anchor: NOON,
+        carried: [NOON],
+        handedOver: { at: entry.at, count },
+        turn: { ...turn, left: NOON },
+      });
+    expect(endRun({ ...before, turn }, runId, again)).toEqual(left(1));
+    const twice = { ...before, turn, handedOver: { at: 1, count: 2 } };
+    expect(endRun(twice, runId, again)).toEqual(left(3));
+  });
+
+  it("ends the count of runs that were left to other clusters, unless its pods never started", () => {
+    const last = {
+      ...before,
+      turn: { n: 1, is: "ours" },
+      handedOver: { at: 1, count: 2 },
+    } as const;
+    const countAfter = (reason: string) =>
+      endRun(last, runId, { entry: { ...entry, decision: "Finished", reason } }).handedOver?.count;
+    expect([countAfter("JobFinished"), countAfter("NeverStarted")]).toEqual([undefined, 3]);
   });
 
   it("in a suspension carries its time", () => {

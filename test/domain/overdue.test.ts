@@ -151,9 +151,15 @@ it("a run that takes the place of a refused one goes on with its wait", () => {
   expect(after({ reason: "JobAlreadyActive" })).toBe(NOON + 30_000);
 });
 
-it("a cluster that goes last in its fleet has the time of its longest pause", () => {
-  const ledger = { handedOver: { at: NOON - MINUTE, count: 9 } };
-  expect(standsStillAt(facts({ ledger }))).toBe(NOON + 330_000);
+it("in a fleet, each cluster has its time first", () => {
+  const fleet = { ...aStanding("a"), patience: (dueAt: number) => dueAt + 10_000 };
+  expect(standsStillAt(facts({ fleet }))).toBe(NOON + 40_000);
+});
+
+it("a run that the clusters leave to each other is overdue, whichever has the turn", () => {
+  const elsewhere = { ok: true, reason: "OtherCluster", message: "" } as const;
+  const fleet = { ...aStanding("a", elsewhere), left: { tick: NOON, at: NOON + 3_000 } };
+  expect(standsStillAt(facts({ fleet }))).toBe(NOON + 33_000);
 });
 
 it("a run that waits for the pod of a deleted Job says so", () => {

@@ -19,7 +19,7 @@ function aVote() {
   const client = aClient({ patch });
   const roster = createRoster({ cluster: "eu-1.1", votes: ["a"], clock });
   const o = { cluster: "eu-1.1", process: "replica/1", votes: [{ name: "a", client }], clock };
-  const signs = createSigns({ ...o, roster, onVote: () => undefined });
+  const signs = createSigns({ ...o, watchNamespaces: [], roster, onVote: () => undefined });
   return { vote, signs };
 }
 

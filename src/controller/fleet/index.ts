@@ -1,5 +1,5 @@
 /** All that the rest of the controller needs of a fleet. In a cluster that is in none, each function does nothing. */
-import { splitKey, type Key } from "../../api/names.ts";
+import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import {
   ledgerOf,
@@ -12,9 +12,7 @@ import type { Sight } from "../../domain/fleet/sight.ts";
 import { turnOf } from "../../domain/fleet/turn.ts";
 import { againIn, decideAgain, type Context, type StepResult, type Subject } from "../context.ts";
 import type { Fleet } from "../interfaces.ts";
-import type { Knowledge } from "../knowledge.ts";
 import { hasChanged } from "../ledger/cas.ts";
-import type { ControllerOptions } from "../options.ts";
 import {
   dropTurn,
   endTurn,
@@ -27,31 +25,12 @@ import {
   type InFleet,
 } from "./turn.ts";
 
+export { attachFleet } from "./host.ts";
 export { takeFleetMutexes } from "./mutexes.ts";
 export { fleetSpecs } from "./specs.ts";
 
 /** Between looks at what no watch reports, ms. */
 const POLL_MS = 5_000;
-
-/** Each change in the fleet wakes the LockedCronJobs that may wait for it. */
-export function attachFleet(
-  { fleet, watchNamespaces }: Pick<ControllerOptions, "fleet" | "watchNamespaces">,
-  { members, caches: { owners } }: Knowledge,
-  wake: (key: Key) => void,
-): void {
-  function changed(key: Key): void {
-    const isWatched = watchNamespaces.includes(splitKey(key).namespace);
-    if (isWatched || watchNamespaces.length === 0) wake(key);
-  }
-  fleet?.attach({
-    canAct: members.confirm,
-    changed,
-    allChanged(keys) {
-      const own = [...owners.keys()].filter((key) => owners.cached(key)?.spec.fleet !== undefined);
-      new Set([...keys, ...own]).forEach(changed);
-    },
-  });
-}
 
 /** What a decision needs to know of the fleet. */
 export function inSight(
@@ -137,7 +116,7 @@ const ABSENT: LedgerState = { state: "absent" };
 const disconnected = (c: Context): StepResult =>
   againIn(c, POLL_MS * (1 + c.random()), "most votes of the fleet do not answer");
 
-/** Whether this cluster may start a run. It asks nobody, so nothing can happen between the answer and the POST. */
+/** Whether this cluster may start a run. It sends no request, so nothing can happen between the answer and the POST. */
 export function hasTurn({ fleet }: Context, { key, owner, ledger }: Subject): boolean {
   if (owner?.spec.fleet === undefined && ledger.turn === undefined) return true;
   const { n, is } = turnOf(ledger);

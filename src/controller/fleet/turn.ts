@@ -1,9 +1,11 @@
 /** The turn of this cluster in a fleet: how it begins and ends. Each step goes on after a crash. */
+import { EventReason } from "../../api/reasons.ts";
+import { backlogOf } from "../../domain/backlog.ts";
 import { learn } from "../../domain/fleet/learn.ts";
 import { withNews } from "../../domain/fleet/news.ts";
 import { runsAlone } from "../../domain/fleet/own-part.ts";
 import { isLostFor, type Sight } from "../../domain/fleet/sight.ts";
-import { NEW, type FleetState } from "../../domain/fleet/state.ts";
+import { nameOf, NEW, type FleetState } from "../../domain/fleet/state.ts";
 import { join } from "../../domain/fleet/tell.ts";
 import { turnOf, withTurn } from "../../domain/fleet/turn.ts";
 import { outsideTaken, turnEnded, turnTaken } from "../../domain/fleet/turns.ts";
@@ -11,7 +13,15 @@ import { ledgerOf, type Snapshot } from "../../domain/decide/index.ts";
 import { activeRuns, skipTo, type Ledger } from "../../domain/ledger.ts";
 import { serializeLedger } from "../../domain/ledger-json.ts";
 import { specText } from "../../domain/schedule/index.ts";
-import { againIn, decideAgain, type Context, type StepResult, type Subject } from "../context.ts";
+import { rfc3339 } from "../../domain/text.ts";
+import {
+  againIn,
+  decideAgain,
+  tell,
+  type Context,
+  type StepResult,
+  type Subject,
+} from "../context.ts";
 import type { Fleet } from "../interfaces.ts";
 import { writeLedger } from "../ledger/cas.ts";
 
@@ -51,9 +61,21 @@ export async function takeTurn(c: Context, s: InFleet): Promise<StepResult> {
     turnTaken(old, n, cluster, isLost, c.clock.now()),
   );
   const isOurs = state?.holder === cluster && state.turn === n;
+  if (isOurs && holder !== undefined && holder !== cluster && isLost(holder))
+    tellTakeOver(c, s, holder);
   // The next write of the ledger has it: see withTurnGiven.
   if (isOurs && fleet.sightOf(s.key).seen?.isSure === true) return decideAgain("it has the turn");
   return follow(c, subject, state);
+}
+
+/** The records of this cluster will call that run missed, or start it again. */
+function tellTakeOver(c: Context, s: InFleet, lost: string): void {
+  const { schedule } = s.snapshot;
+  const backlog = schedule?.ok === true ? backlogOf(s.ledger, schedule.schedule) : undefined;
+  const tick = backlog?.schedule.next(backlog.from) ?? Infinity;
+  const run = tick > c.clock.now() ? "Its last run" : `Run ${rfc3339(tick)}`;
+  const message = `Took over from cluster ${nameOf(lost)}, which is silent. ${run} may have run there, also if it is recorded as missed here`;
+  tell(c, s, "Warning", EventReason.ClusterSilent, message);
 }
 
 /** A LockedCronJob that is as young as this has not run in any cluster, ms. */

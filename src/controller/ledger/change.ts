@@ -136,6 +136,7 @@ export async function resume(
   c: Context,
   s: Subject,
   calendar: ParseScheduleResult | undefined,
+  keepsTimes = false,
 ): Promise<StepResult> {
   const owner = await liveOwner(c, s);
   const now = c.clock.now();
@@ -148,7 +149,7 @@ export async function resume(
   const latest = now + MAX_CLOCK_SKEW_MS;
   const created = parseTime(owner.metadata.creationTimestamp);
   const resumed = skipTo(marked, Math.min(doneUntil, latest), created);
-  if (owner.spec.onResume !== "FromNow") {
+  if (owner.spec.onResume !== "FromNow" || keepsTimes) {
     return (await writeLedger(c, s, resumed)).lost ?? decideAgain("resumed");
   }
   // A run that is due when the suspension ends by itself, or later, starts.

@@ -167,6 +167,8 @@ export async function neverBegan(
   s: Subject,
   { run, job, reason, message }: DecisionTo<"finish">,
 ): Promise<StepResult> {
+  // A Job controller that has just started may have missed a pod.
+  if ((await c.jobs.podsOf(job)).length > 0) return finish(c, s, { run, job });
   const { jobUID: _, ...jobless } = run;
   const lost = await runEnded(c, s, jobless, { reason, message, again: true });
   if (lost !== undefined) return lost;

@@ -9,7 +9,7 @@ import {
   type Key,
 } from "../../api/names.ts";
 import type { Job } from "../../api/types.ts";
-import { viewOf, type JobView } from "../../domain/job.ts";
+import { EXPIRED_SECONDS, viewOf, type JobView } from "../../domain/job.ts";
 import { hasReason, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { createDeletions, isDeletedWith, isNewer } from "../latest.ts";
@@ -26,6 +26,11 @@ export interface JobStore extends Jobs {
 
 /** Saves the API server work on each launch: no second decoding to find unknown fields, no spec in the answer. */
 const LEAN_POST = { priority: "high", fieldValidation: "Ignore", metadataOnly: true } as const;
+
+const expiryOf = ({ resourceVersion }: JobView) => ({
+  metadata: { resourceVersion },
+  spec: { activeDeadlineSeconds: EXPIRED_SECONDS },
+});
 
 export function createJobStore(o: { client: KubeClient; onChange(key: Key): void }): JobStore {
   const { jobs } = resources;
@@ -82,11 +87,7 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
     putLabel: (job, name) =>
       patch(job, "strategic", { metadata: { labels: { [NAME_LABEL]: name } } }),
     suspend: (job) => patch(job, "merge", { spec: { suspend: true } }),
-    async expire(job) {
-      const { resourceVersion } = job;
-      const body = { metadata: { resourceVersion }, spec: { activeDeadlineSeconds: 1 } };
-      await patch(job, "merge", body);
-    },
+    expire: (job) => patch(job, "merge", expiryOf(job)),
     async delete(job, propagationPolicy = "Background") {
       const { namespace, name, uid } = job;
       try {

@@ -60,7 +60,9 @@ export function createStandBy(o: {
     },
     askedForMs(key, request) {
       const kind = request.slice(0, request.indexOf(" "));
-      return o.clock.monotonic() - firstSeen(requests, key, kind, request);
+      // ORDER: before the clock is read. Else a new request would lie in the future.
+      const since = firstSeen(requests, key, kind, request);
+      return o.clock.monotonic() - since;
     },
     forget(key) {
       requests.delete(key);

@@ -31,7 +31,7 @@ const FIELDS = {
   lastFailureTime: true,
   consecutiveFailures: true,
   lastCluster: true,
-  fleet: { cluster: true, turn: true, active: true, inactive: true, passedOn: true },
+  fleet: { cluster: true, drained: true, turn: true, active: true, inactive: true, passedOn: true },
   nextScheduleTime: true,
   nextScheduleTimes: true,
   resolvedSchedules: true,

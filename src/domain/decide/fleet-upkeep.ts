@@ -9,6 +9,7 @@ export function tellFleet(s: Look): Decision | undefined {
   const { fleet: sight, owner, now } = s;
   if (sight?.seen === undefined || !sight.clusters.isConnected() || isClockWrong(s))
     return undefined;
+  if (sight.clusters.hasTwin()) return undefined;
   const { state, version } = sight.seen;
   const ledger = ledgerOf(s);
   let step: "tellFleet" | "leaveFleet" | undefined;

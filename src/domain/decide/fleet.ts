@@ -4,9 +4,15 @@ import { backlogOf } from "../backlog.ts";
 import { backoffMs } from "../backoff.ts";
 import { hasToLearn } from "../fleet/learn.ts";
 import { keepersOf, passedTrigger, runsAlone, type Here } from "../fleet/own-part.ts";
-import { HEAD_START_MS, placeOf } from "../fleet/place.ts";
+import { ableIn, HEAD_START_MS, placeOf } from "../fleet/place.ts";
 import { isLostFor, otherHolder, type Sight } from "../fleet/sight.ts";
-import { NO_FLEET_TEXT, standingBehind, TELL_AFTER_MS, VOTES_LOST } from "../fleet/standing.ts";
+import {
+  HAS_TWIN,
+  NO_FLEET_TEXT,
+  standingBehind,
+  TELL_AFTER_MS,
+  VOTES_LOST,
+} from "../fleet/standing.ts";
 import { turnOf } from "../fleet/turn.ts";
 import { hasUsedTurn, needsTurn } from "../fleet/turns.ts";
 import type { Ledger } from "../ledger.ts";
@@ -65,6 +71,7 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
   }
   const later = (decision: Decision): Decision => ({ ...decision, nextRunAt: step.nextRunAt });
   if (fleet === undefined) return later(leave(s, sight, here));
+  if (sight.clusters.hasTwin()) return later(nothing(Reason.DuplicateCluster, HAS_TWIN));
   if (ledger.turn === undefined)
     return later(byRank(s, "takeTurn", "this cluster joins the fleet"));
   const caughtUp = follow(s, sight, here);
@@ -98,14 +105,18 @@ function asMember(
   if (stands) lookSoon(s);
   const standsBack = nothing(Reason.ScheduleDiffers, "another schedule counts in the fleet");
   const trigger = passedTrigger(sight, here);
-  return alone({ ...known, trigger, ...((stands || isBehind) && { standsBack }) });
+  const step = alone({ ...known, trigger, ...((stands || isBehind) && { standsBack }) });
+  // The fleet was not suspended, so onResume skips nothing.
+  return step.do === "resume" && ableIn(sight).length > 0 ? { ...step, keepsTimes: true } : step;
 }
 
 /** It changes nothing that belongs to the fleet. */
 function isLocal({ s, ledger, schedule }: Known, step: Decision): boolean {
   if (step.do !== "resume") return step.do === "noteSuspend" || step.do === "passRequest";
   const { from, schedule: open } = backlogOf(ledger, schedule);
-  return turnOf(ledger).behind === true || open.lastDue(from, s.now) === null;
+  return (
+    step.keepsTimes === true || turnOf(ledger).behind === true || open.lastDue(from, s.now) === null
+  );
 }
 
 function byRank(s: Look, step: FleetStep, message: string): Decision {
@@ -137,7 +148,7 @@ function behindHolder(s: Look, sight: Sight): Decision | undefined {
   if (holder === undefined || isLostFor(sight, s.owner?.spec, holder)) return undefined;
   // No watch reports for how long it is silent.
   s.wait(s.now + Math.max(HEAD_START_MS, TELL_AFTER_MS - sight.clusters.silentMs(holder)));
-  const { ok, reason, message } = standingBehind(sight, holder);
+  const { ok, reason, message } = standingBehind(sight, holder, s.owner);
   return ok ? nothing(reason, message) : warning(s, reason, EventReason.ClusterSilent, message);
 }
 
@@ -158,10 +169,11 @@ const EDITS: readonly Decision["do"][] = ["rebase", "resetFailures", "takeSchedu
 function headStartMs({ s, owner, ledger }: Known, sight: Sight, step: Decision): number {
   const forReplicas = s.rank * REPLICA_HEAD_START_MS;
   if (EDITS.includes(step.do)) return forReplicas;
-  const { rank, others } = placeOf(sight, owner);
+  const isLast = goesLast(s, ledger);
+  const { rank, others } = placeOf(sight, owner, isLast ? Infinity : s.now);
   if (rank === Infinity) return Infinity;
   if (step.do === "launch" && step.manual !== undefined) return 0;
-  if (goesLast(s, ledger)) {
+  if (isLast) {
     const pauseMs = backoffMs(ledger.handedOver?.count ?? 0, HEAD_START_MS, LONGEST_PAUSE_MS);
     return Math.max((rank + others + 1) * HEAD_START_MS, pauseMs) + forReplicas;
   }

@@ -1,19 +1,18 @@
 /** In a fleet, a run that has not begun may be left to another cluster. */
 import { Reason } from "../../api/reasons.ts";
 import { placeOf } from "../fleet/place.ts";
+import { lastUntil } from "../fleet/turn.ts";
 import type { JobView } from "../job.ts";
 import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger.ts";
 import { abandon, ledgerOf, type Decision, type Look } from "./types.ts";
 
 /** After so many tries, another cluster starts the run. If the API server refuses it, that takes a few seconds. */
 const MOST_TRIES = 3;
-/** For so long after that, this cluster goes last in the fleet, ms. */
-const LAST_FOR_MS = 3_600_000;
 
 /** One that could not start a run goes last for a while. So does one with a run whose pods wait. */
-export const goesLast = ({ now }: Look, { handedOver, runs }: Ledger): boolean =>
-  (handedOver !== undefined && now - handedOver.at < LAST_FOR_MS) ||
-  runs.some(({ pending, ended }) => pending !== undefined && ended !== true);
+export const goesLast = ({ now }: Look, ledger: Ledger): boolean =>
+  now < (lastUntil(ledger) ?? 0) ||
+  ledger.runs.some(({ pending, ended }) => pending !== undefined && ended !== true);
 
 /** Another cluster may get runs. */
 export const hasOthers = (s: Look): boolean =>
@@ -69,6 +68,8 @@ function isNewest(s: Look, { tick, manual }: Run): boolean {
 export function mayMove(s: Look, run: Run, job: JobView | undefined): boolean {
   const { is, from = Infinity } = ledgerOf(s)?.turn ?? {};
   if (is !== "ours" || run.token <= from || job?.podless !== true) return false;
+  // The pods of a deleted Job are not counted.
+  if (job.deleting && (job.finishedAt ?? Infinity) > (job.deletedAt ?? 0)) return false;
   return run.stop === undefined && !hasUnsettled(run) && isNewest(s, run);
 }
 

@@ -117,8 +117,8 @@ export type Action =
   | { do: "releaseLedger" }
   /** Marks the ledger as suspended. */
   | { do: "noteSuspend"; until: number }
-  /** Removes this mark. */
-  | { do: "resume" }
+  /** Removes this mark. `keepsTimes`: whatever onResume says. */
+  | { do: "resume"; keepsTimes?: true }
   /** A person has asked to go on after failures. */
   | { do: "resetFailures"; request: string }
   /** `superseded`: so many earlier runs, up to `tick`, which this one replaces. `beside`: it may run beside any other run. */

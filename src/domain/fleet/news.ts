@@ -43,7 +43,7 @@ function asMember(state: FleetState, cluster: string, { ledger, jobs }: Teller):
 
 /**
  * A rollout has given spec.fleet to other clusters, and not yet to this one. It runs as before, and the others stand back.
- * Beside a fleet that runs already, it is a job of its own.
+ * Beside a fleet that runs already, it is another job.
  */
 function asOutsider(state: FleetState, cluster: string, here: Here): FleetState {
   const isRunning = runsAlone(here);

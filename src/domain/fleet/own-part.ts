@@ -10,7 +10,7 @@ import { suspensionOf, type Suspension } from "../suspension.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
 import { scheduleId, type Part } from "./state.ts";
 import { partOf } from "./tell.ts";
-import { turnOf } from "./turn.ts";
+import { lastUntil, turnOf } from "./turn.ts";
 
 /** One LockedCronJob in this cluster. */
 export interface Here {
@@ -21,7 +21,6 @@ export interface Here {
   now: number;
 }
 
-/** A pause after failures is not named: all clusters have it. */
 function isOff({ owner, ledger, schedule, clusterPause, now }: Here): boolean {
   if (schedule?.ok !== true || clusterPause !== undefined) return true;
   if (suspensionOf(owner, now) !== undefined) return true;
@@ -53,12 +52,16 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
     .flatMap(({ manual }) => (manual?.kind === "trigger" ? [manual.id] : []))
     .filter((id) => asked?.includes(id));
   const took = [...new Set([...(told?.took ?? []), ...started])].slice(-MOST_TAKEN);
+  const wants = scheduleId(specText(owner.spec));
   const asks = urgentTrigger(here);
   const isAsking = otherHolder(sight) !== undefined || told?.asks?.id === asks?.id;
   return present({
     cluster,
     schedule,
-    off: isOff(here) ? (true as const) : undefined,
+    wants: wants === schedule ? undefined : wants,
+    lastUntil: lastUntil(ledger),
+    // Until it has lost the mark, it has not obeyed onResume.
+    off: isOff(here) || ledger.suspended === true ? (true as const) : undefined,
     asks: isAsking ? asks : undefined,
     took: took.length === 0 ? undefined : took,
   });

@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { rankOf } from "../election.ts";
 import type { Sight } from "./sight.ts";
 import { nameOf, type Cluster, type Part } from "./state.ts";
+import { partOf } from "./tell.ts";
 
 /** Each cluster leaves a step to each cluster before it for so long, ms. */
 export const HEAD_START_MS = 5_000;
@@ -37,19 +38,32 @@ export function placeIn(
   return { rank: before + rankOf(o.cluster, beside, o.key), others };
 }
 
-/** Clusters that say that they start no scheduled runs do not count. */
-export function placeOf({ key, clusters, seen }: Sight, owner: LockedCronJob | undefined): Place {
-  const { cluster } = clusters;
+/** The other clusters that live and start scheduled runs, as they have told. */
+export function ableIn({ clusters, seen }: Sight): Part[] {
   const { parts = [], calendar } = seen?.state?.shared ?? {};
-  const standsBack = ({ off, outside, schedule }: Part): boolean =>
-    (off ?? outside) === true || schedule !== (calendar?.schedule ?? schedule);
-  const isOut = (one: Cluster): boolean =>
-    one !== cluster && parts.some((part) => part.cluster === one && standsBack(part));
+  return parts.filter(
+    ({ cluster, off, outside, schedule }) =>
+      cluster !== clusters.cluster &&
+      (off ?? outside) !== true &&
+      (schedule === (calendar?.schedule ?? schedule) || cluster === seen?.state?.holder) &&
+      clusters.ready().includes(cluster),
+  );
+}
+
+/**
+ * A cluster that has told nothing counts: it may have an older release.
+ * @param now with it, the clusters that go last are left out
+ */
+export function placeOf(sight: Sight, owner: LockedCronJob | undefined, now = Infinity): Place {
+  const { cluster, ready } = sight.clusters;
+  const able = ableIn(sight).filter(({ lastUntil = 0 }) => lastUntil <= now);
+  const counts = (one: Cluster): boolean => {
+    const part = partOf(sight.seen?.state, one);
+    return one === cluster || part === undefined || able.includes(part);
+  };
   // Jobs that share a mutex go to the same cluster, and so do not wait for it at the votes.
   const [mutex] = owner?.spec.lock?.mutexes?.toSorted() ?? [];
   const shared = mutex?.includes("/") === false ? `${owner?.metadata.namespace}/${mutex}` : mutex;
-  return placeIn(
-    clusters.ready().filter((one) => !isOut(one)),
-    { cluster, key: shared ?? key, prefer: owner?.spec.fleet?.prefer },
-  );
+  const key = shared ?? sight.key;
+  return placeIn(ready().filter(counts), { cluster, key, prefer: owner?.spec.fleet?.prefer });
 }

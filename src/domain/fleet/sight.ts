@@ -6,12 +6,16 @@ export interface Clusters {
   cluster: Cluster;
   /** Most votes answer. Without them it cannot change anything. */
   isConnected(): boolean;
+  /** Another cluster has the name and the id of this one. */
+  hasTwin(): boolean;
   /** All that have given a sign of life in the last weeks. */
   known(): readonly Cluster[];
   live(): readonly Cluster[];
   /** Those that live, and that no person has drained. */
   ready(): readonly Cluster[];
   isDrained(cluster: Cluster): boolean;
+  /** A person has said that it is lost, or a living cluster has its name. */
+  isGone(cluster: Cluster): boolean;
   /** For how long most votes had no sign of the cluster, ms. */
   silentMs(cluster: Cluster): number;
   /** The cluster starts nothing more: a person has said so, or it was silent for `afterMs`. */

@@ -4,8 +4,9 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { triggerOf } from "../manual.ts";
 import { present } from "../present.ts";
+import { specText } from "../schedule/index.ts";
 import { keepersOf, type Here } from "./own-part.ts";
-import { HEAD_START_MS } from "./place.ts";
+import { ableIn, HEAD_START_MS } from "./place.ts";
 import { otherHolder, type Sight } from "./sight.ts";
 import { lastResult, nameOf, scheduleId, type Cluster, type Part } from "./state.ts";
 
@@ -35,6 +36,9 @@ export const NO_FLEET_TEXT =
 export const VOTES_LOST =
   "no run starts: most votes of the fleet do not answer. To see why, run: lockedcron fleet status";
 
+export const HAS_TWIN =
+  "no run starts: another cluster has the same fleet.cluster and the same clusterId, so each run would start twice. Give one of them another fleet.cluster in the chart";
+
 /** Another cluster has the turn, and was silent for so long: people hear of it, ms. */
 export const TELL_AFTER_MS = 60_000;
 
@@ -50,18 +54,16 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
     ({ cluster }) => cluster !== clusters.cluster && clusters.live().includes(cluster),
   );
   const keepers = ledger === undefined ? [] : keepersOf(sight, { ...facts, ledger });
-  const counting = shared?.calendar?.schedule ?? (ledger && scheduleId(ledger.schedule));
-  const behind = others.filter((part) => part.outside !== true && part.schedule !== counting);
-  const able = others.filter(
-    (part) => part.off !== true && !behind.includes(part) && !clusters.isDrained(part.cluster),
-  );
+  const wanted = scheduleId(specText(owner.spec));
+  const behind = others.filter((part) => !part.outside && (part.wants ?? part.schedule) !== wanted);
+  const able = ableIn(sight);
   const differs = keepers.length === 0 ? undefined : behindKeepers(keepers, able);
   const decidedAt = shared === undefined ? 0 : Math.max(shared.decidedAt ?? 0, lastResult(shared));
   const isDrained = clusters.isDrained(clusters.cluster);
   return {
     status: statusOf(sight, owner, others, able),
     sync: differs ? { ...differs, ok: false } : syncOf(sight, owner, others, behind),
-    elsewhere: blockOf(sight) ?? differs,
+    elsewhere: blockOf(sight, owner) ?? differs,
     patience: (dueAt) => Math.max(dueAt, decidedAt) + (clusters.live().length - 1) * HEAD_START_MS,
     left: shared?.left,
     advice: `${isDrained ? "This cluster is drained. " : ""}To see the clusters, run: lockedcron fleet status`,
@@ -85,6 +87,7 @@ function statusOf(
   const taker = others.find(({ took }) => took?.includes(trigger));
   return present({
     cluster: nameOf(sight.clusters.cluster),
+    drained: sight.clusters.isDrained(sight.clusters.cluster) ? (true as const) : undefined,
     turn: holder === undefined ? undefined : nameOf(holder),
     active: orNone(namesOf(able)),
     inactive: orNone(namesOf(others.filter((part) => !able.includes(part)))),
@@ -92,23 +95,29 @@ function statusOf(
   });
 }
 
-function blockOf(sight: Sight): Elsewhere | undefined {
+function blockOf(sight: Sight, owner: LockedCronJob): Elsewhere | undefined {
   if (!sight.clusters.isConnected()) {
     return { ok: false, reason: Reason.VotesLost, message: VOTES_LOST };
   }
+  if (sight.clusters.hasTwin())
+    return { ok: false, reason: Reason.DuplicateCluster, message: HAS_TWIN };
   const holder = otherHolder(sight);
-  return holder === undefined ? undefined : standingBehind(sight, holder);
+  return holder === undefined ? undefined : standingBehind(sight, holder, owner);
 }
 
 /** @param holder another cluster, which has the turn */
-export function standingBehind({ clusters, seen }: Sight, holder: Cluster): Elsewhere {
+export function standingBehind(
+  { clusters, seen }: Sight,
+  holder: Cluster,
+  owner: LockedCronJob | undefined,
+): Elsewhere {
   const name = nameOf(holder);
   if (clusters.silentMs(holder) > TELL_AFTER_MS) {
-    // An order for the name would hit the new cluster as well.
-    const isReplaced = clusters.live().some((one) => nameOf(one) === name);
-    const wayOut = isReplaced
-      ? "A new cluster has its name. So the next run waits until 5 minutes after its last sign of life"
-      : `The next run waits until it returns. If it is lost for good, run: lockedcron fleet drain ${name} --lost`;
+    const seconds = owner?.spec.fleet?.takeOverAfterSeconds;
+    const or = seconds === undefined ? "" : `, or was silent for takeOverAfterSeconds (${seconds})`;
+    const wayOut = clusters.isGone(holder)
+      ? "Another cluster takes over 5 minutes after its last sign of life"
+      : `The next run waits until it returns${or}. If it is lost for good, run: lockedcron fleet drain ${name} --lost`;
     const message = `cluster ${name} has the newest run, and is silent. ${wayOut}`;
     return { ok: false, reason: Reason.ClusterSilent, message };
   }
@@ -137,6 +146,7 @@ function syncOf(
 ): Elsewhere {
   const { clusters } = sight;
   const no = (reason: Reason, message: string): Elsewhere => ({ ok: false, reason, message });
+  if (clusters.hasTwin()) return no(Reason.DuplicateCluster, HAS_TWIN);
   const outside = others.find((part) => part.outside === true);
   if (outside !== undefined) {
     const name = nameOf(outside.cluster);
@@ -145,7 +155,7 @@ function syncOf(
     return no(Reason.RunsOutsideFleet, isHeld ? runsOutside(name) : beside);
   }
   if (behind.length > 0) {
-    const message = `the schedule differs in ${listOf(behind)}, and does not count. Give all clusters the same schedule`;
+    const message = `the schedule differs in ${listOf(behind)}, and only one counts at a time. Give all clusters the same schedule`;
     return no(Reason.ScheduleDiffers, message);
   }
   const live = clusters.live().map(nameOf);

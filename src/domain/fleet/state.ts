@@ -67,6 +67,10 @@ export interface Part {
   cluster: Cluster;
   /** The schedule of its ledger: see scheduleId. */
   schedule: string;
+  /** The schedule of its spec, if that is another one. */
+  wants?: string;
+  /** It could not start a run, and goes behind the others until then, ms. */
+  lastUntil?: number;
   /** It starts no scheduled runs: it is suspended there, the cluster is paused, or the schedule has no times. */
   off?: true;
   /** It runs there without spec.fleet. */

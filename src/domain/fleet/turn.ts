@@ -37,6 +37,12 @@ export function withTurn<L extends FleetPart>(ledger: L, next: Pick<Turn, "n" | 
   return { ...ledger, turn: { ...turn, ...next } };
 }
 
+/** For so long after it could not start a run, a cluster goes last in the fleet, ms. */
+const LAST_FOR_MS = 3_600_000;
+
+export const lastUntil = ({ handedOver }: FleetPart): number | undefined =>
+  handedOver && handedOver.at + LAST_FOR_MS;
+
 /** This cluster could not start a run, and goes last for a while. @param left the time that is open again */
 export function hasFailedToStart<L extends FleetPart>(ledger: L, at: number, left?: number): L {
   if (ledger.turn === undefined) return ledger;

@@ -12,6 +12,7 @@ import { createSeen } from "../../fleet/seen.ts";
 import { createSigns, type Signs, type VotingServer } from "../../fleet/signs.ts";
 import { createSpecs } from "../../fleet/specs.ts";
 import { sweepRegisters } from "../../fleet/sweep.ts";
+import { createTwins } from "../../fleet/twins.ts";
 import { createVote } from "../../fleet/vote.ts";
 import { watchRegisters } from "../../fleet/watch.ts";
 
@@ -55,32 +56,31 @@ export function createFleet(o: FleetOptions): Fleet & AsyncDisposable {
   const onVote = (vote: string, error: unknown): void =>
     o.onVote(vote, error === undefined ? roster.problemWith(vote) : messageOf(error));
   const signs = createSigns({ ...o, roster, onVote });
-  const seen = createSeen<FleetState>(o.votes.length, (key) => {
-    if (!key.startsWith(MUTEX_KEY)) host?.changed(key);
-  });
+  const isJob = (key: string): boolean => !key.startsWith(MUTEX_KEY);
+  const seen = createSeen<FleetState>(o.votes.length, (key) => isJob(key) && host?.changed(key));
   const votes = o.votes.map((server) => createVote(server, signs));
   const registers = createRegisters<FleetState>({ ...o, votes, seen, timeoutMs: VOTE_MS });
-  const clusters = clustersOf(cluster, roster, signs);
+  const twins = createTwins({
+    ...o,
+    isHere: async (process) => (await host?.isHere(process)) ?? true,
+  });
+  const clusters = { ...clustersOf(cluster, roster, signs), hasTwin: twins.exists };
   /** The turns of this cluster that the votes have confirmed, and in which session that was. */
   const turns = new Map<string, { n: number; session: number }>();
-  const wake = (): void => host?.allChanged(seen.keys());
+  const wake = (): void => host?.allChanged([...seen.keys()].filter(isJob));
   let last = "";
 
   async function round(): Promise<void> {
     // A cluster that cannot act has to count as silent.
     if ((await host?.canAct()) === true) {
       await signs.round();
+      await twins.look(signs.ofPeers());
       for (const key of seen.inDoubt()) {
         change(key, (state) => state).then(() => seen.settled(key), o.onReportFailed);
       }
     }
     o.onSilence(roster.silence());
-    const now = JSON.stringify([
-      signs.isConnected(),
-      roster.known(),
-      roster.live(),
-      roster.ready(),
-    ]);
+    const now = summaryOf(clusters);
     if (now !== last) wake();
     last = now;
   }
@@ -129,8 +129,20 @@ export function createFleet(o: FleetOptions): Fleet & AsyncDisposable {
   };
 }
 
-function clustersOf(cluster: Cluster, roster: Roster, { isConnected }: Signs): Clusters {
+/** When it changes, a LockedCronJob may stop waiting, or have another status. */
+function summaryOf({ isConnected, hasTwin, known, live, isDrained, isGone }: Clusters): string {
+  const orders = known().map((one) => [one, isDrained(one), isGone(one)]);
+  return JSON.stringify([isConnected(), hasTwin(), live(), orders]);
+}
+
+function clustersOf(
+  cluster: Cluster,
+  roster: Roster,
+  { isConnected }: Signs,
+): Omit<Clusters, "hasTwin"> {
   const { known, live, ready, silentMs } = roster;
+  const isGone = (other: Cluster): boolean =>
+    roster.orderFor(other) === "lost" || roster.isReplaced(other);
   return {
     cluster,
     isConnected,
@@ -138,10 +150,10 @@ function clustersOf(cluster: Cluster, roster: Roster, { isConnected }: Signs): C
     live,
     ready,
     silentMs,
+    isGone,
     isDrained: (other) => roster.orderFor(other) !== undefined,
     isLost(other, afterMs = Infinity) {
-      const isGone = roster.orderFor(other) === "lost" || roster.isReplaced(other);
-      const neededMs = isGone ? SURELY_SILENT_MS : afterMs;
+      const neededMs = isGone(other) ? SURELY_SILENT_MS : afterMs;
       return neededMs < Infinity && silentMs(other) >= neededMs;
     },
   };

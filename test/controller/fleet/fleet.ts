@@ -72,10 +72,12 @@ export function createFleetWorld(o: {
     const clusters: Clusters = {
       cluster: name,
       isConnected: () => silentMs(name) === 0,
+      hasTwin: () => false,
       known: () => all,
       live,
       ready: () => live().filter((one) => !isDrained(one)),
       isDrained,
+      isGone: () => false,
       silentMs,
       isLost: (other, afterMs = Infinity) => silentMs(other) >= Math.max(afterMs, SURELY_SILENT_MS),
     };
@@ -102,8 +104,7 @@ export function createFleetWorld(o: {
   const owner = aLockedCronJob(
     {
       ...o.spec,
-      fleet:
-        "fleet" in o.spec && !o.spec.fleet ? o.spec.fleet! : { prefer: NAMES, ...o.spec.fleet },
+      fleet: "fleet" in o.spec && !o.spec.fleet ? o.spec.fleet : { prefer: NAMES, ...o.spec.fleet },
     },
     { creationTimestamp: at(o.begin) },
   );

@@ -55,14 +55,10 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
     "ClusterSilent",
   ],
   [
-    "this cluster is drained",
+    "this cluster is drained, and no other one starts the run",
     seen(DUE, { isDrained: () => true }),
-    "this cluster is drained; last run in cluster eu-1",
-  ],
-  [
-    "the newest run may have succeeded after one that failed",
-    seen({ ...STARTED, consecutiveFailures: 1, lastFailure: NOON - MINUTE }),
-    "runs start as scheduled; last run in cluster eu-1",
+    `run ${at(NOON)} is due, and no cluster has started it. This cluster is drained. To see the clusters, run: lockedcron fleet status; last run in cluster eu-1`,
+    "RunOverdue",
   ],
   [
     "the newest run has failed",

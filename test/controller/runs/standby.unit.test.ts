@@ -36,6 +36,14 @@ describe("what is asked for", () => {
     standBy.forget(KEY);
     expect(standBy.askedForMs(KEY, "suspend 1")).toBe(0);
   });
+
+  it("is never new in the future, on a clock that runs", () => {
+    let ms = 0;
+    const clock = { now: () => ms, monotonic: () => ms++ };
+    const members = { stateOf: () => "alive" as const };
+    const standBy = createStandBy({ process: "me/1", clock, members, takeOverAfterMs: 1 });
+    expect(standBy.askedForMs(KEY, "idle 1")).toBeGreaterThanOrEqual(0);
+  });
 });
 
 describe("the next step of a run", () => {
