@@ -201,6 +201,7 @@ function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): W
     isUnseen: (uid: string) => !c.jobs.sawDeleted(uid),
     rank,
     standByMs: standBy,
+    crowdMs: standByMs(1, o.dueAtOnce(), 0),
     fateOf: c.attempts.fateOf,
     oursAt: (run: Run, pauseMs?: number) => o.standBy.oursAt(key, run, standBy, pauseMs),
     askedForMs: (request: string) => o.standBy.askedForMs(key, request),

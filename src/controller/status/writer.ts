@@ -13,7 +13,7 @@ import { rankOf } from "../../domain/election.ts";
 import { standsStillAt, type LockBackend, type StatusFacts } from "../../domain/conditions.ts";
 import { jobOf, type JobView } from "../../domain/job.ts";
 import type { Ledger } from "../../domain/ledger.ts";
-import { standingOf } from "../../domain/fleet/standing.ts";
+import { isBriefTurn, standingOf } from "../../domain/fleet/standing.ts";
 import { mutexesOf } from "../../domain/lock-terms.ts";
 import { buildStatus } from "../../domain/status.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
@@ -96,7 +96,8 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const jobs = o.jobs.cached(key);
     const record = o.ledgers.cached(key);
     const ledger = ledgerOf({ ledger: ledgerFor(owner, record, jobs) });
-    if (isStarting(ledger, jobs, now)) return again(now + STARTING_MS);
+    if (isStarting(ledger, jobs, now) || isBriefTurn(owner, ledger, now))
+      return again(now + STARTING_MS);
     const told = rank > 0 ? verdictInStatus(owner) : undefined;
     const template = told ?? (await o.templates.verdict(key, owner));
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);

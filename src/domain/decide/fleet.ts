@@ -180,7 +180,7 @@ function headStartMs({ s, owner, ledger }: Known, sight: Sight, step: Decision):
   // The clusters before it have not taken the run before this one.
   const { endedAt = 0 } = turnOf(ledger);
   const isBacklog = step.do === "launch" && dueAtOf(s, step.tick) <= endedAt;
-  return rank === 0 || isBacklog ? 0 : rank * HEAD_START_MS + forReplicas;
+  return rank === 0 || isBacklog ? 0 : rank * (HEAD_START_MS + (s.crowdMs ?? 0)) + forReplicas;
 }
 
 /** spec.fleet was removed. Without the votes, or with a silent holder, this is the way out and waits for nothing. */

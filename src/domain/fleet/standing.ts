@@ -2,6 +2,7 @@
 import type { FleetStatus } from "../../api/fleet.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import type { Ledger } from "../ledger.ts";
 import { triggerOf } from "../manual.ts";
 import { present } from "../present.ts";
 import { specText } from "../schedule/index.ts";
@@ -42,7 +43,7 @@ export const HAS_TWIN =
 /** Another cluster has the turn, and was silent for so long: people hear of it, ms. */
 export const TELL_AFTER_MS = 60_000;
 
-type Facts = Omit<Here, "ledger"> & { ledger: Here["ledger"] | undefined };
+type Facts = Omit<Here, "ledger"> & { ledger: Ledger | undefined };
 
 /** @returns undefined when this cluster is in no fleet, or the LockedCronJob has no spec.fleet */
 export function standingOf(sight: Sight | undefined, facts: Facts): Standing | undefined {
@@ -68,6 +69,27 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
     left: shared?.left,
     advice: `${isDrained ? "This cluster is drained. " : ""}To see the clusters, run: lockedcron fleet status`,
   };
+}
+
+/** Most runs of other clusters are over so soon, ms. */
+const BRIEF_MS = 10_000;
+
+/** A run has just become due, and another cluster has it. The status waits, so that one write tells of all of a short run. */
+export function isBriefTurn(
+  owner: LockedCronJob,
+  ledger: Ledger | undefined,
+  now: number,
+): boolean {
+  if (ledger?.turn?.is !== "over") return false;
+  const { observedGeneration, nextScheduleTime = "" } = owner.status ?? {};
+  const dueAt = Date.parse(nextScheduleTime);
+  const isOpen = dueAt - (owner.spec.jitterSeconds ?? 0) * 1000 > ledger.lastTick;
+  return (
+    isOpen &&
+    dueAt <= now &&
+    now < dueAt + BRIEF_MS &&
+    observedGeneration === owner.metadata.generation
+  );
 }
 
 const namesOf = (parts: readonly Pick<Part, "cluster">[]): string[] =>
