@@ -2987,6 +2987,7 @@ spec:
           type: object
           properties:
            cluster: {description: The name of this cluster., type: string}
+           drained: {description: "This cluster is drained. It gets no new runs, also no triggers and backfills.", type: boolean}
            turn: {description: "Another cluster that has the turn: it starts a run, or has an active one.", type: string}
            active:
             description: The other clusters that have this LockedCronJob, and would start its runs. One with an older release is not listed.

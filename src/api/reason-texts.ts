@@ -45,7 +45,7 @@ export const TROUBLE: Rows = {
     "Repair the connection of that cluster. If it is lost for good, run the command of the message.",
   ],
   DuplicateCluster: [
-    "Two living clusters of the fleet have the same name. Runs go on, but `prefer` and `fleet drain` mean both.",
+    "Two living clusters of the fleet have the same name. `prefer` and `fleet drain` mean both. If they also have the same `clusterId`, they start no runs.",
     "Change `fleet.cluster` in the chart of one of them.",
   ],
   HeartbeatFailed: [
@@ -133,7 +133,7 @@ export const TROUBLE: Rows = {
     "Set `dstPolicy: RunOnce`. See [When clocks change](../schedules.md#when-clocks-change).",
   ],
   RunsOutsideFleet: [
-    "Another cluster has this LockedCronJob without `spec.fleet`, and starts all runs. The other clusters stand back.",
+    "Another cluster has this LockedCronJob without `spec.fleet`. During a rollout, it starts all runs. Otherwise, it runs in addition to the fleet. The message says which.",
     "Add `spec.fleet` in the cluster that the message names. Or suspend or delete the LockedCronJob there.",
   ],
   ScheduleDiffers: [

@@ -81,9 +81,16 @@ function warnOfNewer({ object, runs }: Known, { job }: Run, io: Io): void {
   const newest = newestRun(object);
   const last = parseTime(object.status?.lastScheduleTime);
   const isOlder = activeIn(object) !== undefined || runs.every(({ tick = 0 }) => tick < last);
-  if (newest === undefined || !isOlder) return;
-  io.error(`Job ${job} is an older run. ${newest.text}. ${askThere(newest.cluster)}.\n`);
+  if (newest !== undefined && isOlder) {
+    io.error(`Job ${job} is an older run. ${newest.text}. ${askThere(newest.cluster)}.\n`);
+  } else if (hasLaterToken(object, runs)) {
+    io.error("Another cluster of the fleet may have a newer run. To ask it, add --context.\n");
+  }
 }
+
+/** Each run of the fleet raises the token, also one on request. */
+const hasLaterToken = (object: LockedCronJob, runs: readonly Run[]): boolean =>
+  isInFleet(object) && (object.status?.token ?? 0) > (runs.at(-1)?.token ?? 0);
 
 /** With --follow, waits for a run that was requested a moment ago and has no Job yet. */
 async function look(cluster: Cluster, call: Call, io: Io): Promise<Known> {
@@ -164,12 +171,11 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
 }
 
 function neverRan(object: LockedCronJob): string {
-  const { metadata, status } = object;
+  const { metadata } = object;
   const newest = newestRun(object);
   const none = `${metadata.name} has not run${here(object)} yet`;
   if (newest !== undefined) return `${none}. ${newest.text}. ${askThere(newest.cluster)}`;
-  // Each run of the fleet raises the token, also one on request.
-  if (isInFleet(object) && (status?.token ?? 0) > 0) return `${none}. ${otherRuns(object)}`;
+  if (hasLaterToken(object, [])) return `${none}. ${otherRuns(object)}`;
   return `${none}. ${noFleet(object) ?? `To start a run now: lockedcron trigger ${metadata.name}`}`;
 }
 

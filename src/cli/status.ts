@@ -150,7 +150,7 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
             triggeredJob(object.metadata.name, asked),
             there === undefined ? "Waiting" : "Passed on",
             "-",
-            `requested by lockedcron trigger${there === undefined ? "" : `; it runs in cluster ${there}`}`,
+            `requested by lockedcron trigger${there === undefined ? "" : `; it started in cluster ${there}`}`,
           ],
         ]),
     ...withoutJob.map(({ name, uid }) => {

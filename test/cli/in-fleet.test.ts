@@ -88,7 +88,16 @@ const SUSPENDED = {
 /** This cluster has had one run, an hour before noon. */
 function oneRun(outcome: PastRun["outcome"]): World {
   const tick = NOON - HOUR;
-  const past = { tick, startedAt: tick, seconds: 9, outcome, reason: "", replica: "a", job: "old" };
+  const past = {
+    tick,
+    startedAt: tick,
+    seconds: 9,
+    outcome,
+    reason: "",
+    replica: "a",
+    job: "old",
+    token: 7,
+  };
   return { ledger: { past: { count: 1, lines: [lineOf(past)] } } };
 }
 
@@ -98,7 +107,7 @@ describe("suspend", () => {
       code: 0,
       out: "team/report: suspended; clusters as-1 and eu-1 of the fleet still run it\n",
       error:
-        "Only this cluster stops. It goes on in clusters as-1 and eu-1 of the fleet. To stop all runs, repeat the command with --context for each cluster, or set suspend: true in git.\n",
+        "Only this cluster stops. LockedCronJob report goes on in clusters as-1 and eu-1 of the fleet. To stop all runs, repeat the command with --context for each cluster, or set suspend: true in git.\n",
     });
   });
 
@@ -153,8 +162,14 @@ describe("resume", () => {
   });
 
   it("ends a pause after failures in the whole fleet", async () => {
-    const paused = inFleet({ spec: { pauseAfterFailures: 2 }, status: { consecutiveFailures: 2 } });
-    expect((await run("resume report", paused)).out).toContain("resumed in the fleet;");
+    const paused = inFleet({
+      spec: { pauseAfterFailures: 2 },
+      status: { consecutiveFailures: 2 },
+      fleet: { active: [], inactive: ["eu-1"] },
+    });
+    expect((await run("resume report", paused)).out).toBe(
+      "team/report: resumed in the fleet; the latest missed run may start now\n",
+    );
   });
 });
 
@@ -181,6 +196,9 @@ describe("status and list", () => {
     expect((await run("status report", inFleet(BEHIND))).out).toContain(
       "This cluster starts none of them: another cluster has the schedule that counts.",
     );
+    expect((await run("status report", inFleet(BEHIND))).out).toMatch(
+      /^State: .*; this cluster starts none: /m,
+    );
     expect((await run("list --problems", inFleet(BEHIND))).out).toMatch(
       /not here +ScheduleDiffers/,
     );
@@ -205,7 +223,7 @@ describe("status and list", () => {
 
 describe("history and logs", () => {
   it("name the cluster that ran it, and advise no trigger", async () => {
-    const where = `Its newest scheduled run started in cluster eu-1. ${ASK}`;
+    const where = `The newest scheduled run started in cluster eu-1. ${ASK}`;
     const logs = await run("logs report", inFleet());
     expect(logs.code).toBe(1);
     expect(logs.error).toContain(`report has not run in this cluster yet. ${where}`);
@@ -224,7 +242,13 @@ describe("history and logs", () => {
     const older = await run("logs report", inFleet(), oneRun("Succeeded"));
     expect(older.error).toMatch(/^Job old is an older run\. .* cluster eu-1\./);
     const own = inFleet({ status: { lastCluster: "us-1" } });
-    expect((await run("logs report", own, oneRun("Succeeded"))).error).not.toContain("older");
+    expect((await run("logs report", own, oneRun("Succeeded"))).error).toMatch(
+      /^The pods of Job old/,
+    );
+    const triggered = inFleet({ status: { lastCluster: "us-1", token: 8 } });
+    expect((await run("logs report", triggered, oneRun("Succeeded"))).error).toContain(
+      "may have a newer run",
+    );
   });
 });
 
@@ -289,7 +313,7 @@ describe("trigger and backfill", () => {
     ["trigger report", {}, "It starts when the run in cluster eu-1 has ended."],
     [BACKFILL, {}, "It starts when the run in cluster eu-1 has ended."],
     ["trigger report --override", {}, "So the new one starts there, beside that run."],
-    ["trigger report", { concurrencyPolicy: "Replace" }, "starts there, and stops that run first."],
+    ["trigger report", { concurrencyPolicy: "Replace" }, "It stops the run in cluster eu-1 first."],
     [
       "trigger report --env DAY=1",
       { ...withEnv, concurrencyPolicy: "Replace" },
@@ -311,6 +335,15 @@ describe("trigger and backfill", () => {
         out: expect.not.stringContaining("eu-1"),
       });
     }
+  });
+
+  it("says that a drained cluster starts nothing, and how to ask another one", async () => {
+    const drained = inFleet({ fleet: { drained: true } });
+    expect((await run("trigger report --id x", drained)).out).toMatch(
+      /fleet undrain us-1\n.* --id x\n$/,
+    );
+    expect((await run(BACKFILL, drained)).out).toContain("because this cluster is drained");
+    expect((await run("list", drained)).out).toContain("not here");
   });
 
   it("promises no start in a silent cluster", async () => {
@@ -339,7 +372,9 @@ describe("trigger and backfill", () => {
     expect((await run("logs report --follow", after)).error).toContain(
       `the requested run starts in cluster eu-1. ${ASK}`,
     );
-    expect((await run("status report", after)).out).toMatch(/Passed on .* it runs in cluster eu-1/);
+    expect((await run("status report", after)).out).toMatch(
+      /Passed on .* it started in cluster eu-1/,
+    );
   });
 
   it.each(["trigger report", BACKFILL, "retry report"])(

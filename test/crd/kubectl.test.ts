@@ -159,6 +159,7 @@ describe("an object with a status", () => {
     lastCluster: "eu-1",
     fleet: {
       cluster: "eu-1",
+      drained: true,
       turn: "us-1",
       active: ["us-1"],
       inactive: ["as-1"],

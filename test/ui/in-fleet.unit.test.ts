@@ -29,7 +29,7 @@ it.each<[string, InFleet, string]>([
   [
     "a trigger that was passed on",
     { annotations, fleet: { passedOn: { trigger: "x", cluster: "eu-1" } } },
-    "did not start here: it runs in cluster eu-1.",
+    "did not start here: it started in cluster eu-1.",
   ],
 ])("the runs tell of %s", (_, scene, says) => {
   expect(sentences(scene)).toContain(says);
@@ -45,7 +45,9 @@ it("the job and the next 24 hours say where it does not run", () => {
     notesOf(planOf(rowOf(inFleet(scene), NOW), 1, NOW, period), () => 0, period);
   expect(notes({})).toEqual([]);
   expect(notes(SUSPENDED)).toEqual(["Suspended here"]);
-  expect(notes(BEHIND)).toEqual(["Not here: another cluster has the schedule that counts"]);
+  expect(notes(BEHIND)).toEqual([
+    "Not in this cluster: another cluster has the schedule that counts",
+  ]);
   expect(troublesOf(inFleet(BEHIND))).toMatchObject([
     { title: "The clusters of the fleet do not agree" },
   ]);

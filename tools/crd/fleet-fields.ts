@@ -34,6 +34,10 @@ const clusters = (description: string): Field => ({
 export function fleetStatusField(): Field {
   return object("In a fleet: what this cluster knows of the LockedCronJob in the others.", {
     cluster: text("The name of this cluster."),
+    drained: {
+      description: "This cluster is drained. It gets no new runs, also no triggers and backfills.",
+      type: "boolean",
+    },
     turn: text("Another cluster that has the turn: it starts a run, or has an active one."),
     active: clusters(
       "The other clusters that have this LockedCronJob, and would start its runs. One with an older release is not listed.",

@@ -41,7 +41,8 @@ async function write(call: Call, io: Io, order: Order | null): Promise<ExitCode>
 }
 
 const DONE = {
-  drained: "gets no new runs. Its active runs continue.",
+  drained:
+    "gets no new runs. Its active runs continue. Until the operators hear of it, within about 10 seconds, a run can still start there.",
   lost: "gets no new runs. The other clusters take over its runs, 5 minutes after its last sign of life.",
   none: "gets new runs again.",
 };

@@ -108,7 +108,7 @@ const trigger: Row = {
   summary: "start one run now",
   example: "lockedcron trigger report --namespace team",
   details:
-    "Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run. With Allow, both run.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it starts in that cluster instead. Then --wait names the cluster, and ends with exit code 1.",
+    "Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run. With Allow, both run.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it may start in that cluster instead. Then --wait names the cluster, and ends with exit code 1.",
   operand: NAME,
   flags: [
     { name: "override", help: "Start the run at once, beside any run that is active." },

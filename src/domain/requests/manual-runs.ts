@@ -14,7 +14,7 @@ import { isUnderWay, underWay } from "../view/move.ts";
 import { hasCalendar } from "../view/runs.ts";
 import { formatInstant, parseSpec, type Schedule } from "../schedule/index.ts";
 import { Refusal, type Change } from "./change.ts";
-import { activeIn, askThere, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
+import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
 
 export interface RunNow {
   id: string;
@@ -82,14 +82,18 @@ const inTheWay = (object: LockedCronJob): string | undefined =>
     : activeIn(object);
 
 /** A run that does not wait goes to the cluster that has the turn, unless it changes the containers. */
-function inFleet(object: LockedCronJob, { override, changes }: RunNow): string[] {
+function inFleet(object: LockedCronJob, { id, override, changes }: RunNow): string[] {
   const other = inTheWay(object);
   const goesAhead = override || object.spec.concurrencyPolicy === "Replace";
   if (other === undefined || !goesAhead || Object.keys(changes).length > 0) {
-    return [waitsForTurn(object) ?? []].flat();
+    const instead = `Or ask another cluster with the same id, so that it runs once: --id ${id}`;
+    return [waitsForTurn(object) ?? [], isDrained(object) ? instead : []].flat();
   }
-  const how = override ? "beside that run" : "and stops that run first";
-  return [`Cluster ${other} has an active run. So the new one starts there, ${how}.`];
+  return [
+    override
+      ? `Cluster ${other} has an active run. So the new one starts there, beside that run.`
+      : `It stops the run in cluster ${other} first. Then it starts there, or in this cluster.`,
+  ];
 }
 
 /** The text of the annotation. */

@@ -119,6 +119,8 @@ function whatStartsNext(seen: Seen, now: number): string {
   const next = object.status?.nextScheduleTime;
   const isOff = suspensionOf(object, now) !== undefined && !isPaused(object.spec, ledger);
   if (isOff && goesOnElsewhere(object)) return `It is suspended here, but ${withoutUs(object)}.`;
-  if (next !== undefined) return `The next run starts at ${next}.`;
+  // Another cluster may have a request that waits.
+  const which = isInFleet(object) ? "scheduled run of the fleet" : "run";
+  if (next !== undefined) return `The next ${which} starts at ${next}.`;
   return isIdle ? "No run starts next, because it is suspended." : "No run starts next.";
 }

@@ -7,7 +7,7 @@ import { isPaused, pausedText } from "../pause.ts";
 import { MAX_NOTE, suspensionOf, untilAndWhy, type Suspension } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
 import { Refusal, type Change } from "./change.ts";
-import { clustersText, isInFleet, offIn, runners, withoutUs } from "../view/fleet.ts";
+import { clustersText, isInFleet, offIn, runners, standsBack, withoutUs } from "../view/fleet.ts";
 
 export const isNote = (text: string): boolean => text.length <= MAX_NOTE && !/\p{C}/u.test(text);
 export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
@@ -49,7 +49,8 @@ export function resumed(object: LockedCronJob, { note, id }: Resumption, now: nu
   if (isUnderWay(object)) throw new Refusal(`${metadata.name}: ${underWay(object)}`);
   // The end of a maintenance says nothing about a job that keeps failing.
   const hasFailed = note === undefined && isPaused(spec, object.status);
-  const off = offIn(object);
+  // The pause after failures ends there, too.
+  const off = hasFailed ? undefined : offIn(object);
   if (before === undefined && !hasFailed) return { text: parts("not suspended", off) };
   if (note !== undefined && note !== before?.note) {
     return { text: `still suspended${before ? untilAndWhy(before) : ""}: it has another note` };
@@ -68,6 +69,9 @@ export function resumed(object: LockedCronJob, { note, id }: Resumption, now: nu
 /** A fleet has one pause after failures. A suspension is that of one cluster. */
 function resumedText(object: LockedCronJob, hasFailed: boolean): string {
   const others = runners(object);
+  const back = standsBack(object);
+  if (!hasFailed && back !== undefined)
+    return `resumed, but this cluster starts no scheduled run: ${back}`;
   if (!hasFailed && others.length > 0) {
     return `resumed; this cluster shares the runs with ${clustersText(others)} again`;
   }

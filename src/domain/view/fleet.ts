@@ -66,17 +66,22 @@ export function passedTo(object: LockedCronJob, id: string | undefined): string 
 
 /** The other clusters that are known to start its runs. */
 export function runners(object: LockedCronJob): string[] {
-  return [...new Set([...(fleetOf(object)?.active ?? []), outsider(object) ?? []].flat())];
+  return [
+    ...new Set([...(fleetOf(object)?.active ?? []), outsider(object) ?? []].flat()),
+  ].toSorted();
 }
 
 /** Other clusters start its runs, or it is not known whether they do. */
 export const goesOnElsewhere = (object: LockedCronJob): boolean =>
   isInFleet(object) && (fleetOf(object) === undefined || runners(object).length > 0);
 
+export const isDrained = (object: LockedCronJob): boolean => fleetOf(object)?.drained === true;
+
 /** Why the times of this cluster start no runs here, although it is not suspended. */
 export function standsBack(object: LockedCronJob): string | undefined {
   const other = outsider(object);
   if (other !== undefined) return `cluster ${other} runs it without spec.fleet`;
+  if (isDrained(object)) return "it is drained";
   // All clusters have the same reason. Ready has it only when a run is due.
   return disagreement(object)?.message.startsWith("another schedule counts") === true
     ? "another cluster has the schedule that counts"
@@ -97,7 +102,7 @@ export const here = (object: LockedCronJob): string =>
 export const askThere = (cluster: string): string =>
   `Repeat the command with --context for cluster ${cluster}`;
 
-/** What becomes of its runs while this cluster starts none. */
+/** What happens to its runs while this cluster starts none. */
 export function withoutUs(object: LockedCronJob): string | undefined {
   if (!isInFleet(object)) return undefined;
   const others = runners(object);
@@ -117,14 +122,14 @@ export function stillRunning(objects: readonly LockedCronJob[]): string | undefi
   const where = names.length === 0 ? "other clusters" : clustersText(names);
   const which =
     objects.length === 1
-      ? "It goes"
+      ? `LockedCronJob ${going[0]?.metadata.name} goes`
       : `${going.length} of ${objects.length} LockedCronJobs ${going.length === 1 ? "goes" : "go"}`;
   return `Only this cluster stops. ${which} on in ${where} of the fleet.`;
 }
 
 /** The other clusters that have it, and start no scheduled runs. */
 export function offIn(object: LockedCronJob): string | undefined {
-  const { inactive = [] } = fleetOf(object) ?? {};
+  const inactive = fleetOf(object)?.inactive?.filter((name) => name !== outsider(object)) ?? [];
   return inactive.length === 0 ? undefined : `no scheduled run starts in ${clustersText(inactive)}`;
 }
 
@@ -135,7 +140,7 @@ export function membersText(object: LockedCronJob): string | undefined {
   const others = runners(object);
   const on = others.length === 0 ? undefined : `runs may start in ${clustersText(others)}`;
   const known = [on, offIn(object)].filter(Boolean).join("; ");
-  return `this is cluster ${fleet.cluster}; ${known || "no other cluster is known to have it"}`;
+  return `this is cluster ${fleet.cluster}${isDrained(object) ? ", which is drained" : ""}; ${known || "no other cluster is known to have it"}`;
 }
 
 /** Where the newest run is, if another cluster has it. */
@@ -148,7 +153,7 @@ export function newestRun(object: LockedCronJob): { cluster: string; text: strin
   if (active !== undefined) return { cluster: active, text: `Cluster ${active} ${does}` };
   return last === undefined
     ? undefined
-    : { cluster: last, text: `Its newest scheduled run started in cluster ${last}` };
+    : { cluster: last, text: `The newest scheduled run started in cluster ${last}` };
 }
 
 /** For a list of runs, or a run that is not in it. */
@@ -163,6 +168,9 @@ export function otherRuns(object: LockedCronJob): string | undefined {
 /** Why a run that people ask for does not start here yet. */
 export function waitsForTurn(object: LockedCronJob): string | undefined {
   const [outside, active] = [outsider(object), activeIn(object)];
+  if (isDrained(object)) {
+    return `It waits, because this cluster is drained. To end that: lockedcron fleet undrain ${fleetOf(object)?.cluster}`;
+  }
   if (silence(object) !== undefined) return `It waits: ${silence(object)}`;
   if (outside !== undefined) {
     return `It waits while cluster ${outside} runs this LockedCronJob without spec.fleet.`;

@@ -7,7 +7,7 @@ import { podTrouble, type Found } from "./pods.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { overdueSince } from "./problem.ts";
 import { ago } from "../text.ts";
-import { activeIn, isInFleet, withoutUs } from "./fleet.ts";
+import { activeIn, isInFleet, standsBack, withoutUs } from "./fleet.ts";
 
 /** The first thing to know of a LockedCronJob, in one sentence. */
 export function stateOf(
@@ -69,5 +69,8 @@ function otherClusters(object: LockedCronJob, said: string): string {
   const last = isInFleet(object) ? object.status?.lastCluster : undefined;
   const isNews = active !== undefined && !said.includes(`cluster ${active} `);
   const where = isNews ? `cluster ${active} runs it now` : last && `last run in cluster ${last}`;
-  return [isOff && withoutUs(object), where].map((text) => (text ? `; ${text}` : "")).join("");
+  const back = reason === Reason.Scheduled ? standsBack(object) : undefined;
+  return [isOff && withoutUs(object), back && `this cluster starts none: ${back}`, where]
+    .map((text) => (text ? `; ${text}` : ""))
+    .join("");
 }

@@ -37,7 +37,7 @@ export function notesOf(plan: Plan, clock: OffsetAt, period: Period): string[] {
   const what = isPaused(row.object.spec, row.object.status) ? "Paused after failures" : off;
   const back = standsBack(row.object);
   return [
-    ...(back === undefined ? [] : [`Not here: ${back}`]),
+    ...(back === undefined ? [] : [`Not in this cluster: ${back}`]),
     ...(stopped === undefined
       ? []
       : [stopped === Infinity ? what : `${what} until ${whenText(stopped, clock, period)}`]),

@@ -127,7 +127,8 @@ function requestedRun(object: LockedCronJob, active: readonly Run[], now: number
   if (job === undefined || active.some((run) => run.job === job)) return [];
   const [there, other] = [passedTo(object, id), activeIn(object)];
   const asked = { tick: now, job, manual: "trigger" } as const;
-  if (there !== undefined) return [{ ...elsewhere(now, `it runs in cluster ${there}`), ...asked }];
+  if (there !== undefined)
+    return [{ ...elsewhere(now, `it started in cluster ${there}`), ...asked }];
   const why = other !== undefined && { message: `cluster ${other} has an active run` };
   return [{ ...asked, state: "Waiting", ...why, ...waitsFor(object) }];
 }
