@@ -180,6 +180,15 @@ describe("lockedcron fleet status", () => {
     );
   });
 
+  it("names an edit that waits for a run, unless all clusters have it", () => {
+    const us = { cluster: "us-1.2f", schedule: "new" };
+    const eu = { cluster: "eu-1.1f", schedule: "new", wants: "newer" };
+    expect(problemsIn(answers({}, withParts(eu, us)))).toEqual([
+      expect.stringContaining("that of us-1 counts"),
+    ]);
+    expect(problemsIn(answers({}, withParts(eu, { ...us, wants: "newer" })))).toEqual([]);
+  });
+
   it("counts the turns that a cluster still has", () => {
     const turns = (key: string): number[] =>
       reportOf(answers({}, register(key, { holder: "eu-1.1f" })), NOW).clusters.map(

@@ -114,12 +114,17 @@ function runsBeside(state: FleetState, clusters: readonly Member[]): string | un
     : `also runs in ${listOf(beside)}, without spec.fleet, so a time can run twice. Add spec.fleet there, or give it another name`;
 }
 
+const wanted = ({ schedule, wants = schedule }: Part): string => wants;
+
 function otherSchedules(key: Key, state: FleetState, clusters: readonly Member[]): Problem[] {
   const counting = state.shared.calendar?.schedule;
   const parts = partsOf(state, clusters).filter((part) => !isOutside(part));
-  const behind = parts.filter(({ schedule }) => schedule !== counting);
-  if (counting === undefined || behind.length === 0) return [];
-  const keepers = (state.shared.parts ?? []).filter(({ schedule }) => schedule === counting);
+  const all = state.shared.parts ?? [];
+  const behind = parts.filter((part) => wanted(part) !== counting);
+  // An edit that all clusters have only waits for the end of a run.
+  const isSame = new Set(all.map(wanted)).size === 1;
+  if (counting === undefined || behind.length === 0 || isSame) return [];
+  const keepers = all.filter((part) => wanted(part) === counting);
   const whose = keepers.length === 0 ? "another one" : `that of ${listOf(keepers)}`;
   const problem = `its schedule in ${listOf(behind)} starts no runs, because ${whose} counts. Give all clusters the same schedule`;
   return [[key, problem]];

@@ -7,7 +7,7 @@ import { podTrouble, type Found } from "./pods.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { overdueSince } from "./problem.ts";
 import { ago } from "../text.ts";
-import { activeIn, isInFleet, standsBack, withoutUs } from "./fleet.ts";
+import { activeIn, here, isInFleet, standsBack, withoutUs } from "./fleet.ts";
 
 /** The first thing to know of a LockedCronJob, in one sentence. */
 export function stateOf(
@@ -22,7 +22,7 @@ export function stateOf(
   if (since !== undefined) {
     return `overdue since ${since} (${ago(since, now)}): ${whyOverdue(object, presence)}`;
   }
-  if (presence === "absent") return `${NO_REPLICA}, so no run starts`;
+  if (presence === "absent") return `${NO_REPLICA}, so no run starts${here(object)}`;
   if (presence === "unanswered") return NO_ANSWER;
   // These have the last error of the operator, and no pod explains them.
   const active = hasError(ready) ? [] : (object.status?.active ?? []);
