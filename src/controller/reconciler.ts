@@ -68,12 +68,12 @@ const ENDS_A_LAUNCH: readonly Decision["do"][] = [
 const SOON_MS = 1_000;
 
 export function createReconciler(o: ReconcilerOptions): Reconciler {
-  const { context: c, schedules } = o;
+  const { context: c } = o;
   /** What the last event of a key was about. */
   const lastEvent = new Map<Key, string>();
 
   function rest(world: World, decision: Decision, later: number): Outcome {
-    const { key, owner, record } = world;
+    const { key, owner } = world;
     const { at = Infinity, event } = decision;
     if (event === undefined) lastEvent.delete(key);
     else if (lastEvent.get(key) !== event.once) {
@@ -81,14 +81,7 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
       tell(c, world, event.type, event.reason, event.message);
     }
     o.setbacks.rested(key);
-    if (owner === undefined) {
-      // Its Jobs may still have a step that waits.
-      if (world.snapshot.jobs.length === 0 && at === Infinity) o.setbacks.forget(key);
-      schedules.forget(key);
-      // A head start that begins again at each look never ends.
-      if (at === Infinity) o.standBy.forget(key);
-      if (record === undefined) c.ledgers.forget(key);
-    }
+    if (owner === undefined) forget(o, world, at);
     if (decision.reason !== Reason.StandBy) o.onServed(key);
     o.onSettled(key);
     const soonAt = c.clock.now() + SOON_MS;
@@ -147,6 +140,15 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
   }
 
   return { reconcile, candidate };
+}
+
+/** The LockedCronJob is gone. @param at when a step is due that still waits */
+function forget(o: ReconcilerOptions, { key, record, snapshot }: World, at: number): void {
+  // A head start that begins again at each look never ends.
+  if (at === Infinity) o.standBy.forget(key);
+  if (snapshot.jobs.length === 0 && at === Infinity) o.setbacks.forget(key);
+  o.schedules.forget(key);
+  if (record === undefined) o.context.ledgers.forget(key);
 }
 
 /** Notes when to look at the key again. The work queue has its own timer for what comes soon. */

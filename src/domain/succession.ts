@@ -63,14 +63,14 @@ const createdAt = ({ metadata }: LockedCronJob): number => Date.parse(metadata.c
 
 /**
  * Another schedule counts as an edit at the creation. The open times of the predecessor are dropped if a CronJob or another
- * cluster has run them.
+ * cluster may have run them. In a fleet, the register tells.
  */
 export function withOwnTimes(ledger: Ledger, scene: Scene): Ledger {
   const { metadata, spec } = scene.owner;
   const schedule = specText(spec);
   const isShared =
     metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined ||
-    (spec.fleet ?? ledger.turn) !== undefined;
+    (spec.fleet !== undefined) !== (ledger.turn !== undefined);
   if (schedule === ledger.schedule && !isShared) return ledger;
   const created = createdAt(scene.owner);
   const old = isShared ? undefined : scene.scheduleOf(ledger.schedule);

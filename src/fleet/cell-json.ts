@@ -40,6 +40,7 @@ const shape =
 const PART = shape<Part>({
   cluster: text,
   schedule: text,
+  owner: optional(text),
   wants: optional(text),
   lastUntil: optional(number),
   off: optional(yes),
@@ -64,6 +65,7 @@ const SHARED = shape<Shared>({
     shape<Calendar>({ schedule: text, anchor: number, carried: optional(list(number)) }),
   ),
   parts: optional(list(PART)),
+  since: optional(number),
   goneAt: optional(number),
   decidedAt: optional(number),
   left: optional(shape<NonNullable<Shared["left"]>>({ tick: number, at: number })),

@@ -110,7 +110,7 @@ describe("a cluster without the turn", () => {
     [
       "leaves a trigger to no other cluster",
       inFleet("over", { ...trigger, ...place(2) }),
-      ask({ message: saying("trigger t1") }),
+      { do: "takeTurn", reason, message: saying("trigger t1") },
     ],
     [
       "starts no trigger while it is drained",
@@ -136,7 +136,11 @@ describe("a turn", () => {
   const used = { stored: { token: 1 } };
   const second = { ...decided, rank: 1 };
   checkWhole([
-    ["that was asked for is asked for again", inFleet("asked", askedFor(70)), ask()],
+    [
+      "that was asked for is asked for again",
+      inFleet("asked"),
+      ask({ at: ONE_PM, nextRunAt: undefined }),
+    ],
     [
       "is asked for by the first replica",
       inFleet("asked", { rank: 1 }),

@@ -154,6 +154,7 @@ describe("in a suspension, a run without a Job", () => {
         ...suspended(waiting),
         ledger: present(
           aLedger({
+            lastLaunched: NOON + HOUR,
             lastTick: NOON + HOUR,
             runs: [waiting],
             suspended: true,

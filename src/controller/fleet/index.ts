@@ -9,6 +9,8 @@ import {
 } from "../../domain/decide/index.ts";
 import { withoutCluster } from "../../domain/fleet/news.ts";
 import type { Sight } from "../../domain/fleet/sight.ts";
+import type { FleetState } from "../../domain/fleet/state.ts";
+import { partOf } from "../../domain/fleet/tell.ts";
 import { turnOf } from "../../domain/fleet/turn.ts";
 import { againIn, decideAgain, type Context, type StepResult, type Subject } from "../context.ts";
 import type { Fleet } from "../interfaces.ts";
@@ -103,10 +105,10 @@ async function leaveFleet(c: Context, fleet: Fleet, key: Key): Promise<StepResul
       return { next: "pause", ms: POLL_MS, outcome: "its last run is not over" };
     }
   }
+  const isSame = (old: FleetState): boolean =>
+    old.turn === before?.turn && partOf(old, cluster)?.owner === partOf(before, cluster)?.owner;
   await fleet.change(key, (old) =>
-    old !== undefined && old.turn === before?.turn
-      ? withoutCluster(old, cluster, c.clock.now())
-      : old,
+    old !== undefined && isSame(old) ? withoutCluster(old, cluster, c.clock.now()) : old,
   );
   return decideAgain("told");
 }
@@ -121,9 +123,7 @@ export function hasTurn({ fleet }: Context, { key, owner, ledger }: Subject): bo
   if (owner?.spec.fleet === undefined && ledger.turn === undefined) return true;
   const { n, is } = turnOf(ledger);
   const seen = fleet?.sightOf(key).seen;
-  const isLeaving =
-    owner?.spec.fleet === undefined && fleet?.sightOf(key).clusters.isConnected() !== true;
-  return isLeaving || (is === "ours" && seen?.isSure === true && seen.state?.turn === n);
+  return is === "ours" && seen?.isSure === true && seen.state?.turn === n;
 }
 
 /** After a gap in the connection, the votes have to confirm the turn. @returns how the step ends when they cannot be asked */

@@ -89,9 +89,11 @@ const NEW_MS = 60_000;
  */
 async function joinFleet(c: Context, s: InFleet): Promise<StepResult> {
   const { cluster } = s.sight.clusters;
-  const member = { ...s, ledger: withTurn(s.ledger, { n: 0, is: "over" }) };
-  const state = (await s.fleet.change(s.key, (old) => told(join(old, s.ledger), member))) ?? NEW;
   const now = c.clock.now();
+  const first = { ...NEW, shared: { ...NEW.shared, since: now } };
+  const member = { ...s, ledger: withTurn(s.ledger, { n: 0, is: "over" }) };
+  const state =
+    (await s.fleet.change(s.key, (old = first) => told(join(old, s.ledger), member))) ?? NEW;
   const created = Date.parse(s.owner?.metadata.creationTimestamp ?? "");
   const wasPassive = s.ledger.suspended === true || s.ledger.lastLaunched === undefined;
   const isNews = state.turn === 0 && wasPassive && now - created > NEW_MS;
@@ -137,15 +139,17 @@ export async function follow(
   return (await writeLedger(c, s, next)).lost ?? decideAgain("the ledger follows the fleet");
 }
 
+const OLD_COPY = "our copy of the LockedCronJob is out of date";
+
+async function isOldCopy(c: Context, { key, owner }: Subject): Promise<boolean> {
+  const { uid, generation } = (await c.owners.read(key))?.metadata ?? {};
+  return uid !== owner?.metadata.uid || generation !== owner?.metadata.generation;
+}
+
 /** From now on the schedule of this cluster counts, as after an edit. */
 export async function takeSchedule(c: Context, s: InFleet): Promise<StepResult> {
-  const owner = await c.owners.read(s.key);
-  if (
-    owner?.metadata.uid !== s.ledger.owner ||
-    owner.metadata.generation !== s.owner?.metadata.generation
-  ) {
-    return againIn(c, 1_000, "our copy of the LockedCronJob is out of date");
-  }
+  const { owner } = s;
+  if (owner === undefined || (await isOldCopy(c, s))) return againIn(c, 1_000, OLD_COPY);
   const { carried: _, ...rest } = s.ledger;
   const { behind: __, ...turn } = turnOf(s.ledger);
   const anchor = Math.max(c.clock.now(), rest.anchor);
@@ -159,6 +163,8 @@ export async function dropTurn(
   s: Subject,
   inFleet: InFleet | undefined,
 ): Promise<StepResult> {
+  // ORDER: with a copy from before spec.fleet, this replica would take the job out of the fleet.
+  if (inFleet !== undefined && (await isOldCopy(c, s))) return againIn(c, 1_000, OLD_COPY);
   let { ledger } = s;
   if (inFleet?.sight.clusters.isConnected() === true && s.owner !== undefined) {
     const { cluster, live } = inFleet.sight.clusters;

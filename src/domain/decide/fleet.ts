@@ -15,9 +15,11 @@ import {
 } from "../fleet/standing.ts";
 import { turnOf } from "../fleet/turn.ts";
 import { hasUsedTurn, needsTurn } from "../fleet/turns.ts";
-import type { Ledger } from "../ledger.ts";
+import { activeRuns, type Ledger } from "../ledger.ts";
 import { specText } from "../schedule/index.ts";
+import { rfc3339 } from "../text.ts";
 import { isClockWrong } from "./clock.ts";
+import { stopFirst } from "./due.ts";
 import { awaitsPod, goesLast } from "./hand-over.ts";
 import { dueAtOf } from "./lateness.ts";
 import {
@@ -61,6 +63,8 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
   if (sight === undefined) {
     return fleet ? warning(s, Reason.NoFleet, EventReason.NoFleet, NO_FLEET_TEXT) : DROP_TURN;
   }
+  // Without the votes, to remove spec.fleet is the way out.
+  if (fleet === undefined && !sight.clusters.isConnected()) return DROP_TURN;
   const here = { ...s, owner, ledger };
   const step = asMember(known, sight, here, alone);
   if (turnOf(ledger).is !== "over") {
@@ -106,8 +110,25 @@ function asMember(
   const standsBack = nothing(Reason.ScheduleDiffers, "another schedule counts in the fleet");
   const trigger = passedTrigger(sight, here);
   const step = alone({ ...known, trigger, ...((stands || isBehind) && { standsBack }) });
+  if (step.do === "nothing") return replaceForOthers(known, sight) ?? step;
   // The fleet was not suspended, so onResume skips nothing.
   return step.do === "resume" && ableIn(sight).length > 0 ? { ...step, keepsTimes: true } : step;
+}
+
+/** Under Replace, a run must not hold up the next one, also if another cluster has to start that. */
+function replaceForOthers(
+  { s, owner, ledger, schedule }: Known,
+  sight: Sight,
+): Decision | undefined {
+  const active = activeRuns(ledger);
+  if (owner.spec.concurrencyPolicy !== "Replace" || active.length === 0) return undefined;
+  if (turnOf(ledger).is !== "ours" || isClockWrong(s) || ableIn(sight).length === 0)
+    return undefined;
+  const { from, schedule: open } = backlogOf(ledger, schedule);
+  const tick = open.next(from);
+  if (tick === null || !isTime(s, open.dueAt(tick) + HEAD_START_MS + s.standByMs)) return undefined;
+  const step = stopFirst(s, active, `run ${rfc3339(tick)}`);
+  return step.do === "stop" ? step : undefined;
 }
 
 /** It changes nothing that belongs to the fleet. */
@@ -183,12 +204,12 @@ function headStartMs({ s, owner, ledger }: Known, sight: Sight, step: Decision):
   return rank === 0 || isBacklog ? 0 : rank * (HEAD_START_MS + (s.crowdMs ?? 0)) + forReplicas;
 }
 
-/** spec.fleet was removed. Without the votes, or with a silent holder, this is the way out and waits for nothing. */
+/** spec.fleet was removed. It waits for the run of another cluster, unless that cluster is silent. */
 function leave(s: Look, sight: Sight, here: Here): Decision {
   const holder = otherHolder(sight);
   const { clusters, seen } = sight;
   const isRunning = holder !== undefined && seen?.state?.outside !== true;
-  if (!isRunning || !runsAlone(here) || !clusters.isConnected()) return DROP_TURN;
+  if (!isRunning || !runsAlone(here)) return DROP_TURN;
   return clusters.live().includes(holder) ? (behindHolder(s, sight) ?? DROP_TURN) : DROP_TURN;
 }
 

@@ -64,6 +64,12 @@ function isNewest(s: Look, { tick, manual }: Run): boolean {
   return manual === undefined && lastLaunched <= tick && !runs.some(isLater);
 }
 
+/** Whether its time can be open again. Always in a cluster that is alone. */
+export function mayPutBack(s: Look, run: Run): boolean {
+  const { turn } = ledgerOf(s) ?? {};
+  return turn === undefined || (run.token > (turn.from ?? 0) && isNewest(s, run));
+}
+
 /** Its Job has had no pod, and the fleet has not heard of the run. So it can still move to another cluster. */
 export function mayMove(s: Look, run: Run, job: JobView | undefined): boolean {
   const { is, from = Infinity } = ledgerOf(s)?.turn ?? {};

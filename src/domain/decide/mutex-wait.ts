@@ -2,7 +2,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { Run } from "../ledger.ts";
 import type { Waiting } from "../lock-terms.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, overruled } from "./hand-over.ts";
+import { handOver, mayPutBack, overruled } from "./hand-over.ts";
 import { deadlineOf } from "./lateness.ts";
 import { stopOf } from "./rescue.ts";
 import { abandon, isGone, isTime, ledgerOf, lookSoon, type Decision, type Look } from "./types.ts";
@@ -15,21 +15,18 @@ export function endWithoutJob(s: Look, run: Run): Decision | undefined {
 
 /** When no POST can arrive: the time of a deleted LockedCronJob stays open for its successor, unless that has gone on. */
 export function leftToSuccessor(s: Look, run: Run, end: Decision): Decision {
-  const { turn, lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
+  const { lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
   if (end.do !== "abandon" || end.reason !== Reason.Deleted) return end;
   const hasGoneOn =
     lastLaunched > run.tick ||
     runs.some(({ formerOwner }) => formerOwner === undefined && run.formerOwner !== undefined);
-  const isOpen = run.manual === undefined && turn === undefined && !hasGoneOn;
+  const isOpen = run.manual === undefined && mayPutBack(s, run) && !hasGoneOn;
   return isOpen ? { ...end, missed: false, later: true } : end;
 }
 
 /** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
 export function whileSuspended(s: Look, run: Run, message: string): Decision {
-  const { turn, lastTick } = ledgerOf(s) ?? {};
-  // The other clusters of a fleet learn only lastTick. They would start the later times again.
-  const isWanted =
-    s.owner?.spec.onResume !== "FromNow" && (turn === undefined || lastTick === run.tick);
+  const isWanted = s.owner?.spec.onResume !== "FromNow" && mayPutBack(s, run);
   return isWanted
     ? { do: "abandon", run, missed: false, later: true, reason: Reason.Suspended, message }
     : abandon(run, Reason.Suspended, message);

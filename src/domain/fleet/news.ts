@@ -43,7 +43,7 @@ function asMember(state: FleetState, cluster: string, { ledger, jobs }: Teller):
 
 /**
  * A rollout has given spec.fleet to other clusters, and not yet to this one. It runs as before, and the others stand back.
- * Beside a fleet that runs already, it is another job.
+ * One that is added beside a fleet that runs already is another job.
  */
 function asOutsider(state: FleetState, cluster: string, here: Here): FleetState {
   const isRunning = runsAlone(here);
@@ -52,7 +52,9 @@ function asOutsider(state: FleetState, cluster: string, here: Here): FleetState 
     if (state.outside !== true) return { ...state, outside: true };
     return isRunning ? state : turnEnded(state, state.turn, cluster, here.ledger);
   }
-  if (state.turn > 0 && state.shared.wasOutside !== true) return state;
+  const { since = 0, wasOutside = false } = state.shared;
+  const isOlder = Date.parse(here.owner.metadata.creationTimestamp) < since;
+  if (state.turn > 0 && !wasOutside && !isOlder) return state;
   return isRunning ? outsideTaken(state, cluster) : join(state, here.ledger);
 }
 

@@ -2,6 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger.ts";
 import { triggerOf } from "../manual.ts";
+import { shortUid } from "../mark.ts";
 import { isStopped } from "../pause.ts";
 import { present } from "../present.ts";
 import { hasRequest, wasDoneBefore } from "../requests-done.ts";
@@ -42,9 +43,10 @@ const MOST_TAKEN = 3;
 export function ownPart(sight: Sight, here: Here): Part | undefined {
   const { owner, ledger } = here;
   const { cluster } = sight.clusters;
+  const who = { cluster, owner: shortUid(ledger.owner) };
   const schedule = scheduleId(ledger.schedule);
   if (owner.spec.fleet === undefined)
-    return runsAlone(here) ? { cluster, schedule, outside: true } : undefined;
+    return runsAlone(here) ? { ...who, schedule, outside: true } : undefined;
   const state = sight.seen?.state;
   const told = partOf(state, cluster);
   const asked = state?.shared.parts?.filter((part) => part !== told).map(({ asks }) => asks?.id);
@@ -56,7 +58,7 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
   const asks = urgentTrigger(here);
   const isAsking = otherHolder(sight) !== undefined || told?.asks?.id === asks?.id;
   return present({
-    cluster,
+    ...who,
     schedule,
     wants: wants === schedule ? undefined : wants,
     lastUntil: lastUntil(ledger),

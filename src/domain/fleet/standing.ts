@@ -45,10 +45,10 @@ export const TELL_AFTER_MS = 60_000;
 
 type Facts = Omit<Here, "ledger"> & { ledger: Ledger | undefined };
 
-/** @returns undefined when this cluster is in no fleet, or the LockedCronJob has no spec.fleet */
+/** @returns undefined when this cluster is in no fleet, or the LockedCronJob is not */
 export function standingOf(sight: Sight | undefined, facts: Facts): Standing | undefined {
   const { owner, ledger } = facts;
-  if (sight === undefined || owner.spec.fleet === undefined) return undefined;
+  if (sight === undefined || (owner.spec.fleet ?? ledger?.turn) === undefined) return undefined;
   const { clusters } = sight;
   const shared = sight.seen?.state?.shared;
   const others = (shared?.parts ?? []).filter(

@@ -46,6 +46,8 @@ export interface Shared extends Pick<Ledger, FromLedger> {
   calendar?: Calendar;
   /** One for each cluster that has the LockedCronJob. */
   parts?: Part[];
+  /** When the first cluster got spec.fleet, ms. */
+  since?: number;
   /** Since when no cluster has it, ms. */
   goneAt?: number;
   /** When a run last started, ended or was missed, ms. */
@@ -65,6 +67,8 @@ export interface Calendar extends Pick<Ledger, "anchor" | "carried"> {
 /** What one cluster tells of itself. */
 export interface Part {
   cluster: Cluster;
+  /** The start of the uid of its LockedCronJob. */
+  owner?: string;
   /** The schedule of its ledger: see scheduleId. */
   schedule: string;
   /** The schedule of its spec, if that is another one. */

@@ -114,7 +114,7 @@ it("goes on when the votes have lost the register while a run waits for its Job"
 it("runs in another cluster when the first one cannot create the Job, and does not try there soon", async () => {
   const fleet = aFleet({ schedule: "*/30 * * * *" }, [{ ...CALM, refuses: ALWAYS }, CALM]);
   await fleet.live(BEGIN + 1.01 * HOUR);
-  expect(runsOf(fleet)).toEqual(["us-1 0.5 +8", "us-1 1 +5"]);
+  expect(runsOf(fleet)).toEqual(["us-1 0.5 +3", "us-1 1 +0"]);
   expect(fleet.clusters.map((cluster) => cluster.ledger().missed)).toEqual([0, 0]);
 });
 

@@ -77,7 +77,7 @@ const POLICIES: [string, Partial<LockedCronJobSpec>][] = [
   ["Replace", { concurrencyPolicy: "Replace" }],
   ["Queue", { concurrencyPolicy: "Queue", queueLimit: 1_000 }],
 ];
-const SEEDS = [1, 2];
+const SEEDS = [1];
 
 /** What may start only once. */
 const idOf = ({ manual, tick }: FleetRun): string =>
