@@ -64,7 +64,7 @@ function errandOf(f: FleetFrame): FleetStep[] {
     both("suspend", "resume"),
     [{ ...on, do: "suspend" }],
     [{ ...on, do: "deleteJob", foreground: chance(0.3) }],
-    [{ ...on, do: "editNoTime" }],
+    [{ ...on, do: "deleteJobAtEnd", afterMs: pick(1, 20, between(20, 2_000)) }],
   );
 }
 

@@ -8,7 +8,7 @@ import type { Fault } from "../judge/seen.ts";
 import { createCluster } from "../world/cluster.ts";
 import type { Connect } from "../world/replicas.ts";
 import { createStage, type Ongoing, type Tell } from "../world/stage.ts";
-import { BEGIN, createTime, type Time } from "../world/time.ts";
+import { BEGIN, createTime, runningClock, type Time } from "../world/time.ts";
 import { noteErrors, TAIL_MS } from "../world/world.ts";
 import type { FleetPlan, FleetStep, Loss } from "./plan.ts";
 import { createVotes, type Server } from "./votes.ts";
@@ -103,12 +103,13 @@ function createWorld(plan: FleetPlan, tell: Tell): World {
 function connect({ time, sites, votes: all }: World, i: number, o: Parameters<Connect>[0]) {
   const site = sites[i]!;
   const { votes, breakWatches } = all.connect(site, o.host, () => o.reach("write register"));
+  const clock = runningClock(time);
   const fleet = createFleet({
     cluster: clusterNamed(site.name, `id-${i}`),
     process: o.process,
     votes,
     watchNamespaces: [],
-    clock: { now: () => time.now, monotonic: () => time.now },
+    clock,
     timers: o.host,
     random: site.stage.random,
     specs: o.specs,
@@ -116,7 +117,7 @@ function connect({ time, sites, votes: all }: World, i: number, o: Parameters<Co
     onSilence: ignore,
     onReportFailed: ignore,
   });
-  return { fleet, breakWatches };
+  return { fleet, clock, breakWatches };
 }
 
 function build({ plan, time, sites }: World, i: number): void {

@@ -109,8 +109,15 @@ function whyNot(m: Model, run: Run): string | undefined {
   const isSkipped = ({ from, to }: Span): boolean =>
     from <= believedAt(m, time) && time < to && afterClear(m.excuses, from, STEP_MS) <= to;
   if (onResume === "FromNow" && m.pauses.some(isSkipped)) return "a suspended time with FromNow";
+  // In a fleet, Skip has skipped them while another cluster had a Job without a pod for this time.
+  const hasMoved = m.runs.some((other) => other.time === time && other.site !== run.site);
   const isPassed = m.times.some(
-    (due) => due.isSure && time < due.time && due.time <= since && due.wantedUntil > since,
+    (due) =>
+      due.isSure &&
+      time < due.time &&
+      due.time <= since &&
+      due.wantedUntil > since &&
+      !(hasMoved && due.miss?.reason === "JobAlreadyActive"),
   );
   if (catchUp !== "All" && isPassed) return "although a newer time is due";
   const others = m.runs.filter((other) => other !== run);

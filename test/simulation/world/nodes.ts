@@ -51,7 +51,10 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
     if (suspend === true || parallelism === 0 || job.status?.conditions !== undefined) return;
     const startTime = job.status?.startTime ?? stamp(time.now);
     if (fault("podQuota") !== undefined) {
-      if (job.status?.startTime === undefined) setStatus("jobs", job, { startTime, ready: 0 });
+      if (job.status?.startTime === undefined) {
+        setStatus("jobs", job, { startTime, ready: 0 });
+        warnOfQuota(job);
+      }
       return void time.after(retryMs, () => createPod(job, Math.min(2 * retryMs, LAST_RETRY_MS)));
     }
     const { name, namespace, uid } = job.metadata;
@@ -75,6 +78,17 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
     setStatus("jobs", job, { startTime, active: 1, ready: 0 });
     const canStart = template.spec.containers[0]?.image !== MISSING_IMAGE;
     time.after(START_MS, () => (canStart ? run(job, pod) : failToPull(pod)));
+  }
+
+  function warnOfQuota({ metadata: { name, namespace, uid } }: Job): void {
+    api.create(resources.events, {
+      metadata: { name: `${name}.${uid}`, namespace },
+      involvedObject: { kind: "Job", name, namespace, uid },
+      type: "Warning",
+      reason: "FailedCreate",
+      message: "Error creating: pods is forbidden: exceeded quota: pods, requested: pods=1",
+      lastTimestamp: stamp(time.now),
+    } as unknown as Stored);
   }
 
   function failToPull(pod: Stored): void {

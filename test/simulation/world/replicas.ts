@@ -51,7 +51,7 @@ export type Connect = (o: {
   specs: Controller["fleetSpecs"];
   /** It has come to this step of the protocol. */
   reach(point: string): void;
-}) => { fleet: NonNullable<ControllerOptions["fleet"]>; breakWatches(): void };
+}) => Required<Pick<ControllerOptions, "fleet" | "clock">> & { breakWatches(): void };
 
 export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
   const { time, api, say } = stage;
@@ -109,13 +109,13 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
     const member = connect?.({ host, process, reach, specs });
     const controller = createController({
       ...DEFAULTS,
-      ...(member && { fleet: member.fleet }),
       ...reportsOf(host),
       client,
       locks: redis.locksOf(host),
       markStore: redis.marksOf(host),
       lockBackend: () => ({ quorum: !isRedisAway(), message: "as the plan says" }),
       clock: { now: () => time.now, monotonic: () => time.now },
+      ...(member && { fleet: member.fleet, clock: member.clock }),
       timers: host,
       startPulse: (beat) => startPulse(host, beat),
       random: stage.random,

@@ -1,4 +1,5 @@
 /** Virtual time. One timer rings at a time, and all promises settle before the next one. */
+import type { Clock } from "../../../src/clock.ts";
 
 /** Each history begins on a full hour. Plans count from here. */
 export const BEGIN = Date.UTC(2027, 0, 14, 12);
@@ -89,6 +90,16 @@ export function createTime(): Time {
 
   const time: Time = { now: BEGIN, after, runUntil };
   return time;
+}
+
+/** A clock that goes on between two reads, as a real one does. It stays within the virtual millisecond. */
+export function runningClock(time: Time): Clock {
+  let last = 0;
+  return {
+    now: () => time.now,
+    monotonic: () =>
+      (last = Math.min(Math.max(last + 1e-5, time.now - BEGIN), time.now - BEGIN + 0.9)),
+  };
 }
 
 /** As Kubernetes writes times: in whole seconds. */

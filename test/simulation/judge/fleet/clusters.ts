@@ -4,6 +4,7 @@ import {
   beforeClear,
   covers,
   excusesOf,
+  isCrash,
   meets,
   NOTICE_MS,
   STEP_MS,
@@ -63,12 +64,8 @@ export function* ofCluster(fleet: FleetSeen, i: number, merged: Merged, m: Model
 }
 
 /** A cluster starts no scheduled run while it is drained, suspended, has another schedule, or a namesake runs outside the fleet. */
-function* standsBack(
-  fleet: FleetSeen,
-  i: number,
-  { phases }: Merged,
-  m: Model,
-): Iterable<Violation> {
+function* standsBack(fleet: FleetSeen, i: number, merged: Merged, m: Model): Iterable<Violation> {
+  const { phases } = merged;
   const drains = drainsOf(fleet.sites[i]!);
   const delays = [...m.excuses, ...m.mutexTaken];
   for (const run of m.runs.filter(({ request }) => request === undefined)) {
@@ -85,7 +82,11 @@ function* standsBack(
       drains.some(({ from, to }) => from < beforeClear(m.excuses, since, ORDER_MS) && sentAt < to)
     ) {
       yield { kind: "starts in a drained cluster", at, text };
-    } else if (run.apartFrom !== 0 && near.every((phase) => isOutside(phase, i))) {
+    } else if (
+      run.apartFrom !== 0 &&
+      near.every((phase) => isOutside(phase, i)) &&
+      !isLeaving(near[0]!, merged, sentAt)
+    ) {
       yield { kind: "starts beside a namesake outside the fleet", at, text };
     }
   }
@@ -95,11 +96,26 @@ function* standsBack(
 const isOutside = ({ specs }: Phase, i: number): boolean =>
   specs.some((spec, other) => other !== i && spec?.isOutside === true && !spec.suspended);
 
+/** spec.fleet was removed in a cluster, and since then the fleet has had one run after the other. */
+function isLeaving(phase: Phase, { phases, subject }: Merged, at: number): boolean {
+  const since = phases.find(({ specs }) => specs.some((spec) => spec?.isOutside === true))!.from;
+  const runs = subject.runs.map(activeSpan);
+  return (
+    since > phases[0]!.from &&
+    since <= phase.from &&
+    at < afterClear(runs, since, STEP_MS) + REPORT_MS
+  );
+}
+
 function* givesUpWithoutPods(i: number, { phases }: Merged, m: Model): Iterable<Violation> {
   const isAlone = ({ able }: Phase): boolean => able.every((other) => other === i);
   for (const run of m.runs.filter(({ request }: Run) => request === undefined)) {
     const spans = [...m.excuses, ...phases.filter(isAlone)];
     const at = afterClear(spans, run.createdAt, NO_POD_MS + 2 * STEP_MS);
+    // With Allow, the next run does not wait for it. After that it cannot move.
+    if (m.runs.some(({ sentAt }) => run.sentAt < sentAt && sentAt < at)) continue;
+    if (m.rules.policy === "Allow" && m.times.some(({ time }) => run.time < time && time < at))
+      continue;
     if (at >= Math.min(run.podAt, activeSpan(run).to, m.end)) continue;
     yield { kind: "a Job without a pod keeps the turn", at, text: run.job };
   }
@@ -119,9 +135,21 @@ function trueReady(
   const faults = own.seen.faults.map(({ kind, from, to }) => ({ kind, from, to }));
   const silences = sites.flatMap((site) => site.faults.filter(isSilence));
   const ranksMs = RANK_MS * (sites.filter(({ builtAt }) => builtAt < Infinity).length - 1);
+  // A replica counts the silence of another cluster from its own start.
+  const unaware = faults
+    .filter(
+      (one) =>
+        (one.kind === "outage" || isCrash(one)) &&
+        meets(
+          silences.filter((other) => other.from < one.from),
+          one.from,
+          one.to,
+        ),
+    )
+    .map(({ from, to }): Fault => ({ kind: "outage", from, to: to + TELL_SILENT_MS }));
   const m = {
     ...own,
-    seen: { ...own.seen, faults: [...faults, ...off] },
+    seen: { ...own.seen, faults: [...faults, ...off, ...unaware] },
     excuses: joined([
       ...own.excuses,
       ...excusesOf(silences.filter(({ kind }) => kind === "cutOff")),
@@ -165,11 +193,16 @@ function* trueReports(fleet: FleetSeen, i: number, merged: Merged, copy: Subject
 }
 
 /** The reasons that are true. The best one comes first. */
-function syncOf({ sites }: FleetSeen, i: number, phase: Phase, { job, subject }: Merged): string[] {
+function syncOf({ sites, end }: FleetSeen, i: number, phase: Phase, merged: Merged): string[] {
+  const { job, subject } = merged;
   const { specs, from, to } = phase;
   const isUnknown = job.fleet?.prefer?.some((name) => sites.every((site) => site.name !== name));
   const usual = isUnknown === true ? "UnknownCluster" : "InSync";
-  if (isOutside(phase, i)) return ["RunsOutsideFleet", ...(isUnknown === true ? [usual] : [])];
+  if (isOutside(phase, i)) {
+    const mayBeUsual =
+      isUnknown === true || isLeaving(phase, merged, Math.min(to, end) - NOTICE_MS);
+    return ["RunsOutsideFleet", ...(mayBeUsual ? [usual] : [])];
+  }
   const hasOutside = subject.runs.some(
     (run) => specs[run.site!]?.isOutside !== false && meets([activeSpan(run)], from, to),
   );

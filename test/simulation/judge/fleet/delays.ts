@@ -12,6 +12,7 @@ import {
 import { activeSpan, decidedAt, has, modelOf, type Model } from "../model.ts";
 import { assignMisses } from "../records.ts";
 import type { Fault, Subject } from "../seen.ts";
+import { hasNeverBegun } from "./merge.ts";
 import type { Phase } from "./phases.ts";
 import {
   edgesOf,
@@ -30,6 +31,9 @@ import { silencesOf } from "./silences.ts";
 export const RANK_MS = 5_000;
 /** "A cluster that cannot create a Job leaves the run to another one. This takes some seconds." */
 const HAND_OVER_MS = 15_000;
+
+/** After that it goes last for so long. */
+const LAST_FOR_MS = 3_600_000;
 
 export interface Merged {
   job: FleetJob;
@@ -51,7 +55,7 @@ export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
   const own = all.flatMap((merged) => {
     const m = modelOf(seen, merged.subject);
     void [...assignMisses(m)];
-    const waits = [...withoutCluster(fleet, merged), ...forSilent(fleet, merged, m)];
+    const waits = [...withoutCluster(fleet, merged), ...forSilent(fleet, merged, m), ...forPods(m)];
     const known = excusesOf([...slow, ...waits]);
     return [...waits, ...rolloutsOf(fleet, merged, known)];
   });
@@ -65,7 +69,10 @@ const unableOf = ({ faults }: SiteSeen): Span[] =>
 function* ranksOf({ sites }: FleetSeen, all: readonly Merged[]): Iterable<Fault> {
   for (const [i, site] of sites.entries()) {
     const idle = all.flatMap(({ phases }) => phases.filter(({ able }) => !able.includes(i)));
-    for (const { from, to } of joined([...idle, ...unableOf(site)])) {
+    const last = site.faults
+      .filter(({ kind }) => kind === "createFails" || kind === "noPods" || kind === "restore")
+      .map(({ from, to }) => ({ from, to: to + LAST_FOR_MS }));
+    for (const { from, to } of joined([...idle, ...last, ...unableOf(site)])) {
       if (to <= site.builtAt) continue;
       yield { kind: "standsBy", from: Math.max(from, site.builtAt), to, delayMs: RANK_MS };
     }
@@ -74,10 +81,13 @@ function* ranksOf({ sites }: FleetSeen, all: readonly Merged[]): Iterable<Fault>
     }
   }
   // "The first run after the very first join may be up to 5 s late."
-  for (const { phases } of all) {
+  for (const { phases, subject } of all) {
     const first = phases.find(({ specs }) => specs.some((spec) => spec && spec.isOutside !== true));
     if (first === undefined) continue;
-    yield { kind: "standsBy", from: first.from, to: first.from + RANK_MS, delayMs: RANK_MS };
+    const run = subject.runs.find(({ sentAt }) => sentAt > first.from);
+    const isNew = (i: number): boolean => phases[i]!.from < (run?.sentAt ?? Infinity);
+    const joinedAt = phases.findLast((_, i) => isNew(i))!.from;
+    yield { kind: "standsBy", from: first.from, to: joinedAt + RANK_MS, delayMs: RANK_MS };
   }
 }
 
@@ -85,8 +95,10 @@ function* ranksOf({ sites }: FleetSeen, all: readonly Merged[]): Iterable<Fault>
 function* withoutCluster({ sites }: FleetSeen, { phases }: Merged): Iterable<Fault> {
   const unable = sites.map(unableOf);
   const none = stretchesOf(edgesOf([...phases, ...unable.flat()])).filter(({ from }) => {
-    const phase = phases.find((one) => covers([one], from));
-    return phase?.suspended === false && phase.able.every((i) => covers(unable[i]!, from));
+    const phase = phases.findLast((one) => one.from <= from && !one.suspended);
+    const isSuspended = phase !== undefined && phase.to <= from;
+    if (phase === undefined || (isSuspended && phase.able.length === 0)) return false;
+    return phase.able.every((i) => covers(unable[i]!, from));
   });
   for (const span of joined(none)) {
     yield { kind: "waits", ...span };
@@ -105,6 +117,10 @@ function* forSilent(fleet: FleetSeen, merged: Merged, m: Model): Iterable<Fault>
   }
 }
 
+/** A Job without a pod keeps its time until it is ended. clusters.ts checks when that is. */
+const forPods = ({ runs }: Model): Fault[] =>
+  runs.filter(hasNeverBegun).map((run) => ({ kind: "waits", ...activeSpan(run) }));
+
 /** It has a run, or was about to start one, or had something else to settle. */
 function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Model, at: number) {
   const recent = phases.filter((phase) => meets([phase], at - ORDER_MS, at));
@@ -115,7 +131,7 @@ function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Mod
   const turns = m.runs.map((run) => ({
     site: run.site,
     from: run.sentAt,
-    to: (excludes ? activeSpan(run).to : run.createdAt) + NOTICE_MS,
+    to: (excludes ? activeSpan(run).to : Math.min(run.runningAt, activeSpan(run).to)) + NOTICE_MS,
   }));
   if (turns.some((turn) => turn.site === i && covers([turn], at))) return true;
   if (turns.some(({ from, to }) => from < at - NOTICE_MS && at + NOTICE_MS < to)) {

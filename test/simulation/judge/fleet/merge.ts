@@ -1,5 +1,13 @@
 /** The copies of a LockedCronJob in all clusters, as one. */
-import { afterClear, beforeClear, meets, NOTICE_MS, STEP_MS, type Span } from "../faults.ts";
+import {
+  afterClear,
+  beforeClear,
+  covers,
+  meets,
+  NOTICE_MS,
+  STEP_MS,
+  type Span,
+} from "../faults.ts";
 import { activeSpan } from "../model.ts";
 import type { Entry, Request, Run, Spec, Subject } from "../seen.ts";
 import type { Phase } from "./phases.ts";
@@ -16,7 +24,7 @@ import {
 import { silencesOf } from "./silences.ts";
 
 /** A Job that does not count for its time or its request gets this request. So it is only in the way while it is active. */
-export const VOID = "void";
+const VOID = "void";
 
 export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase[]): Subject {
   const { name, rules } = job;
@@ -29,16 +37,19 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
   const requests: Request[] = ofAll((copy, site) =>
     copy.requests.map((one) => ({ ...one, until: ableUntil(site, copy, one.at) })),
   );
-  for (const run of runs) run.apartFrom = apartFrom(fleet, job, phases, run);
+  requests.sort((a, b) => a.at - b.at);
+  const ends = ofAll((copy, site) =>
+    copy.requests.filter((one) => copy.entries.some((entry) => isGivenUp(entry, [one], site))),
+  );
+  for (const one of requests) if (ends.some(({ id }) => id === one.id)) one.until = one.at;
+  const entries = ofAll((copy, site) =>
+    copy.entries.filter((one) => !isGivenUp(one, copy.requests, site)),
+  );
+  entries.sort((a, b) => a.at - b.at);
+  for (const run of runs) run.apartFrom = apartFrom(fleet, { job, phases, runs }, run);
   for (const [i, run] of runs.entries()) {
-    const isSame = (other: Run): boolean =>
-      other.site !== run.site &&
-      other.request === run.request &&
-      (other.time === run.time || requests.some((one) => isTrigger(one, run)));
-    const isRepeated = runs.some((other) => isSame(other) && other.createdAt >= run.apartFrom!);
     if (run.apartFrom === 0) delete run.token;
-    if (!hasNeverBegun(run) && !isRepeated && run.apartFrom !== 0) continue;
-    if (!hasNeverBegun(run) && !isRepeated && !runs.some(isSame)) continue;
+    if (!hasNeverBegun(run) && !isDecidedAgain(run, { runs, entries, requests }, phases)) continue;
     run.request = `${VOID} ${i}`;
     const at = run.sentAt;
     requests.unshift({ at, until: at, kind: "trigger", id: run.request, runs: 1, beside: false });
@@ -50,27 +61,52 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     rules,
     specs: specsOf(job, phases, runs),
     deletedAt: absences.find(({ to }) => to === Infinity)?.from ?? Infinity,
-    gaps: absences
+    gaps: [...absences, ...fleet.sites.flatMap((site) => unseenDeletions(site, name))]
       .filter(({ to }) => to < Infinity)
       .map((gap) => ({ ...gap, isEdited: false, isTroubled: true })),
     requests,
     runs,
-    entries: ofAll((copy, site) => copy.entries.filter((one) => !isGivenUp(one, copy, site))).sort(
-      (a, b) => a.at - b.at,
-    ),
+    entries,
     stops: [],
     statuses: [],
     warnings: [],
   };
 }
 
-const isTrigger = ({ id, kind }: Request, { request }: Run): boolean =>
-  id === request && kind === "trigger";
+/** As in one cluster: a fault may hide what a deleted LockedCronJob has done with its turn. */
+function unseenDeletions(site: SiteSeen, name: string): Span[] {
+  const troubles = troublesOf(site).filter(({ to }) => to > site.builtAt + 2 * STEP_MS);
+  return copiesOf(site, name).flatMap(({ deletedAt }) =>
+    troubles.filter((one) => covers([one], deletedAt)),
+  );
+}
+
+/** Another cluster, which need not know of this run, has started it too, or has recorded its time as missed. */
+function isDecidedAgain(
+  run: Run,
+  all: Pick<Subject, "runs" | "entries" | "requests">,
+  phases: readonly Phase[],
+): boolean {
+  const { site, request, time, apartFrom = Infinity } = run;
+  const isTrigger = all.requests.some(({ id, kind }) => id === request && kind === "trigger");
+  const isRepeat = (other: Run): boolean =>
+    other.request === request && (isTrigger || other.time === time) && other.createdAt >= apartFrom;
+  const stepMs = 1000 * phases.at(-1)!.every;
+  const isMiss = ({ at, outcome, time: last, count }: Entry): boolean =>
+    at >= apartFrom &&
+    /Missed|Skipped/.test(outcome) &&
+    last - count * stepMs < time &&
+    time <= last;
+  return (
+    all.runs.some((other) => other.site !== site && isRepeat(other)) ||
+    (request === undefined && all.entries.some((one) => one.site !== site && isMiss(one)))
+  );
+}
 
 /** A manual run that its cluster could not start ends there. It would hold up the others. */
 function isGivenUp(
   { at, reason, job }: Entry,
-  { requests }: Subject,
+  requests: readonly Request[],
   { faults }: SiteSeen,
 ): boolean {
   const refusals = faults.filter(({ kind }) => kind === "createFails");
@@ -99,12 +135,16 @@ function ableUntil(site: SiteSeen, { deletedAt }: Subject, at: number): number {
 }
 
 /** From when the other clusters may act as if this run did not exist. */
-function apartFrom(fleet: FleetSeen, job: FleetJob, phases: readonly Phase[], run: Run): number {
+function apartFrom(
+  fleet: FleetSeen,
+  { job, phases, runs }: { job: FleetJob; phases: readonly Phase[]; runs: readonly Run[] },
+  run: Run,
+): number {
   const { to: overAt } = activeSpan(run);
   const isUnwarned = fleet.sites.some(
     (site, i) =>
       i !== run.site &&
-      unheardOf(site, i, phases).some(({ from, to }) => from < overAt && run.sentAt < to),
+      unheardOf(site, i, phases, runs).some(({ from, to }) => from < overAt && run.sentAt < to),
   );
   if (isUnwarned) return 0;
   // "After a take-over, catchUp decides whether the lost run starts again. Its pods may even still run."
@@ -117,11 +157,16 @@ function apartFrom(fleet: FleetSeen, job: FleetJob, phases: readonly Phase[], ru
 }
 
 /** When it runs in this cluster without spec.fleet. */
-export const outsideOf = (i: number, phases: readonly Phase[]): Span[] =>
+const outsideOf = (i: number, phases: readonly Phase[]): Span[] =>
   joined(phases.filter(({ specs }) => specs[i]?.isOutside === true && !specs[i].suspended));
 
 /** "A namesake without spec.fleet runs as if alone." It needs a moment to tell the others, and longer during its faults. */
-export function unheardOf(site: SiteSeen, i: number, phases: readonly Phase[]): Span[] {
+function unheardOf(
+  site: SiteSeen,
+  i: number,
+  phases: readonly Phase[],
+  runs: readonly Run[],
+): Span[] {
   const troubles = troublesOf(site);
   const inside = phases.find(({ specs }) => specs.some((spec) => spec && spec.isOutside !== true));
   return outsideOf(i, phases).flatMap((span) => {
@@ -129,7 +174,15 @@ export function unheardOf(site: SiteSeen, i: number, phases: readonly Phase[]): 
     const to = afterClear(troubles, since, NOTICE_MS);
     // A new register waits for it.
     if (since > span.from && to === since + NOTICE_MS) return [];
-    return since > span.to ? [] : [{ from: beforeClear(troubles, since, STEP_MS), to }];
+    if (since > span.to) return [];
+    // "One that appears beside a fleet that already runs the job runs as well."
+    const isLate = since > span.from && runs.some((run) => run.site !== i && run.sentAt < to);
+    return [
+      {
+        from: beforeClear(troubles, since, STEP_MS),
+        to: isLate ? afterClear(troubles, span.to, STEP_MS) : to,
+      },
+    ];
   });
 }
 
