@@ -4,7 +4,7 @@
  */
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { joining } from "../../src/cli/fleet/join.ts";
 import { readCall } from "../../src/cli/table/call.ts";
@@ -21,6 +21,9 @@ import { blocksOf, manifestOf } from "../docs/blocks.ts";
 import { openShell, type Shell } from "../docs/shell.ts";
 import { startReplica, type Replica } from "../harness/replica.ts";
 import { until } from "../until.ts";
+import { deletedInHolder, forbidWatch, podQuota, sharedMutex } from "./installed/ordinary.ts";
+import { replaceCluster } from "./installed/replace.ts";
+import { openSites, type Sites } from "./installed/sites.ts";
 
 const NAMES = ["eu-1", "us-1", "small"] as const;
 const VOTES = ["eu-1", "us-1", "witness=small"];
@@ -118,7 +121,12 @@ async function startMember(
     metrics: createMetrics({ processMetrics: false }),
   })!;
   members.push(member);
-  member.attach({ canAct: async () => true, changed: nothing, allChanged: nothing });
+  member.attach({
+    canAct: async () => true,
+    isHere: async () => true,
+    changed: nothing,
+    allChanged: nothing,
+  });
   return member;
 }
 
@@ -300,4 +308,40 @@ it("the commands for people on call name the silent vote", async () => {
   expect(await shell(`kubectl() { command kubectl "$@" && cat ${log}; }\n${logs}`)).toContain(
     "eu-1",
   );
+});
+
+// They are here because control planes cost much time.
+describe("after eu-1 has returned", () => {
+  let sites: Sites;
+
+  beforeAll(async () => {
+    const [eu, us, witness] = clusters as [ControlPlaneCluster, ...ControlPlaneCluster[]];
+    await Promise.all([
+      startCluster({ mode: "control-plane" }).then((green) => clusters.push(green)),
+      eu.apiServer.start(),
+      replicas[1]!.stop(),
+    ]);
+    sites = await openSites({ "eu-1": eu, "us-1": us!, witness: witness!, "eu-2": clusters[3]! });
+    await sites.shell("lockedcron fleet undrain eu-1");
+    for (const site of sites.all.slice(0, 2)) await site.kubectl("delete lcj report");
+    await Promise.all(sites.all.map((site) => site.rollOut()));
+  });
+  afterAll(() => sites?.[Symbol.asyncDispose]());
+
+  it.concurrent("a job that is deleted during its run goes on elsewhere when its pod has ended", async () => {
+    expect(await deletedInHolder(sites)).toEqual([]);
+  });
+
+  it.concurrent("a mutex excludes the runs of another cluster", async () => {
+    expect(await sharedMutex(sites)).toEqual([]);
+  });
+
+  it.concurrent("a run that gets no pod because of a quota moves to the next cluster", async () => {
+    expect(await podQuota(sites)).toEqual([]);
+  });
+
+  it("the commands of the page replace a cluster, also when its account may not watch", async () => {
+    await forbidWatch(sites);
+    expect(await replaceCluster(sites, { leaps: true })).toEqual([]);
+  });
 });

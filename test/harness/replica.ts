@@ -33,6 +33,8 @@ export interface ReplicaOptions {
   env?: Record<string, string>;
   /** With faults it runs test/harness/faulty-main.ts, else src/main.ts. */
   faults?: Faults;
+  /** The main file of another release. */
+  program?: string;
   onLine?: (line: LogLine) => void;
 }
 
@@ -73,7 +75,8 @@ const KEPT_LINES = 20_000;
 /** The folder of bundled programs (bundle.ts). Without it replicas run from their sources. */
 export const BUNDLE_VARIABLE = "TEST_BUNDLE";
 
-function programOf({ faults }: ReplicaOptions): string {
+function programOf({ faults, program }: ReplicaOptions): string {
+  if (program !== undefined) return program;
   const bundled = process.env[BUNDLE_VARIABLE];
   const name = faults === undefined ? "main" : "faulty-main";
   if (bundled !== undefined) return join(bundled, `${name}.js`);
