@@ -30,7 +30,7 @@ export interface Account {
 
 export interface Evidence {
   readonly name: string;
-  readonly schedule: Schedule;
+  readonly schedule: Pick<Schedule, "next">;
   /** Ticks count from here, ms; exclusive. */
   readonly anchor: number;
   /** Ticks up to here must be accounted for, ms; inclusive. */
@@ -44,7 +44,11 @@ export interface Evidence {
 export type History = readonly Pick<LedgerVersion, "ledger">[];
 
 /** The ticks after `anchor`, up to and including `until`; ms. */
-export function dueTicks(schedule: Schedule, anchor: number, until: number): number[] {
+export function dueTicks(
+  schedule: Pick<Schedule, "next">,
+  anchor: number,
+  until: number,
+): number[] {
   const ticks: number[] = [];
   for (let tick = schedule.next(anchor); tick !== null && tick <= until;) {
     ticks.push(tick);

@@ -33,7 +33,7 @@ const DONE = { type: "Complete", status: "True" } as const;
 function part(cluster: string, jobs: readonly CreatedJob[], ...ledgers: Partial<Ledger>[]): Part {
   const all = [{ anchor: NOON }, ...ledgers].map((fields) => aLedger({ anchor: NOON, ...fields }));
   const history = all.map((ledger, i) => ({ version: i, uid: "ledger", ledger }));
-  return { cluster, jobs, history };
+  return { cluster, jobs, history, withPods: new Set() };
 }
 
 const missed = (n: number) =>
@@ -109,4 +109,45 @@ it("finds a token that another cluster has used before", () => {
   expect(brokenInFleet(evidence(parts))).toEqual([
     "report: token 1 of us/report-2 after 1 of eu/report-1",
   ]);
+});
+
+/** It has failed, and its status counts no pod. */
+const podless = (n: number): CreatedJob => ({
+  ...job(n, { token: n - 0.5 }),
+  uid: "podless",
+  object: aJob({ creationTimestamp: at(hour(n)) }, { conditions: [{ ...DONE, type: "Failed" }] }),
+});
+
+it("takes a Job that failed without a pod for no run, unless a pod of it was seen", () => {
+  const [eu, us] = [part("eu", [job(1), podless(2)]), part("us", [job(2), job(3)])];
+  expect(accountOfFleet(evidence([eu, us])).duplicates).toBe(0);
+  const withPod = { ...eu, withPods: new Set(["podless"]) };
+  expect(accountOfFleet(evidence([withPod, us])).duplicates).toBe(1);
+});
+
+it("finds a time that a cluster has left to the others, and that none has run", () => {
+  const left = { token: 2, turn: { n: 1, is: "ended", left: hour(2) } } as const;
+  const parts = [
+    part("eu", [job(1), podless(2)], left),
+    part("us", [job(3)], { lastTick: hour(3) }),
+  ];
+  expect(accountOfFleet(evidence(parts)).unexplained).toEqual([hour(2)]);
+});
+
+it.each([
+  { minutes: [1, 1.5, 2.5], faults: 0 },
+  { minutes: [1, 2, 2.5], faults: 0 },
+  // Both schedules ran.
+  { minutes: [1, 1.5, 2, 2.5], faults: 1 },
+  // None did for a while.
+  { minutes: [1, 3.5], faults: 1 },
+])("after an edit, runs at $minutes have $faults faults", ({ minutes, faults }) => {
+  const minute = (n: number): number => NOON + n * 60_000;
+  const jobs = minutes.map((n) => ({ ...job(n), tick: minute(n) }));
+  const { unexplained, strays } = accountOfFleet({
+    ...evidence([part("eu", jobs, { lastTick: minute(4) })], { schedule: "* * * * *" }),
+    until: minute(Math.max(...minutes)),
+    edit: { schedule: "30 * * * * *", at: minute(1.2) },
+  });
+  expect(unexplained.length + strays.length).toBe(faults);
 });

@@ -17,11 +17,11 @@ import { storedIn } from "../../src/fleet/vote.ts";
 import { namespaces, undefinedIfGone, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { clientOf } from "../chaos/lab.ts";
+import { openStream } from "../chaos/stream.ts";
 import { openWitness, type Witness } from "../chaos/ticks.ts";
 import { startCluster, type ControlPlaneCluster } from "../cluster/cluster.ts";
 import { joinKubeconfigs } from "../cluster/kubeconfig.ts";
 import { installCrd } from "../crd/fixture.ts";
-import type { Faults } from "../harness/faults.ts";
 import { startReplica, type LogLine, type Replica } from "../harness/replica.ts";
 import { startCutProxy, type CutProxy } from "../kube/cut-proxy.ts";
 import { until } from "../until.ts";
@@ -36,6 +36,8 @@ export interface Member {
   readonly client: KubeClient;
   /** Every Job that it ever had, and every version of its ledgers. */
   readonly seen: Witness;
+  /** The uids of the Jobs of which a pod was seen. */
+  readonly withPods: ReadonlySet<string>;
   /** Those that run, or are frozen. */
   readonly replicas: readonly Replica[];
   readonly isUp: boolean;
@@ -69,7 +71,6 @@ export interface LabOptions {
   /** Of each cluster. */
   readonly replicas: number;
   readonly redis?: readonly string[];
-  readonly faults?: Faults;
   readonly flags?: readonly string[];
   onLine?(cluster: string, replica: string, line: LogLine): void;
 }
@@ -156,6 +157,10 @@ async function openMember(
   writeFileSync(votesFile, joinKubeconfigs(throughProxies), { mode: 0o600 });
   const replicas = new Map<string, Replica>();
   const seen = await openWitness(client, NAMESPACE);
+  const withPods = new Set<string>();
+  const pods = await openStream(client, resources.pods, NAMESPACE, (_, { metadata }) => {
+    withPods.add(metadata.ownerReferences?.[0]?.uid ?? "");
+  });
   let isUp = true;
 
   async function start(replica: string): Promise<Replica> {
@@ -166,7 +171,6 @@ async function openMember(
       namespace: NAMESPACE,
       flags: [`--fleet-cluster=${name}`, `--fleet-votes=${votesFile}`, ...(o.flags ?? [])],
       onLine: (line) => o.onLine?.(name, replica, line),
-      ...(o.faults && { faults: o.faults }),
     });
     replicas.set(replica, started);
     await started.ready();
@@ -185,6 +189,7 @@ async function openMember(
     cluster,
     client,
     seen,
+    withPods,
     get replicas() {
       return [...replicas.values()];
     },
@@ -218,7 +223,7 @@ async function openMember(
       await Promise.all(Array.from(replicas.keys(), start));
     },
     async [Symbol.asyncDispose]() {
-      await Promise.all([killAll(), seen[Symbol.asyncDispose]()]);
+      await Promise.all([killAll(), seen[Symbol.asyncDispose](), pods.close()]);
       await Promise.all(Array.from(ways.values(), (way) => way[Symbol.asyncDispose]()));
     },
   };

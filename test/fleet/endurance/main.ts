@@ -1,27 +1,35 @@
 /**
  * `make soak-fleet`: SOAK_RUNS (10,000) scheduled times of many LockedCronJobs in three clusters, under random faults. SOAK_SEED
- * repeats the faults of a run.
+ * repeats the faults of a run. The replicas are the product as it is, with the constants of production.
  */
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../../src/api/types.ts";
+import { duration, rfc3339 } from "../../../src/domain/text.ts";
+import { SIGN_MS } from "../../../src/fleet/roster.ts";
 import { mulberry32 } from "../../builders/random.ts";
-import { FINISHES_AT_ONCE, manifest } from "../../chaos/lab.ts";
+import { conditionOf, FINISHES_AT_ONCE, manifest } from "../../chaos/lab.ts";
+import { dueTicks } from "../../demo/account.ts";
 import { bundleReplicas } from "../../harness/bundle.ts";
-import { accountOfFleet, brokenInFleet, partsOf } from "../checker.ts";
+import {
+  accountOfFleet,
+  brokenInFleet,
+  movedIn,
+  partsOf,
+  scheduleOf,
+  type Evidence,
+} from "../checker.ts";
 import { NAMESPACE, openFleetLab, type FleetLab } from "../lab.ts";
+import { hearComplaints, WATCHED } from "./complaints.ts";
 import { createFaults, type Faults } from "./faults.ts";
 import { isGood, reportOf, type Result } from "./report.ts";
+import { HANG_MS, longestRestOf, untrueIn } from "./truth.ts";
 
 const NAMES = ["eu-1", "us-1", "as-1"];
 const POLICIES = ["Forbid", "Queue", "Skip", "Replace", "Allow"] as const;
 /** The Job controller ends it by itself. Its pod waits for a node that never comes. */
 const LASTS_A_WHILE = { activeDeadlineSeconds: 2, backoffLimit: 0 };
-/** No fault holds a request back for longer. A run of a killed replica would else be open for four minutes. */
-const REQUEST_BOUND_MS = 30_000;
-/** When nothing more is decided for so long after the last fault, the rest is lost. */
-const PATIENCE_MS = 5 * 60_000;
 
 const goal = Number(process.env["SOAK_RUNS"] || 10_000);
 const jobs = Number(process.env["SOAK_JOBS"] || 60);
@@ -52,11 +60,6 @@ function manifestOf(i: number): LockedCronJob {
   });
 }
 
-const accountsAt = (lab: FleetLab, all: readonly LockedCronJob[], until: number) =>
-  all.map(({ metadata: { name }, spec }) =>
-    accountOfFleet({ name, spec, until, parts: partsOf(lab.members, name) }),
-  );
-
 async function breakThings(faults: Faults, isOver: () => boolean): Promise<void> {
   while (!isOver()) {
     const { what, over } = faults.next();
@@ -67,46 +70,86 @@ async function breakThings(faults: Faults, isOver: () => boolean): Promise<void>
   }
 }
 
-/** Waits until every scheduled time is decided, as long as there is progress. */
+/** Waits until nothing is open, as long as there is progress. */
 async function settle(open: () => number): Promise<void> {
   let least = Infinity;
   let since = Date.now();
-  for (let left = open(); left > 0 && Date.now() - since < PATIENCE_MS; left = open()) {
+  for (let left = open(); left > 0 && Date.now() - since < HANG_MS; left = open()) {
     if (left < least) [least, since] = [left, Date.now()];
-    say(`${left} scheduled times are not decided yet`);
+    say(`${left} scheduled times or conditions are not settled yet`);
     await sleep(10_000);
   }
 }
 
+/** After the last fault, there must be none. */
+const complaintsIn = ({ members }: FleetLab, all: readonly LockedCronJob[]): string[] =>
+  members.flatMap(({ name: cluster, seen }) =>
+    all.flatMap(({ metadata: { name } }) =>
+      WATCHED.flatMap((type) => {
+        const { status, reason } = conditionOf(seen.owner(name), type) ?? {};
+        return status === "True" ? [] : `${name}: in the end, ${cluster} says ${type}: ${reason}`;
+      }),
+    ),
+  );
+
 async function play(lab: FleetLab): Promise<Result> {
   const begun = performance.now();
   const all = Array.from({ length: jobs }, (_, i) => manifestOf(i));
+  await using heard = await hearComplaints(lab.members);
+  // Until then, a replica may not know of a cluster that has started after it.
+  await sleep(SIGN_MS);
   for (const one of all) await lab.create(one);
-  const faults = createFaults(lab, random);
-  const dueNow = (): number =>
-    accountsAt(lab, all, Date.now()).reduce((sum, { due }) => sum + due.length, 0);
-  let due = 0;
+  const start = Date.now();
+  const faults = createFaults(lab, all, random);
+  const schedules = all.map(({ metadata, spec }) => scheduleOf(metadata.name, spec));
   const isOver = (): boolean => {
-    due = dueNow();
+    const due = schedules.reduce((sum, one) => sum + dueTicks(one, start, Date.now()).length, 0);
     say(`${due} of ${goal} scheduled times`);
     return due >= goal;
   };
   // Two at the same time, in two clusters. So now and then most votes are away.
   await Promise.all([breakThings(faults, isOver), breakThings(faults, isOver)]);
   const until = Date.now();
-  const undecided = (): number =>
-    accountsAt(lab, all, until).flatMap((one) => [...one.unexplained, ...one.waiting]).length;
-  await settle(undecided);
-  const broken = [
-    ...all.flatMap(({ metadata: { name }, spec }) =>
-      brokenInFleet({ name, spec, parts: partsOf(lab.members, name) }),
-    ),
-    ...lab.members.flatMap(({ name, seen }) =>
-      seen.violationsSoFar().map((rule) => `${name}: ${rule}`),
-    ),
-  ];
-  const accounts = accountsAt(lab, all, until);
-  return { seed, ms: performance.now() - begun, faults: faults.counts, accounts, broken };
+  const evidence = (): Evidence[] =>
+    all.map(({ metadata: { name }, spec }) => {
+      return { name, spec, until, parts: partsOf(lab.members, name), edit: faults.edits.get(name) };
+    });
+  const waiting = () => evidence().flatMap((one) => accountOfFleet(one).waiting);
+  await settle(() => waiting().length + complaintsIn(lab, all).length);
+  const found = evidence();
+  const { complaints } = heard;
+  writeFileSync(join(dir, "seen.json"), JSON.stringify({ faults: faults.log, complaints }));
+  for (const one of found) writeFileSync(join(dir, `${one.name}.json`), JSON.stringify(one));
+  const rests = found.map((one) => ({ name: one.name, ...longestRestOf(one) }));
+  return {
+    seed,
+    ms: performance.now() - begun,
+    faults: faults.log,
+    accounts: found.map(accountOfFleet),
+    broken: [...found.flatMap(brokenInFleet), ...brokenWithin(lab, found)],
+    untrue: [
+      ...found.flatMap((one) => untrueIn(one, faults.log, complaints)),
+      ...complaintsIn(lab, all),
+    ],
+    hangs: rests
+      .filter(({ ms }) => ms > HANG_MS)
+      .map(
+        ({ name, from, ms }) => `${name}: stood still for ${duration(ms)} from ${rfc3339(from)}`,
+      ),
+    longestRestMs: Math.max(...rests.map(({ ms }) => ms)),
+    moved: found.flatMap(({ parts }) => movedIn(parts)).length,
+  };
+}
+
+/** The rules of one cluster. They do not know that a time may have a second Job after one without a pod. */
+function brokenWithin({ members }: FleetLab, found: readonly Evidence[]): string[] {
+  const moved = found.flatMap(({ parts }) => movedIn(parts));
+  return members.flatMap(({ name, seen }) =>
+    seen
+      .violationsSoFar()
+      .filter((rule) => !moved.some(({ uid }) => rule.includes(uid)))
+      .map((rule) => `${name}: ${rule}`),
+  );
 }
 
 rmSync(dir, { recursive: true, force: true });
@@ -116,7 +159,6 @@ await bundleReplicas(join(dir, "bundle"));
 const lab = await openFleetLab({
   names: NAMES,
   replicas: 2,
-  faults: { requestBoundMs: REQUEST_BOUND_MS },
   onLine: (_, replica, line) =>
     appendFileSync(join(dir, `${replica}.log`), `${JSON.stringify(line)}\n`),
 });
