@@ -15,17 +15,26 @@ export class NoMajority extends Error {
   }
 }
 
+/** How long to wait for more than a majority, ms. */
+const MORE_MS = 1_000;
+
 export const majorityOf = (votes: number): number => Math.floor(votes / 2) + 1;
 
 /**
+ * @param o.needsMore the answers of the others are worth a short wait
  * @returns what a majority agreed to; undefined when enough votes refused
  * @throws NoMajority
  */
 export function poll<A>(
   votes: readonly { name: string }[],
   ask: (vote: number) => Promise<Outcome<A>>,
-  { timers, timeoutMs }: { timers: Timers; timeoutMs: number },
+  o: {
+    timers: Timers;
+    timeoutMs: number;
+    needsMore?: ((agreed: readonly A[]) => boolean) | undefined;
+  },
 ): Promise<readonly A[] | undefined> {
+  const { timers, timeoutMs } = o;
   const needed = majorityOf(votes.length);
   const agreed: A[] = [];
   const silent = new Map(votes.map(({ name }) => [name, "no answer in time"]));
@@ -34,6 +43,12 @@ export function poll<A>(
   const { promise, resolve, reject } = Promise.withResolvers<readonly A[] | undefined>();
 
   function judge(): void {
+    if (agreed.length >= needed && open > 0 && o.needsMore?.(agreed) === true) {
+      if (agreed.length > needed) return;
+      cancel();
+      cancel = timers.after(MORE_MS, giveUp);
+      return;
+    }
     if (agreed.length >= needed) resolve([...agreed]);
     else if (agreed.length + open >= needed) return;
     else if (agreed.length + refused >= needed) resolve(undefined);
@@ -42,10 +57,12 @@ export function poll<A>(
     cancel();
   }
 
-  const cancel = timers.after(timeoutMs, () => {
+  function giveUp(): void {
     open = 0;
     judge();
-  });
+  }
+
+  let cancel = timers.after(timeoutMs, giveUp);
   const askOne = async ({ name }: { name: string }, i: number): Promise<void> => {
     try {
       const outcome = await ask(i);

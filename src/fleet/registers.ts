@@ -3,9 +3,9 @@
  * votes, or two of five, may be lost.
  */
 import type { Clock, Timers } from "../clock.ts";
-import { accept, newest, promise } from "./cell.ts";
+import { accept, newest, promise, type Cell } from "./cell.ts";
 import { createCopies, type Stored, type Vote } from "./copies.ts";
-import { poll, type Outcome } from "./poll.ts";
+import { majorityOf, poll, type Outcome } from "./poll.ts";
 import type { Committed } from "./seen.ts";
 
 export interface Registers<V> {
@@ -27,6 +27,11 @@ interface Options<V> {
   random: () => number;
   /** How long to wait for a majority, ms. */
   timeoutMs: number;
+  /**
+   * A value that a process has left at a minority of the votes may be completed, or dropped. For this one it is better to drop it:
+   * its process may be cut off.
+   */
+  isBetterDropped?(value: V | undefined): boolean;
   /** What is known of the values. It saves requests, and may be old. */
   seen?: {
     of(register: string): Committed<V> | undefined;
@@ -45,6 +50,7 @@ const CONTENTION_MS = 50;
 
 export function createRegisters<V>(o: Options<V>): Registers<V> {
   const copies = createCopies(o.votes);
+  const needed = majorityOf(o.votes.length);
   const ready = new Map<string, Prepared<V>>();
 
   const ask = <A>(about: (vote: number) => Promise<Outcome<A>>) => poll(o.votes, about, o);
@@ -63,10 +69,18 @@ export function createRegisters<V>(o: Options<V>): Registers<V> {
     // A register that was removed may come back from a vote that still has it. So new ballots are higher than all old ones.
     const ballot = Math.max(copies.highestIn(register) + 1, o.clock.now());
     copies.see(register, ballot);
-    const cells = await ask((vote) =>
-      copies.change(vote, register, (cell) => promise(cell, ballot)),
+    const isInDoubt = (cells: readonly Cell<V>[]): boolean =>
+      o.isBetterDropped?.(newest(cells).value) === true &&
+      cells.filter(({ accepted }) => accepted === newest(cells).accepted).length < needed;
+    const cells = await poll(
+      o.votes,
+      (vote) => copies.change(vote, register, (cell) => promise(cell, ballot)),
+      { ...o, needsMore: isInDoubt },
     );
-    return cells && { ballot, value: newest(cells).value };
+    if (cells === undefined) return undefined;
+    // The promises of any majority will do.
+    const oldest = cells.toSorted((a, b) => a.accepted - b.accepted).slice(0, needed);
+    return { ballot, value: newest(isInDoubt(cells) ? oldest : cells).value };
   }
 
   /** Second half. @returns whether a majority has the value now */

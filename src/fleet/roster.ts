@@ -5,7 +5,7 @@
 import type { Clock } from "../clock.ts";
 import { nameOf, type Cluster } from "../domain/fleet/state.ts";
 import { createAnswers, type Answer, type Data, type Instant } from "./answers.ts";
-import { clusterOfSign, orderField, signPrefix, type Order } from "./names.ts";
+import { clusterOfSign, isOlderSign, orderField, signPrefix, type Order } from "./names.ts";
 
 /** Between two signs, ms. */
 export const SIGN_MS = 10_000;
@@ -23,6 +23,8 @@ interface Lists {
   live: readonly Cluster[];
   /** Those that live and may get new runs. */
   ready: readonly Cluster[];
+  /** Those whose newest sign is from release d0ec88d. */
+  older: readonly Cluster[];
 }
 
 export function createRoster(o: { cluster: Cluster; votes: readonly string[]; clock: Clock }) {
@@ -65,7 +67,8 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
     if (last !== undefined && at - last.at <= SAME_MS) return last;
     const known = [...clusters()].toSorted();
     const live = known.filter(isLive);
-    return (last = { at, known, live, ready: inUse().filter((one) => live.includes(one)) });
+    const ready = inUse().filter((one) => live.includes(one));
+    return (last = { at, known, live, ready, older: olderIn(all()) });
   }
 
   return {
@@ -82,6 +85,7 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
     /** The same as long as most votes had a sign of this cluster all the time; undefined while they have none. */
     session: (): number | undefined => (ageMs() <= TRUST_MS ? session : undefined),
     signs: () => signsIn(all()),
+    hasOlderRelease: (cluster: Cluster): boolean => lists().older.includes(cluster),
     known: (): readonly Cluster[] => lists().known,
     live: (): readonly Cluster[] => lists().live,
     ready: (): readonly Cluster[] => lists().ready,
@@ -92,14 +96,19 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
         (one) => one !== cluster && nameOf(one) === nameOf(cluster) && isLive(one),
       ),
     /** For how long each cluster in use is silent, by name, seconds. Empty while this replica does not hear of the others. */
-    silence(): ReadonlyMap<string, number> {
-      const longestFirst = (ageMs() > TRUST_MS ? [] : inUse())
-        .map((cluster) => [nameOf(cluster), silentMs(cluster) / 1000] as const)
-        .toSorted(([, a], [, b]) => b - a);
-      // A cluster that was built again has the name of the one before. The last entry counts, and that is the live one.
-      return new Map(longestFirst);
-    },
+    silence: () => silenceOf(ageMs() > TRUST_MS ? [] : inUse(), silentMs),
   };
+}
+
+function silenceOf(
+  clusters: readonly Cluster[],
+  silentMs: (cluster: Cluster) => number,
+): ReadonlyMap<string, number> {
+  const longestFirst = clusters
+    .map((cluster) => [nameOf(cluster), silentMs(cluster) / 1000] as const)
+    .toSorted(([, a], [, b]) => b - a);
+  // A cluster that was built again has the name of the one before. The last entry counts, and that is the live one.
+  return new Map(longestFirst);
 }
 
 /** Those at all votes, the newest last. */
@@ -109,6 +118,11 @@ const signsIn = (answers: readonly Answer[]): (readonly [field: string, sign: nu
     .filter(([field]) => clusterOfSign(field) !== undefined)
     .map(([field, sign]) => [field, Number(sign)] as const)
     .toSorted(([, a], [, b]) => a - b);
+
+function olderIn(answers: readonly Answer[]): Cluster[] {
+  const newest = new Map(signsIn(answers).map(([field]) => [clusterOfSign(field) ?? "", field]));
+  return [...newest].filter(([, field]) => isOlderSign(field)).map(([cluster]) => cluster);
+}
 
 /** All that have given a sign. */
 export function clustersIn(answers: readonly Data[]): Set<Cluster> {

@@ -14,6 +14,7 @@ export function someClusters(more: Partial<Clusters> = {}): Clusters {
     known: all,
     live: all,
     ready: all,
+    hasOlderRelease: () => true,
     isDrained: () => false,
     isGone: () => false,
     silentMs: () => 0,

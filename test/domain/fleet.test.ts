@@ -4,6 +4,7 @@ import type { Job, LockedCronJobSpec } from "../../src/api/types.ts";
 import { keptOfJob } from "../../src/controller/kept.ts";
 import { hasToLearn, learn } from "../../src/domain/fleet/learn.ts";
 import { keepersOf } from "../../src/domain/fleet/own-part.ts";
+import { placeOf } from "../../src/domain/fleet/place.ts";
 import type { Clusters } from "../../src/domain/fleet/sight.ts";
 import { isBriefTurn, standingOf } from "../../src/domain/fleet/standing.ts";
 import { scheduleId, type Part } from "../../src/domain/fleet/state.ts";
@@ -141,6 +142,21 @@ describe("a cluster stands back for the schedule of another one", () => {
     ],
   ])("%s", (_, sight, facts, standsBack) => {
     expect(keepersOf(sight, facts).length > 0).toBe(standsBack);
+  });
+});
+
+describe("the second cluster goes first", () => {
+  const { owner } = here({ fleet: { prefer: ["us-1", "eu-1"] } });
+  const without = (isOlder: boolean) => aSight({ hasOlderRelease: () => isOlder }, aState());
+  it.each<[string, ReturnType<typeof aSight>, number]>([
+    ["not while the first one runs it", sightWith(HOURLY, {}), 1],
+    ["when it is suspended in the first one", sightWith(HOURLY, { off: true }), 0],
+    ["when the first one has another schedule", sightWith(HOURLY, { schedule: "old" }), 0],
+    ["when the first one could not start a run", sightWith(HOURLY, { lastUntil: NOON + 1 }), 0],
+    ["when the first one does not have it", without(false), 0],
+    ["not when the first one is too old to tell", without(true), 1],
+  ])("%s", (_, sight, rank) => {
+    expect(placeOf(sight, owner, NOON).rank).toBe(rank);
   });
 });
 

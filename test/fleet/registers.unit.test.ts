@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { mulberry32 } from "../builders/random.ts";
 import { explore, walk } from "./explore.ts";
-import type { Tamper } from "./votes.ts";
+import { add, createWorld, type Fate, type Tamper } from "./votes.ts";
 
 const WALKS = 2_000;
 
@@ -29,6 +29,25 @@ describe("no change of a register is lost", () => {
   it.each([3, 5])("in random orders, with lost and late requests, over %i votes", async (votes) => {
     expect(await firstWrong(votes)).toBeUndefined();
   });
+
+  it.each([3, 5])("with watches that are behind, over %i votes", async (votes) => {
+    expect(await firstWrong(votes, { watches: mulberry32(1) })).toBeUndefined();
+  });
+});
+
+it("a change that has reached one vote of three is dropped, if that is better", async () => {
+  const world = createWorld(3, { watches: () => 1 });
+  const takeAll = async (fateOf: (what: string) => Fate) => {
+    while (world.requests.length > 0) await world.take(0, fateOf(world.requests[0]!.what));
+  };
+  void add(world.process("a"), "a").catch(() => undefined);
+  await world.settle();
+  await takeAll((what) => (/writes [12] .*"a"/.test(what) ? "lose" : "deliver"));
+  expect(world.cells()).toContain('["a"]');
+  const added = add(world.process("b"), "b");
+  await world.settle();
+  await takeAll(() => "deliver");
+  expect(await added).toEqual(["b"]);
 });
 
 describe("a change is lost without", () => {

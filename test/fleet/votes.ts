@@ -1,5 +1,6 @@
 /** Votes in memory. Each request waits until a test delivers it, or loses it or its answer. */
 import { createRegisters, type Registers } from "../../src/fleet/registers.ts";
+import { createSeen } from "../../src/fleet/seen.ts";
 import type { Stored, Vote } from "../../src/fleet/copies.ts";
 import { EMPTY, type Cell } from "../../src/fleet/cell.ts";
 
@@ -21,6 +22,8 @@ export interface Tamper {
   noCompare?: boolean;
   /** A vote does not remember its promises. */
   noPromise?: boolean;
+  /** No safeguard: with this source of chance, watches tell each process of old and new versions. */
+  watches?: () => number;
 }
 
 export type Value = readonly string[];
@@ -38,11 +41,21 @@ export interface World {
 
 const REGISTER = "r";
 
+/** Time passes only when nothing is under way. Lost requests stand for time-outs. */
+const quickTimers = (waiting: (() => void)[]) => ({
+  after(ms: number, fn: () => void) {
+    if (ms <= 1_000) waiting.push(fn);
+    return () => undefined;
+  },
+});
+
 export function createWorld(votes: number, tamper: Tamper = {}): World {
   const stored: Stored<Value>[] = Array.from({ length: votes }, () => ({ cell: EMPTY }));
   const requests: Request[] = [];
   const seen = new Map<string, string[]>();
   const timers: (() => void)[] = [];
+  const history: [vote: number, Stored<Value>][] = [];
+  const watchers: ((vote: number, stored: Stored<Value>) => void)[] = [];
 
   function send<T>(by: string, what: string, isWrite: boolean, arrive: () => T): Promise<T> {
     return new Promise((resolve, reject) => {
@@ -69,7 +82,16 @@ export function createWorld(votes: number, tamper: Tamper = {}): World {
     const old = stored[vote] as Stored<Value>;
     if (old.version !== over.version && tamper.noCompare !== true) return undefined;
     const kept = tamper.noPromise === true ? { ...cell, promised: cell.accepted } : cell;
-    return (stored[vote] = { cell: kept, version: `${Number(old.version ?? 0) + 1}` });
+    const next = { cell: kept, version: `${Number(old.version ?? 0) + 1}` };
+    history.push([vote, next]);
+    return (stored[vote] = next);
+  }
+
+  function report(random: () => number): void {
+    for (const tell of watchers) {
+      const version = history[Math.floor(random() * history.length * 2)];
+      if (version !== undefined) tell(...version);
+    }
   }
 
   const votesOf = (by: string): Vote<Value>[] =>
@@ -88,26 +110,29 @@ export function createWorld(votes: number, tamper: Tamper = {}): World {
     }
   }
 
+  function process(name: string): Registers<Value> {
+    const known = createSeen<Value>(votes, () => undefined);
+    const registers = createRegisters<Value>({
+      votes: votesOf(name),
+      clock: { now: () => 0, monotonic: () => 0 },
+      timers: quickTimers(timers),
+      random: () => 0,
+      timeoutMs: 10_000,
+      ...(tamper.watches && { seen: known, isBetterDropped: () => true }),
+    });
+    watchers.push((vote, version) => {
+      registers.hint(vote, REGISTER, version);
+      known.stored(vote, REGISTER, version.cell);
+    });
+    return registers;
+  }
+
   return {
     requests,
     seen,
     settle,
     cells: () => JSON.stringify(stored.map(({ cell }) => cell)),
-    process: (name) =>
-      createRegisters<Value>({
-        votes: votesOf(name),
-        clock: { now: () => 0, monotonic: () => 0 },
-        // Time passes only when nothing is under way. Lost requests stand for time-outs.
-        timers: {
-          after(ms, fn) {
-            if (ms > 1_000) return () => undefined;
-            timers.push(fn);
-            return () => undefined;
-          },
-        },
-        random: () => 0,
-        timeoutMs: 10_000,
-      }),
+    process,
     async take(index, fate) {
       const [request] = requests.splice(index, 1) as [Request];
       const { arrive, answer, fail } = request;
@@ -118,6 +143,7 @@ export function createWorld(votes: number, tamper: Tamper = {}): World {
         if (fate === "mute") fail?.(new Error("no answer"));
         else answer?.(result);
       }
+      if (tamper.watches) report(tamper.watches);
       await settle();
     },
   };

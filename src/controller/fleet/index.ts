@@ -20,6 +20,7 @@ import {
   endTurn,
   follow,
   learned,
+  noteResume,
   takeSchedule,
   takeTurn,
   told,
@@ -73,6 +74,7 @@ export async function fleetStep(
   if (step === "dropTurn" || s === undefined) return dropTurn(c, subject, s);
   if (step === "learn") return follow(c, s, s.sight.seen?.state);
   if (step === "takeSchedule") return takeSchedule(c, s);
+  if (step === "noteResume") return noteResume(c, s);
   if (step === "tellFleet") return asChore(tellFleet(c, s));
   if (!s.sight.clusters.isConnected()) return disconnected(c);
   return step === "takeTurn" ? takeTurn(c, s) : endTurn(c, s);

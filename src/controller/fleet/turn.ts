@@ -157,6 +157,13 @@ export async function takeSchedule(c: Context, s: InFleet): Promise<StepResult> 
   return (await writeLedger(c, s, next)).lost ?? decideAgain("runs count from now on");
 }
 
+/** With onResume FromNow, runs count from this moment, whenever the cluster gets the turn. */
+export async function noteResume(c: Context, s: Subject): Promise<StepResult> {
+  if (await isOldCopy(c, s)) return againIn(c, 1_000, OLD_COPY);
+  const noted = { ...s.ledger, suspendedUntil: c.clock.now() };
+  return (await writeLedger(c, s, noted)).lost ?? decideAgain("noted");
+}
+
 /** ORDER: while others have spec.fleet, this cluster runs alone only after it has told them. */
 export async function dropTurn(
   c: Context,

@@ -18,7 +18,7 @@ import { hasUsedTurn, needsTurn } from "../fleet/turns.ts";
 import { activeRuns, type Ledger } from "../ledger.ts";
 import { specText } from "../schedule/index.ts";
 import { rfc3339 } from "../text.ts";
-import { isClockWrong } from "./clock.ts";
+import { isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 import { stopFirst } from "./due.ts";
 import { awaitsPod, goesLast } from "./hand-over.ts";
 import { dueAtOf } from "./lateness.ts";
@@ -68,10 +68,16 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
   const here = { ...s, owner, ledger };
   const step = asMember(known, sight, here, alone);
   if (turnOf(ledger).is !== "over") {
+    // With Allow, one run after the other could keep the turn for ever.
+    const isLeaving =
+      step.do === "launch" &&
+      hasUsedTurn(ledger) &&
+      sight.clusters.isDrained(sight.clusters.cluster);
+    const next = isLeaving ? nothing(Reason.OtherCluster, "this cluster is drained") : step;
     // The others learn of each run before the next one starts.
     const rests = step.do === "nothing" && step.reason !== Reason.StandBy;
     const isNeeded = needsTurn(ledger, concurrencyPolicy) || (rests && awaitsPod(s, ledger));
-    return goOn(s, ledger, (hasUsedTurn(ledger) || rests) && !isNeeded) ?? step;
+    return goOn(s, ledger, (hasUsedTurn(ledger) || rests) && !isNeeded) ?? next;
   }
   const later = (decision: Decision): Decision => ({ ...decision, nextRunAt: step.nextRunAt });
   if (fleet === undefined) return later(leave(s, sight, here));
@@ -87,6 +93,9 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
     return later(behindHolder(s, sight) ?? byRank(s, "takeTurn", message));
   }
   if (step.do === "nothing" || isLocal(known, step)) return step;
+  if (step.do === "resume" && (ledger.suspendedUntil ?? Infinity) > s.now + MAX_CLOCK_SKEW_MS) {
+    return stepOf("noteResume", "it is resumed, and may have to wait for the turn");
+  }
   if (!isAnswered) return later(nothing(Reason.OtherCluster, "another cluster may run it alone"));
   return later(behindHolder(s, sight) ?? afterOthers(known, sight, step));
 }

@@ -1,6 +1,6 @@
 /** In a fleet, a run that has not begun may be left to another cluster. */
 import { Reason } from "../../api/reasons.ts";
-import { placeOf } from "../fleet/place.ts";
+import { ableIn, placeOf } from "../fleet/place.ts";
 import { lastUntil } from "../fleet/turn.ts";
 import type { JobView } from "../job.ts";
 import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger.ts";
@@ -17,6 +17,10 @@ export const goesLast = ({ now }: Look, ledger: Ledger): boolean =>
 /** Another cluster may get runs. */
 export const hasOthers = (s: Look): boolean =>
   s.fleet !== undefined && placeOf(s.fleet, s.owner).others > 0;
+
+/** Another cluster says that it starts scheduled runs. */
+export const runsElsewhere = ({ fleet }: Look): boolean =>
+  fleet !== undefined && ableIn(fleet).length > 0;
 
 /** This cluster has tried often enough to create the Job, and another one may run it. */
 export function isLeft(s: Look, run: Run): boolean {

@@ -2,7 +2,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { Run } from "../ledger.ts";
 import type { Waiting } from "../lock-terms.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, mayPutBack, overruled } from "./hand-over.ts";
+import { handOver, mayPutBack, overruled, runsElsewhere } from "./hand-over.ts";
 import { deadlineOf } from "./lateness.ts";
 import { stopOf } from "./rescue.ts";
 import { abandon, isGone, isTime, ledgerOf, lookSoon, type Decision, type Look } from "./types.ts";
@@ -26,7 +26,7 @@ export function leftToSuccessor(s: Look, run: Run, end: Decision): Decision {
 
 /** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
 export function whileSuspended(s: Look, run: Run, message: string): Decision {
-  const isWanted = s.owner?.spec.onResume !== "FromNow" && mayPutBack(s, run);
+  const isWanted = (s.owner?.spec.onResume !== "FromNow" || runsElsewhere(s)) && mayPutBack(s, run);
   return isWanted
     ? { do: "abandon", run, missed: false, later: true, reason: Reason.Suspended, message }
     : abandon(run, Reason.Suspended, message);

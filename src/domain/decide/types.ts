@@ -98,6 +98,7 @@ const FLEET_STEPS = [
   "dropTurn",
   "learn",
   "takeSchedule",
+  "noteResume",
   "tellFleet",
   "leaveFleet",
 ] as const;

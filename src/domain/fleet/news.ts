@@ -1,5 +1,6 @@
 /** All that the register lacks of this cluster, outside its turns. Pure. */
 import type { JobView } from "../job.ts";
+import { activeRuns, type Ledger } from "../ledger.ts";
 import { ownPart, runsAlone, type Here } from "./own-part.ts";
 import type { Sight } from "./sight.ts";
 import { NEW, type FleetState } from "./state.ts";
@@ -38,7 +39,20 @@ function asMember(state: FleetState, cluster: string, { ledger, jobs }: Teller):
       manual === undefined &&
       jobs.some((job) => job.uid === jobUID && !job.podless),
   );
-  return hasBegun && state.turn === n ? withRunBegun(state, cluster) : state;
+  if (state.turn !== n || state.holder !== cluster) return state;
+  const next = withEndedRuns(state, ledger);
+  return hasBegun ? withRunBegun(next, cluster) : next;
+}
+
+/** With Allow, a turn may have one run after the other. A take-over must not start those again that have ended. */
+function withEndedRuns(state: FleetState, ledger: Ledger): FleetState {
+  const open = activeRuns(ledger).filter(({ manual }) => manual === undefined);
+  const before = Math.min(...open.map(({ tick }) => tick));
+  const { tick = 0 } =
+    ledger.decisions.findLast((one) => one.decision === "Finished" && one.tick < before) ?? {};
+  if (open.length === 0 || tick <= state.shared.lastTick) return state;
+  const { shared } = withResults(state, ledger);
+  return { ...state, shared: { ...shared, lastTick: tick } };
 }
 
 /**

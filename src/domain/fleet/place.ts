@@ -51,15 +51,16 @@ export function ableIn({ clusters, seen }: Sight): Part[] {
 }
 
 /**
- * A cluster that has told nothing counts: it may have an older release.
+ * A cluster without a part does not have the LockedCronJob, unless it has an older release, or the register is not known.
  * @param now with it, the clusters that go last are left out
  */
 export function placeOf(sight: Sight, owner: LockedCronJob | undefined, now = Infinity): Place {
-  const { cluster, ready } = sight.clusters;
+  const { cluster, ready, hasOlderRelease } = sight.clusters;
   const able = ableIn(sight).filter(({ lastUntil = 0 }) => lastUntil <= now);
   const counts = (one: Cluster): boolean => {
     const part = partOf(sight.seen?.state, one);
-    return one === cluster || part === undefined || able.includes(part);
+    if (one === cluster || sight.seen === undefined) return true;
+    return part === undefined ? hasOlderRelease(one) : able.includes(part);
   };
   // Jobs that share a mutex go to the same cluster, and so do not wait for it at the votes.
   const [mutex] = owner?.spec.lock?.mutexes?.toSorted() ?? [];

@@ -28,6 +28,12 @@ const SWEEP_MS = 3_600_000;
  */
 export const SURELY_SILENT_MS = TRUST_MS + 15_000 + REQUEST_BOUND_MS;
 
+const TERMS = {
+  timeoutMs: VOTE_MS,
+  // A cluster that reaches only its own vote would get a turn that it cannot use.
+  isBetterDropped: (state: FleetState | undefined): boolean => state?.holder !== undefined,
+};
+
 export interface FleetOptions {
   cluster: Cluster;
   /** Unique. */
@@ -59,7 +65,7 @@ export function createFleet(o: FleetOptions): Fleet & AsyncDisposable {
   const isJob = (key: string): boolean => !key.startsWith(MUTEX_KEY);
   const seen = createSeen<FleetState>(o.votes.length, (key) => isJob(key) && host?.changed(key));
   const votes = o.votes.map((server) => createVote(server, signs));
-  const registers = createRegisters<FleetState>({ ...o, votes, seen, timeoutMs: VOTE_MS });
+  const registers = createRegisters<FleetState>({ ...o, ...TERMS, votes, seen });
   const twins = createTwins({
     ...o,
     isHere: async (process) => (await host?.isHere(process)) ?? true,
@@ -151,6 +157,7 @@ function clustersOf(
     ready,
     silentMs,
     isGone,
+    hasOlderRelease: roster.hasOlderRelease,
     isDrained: (other) => roster.orderFor(other) !== undefined,
     isLost(other, afterMs = Infinity) {
       const neededMs = isGone(other) ? SURELY_SILENT_MS : afterMs;
