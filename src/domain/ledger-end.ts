@@ -1,8 +1,9 @@
 /** How a run leaves the ledger. Pure. */
 import { Reason } from "../api/reasons.ts";
 import { putBack } from "./backlog.ts";
-import { hasFailedToStart } from "./fleet/turn.ts";
+import { hasFailedToStart, withTurn } from "./fleet/turn.ts";
 import {
+  activeRuns,
   addMissed,
   changeRun,
   findRun,
@@ -53,9 +54,17 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
         }),
   };
   const kept = ending.keptUntil === undefined ? undefined : { keptUntil: ending.keptUntil };
-  return run !== undefined && (hasUnsettled(run) || kept !== undefined)
-    ? replaceRun(told, { ...run, ...kept, ended: true })
-    : closeRun(told, runId);
+  const stays = run !== undefined && (hasUnsettled(run) || kept !== undefined);
+  return withoutTurn(
+    stays ? replaceRun(told, { ...run, ...kept, ended: true }) : closeRun(told, runId),
+  );
+}
+
+/** In a fleet, the turn ends with its last run. That saves a write. */
+function withoutTurn(ledger: Ledger): Ledger {
+  const { turn, ahead } = ledger;
+  const isLast = turn?.is === "ours" && ahead === undefined && activeRuns(ledger).length === 0;
+  return isLast ? withTurn(ledger, { n: turn.n, is: "ended" }) : ledger;
 }
 
 /** In a fleet, a cluster that cannot start runs goes last, until one of its runs has begun. */

@@ -241,6 +241,12 @@ describe("the end of a run", () => {
     expect([countAfter("JobFinished"), countAfter("NeverStarted")]).toEqual([undefined, 3]);
   });
 
+  it("ends the turn of its cluster, if it was the last one", () => {
+    const turn = { n: 1, is: "ours" } as const;
+    const turnAfter = (ledger: Ledger) => endRun({ ...ledger, turn }, runId, { entry }).turn?.is;
+    expect([turnAfter(having(aStartedRun())), turnAfter(before)]).toEqual(["ended", "ours"]);
+  });
+
   it("in a suspension carries its time", () => {
     expect(endRun(before, runId, { entry, later: true })).toEqual(
       after({ lastTick: NOON - 1, anchor: NOON, carried: [NOON] }),

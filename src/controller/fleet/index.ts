@@ -2,6 +2,7 @@
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import {
+  goneAt,
   ledgerOf,
   type FleetStep,
   type LedgerState,
@@ -68,7 +69,8 @@ export async function fleetStep(
 ): Promise<StepResult> {
   const { fleet } = c;
   const sight = snapshot.fleet;
-  if (step === "leaveFleet" && fleet !== undefined) return asChore(leaveFleet(c, fleet, key));
+  if (step === "leaveFleet" && fleet !== undefined)
+    return asChore(leaveFleet(c, fleet, key, goneAt(snapshot)));
   if (subject === undefined) return decideAgain("the ledger is gone");
   const s = fleet && sight && { ...subject, fleet, sight, snapshot };
   if (step === "dropTurn" || s === undefined) return dropTurn(c, subject, s);
@@ -94,7 +96,7 @@ async function tellFleet(c: Context, s: InFleet): Promise<StepResult> {
 }
 
 /** The LockedCronJob is gone. ORDER: the register is read first. A new LockedCronJob of this name may have the turn by now. */
-async function leaveFleet(c: Context, fleet: Fleet, key: Key): Promise<StepResult> {
+async function leaveFleet(c: Context, fleet: Fleet, key: Key, since: number): Promise<StepResult> {
   const { cluster } = fleet.sightOf(key).clusters;
   const before = await fleet.change(key, unchanged);
   const owner = await c.owners.read(key);
@@ -110,7 +112,7 @@ async function leaveFleet(c: Context, fleet: Fleet, key: Key): Promise<StepResul
   const isSame = (old: FleetState): boolean =>
     old.turn === before?.turn && partOf(old, cluster)?.owner === partOf(before, cluster)?.owner;
   await fleet.change(key, (old) =>
-    old !== undefined && isSame(old) ? withoutCluster(old, cluster, c.clock.now()) : old,
+    old !== undefined && isSame(old) ? withoutCluster(old, cluster, since) : old,
   );
   return decideAgain("told");
 }

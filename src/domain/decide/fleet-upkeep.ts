@@ -3,10 +3,22 @@ import { Reason } from "../../api/reasons.ts";
 import { withNews, withoutCluster } from "../fleet/news.ts";
 import { turnOf } from "../fleet/turn.ts";
 import { isClockWrong } from "./clock.ts";
-import { isAlive, isOurTurn, ledgerOf, unlessPaused, type Decision, type Look } from "./types.ts";
+import {
+  isAlive,
+  isOurTurn,
+  ledgerOf,
+  unlessPaused,
+  type Decision,
+  type Look,
+  type Snapshot,
+} from "./types.ts";
+
+/** Since when this cluster surely starts no run of a LockedCronJob that is gone, ms. Without a ledger, nothing can be claimed. */
+export const goneAt = ({ ledger, now, fleet, askedForMs }: Snapshot): number =>
+  ledger.state === "absent" ? Math.ceil(now - askedForMs(`gone ${fleet?.seen?.version}`)) : now;
 
 export function tellFleet(s: Look): Decision | undefined {
-  const { fleet: sight, owner, now } = s;
+  const { fleet: sight, owner } = s;
   if (sight?.seen === undefined || !sight.clusters.isConnected() || isClockWrong(s))
     return undefined;
   if (sight.clusters.hasTwin()) return undefined;
@@ -17,7 +29,7 @@ export function tellFleet(s: Look): Decision | undefined {
     const next = ledger && withNews(state, sight, { ...s, owner, ledger });
     if (ledger !== undefined && next !== state) step = "tellFleet";
   } else if (state !== undefined && turnOf(ledger ?? {}).is === "over") {
-    if (withoutCluster(state, sight.clusters.cluster, now) !== state) step = "leaveFleet";
+    if (withoutCluster(state, sight.clusters.cluster, goneAt(s)) !== state) step = "leaveFleet";
   }
   if (step === undefined || !isOurTurn(s, `${step} ${version}`)) return undefined;
   const message = "the fleet has old news of this cluster";

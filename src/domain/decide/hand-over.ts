@@ -8,6 +8,7 @@ import { abandon, ledgerOf, type Decision, type Look } from "./types.ts";
 
 /** After so many tries, another cluster starts the run. If the API server refuses it, that takes a few seconds. */
 const MOST_TRIES = 3;
+const REFUSED = "this cluster cannot create the Job";
 
 /** One that could not start a run goes last for a while. So does one with a run whose pods wait. */
 export const goesLast = ({ now }: Look, ledger: Ledger): boolean =>
@@ -23,13 +24,13 @@ export const runsElsewhere = ({ fleet }: Look): boolean =>
   fleet !== undefined && ableIn(fleet).length > 0;
 
 /** This cluster has tried often enough to create the Job, and another one may run it. */
-export function isLeft(s: Look, run: Run): boolean {
+export function isLeft(s: Look, run: Run, tries = MOST_TRIES): boolean {
   const ledger = ledgerOf(s);
   if (ledger?.turn?.is !== "ours" || !hasOthers(s)) return false;
   const { refusal, attempts, token } = run;
   // It was claimed before the cluster joined, so its time is decided for the others.
   if (token <= (ledger.turn.from ?? 0)) return false;
-  const isRefused = (refusal?.count ?? 0) >= (goesLast(s, ledger) ? 1 : MOST_TRIES);
+  const isRefused = (refusal?.count ?? 0) >= (goesLast(s, ledger) ? 1 : tries);
   return isRefused || (attempts.at(-1)?.n ?? 0) >= MOST_TRIES || s.clusterPause !== undefined;
 }
 
@@ -40,13 +41,17 @@ export function isLeft(s: Look, run: Run): boolean {
 export function handOver(s: Look, run: Run): Decision | undefined {
   if (!isLeft(s, run)) return undefined;
   const isPaused = s.clusterPause !== undefined;
-  const why = isPaused ? "this cluster is paused" : "this cluster cannot create the Job";
+  const why = isPaused ? "this cluster is paused" : REFUSED;
   const reason = isPaused ? Reason.ClusterPaused : Reason.CreateRefused;
   return (
     leave(s, run, `${why}, so another cluster may start the run`) ??
     abandon(run, reason, `${why}, and would hold up the others`)
   );
 }
+
+/** A refused run has to make room for a newer one. The policy may still let another cluster start it. */
+export const leftInstead = (s: Look, run: Run): Decision | undefined =>
+  isLeft(s, run, 1) ? leave(s, run, `${REFUSED}, so another cluster may start the run`) : undefined;
 
 /** Another cluster took over while this run had no Job. It gets none any more. */
 export function overruled(s: Look, run: Run): Decision | undefined {

@@ -36,6 +36,7 @@ import {
 import { upkeepOf } from "./upkeep.ts";
 
 export { missedRuns } from "./due.ts";
+export { goneAt } from "./fleet-upkeep.ts";
 export { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 export { isAlive, isFleetStep, ledgerOf, overAttempts, stepId } from "./types.ts";
 export type { AttemptFate, Decision, FleetStep, LedgerState, Snapshot } from "./types.ts";

@@ -6,7 +6,7 @@ import type { Ledger, Run } from "../ledger.ts";
 import { isStopped } from "../pause.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, isLeft } from "./hand-over.ts";
+import { handOver, isLeft, leftInstead } from "./hand-over.ts";
 import { catchUpOf, deadlineOf, dueAtOf, holdsBack, lastStartOf, ON_TIME_MS } from "./lateness.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
@@ -45,7 +45,9 @@ export function decideJobless(s: Look, run: Run): Decision | undefined {
   if (isClockWrong(s) || s.clusterPause !== undefined) return lookSoon(s);
   if (isHeldBack(s, run)) return suspended(s, run, closed);
   const missed = tooLate(s, run) ?? replaced(s, run);
-  return missed === undefined ? createJob(s, run, fates) : giveUp(s, run, missed, closed);
+  if (missed === undefined) return createJob(s, run, fates);
+  const left = closed && missed.reason === Reason.CreateRefused ? leftInstead(s, run) : undefined;
+  return left ?? giveUp(s, run, missed, closed);
 }
 
 /**

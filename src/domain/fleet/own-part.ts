@@ -119,5 +119,6 @@ export function keepersOf(sight: Sight, here: Here): Part[] {
   const isAble = !isOff(here) && !clusters.isDrained(clusters.cluster);
   // Two that start no runs must not take the schedule from each other for ever.
   if (isBehind) return isAble ? inUse : keepers;
-  return isAble ? [] : inUse.filter(({ off }) => off !== true);
+  const wanted = scheduleId(specText(owner.spec));
+  return isAble ? [] : inUse.filter(({ off, wants }) => off !== true && wants !== wanted);
 }

@@ -130,7 +130,7 @@ export function createFleetWorld(o: {
         .flatMap(({ cluster }, i) =>
           cluster.runs.map((run) => ({ ...run, cluster: NAMES[i] ?? "" })),
         )
-        .toSorted((a, b) => a.from - b.from),
+        .toSorted((a, b) => a.from - b.from || a.token - b.token),
     forget() {
       state = undefined;
     },
