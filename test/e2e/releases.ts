@@ -82,7 +82,7 @@ async function newestTag(): Promise<string | undefined> {
   return newest === "" ? undefined : newest;
 }
 
-async function checkOut(ref: string, dir: string): Promise<void> {
+export async function checkOut(ref: string, dir: string): Promise<void> {
   const archive = join(dir, "sources.tar");
   await run("git", ["archive", "--output", archive, ref], { cwd: ROOT });
   await run("tar", ["-xf", archive, "-C", dir]);
