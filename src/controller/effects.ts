@@ -111,7 +111,7 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
     case "noteSuspend":
       return noteSuspend(c, subject, d);
     case "resume":
-      return resume(c, subject, snapshot.schedule, d.keepsTimes);
+      return resume(c, subject, snapshot.schedule, d);
     case "resetFailures":
       return resetFailures(c, subject, d);
     case "releaseLedger":

@@ -43,6 +43,7 @@ const PART = shape<Part>({
   owner: optional(text),
   wants: optional(text),
   lastUntil: optional(number),
+  resumedAt: optional(number),
   off: optional(yes),
   outside: optional(yes),
   asks: optional(shape<NonNullable<Part["asks"]>>({ id: text, policy: text })),

@@ -10,6 +10,7 @@ export function someClusters(more: Partial<Clusters> = {}): Clusters {
   return {
     cluster: EU,
     isConnected: () => true,
+    hasHeard: () => true,
     hasTwin: () => false,
     known: all,
     live: all,

@@ -244,7 +244,10 @@ describe("the end of a run", () => {
   it("ends the turn of its cluster, if it was the last one", () => {
     const turn = { n: 1, is: "ours" } as const;
     const turnAfter = (ledger: Ledger) => endRun({ ...ledger, turn }, runId, { entry }).turn?.is;
-    expect([turnAfter(having(aStartedRun())), turnAfter(before)]).toEqual(["ended", "ours"]);
+    expect([turnAfter(aLedger({ runs: [aStartedRun()] })), turnAfter(before)]).toEqual([
+      "ended",
+      "ours",
+    ]);
   });
 
   it("in a suspension carries its time", () => {

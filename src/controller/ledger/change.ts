@@ -136,7 +136,7 @@ export async function resume(
   c: Context,
   s: Subject,
   calendar: ParseScheduleResult | undefined,
-  keepsTimes = false,
+  { keepsTimes, since = Infinity }: Partial<DecisionTo<"resume">> = {},
 ): Promise<StepResult> {
   const owner = await liveOwner(c, s);
   const now = c.clock.now();
@@ -149,11 +149,11 @@ export async function resume(
   const latest = now + MAX_CLOCK_SKEW_MS;
   const created = parseTime(owner.metadata.creationTimestamp);
   const resumed = skipTo(marked, Math.min(doneUntil, latest), created);
-  if (owner.spec.onResume !== "FromNow" || keepsTimes) {
+  if (owner.spec.onResume !== "FromNow" || keepsTimes === true) {
     return (await writeLedger(c, s, resumed)).lost ?? decideAgain("resumed");
   }
   // A run that is due when the suspension ends by itself, or later, starts.
-  const end = Math.min(now, (resumed.suspendedUntil ?? Infinity) - 1);
+  const end = Math.min(now, Math.min(since, resumed.suspendedUntil ?? Infinity) - 1);
   return startFromNow(c, s, resumed, calendar, Math.max(end, ticksFrom(resumed)));
 }
 

@@ -96,8 +96,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const jobs = o.jobs.cached(key);
     const record = o.ledgers.cached(key);
     const ledger = ledgerOf({ ledger: ledgerFor(owner, record, jobs) });
-    if (isStarting(ledger, jobs, now) || isBriefTurn(owner, ledger, now))
-      return again(now + STARTING_MS);
+    if (isStarting(ledger, jobs, now)) return again(now + STARTING_MS);
     const told = rank > 0 ? verdictInStatus(owner) : undefined;
     const template = told ?? (await o.templates.verdict(key, owner));
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
@@ -106,6 +105,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
     const facts = factsOf(o, key, known, rank);
     const stillAt = standsStillAt(facts);
+    if (stillAt > now && isBriefTurn(owner, ledger, now)) return again(now + STARTING_MS);
     o.alarms.set(key, stillAt > now ? stillAt : now + STILL_MS);
     const patch = difference(owner.status ?? {}, buildStatus(facts));
     if (patch !== undefined) {

@@ -1,10 +1,11 @@
 /** In a fleet, a cluster acts only while it has the turn: see fleet/state.ts. */
+import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { backlogOf } from "../backlog.ts";
 import { backoffMs } from "../backoff.ts";
 import { hasToLearn } from "../fleet/learn.ts";
-import { keepersOf, passedTrigger, runsAlone, type Here } from "../fleet/own-part.ts";
-import { ableIn, HEAD_START_MS, placeOf } from "../fleet/place.ts";
+import { runsAlone, type Here } from "../fleet/own-part.ts";
+import { HEAD_START_MS, placeOf } from "../fleet/place.ts";
 import { isLostFor, otherHolder, type Sight } from "../fleet/sight.ts";
 import {
   HAS_TWIN,
@@ -15,17 +16,15 @@ import {
 } from "../fleet/standing.ts";
 import { turnOf } from "../fleet/turn.ts";
 import { hasUsedTurn, needsTurn } from "../fleet/turns.ts";
-import { activeRuns, type Ledger } from "../ledger.ts";
+import type { Ledger } from "../ledger.ts";
 import { specText } from "../schedule/index.ts";
-import { rfc3339 } from "../text.ts";
 import { isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
-import { stopFirst } from "./due.ts";
+import { asMember } from "./fleet-step.ts";
 import { awaitsPod, goesLast } from "./hand-over.ts";
 import { dueAtOf } from "./lateness.ts";
 import {
   isOurTurn,
   isTime,
-  lookSoon,
   nothing,
   warning,
   type Decision,
@@ -66,7 +65,7 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
   // Without the votes, to remove spec.fleet is the way out.
   if (fleet === undefined && !sight.clusters.isConnected()) return DROP_TURN;
   const here = { ...s, owner, ledger };
-  const step = asMember(known, sight, here, alone);
+  const step = asMember(known, sight, alone);
   if (turnOf(ledger).is !== "over") {
     // With Allow, one run after the other could keep the turn for ever.
     const isLeaving =
@@ -100,49 +99,11 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
   return later(behindHolder(s, sight) ?? afterOthers(known, sight, step));
 }
 
-/** The step, with the schedule of the fleet and the triggers of the others. */
-function asMember(
-  known: Known,
-  sight: Sight,
-  here: Here,
-  alone: (known: Known) => Decision,
-): Decision {
-  const { s, ledger } = known;
-  const isBehind = turnOf(ledger).behind === true;
-  const stands = keepersOf(sight, here).length > 0;
-  // Without the register, nothing tells who has the schedule that counts.
-  if (isBehind && !stands && sight.seen?.state !== undefined && !isClockWrong(s)) {
-    return stepOf("takeSchedule", "no other cluster has the schedule that counts in the fleet");
-  }
-  // No watch reports when a silent cluster is lost.
-  if (stands) lookSoon(s);
-  const standsBack = nothing(Reason.ScheduleDiffers, "another schedule counts in the fleet");
-  const trigger = passedTrigger(sight, here);
-  const step = alone({ ...known, trigger, ...((stands || isBehind) && { standsBack }) });
-  if (step.do === "nothing") return replaceForOthers(known, sight) ?? step;
-  // The fleet was not suspended, so onResume skips nothing.
-  return step.do === "resume" && ableIn(sight).length > 0 ? { ...step, keepsTimes: true } : step;
-}
-
-/** Under Replace, a run must not hold up the next one, also if another cluster has to start that. */
-function replaceForOthers(
-  { s, owner, ledger, schedule }: Known,
-  sight: Sight,
-): Decision | undefined {
-  const active = activeRuns(ledger);
-  if (owner.spec.concurrencyPolicy !== "Replace" || active.length === 0) return undefined;
-  if (turnOf(ledger).is !== "ours" || isClockWrong(s) || ableIn(sight).length === 0)
-    return undefined;
-  const { from, schedule: open } = backlogOf(ledger, schedule);
-  const tick = open.next(from);
-  if (tick === null || !isTime(s, open.dueAt(tick) + HEAD_START_MS + s.standByMs)) return undefined;
-  const step = stopFirst(s, active, `run ${rfc3339(tick)}`);
-  return step.do === "stop" ? step : undefined;
-}
-
 /** It changes nothing that belongs to the fleet. */
-function isLocal({ s, ledger, schedule }: Known, step: Decision): boolean {
+function isLocal({ s, owner, ledger, schedule }: Known, step: Decision): boolean {
   if (step.do !== "resume") return step.do === "noteSuspend" || step.do === "passRequest";
+  const isMoved = owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined;
+  if (owner.spec.onResume !== "FromNow" && !isMoved) return true;
   const { from, schedule: open } = backlogOf(ledger, schedule);
   return (
     step.keepsTimes === true || turnOf(ledger).behind === true || open.lastDue(from, s.now) === null

@@ -120,8 +120,8 @@ export type Action =
   | { do: "releaseLedger" }
   /** Marks the ledger as suspended. */
   | { do: "noteSuspend"; until: number }
-  /** Removes this mark. `keepsTimes`: whatever onResume says. */
-  | { do: "resume"; keepsTimes?: true }
+  /** Removes this mark. `keepsTimes`: whatever onResume says. `since`: it ended then at the latest, ms. */
+  | { do: "resume"; keepsTimes?: true; since?: number }
   /** A person has asked to go on after failures. */
   | { do: "resetFailures"; request: string }
   /** `superseded`: so many earlier runs, up to `tick`, which this one replaces. `beside`: it may run beside any other run. */

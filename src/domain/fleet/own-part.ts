@@ -64,6 +64,7 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
     lastUntil: lastUntil(ledger),
     // Until it has lost the mark, it has not obeyed onResume.
     off: isOff(here) || ledger.suspended === true ? (true as const) : undefined,
+    resumedAt: ledger.suspended === true && !isOff(here) ? ledger.suspendedUntil : undefined,
     asks: isAsking ? asks : undefined,
     took: took.length === 0 ? undefined : took,
   });

@@ -50,6 +50,14 @@ export function ableIn({ clusters, seen }: Sight): Part[] {
   );
 }
 
+/** Since when another cluster waits for the turn to end a suspension, ms; Infinity: none does. */
+export function resumedIn({ clusters, seen }: Sight): number {
+  const others = (seen?.state?.shared.parts ?? []).filter(
+    ({ cluster }) => cluster !== clusters.cluster && clusters.ready().includes(cluster),
+  );
+  return Math.min(...others.map(({ resumedAt = Infinity }) => resumedAt));
+}
+
 /**
  * A cluster without a part does not have the LockedCronJob, unless it has an older release, or the register is not known.
  * @param now with it, the clusters that go last are left out

@@ -6,6 +6,8 @@ export interface Clusters {
   cluster: Cluster;
   /** Most votes answer. Without them it cannot change anything. */
   isConnected(): boolean;
+  /** Most votes have told of the clusters a short time ago. */
+  hasHeard(): boolean;
   /** Another cluster has the name and the id of this one. */
   hasTwin(): boolean;
   /** All that have given a sign of life in the last weeks. */

@@ -112,7 +112,9 @@ function statusOf(
     drained: sight.clusters.isDrained(sight.clusters.cluster) ? (true as const) : undefined,
     turn: holder === undefined ? undefined : nameOf(holder),
     active: orNone(namesOf(able)),
-    inactive: orNone(namesOf(others.filter((part) => !able.includes(part)))),
+    inactive: orNone(
+      namesOf(others.filter((part) => !able.includes(part) && part.outside !== true)),
+    ),
     passedOn: taker && { trigger, cluster: nameOf(taker.cluster) },
   });
 }

@@ -77,6 +77,8 @@ export interface Part {
   lastUntil?: number;
   /** It starts no scheduled runs: it is suspended there, the cluster is paused, or the schedule has no times. */
   off?: true;
+  /** Its suspension ended then, and it has still to obey onResume, ms. */
+  resumedAt?: number;
   /** It runs there without spec.fleet. */
   outside?: true;
   /** A trigger that must not wait for the end of the turn. */

@@ -157,6 +157,7 @@ function clustersOf(
     ready,
     silentMs,
     isGone,
+    hasHeard: () => roster.session() !== undefined,
     hasOlderRelease: roster.hasOlderRelease,
     isDrained: (other) => roster.orderFor(other) !== undefined,
     isLost(other, afterMs = Infinity) {

@@ -72,6 +72,7 @@ export function createFleetWorld(o: {
     const clusters: Clusters = {
       cluster: name,
       isConnected: () => silentMs(name) === 0,
+      hasHeard: () => silentMs(name) <= TRUST_MS,
       hasTwin: () => false,
       known: () => all,
       live,
