@@ -108,7 +108,7 @@ soak: setup ## 100,000 scheduled runs under random faults; goes on after an inte
 	@node test/chaos/endurance/main.ts
 
 .PHONY: soak-fleet
-soak-fleet: setup ## 10,000 scheduled times in three clusters under random faults (half an hour): [SOAK_RUNS=2000] [SOAK_SEED=n]
+soak-fleet: setup ## 10,000 scheduled times in three clusters under random faults (an hour): [SOAK_RUNS=2000] [SOAK_SEED=n]
 	@node test/fleet/endurance/main.ts
 
 .PHONY: soak-tests

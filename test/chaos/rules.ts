@@ -247,13 +247,14 @@ function stepBroken(before: LedgerVersion, next: LedgerVersion): string[] {
     (run) => !b.runs.some((r) => r.runId === run.runId && r.ended !== true),
   );
   const putBack = givenUp.filter((run) => carriedOf(b).includes(run.tick)).length;
-  if (b.lastTick < a.lastTick && putBack === 0) {
+  const isLeftToOthers = (b.turn?.left ?? 0) > b.lastTick;
+  if (b.lastTick < a.lastTick && putBack === 0 && !isLeftToOthers) {
     broken.push(`the last tick went back from ${iso(a.lastTick)} to ${iso(b.lastTick)}`);
   }
   // A ledger that was made anew knows no more than the Jobs and the status do.
   if (before.uid !== next.uid) return broken;
   // Other clusters have decided up to a later time.
-  if (JSON.stringify(a.turn) !== JSON.stringify(b.turn)) return broken;
+  if (JSON.stringify(a.turn) !== JSON.stringify(b.turn) || b.turn?.is === "over") return broken;
   const due = ticksBetween(a, ticksFrom(b));
   const claimed = newRuns(a, b).filter((run) => run.manual === undefined).length;
   const abandoned = givenUp.filter((run) =>

@@ -88,8 +88,15 @@ export function accountOf(evidence: Evidence): Account {
  * or it was claimed there, and given up later.
  */
 export function missOf(history: History, tick: number): Entry | undefined {
+  const isPast = (i: number): boolean => (history[i]?.ledger.lastTick ?? 0) >= tick;
+  // A ledger goes past a tick again after it has left it to other clusters.
+  return history
+    .flatMap((_, i) => (isPast(i) && !isPast(i - 1) ? (missSince(history, i, tick) ?? []) : []))
+    .at(0);
+}
+
+function missSince(history: History, at: number, tick: number): Entry | undefined {
   const isMiss = (d: Entry): boolean => d.decision === "Missed";
-  const at = history.findIndex(({ ledger }) => ledger.lastTick >= tick);
   const past = history[at]?.ledger;
   if (past === undefined) return undefined;
   if (!past.runs.some((run) => run.tick === tick)) {

@@ -146,8 +146,9 @@ function overlaps(jobs: readonly FleetJob[]): string[] {
 export function spanOf({ object, deletedAt }: CreatedJob): { begin: number; end: number } {
   const { createdAt: begin, finishedAt } = viewOf(object);
   const { deletionTimestamp } = object.metadata;
-  if (finishedAt !== undefined) return { begin, end: finishedAt };
-  if (deletionTimestamp !== undefined) return { begin, end: Date.parse(deletionTimestamp) };
+  // The Job controller may finish a Job that is deleted already.
+  const end = Math.min(finishedAt ?? Infinity, Date.parse(deletionTimestamp ?? "") || Infinity);
+  if (end < Infinity) return { begin, end };
   // Of a Job that went while its cluster could not be watched, the end is unknown.
   return { begin, end: deletedAt === undefined ? Infinity : begin };
 }

@@ -2,7 +2,16 @@ import { expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
 import { Reason } from "../../src/api/reasons.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
-import { aDecision, aJob, aLedger, aLockedCronJob, at, HOUR, NOON } from "../builders/objects.ts";
+import {
+  aDecision,
+  aJob,
+  aLedger,
+  aLockedCronJob,
+  aRun,
+  at,
+  HOUR,
+  NOON,
+} from "../builders/objects.ts";
 import type { CreatedJob } from "../chaos/ticks.ts";
 import { accountOfFleet, brokenInFleet, type Part } from "./checker.ts";
 
@@ -150,4 +159,11 @@ it.each([
     edit: { schedule: "30 * * * * *", at: minute(1.2) },
   });
   expect(unexplained.length + strays.length).toBe(faults);
+});
+
+it("takes the reason for a time that a cluster has claimed, given back, and then missed", () => {
+  const claimed = { lastTick: hour(1), runs: [aRun({ tick: hour(1) })] };
+  const later = { lastTick: hour(3), decisions: [missed(2)] };
+  const eu = part("eu", [job(3)], claimed, { lastTick: hour(1) - 1 }, later);
+  expect(accountOfFleet(evidence([eu])).unexplained).toEqual([]);
 });
