@@ -43,17 +43,32 @@ export interface Awaited {
 
 /** The run that has to get the next Job; undefined while a policy or a person holds all of them back. */
 export function awaitedRun(o: RunFacts): Awaited | undefined {
+  const [here, left] = [awaitedHere(o), leftInFleet(o)];
+  return (left?.at ?? Infinity) < (here?.at ?? Infinity) ? left : here;
+}
+
+/** A cluster could not start it. It is awaited in all of them, whichever has the turn. */
+function leftInFleet({
+  owner,
+  ledger,
+  schedule,
+  clusterPause,
+  fleet,
+  now,
+}: RunFacts): Awaited | undefined {
+  const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
+  if (fleet?.left === undefined || isOff || !schedule.ok || clusterPause !== undefined)
+    return undefined;
+  return { tick: fleet.left.tick, at: fleet.patience(fleet.left.at) + OVERDUE_MS, isClaimed: true };
+}
+
+function awaitedHere(o: RunFacts): Awaited | undefined {
   const { owner, ledger, now } = o;
   if (!o.schedule.ok || o.clusterPause !== undefined) return undefined;
   const { schedule } = o.schedule;
   const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
   const active = ledger === undefined ? [] : activeRuns(ledger);
   const claimed = active.find((run) => isJobless(o, run) && (!isOff || isAwaitedInSuspension(run)));
-  const left = isOff ? undefined : o.fleet?.left;
-  if (left !== undefined) {
-    const at = (o.fleet?.patience(left.at) ?? left.at) + OVERDUE_MS;
-    return { tick: left.tick, at, isClaimed: true };
-  }
   const mayStart = !isOff && !isHeldBack(o, active) && o.fleet?.elsewhere === undefined;
   const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
   if (tick === null) return undefined;

@@ -355,12 +355,12 @@ describe("trigger and backfill", () => {
     expect(out).toMatch(/\nIt waits: cluster eu-1 is silent\n$/);
   });
 
-  it("refuses an override with variables, which cannot be passed on", async () => {
+  it("names the cluster for an override with variables, which cannot be passed on", async () => {
     const said = await run(
       "trigger report --override --env DAY=1",
       inFleet({ ...BUSY, spec: withEnv }),
     );
-    expect(said).toMatchObject({ code: 1, isChanged: false, error: expect.stringContaining(ASK) });
+    expect(said).toMatchObject({ code: 0, isChanged: true, out: expect.stringContaining(ASK) });
   });
 
   it("does not wait for a Job that another cluster gets", async () => {

@@ -3,19 +3,31 @@ import { describe, expect, it } from "vitest";
 import type { Job, LockedCronJobSpec } from "../../src/api/types.ts";
 import { keptOfJob } from "../../src/controller/kept.ts";
 import { hasToLearn, learn } from "../../src/domain/fleet/learn.ts";
+import { withNews } from "../../src/domain/fleet/news.ts";
 import { keepersOf } from "../../src/domain/fleet/own-part.ts";
 import { placeOf } from "../../src/domain/fleet/place.ts";
 import type { Clusters } from "../../src/domain/fleet/sight.ts";
 import { isBriefTurn, standingOf } from "../../src/domain/fleet/standing.ts";
-import { scheduleId, type Part } from "../../src/domain/fleet/state.ts";
+import { scheduleId, type FleetState, type Part } from "../../src/domain/fleet/state.ts";
 import { withPart, withResults } from "../../src/domain/fleet/tell.ts";
 import { turnEnded, turnTaken } from "../../src/domain/fleet/turns.ts";
 import { viewOf } from "../../src/domain/job.ts";
-import type { Ledger } from "../../src/domain/ledger.ts";
+import type { Ledger, Run } from "../../src/domain/ledger.ts";
 import { digestOf } from "../../src/domain/requests-done.ts";
 import { parseSpec, specText } from "../../src/domain/schedule/index.ts";
 import { AS, aSight, aState, EU, US } from "../builders/fleet.ts";
-import { aJob, aLedger, aLockedCronJob, at, HOUR, MINUTE, NOON } from "../builders/objects.ts";
+import {
+  aJob,
+  aJobView,
+  aLedger,
+  aLockedCronJob,
+  aRun,
+  aStartedRun,
+  at,
+  HOUR,
+  MINUTE,
+  NOON,
+} from "../builders/objects.ts";
 
 const HOURLY = aLedger().schedule;
 const DAILY = specText({ schedule: "0 2 * * *" });
@@ -99,6 +111,18 @@ it.each([
   const state = aState({ turn: 3 }, { parts: [part], calendar: { schedule: "s", anchor: 1 } });
   const back = withPart(withPart(state, EU, undefined, NOON), EU, part, NOON + gapMs);
   expect(back.shared.calendar !== undefined).toBe(goesOn);
+});
+
+it("a holder tells of a run that gets no Job, and of its beginning", () => {
+  const refusal = { reason: "Forbidden", message: "quota", retryAt: NOON, count: 1 };
+  const turn = { n: 3, is: "ours", from: 0 } as const;
+  const tell = (state: FleetState | undefined, run: Run) =>
+    withNews(state, aSight(), { ...here({}, aLedger({ turn, runs: [run] })), jobs: [aJobView()] });
+  const held = aState({ turn: 3, holder: EU });
+  expect(tell(held, aRun())?.shared.left).toBeUndefined();
+  const stuck = tell(held, aRun({ refusal }));
+  expect(stuck?.shared.left).toEqual({ tick: NOON, at: NOON });
+  expect(tell(stuck, aStartedRun())?.shared.left).toBeUndefined();
 });
 
 function here(spec: Partial<LockedCronJobSpec>, ledger = over(3)) {

@@ -1,6 +1,6 @@
 /** All that the register lacks of this cluster, outside its turns. Pure. */
 import type { JobView } from "../job.ts";
-import { activeRuns, type Ledger } from "../ledger.ts";
+import { activeRuns, type Ledger, type Run } from "../ledger.ts";
 import { ownPart, runsAlone, type Here } from "./own-part.ts";
 import type { Sight } from "./sight.ts";
 import { NEW, type FleetState } from "./state.ts";
@@ -30,7 +30,7 @@ export function withNews(
   return withPart(state, cluster, ownPart(current, here), now);
 }
 
-function asMember(state: FleetState, cluster: string, { ledger, jobs }: Teller): FleetState {
+function asMember(state: FleetState, cluster: string, { ledger, jobs, now }: Teller): FleetState {
   const { is, n, from = Infinity } = turnOf(ledger);
   if (is === "over") return withResults(state, ledger);
   const hasBegun = ledger.runs.some(
@@ -41,8 +41,17 @@ function asMember(state: FleetState, cluster: string, { ledger, jobs }: Teller):
   );
   if (state.turn !== n || state.holder !== cluster) return state;
   const next = withEndedRuns(state, ledger);
-  return hasBegun ? withRunBegun(next, cluster) : next;
+  const stuck = activeRuns(ledger).find(isStuck);
+  if (stuck === undefined) return hasBegun ? withRunBegun(next, cluster) : next;
+  const { shared } = next;
+  return shared.left
+    ? next
+    : { ...next, shared: { ...shared, left: { tick: stuck.tick, at: now } } };
 }
+
+/** It has met trouble, and has no Job. */
+const isStuck = ({ manual, jobUID, refusal, attempts }: Run): boolean =>
+  (manual ?? jobUID) === undefined && (refusal !== undefined || (attempts.at(-1)?.n ?? 0) > 1);
 
 /** With Allow, a turn may have one run after the other. A take-over must not start those again that have ended. */
 function withEndedRuns(state: FleetState, ledger: Ledger): FleetState {

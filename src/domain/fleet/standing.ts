@@ -19,7 +19,7 @@ export interface Standing {
   elsewhere: Elsewhere | undefined;
   /** Until then, each cluster had its time for a run that was due before, ms. */
   patience(dueAt: number): number;
-  /** A run that a cluster has left to the others, and since when. No run has begun since then. */
+  /** A run that a cluster could not start, and since when. No run has begun since then. */
   left: { tick: number; at: number } | undefined;
   /** Ends the message of a run that is overdue. */
   advice: string;

@@ -52,7 +52,7 @@ export interface Shared extends Pick<Ledger, FromLedger> {
   goneAt?: number;
   /** When a run last started, ended or was missed, ms. */
   decidedAt?: number;
-  /** A cluster could not start this run and left it to the others. No run has begun since then. */
+  /** A cluster could not start this run. No run has begun since then. */
   left?: { tick: number; at: number };
   /** The last turn was one outside the fleet. */
   wasOutside?: true;

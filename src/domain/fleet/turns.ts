@@ -2,6 +2,7 @@
  * How a turn begins and ends in the register. Pure.
  * ORDER: the ledger changes before the register. So after a crash, any replica can go on.
  */
+import { Reason } from "../../api/reasons.ts";
 import { activeRuns, type Ledger, type Run } from "../ledger.ts";
 import { present } from "../present.ts";
 import { mergeRequests } from "./requests.ts";
@@ -80,6 +81,8 @@ export function turnEnded(
 function leftIn({ left, lastTick }: Shared, ledger: Ledger): Shared["left"] {
   const tick = turnOf(ledger).left ?? 0;
   if (tick > ledger.lastTick) return left ?? { tick, at: ledger.handedOver?.at ?? 0 };
+  // The next run takes the place of a refused one, and goes on with its wait.
+  if (ledger.decisions.at(-1)?.reason === Reason.CreateRefused) return left;
   return ledger.lastTick > lastTick || ledger.anchor > (left?.tick ?? 0) ? undefined : left;
 }
 

@@ -28,13 +28,6 @@ export function runRequested(object: LockedCronJob, wanted: RunNow): Required<Ch
   const { id, override, changes } = wanted;
   refuseStuck(object);
   const annotations = triggerAnnotations(requestOf(object, id, changes), override);
-  const other = inTheWay(object);
-  if (other !== undefined && override && Object.keys(changes).length > 0) {
-    throw new Refusal(
-      `${object.metadata.name}: cluster ${other} runs it now, so only that cluster can start a run beside it. ` +
-        `Variables and arguments are not passed on. ${askThere(other)}`,
-    );
-  }
   const job = triggeredJob(object.metadata.name, id);
   const text = [`run requested. Its Job is ${job} (id ${id})`, ...besides(object, wanted)];
   return { text: text.join("\n"), body: { annotations } };
@@ -87,7 +80,11 @@ function inFleet(object: LockedCronJob, { id, override, changes }: RunNow): stri
   const goesAhead = override || object.spec.concurrencyPolicy === "Replace";
   if (other === undefined || !goesAhead || Object.keys(changes).length > 0) {
     const instead = `Or ask another cluster with the same id, so that it runs once: --id ${id}`;
-    return [waitsForTurn(object) ?? [], isDrained(object) ? instead : []].flat();
+    const beside =
+      other !== undefined && override
+        ? `Variables and arguments are not passed on, so only ${other} can start a run beside its own. ${askThere(other)}`
+        : [];
+    return [waitsForTurn(object) ?? [], beside, isDrained(object) ? instead : []].flat();
   }
   return [
     override
