@@ -21,6 +21,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --brief            only count the violations
   --seed N           shrink one plan, and print its timeline
   --kind TEXT        with --seed: the violation to keep (default: the first)
+  --plan             with --seed: print the shrunk plan, for rare.json
   --whole            with --seed: do not shrink
   --rare             play the plans of rare.json; with --fleet, all fixed plans of fleets
   --row NAME         print the timeline of a fixed plan: ${Object.keys(ALL_ROWS).join(", ")}`;
@@ -79,6 +80,14 @@ async function explain(seed: number, wanted: string | undefined, whole = false):
   return violations.length === 0;
 }
 
+async function printPlan(seed: number, wanted = ""): Promise<boolean> {
+  const plan = draw(seed);
+  const { violations } = await tryPlan(plan);
+  const kind = violations.find((one) => one.kind.includes(wanted))?.kind;
+  console.log(JSON.stringify(kind === undefined ? plan : await shrink(plan, kind)));
+  return true;
+}
+
 async function playMany(from: number, to: number, processes: number, brief: boolean) {
   const count = to - from + 1;
   const edge = (i: number): number => from + Math.floor((count * i) / processes);
@@ -127,6 +136,7 @@ async function main(): Promise<boolean> {
       fleet: flag,
       brief: flag,
       rare: flag,
+      plan: flag,
       whole: flag,
       part: flag,
       help: flag,
@@ -147,6 +157,7 @@ async function main(): Promise<boolean> {
     return (await tryPlan(row)).violations.length === 0;
   }
   if (values.rare === true) return playRare();
+  if (values.plan === true) return printPlan(from, values.kind);
   if (values.seed !== undefined) return explain(from, values.kind, values.whole);
   if (values.part !== true) return playMany(from, to, processes, values.brief === true);
   const tally = await playAll(from, to);

@@ -36,3 +36,22 @@ describe("the controller on virtual time, with the constants of production", () 
     expect((await simulate("--seed", "11", "--whole")).output).toBe(output);
   });
 });
+
+describe("a fleet on virtual time", () => {
+  it("behaves like one cluster in the fixed plans", async () => {
+    const { ok, output } = await simulate("--fleet", "--rare");
+    expect(ok ? "" : output).toBe("");
+  });
+
+  it("behaves like one cluster in 40 random histories", async () => {
+    const { ok, output } = await simulate("--fleet", "--seeds", "1..40");
+    expect(ok ? "" : output).toBe("");
+    expect(output).toContain("40 histories, 0 with a violation");
+  });
+
+  it("plays the same history for the same plan, also through `lockedcron fleet join`", async () => {
+    const { output } = await simulate("--row", "blue-green");
+    expect(output).toMatch(/green +Job .* is created/);
+    expect((await simulate("--row", "blue-green")).output).toBe(output);
+  });
+});

@@ -20,6 +20,8 @@ interface Story {
 }
 
 const CREATED_MS = 1_500;
+/** All clusters have heard of a new cluster, or of an order, after this time. */
+const HEARD_MS = 12_000;
 const TAKE_OVER_SECONDS = 600;
 /** `lockedcron fleet join` stops the fleet for about two minutes. */
 const JOIN_MS = 130_000;
@@ -112,8 +114,18 @@ const staggeredCreation = (f: FleetFrame): Story => ({
 
 function scheduleEdit(f: FleetFrame): Story {
   const every = f.pick(...f.intervals.filter((one) => one !== f.jobs[0]!.every));
-  const edits = rollout(f).map((one): FleetStep => ({ ...one, do: "editSchedule", every }));
-  return usual(f, f.chance(0.3) ? edits.toSpliced(f.site(), 1) : edits);
+  const edits = rollout(f, Math.max(HEARD_MS, f.moment())).map((one): FleetStep => ({
+    ...one,
+    do: "editSchedule",
+    every,
+  }));
+  const story = usual(f, f.chance(0.3) ? edits.toSpliced(f.site(), 1) : edits);
+  // Whether such an edit counts depends on when the cluster hears of the order.
+  const isRace = story.steps.some(
+    (step) =>
+      step.do === "order" && edits.some(({ at }) => step.at < at && at < step.at + HEARD_MS),
+  );
+  return isRace ? { ...story, steps: story.steps.filter((step) => step.do !== "order") } : story;
 }
 
 function suspension(f: FleetFrame): Story {

@@ -13,7 +13,8 @@ import { clock, type Entry, type Run, type Violation } from "./seen.ts";
 
 const DEFAULT_LIMIT = 100;
 
-const isMiss = ({ outcome }: Entry): boolean => outcome === "Missed" || outcome === "Skipped";
+export const isMiss = ({ outcome }: Entry): boolean =>
+  outcome === "Missed" || outcome === "Skipped";
 
 /** Finds the times that each line means, and notes it there. */
 export function* assignMisses(m: Model): Iterable<Violation> {

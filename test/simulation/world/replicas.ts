@@ -90,7 +90,6 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
   }
 
   function start(slot: number, pod = newPod()): void {
-    if (isDown) return;
     const host = createHost(time, `${"ABC"[slot]}${++processes}`, slot);
     const reach = (point: string): void => {
       for (const crash of armed) {
@@ -197,7 +196,8 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
       if (crash.podGoes === true) deletePod(pod);
       if (backMs === undefined) return;
       time.after(backMs, () => {
-        if (slots[host.slot] === replica) start(host.slot, crash.podGoes === true ? newPod() : pod);
+        if (slots[host.slot] !== replica || isDown) return;
+        start(host.slot, crash.podGoes === true ? newPod() : pod);
       });
     };
     if (crash.do === "freeze") {

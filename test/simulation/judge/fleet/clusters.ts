@@ -34,6 +34,8 @@ const NO_POD_MS = 30_000;
 /** Until all clusters report a change of the fleet. */
 const REPORT_MS = 20_000;
 
+const STUCK: Fault["kind"][] = ["createFails", "ledgerFails"];
+
 export function* ofCluster(fleet: FleetSeen, i: number, merged: Merged, m: Model) {
   const site = fleet.sites[i]!;
   const copy = withSuccessors(site).find(({ name }) => name === m.name);
@@ -147,8 +149,13 @@ function trueReady(
         ),
     )
     .map(({ from, to }): Fault => ({ kind: "outage", from, to: to + TELL_SILENT_MS }));
+  // A cluster that lives and cannot start its run has the cause in its status. The others name that cluster.
+  const stuck = sites
+    .filter((site, n) => n !== i && site.faults.some(({ kind }) => STUCK.includes(kind)))
+    .flatMap((site) => copiesOf(site, own.name));
   const m = {
     ...own,
+    rivals: [...own.rivals, ...stuck],
     seen: { ...own.seen, faults: [...faults, ...off, ...unaware] },
     excuses: joined([
       ...own.excuses,

@@ -12,7 +12,7 @@ import {
 import { activeSpan, decidedAt, has, modelOf, type Model } from "../model.ts";
 import { assignMisses } from "../records.ts";
 import type { Fault, Subject } from "../seen.ts";
-import { hasNeverBegun } from "./merge.ts";
+import { isVoid } from "./merge.ts";
 import type { Phase } from "./phases.ts";
 import {
   edgesOf,
@@ -55,7 +55,7 @@ export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
   const own = all.flatMap((merged) => {
     const m = modelOf(seen, merged.subject);
     void [...assignMisses(m)];
-    const waits = [...withoutCluster(fleet, merged), ...forSilent(fleet, merged, m), ...forPods(m)];
+    const waits = [...withoutCluster(fleet, merged), ...forSilent(fleet, merged, m), ...forVoid(m)];
     const known = excusesOf([...slow, ...waits]);
     return [...waits, ...rolloutsOf(fleet, merged, known)];
   });
@@ -85,9 +85,7 @@ function* ranksOf({ sites }: FleetSeen, all: readonly Merged[]): Iterable<Fault>
     const first = phases.find(({ specs }) => specs.some((spec) => spec && spec.isOutside !== true));
     if (first === undefined) continue;
     const run = subject.runs.find(({ sentAt }) => sentAt > first.from);
-    const isNew = (i: number): boolean => phases[i]!.from < (run?.sentAt ?? Infinity);
-    const joinedAt = phases.findLast((_, i) => isNew(i))!.from;
-    yield { kind: "standsBy", from: first.from, to: joinedAt + RANK_MS, delayMs: RANK_MS };
+    yield { kind: "standsBy", from: first.from, to: run?.sentAt ?? Infinity, delayMs: RANK_MS };
   }
 }
 
@@ -117,9 +115,9 @@ function* forSilent(fleet: FleetSeen, merged: Merged, m: Model): Iterable<Fault>
   }
 }
 
-/** A Job without a pod keeps its time until it is ended. clusters.ts checks when that is. */
-const forPods = ({ runs }: Model): Fault[] =>
-  runs.filter(hasNeverBegun).map((run) => ({ kind: "waits", ...activeSpan(run) }));
+/** A Job that will not count keeps its time while it is active. clusters.ts checks that one without a pod is ended. */
+const forVoid = ({ runs }: Model): Fault[] =>
+  runs.filter(isVoid).map((run) => ({ kind: "waits", ...activeSpan(run) }));
 
 /** It has a run, or was about to start one, or had something else to settle. */
 function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Model, at: number) {

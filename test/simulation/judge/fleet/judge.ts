@@ -10,7 +10,7 @@ import type { Seen, Violation } from "../seen.ts";
 import { neverTwice, noOverlap, onlyAllowedStarts } from "../starts.ts";
 import { ofCluster } from "./clusters.ts";
 import { faultsOf, type Merged } from "./delays.ts";
-import { mergedOf } from "./merge.ts";
+import { isSplit, mergedOf } from "./merge.ts";
 import { phasesOf } from "./phases.ts";
 import type { FleetSeen } from "./seen.ts";
 
@@ -43,11 +43,13 @@ function allRules(fleet: FleetSeen, all: readonly Merged[], seen: Seen): Violati
     const m = modelOf(seen, merged.subject);
     // ORDER: the other checks need to know which times were missed.
     const misses = [...assignMisses(m)];
+    const hasOneRecord = !isSplit(fleet, merged.phases, m);
+    if (!hasOneRecord) {
+      for (const due of m.times) due.isSure &&= m.runs.every(({ time }) => time <= due.time);
+    }
     const own = [
-      ...misses,
+      ...(hasOneRecord ? [...misses, ...trueReasons(m), ...allAccountedFor(m)] : []),
       ...onlyAllowedStarts(m),
-      ...trueReasons(m),
-      ...allAccountedFor(m),
       ...noStandstill(m, piecesOf(m)),
       ...fleet.sites.flatMap((_, i) => [...ofCluster(fleet, i, merged, m)]),
     ];

@@ -9,6 +9,7 @@ import {
   type Span,
 } from "../faults.ts";
 import { activeSpan } from "../model.ts";
+import { isMiss } from "../records.ts";
 import type { Entry, Request, Run, Spec, Subject } from "../seen.ts";
 import type { Phase } from "./phases.ts";
 import {
@@ -16,6 +17,7 @@ import {
   drainsOf,
   isSilence,
   joined,
+  specAt,
   troublesOf,
   type FleetJob,
   type FleetSeen,
@@ -25,6 +27,7 @@ import { silencesOf } from "./silences.ts";
 
 /** A Job that does not count for its time or its request gets this request. So it is only in the way while it is active. */
 const VOID = "void";
+export const isVoid = ({ request }: Run): boolean => request?.startsWith(VOID) === true;
 
 export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase[]): Subject {
   const { name, rules } = job;
@@ -46,9 +49,19 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     copy.entries.filter((one) => !isGivenUp(one, copy.requests, site)),
   );
   entries.sort((a, b) => a.at - b.at);
+  // The others have not heard what a lost cluster has missed in its last turn.
+  const isUnheard = (entry: Entry): boolean => {
+    const silence = silencesOf(fleet, fleet.sites[entry.site!]!, job).find(
+      ({ to }) => entry.at < to,
+    );
+    const decided = { ...entry, apartFrom: silence?.mayEndAt ?? Infinity };
+    return isMiss(entry) && isDecidedAgain(decided, { runs, entries, requests }, phases);
+  };
   for (const run of runs) run.apartFrom = apartFrom(fleet, { job, phases, runs }, run);
+  const isApart = runs.some((run) => run.apartFrom === 0);
   for (const [i, run] of runs.entries()) {
-    if (run.apartFrom === 0) delete run.token;
+    const isOutside = specAt(fleet.sites[run.site]!, name, run.sentAt)?.isOutside === true;
+    if (run.apartFrom === 0 || (isApart && isOutside)) delete run.token;
     if (!hasNeverBegun(run) && !isDecidedAgain(run, { runs, entries, requests }, phases)) continue;
     run.request = `${VOID} ${i}`;
     const at = run.sentAt;
@@ -61,29 +74,39 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     rules,
     specs: specsOf(job, phases, runs),
     deletedAt: absences.find(({ to }) => to === Infinity)?.from ?? Infinity,
-    gaps: [...absences, ...fleet.sites.flatMap((site) => unseenDeletions(site, name))]
+    gaps: [...absences, ...fleet.sites.flatMap((site) => forgottenIn(site, name))]
       .filter(({ to }) => to < Infinity)
       .map((gap) => ({ ...gap, isEdited: false, isTroubled: true })),
     requests,
     runs,
-    entries,
+    entries: entries.filter((entry) => !isUnheard(entry)),
     stops: [],
     statuses: [],
     warnings: [],
   };
 }
 
-/** As in one cluster: a fault may hide what a deleted LockedCronJob has done with its turn. */
-function unseenDeletions(site: SiteSeen, name: string): Span[] {
+/** The times until the end of these spans may be forgotten. */
+function forgottenIn(site: SiteSeen, name: string): Span[] {
   const troubles = troublesOf(site).filter(({ to }) => to > site.builtAt + 2 * STEP_MS);
-  return copiesOf(site, name).flatMap(({ deletedAt }) =>
-    troubles.filter((one) => covers([one], deletedAt)),
-  );
+  const during = (at: number): Span[] => troubles.filter((one) => covers([one], at));
+  return copiesOf(site, name).flatMap(({ specs, deletedAt }) => {
+    // "Times that were due before a suspended job joined a fleet without any turn are not caught up."
+    const wasPassive = specs[0]!.isOutside === true && specs[0]!.suspended;
+    const joinedAt = specs.find(({ isOutside }) => isOutside !== true)?.from;
+    const isAlone = specs.at(-1)!.isOutside === true;
+    return [
+      ...(wasPassive && joinedAt !== undefined ? during(joinedAt) : []),
+      // As in one cluster: a fault may hide what a deleted LockedCronJob has done with its turn.
+      ...during(deletedAt),
+      ...(isAlone ? [{ from: deletedAt - NOTICE_MS, to: deletedAt + NOTICE_MS }] : []),
+    ];
+  });
 }
 
 /** Another cluster, which need not know of this run, has started it too, or has recorded its time as missed. */
 function isDecidedAgain(
-  run: Run,
+  run: Pick<Run, "site" | "request" | "time" | "apartFrom">,
   all: Pick<Subject, "runs" | "entries" | "requests">,
   phases: readonly Phase[],
 ): boolean {
@@ -92,14 +115,12 @@ function isDecidedAgain(
   const isRepeat = (other: Run): boolean =>
     other.request === request && (isTrigger || other.time === time) && other.createdAt >= apartFrom;
   const stepMs = 1000 * phases.at(-1)!.every;
-  const isMiss = ({ at, outcome, time: last, count }: Entry): boolean =>
-    at >= apartFrom &&
-    /Missed|Skipped/.test(outcome) &&
-    last - count * stepMs < time &&
-    time <= last;
+  const hasIt = ({ at, time: last, count }: Entry): boolean =>
+    at >= apartFrom && last - count * stepMs < time && time <= last;
   return (
     all.runs.some((other) => other.site !== site && isRepeat(other)) ||
-    (request === undefined && all.entries.some((one) => one.site !== site && isMiss(one)))
+    (request === undefined &&
+      all.entries.some((one) => one.site !== site && isMiss(one) && hasIt(one)))
   );
 }
 
@@ -155,6 +176,18 @@ function apartFrom(
   );
   return Math.min(...silences.map(({ mayEndAt }) => mayEndAt));
 }
+
+/** A cluster with spec.fleet has decided something before a namesake without it could speak up. So each keeps its own records. */
+export const isSplit = (
+  { sites }: FleetSeen,
+  phases: readonly Phase[],
+  { runs, entries }: Subject,
+): boolean =>
+  sites.some((site, i) => {
+    const spans = unheardOf(site, i, phases, runs);
+    const moments = [...runs.map((run) => ({ ...run, at: run.sentAt })), ...entries];
+    return moments.some((one) => one.site !== i && covers(spans, one.at));
+  });
 
 /** When it runs in this cluster without spec.fleet. */
 const outsideOf = (i: number, phases: readonly Phase[]): Span[] =>
