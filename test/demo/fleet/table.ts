@@ -16,7 +16,7 @@ const COLUMNS: Columns = [
   ["tick UTC", 8],
   ["cluster", 7],
   ["job", 7],
-  ["token", 5],
+  ["token", 13],
 ];
 
 export const LEGEND =

@@ -15,10 +15,10 @@ const row = (fields: Partial<FleetRow>): FleetRow => ({
 
 it("a row says where the tick ran, how late, and what was done before", () => {
   const done = ["eu-1 stopped", "us-1 is back"];
-  const ran = row({ cluster: "us-1", latencyMs: 5_120, token: 3, done });
+  const ran = row({ cluster: "us-1", latencyMs: 5_120, token: 1_767_268_810_003, done });
   expect([header(plain), line(ran, plain)]).toEqual([
-    "tick UTC  cluster  job      token  done",
-    "12:00:10  us-1     +5.1 s   3      eu-1 stopped; us-1 is back",
+    "tick UTC  cluster  job      token          done",
+    "12:00:10  us-1     +5.1 s   1767268810003  eu-1 stopped; us-1 is back",
   ]);
 });
 
