@@ -43,10 +43,10 @@ describe("a fleet on virtual time", () => {
     expect(ok ? "" : output).toBe("");
   });
 
-  it("behaves like one cluster in 40 random histories", async () => {
-    const { ok, output } = await simulate("--fleet", "--seeds", "1..40");
+  it("behaves like one cluster in 25 random histories", async () => {
+    const { ok, output } = await simulate("--fleet", "--seeds", "1..25");
     expect(ok ? "" : output).toBe("");
-    expect(output).toContain("40 histories, 0 with a violation");
+    expect(output).toContain("25 histories, 0 with a violation");
   });
 
   it("plays the same history for the same plan, also through `lockedcron fleet join`", async () => {

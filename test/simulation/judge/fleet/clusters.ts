@@ -13,9 +13,10 @@ import { activeSpan, believedAt, type Model } from "../model.ts";
 import { piecesOf, trueStatus } from "../progress.ts";
 import { resultsKept, rightStops } from "../records.ts";
 import type { Fault, Run, Subject, Violation } from "../seen.ts";
+import { delaysOf } from "../starts.ts";
 import { withSuccessors } from "../successors.ts";
 import { RANK_MS, type Merged } from "./delays.ts";
-import { hasNeverBegun } from "./merge.ts";
+import { hasNeverBegun, isVoid } from "./merge.ts";
 import { failuresOf, type Phase } from "./phases.ts";
 import {
   copiesOf,
@@ -31,10 +32,10 @@ import {
 const TELL_SILENT_MS = 60_000;
 /** A Job that has had no pod for 30 s is ended. */
 const NO_POD_MS = 30_000;
+/** A POST without an answer ends after this time. */
+const FIRST_TRY_MS = 10_000;
 /** Until all clusters report a change of the fleet. */
 const REPORT_MS = 20_000;
-
-const STUCK: Fault["kind"][] = ["createFails", "ledgerFails"];
 
 export function* ofCluster(fleet: FleetSeen, i: number, merged: Merged, m: Model) {
   const site = fleet.sites[i]!;
@@ -69,7 +70,7 @@ export function* ofCluster(fleet: FleetSeen, i: number, merged: Merged, m: Model
 function* standsBack(fleet: FleetSeen, i: number, merged: Merged, m: Model): Iterable<Violation> {
   const { phases } = merged;
   const drains = drainsOf(fleet.sites[i]!);
-  const delays = [...m.excuses, ...m.mutexTaken];
+  const delays = delaysOf(m);
   for (const run of m.runs.filter(({ request }) => request === undefined)) {
     const { sentAt, createdAt: at, job: text } = run;
     const chosen = Math.max(run.time, beforeClear(delays, sentAt, STEP_MS));
@@ -149,9 +150,9 @@ function trueReady(
         ),
     )
     .map(({ from, to }): Fault => ({ kind: "outage", from, to: to + TELL_SILENT_MS }));
-  // A cluster that lives and cannot start its run has the cause in its status. The others name that cluster.
+  // A cluster that cannot write its ledger has the cause in its status. The others name that cluster.
   const stuck = sites
-    .filter((site, n) => n !== i && site.faults.some(({ kind }) => STUCK.includes(kind)))
+    .filter((site, n) => n !== i && site.faults.some(({ kind }) => kind === "ledgerFails"))
     .flatMap((site) => copiesOf(site, own.name));
   const m = {
     ...own,
@@ -167,9 +168,19 @@ function trueReady(
         : one,
     ),
   };
-  const pieces = piecesOf({ ...all, requests: all.requests.filter(({ site }) => site === i) });
+  const taken = all.runs.filter(isVoid).map(activeSpan);
+  const pieces = piecesOf({
+    ...all,
+    requests: all.requests.filter(({ site }) => site === i),
+  }).filter(({ from }) => !covers(taken, from));
+  // The holder tells the others when its first try has failed.
+  const refusals = sites.flatMap((site) =>
+    site.faults.filter(({ kind }) => kind === "createFails"),
+  );
   return trueStatus(m, pieces, ({ from, to }) =>
-    meets(silences, from, to) ? TELL_SILENT_MS : ranksMs,
+    meets(silences, from, to)
+      ? TELL_SILENT_MS
+      : ranksMs + (meets(refusals, from, to) ? FIRST_TRY_MS : 0),
   );
 }
 
@@ -214,6 +225,14 @@ function syncOf({ sites, end }: FleetSeen, i: number, phase: Phase, merged: Merg
     (run) => specs[run.site!]?.isOutside !== false && meets([activeSpan(run)], from, to),
   );
   if (hasOutside) return [usual, "RunsOutsideFleet"];
-  if (specs.every((spec) => spec === undefined || spec.every === phase.every)) return [usual];
+  if (specs.every((spec) => spec === undefined || spec.every === phase.every)) {
+    // The cluster that has the turn finds out when its run ends that the rollout is over.
+    const isRollout = merged.phases.some(({ every }) => every !== phase.every);
+    const hasOldRun = subject.runs.some(
+      (run) =>
+        run.site === i && run.sentAt < from && Math.min(to, end) - REPORT_MS < activeSpan(run).to,
+    );
+    return isRollout && hasOldRun ? [usual, "ScheduleDiffers"] : [usual];
+  }
   return ["ScheduleDiffers", ...(isUnknown === true ? [usual] : [])];
 }

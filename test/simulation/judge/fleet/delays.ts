@@ -55,7 +55,12 @@ export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
   const own = all.flatMap((merged) => {
     const m = modelOf(seen, merged.subject);
     void [...assignMisses(m)];
-    const waits = [...withoutCluster(fleet, merged), ...forSilent(fleet, merged, m), ...forVoid(m)];
+    const waits = [
+      ...withoutCluster(fleet, merged),
+      ...forSilent(fleet, merged, m),
+      ...forVoid(m),
+      ...forOutside(merged),
+    ];
     const known = excusesOf([...slow, ...waits]);
     return [...waits, ...rolloutsOf(fleet, merged, known)];
   });
@@ -118,6 +123,18 @@ function* forSilent(fleet: FleetSeen, merged: Merged, m: Model): Iterable<Fault>
 /** A Job that will not count keeps its time while it is active. clusters.ts checks that one without a pod is ended. */
 const forVoid = ({ runs }: Model): Fault[] =>
   runs.filter(isVoid).map((run) => ({ kind: "waits", ...activeSpan(run) }));
+
+/** A suspended namesake without spec.fleet does not apply Skip or Replace to its active run for the others. */
+function* forOutside({ phases, subject }: Merged): Iterable<Fault> {
+  for (const run of subject.runs) {
+    for (const phase of phases) {
+      const { isOutside, suspended } = phase.specs[run.site!] ?? {};
+      const { from, to } = activeSpan(run);
+      if (isOutside !== true || suspended !== true || !meets([phase], from, to)) continue;
+      yield { kind: "waits", from: Math.max(from, phase.from), to: Math.min(to, phase.to) };
+    }
+  }
+}
 
 /** It has a run, or was about to start one, or had something else to settle. */
 function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Model, at: number) {

@@ -2,7 +2,8 @@
  * "Seen from outside, a fleet behaves like one cluster." So what was seen in all clusters is merged (merge.ts, delays.ts), and gets the
  * rules for one cluster. clusters.ts has what each of them owes by itself.
  */
-import { modelOf } from "../model.ts";
+import { covers } from "../faults.ts";
+import { modelOf, type Due, type Model } from "../model.ts";
 import { noStandstill, piecesOf } from "../progress.ts";
 import { allAccountedFor, assignMisses, trueReasons } from "../records.ts";
 import { afterRestore, risingTokens } from "../restores.ts";
@@ -12,7 +13,7 @@ import { ofCluster } from "./clusters.ts";
 import { faultsOf, type Merged } from "./delays.ts";
 import { isSplit, mergedOf } from "./merge.ts";
 import { phasesOf } from "./phases.ts";
-import type { FleetSeen } from "./seen.ts";
+import { specAt, type FleetSeen } from "./seen.ts";
 
 /** The earliest one first. */
 export function judgeFleet(fleet: FleetSeen): Violation[] {
@@ -48,7 +49,9 @@ function allRules(fleet: FleetSeen, all: readonly Merged[], seen: Seen): Violati
       for (const due of m.times) due.isSure &&= m.runs.every(({ time }) => time <= due.time);
     }
     const own = [
-      ...(hasOneRecord ? [...misses, ...trueReasons(m), ...allAccountedFor(m)] : []),
+      ...(hasOneRecord
+        ? [...misses, ...trueReasons(withoutPauses(fleet, m)), ...allAccountedFor(m)]
+        : []),
       ...onlyAllowedStarts(m),
       ...noStandstill(m, piecesOf(m)),
       ...fleet.sites.flatMap((_, i) => [...ofCluster(fleet, i, merged, m)]),
@@ -56,4 +59,18 @@ function allRules(fleet: FleetSeen, all: readonly Merged[], seen: Seen): Violati
     found.push(...own.map((one) => ({ ...one, text: `${m.name}: ${one.text}` })));
   }
   return found;
+}
+
+/** With FromNow, a cluster may skip a time of its own suspension if no other cluster could start it then. */
+function withoutPauses({ sites }: FleetSeen, m: Model): Model {
+  const waits = m.seen.faults.filter(({ kind }) => kind === "waits");
+  const isOwnPause = ({ time, miss }: Due): boolean =>
+    miss?.reason === "Suspended" &&
+    m.rules.onResume === "FromNow" &&
+    covers(waits, time) &&
+    specAt(sites[miss.site!]!, m.name, time)?.suspended === true;
+  const times = m.times.map(({ miss, ...due }) =>
+    miss === undefined || isOwnPause({ ...due, miss }) ? due : { ...due, miss },
+  );
+  return { ...m, times };
 }

@@ -89,7 +89,7 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
 /** The times until the end of these spans may be forgotten. */
 function forgottenIn(site: SiteSeen, name: string): Span[] {
   const troubles = troublesOf(site).filter(({ to }) => to > site.builtAt + 2 * STEP_MS);
-  const during = (at: number): Span[] => troubles.filter((one) => covers([one], at));
+  const during = (at: number): Span[] => troubles.filter((one) => meets([one], at, at + NOTICE_MS));
   return copiesOf(site, name).flatMap(({ specs, deletedAt }) => {
     // "Times that were due before a suspended job joined a fleet without any turn are not caught up."
     const wasPassive = specs[0]!.isOutside === true && specs[0]!.suspended;

@@ -18,6 +18,8 @@ export interface Phase extends Span {
   specs: (Spec | undefined)[];
   /** The schedule that counts. */
   every: number;
+  /** Their edit does not count yet. */
+  edited: number[];
   /** They start its scheduled runs, if they live. */
   able: number[];
   /** In all clusters that have it, or after failures. */
@@ -48,13 +50,23 @@ export function phasesOf(fleet: FleetSeen, job: FleetJob): Phase[] {
     const outside = having.filter((i) => specs[i]!.isOutside === true && !specs[i]!.suspended);
     const able = outside.length > 0 ? outside : active.filter((i) => specs[i]!.every === every);
     const isOff = having.length > 0 && having.every((i) => specs[i]!.suspended);
-    phases.push({ from, to, specs, every, able, suspended: isOff || covers(pauses, from) });
+    const edited = every === before?.every ? editedIn(before, specs) : [];
+    phases.push({ from, to, specs, every, edited, able, suspended: isOff || covers(pauses, from) });
   }
   return phases;
 }
 
+/** The clusters that had the schedule that counts, and have been edited. */
+const editedIn = (before: Phase | undefined, specs: Phase["specs"]): number[] =>
+  [...specs.keys()].filter(
+    (i) =>
+      before !== undefined &&
+      (specs[i]?.every ?? before.every) !== before.every &&
+      (before.specs[i]?.every === before.every || before.edited.includes(i)),
+  );
+
 /**
- * An edit counts when it is made in a cluster that had the counting schedule. In one that starts no runs, it counts only if no active
+ * An edit counts when it is made in a cluster that had the counting schedule. In one that starts no runs, it waits while an active
  * cluster has that schedule. If no cluster is left that has it, the other one counts.
  */
 function countingOf(
@@ -66,10 +78,8 @@ function countingOf(
   if (before === undefined) return undefined;
   const { every } = before;
   const hasIt = (i: number): boolean => specs[i]?.every === every;
-  const edited = specs.findIndex(
-    (spec, i) => spec && before.specs[i]?.every === every && !hasIt(i),
-  );
-  if (edited >= 0 && (active.includes(edited) || !active.some(hasIt))) return specs[edited]!.every;
+  const editor = editedIn(before, specs).find((i) => active.includes(i) || !active.some(hasIt));
+  if (editor !== undefined) return specs[editor]!.every;
   return inUse.length === 0 || inUse.some(hasIt) ? every : specs[inUse[0]!]!.every;
 }
 
