@@ -1,0 +1,83 @@
+/** Mistakes of people that take minutes to show, in three real clusters. */
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { keyOf } from "../../src/api/names.ts";
+import { registerOf } from "../../src/fleet/names.ts";
+import { resources } from "../../src/kube/kinds.ts";
+import { conditionOf, manifest } from "../chaos/lab.ts";
+import { startReplica } from "../harness/replica.ts";
+import { until } from "../until.ts";
+import { accountOfFleet, brokenInFleet, partsOf } from "./checker.ts";
+import { NAMESPACE, openFleetLab, type FleetLab } from "./lab.ts";
+
+const SAME_ID = "--cluster-id=copied";
+
+let lab: FleetLab;
+beforeAll(async () => {
+  lab = await openFleetLab({ names: ["eu-1", "us-1", "as-1"], replicas: 1, flags: [SAME_ID] });
+});
+afterAll(() => lab?.[Symbol.asyncDispose]());
+
+/** Waits for the Job of a time after now. */
+async function runsIn(cluster: string, name: string): Promise<number> {
+  const now = Date.now();
+  const { seen } = lab.member(cluster);
+  const job = await until(`${name} runs in ${cluster}`, () =>
+    seen.jobs(name).find(({ tick }) => tick > now),
+  );
+  return job.tick;
+}
+
+async function create(name: string) {
+  const object = manifest(NAMESPACE, name, {
+    schedule: "*/5 * * * * *",
+    catchUp: { policy: "All" },
+    fleet: { prefer: ["eu-1"] },
+  });
+  await lab.create(object);
+  return (last: number): unknown[] => {
+    const evidence = { name, spec: object.spec, until: last, parts: partsOf(lab.members, name) };
+    return [...brokenInFleet(evidence), ...accountOfFleet(evidence).unexplained];
+  };
+}
+
+it("a register that is deleted at all votes costs no run, and repeats none", async () => {
+  const faultsUntil = await create("forgotten");
+  await runsIn("eu-1", "forgotten");
+  const register = registerOf(keyOf(NAMESPACE, "forgotten"));
+  await Promise.all(lab.members.map(({ client }) => client.delete(resources.configMaps, register)));
+  await lab.order("eu-1", "drained");
+  await lab.order("as-1", "drained");
+  await runsIn("us-1", "forgotten");
+  await lab.order("eu-1", undefined);
+  await lab.order("as-1", undefined);
+  expect(faultsUntil(await runsIn("eu-1", "forgotten"))).toEqual([]);
+});
+
+it("two clusters with the same name and id say so, and leave the runs to the others", async () => {
+  const [eu, copy] = [lab.member("eu-1"), lab.member("as-1")];
+  await copy.kill("as-1-a");
+  await using twin = await startReplica({
+    name: "twin",
+    kubeconfig: copy.cluster.kubeconfigPath,
+    redis: [],
+    namespace: NAMESPACE,
+    flags: [
+      SAME_ID,
+      "--fleet-cluster=eu-1",
+      `--fleet-votes=${join(copy.cluster.dir, "votes.kubeconfig")}`,
+    ],
+  });
+  for (const { seen } of [eu, copy]) {
+    await until(
+      "it knows of its twin",
+      () => conditionOf(seen.owner("forgotten"), "Ready")?.reason === "DuplicateCluster",
+    );
+  }
+  // Until they know, both may start a run.
+  const faultsUntil = await create("later");
+  await runsIn("us-1", "later");
+  expect([...eu.seen.jobs("later"), ...copy.seen.jobs("later")]).toEqual([]);
+  await twin.kill();
+  expect(faultsUntil(await runsIn("eu-1", "later"))).toEqual([]);
+});
