@@ -8,7 +8,7 @@ import { isLostFor, type Sight } from "../../domain/fleet/sight.ts";
 import { nameOf, NEW, type FleetState } from "../../domain/fleet/state.ts";
 import { join } from "../../domain/fleet/tell.ts";
 import { turnOf, withTurn } from "../../domain/fleet/turn.ts";
-import { outsideTaken, turnEnded, turnTaken } from "../../domain/fleet/turns.ts";
+import { outsideTaken, turnEnded, turnTaken, withCalendarOf } from "../../domain/fleet/turns.ts";
 import { ledgerOf, type Snapshot } from "../../domain/decide/index.ts";
 import { activeRuns, skipTo, type Ledger } from "../../domain/ledger.ts";
 import { serializeLedger } from "../../domain/ledger-json.ts";
@@ -58,7 +58,7 @@ export async function takeTurn(c: Context, s: InFleet): Promise<StepResult> {
   const { n } = turnOf(subject.ledger);
   const isLost = (other: string): boolean => isLostFor(sight, s.owner?.spec, other);
   const state = await fleet.change(s.key, (old) =>
-    turnTaken(old, n, cluster, isLost, c.clock.now()),
+    withCalendarOf(turnTaken(old, n, cluster, isLost, c.clock.now()), cluster, subject.ledger),
   );
   const isOurs = state?.holder === cluster && state.turn === n;
   if (isOurs && holder !== undefined && holder !== cluster && isLost(holder))

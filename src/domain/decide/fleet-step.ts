@@ -11,11 +11,7 @@ import { isClockWrong } from "./clock.ts";
 import { decideDue } from "./due.ts";
 import { lookSoon, nothing, type Decision, type Known } from "./types.ts";
 
-const STANDS_BACK: readonly Reason[] = [
-  Reason.Suspended,
-  Reason.ClusterPaused,
-  Reason.ScheduleDiffers,
-];
+const STANDS_BACK: readonly Reason[] = [Reason.Suspended, Reason.ClusterPaused];
 
 export function asMember(known: Known, sight: Sight, alone: (known: Known) => Decision): Decision {
   const { s, owner, ledger } = known;
@@ -51,7 +47,8 @@ export function asMember(known: Known, sight: Sight, alone: (known: Known) => De
 function forOthers(known: Known, sight: Sight): Decision | undefined {
   const { s, owner, ledger } = known;
   const isActive = turnOf(ledger).is === "ours" && activeRuns(ledger).length > 0;
-  if (!isActive || isClockWrong(s)) return undefined;
+  const counts = turnOf(ledger).behind !== true && ledger.schedule === specText(owner.spec);
+  if (!isActive || !counts || isClockWrong(s)) return undefined;
   const isWanted = ableIn(sight).length > 0;
   const since = isWanted ? 0 : resumedIn(sight);
   const { from, schedule } = backlogOf(ledger, known.schedule);
@@ -60,6 +57,5 @@ function forOthers(known: Known, sight: Sight): Decision | undefined {
   if (since < Infinity && next !== null) s.wait(schedule.dueAt(next));
   if (latest === null || latest < since) return undefined;
   const step = decideDue({ ...known, schedule, due: { from, latest } });
-  const counts = turnOf(ledger).behind !== true && ledger.schedule === specText(owner.spec);
-  return step.do === "stop" || (step.do === "miss" && isWanted && counts) ? step : undefined;
+  return step.do === "stop" || (step.do === "miss" && isWanted) ? step : undefined;
 }

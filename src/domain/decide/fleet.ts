@@ -183,6 +183,15 @@ function leave(s: Look, sight: Sight, here: Here): Decision {
   return clusters.live().includes(holder) ? (behindHolder(s, sight) ?? DROP_TURN) : DROP_TURN;
 }
 
+/** Another cluster has taken over. The ledger has to know before its runs go on. */
+export function overtaken(s: Look, ledger: Ledger | undefined): Decision | undefined {
+  const { turn = 0, holder } = s.fleet?.seen?.state ?? {};
+  const isOver = ledger?.turn?.is === "ours" && turn > ledger.turn.n;
+  return isOver && holder !== s.fleet?.clusters.cluster
+    ? stepOf("learn", "another cluster has taken over")
+    : undefined;
+}
+
 /** It can start nothing now. So a turn that it still has must end. */
 export function leaveFleet(s: Look, ledger: Ledger): Decision | undefined {
   const { n, is } = turnOf(ledger);

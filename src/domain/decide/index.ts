@@ -9,7 +9,7 @@ import { decideAhead } from "./ahead.ts";
 import { decideDue, mutexTrouble } from "./due.ts";
 import { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 import { decideBackfill, decideTrigger } from "./manual.ts";
-import { inTurn, leaveFleet } from "./fleet.ts";
+import { inTurn, leaveFleet, overtaken } from "./fleet.ts";
 import { decidePause } from "./pause.ts";
 import { decideInherit, decideRestore } from "./restore.ts";
 import { decideRun } from "./runs.ts";
@@ -76,7 +76,7 @@ function decideNow(s: Look): Decision {
     return nothing(Reason.LedgerUnreadable, s.ledger.message);
   }
   // ORDER: first. A restored ledger has claims whose runs are long over.
-  const restore = decideRestore(s);
+  const restore = decideRestore(s) ?? overtaken(s, ledger);
   if (restore !== undefined) return restore;
   for (const run of ledger?.runs ?? []) {
     if (s.passOver?.has(run.runId) === true) continue;

@@ -34,10 +34,10 @@ function asMember(state: FleetState, cluster: string, { ledger, jobs, now }: Tel
   const { is, n, from = Infinity } = turnOf(ledger);
   if (is === "over") return withResults(state, ledger);
   const hasBegun = ledger.runs.some(
-    ({ jobUID, token, manual }) =>
+    ({ jobUID, token, manual, waiting }) =>
       token > from &&
       manual === undefined &&
-      jobs.some((job) => job.uid === jobUID && !job.podless),
+      (waiting?.on !== undefined || jobs.some((job) => job.uid === jobUID && !job.podless)),
   );
   if (state.turn !== n || state.holder !== cluster) return state;
   const next = withEndedRuns(state, ledger);

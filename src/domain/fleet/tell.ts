@@ -60,7 +60,7 @@ export function withPart(
   return { ...state, shared };
 }
 
-/** The run that others had left has begun in the cluster that has the turn. */
+/** The run that others had left has begun in the cluster that has the turn, or waits there for a mutex. */
 export function withRunBegun(state: FleetState, cluster: Cluster): FleetState {
   const { left, ...shared } = state.shared;
   return left === undefined || state.holder !== cluster ? state : { ...state, shared };

@@ -86,6 +86,12 @@ function leftIn({ left, lastTick }: Shared, ledger: Ledger): Shared["left"] {
   return ledger.lastTick > lastTick || ledger.anchor > (left?.tick ?? 0) ? undefined : left;
 }
 
+/** The first turn may never end. Then a cluster that takes over has to know from where the times count. */
+export function withCalendarOf(state: FleetState, cluster: Cluster, ledger: Ledger): FleetState {
+  const isFirst = state.holder === cluster && state.shared.calendar === undefined;
+  return isFirst ? { ...state, shared: { ...state.shared, calendar: calendarOf(ledger) } } : state;
+}
+
 function calendarOf({ schedule, anchor, carried = [], lastTick }: Ledger): Calendar {
   const open = carried.filter((tick) => tick > lastTick);
   return { schedule: scheduleId(schedule), anchor, ...(open.length > 0 && { carried: open }) };
