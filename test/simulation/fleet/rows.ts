@@ -72,7 +72,11 @@ export const FLEET_ROWS: Record<string, FleetPlan> = {
   ),
   "take-over": plan(
     { ...SLOW, fleet: TAKES_OVER },
-    [{ ...EU, do: "lose", part: "all", at: 125_000 }],
+    [
+      // After it, both clusters count tokens from the same number.
+      trigger(US, 10_000, "first"),
+      { ...EU, do: "lose", part: "all", at: 125_000 },
+    ],
     830_000,
   ),
   "called-lost-but-lives": plan(

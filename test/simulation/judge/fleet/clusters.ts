@@ -8,6 +8,7 @@ import {
   meets,
   NOTICE_MS,
   STEP_MS,
+  type Span,
 } from "../faults.ts";
 import { activeSpan, believedAt, type Model } from "../model.ts";
 import { piecesOf, trueStatus } from "../progress.ts";
@@ -168,7 +169,12 @@ function trueReady(
         : one,
     ),
   };
-  const taken = all.runs.filter(isVoid).map(activeSpan);
+  // With Replace, a time waits behind an active run while no cluster may start it. Then a cluster has the turn.
+  const isIdle = ({ from, to }: Span): boolean =>
+    phases.some((phase) => phase.able.length === 0 && meets([phase], from, to));
+  const taken = all.runs
+    .filter((run) => isVoid(run) || (all.rules.policy === "Replace" && isIdle(activeSpan(run))))
+    .map(activeSpan);
   const pieces = piecesOf({
     ...all,
     requests: all.requests.filter(({ site }) => site === i),
