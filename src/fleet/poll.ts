@@ -39,12 +39,17 @@ export function poll<A>(
   const agreed: A[] = [];
   const silent = new Map(votes.map(({ name }) => [name, "no answer in time"]));
   let refused = 0;
+  let isLastCall = false;
   let open = votes.length;
   const { promise, resolve, reject } = Promise.withResolvers<readonly A[] | undefined>();
 
   function judge(): void {
-    if (agreed.length >= needed && open > 0 && o.needsMore?.(agreed) === true) {
-      if (agreed.length > needed) return;
+    // A vote that hangs must not hold up a process that can try again at once.
+    const wantsMore = agreed.length < needed || o.needsMore?.(agreed) === true;
+    const mayHelp = open > 0 && agreed.length + open >= needed;
+    if (agreed.length + refused >= needed && wantsMore && mayHelp) {
+      if (isLastCall) return;
+      isLastCall = true;
       cancel();
       cancel = timers.after(MORE_MS, giveUp);
       return;

@@ -33,7 +33,7 @@ export async function lookAtPods(
     return { next: "pause", error, outcome: "its pods could not be read" };
   }
   if (moves === true && found?.hasBegun === false && found.pod === undefined) {
-    // Only the Job controller can prove that no pod comes: it counts each one before it calls the Job failed.
+    // Only the Job controller knows that no pod comes: it counts each one before it calls the Job failed.
     const error = await c.jobs.expire(job).then(undefined, (failed: unknown) => failed);
     if (error === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };
   }
