@@ -63,6 +63,8 @@ export interface Jobs {
   list(key: string): Promise<JobView[]>;
   /** Exactly one POST. No layer below repeats it. */
   create(job: NewJob): Promise<JobView>;
+  /** By a dry run. Never rejects. */
+  wouldCreate(job: NewJob): Promise<boolean>;
   /** Removes our finalizer and no other. A Job that is gone is no error. */
   dropFinalizer(job: JobView): Promise<void>;
   /** Restores the label that our watches select by. A Job that is gone is no error. */

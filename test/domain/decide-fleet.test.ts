@@ -165,7 +165,7 @@ describe("a turn", () => {
     [
       "that has ended starts nothing on other replicas",
       inFleet("ended", { rank: 1 }),
-      idle(NOW + 3_000, "StandBy"),
+      idle(NOW + 500, "StandBy"),
     ],
     [
       "is not ended for a minute by a replica with a wrong clock",
@@ -246,7 +246,12 @@ describe("a run without a Job", () => {
       NOW + 100,
     ],
     ["gets a third attempt", ours(tried(2)), { do: "takeOver", reason: "TakeOver" }],
-    ["gets no fourth one, and waits while they may arrive", ours(tried(3)), idle(SOON)],
+    [
+      "gets a fourth one only if a dry run works",
+      ours(tried(3)),
+      { do: "takeOver", reason: "TakeOver", probes: true, at: SOON },
+    ],
+    ["gets no seventh one, and waits while they may arrive", ours(tried(6)), idle(SOON)],
     ["is left when none of the three can arrive", ours(tried(3), { fate: "past" }), left],
     [
       "is left in a pause of the cluster",

@@ -27,6 +27,17 @@ export interface JobStore extends Jobs {
 /** Saves the API server work on each launch: no second decoding to find unknown fields, no spec in the answer. */
 const LEAN_POST = { priority: "high", fieldValidation: "Ignore", metadataOnly: true } as const;
 
+const wouldCreate = (client: KubeClient, job: Job): Promise<boolean> =>
+  client.create(resources.jobs, job, { ...LEAN_POST, dryRun: true }).then(
+    () => true,
+    () => false,
+  );
+
+/** A strategic merge patch removes one value from the list, whatever else is in it. */
+const WITHOUT_FINALIZER = {
+  metadata: { "$deleteFromPrimitiveList/finalizers": [LAUNCH_FINALIZER], ...UNTRACKED },
+};
+
 const expiryOf = ({ resourceVersion }: JobView) => ({
   metadata: { resourceVersion },
   spec: { activeDeadlineSeconds: EXPIRED_SECONDS },
@@ -79,11 +90,8 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
     // Its spec is the template's, which the admission of the LockedCronJob has checked. The answer has none.
     create: async (job) =>
       cache.learn({ ...job, ...(await o.client.create(jobs, job as Job, LEAN_POST)) }),
-    // A strategic merge patch removes one value from the list, whatever else is in it.
-    dropFinalizer: (job) =>
-      patch(job, "strategic", {
-        metadata: { "$deleteFromPrimitiveList/finalizers": [LAUNCH_FINALIZER], ...UNTRACKED },
-      }),
+    wouldCreate: (job) => wouldCreate(o.client, job as Job),
+    dropFinalizer: (job) => patch(job, "strategic", WITHOUT_FINALIZER),
     putLabel: (job, name) =>
       patch(job, "strategic", { metadata: { labels: { [NAME_LABEL]: name } } }),
     suspend: (job) => patch(job, "merge", { spec: { suspend: true } }),

@@ -38,6 +38,8 @@ import { postArrived, putLabel } from "./record.ts";
 const REFUSAL_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
 /** A run that was decided within its deadline has so long for its claim, ms. */
 const CLAIM_MS = 1_000;
+/** Between two dry runs, ms. */
+const PROBE_MS = 5_000;
 
 /** A run is due, and the policy allows it: elect a replica, claim the run, create its Job. */
 export async function launch(
@@ -176,11 +178,17 @@ export async function sendClaimed(
 export async function takeOver(
   c: Context,
   s: Launchable,
-  { run }: DecisionTo<"takeOver">,
+  { run, probes }: DecisionTo<"takeOver">,
 ): Promise<StepResult> {
   // ORDER: look only after the ledger version was read that the compare-and-set below insists on.
   const job = await c.jobs.read(s.owner.metadata.namespace, run.jobName);
   if (job !== undefined) return found(c, s, run, job);
+  if (
+    probes === true &&
+    !(await c.jobs.wouldCreate(buildJob(s.owner, run, 1, occasionOf(run, s.schedule))))
+  ) {
+    return { next: "pause", ms: PROBE_MS, outcome: "the API server still takes no Job" };
+  }
   const trouble = await mayNotStart(c, s);
   if (trouble !== undefined) return trouble;
   const past = run.attempts.filter((a) => c.attempts.fateOf(run, a) === "past").map((a) => a.n);

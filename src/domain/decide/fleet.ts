@@ -35,6 +35,8 @@ import {
 
 /** In a cluster that waits, each replica leaves the step to the replicas before it for so long, ms. */
 const REPLICA_HEAD_START_MS = 3_000;
+/** What each rank leaves to the one before it to tell of the end of a turn, ms. */
+const END_HEAD_START_MS = 500;
 /** How long a replica with a wrong clock leaves the end of a turn to the others, ms. */
 const WRONG_CLOCK_MS = 60_000;
 /** A cluster that left a run to the others tries again later and later, up to this time, ms. */
@@ -219,6 +221,11 @@ function goOn(s: Look, ledger: Ledger, isIdle: boolean): Decision | undefined {
   // A replica with a right clock may be about to start a run.
   const patienceMs = isClockWrong(s) ? WRONG_CLOCK_MS : 0;
   const isTimeToEnd = isTime(s, s.now + patienceMs - s.askedForMs(`idle ${n}`));
-  if (isTimeToEnd && isOurTurn(s, `end ${n}`)) return stepOf("endTurn", message);
+  // Mostly the replica that has ended the last run goes on at once. Two that tell the votes do no harm.
+  const isOurs =
+    is === "ended"
+      ? isTime(s, s.now + s.rank * END_HEAD_START_MS + s.standByMs - s.askedForMs(`ended ${n}`))
+      : isOurTurn(s, `end ${n}`);
+  if (isTimeToEnd && isOurs) return stepOf("endTurn", message);
   return is === "ours" ? undefined : nothing(Reason.StandBy, message);
 }

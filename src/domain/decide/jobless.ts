@@ -144,6 +144,9 @@ function nextDue(s: Look, tick: number): number {
 /** Each attempt without a known result waits longer than the one before: the API server may fail for every one, ms. */
 const ATTEMPT_PAUSE = { baseMs: 500, maxMs: 60_000 };
 
+/** In a fleet, each attempt without an answer delays the hand-over. So they end, also if dry runs work. */
+const MOST_PROBED = 6;
+
 /** A single lost answer costs no time. */
 function attemptPauseMs({ attempts }: Run): number {
   const failed = attempts.length - 1;
@@ -163,11 +166,14 @@ function createJob(s: Look, run: Run, fates: readonly AttemptFate[]): Decision |
   if (s.ledger.state === "present" && s.ledger.leaving !== undefined) return lookSoon(s);
   if (run.refusal !== undefined) return retry(s, run, run.refusal, !fates.some(mayArrive));
   // Its last attempts are in doubt. When none of them can arrive any more, another cluster starts the run.
-  if (isLeft(s, run)) return lookSoon(s);
+  const probes = isLeft(s, run);
+  const { n = 0, by } = run.attempts.at(-1) ?? {};
+  if (probes) lookSoon(s);
+  if (probes && n >= MOST_PROBED) return undefined;
   if (!isTime(s, s.oursAt(run, attemptPauseMs(run)))) return undefined;
-  const { n, by } = run.attempts.at(-1) ?? {};
   const message = `attempt ${n} by ${by} did not create the Job in time`;
-  return { do: "takeOver", run, reason: Reason.TakeOver, message };
+  const step = { do: "takeOver", run, reason: Reason.TakeOver, message } as const;
+  return probes ? unlessPaused(s, { ...step, probes }) : step;
 }
 
 /** A refused run is tried once more so long before it would be given up, ms. */

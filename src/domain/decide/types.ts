@@ -137,7 +137,8 @@ export type Action =
   | { do: FleetStep }
   | { do: "miss"; tick: number; count: number }
   | { do: "send"; run: Run; n: number }
-  | { do: "takeOver"; run: Run }
+  /** `probes`: only if a dry run shows that the API server takes the Job now. */
+  | { do: "takeOver"; run: Run; probes?: true }
   /** Take all mutexes of a waiting run, then send its first attempt. */
   | { do: "lockMutexes"; run: Run }
   | { do: "recordStarted"; run: Run; jobUID: string; n: number; names: readonly string[] }

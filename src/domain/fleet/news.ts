@@ -31,11 +31,11 @@ export function withNews(
 }
 
 function asMember(state: FleetState, cluster: string, { ledger, jobs, now }: Teller): FleetState {
-  const { is, n, from = Infinity } = turnOf(ledger);
+  const { is, n } = turnOf(ledger);
   if (is === "over") return withResults(state, ledger);
   const hasBegun = ledger.runs.some(
-    ({ jobUID, token, manual, waiting }) =>
-      token > from &&
+    ({ jobUID, tick, manual, waiting }) =>
+      tick >= (state.shared.left?.tick ?? Infinity) &&
       manual === undefined &&
       (waiting?.on !== undefined || jobs.some((job) => job.uid === jobUID && !job.podless)),
   );

@@ -114,6 +114,7 @@ export function createTestCluster(o: {
           if (o.loses?.(viewOf(job as Job).tick) === true) throw NO_ANSWER;
           return create(job as Job);
         },
+        wouldCreate: () => Promise.resolve(true),
         dropFinalizer: (job) => {
           jobs.set(job.name, { ...job, hasLaunchFinalizer: false });
           return Promise.resolve();
