@@ -59,7 +59,7 @@ function leftInFleet({
   const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
   if (fleet?.left === undefined || isOff || !schedule.ok || clusterPause !== undefined)
     return undefined;
-  return { tick: fleet.left.tick, at: fleet.patience(fleet.left.at) + OVERDUE_MS, isClaimed: true };
+  return { tick: fleet.left.tick, at: fleet.left.at + OVERDUE_MS, isClaimed: true };
 }
 
 function awaitedHere(o: RunFacts): Awaited | undefined {

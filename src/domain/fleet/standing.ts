@@ -19,7 +19,7 @@ export interface Standing {
   elsewhere: Elsewhere | undefined;
   /** Until then, each cluster had its time for a run that was due before, ms. */
   patience(dueAt: number): number;
-  /** A run that a cluster could not start, and since when. No run has begun since then. */
+  /** A run that a cluster could not start, and until when the others had their time for it. No run has begun since then. */
   left: { tick: number; at: number } | undefined;
   /** Ends the message of a run that is overdue. */
   advice: string;
@@ -60,13 +60,14 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
   const able = ableIn(sight);
   const differs = keepers.length === 0 ? undefined : behindKeepers(keepers, able);
   const decidedAt = shared === undefined ? 0 : Math.max(shared.decidedAt ?? 0, lastResult(shared));
+  const forOthersMs = (clusters.live().length - 1) * HEAD_START_MS;
   const isDrained = clusters.isDrained(clusters.cluster);
   return {
     status: statusOf(sight, owner, others, able),
     sync: differs ? { ...differs, ok: false } : syncOf(sight, owner, others, behind),
     elsewhere: blockOf(sight, owner) ?? differs,
-    patience: (dueAt) => Math.max(dueAt, decidedAt) + (clusters.live().length - 1) * HEAD_START_MS,
-    left: shared?.left,
+    patience: (dueAt) => Math.max(dueAt, decidedAt) + forOthersMs,
+    left: shared?.left && { tick: shared.left.tick, at: shared.left.at + forOthersMs },
     advice: `${isDrained ? "This cluster is drained. " : ""}To see the clusters, run: lockedcron fleet status`,
   };
 }
