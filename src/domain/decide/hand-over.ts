@@ -31,7 +31,27 @@ export function isLeft(s: Look, run: Run, tries = MOST_TRIES): boolean {
   // It was claimed before the cluster joined, so its time is decided for the others.
   if (token <= (ledger.turn.from ?? 0)) return false;
   const isRefused = (refusal?.count ?? 0) >= (goesLast(s, ledger) ? 1 : tries);
-  return isRefused || (attempts.at(-1)?.n ?? 0) >= MOST_TRIES || s.clusterPause !== undefined;
+  const isBehindRefused =
+    run.waiting !== undefined &&
+    run.manual === undefined &&
+    ledger.runs.some((one) => isRefusedBefore(one, run));
+  return (
+    isRefused ||
+    isBehindRefused ||
+    (attempts.at(-1)?.n ?? 0) >= MOST_TRIES ||
+    s.clusterPause !== undefined
+  );
+}
+
+const isRefusedBefore = ({ refusal, manual, tick }: Run, later: Run): boolean =>
+  refusal !== undefined && manual === undefined && tick < later.tick;
+
+/** Times are left to the others from the newest one back. So the runs behind this one, which wait for its mutexes, go first. */
+export function leavesLater(s: Look, run: Run): boolean {
+  const { lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
+  const later = runs.filter(({ manual, tick }) => manual === undefined && tick > run.tick);
+  if (run.manual !== undefined || later.length === 0 || lastLaunched > run.tick) return false;
+  return isLeft(s, run, 1) && later.every((one) => one.waiting !== undefined && isLeft(s, one));
 }
 
 /**

@@ -6,7 +6,7 @@ import type { Ledger, Run } from "../ledger.ts";
 import { isStopped } from "../pause.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, isLeft, leftInstead } from "./hand-over.ts";
+import { handOver, isLeft, leavesLater, leftInstead } from "./hand-over.ts";
 import { catchUpOf, deadlineOf, dueAtOf, holdsBack, lastStartOf, ON_TIME_MS } from "./lateness.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
@@ -39,6 +39,7 @@ export function decideJobless(s: Look, run: Run): Decision | undefined {
   }
   const stop = stopOf(s, run);
   if (stop !== undefined) return giveUp(s, run, abandon(run, stop.reason, stop.message), closed);
+  if (leavesLater(s, run)) return lookSoon(s);
   const handedOver = closed ? handOver(s, run) : undefined;
   if (handedOver !== undefined) return handedOver;
   // A wrong clock cannot tell whether the run is too late.

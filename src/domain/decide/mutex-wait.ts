@@ -2,7 +2,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { Run } from "../ledger.ts";
 import type { Waiting } from "../lock-terms.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, mayPutBack, overruled, runsElsewhere } from "./hand-over.ts";
+import { handOver, leavesLater, mayPutBack, overruled, runsElsewhere } from "./hand-over.ts";
 import { deadlineOf } from "./lateness.ts";
 import { stopOf } from "./rescue.ts";
 import { abandon, isGone, isTime, ledgerOf, lookSoon, type Decision, type Look } from "./types.ts";
@@ -37,7 +37,9 @@ export function whileSuspended(s: Look, run: Run, message: string): Decision {
  * compare-and-set, and no proof that a process is dead.
  */
 export function decideWaiting(s: Look, run: Run, { until, on }: Waiting): Decision | undefined {
-  const end = endWithoutJob(s, run) ?? handOver(s, run);
+  const gone = endWithoutJob(s, run);
+  if (gone === undefined && leavesLater(s, run)) return lookSoon(s);
+  const end = gone ?? handOver(s, run);
   if (end !== undefined) return leftToSuccessor(s, run, end);
   const stop = stopOf(s, run);
   if (stop !== undefined) return abandon(run, stop.reason, stop.message);

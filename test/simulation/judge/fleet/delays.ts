@@ -124,13 +124,14 @@ function* forSilent(fleet: FleetSeen, merged: Merged, m: Model): Iterable<Fault>
 const forVoid = ({ runs }: Model): Fault[] =>
   runs.filter(isVoid).map((run) => ({ kind: "waits", ...activeSpan(run) }));
 
-/** A suspended namesake without spec.fleet does not apply Skip or Replace to its active run for the others. */
+/** A suspended namesake without spec.fleet does not apply Skip or Replace to its active run for the others. Nor does a deleted job. */
 function* forOutside({ phases, subject }: Merged): Iterable<Fault> {
   for (const run of subject.runs) {
     for (const phase of phases) {
-      const { isOutside, suspended } = phase.specs[run.site!] ?? {};
+      const spec = phase.specs[run.site!];
+      const isIdle = spec === undefined || (spec.isOutside === true && spec.suspended);
       const { from, to } = activeSpan(run);
-      if (isOutside !== true || suspended !== true || !meets([phase], from, to)) continue;
+      if (!isIdle || !meets([phase], from, to)) continue;
       yield { kind: "waits", from: Math.max(from, phase.from), to: Math.min(to, phase.to) };
     }
   }
