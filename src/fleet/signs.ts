@@ -1,7 +1,7 @@
 /** Writes the signs of life of this replica, and reads those of the others from the answers. */
 import type { Clock } from "../clock.ts";
 import type { Cluster } from "../domain/fleet/state.ts";
-import { hasReason, type KubeClient } from "../kube/index.ts";
+import { hasReason, isKubeError, type KubeClient } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import type { Answer, Data } from "./answers.ts";
 import { clusterOfSign, installationPrefix, MEMBERS, SIGN, VOTES } from "./names.ts";
@@ -48,6 +48,7 @@ export function createSigns(o: {
   /** These need a new sign before they are used again. */
   const lost = new Set(o.votes.map(({ name }) => name));
   const underWay = new Map<VotingServer, Promise<void>>();
+  const writeSign = createSignWriter(own);
   let newest = 0;
   let isConnected = true;
 
@@ -61,10 +62,11 @@ export function createSigns(o: {
     return signing;
   }
 
-  async function signOnce({ name, client }: VotingServer): Promise<void> {
+  async function signOnce(vote: VotingServer): Promise<void> {
+    const { name, client } = vote;
     const sent = { monotonic: clock.monotonic(), wall: clock.now() };
     newest = Math.max(newest + 1, sent.wall);
-    const answer = await write(client, { [own]: `${newest}` });
+    const answer = await writeSign(vote, `${newest}`);
     // ORDER: what it has forgotten must not decide anything, so it stops counting for all clusters.
     const isOlder = roster.isOlder(name, answer);
     roster.answered(name, isOlder ? await write(client, { [VOTES]: null }) : answer, sent);
@@ -93,7 +95,9 @@ export function createSigns(o: {
     },
     isConnected: () => isConnected,
     ofPeers() {
-      const signs = roster.signs().filter(([field]) => field !== own && field.startsWith(prefix));
+      const signs = roster
+        .signs()
+        .filter(([field]) => !field.startsWith(own) && field.startsWith(prefix));
       return new Map(
         signs.map(([field, sign]) => [field.slice(prefix.length).replaceAll("_", "/"), sign]),
       );
@@ -105,6 +109,20 @@ export function createSigns(o: {
       const problem = roster.problemWith(name);
       if (problem !== undefined) throw new Error(problem);
     },
+  };
+}
+
+/** A sign without an answer may still arrive. Over a newer one it would look like a restore. So the next ones get another field. */
+function createSignWriter(own: string) {
+  const unanswered = new Map<string, number>();
+  return async ({ name, client }: VotingServer, sign: string): ReturnType<typeof write> => {
+    const count = unanswered.get(name) ?? 0;
+    try {
+      return await write(client, { [count === 0 ? own : `${own}-${count}`]: sign });
+    } catch (error) {
+      if (!isKubeError(error) || error.outcome === "unknown") unanswered.set(name, count + 1);
+      throw error;
+    }
   };
 }
 

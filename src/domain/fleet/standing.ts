@@ -67,7 +67,10 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
     sync: differs ? { ...differs, ok: false } : syncOf(sight, owner, others, behind),
     elsewhere: blockOf(sight, owner) ?? differs,
     patience: (dueAt) => Math.max(dueAt, decidedAt) + forOthersMs,
-    left: shared?.left && { tick: shared.left.tick, at: shared.left.at + forOthersMs },
+    left:
+      sight.seen?.state?.outside === true
+        ? undefined
+        : shared?.left && { tick: shared.left.tick, at: shared.left.at + forOthersMs },
     advice: `${isDrained ? "This cluster is drained. " : ""}To see the clusters, run: lockedcron fleet status`,
   };
 }

@@ -79,7 +79,8 @@ export function turnEnded(
 }
 
 function leftIn({ left, lastTick }: Shared, ledger: Ledger): Shared["left"] {
-  const tick = turnOf(ledger).left ?? 0;
+  if (ledger.turn === undefined) return undefined;
+  const tick = ledger.turn.left ?? 0;
   if (tick > ledger.lastTick) return left ?? { tick, at: ledger.handedOver?.at ?? 0 };
   // The next run takes the place of a refused one, and goes on with its wait.
   if (ledger.decisions.at(-1)?.reason === Reason.CreateRefused) return left;
