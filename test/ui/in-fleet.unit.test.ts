@@ -1,5 +1,6 @@
 /** What the page says of a LockedCronJob that other clusters run, too. */
 import { expect, it } from "vitest";
+import { stateOf } from "../../src/domain/view/state.ts";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import { EMPTY } from "../../src/domain/history.ts";
 import { isShown, rowOf } from "../../src/ui/grid/rows.ts";
@@ -57,4 +58,9 @@ it("the filter for active jobs finds one that another cluster runs", () => {
   const filter = { search: "", namespace: "", only: "active" } as const;
   const found = [BUSY, {}].map((scene) => isShown(rowOf(inFleet(scene), NOW), filter, NOW));
   expect(found).toEqual([true, false]);
+});
+
+it("a missing operator stops only the runs of this cluster", () => {
+  const state = stateOf(inFleet(), { pods: [], warnings: [] }, NOON, "absent");
+  expect(state).toContain("so no run starts in this cluster");
 });
