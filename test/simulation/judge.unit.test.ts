@@ -156,12 +156,15 @@ describe("the judge", () => {
 
   it("imports nothing from outside of its folder", () => {
     const folder = join(import.meta.dirname, "judge");
-    const imports = readdirSync(folder).flatMap((file) =>
-      [...readFileSync(join(folder, file), "utf8").matchAll(/(?:from |import[ (])"(.*)"/g)].map(
-        ([, path]) => path!,
+    const files = readdirSync(folder, { recursive: true, encoding: "utf8" })
+      .filter((file) => file.endsWith(".ts"))
+      .map((file) => join(folder, file));
+    const imports = files.flatMap((file) =>
+      [...readFileSync(file, "utf8").matchAll(/(?:from |import[ (])"(.*)"/g)].map(([, path]) =>
+        path!.startsWith(".") ? join(file, "..", path!) : path!,
       ),
     );
     expect(imports.length).toBeGreaterThan(0);
-    expect(imports.filter((path) => !/^\.\/[\w-]+\.ts$/.test(path))).toEqual([]);
+    expect(imports.filter((path) => !files.includes(path))).toEqual([]);
   });
 });
