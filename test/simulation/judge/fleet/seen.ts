@@ -1,5 +1,4 @@
 /** What was seen of each cluster of a fleet. */
-import type { FleetSpec } from "../../../../src/api/fleet.ts";
 import { excusesOf, type Span } from "../faults.ts";
 import type { Fault, Rules, Seen, Spec, Subject } from "../seen.ts";
 
@@ -15,7 +14,7 @@ export interface FleetJob {
   name: string;
   rules: Rules;
   isInterval?: boolean;
-  fleet?: FleetSpec;
+  fleet?: { prefer?: string[]; takeOverAfterSeconds?: number };
 }
 
 export interface SiteSeen extends Seen {
