@@ -196,6 +196,14 @@ export function holdRequests(before: Ledger, scene: Scene): Ledger {
   return ledger;
 }
 
+export type PastOf = Pick<Ledger, "owner" | "past" | "restore">;
+
+/** A restore lies between the two versions, whether the ledger has moved forward since or not. */
+export const hasLostPast = (now: PastOf, before: PastOf): boolean =>
+  now.owner === before.owner &&
+  ((now.restore?.at ?? 0) > (before.restore?.at ?? 0) ||
+    (now.past?.count ?? 0) < (before.past?.count ?? 0));
+
 /** For the event of a restore that was recognised at `now`. */
 export function restoredText(ledger: Ledger, { owner, now }: Scene): string {
   const ranges = (ledger.mayHaveRun ?? []).filter(({ at }) => at === now);

@@ -45,7 +45,10 @@ async function openBook(namespace: string, rights: "new" | "old" = "new") {
     undefinedIfGone(admin.get(resources.lockedCronJobs, { namespace, name }));
   const book = createHistoryBook(
     { ...options, watchNamespaces: [namespace], keepFailedLogs: 0 } as unknown as ControllerOptions,
-    { cached: (key) => cache.get(key), read: (key) => job(key.split("/")[1]!) },
+    {
+      owners: { cached: (key) => cache.get(key), read: (key) => job(key.split("/")[1]!) },
+      ledgers: { read: async () => undefined },
+    },
     () => false,
   );
   const stored = (name: string) =>

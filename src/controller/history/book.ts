@@ -3,14 +3,17 @@
  * is lost comes again with the next one, see domain/past-run.ts.
  */
 import { splitKey, type Key } from "../../api/names.ts";
+import type { HistoryObject } from "../../api/types.ts";
 import { addLogs, endOfLog, type FailedLog } from "../../domain/failed-log.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history.ts";
+import { hasLostPast, type PastOf } from "../../domain/restore.ts";
 import { hasReason, undefinedIfGone } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { historyIn, isOwnedBy, objectWith, owningItself } from "../../kube/history.ts";
 import { logPath } from "../../kube/log.ts";
 import type { FailedContainer, HistoryBook } from "../context.ts";
-import type { Owners } from "../interfaces.ts";
+import type { Ledgers, Owners } from "../interfaces.ts";
+import { NO_RESTORE_MS } from "../ledger/restore.ts";
 import type { ControllerOptions } from "../options.ts";
 import { createReports } from "../queue/reports.ts";
 import { done } from "../queue/workqueue.ts";
@@ -21,6 +24,8 @@ const DELAY_MS = 1_000;
 
 interface Batch {
   lines: readonly string[];
+  /** The ledger that had the newest lines, and when; monotonic, ms. */
+  source?: { ledger: PastOf; at: number } | undefined;
   /** Of runs that failed. Each reads its log once: at the next try the pod may be gone. */
   logs: readonly (() => Promise<FailedLog[]>)[];
 }
@@ -30,7 +35,7 @@ const NO_RUNS: Batch = { lines: [], logs: [] };
 
 export function createHistoryBook(
   o: ControllerOptions,
-  owners: Owners,
+  { owners, ledgers }: { owners: Owners; ledgers: Pick<Ledgers, "read"> },
   busy: () => boolean,
 ): HistoryBook & { check(key: Key): Promise<string | undefined> } {
   const batches = new Map<Key, Batch>();
@@ -44,30 +49,49 @@ export function createHistoryBook(
       const isSwept = await sweep.isPossible(splitKey(key).namespace);
       const living = owners.cached(key)?.metadata;
       const owner = living?.deletionTimestamp === undefined ? living?.uid : undefined;
-      await write(o, key, batch, { owner, isSwept });
+      const added = await Promise.all(batch.logs.map((read) => read()));
+      const before = await stored(o, key);
+      // ORDER: after the History was read. That request may have waited for the end of a restore.
+      const lines = (await isUndone(key, batch)) ? [] : batch.lines;
+      await write(o, key, { before, lines, logs: added.flat() }, { owner, isSwept });
       if (batches.get(key) === batch) batches.delete(key);
       return done();
     },
   });
 
-  function add(key: Key, { lines, logs }: Batch, delayMs: number): void {
+  /** The restored ledger gives these times a line, too. */
+  async function isUndone(key: Key, { source }: Batch): Promise<boolean> {
+    if (source === undefined || o.clock.monotonic() - source.at < NO_RESTORE_MS) return false;
+    const { contents } = (await ledgers.read(key)) ?? {};
+    return contents?.state === "present" && hasLostPast(contents.ledger, source.ledger);
+  }
+
+  function add(key: Key, { lines, logs, source }: Batch, delayMs: number): void {
     const before = batches.get(key) ?? NO_RUNS;
+    const isLost = source && before.source && hasLostPast(source.ledger, before.source.ledger);
     batches.set(key, {
+      source: source ?? before.source,
       // What has no room in the history need not wait for it.
-      lines: [...new Set([...before.lines, ...lines])].slice(-MAX_PAST_RUNS),
+      lines: [...new Set([...(isLost ? [] : before.lines), ...lines])].slice(-MAX_PAST_RUNS),
       logs: [...before.logs, ...logs].slice(-o.keepFailedLogs),
     });
     queue.addAfter(key, delayMs);
   }
 
+  const batchOf = (ledger: PastOf, logs: Batch["logs"]): Batch => ({
+    lines: ledger.past?.lines ?? [],
+    source: { ledger, at: o.clock.monotonic() },
+    logs,
+  });
+
   return {
-    add: (key, { past }) => add(key, { lines: past?.lines ?? [], logs: [] }, DELAY_MS),
-    addFailed(key, { past }, container) {
+    add: (key, ledger) => add(key, batchOf(ledger, []), DELAY_MS),
+    addFailed(key, ledger, container) {
       if (o.keepFailedLogs === 0) return;
       let log: Promise<FailedLog[]> | undefined;
       const read = () => (log ??= logOf(o, key, container));
       // Its pod may be deleted in a moment.
-      add(key, { lines: past?.lines ?? [], logs: [read] }, 0);
+      add(key, batchOf(ledger, [read]), 0);
     },
     check: (key) =>
       stored(o, key)
@@ -91,18 +115,27 @@ interface Keeping {
   isSwept: boolean | undefined;
 }
 
-async function write(o: ControllerOptions, key: Key, batch: Batch, { owner, isSwept }: Keeping) {
+interface Addition {
+  before: HistoryObject | undefined;
+  lines: readonly string[];
+  logs: readonly FailedLog[];
+}
+
+async function write(
+  o: ControllerOptions,
+  key: Key,
+  { before, lines, logs }: Addition,
+  { owner, isSwept }: Keeping,
+) {
   const { client } = o;
-  const added = await Promise.all(batch.logs.map((read) => read()));
-  const before = await stored(o, key);
   const kept = await historyIn(before);
-  const isWanted = owner !== undefined && batch.lines.length + batch.logs.length > 0;
+  const isWanted = owner !== undefined && lines.length + logs.length > 0;
   if (!isWanted && (before === undefined || kept.problem !== undefined)) return;
   // The batch waits, so its runs go into the object that replaces this one.
   if (kept.problem !== undefined) throw new Error(kept.problem);
   const next = {
-    ...addRuns(kept, batch.lines),
-    logs: addLogs(kept.logs, added.flat(), o.keepFailedLogs),
+    ...addRuns(kept, lines),
+    logs: addLogs(kept.logs, logs, o.keepFailedLogs),
   };
   const object = await objectWith(next, key, owner, before);
   const how = { priority: "low", fieldValidation: "Ignore", metadataOnly: true } as const;

@@ -69,7 +69,7 @@ export function mayBeRestored(c: Context, s: Subject, dueAt: number): StepResult
 }
 
 /** No restore of etcd is as fast, ms. */
-const NO_RESTORE_MS = 2_000;
+export const NO_RESTORE_MS = 2_000;
 
 /** This process may have been paused during the step. A restore meanwhile has lost its claim, and the Job that would stop its POST. */
 export async function hasLostClaim(c: Context, s: Subject): Promise<boolean> {

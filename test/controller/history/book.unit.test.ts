@@ -1,15 +1,17 @@
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { HistoryObject } from "../../../src/api/types.ts";
 import { createHistoryBook } from "../../../src/controller/history/book.ts";
 import type { ControllerOptions } from "../../../src/controller/options.ts";
+import type { Ledger } from "../../../src/domain/ledger.ts";
 import { historyIn } from "../../../src/kube/history.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
-import { aContext } from "../../builders/context.ts";
+import { aContext, aRecord } from "../../builders/context.ts";
 import { aLedger, aLockedCronJob } from "../../builders/objects.ts";
 import { until } from "../../until.ts";
 import { manualTime } from "../manual-time.ts";
 
 const failed = { job: "report-1", pod: "report-1-x", container: "main" };
+const past = { count: 1, lines: ["2026-01-01T12:00:00Z,Failed,,,,,,,,,,"] };
 
 /** A book whose operator keeps so many logs. */
 function aBook(
@@ -20,12 +22,13 @@ function aBook(
   const time = manualTime();
   const written: HistoryObject[] = [];
   const troubles: unknown[] = [];
+  const api = { ledger: undefined as Ledger | undefined, isAway: false };
   const client = aClient({
     raw: (request: { path: string }) =>
       request.path.endsWith("/log")
         ? raw(request)
         : Promise.resolve({ status: { allowed: false } }),
-    get: notFound,
+    get: () => (api.isAway ? rejected(503, "ServiceUnavailable") : notFound()),
     async create(_: unknown, object: HistoryObject) {
       await beforeWrite();
       written.push(object);
@@ -44,15 +47,19 @@ function aBook(
     },
   };
   const owners = { cached: () => aLockedCronJob(), read: notFound };
-  const book = createHistoryBook(options as unknown as ControllerOptions, owners, () => false);
-  return { book, time, written, troubles };
+  const ledgers = { read: async () => api.ledger && aRecord(api.ledger) };
+  const book = createHistoryBook(
+    options as unknown as ControllerOptions,
+    { owners, ledgers },
+    () => false,
+  );
+  return { book, time, written, troubles, api };
 }
 
 it("the end of the log of a failed run is written with the runs, in one write", async () => {
   const { book, time, written } = aBook(3, async () => "no disk\n");
-  const past = { count: 1, lines: ["2026-01-01T12:00:00Z,Failed,,,,,,,,,,"] };
   book.add("team/report", aLedger({ past }));
-  book.addFailed("team/report", aLedger(), failed);
+  book.addFailed("team/report", aLedger({ past }), failed);
   await time.pass(10_000);
   const object = await until("the history", () => written[0]);
   const { runs, logs } = await historyIn(object);
@@ -66,7 +73,7 @@ it("the end of the log of a failed run is written with the runs, in one write", 
 
 it("without the right to read the log, the runs are written, and the operator says so", async () => {
   const { book, time, written, troubles } = aBook(3, () => rejected(403, "Forbidden"));
-  book.addFailed("team/report", aLedger(), failed);
+  book.addFailed("team/report", aLedger({ past }), failed);
   await time.pass(10_000);
   await until("the history", () => written[0]);
   expect(troubles).toMatchObject([{ reason: "Forbidden" }]);
@@ -79,7 +86,11 @@ it("reads only the logs that it keeps, however many runs failed before it could 
     return "no disk\n";
   });
   for (let n = 0; n < 50; n++) {
-    book.addFailed("team/report", aLedger(), { ...failed, job: `report-${n}`, pod: `pod-${n}` });
+    book.addFailed("team/report", aLedger({ past }), {
+      ...failed,
+      job: `report-${n}`,
+      pod: `pod-${n}`,
+    });
   }
   await time.pass(10_000);
   await until("the history", () => written[0]);
@@ -94,7 +105,7 @@ it("the log is read once, also when another replica was first to write the histo
     async () => logs.pop() ?? notFound(),
     async () => writes.pop()?.(),
   );
-  book.addFailed("team/report", aLedger(), failed);
+  book.addFailed("team/report", aLedger({ past }), failed);
   const object = await until("the history", async () => {
     await time.pass(10_000);
     return written[0];
@@ -105,6 +116,31 @@ it("the log is read once, also when another replica was first to write the histo
 it("a failed run causes no work unless the settings say so", () => {
   const { book, time } = aBook(0, notFound);
   const timers = time.pendingTimers();
-  book.addFailed("team/report", aLedger(), failed);
+  book.addFailed("team/report", aLedger({ past }), failed);
   expect(time.pendingTimers()).toBe(timers);
+});
+
+describe("runs that wait for their write while the API server is away", () => {
+  const first = "2026-01-01T00:00:00Z,Succeeded,,,,,,,,,,";
+  const second = "2026-01-01T01:00:00Z,Succeeded,,,,,,,,,,";
+  const skipped = "2026-01-01T01:00:00Z,Skipped,Restored,,,,,,,,,";
+  const newest = aLedger({ past: { count: 2, lines: [first, second] } });
+  const restored = aLedger({ past: { count: 1, lines: [first] } });
+  const moved = aLedger({ past: { count: 2, lines: [first, skipped] }, restore: { at: 1 } });
+
+  it.each([
+    ["are written when it is back", newest, undefined, [first, second]],
+    ["are left out when the ledger has lost them", restored, undefined, []],
+    ["are left out when another replica has moved it forward", moved, undefined, []],
+    ["make way for the lines of the restored ledger", moved, moved, [first, skipped]],
+  ])("%s", async (_, stored, next, runs) => {
+    const { book, time, written, api } = aBook(1, async () => "log");
+    api.isAway = true;
+    book.addFailed("team/report", newest, failed);
+    await time.pass(10_000);
+    Object.assign(api, { ledger: stored, isAway: false });
+    if (next !== undefined) book.add("team/report", next);
+    const object = await until("the history", () => time.pass(10_000).then(() => written[0]));
+    expect((await historyIn(object)).runs).toEqual(runs);
+  });
 });
