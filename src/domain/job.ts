@@ -52,6 +52,8 @@ export interface JobView {
   unready?: true;
   /** It has had no pod so far, as the Job controller reports. If it has failed, it never gets one. */
   podless?: true;
+  /** The operator has ended it, because it got no pod. */
+  expired?: true;
   /** It goes on, and some of its pods have ended. */
   hasEndedPods?: true;
   /** It only holds the name of a run that was given up for this reason. */
@@ -151,6 +153,7 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
     shortLived: flag((spec?.ttlSecondsAfterFinished ?? Infinity) < SHORT_TTL),
     unready: flag(!isOver && !isSuspended && ready === 0),
     podless: flag(isPodless(job)),
+    expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
     placeholder: short(metadata.annotations?.[PLACEHOLDER_ANNOTATION]),
   });

@@ -1,6 +1,7 @@
 /** How a run ends: its Job finished or was deleted. abandon.ts has the runs that never got one. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
+import type { Event } from "../../api/types.ts";
 import { finishedText, reasonOfPlaceholder, type JobView } from "../../domain/job.ts";
 import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger-end.ts";
 import { stopRun, type Run } from "../../domain/ledger.ts";
@@ -161,6 +162,8 @@ const hasLivePods = (
     ? jobs.hasLivePods(namespace, uid)
     : jobs.hasLivePodsNamed(namespace, run.jobName);
 
+const isRefusedPod = ({ reason }: Event): boolean => reason === "FailedCreate";
+
 /** The Job has failed before it had a pod. It has to go, because this cluster may get the same time again. */
 export async function neverBegan(
   c: Context,
@@ -169,6 +172,11 @@ export async function neverBegan(
 ): Promise<StepResult> {
   // A Job controller that has just started may have missed a pod.
   if ((await c.jobs.podsOf(job)).length > 0) return finish(c, s, { run, job });
+  // A restore can bring back a Job from before its pod, whose deadline has passed since.
+  const isRefused =
+    job.expired === true ||
+    (await c.jobs.warningsAbout(job.namespace, job.name)).some(isRefusedPod);
+  if (!isRefused) return finish(c, s, { run, job });
   const { jobUID: _, ...jobless } = run;
   const lost = await runEnded(c, s, jobless, { reason, message, again: true });
   if (lost !== undefined) return lost;

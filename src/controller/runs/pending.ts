@@ -21,6 +21,9 @@ const PATIENCE_MS = 300_000;
 /** Between two looks: a quarter of the age of the Job, within these bounds, ms. */
 const PAUSE = { minMs: 15_000, maxMs: 300_000 };
 
+const STAYS =
+  ". No other cluster gets the run, because the operator cannot set activeDeadlineSeconds of the Job";
+
 export async function lookAtPods(
   c: Context,
   s: Subject,
@@ -32,10 +35,13 @@ export async function lookAtPods(
   } catch (error) {
     return { next: "pause", error, outcome: "its pods could not be read" };
   }
-  if (moves === true && found?.hasBegun === false && found.pod === undefined) {
+  let refusal: unknown;
+  const isPodless = found?.hasBegun === false && found.pod === undefined;
+  // Only if its pod is refused. A restore can bring back a Job from before its pod, and that pod may have run.
+  if (moves === true && isPodless && found?.cause !== undefined) {
     // Only the Job controller knows that no pod comes: it counts each one before it calls the Job failed.
-    const error = await c.jobs.expire(job).then(undefined, (failed: unknown) => failed);
-    if (error === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };
+    refusal = await c.jobs.expire(job).then(undefined, (error: unknown) => error);
+    if (refusal === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };
   }
   if (found?.hasBegun === false && isLate) {
     // ORDER: after its pods were read. Our copy may be old, and the Job may have run and lost its pods.
@@ -48,7 +54,8 @@ export async function lookAtPods(
   const ageMs = c.clock.now() - job.startedAt;
   // The event with the cause may have expired.
   const isTold = (found?.cause ?? run.pending) !== undefined || ageMs >= PATIENCE_MS;
-  const pending = found !== undefined && isTold ? causeOf(found, job) : undefined;
+  const stays = refusal === undefined ? "" : STAYS;
+  const pending = found !== undefined && isTold ? causeOf(found, job) + stays : undefined;
   if (pending !== run.pending) {
     const { pending: _, ...rest } = run;
     const next = replaceRun(s.ledger, { ...rest, ...present({ pending }) });
@@ -60,6 +67,8 @@ export async function lookAtPods(
     tell(c, s, "Warning", EventReason.PodsPending, `Job ${job.name} does not start: ${pending}`);
   }
   const ms = Math.min(PAUSE.maxMs, Math.max(PAUSE.minMs, ageMs / 4));
+  if (refusal !== undefined)
+    return { next: "pause", ms, error: refusal, outcome: "its Job could not be ended" };
   return { next: "pause", ms, outcome: found === undefined ? "it gets on" : "its pods wait" };
 }
 

@@ -30,10 +30,12 @@ interface Scene {
   live?: Partial<JobView>;
   pending?: string;
   ageMs?: number;
+  /** In a fleet: the answer to the patch that ends a Job without a pod. */
+  expire?: () => Promise<void>;
 }
 
 async function look(
-  { pods, events = [], job, live, pending, ageMs = MINUTE }: Scene,
+  { pods, events = [], job, live, pending, ageMs = MINUTE, expire }: Scene,
   isLate = false,
 ) {
   const written: Ledger[] = [];
@@ -47,6 +49,7 @@ async function look(
       warningsAbout: async (_, name) => events.filter((one) => one.involvedObject.name === name),
       read: async () => aJobView(live),
       delete: async () => undefined,
+      ...(expire && { expire }),
     },
   });
   const run = aStartedRun(pending === undefined ? {} : { pending });
@@ -55,6 +58,7 @@ async function look(
   const result = await lookAtPods(context, subject, {
     ...step,
     do: "lookAtPods",
+    ...(expire && { moves: true }),
     reason: "PodsPending",
   });
   return { result, told, writes: written.length, run: written.at(-1)?.runs[0] ?? run };
@@ -140,4 +144,19 @@ it("the limit does not judge by an old copy of the Job", async () => {
   expect(await look({ pods: [], live: { resourceVersion: "2" } }, true)).toMatchObject({
     writes: 0,
   });
+});
+
+it("a Job without a pod that cannot be ended says why it stays in this cluster", async () => {
+  const error = new Error("a webhook denies it");
+  const scene = { pods: [], events: [warning(JOB, "FailedCreate")] };
+  const { run, result } = await look({ ...scene, expire: () => Promise.reject(error) });
+  expect(run.pending).toMatch(/FailedCreate.*No other cluster gets the run.*activeDeadlineSeconds/);
+  expect(result).toMatchObject({ next: "pause", error });
+  expect((await look({ ...scene, expire: async () => undefined })).writes).toBe(0);
+});
+
+it("a Job without a pod stays in this cluster while no event says that its pod is refused", async () => {
+  let patches = 0;
+  await look({ pods: [], expire: async () => void patches++ });
+  expect(patches).toBe(0);
 });
