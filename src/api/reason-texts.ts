@@ -44,6 +44,10 @@ export const TROUBLE: Rows = {
     "Another cluster of the fleet has the newest run, and gives no sign of life. The next run waits for it, so that nothing runs twice.",
     "Repair the connection of that cluster. If it is lost for good, run the command of the message.",
   ],
+  ClusterStuck: [
+    "Another cluster of the fleet has the turn, and cannot go on. The next run waits for it, so that nothing runs twice.",
+    "Look at the job in the cluster that the message names.",
+  ],
   DuplicateCluster: [
     "Two living clusters of the fleet have the same name. `prefer` and `fleet drain` mean both. If they also have the same `clusterId`, they start no runs.",
     "Change `fleet.cluster` in the chart of one of them.",

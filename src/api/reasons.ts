@@ -114,6 +114,7 @@ export const Reason = {
   OtherCluster: "OtherCluster",
   VotesLost: "VotesLost",
   ClusterSilent: "ClusterSilent",
+  ClusterStuck: "ClusterStuck",
   NoFleet: "NoFleet",
   InSync: "InSync",
   ScheduleDiffers: "ScheduleDiffers",

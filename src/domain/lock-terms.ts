@@ -29,6 +29,13 @@ export interface Waiting {
   on?: { mutex: string; reason: string; message: string };
 }
 
+/** Why a run cannot have its mutexes now. */
+export interface Busy {
+  mutex: string;
+  reason: Reason;
+  message: string;
+}
+
 export const DEFAULT_LEASE_SECONDS = 30;
 /** As spec.lock.leaseSeconds allows. For locks of runs whose spec is not known any more, ms. */
 export const LONGEST_LEASE_MS = 3_600_000;
@@ -88,6 +95,11 @@ export function mayUse(namespace: string, mutex: string, shared: readonly string
   return home === namespace || shared.includes(home);
 }
 
+export const mutexNames = ({ metadata, spec }: LockedCronJob): string[] =>
+  (spec.lock?.mutexes ?? []).map((name) =>
+    name.includes("/") ? name : `${metadata.namespace}/${name}`,
+  );
+
 export type Mutexes =
   | { ok: true; mutexes: string[] }
   | { ok: false; reason: typeof Reason.MutexNotAllowed; message: string };
@@ -100,9 +112,7 @@ export type Mutexes =
  */
 export function mutexesOf(owner: LockedCronJob, shared: readonly string[]): Mutexes {
   const own = owner.metadata.namespace;
-  const names = (owner.spec.lock?.mutexes ?? []).map((name) =>
-    name.includes("/") ? name : `${own}/${name}`,
-  );
+  const names = mutexNames(owner);
   const refused = names.find((name) => !mayUse(own, name, shared));
   if (refused !== undefined) {
     return {

@@ -77,6 +77,7 @@ const STATE = shape<FleetState>({
   turn: number,
   holder: optional(text),
   outside: optional(yes),
+  stuck: optional(text),
   shared: SHARED,
   users: optional(list(shape<MutexUser>({ key: text, turn: number }))),
 });

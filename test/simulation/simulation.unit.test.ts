@@ -43,6 +43,20 @@ describe("a fleet on virtual time", () => {
     expect(ok ? "" : output).toBe("");
   });
 
+  it.each([
+    ["holder-cannot-write", "cluster eu has the turn, and is not Ready: "],
+    ["delete-holder-pod-stays", "cluster eu has deleted the job"],
+  ])("%s: the cluster that waits says so, until the runs go on", async (row, message) => {
+    const { output } = await simulate("--row", row);
+    const told = output.match(/(?<= us +STATUS of report: Ready=).*/g) ?? [];
+    expect(told.join("\n")).toContain(`False ClusterStuck: ${message}`);
+    expect(told.at(-1)).toMatch(/^True/);
+  });
+
+  it.each(["every-refused", "pod-quota"])("%s: the other cluster runs it", async (row) => {
+    expect((await simulate("--row", row)).output).toMatch(/ us +Job .* is Complete/);
+  });
+
   it("behaves like one cluster in 25 random histories", async () => {
     const { ok, output } = await simulate("--fleet", "--seeds", "1..25");
     expect(ok ? "" : output).toBe("");

@@ -32,6 +32,7 @@ import {
 export { attachFleet } from "./host.ts";
 export { takeFleetMutexes } from "./mutexes.ts";
 export { fleetSpecs } from "./specs.ts";
+export { createStuckReports } from "./stuck.ts";
 
 /** Between looks at what no watch reports, ms. */
 const POLL_MS = 5_000;

@@ -14,15 +14,10 @@ import {
 import { turnOf } from "../../domain/fleet/turn.ts";
 import { tokenAfterLoss } from "../../domain/fleet/turns.ts";
 import type { Run } from "../../domain/ledger.ts";
+import type { Busy } from "../../domain/lock-terms.ts";
 import type { Context, Subject } from "../context.ts";
 import type { Fleet } from "../interfaces.ts";
 import { unchanged } from "./turn.ts";
-
-interface Busy {
-  mutex: string;
-  reason: Reason;
-  message: string;
-}
 
 /**
  * ORDER: in the order that all runs obey. A turn keeps the first mutex while it waits for the second.

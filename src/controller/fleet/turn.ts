@@ -24,6 +24,7 @@ import {
 } from "../context.ts";
 import type { Fleet } from "../interfaces.ts";
 import { writeLedger } from "../ledger/cas.ts";
+import { STALE } from "../ledger/change.ts";
 
 /** A step of a cluster that is in a fleet. */
 export interface InFleet extends Subject {
@@ -139,8 +140,6 @@ export async function follow(
   return (await writeLedger(c, s, next)).lost ?? decideAgain("the ledger follows the fleet");
 }
 
-const OLD_COPY = "our copy of the LockedCronJob is out of date";
-
 async function isOldCopy(c: Context, { key, owner }: Subject): Promise<boolean> {
   const { uid, generation } = (await c.owners.read(key))?.metadata ?? {};
   return uid !== owner?.metadata.uid || generation !== owner?.metadata.generation;
@@ -149,7 +148,7 @@ async function isOldCopy(c: Context, { key, owner }: Subject): Promise<boolean> 
 /** From now on the schedule of this cluster counts, as after an edit. */
 export async function takeSchedule(c: Context, s: InFleet): Promise<StepResult> {
   const { owner } = s;
-  if (owner === undefined || (await isOldCopy(c, s))) return againIn(c, 1_000, OLD_COPY);
+  if (owner === undefined || (await isOldCopy(c, s))) return againIn(c, 1_000, STALE);
   const { carried: _, ...rest } = s.ledger;
   const { behind: __, ...turn } = turnOf(s.ledger);
   const anchor = Math.max(c.clock.now(), rest.anchor);
@@ -159,7 +158,7 @@ export async function takeSchedule(c: Context, s: InFleet): Promise<StepResult> 
 
 /** With onResume FromNow, runs count from this moment, whenever the cluster gets the turn. */
 export async function noteResume(c: Context, s: Subject): Promise<StepResult> {
-  if (await isOldCopy(c, s)) return againIn(c, 1_000, OLD_COPY);
+  if (await isOldCopy(c, s)) return againIn(c, 1_000, STALE);
   const noted = { ...s.ledger, suspendedUntil: c.clock.now() };
   return (await writeLedger(c, s, noted)).lost ?? decideAgain("noted");
 }
@@ -171,7 +170,7 @@ export async function dropTurn(
   inFleet: InFleet | undefined,
 ): Promise<StepResult> {
   // ORDER: with a copy from before spec.fleet, this replica would take the job out of the fleet.
-  if (inFleet !== undefined && (await isOldCopy(c, s))) return againIn(c, 1_000, OLD_COPY);
+  if (inFleet !== undefined && (await isOldCopy(c, s))) return againIn(c, 1_000, STALE);
   let { ledger } = s;
   if (inFleet?.sight.clusters.isConnected() === true && s.owner !== undefined) {
     const { cluster, live } = inFleet.sight.clusters;

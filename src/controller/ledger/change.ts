@@ -28,7 +28,7 @@ import {
 } from "../context.ts";
 import { casLost, entryOf, writeLedger } from "./cas.ts";
 
-const STALE = "our copy of the LockedCronJob is out of date";
+export const STALE = "our copy of the LockedCronJob is out of date";
 
 /** An edited schedule: runs count from now on. Of those that were due and did not start, each stays that the new schedule has, too. */
 export async function rebase(

@@ -14,6 +14,7 @@ import { findRun, type Run } from "../../domain/ledger.ts";
 import {
   holderOf,
   holderText,
+  type Busy,
   leaseMsOf,
   parseHolder,
   type Waiting,
@@ -34,13 +35,6 @@ import type { MutexRecord } from "../interfaces.ts";
 import { acquire } from "../locks/left-over.ts";
 import { abandon } from "../runs/abandon.ts";
 import { send } from "../runs/launch.ts";
-
-/** Why a run cannot have its mutexes now. */
-interface Busy {
-  mutex: string;
-  reason: Reason;
-  message: string;
-}
 
 /** Other programs may use the mutex as well, and write what they like. */
 const MAX_HOLDER = 100;

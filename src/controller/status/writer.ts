@@ -5,7 +5,7 @@
 import { ConditionType } from "../../api/reasons.ts";
 import { splitKey, type Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
@@ -19,6 +19,7 @@ import { buildStatus } from "../../domain/status.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Context } from "../context.ts";
+import { createStuckReports } from "../fleet/index.ts";
 import type { Jobs, LedgerRecord, Ledgers, Members, Owners, StepHook } from "../interfaces.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../schedule-cache.ts";
@@ -71,6 +72,7 @@ export interface StatusWriter {
 export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   /** When a replica that does not rank first checks whether the others have written. */
   const lookAt = new Map<Key, number>();
+  const reportStuck = createStuckReports(o);
 
   async function reconcile(key: Key): Promise<Outcome> {
     const owner = o.owners.cached(key);
@@ -78,7 +80,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       lookAt.delete(key);
       o.templates.forget(key);
       o.alarms.delete(key);
-      return done();
+      return againAt(await reportStuck(key, Reason.Deleted));
     }
     const now = o.clock.now();
     // It starts no runs, so it cannot say what will happen next. If no other replica can, the next time in the status passes.
@@ -100,14 +102,16 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const told = rank > 0 ? verdictInStatus(owner) : undefined;
     const template = told ?? (await o.templates.verdict(key, owner));
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
-    const outcome = recheckAt === undefined ? done() : again(recheckAt);
     const ledgerTrouble = blockOf(o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
     const facts = factsOf(o, key, known, rank);
     const stillAt = standsStillAt(facts);
     if (stillAt > now && isBriefTurn(owner, ledger, now)) return again(now + STARTING_MS);
     o.alarms.set(key, stillAt > now ? stillAt : now + STILL_MS);
-    const patch = difference(owner.status ?? {}, buildStatus(facts));
+    const status = buildStatus(facts);
+    // ORDER: before the write, which may be what fails.
+    const reportAt = await reportStuck(key, whyNotReady(status));
+    const patch = difference(owner.status ?? {}, status);
     if (patch !== undefined) {
       // Our watch may be behind, and the run has started.
       if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
@@ -115,10 +119,17 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       await o.onStep("statusWritten", key);
     }
     await noteTaken(o.client, owner, ledger);
-    return outcome;
+    return againAt(Math.min(recheckAt ?? Infinity, reportAt));
   }
 
   return { reconcile };
+}
+
+const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));
+
+function whyNotReady({ conditions }: LockedCronJobStatus): Reason | undefined {
+  const ready = conditions?.find(({ type }) => type === ConditionType.Ready);
+  return ready?.status === "False" ? (ready.reason as Reason) : undefined;
 }
 
 function factsOf(

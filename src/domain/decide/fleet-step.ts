@@ -6,6 +6,7 @@ import { ableIn, resumedIn } from "../fleet/place.ts";
 import type { Sight } from "../fleet/sight.ts";
 import { turnOf } from "../fleet/turn.ts";
 import { activeRuns } from "../ledger.ts";
+import { isPaused } from "../pause.ts";
 import { specText } from "../schedule/index.ts";
 import { isClockWrong } from "./clock.ts";
 import { decideDue } from "./due.ts";
@@ -37,8 +38,8 @@ export function asMember(known: Known, sight: Sight, alone: (known: Known) => De
     return nothing(Reason.StandBy, "the votes have still to tell of the other clusters");
   }
   if (step.do === "rebase") return step;
-  // The fleet is suspended only while all its clusters are.
-  return ableIn(sight).length > 0
+  // The fleet is suspended only while all its clusters are. A pause counts for all, also for one that has not heard of it.
+  return ableIn(sight).length > 0 && !isPaused(owner.spec, sight.seen?.state?.shared)
     ? { ...step, keepsTimes: true }
     : { ...step, since: resumedIn(sight) };
 }

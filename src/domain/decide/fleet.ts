@@ -4,7 +4,7 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import { backlogOf } from "../backlog.ts";
 import { backoffMs } from "../backoff.ts";
 import { hasToLearn } from "../fleet/learn.ts";
-import { runsAlone, type Here } from "../fleet/own-part.ts";
+import { passedTrigger, runsAlone, type Here } from "../fleet/own-part.ts";
 import { HEAD_START_MS, placeOf } from "../fleet/place.ts";
 import { isLostFor, otherHolder, type Sight } from "../fleet/sight.ts";
 import {
@@ -72,6 +72,7 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
     // With Allow, one run after the other could keep the turn for ever.
     const isLeaving =
       step.do === "launch" &&
+      (step.manual === undefined || step.manual.id !== passedTrigger(sight, here)?.id) &&
       hasUsedTurn(ledger) &&
       sight.clusters.isDrained(sight.clusters.cluster);
     const next = isLeaving ? nothing(Reason.OtherCluster, "this cluster is drained") : step;
@@ -85,7 +86,7 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
   if (sight.clusters.hasTwin()) return later(nothing(Reason.DuplicateCluster, HAS_TWIN));
   if (ledger.turn === undefined)
     return later(byRank(s, "takeTurn", "this cluster joins the fleet"));
-  const caughtUp = follow(s, sight, here);
+  const caughtUp = decideFollow(s, sight, here);
   if (caughtUp !== undefined) return later(caughtUp);
   const isNew = sight.seen?.state?.turn === 0;
   const isAnswered = !isNew || isTime(s, s.now + ANSWER_MS - s.askedForMs("register new"));
@@ -118,7 +119,11 @@ function byRank(s: Look, step: FleetStep, message: string): Decision {
 }
 
 /** The ledger, which has no turn, follows the register. */
-function follow(s: Look, { seen, clusters }: Sight, { owner, ledger }: Here): Decision | undefined {
+function decideFollow(
+  s: Look,
+  { seen, clusters }: Sight,
+  { owner, ledger }: Here,
+): Decision | undefined {
   const state = seen?.state;
   if (state === undefined) return undefined;
   if (state.holder === clusters.cluster) {
@@ -141,8 +146,10 @@ function behindHolder(s: Look, sight: Sight): Decision | undefined {
   if (holder === undefined || isLostFor(sight, s.owner?.spec, holder)) return undefined;
   // No watch reports for how long it is silent.
   s.wait(s.now + Math.max(HEAD_START_MS, TELL_AFTER_MS - sight.clusters.silentMs(holder)));
-  const { ok, reason, message } = standingBehind(sight, holder, s.owner);
-  return ok ? nothing(reason, message) : warning(s, reason, EventReason.ClusterSilent, message);
+  const { reason, message } = standingBehind(sight, holder, s.owner);
+  return reason === Reason.ClusterSilent
+    ? warning(s, reason, EventReason.ClusterSilent, message)
+    : nothing(reason, message);
 }
 
 /** Asks for the turn, once the clusters before this one had time for the step. */
@@ -195,7 +202,7 @@ export function overtaken(s: Look, ledger: Ledger | undefined): Decision | undef
 }
 
 /** It can start nothing now. So a turn that it still has must end. */
-export function leaveFleet(s: Look, ledger: Ledger): Decision | undefined {
+export function giveUpTurn(s: Look, ledger: Ledger): Decision | undefined {
   const { n, is } = turnOf(ledger);
   if (is !== "over") {
     return s.fleet === undefined ? DROP_TURN : goOn(s, ledger, !needsTurn(ledger, undefined));

@@ -1,7 +1,7 @@
 /** In a fleet, a run that has not begun may be left to another cluster. */
 import { Reason } from "../../api/reasons.ts";
 import { ableIn, placeOf } from "../fleet/place.ts";
-import { lastUntil } from "../fleet/turn.ts";
+import { lastUntil, type Turn } from "../fleet/turn.ts";
 import type { JobView } from "../job.ts";
 import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger.ts";
 import { abandon, ledgerOf, type Decision, type Look } from "./types.ts";
@@ -23,13 +23,14 @@ export const hasOthers = (s: Look): boolean =>
 export const runsElsewhere = ({ fleet }: Look): boolean =>
   fleet !== undefined && ableIn(fleet).length > 0;
 
+/** The time of a run from before the turn is decided for the others. */
+const isOfTurn = ({ from = 0 }: Turn, { token }: Run): boolean => token > from;
+
 /** This cluster has tried often enough to create the Job, and another one may run it. */
 export function isLeft(s: Look, run: Run, tries = MOST_TRIES): boolean {
   const ledger = ledgerOf(s);
-  if (ledger?.turn?.is !== "ours" || !hasOthers(s)) return false;
-  const { refusal, attempts, token } = run;
-  // It was claimed before the cluster joined, so its time is decided for the others.
-  if (token <= (ledger.turn.from ?? 0)) return false;
+  if (ledger?.turn?.is !== "ours" || !isOfTurn(ledger.turn, run) || !hasOthers(s)) return false;
+  const { refusal, attempts } = run;
   const isRefused = (refusal?.count ?? 0) >= (goesLast(s, ledger) ? 1 : tries);
   const isBehindRefused =
     run.waiting !== undefined &&
@@ -96,13 +97,15 @@ function isNewest(s: Look, { tick, manual }: Run): boolean {
 /** Whether its time can be open again. Always in a cluster that is alone. */
 export function mayPutBack(s: Look, run: Run): boolean {
   const { turn } = ledgerOf(s) ?? {};
-  return turn === undefined || (run.token > (turn.from ?? 0) && isNewest(s, run));
+  return turn === undefined || (isOfTurn(turn, run) && isNewest(s, run));
 }
 
 /** Its Job has had no pod, and the fleet has not heard of the run. So it can still move to another cluster. */
 export function mayMove(s: Look, run: Run, job: JobView | undefined): boolean {
-  const { is, from = Infinity } = ledgerOf(s)?.turn ?? {};
-  if (is !== "ours" || run.token <= from || job?.podless !== true) return false;
+  const { turn } = ledgerOf(s) ?? {};
+  // The Job exists, so a doubt must keep it here.
+  if (turn?.is !== "ours" || turn.from === undefined || !isOfTurn(turn, run)) return false;
+  if (job?.podless !== true) return false;
   // The pods of a deleted Job are not counted.
   if (job.deleting && (job.finishedAt ?? Infinity) > (job.deletedAt ?? 0)) return false;
   return run.stop === undefined && !hasUnsettled(run) && isNewest(s, run);

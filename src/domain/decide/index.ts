@@ -9,7 +9,7 @@ import { decideAhead } from "./ahead.ts";
 import { decideDue, mutexTrouble } from "./due.ts";
 import { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 import { decideBackfill, decideTrigger } from "./manual.ts";
-import { inTurn, leaveFleet, overtaken } from "./fleet.ts";
+import { inTurn, giveUpTurn, overtaken } from "./fleet.ts";
 import { decidePause } from "./pause.ts";
 import { decideInherit, decideRestore } from "./restore.ts";
 import { decideRun } from "./runs.ts";
@@ -92,7 +92,7 @@ function decideNow(s: Look): Decision {
   if (ledger?.ahead !== undefined) return decideAhead(s, ledger.ahead);
   const { schedule } = s;
   if (owner === undefined && ledger !== undefined) {
-    const turn = leaveFleet(s, ledger);
+    const turn = giveUpTurn(s, ledger);
     if (turn !== undefined) return turn;
   }
   if (owner === undefined || ledger === undefined || schedule === undefined) {
@@ -101,14 +101,14 @@ function decideNow(s: Look): Decision {
   const trouble = ledgerTroubleOf(s.ledger);
   if (trouble !== undefined) {
     const { reason, message } = trouble;
-    return leaveFleet(s, ledger) ?? warning(s, reason, EventReason.LedgerBlocked, message);
+    return giveUpTurn(s, ledger) ?? warning(s, reason, EventReason.LedgerBlocked, message);
   }
   const inherited = decideInherit(s, ledger);
   if (inherited !== undefined) return inherited;
   if (!schedule.ok) {
     const { reason, message } = schedule;
     const once = `generation ${owner.metadata.generation ?? 0}`;
-    return leaveFleet(s, ledger) ?? warning(s, reason, reason, message, once);
+    return giveUpTurn(s, ledger) ?? warning(s, reason, reason, message, once);
   }
   const known = { s, owner, ledger, schedule: schedule.schedule };
   return inTurn(known, decideTick);

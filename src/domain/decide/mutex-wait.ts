@@ -32,13 +32,24 @@ export function whileSuspended(s: Look, run: Run, message: string): Decision {
     : abandon(run, Reason.Suspended, message);
 }
 
+/** In a fleet, times are put back from the newest one on. So the later runs of a deleted LockedCronJob end first. */
+function endsLater(s: Look, run: Run): boolean {
+  const { turn, runs = [] } = ledgerOf(s) ?? {};
+  const endsAtOnce = (later: Run): boolean =>
+    later.manual === undefined &&
+    later.tick > run.tick &&
+    later.waiting !== undefined &&
+    endWithoutJob(s, later) !== undefined;
+  return turn !== undefined && run.manual === undefined && runs.some(endsAtOnce);
+}
+
 /**
  * A run that is claimed and waits for its mutexes. It has no attempt, so no POST can arrive. To give up needs one
  * compare-and-set, and no proof that a process is dead.
  */
 export function decideWaiting(s: Look, run: Run, { until, on }: Waiting): Decision | undefined {
   const gone = endWithoutJob(s, run);
-  if (gone === undefined && leavesLater(s, run)) return lookSoon(s);
+  if (gone === undefined ? leavesLater(s, run) : endsLater(s, run)) return lookSoon(s);
   const end = gone ?? handOver(s, run);
   if (end !== undefined) return leftToSuccessor(s, run, end);
   const stop = stopOf(s, run);

@@ -1,13 +1,13 @@
 /** What is done when there is nothing else to do, mostly by the first replica in rank. */
 import { Reason } from "../../api/reasons.ts";
 import { mustStay } from "../ledger.ts";
-import { tellFleet } from "./fleet-upkeep.ts";
+import { decideNews } from "./fleet-upkeep.ts";
 import { beyondHistory } from "./history.ts";
 import { lookAtPods } from "./rescue.ts";
 import { isGone, ledgerOf, lookSoon, type Decision, type Look, type Snapshot } from "./types.ts";
 
 export function upkeepOf(s: Look): Decision | undefined {
-  const news = tellFleet(s);
+  const news = decideNews(s);
   if (news !== undefined) return news;
   for (const run of ledgerOf(s)?.runs ?? []) {
     const look = s.passOver?.has(run.runId) === true ? undefined : lookAtPods(s, run);

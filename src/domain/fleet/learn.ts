@@ -45,7 +45,7 @@ export function learn(
   const { turn, runs } =
     holder === cluster
       ? { turn: ours(known, n, next.token), runs: ledger.runs }
-      : withoutTurn(ledger, state);
+      : afterTurn(ledger, state);
   const { behind: _, ...rest } = turn;
   return { ...next, runs, turn: { ...rest, ...(isBehind && { behind: true }) } };
 }
@@ -61,7 +61,7 @@ function withCalendar(ledger: Ledger, calendar: Calendar | undefined, wanted: st
   return { ...rest, schedule, anchor: calendar.anchor, ...present({ carried: calendar.carried }) };
 }
 
-function withoutTurn(ledger: Ledger, state: FleetState): { turn: Turn; runs: Run[] } {
+function afterTurn(ledger: Ledger, state: FleetState): { turn: Turn; runs: Run[] } {
   const known = turnOf(ledger);
   const { runs } = ledger;
   if (known.is === "asked" && known.n > state.turn) return { turn: known, runs };

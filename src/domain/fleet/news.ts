@@ -24,13 +24,17 @@ export function withNews(
   // It is about to join, or to leave.
   if (isMember === (ledger.turn === undefined) || (old === undefined && !isMember)) return old;
   const state = isMember
-    ? asMember(old ?? NEW, cluster, here)
-    : asOutsider(old ?? NEW, cluster, here);
+    ? withMemberNews(old ?? NEW, cluster, here)
+    : withOutsiderNews(old ?? NEW, cluster, here);
   const current = { ...sight, seen: { state, version: 0, isSure: false } };
   return withPart(state, cluster, ownPart(current, here), now);
 }
 
-function asMember(state: FleetState, cluster: string, { ledger, jobs, now }: Teller): FleetState {
+function withMemberNews(
+  state: FleetState,
+  cluster: string,
+  { ledger, jobs, now }: Teller,
+): FleetState {
   const { is, n } = turnOf(ledger);
   if (is === "over") return withResults(state, ledger);
   const hasBegun = ledger.runs.some(
@@ -68,7 +72,7 @@ function withEndedRuns(state: FleetState, ledger: Ledger): FleetState {
  * A rollout has given spec.fleet to other clusters, and not yet to this one. It runs as before, and the others stand back.
  * One that is added beside a fleet that runs already is another job.
  */
-function asOutsider(state: FleetState, cluster: string, here: Here): FleetState {
+function withOutsiderNews(state: FleetState, cluster: string, here: Here): FleetState {
   const isRunning = runsAlone(here);
   if (state.holder === cluster) {
     // A new ledger under a turn that the fleet had given.

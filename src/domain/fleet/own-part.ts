@@ -4,7 +4,7 @@ import { activeRuns, ticksFrom, type Ledger } from "../ledger.ts";
 import { triggerOf } from "../manual.ts";
 import { shortUid } from "../mark.ts";
 import { isStopped } from "../pause.ts";
-import { present } from "../present.ts";
+import { orNone, present } from "../present.ts";
 import { hasRequest, wasDoneBefore } from "../requests-done.ts";
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspension.ts";
@@ -66,7 +66,7 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
     off: isOff(here) || ledger.suspended === true ? (true as const) : undefined,
     resumedAt: ledger.suspended === true && !isOff(here) ? ledger.suspendedUntil : undefined,
     asks: isAsking ? asks : undefined,
-    took: took.length === 0 ? undefined : took,
+    took: orNone(took),
   });
 }
 
@@ -88,7 +88,10 @@ function isDone(owner: LockedCronJob, ledger: Ledger, id: string): boolean {
 
 /** A trigger of another cluster, for the one that has the turn. */
 export function passedTrigger({ seen, clusters }: Sight, { owner, ledger }: Here): Part["asks"] {
-  if (turnOf(ledger).is !== "ours" || activeRuns(ledger).length === 0) return undefined;
+  const active = activeRuns(ledger);
+  if (turnOf(ledger).is !== "ours" || active.length === 0) return undefined;
+  // Its Job would be refused as well. The turn ends in some seconds, and then its own cluster starts it.
+  if (active.some(({ refusal }) => refusal !== undefined)) return undefined;
   return seen?.state?.shared.parts
     ?.filter(({ cluster }) => cluster !== clusters.cluster)
     .map(({ asks }) => asks)

@@ -1,6 +1,7 @@
 /** Which cluster goes first. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { rankOf } from "../election.ts";
+import { mutexNames } from "../lock-terms.ts";
 import type { Sight } from "./sight.ts";
 import { nameOf, type Cluster, type Part } from "./state.ts";
 import { partOf } from "./tell.ts";
@@ -71,8 +72,6 @@ export function placeOf(sight: Sight, owner: LockedCronJob | undefined, now = In
     return part === undefined ? hasOlderRelease(one) : able.includes(part);
   };
   // Jobs that share a mutex go to the same cluster, and so do not wait for it at the votes.
-  const [mutex] = owner?.spec.lock?.mutexes?.toSorted() ?? [];
-  const shared = mutex?.includes("/") === false ? `${owner?.metadata.namespace}/${mutex}` : mutex;
-  const key = shared ?? sight.key;
+  const [key = sight.key] = owner === undefined ? [] : mutexNames(owner).toSorted();
   return placeIn(ready().filter(counts), { cluster, key, prefer: owner?.spec.fleet?.prefer });
 }

@@ -1,6 +1,6 @@
 /** The triggers, backfills and resumes that two sides have carried out, as one memory. Pure. */
 import { MAX_REQUESTS, type Ledger } from "../ledger.ts";
-import { present } from "../present.ts";
+import { orNone, present } from "../present.ts";
 import { digestOf, fewDone } from "../requests-done.ts";
 import type { Shared } from "./state.ts";
 
@@ -48,8 +48,6 @@ const inOrder = (older: readonly string[] = [], newer: readonly string[] = []): 
   ...older.filter((id) => !newer.includes(id)),
   ...newer,
 ];
-
-const orNone = <T>(list: T[]): T[] | undefined => (list.length === 0 ? undefined : list);
 
 /** The newest one comes last. */
 const backfillsOf = ({ backfill, backfills = [] }: Requests): Shared["backfills"] =>

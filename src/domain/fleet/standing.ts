@@ -1,15 +1,16 @@
 /** What people read of a LockedCronJob in its fleet. Pure. */
 import type { FleetStatus } from "../../api/fleet.ts";
+import { NAME_LABEL } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../ledger.ts";
 import { triggerOf } from "../manual.ts";
-import { present } from "../present.ts";
+import { orNone, present } from "../present.ts";
 import { specText } from "../schedule/index.ts";
 import { keepersOf, type Here } from "./own-part.ts";
 import { ableIn, HEAD_START_MS } from "./place.ts";
 import { otherHolder, type Sight } from "./sight.ts";
-import { lastResult, nameOf, scheduleId, type Cluster, type Part } from "./state.ts";
+import { lastResult, nameOf, NEW, scheduleId, type Cluster, type Part } from "./state.ts";
 
 export interface Standing {
   status: FleetStatus;
@@ -99,7 +100,6 @@ export function isBriefTurn(
 const namesOf = (parts: readonly Pick<Part, "cluster">[]): string[] =>
   [...new Set(parts.map(({ cluster }) => nameOf(cluster)))].toSorted();
 const listOf = (parts: readonly Pick<Part, "cluster">[]): string => namesOf(parts).join(", ");
-const orNone = (names: string[]): string[] | undefined => (names.length === 0 ? undefined : names);
 
 function statusOf(
   sight: Sight,
@@ -149,9 +149,24 @@ export function standingBehind(
     const message = `cluster ${name} has the newest run, and is silent. ${wayOut}`;
     return { ok: false, reason: Reason.ClusterSilent, message };
   }
-  return seen?.state?.shared.parts?.some((part) => part.cluster === holder && part.outside)
+  const { stuck, outside, shared } = seen?.state ?? NEW;
+  const isOutside = shared.parts?.some((part) => part.cluster === holder && part.outside) === true;
+  if (clusters.hasOlderRelease(holder)) {
+    const message = `cluster ${name} has run it without spec.fleet, and now has an older release that cannot end its turn. Upgrade that cluster, or add spec.fleet there`;
+    if (outside === true) return { ok: false, reason: Reason.ClusterStuck, message };
+  } else if (stuck !== undefined) {
+    return { ok: false, reason: Reason.ClusterStuck, message: stuckText(name, stuck, owner) };
+  }
+  return isOutside
     ? { ok: true, reason: Reason.RunsOutsideFleet, message: runsOutside(name) }
     : { ok: true, reason: Reason.OtherCluster, message: `cluster ${name} has the turn` };
+}
+
+function stuckText(cluster: string, why: string, owner: LockedCronJob | undefined): string {
+  const { name = "NAME", namespace = "NAMESPACE" } = owner?.metadata ?? {};
+  return why === Reason.Deleted
+    ? `cluster ${cluster} has deleted the job, and its last run there is not over. To find its pod, run there: kubectl get pods -n ${namespace} -l ${NAME_LABEL}=${name}`
+    : `cluster ${cluster} has the turn, and is not Ready: ${why}. To see why, run there: lockedcron status ${name} -n ${namespace}`;
 }
 
 const runsOutside = (name: string): string =>

@@ -26,6 +26,8 @@ export interface FleetState {
   holder?: Cluster;
   /** The holder runs it without spec.fleet. It keeps the turn until it has spec.fleet, or stops. */
   outside?: true;
+  /** The holder cannot go on: the reason of its condition Ready, or `Deleted`. */
+  stuck?: string;
   shared: Shared;
   /** Only in the register of a mutex: the turns of the holder that may use it. */
   users?: MutexUser[];

@@ -49,6 +49,17 @@ export const outsideTaken = (state: FleetState, cluster: Cluster): FleetState =>
     ? { turn: state.turn + 1, holder: cluster, outside: true, shared: state.shared }
     : state;
 
+/** The cluster tells why it cannot go on with turn `n`, or that it can again. */
+export function withStuck(
+  state: FleetState,
+  n: number,
+  cluster: Cluster,
+  why: string | undefined,
+): FleetState {
+  const isNews = state.turn === n && state.holder === cluster && state.stuck !== why;
+  return isNews ? present({ ...state, stuck: why }) : state;
+}
+
 /** The cluster ends turn `n`. */
 export function turnEnded(
   state: FleetState = NEW,

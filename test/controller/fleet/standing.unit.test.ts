@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import type { Clusters } from "../../../src/domain/fleet/sight.ts";
 import { standingOf } from "../../../src/domain/fleet/standing.ts";
+import type { FleetState } from "../../../src/domain/fleet/state.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";
 import { problemOf } from "../../../src/domain/view/problem.ts";
@@ -25,11 +26,15 @@ import { statusOf } from "../../builders/status.ts";
 function seen(
   ledger: Partial<Ledger>,
   { holder, ...clusters }: Partial<Clusters> & { holder?: string } = {},
+  state: Partial<FleetState> = {},
 ) {
   const conditions = [{ type: "Suspended", status: "False", lastTransitionTime: at(NOON - HOUR) }];
   const owner = { ...aLockedCronJob({ fleet: {} }), status: { conditions } } as LockedCronJob;
   const now = NOON + 30 * MINUTE;
-  const sight = aSight({ cluster: US, ...clusters }, aState(holder ? { turn: 1, holder } : {}));
+  const sight = aSight(
+    { cluster: US, ...clusters },
+    aState(holder ? { turn: 1, holder, ...state } : {}),
+  );
   const schedule = parseSpec(owner.spec, "team/report");
   const standing = standingOf(sight, { owner, ledger: aLedger(ledger), schedule, now });
   const jobs = (ledger.runs ?? []).map(({ runId }) => aJobView({ runId }));
@@ -53,6 +58,29 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
     seen(DUE, { holder: EU, live: () => [US], silentMs: () => 2 * MINUTE }),
     "cluster eu-1 has the newest run, and is silent. The next run waits until it returns. If it is lost for good, run: lockedcron fleet drain eu-1 --lost; last run in cluster eu-1",
     "ClusterSilent",
+  ],
+  [
+    "that cluster cannot read its ledger",
+    seen(DUE, { holder: EU, hasOlderRelease: () => false }, { stuck: "LedgerUnreadable" }),
+    "cluster eu-1 has the turn, and is not Ready: LedgerUnreadable. To see why, run there: lockedcron status report -n team; last run in cluster eu-1",
+    "ClusterStuck",
+  ],
+  [
+    "the job is deleted there, and a pod does not end",
+    seen(DUE, { holder: EU, hasOlderRelease: () => false }, { stuck: "Deleted" }),
+    "cluster eu-1 has deleted the job, and its last run there is not over. To find its pod, run there: kubectl get pods -n team -l lockedcron.io/name=report; last run in cluster eu-1",
+    "ClusterStuck",
+  ],
+  [
+    "it was rolled back to a release that cannot take back what it has told",
+    seen(DUE, { holder: EU }, { stuck: "LedgerUnreadable" }),
+    "cluster eu-1 has the turn; last run in cluster eu-1",
+  ],
+  [
+    "it was rolled back while it ran the job without spec.fleet",
+    seen(DUE, { holder: EU }, { outside: true }),
+    "cluster eu-1 has run it without spec.fleet, and now has an older release that cannot end its turn. Upgrade that cluster, or add spec.fleet there; last run in cluster eu-1",
+    "ClusterStuck",
   ],
   [
     "this cluster is drained, and no other one starts the run",

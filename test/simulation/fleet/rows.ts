@@ -62,6 +62,16 @@ const blueGreen = plan(
 
 export const FLEET_ROWS: Record<string, FleetPlan> = {
   "delete-holder": plan({ podMs: 15_000 }, [{ ...EU, do: "delete", at: 25_000 }]),
+  "delete-holder-pod-stays": plan(
+    { work: [{ lastsMs: 300_000, stopsMs: 150_000, fails: false }] },
+    [{ ...EU, do: "delete", at: 25_000 }],
+    200_000,
+  ),
+  "holder-cannot-write": plan(
+    { podMs: 8_000 },
+    [{ site: 0, do: "ledgerFull", at: 25_000, forMs: 200_000 }],
+    240_000,
+  ),
   "api-down": plan(
     SLOW,
     [
@@ -94,7 +104,7 @@ export const FLEET_ROWS: Record<string, FleetPlan> = {
     100_000,
   ),
   "every-refused": plan({ isInterval: true, rules: QUEUE }, [
-    { ...EU, do: "jobQuota", at: 2_000, forMs: 50_000 },
+    { site: 0, do: "jobQuota", at: 2_000, forMs: 50_000 },
   ]),
   "pause-resume": plan(
     { rules: { pauseAfter: 2 }, work: [{ lastsMs: 1_000, stopsMs: 100, fails: true }] },
@@ -120,7 +130,7 @@ export const FLEET_ROWS: Record<string, FleetPlan> = {
   ),
   "pod-quota": plan(
     { rules: QUEUE },
-    [{ ...EU, do: "podQuota", at: 2_000, forMs: 120_000 }],
+    [{ site: 0, do: "podQuota", at: 2_000, forMs: 120_000 }],
     100_000,
   ),
   "shared-mutex": {

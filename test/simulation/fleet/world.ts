@@ -19,6 +19,7 @@ const ignore = (): void => undefined;
 
 interface Site extends Server, ReturnType<typeof createCluster> {
   orders: SiteSeen["orders"];
+  slow: SiteSeen["slow"];
   builtAt: number;
   /** What had been seen when it was lost for good. */
   last?: SiteSeen;
@@ -68,8 +69,8 @@ export async function playFleet(plan: FleetPlan, tell?: Tell): Promise<FleetSeen
   return { ...seen(), ...(beforeRestore && { beforeRestore }) };
 }
 
-function seenOf({ name, seen, orders, builtAt }: Site, end: number): SiteSeen {
-  return { ...seen, name, orders, builtAt, goneAt: Infinity, end };
+function seenOf({ name, seen, orders, slow, builtAt }: Site, end: number): SiteSeen {
+  return { ...seen, name, orders, slow, builtAt, goneAt: Infinity, end };
 }
 
 function createWorld(plan: FleetPlan, tell: Tell): World {
@@ -80,7 +81,7 @@ function createWorld(plan: FleetPlan, tell: Tell): World {
     const stage = createStage(plan.seed, say, time, i);
     stage.onChange(changed);
     const cluster = createCluster(stage, plan.jobs, (process) => connect(world, i, process));
-    return { ...cluster, name, orders: [], builtAt: Infinity };
+    return { ...cluster, name, orders: [], slow: [], builtAt: Infinity };
   });
   const first = sites.filter((_, i) => plan.sites[i]!.isLater !== true);
   const votes = createVotes(time, first, plan.distanceMs);
@@ -131,6 +132,7 @@ function take(world: World, step: FleetStep): void {
   const site = sites[step.site]!;
   const { say, fault } = site.stage;
   const again = (): void => void time.after(AGAIN_MS, () => take(world, step));
+  if (step.do === "lateRequests") site.slow.push({ from: time.now, to: time.now + step.forMs });
   if ("order" in step) {
     // A later order of the same person waits for this one.
     const earlier = world.plan.steps.filter((one) => "order" in one && one.at < step.at);

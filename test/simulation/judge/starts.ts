@@ -45,8 +45,8 @@ export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
     for (const b of all) {
       const at = b.run.podAt;
       if (a === b || at === Infinity || at < a.run.podAt || at >= a.run.podOverAt) continue;
-      const apartFrom = Math.min(a.run.apartFrom ?? Infinity, b.run.apartFrom ?? Infinity);
-      if (a.run.site !== b.run.site && apartFrom <= at) continue;
+
+      if (a.run.site !== b.run.site && apartFrom(a.run, b.run) <= at) continue;
       const { policy, mutex } = a.subject.rules;
       const isOwn = a.subject === b.subject;
       const text = `${b.run.job} runs beside ${a.run.job}`;
@@ -126,9 +126,15 @@ function whyNot(m: Model, run: Run): string | undefined {
   );
   if (policy !== "Allow" && isOvertaken && !isLateForGone(m, run)) return "out of order";
   const hasWaited = others
+    .filter((other) => other.site === run.site || sentAt < apartFrom(run, other))
     .map(activeSpan)
     .some(
       ({ from, to }) => from < time && afterClear([...m.excuses, ...m.pauses], time, STEP_MS) < to,
     );
   return policy === "Skip" && hasWaited ? "late with Skip" : undefined;
+}
+
+/** From when two runs in different clusters need not know of each other. */
+function apartFrom(a: Run, b: Run): number {
+  return Math.min(a.apartFrom ?? Infinity, b.apartFrom ?? Infinity);
 }

@@ -183,11 +183,24 @@ function trueReady(
   const refusals = sites.flatMap((site) =>
     site.faults.filter(({ kind }) => kind === "createFails"),
   );
-  return trueStatus(m, pieces, ({ from, to }) =>
+  const found = trueStatus(m, pieces, ({ from, to }) =>
     meets(silences, from, to)
       ? TELL_SILENT_MS
       : ranksMs + (meets(refusals, from, to) ? FIRST_TRY_MS : 0),
   );
+  const others = sites.flatMap((site, n) => (n === i ? [] : copiesOf(site, own.name)));
+  return [...found].filter(
+    ({ kind, at }) =>
+      !kind.includes("ClusterStuck") || !others.some((copy) => isStuck(copy, at, all)),
+  );
+}
+
+/** A moment ago it was not Ready, or it was deleted and the fleet had an active run. */
+function isStuck({ statuses, deletedAt }: Subject, at: number, { runs }: Model): boolean {
+  const unready = statuses.flatMap(({ ready, at: from }, n) =>
+    ready ? [] : [{ from, to: Math.min(statuses[n + 1]?.at ?? Infinity, deletedAt) }],
+  );
+  return meets([...unready, ...(deletedAt < at ? runs.map(activeSpan) : [])], at - REPORT_MS, at);
 }
 
 /** All clusters report the same count of failures, and name a difference between them. */

@@ -32,6 +32,10 @@ export const RANK_MS = 5_000;
 /** "A cluster that cannot create a Job leaves the run to another one. This takes some seconds." */
 const HAND_OVER_MS = 15_000;
 
+/** A POST without an answer ends after the first time, and may arrive until the second. */
+const NO_ANSWER_MS = 10_000;
+const UNANSWERED_MS = 300_000;
+
 /** After that it goes last for so long. */
 const LAST_FOR_MS = 3_600_000;
 
@@ -45,10 +49,17 @@ export interface Merged {
 const isRefusal = ({ kind, cause }: Fault): boolean =>
   kind === "createFails" && cause !== undefined;
 
+/** "The API server gives no clear answer: five minutes after its last try, unless it works again." A refusal after it proves nothing. */
+const followsSilentPost = ({ from, to }: Fault, faults: readonly Fault[]): boolean =>
+  to - from < UNANSWERED_MS &&
+  faults.some(
+    (one) => one.kind === "unreliable" && one.from < from && from < one.to + NO_ANSWER_MS,
+  );
+
 export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
   // The cluster is heard, and may have the turn while it is slow.
   const slow = fleet.sites.flatMap(({ faults }) =>
-    faults.filter((one) => !isSilence(one) && !isRefusal(one)),
+    faults.filter((one) => !isSilence(one) && (!isRefusal(one) || followsSilentPost(one, faults))),
   );
   const subjects = all.map(({ subject }) => subject);
   const seen = { end: fleet.end, errors: [], subjects, faults: slow };
@@ -86,11 +97,18 @@ function* ranksOf({ sites }: FleetSeen, all: readonly Merged[]): Iterable<Fault>
     }
   }
   // "The first run after the very first join may be up to 5 s late."
-  for (const { phases, subject } of all) {
+  for (const { job, phases, subject } of all) {
     const first = phases.find(({ specs }) => specs.some((spec) => spec && spec.isOutside !== true));
     if (first === undefined) continue;
     const run = subject.runs.find(({ sentAt }) => sentAt > first.from);
-    yield { kind: "standsBy", from: first.from, to: run?.sentAt ?? Infinity, delayMs: RANK_MS };
+    // With `@every`, each cluster has other times until then. So none of those before it starts the run.
+    const ranks = job.isInterval === true ? sites.length - 1 : 1;
+    yield {
+      kind: "standsBy",
+      from: first.from,
+      to: run?.sentAt ?? Infinity,
+      delayMs: ranks * RANK_MS,
+    };
   }
 }
 
@@ -114,10 +132,20 @@ function* withoutCluster({ sites }: FleetSeen, { phases }: Merged): Iterable<Fau
 function* forSilent(fleet: FleetSeen, merged: Merged, m: Model): Iterable<Fault> {
   for (const [i, site] of fleet.sites.entries()) {
     for (const { from, recoveredAt, mustEndAt } of silencesOf(fleet, site, merged.job)) {
-      if (!mayHaveTurn(site, i, merged.phases, m, from)) continue;
+      if (!mayHaveTurn(site, i, merged.phases, m, from) && !isCutAtSlowVote(fleet, site, m, from))
+        continue;
       yield { kind: "rollout", from, to: Math.min(recoveredAt, mustEndAt) };
     }
   }
+}
+
+/** "A cluster that is cut off right when a run is due may have the turn, if another vote is slow then." */
+function isCutAtSlowVote({ sites }: FleetSeen, site: SiteSeen, m: Model, at: number): boolean {
+  const isCut = site.faults.some(({ kind, from }) => kind === "cutOff" && from === at);
+  const slow = sites.flatMap((other) => (other === site ? [] : other.slow));
+  return (
+    isCut && m.times.some(({ time }) => at <= time && time < at + STEP_MS && covers(slow, time))
+  );
 }
 
 /** A Job that will not count keeps its time while it is active. clusters.ts checks that one without a pod is ended. */

@@ -3,6 +3,7 @@ import {
   afterClear,
   beforeClear,
   covers,
+  excusesOf,
   meets,
   NOTICE_MS,
   STEP_MS,
@@ -74,7 +75,11 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     rules,
     specs: specsOf(job, phases, runs),
     deletedAt: absences.find(({ to }) => to === Infinity)?.from ?? Infinity,
-    gaps: [...absences, ...fleet.sites.flatMap((site) => forgottenIn(site, name))]
+    gaps: [
+      ...absences,
+      ...unheardStarts(fleet, name, runs),
+      ...fleet.sites.flatMap((site) => forgottenIn(site, name)),
+    ]
       .filter(({ to }) => to < Infinity)
       .map((gap) => ({ ...gap, isEdited: false, isTroubled: true })),
     requests,
@@ -84,6 +89,27 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     statuses: [],
     warnings: [],
   };
+}
+
+/** "Until the first run of a new job, each cluster counts from when it got the job." That loses times only if the first one is cut off. */
+function unheardStarts({ sites }: FleetSeen, name: string, runs: readonly Run[]): Span[] {
+  const starts = sites.flatMap((site) =>
+    copiesOf(site, name).map(({ specs }) => ({ site, at: specs[0]!.from })),
+  );
+  const isCutBefore = (later: (typeof starts)[number]): boolean =>
+    starts.some(
+      ({ site, at }) =>
+        site !== later.site &&
+        at < later.at &&
+        meets(
+          excusesOf(site.faults.filter((one) => isSilence(one) && one.from > site.builtAt)),
+          at,
+          later.at,
+        ),
+    );
+  return starts
+    .filter((one) => isCutBefore(one) && runs.every(({ sentAt }) => sentAt > one.at))
+    .map(({ at }) => ({ from: at, to: at }));
 }
 
 /** The times until the end of these spans may be forgotten. */
