@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
 import { abandon } from "../../../src/controller/runs/abandon.ts";
-import { finish, lookForJob } from "../../../src/controller/runs/end.ts";
+import { finish, lookForJob, neverBegan } from "../../../src/controller/runs/end.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
 import { aContext, aSubject, ledgersInto } from "../../builders/context.ts";
 import { aJobView, aLedger, aRun, NOON } from "../../builders/objects.ts";
@@ -128,3 +128,43 @@ describe("a run whose Job was deleted without its pod", () => {
     expect((await look(false))?.past?.lines[0]).toMatch(/Stopped,JobGone,.*,0,Completed,/);
   });
 });
+
+it.each([
+  ["the operator has ended it", { expired: true }, [], undefined],
+  [
+    "its pod was refused",
+    {},
+    [{ metadata: {}, involvedObject: {}, reason: "FailedCreate" }],
+    undefined,
+  ],
+  ["nothing tells why, as after a restore", {}, [], 1],
+] as const)(
+  "a Job in a fleet has failed without a pod, and %s",
+  async (_, more, events, failures) => {
+    const job = aJobView({ outcome: "Failed", podless: true, finishedAt: NOON, ...more });
+    const run = aRun({ jobUID: job.uid, lockKey: "" });
+    const written: Ledger[] = [];
+    const context = aContext({
+      ledgers: ledgersInto(written),
+      jobs: {
+        podsOf: async () => [],
+        warningsAbout: async () => [...events],
+        hasLivePods: async () => false,
+        exitOf: async () => undefined,
+        delete: async () => undefined,
+        cached: () => [job],
+      },
+    });
+    const step = {
+      do: "finish",
+      run,
+      job,
+      again: true,
+      reason: Reason.OtherCluster,
+      message: "",
+    } as const;
+    await neverBegan(context, aSubject(aLedger({ lastTick: run.tick, runs: [run] })), step);
+    const { lastTick, consecutiveFailures } = written[0]!;
+    expect([lastTick < run.tick, consecutiveFailures]).toEqual([failures === undefined, failures]);
+  },
+);
