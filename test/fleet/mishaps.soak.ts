@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { keyOf } from "../../src/api/names.ts";
 import { registerOf } from "../../src/fleet/names.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { conditionOf, manifest } from "../chaos/lab.ts";
+import { conditionOf, manifest, NEVER_FINISHES } from "../chaos/lab.ts";
 import { startReplica } from "../harness/replica.ts";
 import { until } from "../until.ts";
 import { accountOfFleet, brokenInFleet, partsOf } from "./checker.ts";
@@ -52,6 +52,33 @@ it("a register that is deleted at all votes costs no run, and repeats none", asy
   await lab.order("eu-1", undefined);
   await lab.order("as-1", undefined);
   expect(faultsUntil(await runsIn("eu-1", "forgotten"))).toEqual([]);
+});
+
+it("the others are not Ready while the cluster with the turn cannot read its ledger", async () => {
+  const spec = { schedule: "*/5 * * * * *", fleet: { prefer: ["eu-1"] }, job: NEVER_FINISHES };
+  await lab.create(manifest(NAMESPACE, "stuck", spec));
+  const [eu, us] = [lab.member("eu-1"), lab.member("us-1")];
+  await until("it runs", () => eu.seen.ledger("stuck")?.runs[0]?.jobUID);
+  const where = { namespace: NAMESPACE, name: "stuck" };
+  const store = (contents: string) =>
+    eu.client.patch(resources.ledgers, where, { type: "merge", body: { spec: { contents } } });
+  const says = (reason: string) =>
+    until(`us-1 says ${reason}`, () => {
+      const ready = conditionOf(us.seen.owner("stuck"), "Ready");
+      return ready?.reason === reason ? ready : undefined;
+    });
+  await says("OtherCluster");
+  const good = (await eu.client.get(resources.ledgers, where)).spec?.contents ?? "";
+  await store(JSON.stringify({ version: 99 }));
+  expect(await says("ClusterStuck")).toMatchObject({
+    status: "False",
+    message: expect.stringContaining(
+      "cluster eu-1 has the turn, and is not Ready: LedgerUnreadable",
+    ),
+  });
+  await store(good);
+  expect((await says("OtherCluster")).status).toBe("True");
+  expect(us.seen.jobs("stuck")).toEqual([]);
 });
 
 it("two clusters with the same name and id say so, and leave the runs to the others", async () => {
