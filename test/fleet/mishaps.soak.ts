@@ -54,6 +54,22 @@ it("a register that is deleted at all votes costs no run, and repeats none", asy
   expect(faultsUntil(await runsIn("eu-1", "forgotten"))).toEqual([]);
 });
 
+it("the cluster that has an active run writes such a register again", async () => {
+  const spec = { schedule: "*/5 * * * * *", fleet: { prefer: ["eu-1"] }, job: NEVER_FINISHES };
+  await lab.create(manifest(NAMESPACE, "active", spec));
+  const key = keyOf(NAMESPACE, "active");
+  const jobs = () => lab.members.flatMap(({ seen }) => seen.jobs("active"));
+  await until("it runs", () => jobs()[0]);
+  const holder = await lab.holder(key);
+  await Promise.all(
+    lab.members.map(({ client }) => client.delete(resources.configMaps, registerOf(key))),
+  );
+  expect(await until("a cluster has the turn", () => lab.holder(key))).toBe(holder);
+  // Each cluster has had its time.
+  for (let n = 0; n < 4; n++) await runsIn("eu-1", "forgotten");
+  expect(jobs()).toHaveLength(1);
+});
+
 it("the others are not Ready while the cluster with the turn cannot read its ledger", async () => {
   const spec = { schedule: "*/5 * * * * *", fleet: { prefer: ["eu-1"] }, job: NEVER_FINISHES };
   await lab.create(manifest(NAMESPACE, "stuck", spec));

@@ -41,7 +41,7 @@ const END_HEAD_START_MS = 500;
 const WRONG_CLOCK_MS = 60_000;
 /** A cluster that left a run to the others tries again later and later, up to this time, ms. */
 const LONGEST_PAUSE_MS = 300_000;
-/** A namesake without spec.fleet has so long to answer a new register, ms. */
+/** A namesake without spec.fleet has so long to answer a new register. So has the holder of one that was deleted, ms. */
 const ANSWER_MS = 5_000;
 
 const stepOf = (step: FleetStep, message: string): Decision => ({
@@ -88,8 +88,10 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
     return later(byRank(s, "takeTurn", "this cluster joins the fleet"));
   const caughtUp = decideFollow(s, sight, here);
   if (caughtUp !== undefined) return later(caughtUp);
-  const isNew = sight.seen?.state?.turn === 0;
-  const isAnswered = !isNew || isTime(s, s.now + ANSWER_MS - s.askedForMs("register new"));
+  const isNew = sight.seen !== undefined && (sight.seen.state?.turn ?? 0) === 0;
+  // ORDER: also of an old one. Else the wait would not begin again after a deletion.
+  const sinceMs = s.askedForMs(`register ${isNew ? "new" : "used"}`);
+  const isAnswered = !isNew || isTime(s, s.now + ANSWER_MS - sinceMs);
   if (needsTurn(ledger, concurrencyPolicy)) {
     const message = "the fleet has to know of the runs in this cluster";
     return later(behindHolder(s, sight) ?? byRank(s, "takeTurn", message));
@@ -98,7 +100,7 @@ export function inTurn(known: Known, alone: (known: Known) => Decision): Decisio
   if (step.do === "resume" && (ledger.suspendedUntil ?? Infinity) > s.now + MAX_CLOCK_SKEW_MS) {
     return stepOf("noteResume", "it is resumed, and may have to wait for the turn");
   }
-  if (!isAnswered) return later(nothing(Reason.OtherCluster, "another cluster may run it alone"));
+  if (!isAnswered) return later(nothing(Reason.OtherCluster, "another cluster may run it"));
   return later(behindHolder(s, sight) ?? afterOthers(known, sight, step));
 }
 

@@ -24,10 +24,18 @@ export function withNews(
   // It is about to join, or to leave.
   if (isMember === (ledger.turn === undefined) || (old === undefined && !isMember)) return old;
   const state = isMember
-    ? withMemberNews(old ?? NEW, cluster, here)
+    ? withMemberNews(withTurnKept(old ?? NEW, cluster, ledger), cluster, here)
     : withOutsiderNews(old ?? NEW, cluster, here);
   const current = { ...sight, seen: { state, version: 0, isSure: false } };
   return withPart(state, cluster, ownPart(current, here), now);
+}
+
+/** The votes have lost the register. The others wait a moment for a new one, so that each ledger can say how far the fleet was. */
+function withTurnKept(state: FleetState, cluster: string, ledger: Ledger): FleetState {
+  const { is, n } = turnOf(ledger);
+  if (state.turn > 0 || n === 0) return state;
+  if (is === "ours") return { turn: n, holder: cluster, shared: state.shared };
+  return is === "over" ? join(state, ledger) : state;
 }
 
 function withMemberNews(

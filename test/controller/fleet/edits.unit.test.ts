@@ -111,6 +111,24 @@ it("goes on when the votes have lost the register while a run waits for its Job"
   expect(fleet.runs().map(({ tick }) => (tick - BEGIN) / HOUR)).toEqual([1, 2]);
 });
 
+it.each([0, 1])(
+  "repeats no run of cluster %i when the votes lose the register during it",
+  async (first) => {
+    const prefer = [NAMES[first]!];
+    const fleet = createFleetWorld({
+      spec: { schedule: "0 * * * *", fleet: { prefer } },
+      lasts: () => HOUR / 2,
+      begin: BEGIN,
+      fates: [CALM, CALM],
+    });
+    await fleet.live(BEGIN + 1.1 * HOUR);
+    fleet.forget();
+    await fleet.live(BEGIN + 2.9 * HOUR);
+    const runs = fleet.runs().map(({ cluster, tick }) => [cluster, (tick - BEGIN) / HOUR]);
+    expect(runs).toEqual([1, 2].map((hour) => [NAMES[first], hour]));
+  },
+);
+
 it("runs in another cluster when the first one cannot create the Job, and does not try there soon", async () => {
   const fleet = aFleet({ schedule: "*/30 * * * *" }, [{ ...CALM, refuses: ALWAYS }, CALM]);
   await fleet.live(BEGIN + 1.01 * HOUR);

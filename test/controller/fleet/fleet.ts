@@ -134,6 +134,7 @@ export function createFleetWorld(o: {
         .toSorted((a, b) => a.from - b.from || a.token - b.token),
     forget() {
       state = undefined;
+      version++;
     },
   };
 }
