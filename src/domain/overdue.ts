@@ -97,7 +97,7 @@ const isAwaitedInSuspension = ({ manual, lock }: Run): boolean =>
 const isJobless = ({ jobs }: RunFacts, { runId, jobUID, waiting }: Run): boolean =>
   jobUID === undefined && waiting?.on === undefined && jobOf(jobs, runId) === undefined;
 
-function firstOpen({ owner, ledger }: RunFacts, schedule: Schedule): number | null {
+function firstOpen({ owner, ledger, fleet }: RunFacts, schedule: Schedule): number | null {
   if (ledger === undefined) {
     const known = [owner.metadata.creationTimestamp, owner.status?.lastScheduleTime];
     return schedule.next(Math.max(...known.map(parseTime)));
@@ -105,7 +105,7 @@ function firstOpen({ owner, ledger }: RunFacts, schedule: Schedule): number | nu
   // It is not known yet from when the edited schedule counts.
   if (ledger.schedule !== specText(owner.spec)) return null;
   const backlog = backlogOf(ledger, schedule);
-  return backlog.schedule.next(backlog.from);
+  return backlog.schedule.next(Math.max(backlog.from, fleet?.lastTick ?? 0));
 }
 
 /** By what Kubernetes says. A run that is over, and only stands in the ledger, is no reason. */

@@ -40,6 +40,7 @@ export const aStanding = (cluster: string, elsewhere?: Standing["elsewhere"]): S
   status: { cluster },
   sync: { ok: true, reason: "InSync", message: "" },
   elsewhere,
+  lastTick: 0,
   patience: (dueAt) => dueAt,
   left: undefined,
   advice: "",

@@ -18,6 +18,8 @@ export interface Standing {
   sync: Elsewhere;
   /** Why a run that is due does not start in this cluster; undefined: this one or another has to start it. */
   elsewhere: Elsewhere | undefined;
+  /** The fleet has decided the times up to this one. The ledger learns of it a moment later, ms. */
+  lastTick: number;
   /** Until then, each cluster had its time for a run that was due before, ms. */
   patience(dueAt: number): number;
   /** A run that a cluster could not start, and until when the others had their time for it. No run has begun since then. */
@@ -67,6 +69,7 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
     status: statusOf(sight, owner, others, able),
     sync: differs ? { ...differs, ok: false } : syncOf(sight, owner, others, behind),
     elsewhere: blockOf(sight, owner) ?? differs,
+    lastTick: shared?.lastTick ?? 0,
     patience: (dueAt) => Math.max(dueAt, decidedAt) + forOthersMs,
     left:
       sight.seen?.state?.outside === true

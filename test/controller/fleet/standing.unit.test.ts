@@ -33,7 +33,7 @@ function seen(
   const now = NOON + 30 * MINUTE;
   const sight = aSight(
     { cluster: US, ...clusters },
-    aState(holder ? { turn: 1, holder, ...state } : {}),
+    { ...aState(holder ? { turn: 1, holder } : {}), ...state },
   );
   const schedule = parseSpec(owner.spec, "team/report");
   const standing = standingOf(sight, { owner, ledger: aLedger(ledger), schedule, now });
@@ -87,6 +87,11 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
     seen(DUE, { isDrained: () => true }),
     `run ${at(NOON)} is due, and no cluster has started it. This cluster is drained. To see the clusters, run: lockedcron fleet status; last run in cluster eu-1`,
     "RunOverdue",
+  ],
+  [
+    "another cluster has just told of that run, and the ledger has still to learn",
+    seen(DUE, {}, aState({ turn: 1 }, { lastTick: NOON })),
+    "runs start as scheduled; last run in cluster eu-1",
   ],
   [
     "the newest run has failed",
