@@ -134,7 +134,8 @@ function everyClaimHasItsJob({ jobs, history, goesOn = false }: Seen): string[] 
   const isOpen = (runId: string): boolean =>
     last?.runs.some((run) => run.runId === runId && run.jobUID === undefined) === true;
   return [...claimsOf(history)].flatMap(([runId, { run, owner }]) => {
-    const job = jobs.find((j) => j.runId === runId);
+    // In a fleet, a time is claimed again after a Job without a pod. The newest claim counts.
+    const job = jobs.findLast((j) => j.runId === runId);
     if (job !== undefined) {
       return job.token === run.token
         ? []

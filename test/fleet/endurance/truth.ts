@@ -2,6 +2,7 @@
 import { Reason } from "../../../src/api/reasons.ts";
 import { REQUEST_BOUND_MS } from "../../../src/controller/runs/attempts.ts";
 import type { Entry } from "../../../src/domain/ledger.ts";
+import { OVERDUE_MS } from "../../../src/domain/overdue.ts";
 import { rfc3339 } from "../../../src/domain/text.ts";
 import { anchorOf, jobsOfAll, scheduleOf, spanOf, type Evidence } from "../checker.ts";
 import type { Complaint } from "./complaints.ts";
@@ -90,17 +91,44 @@ export function untrueIn(
     return tick < at && (Math.min(...began) > at - ECHO_MS || had(UNREACHED, at, at, cluster));
   }
 
+  /** The lab has no nodes. So each Job that is active for long has a pod that waits, or none. */
+  const isPending = (at: number, cluster: string): boolean =>
+    parts
+      .flatMap((part) => (part.cluster === cluster ? part.jobs.map(spanOf) : []))
+      .some(({ begin, end }) => begin + OVERDUE_MS <= at && at < end + ECHO_MS);
+
+  /** Most votes have no sign of it, by its own fault or by theirs. */
+  const isSilent = (at: number, cluster: string): boolean =>
+    had(UNREACHED, at, at, cluster) ||
+    parts.every((other) => other.cluster === cluster || had(OUTAGES, at, at, other.cluster));
+
+  /** The cluster that it names has that very trouble. */
+  function isStuck({ message, ...complaint }: Complaint): boolean {
+    const [, cluster = "", reason = ""] = /^cluster (\S+) .* not Ready: (\w+)/.exec(message) ?? [];
+    if (reason === "") return had(["deleted and created again"], complaint.at, complaint.at);
+    // The other complaint has the time that is overdue.
+    const told = complaints.findLast(
+      (one) =>
+        one.name === name &&
+        one.cluster === cluster &&
+        one.reason === reason &&
+        one.at <= complaint.at,
+    );
+    return isJust({ ...complaint, cluster, reason, message: told?.message ?? "" });
+  }
+
   function isJust(complaint: Complaint): boolean {
     const { at, reason, message, cluster } = complaint;
+    if (reason === Reason.ClusterStuck) return isStuck(complaint);
     const silent = /^cluster (\S+) has the newest run/.exec(message)?.[1] ?? "";
     const truths: Record<string, boolean> = {
-      [Reason.ClusterSilent]: had(UNREACHED, at, at, silent),
+      [Reason.ClusterSilent]: isSilent(at, silent),
       [Reason.VotesLost]: had(UNREACHED, at, at),
       [Reason.ReconcileFailed]: had(UNREACHED, at, at),
       [Reason.RunOverdue]: isOverdue(complaint),
       [Reason.CreateRefused]: had(["quota for Jobs", ...OUTAGES], at, at, cluster),
       [Reason.TemplateRejected]: had(["quota for Jobs"], at, at, cluster),
-      [Reason.PodsPending]: had(["quota for pods", ...OUTAGES], at, at, cluster),
+      [Reason.PodsPending]: isPending(at, cluster),
       [Reason.ScheduleDiffers]: had(["edited in one cluster after the other"], at - HANG_MS, at),
     };
     return truths[reason] === true;
