@@ -136,7 +136,7 @@ function contextOf(
     ...parts,
     owners: caches.owners,
     hasPods: caches.hasPods,
-    history: createHistoryBook(o, { owners: caches.owners, ledgers: known.ledgers }, busy),
+    history: createHistoryBook(o, caches.owners, busy),
     attempts: createAttemptBook({ ...o, members }),
     onStep: o.onStep ?? (() => Promise.resolve()),
   };

@@ -45,10 +45,7 @@ async function openBook(namespace: string, rights: "new" | "old" = "new") {
     undefinedIfGone(admin.get(resources.lockedCronJobs, { namespace, name }));
   const book = createHistoryBook(
     { ...options, watchNamespaces: [namespace], keepFailedLogs: 0 } as unknown as ControllerOptions,
-    {
-      owners: { cached: (key) => cache.get(key), read: (key) => job(key.split("/")[1]!) },
-      ledgers: { read: async () => undefined },
-    },
+    { cached: (key) => cache.get(key), read: (key) => job(key.split("/")[1]!) },
     () => false,
   );
   const stored = (name: string) =>

@@ -6,13 +6,14 @@ import { splitKey, type Key } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
 import { addLogs, endOfLog, type FailedLog } from "../../domain/failed-log.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history.ts";
+import { parseLedger } from "../../domain/ledger-json.ts";
 import { hasLostPast, type PastOf } from "../../domain/restore.ts";
 import { hasReason, undefinedIfGone } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { historyIn, isOwnedBy, objectWith, owningItself } from "../../kube/history.ts";
 import { logPath } from "../../kube/log.ts";
 import type { FailedContainer, HistoryBook } from "../context.ts";
-import type { Ledgers, Owners } from "../interfaces.ts";
+import type { Owners } from "../interfaces.ts";
 import { NO_RESTORE_MS } from "../ledger/restore.ts";
 import type { ControllerOptions } from "../options.ts";
 import { createReports } from "../queue/reports.ts";
@@ -35,7 +36,7 @@ const NO_RUNS: Batch = { lines: [], logs: [] };
 
 export function createHistoryBook(
   o: ControllerOptions,
-  { owners, ledgers }: { owners: Owners; ledgers: Pick<Ledgers, "read"> },
+  owners: Owners,
   busy: () => boolean,
 ): HistoryBook & { check(key: Key): Promise<string | undefined> } {
   const batches = new Map<Key, Batch>();
@@ -62,8 +63,12 @@ export function createHistoryBook(
   /** The restored ledger gives these times a line, too. */
   async function isUndone(key: Key, { source }: Batch): Promise<boolean> {
     if (source === undefined || o.clock.monotonic() - source.at < NO_RESTORE_MS) return false;
-    const { contents } = (await ledgers.read(key)) ?? {};
-    return contents?.state === "present" && hasLostPast(contents.ledger, source.ledger);
+    // Not through the cache. It keeps its newer version until this replica has noticed the restore.
+    const live = await undefinedIfGone(
+      o.client.get(resources.ledgers, splitKey(key), { priority: "low" }),
+    );
+    const parsed = parseLedger(live?.spec.contents);
+    return parsed.ok && hasLostPast(parsed.ledger, source.ledger);
   }
 
   function add(key: Key, { lines, logs, source }: Batch, delayMs: number): void {

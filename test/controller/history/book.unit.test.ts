@@ -2,10 +2,12 @@ import { describe, expect, it } from "vitest";
 import type { HistoryObject } from "../../../src/api/types.ts";
 import { createHistoryBook } from "../../../src/controller/history/book.ts";
 import type { ControllerOptions } from "../../../src/controller/options.ts";
+import { serializeLedger } from "../../../src/domain/ledger-json.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
 import { historyIn } from "../../../src/kube/history.ts";
+import { resources } from "../../../src/kube/kinds.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
-import { aContext, aRecord } from "../../builders/context.ts";
+import { aContext } from "../../builders/context.ts";
 import { aLedger, aLockedCronJob } from "../../builders/objects.ts";
 import { until } from "../../until.ts";
 import { manualTime } from "../manual-time.ts";
@@ -28,7 +30,11 @@ function aBook(
       request.path.endsWith("/log")
         ? raw(request)
         : Promise.resolve({ status: { allowed: false } }),
-    get: () => (api.isAway ? rejected(503, "ServiceUnavailable") : notFound()),
+    async get(resource: unknown) {
+      if (api.isAway) return rejected(503, "ServiceUnavailable");
+      if (resource !== resources.ledgers || api.ledger === undefined) return notFound();
+      return { spec: { contents: serializeLedger(api.ledger) } };
+    },
     async create(_: unknown, object: HistoryObject) {
       await beforeWrite();
       written.push(object);
@@ -47,12 +53,7 @@ function aBook(
     },
   };
   const owners = { cached: () => aLockedCronJob(), read: notFound };
-  const ledgers = { read: async () => api.ledger && aRecord(api.ledger) };
-  const book = createHistoryBook(
-    options as unknown as ControllerOptions,
-    { owners, ledgers },
-    () => false,
-  );
+  const book = createHistoryBook(options as unknown as ControllerOptions, owners, () => false);
   return { book, time, written, troubles, api };
 }
 
