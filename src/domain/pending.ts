@@ -10,7 +10,11 @@ export interface Pending {
   cause: string | undefined;
   /** A container of the run has started at some time. */
   hasBegun: boolean;
+  /** An event says that Kubernetes has refused a pod of the Job. */
+  isRefused: boolean;
 }
+
+export const isRefusedPod = ({ reason }: Event): boolean => reason === "FailedCreate";
 
 /** undefined while the run gets on: a pod or an init container runs, or the Job is between two pods. */
 export function pendingOf(
@@ -24,7 +28,12 @@ export function pendingOf(
   const hasBegun = job.hasEndedPods === true || pods.some(hasStarted);
   if (waiting.length === 0 && hasBegun) return undefined;
   const cause = podTrouble({ pods: waiting, warnings }, job.name, now);
-  return { pod: waiting[0]?.metadata.name, cause, hasBegun };
+  return {
+    pod: waiting[0]?.metadata.name,
+    cause,
+    hasBegun,
+    isRefused: warnings.some(isRefusedPod),
+  };
 }
 
 const phaseOf = ({ status }: Pod): string => status?.phase ?? "Pending";

@@ -1,12 +1,12 @@
 /** How a run ends: its Job finished or was deleted. abandon.ts has the runs that never got one. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import type { Event } from "../../api/types.ts";
 import { finishedText, reasonOfPlaceholder, type JobView } from "../../domain/job.ts";
 import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger-end.ts";
 import { stopRun, type Run } from "../../domain/ledger.ts";
 import { leaseMsOf } from "../../domain/lock-terms.ts";
 import type { PastRun } from "../../domain/past-run.ts";
+import { isRefusedPod } from "../../domain/pending.ts";
 import { present } from "../../domain/present.ts";
 import {
   againIn,
@@ -161,8 +161,6 @@ const hasLivePods = (
   run.formerOwner === undefined
     ? jobs.hasLivePods(namespace, uid)
     : jobs.hasLivePodsNamed(namespace, run.jobName);
-
-const isRefusedPod = ({ reason }: Event): boolean => reason === "FailedCreate";
 
 /** The Job has failed before it had a pod. It has to go, because this cluster may get the same time again. */
 export async function neverBegan(

@@ -38,7 +38,7 @@ export async function lookAtPods(
   let refusal: unknown;
   const isPodless = found?.hasBegun === false && found.pod === undefined;
   // Only if its pod is refused. A restore can bring back a Job from before its pod, and that pod may have run.
-  if (moves === true && isPodless && found?.cause !== undefined) {
+  if (moves === true && isPodless && found?.isRefused === true) {
     // Only the Job controller knows that no pod comes: it counts each one before it calls the Job failed.
     refusal = await c.jobs.expire(job).then(undefined, (error: unknown) => error);
     if (refusal === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };

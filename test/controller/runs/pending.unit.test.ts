@@ -157,6 +157,8 @@ it("a Job without a pod that cannot be ended says why it stays in this cluster",
 
 it("a Job without a pod stays in this cluster while no event says that its pod is refused", async () => {
   let patches = 0;
-  await look({ pods: [], expire: async () => void patches++ });
+  const expire = async () => void patches++;
+  await look({ pods: [], expire });
+  await look({ pods: [], events: [warning(JOB, "FailedDelete")], expire });
   expect(patches).toBe(0);
 });
