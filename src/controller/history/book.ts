@@ -34,6 +34,12 @@ interface Batch {
 /** Only its owners have to be written. */
 const NO_RUNS: Batch = { lines: [], logs: [] };
 
+/** After a restore, the ledger gives the times since the snapshot a line, too. It has the newest ones from before, but no older ones. */
+function keptOf({ lines, source }: Batch, ledger: PastOf | undefined): readonly string[] {
+  if (!source || !ledger || !hasLostPast(ledger, source.ledger)) return lines;
+  return lines.slice(0, Math.max(0, lines.indexOf(ledger.past?.lines[0] ?? "")));
+}
+
 export function createHistoryBook(
   o: ControllerOptions,
   owners: Owners,
@@ -53,31 +59,30 @@ export function createHistoryBook(
       const added = await Promise.all(batch.logs.map((read) => read()));
       const before = await stored(o, key);
       // ORDER: after the History was read. That request may have waited for the end of a restore.
-      const lines = (await isUndone(key, batch)) ? [] : batch.lines;
+      const lines = keptOf(batch, await newerLedger(key, batch));
       await write(o, key, { before, lines, logs: added.flat() }, { owner, isSwept });
       if (batches.get(key) === batch) batches.delete(key);
       return done();
     },
   });
 
-  /** The restored ledger gives these times a line, too. */
-  async function isUndone(key: Key, { source }: Batch): Promise<boolean> {
-    if (source === undefined || o.clock.monotonic() - source.at < NO_RESTORE_MS) return false;
+  /** undefined: the batch is too young for a restore, or there is no ledger to compare it with. */
+  async function newerLedger(key: Key, { source }: Batch): Promise<PastOf | undefined> {
+    if (source === undefined || o.clock.monotonic() - source.at < NO_RESTORE_MS) return undefined;
     // Not through the cache. It keeps its newer version until this replica has noticed the restore.
     const live = await undefinedIfGone(
       o.client.get(resources.ledgers, splitKey(key), { priority: "low" }),
     );
     const parsed = parseLedger(live?.spec.contents);
-    return parsed.ok && hasLostPast(parsed.ledger, source.ledger);
+    return parsed.ok ? parsed.ledger : undefined;
   }
 
   function add(key: Key, { lines, logs, source }: Batch, delayMs: number): void {
     const before = batches.get(key) ?? NO_RUNS;
-    const isLost = source && before.source && hasLostPast(source.ledger, before.source.ledger);
     batches.set(key, {
       source: source ?? before.source,
       // What has no room in the history need not wait for it.
-      lines: [...new Set([...(isLost ? [] : before.lines), ...lines])].slice(-MAX_PAST_RUNS),
+      lines: [...new Set([...keptOf(before, source?.ledger), ...lines])].slice(-MAX_PAST_RUNS),
       logs: [...before.logs, ...logs].slice(-o.keepFailedLogs),
     });
     queue.addAfter(key, delayMs);

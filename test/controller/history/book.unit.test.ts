@@ -144,4 +144,14 @@ describe("runs that wait for their write while the API server is away", () => {
     const object = await until("the history", () => time.pass(10_000).then(() => written[0]));
     expect((await historyIn(object)).runs).toEqual(runs);
   });
+
+  it("stay if they are from before the snapshot, though the ledger has no room for them", async () => {
+    const oldest = "2025-12-31T23:00:00Z,Succeeded,,,,,,,,,,";
+    const { book, time, written, api } = aBook(1, async () => "log");
+    book.add("team/report", aLedger({ past: { count: 1, lines: [oldest] } }));
+    book.add("team/report", newest);
+    book.add("team/report", (api.ledger = moved));
+    const object = await until("the history", () => time.pass(10_000).then(() => written[0]));
+    expect((await historyIn(object)).runs).toEqual([oldest, first, skipped]);
+  });
 });
