@@ -162,6 +162,12 @@ export async function recordMiss(
   s: Subject,
   missed: DecisionTo<"miss">,
 ): Promise<StepResult> {
+  const { behind } = missed;
+  // A miss is final, and the watch may be seconds behind, as after a restart of the API server.
+  const live = behind && (await c.jobs.read(behind.namespace, behind.name));
+  if (live?.outcome !== undefined && live.uid === behind?.uid) {
+    return againIn(c, 1_000, "the Job has ended, and the cache is behind");
+  }
   return (await writeMissed(c, s, s.ledger, missed)) ?? decideAgain("missed");
 }
 

@@ -117,9 +117,11 @@ function skip({ s, schedule, due }: KnownDue, active: Run): Decision {
     return nothing(Reason.LaunchInProgress, message);
   }
   const why = `Job ${active.jobName} is still active`;
+  const job = s.jobsByName.get(active.jobName);
   return (
     standBy(s, schedule.dueAt(due.latest), "records the skipped run") ?? {
       ...miss(schedule, due, due.latest, Reason.JobAlreadyActive, why),
+      ...(job !== undefined && job.outcome === undefined && { behind: job }),
       event: alreadyActive(due, "Skip"),
     }
   );

@@ -135,7 +135,8 @@ export type Action =
   /** A claim ahead of time becomes this run. */
   | { do: "adopt"; run: Run }
   | { do: FleetStep }
-  | { do: "miss"; tick: number; count: number }
+  /** `behind`: the Job that the times are skipped for, which runs by the cache. */
+  | { do: "miss"; tick: number; count: number; behind?: JobView }
   | { do: "send"; run: Run; n: number }
   /** `probes`: only if a dry run shows that the API server takes the Job now. */
   | { do: "takeOver"; run: Run; probes?: true }
