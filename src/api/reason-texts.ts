@@ -129,7 +129,7 @@ export const TROUBLE: Rows = {
     "Run `lockedcron restored`. For the result of a run, look at the data that the job writes.",
   ],
   RunOverdue: [
-    "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more. In a fleet, no cluster has started it.",
+    "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more. In a fleet, no cluster has told of its start.",
     "The message has the last error. If it has none, read the log of the operator. In a fleet, run `lockedcron fleet status`.",
   ],
   RunsAffected: [

@@ -223,8 +223,7 @@ function standsStill(o: StatusFacts): Verdict | undefined {
   if (!isStill) return undefined;
   const error = setback === undefined ? "" : `. Last error: ${setback.message}`;
   const run = overdueAt(o) <= now ? awaitedRun(o) : undefined;
-  const where =
-    o.fleet === undefined ? "has no Job" : `no cluster has started it. ${o.fleet.advice}`;
+  const where = o.fleet?.overdue ?? "has no Job";
   return run === undefined
     ? no(Reason.ReconcileFailed, `the operator cannot go on, and tries again${error}`)
     : no(Reason.RunOverdue, `run ${rfc3339(run.tick)} is due, and ${where}${error}`);

@@ -43,5 +43,5 @@ export const aStanding = (cluster: string, elsewhere?: Standing["elsewhere"]): S
   lastTick: 0,
   patience: (dueAt) => dueAt,
   left: undefined,
-  advice: "",
+  overdue: "",
 });

@@ -5,7 +5,7 @@ import { withStuck } from "../../domain/fleet/turns.ts";
 import type { Context } from "../context.ts";
 
 /** Most troubles end sooner, or end the turn, ms. */
-const TELL_AFTER_MS = 60_000;
+const STUCK_AFTER_MS = 60_000;
 const RETRY_MS = 5_000;
 
 /**
@@ -33,7 +33,7 @@ export function createStuckReports({
     const before = untold.get(key);
     const since = before?.turn === turn ? before.since : now;
     untold.set(key, { turn, since });
-    if (why !== undefined && now < since + TELL_AFTER_MS) return since + TELL_AFTER_MS;
+    if (why !== undefined && now < since + STUCK_AFTER_MS) return since + STUCK_AFTER_MS;
     if (clusters.isConnected()) {
       await fleet
         ?.change(key, (old) => old && withStuck(old, turn, holder, why))

@@ -25,7 +25,7 @@ export interface Standing {
   /** A run that a cluster could not start, and until when the others had their time for it. No run has begun since then. */
   left: { tick: number; at: number } | undefined;
   /** Ends the message of a run that is overdue. */
-  advice: string;
+  overdue: string;
 }
 
 export interface Elsewhere {
@@ -64,7 +64,6 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
   const differs = keepers.length === 0 ? undefined : behindKeepers(keepers, able);
   const decidedAt = shared === undefined ? 0 : Math.max(shared.decidedAt ?? 0, lastResult(shared));
   const forOthersMs = (clusters.live().length - 1) * HEAD_START_MS;
-  const isDrained = clusters.isDrained(clusters.cluster);
   return {
     status: statusOf(sight, owner, others, able),
     sync: differs ? { ...differs, ok: false } : syncOf(sight, owner, others, behind),
@@ -75,8 +74,20 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
       sight.seen?.state?.outside === true
         ? undefined
         : shared?.left && { tick: shared.left.tick, at: shared.left.at + forOthersMs },
-    advice: `${isDrained ? "This cluster is drained. " : ""}To see the clusters, run: lockedcron fleet status`,
+    overdue: overdueText(sight),
   };
+}
+
+function overdueText(sight: Sight): string {
+  const { clusters } = sight;
+  const holder = otherHolder(sight);
+  // A holder that is cut off may have started it.
+  const who =
+    holder === undefined
+      ? "no cluster has started it"
+      : `cluster ${nameOf(holder)} has the turn, but has not told of its start`;
+  const drained = clusters.isDrained(clusters.cluster) ? " This cluster is drained." : "";
+  return `${who}.${drained} To see the clusters, run: lockedcron fleet status`;
 }
 
 /** Most runs of other clusters are over so soon, ms. */
@@ -211,7 +222,7 @@ function syncOf(
     return no(Reason.DuplicateCluster, message);
   }
   const known = namesOf(clusters.known().map((cluster) => ({ cluster })));
-  const unknown = clusters.isConnected()
+  const unknown = clusters.hasHeard()
     ? spec.fleet?.prefer?.find((name) => !known.includes(name))
     : undefined;
   if (unknown !== undefined) {

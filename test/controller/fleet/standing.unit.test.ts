@@ -89,6 +89,12 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
     "RunOverdue",
   ],
   [
+    "a run was left to the others, and the cluster with the turn may have started it",
+    seen(DUE, {}, aState({ turn: 2, holder: EU }, { left: { tick: NOON, at: NOON } })),
+    `run ${at(NOON)} is due, and cluster eu-1 has the turn, but has not told of its start. To see the clusters, run: lockedcron fleet status; last run in cluster eu-1`,
+    "RunOverdue",
+  ],
+  [
     "another cluster has just told of that run, and the ledger has still to learn",
     seen(DUE, {}, aState({ turn: 1 }, { lastTick: NOON })),
     "runs start as scheduled; last run in cluster eu-1",
@@ -119,4 +125,14 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
   ],
 ])("%s", (_, found, state, problem) => {
   expect(found).toEqual([state, problem]);
+});
+
+it.each([
+  ["has heard the votes", true, "UnknownCluster"],
+  ["has just started", false, "InSync"],
+])("prefer has a cluster that a replica does not know, which %s", (_, hasHeard, reason) => {
+  const owner = aLockedCronJob({ fleet: { prefer: ["us-1"] } });
+  const sight = aSight({ known: () => [EU], live: () => [EU], hasHeard: () => hasHeard });
+  const facts = { owner, ledger: aLedger(), schedule: parseSpec(owner.spec, "team/report") };
+  expect(standingOf(sight, { ...facts, now: NOON })?.sync.reason).toBe(reason);
 });
