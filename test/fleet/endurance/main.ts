@@ -4,7 +4,7 @@
  */
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import { duration, rfc3339 } from "../../../src/domain/text.ts";
 import { SIGN_MS } from "../../../src/fleet/roster.ts";
@@ -71,10 +71,10 @@ async function breakThings(faults: Faults, isOver: () => boolean): Promise<void>
 }
 
 /** Waits until nothing is open, as long as there is progress. */
-async function settle(open: () => number): Promise<void> {
+async function settle(open: () => Promise<number>): Promise<void> {
   let least = Infinity;
   let since = Date.now();
-  for (let left = open(); left > 0 && Date.now() - since < HANG_MS; left = open()) {
+  for (let left = await open(); left > 0 && Date.now() - since < HANG_MS; left = await open()) {
     if (left < least) [least, since] = [left, Date.now()];
     say(`${left} scheduled times or conditions are not settled yet`);
     await sleep(10_000);
@@ -110,13 +110,19 @@ async function play(lab: FleetLab): Promise<Result> {
   // Two at the same time, in two clusters. So now and then most votes are away.
   await Promise.all([breakThings(faults, isOver), breakThings(faults, isOver)]);
   const until = Date.now();
-  const evidence = (): Evidence[] =>
-    all.map(({ metadata: { name }, spec }) => {
-      return { name, spec, until, parts: partsOf(lab.members, name), edit: faults.edits.get(name) };
-    });
-  const waiting = () => evidence().flatMap((one) => accountOfFleet(one).waiting);
-  await settle(() => waiting().length + complaintsIn(lab, all).length);
-  const found = evidence();
+  const evidenceOf = ({ metadata: { name }, spec }: LockedCronJob): Evidence => {
+    return { name, spec, until, parts: partsOf(lab.members, name), edit: faults.edits.get(name) };
+  };
+  await settle(async () => {
+    let waiting = 0;
+    for (const one of all) {
+      waiting += accountOfFleet(evidenceOf(one)).waiting.length;
+      // The ways to the votes lead through this process. While it counts, no vote answers.
+      await setImmediate();
+    }
+    return waiting + complaintsIn(lab, all).length;
+  });
+  const found = all.map(evidenceOf);
   const { complaints } = heard;
   writeFileSync(join(dir, "seen.json"), JSON.stringify({ faults: faults.log, complaints }));
   for (const one of found) writeFileSync(join(dir, `${one.name}.json`), JSON.stringify(one));

@@ -88,7 +88,9 @@ export function untrueIn(
   function isOverdue({ at, message, cluster }: Complaint): boolean {
     const tick = Date.parse(/^run (\S+) is due/.exec(message)?.[1] ?? "");
     const began = jobs.filter((job) => job.tick === tick).map((job) => spanOf(job).begin);
-    return tick < at && (Math.min(...began) > at - ECHO_MS || had(UNREACHED, at, at, cluster));
+    const [, holder = cluster] = /and cluster (\S+) has the turn/.exec(message) ?? [];
+    const isUntold = [cluster, holder].some((one) => had(UNREACHED, at, at, one));
+    return tick < at && (Math.min(...began) > at - ECHO_MS || isUntold);
   }
 
   /** The lab has no nodes. So each Job that is active for long has a pod that waits, or none. */
@@ -106,15 +108,17 @@ export function untrueIn(
   function isStuck({ message, ...complaint }: Complaint): boolean {
     const [, cluster = "", reason = ""] = /^cluster (\S+) .* not Ready: (\w+)/.exec(message) ?? [];
     if (reason === "") return had(["deleted and created again"], complaint.at, complaint.at);
-    // The other complaint has the time that is overdue.
-    const told = complaints.findLast(
-      (one) =>
-        one.name === name &&
-        one.cluster === cluster &&
-        one.reason === reason &&
-        one.at <= complaint.at,
+    // The other complaint has the time that is overdue. It comes later if that API server is away.
+    const told = complaints.filter(
+      (one) => one.name === name && one.cluster === cluster && one.reason === reason,
     );
-    return isJust({ ...complaint, cluster, reason, message: told?.message ?? "" });
+    const near = [
+      told.findLast(({ at }) => at <= complaint.at),
+      told.find(({ at }) => complaint.at < at && at <= complaint.at + ECHO_MS),
+    ];
+    return near.some((one) =>
+      isJust({ ...complaint, cluster, reason, message: one?.message ?? "" }),
+    );
   }
 
   function isJust(complaint: Complaint): boolean {
