@@ -61,6 +61,8 @@ export interface Flag {
   readonly range?: readonly [number, number];
   /** The value is one more operand, and the flag may be repeated. */
   readonly operand?: true;
+  /** It chooses what the command acts on. An empty value, as from a shell variable that is not set, is refused. */
+  readonly selects?: true;
   /** It may be repeated. */
   readonly many?: true;
   readonly suggest?: Suggestion;

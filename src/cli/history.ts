@@ -30,7 +30,7 @@ export const history: Command = {
     const kept = await historyOf({ ...cluster, name });
     if (kept.problem !== undefined) io.error(`Older runs are left out. ${kept.problem}\n`);
     const [head, lines] = switches.has("days")
-      ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values))]
+      ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values, DAY_MS))]
       : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];
     if (values.output === "csv") await io.out(`${[head.join(","), ...lines].join("\n")}\n`);
     else if (values.output === "json") {
@@ -64,11 +64,12 @@ export async function historyOf(named: Named): Promise<Kept & Seen> {
 const momentOf = (text: string): number =>
   parseInstant(text) ?? parseInstant(`${text}T00:00:00Z`) ?? NaN;
 
-function isWithin(at: number, { from, to }: Call["values"]): boolean {
+/** @param lastsMs a day counts if any moment of it does */
+export function isWithin(at: number, { from, to }: Call["values"], lastsMs = 1): boolean {
   const first = from === undefined ? -Infinity : momentOf(from);
   const last =
     to === undefined ? Infinity : momentOf(to) + (parseInstant(to) === null ? DAY_MS - 1 : 0);
-  return at >= first && at <= last;
+  return at + lastsMs > first && at <= last;
 }
 
 const DAY_MS = 86_400_000;

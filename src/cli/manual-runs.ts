@@ -1,4 +1,5 @@
 /** `lockedcron trigger` and `lockedcron backfill`: both write an annotation that the operator obeys. */
+import { shellWord } from "../domain/text.ts";
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Reason } from "../api/reasons.ts";
@@ -137,7 +138,7 @@ function refuseToWait(object: LockedCronJob, job: string, id: string): void {
   if (there === undefined) return;
   throw new Error(
     `Job ${job} runs in cluster ${there}, so its result is not known here. ` +
-      `To wait for it, repeat the command with --id ${id} and --context for cluster ${there}. ` +
+      `To wait for it, repeat the command with --id ${shellWord(id)} and --context for cluster ${there}. ` +
       `Its log there: ${commandFor(object, "logs", `--run ${job}`)}`,
   );
 }

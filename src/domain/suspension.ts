@@ -13,6 +13,16 @@ export interface Suspension {
 
 export const MAX_NOTE = 200;
 
+/** Line ends, control characters, and those that turn the text behind them around. Scripts and emoji need the other invisible ones. */
+const UNSAFE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]+/gu;
+
+/** The note as people get to see it. */
+export const shownNote = (text: string): string =>
+  Array.from(text.slice(0, 2 * MAX_NOTE))
+    .slice(0, MAX_NOTE)
+    .join("")
+    .replaceAll(UNSAFE, " ");
+
 /** undefined while its runs start. */
 export function suspensionOf(
   { metadata, spec }: Pick<LockedCronJob, "metadata" | "spec">,
@@ -35,7 +45,7 @@ export function pauseOf(lease: Lease | undefined, now: number): Suspension | und
 }
 
 function suspension(until: number, { annotations = {} }: Pick<ObjectMeta, "annotations">) {
-  const note = annotations[SUSPEND_NOTE_ANNOTATION]?.slice(0, MAX_NOTE).replaceAll(/\p{C}+/gu, " ");
+  const note = shownNote(annotations[SUSPEND_NOTE_ANNOTATION] ?? "");
   return present({ until, note: note === "" ? undefined : note });
 }
 

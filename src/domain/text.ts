@@ -60,3 +60,7 @@ export function duration(ms: number): string {
   if (hours >= 48) return `${Math.round(hours / 24)} d`;
   return rest === 0 ? `${hours} h` : `${hours} h ${rest} min`;
 }
+
+/** One word of a command for a POSIX shell. */
+export const shellWord = (text: string): string =>
+  /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;

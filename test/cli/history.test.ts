@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { isWithin } from "../../src/cli/history.ts";
 import { call } from "./call.ts";
 
 it("names what is wrong with the filters", async () => {
@@ -14,4 +15,12 @@ it("names what is wrong with the filters", async () => {
   expect(error).toContain('--from: "monday" is not a day such as 2026-01-31');
   expect(error).toContain('"xml"');
   expect(error).toContain("--outcome does not go with --days");
+});
+
+it("--days --from with a time keeps the day of that time", () => {
+  const days = ["2026-01-01", "2026-01-02", "2026-01-03"];
+  const kept = days.filter((day) =>
+    isWithin(Date.parse(day), { from: "2026-01-02T12:00:00Z" }, 86_400_000),
+  );
+  expect(kept).toEqual(days.slice(1));
 });

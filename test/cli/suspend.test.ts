@@ -1,4 +1,8 @@
+import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
+import { isNote } from "../../src/domain/requests/suspend.ts";
+import { shownNote } from "../../src/domain/suspension.ts";
+import { shellWord } from "../../src/domain/text.ts";
 import { call } from "./call.ts";
 
 test.each([
@@ -15,4 +19,36 @@ test.each([
   const { code, error } = await call(words.split(" "));
   expect(code).toBe(2);
   expect(error).toContain(`\n  ${problem}`);
+});
+
+it.each([
+  ["suspend", "-A", "-l"],
+  ["resume", "-A", "--selector"],
+  ["resume", "--all", "--note"],
+  ["stop", "report", "--run"],
+  ["retry", "report", "--run"],
+])("lockedcron %s %s %s refuses an empty value", async (...words) => {
+  for (const value of ["", " "]) {
+    const { code, error } = await call([...words, value]);
+    expect([code, error]).toEqual([2, expect.stringContaining(`${words[2]} is empty.`)]);
+  }
+});
+
+it.each([
+  ["Persian", "\u0628\u0647\u200c\u0631\u0648\u0632", true],
+  ["Hebrew with a direction mark", "\u05d2\u05d9\u05d1\u05d5\u05d9\u200f 2", true],
+  ["a joined emoji", "\u{1f469}\u200d\u{1f4bb}", true],
+  ["200 emoji", "\u{1f6a7}".repeat(200), true],
+  ["201 emoji", "\u{1f6a7}".repeat(201), false],
+  ["a line end", "a\nb", false],
+  ["a line separator", "a\u2028b", false],
+  ["an override of the direction", "a\u202eb", false],
+])("a note with %s", (_, note, isTaken) => {
+  expect([isNote(note), shownNote(note) === note]).toEqual([isTaken, isTaken]);
+  expect(shownNote(note).isWellFormed()).toBe(true);
+});
+
+it.each(["prod", "my cluster", "it's", "$(id)", "a;b", ""])("a shell reads %j back", (word) => {
+  const printed = execFileSync("sh", ["-c", `printf '[%s]' ${shellWord(word)}`]);
+  expect(String(printed)).toBe(`[${word}]`);
 });

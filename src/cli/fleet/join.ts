@@ -1,4 +1,5 @@
 /** `lockedcron fleet join`: creates what the votes need, moves the registers if the votes change, and tells each operator. */
+import { shellWord } from "../../domain/text.ts";
 import { votesText } from "../../fleet/names.ts";
 import type { Command, Io } from "../command.ts";
 import { secrets } from "../secret.ts";
@@ -84,7 +85,7 @@ async function toldTo(sites: readonly Site[], namespace: string): Promise<Told[]
 function nextSteps(sites: readonly Site[], namespace: string, isNews: boolean): string {
   const steps = sites.map(({ name, context, hasOperator }) =>
     hasOperator
-      ? `  helm upgrade lockedcron charts/lockedcron --kube-context ${context} --namespace ${namespace} --reset-then-reuse-values --set fleet.cluster=${name}\n`
+      ? `  helm upgrade lockedcron charts/lockedcron --kube-context ${shellWord(context)} --namespace ${shellWord(namespace)} --reset-then-reuse-values --set fleet.cluster=${name}\n`
       : `  (${name} has no namespace ${namespace}, so it only votes)\n`,
   );
   const restart = isNews

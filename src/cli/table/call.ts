@@ -90,6 +90,8 @@ function problemOf(
   // parseArgs takes the next flag for the value.
   const isFlag = token.inlineValue === false && /^-[^\d]/.test(value ?? "");
   if (value === undefined || isFlag) return `${rawName} needs a value (${flag.value}).`;
+  if (flag.selects === true && value.trim() === "")
+    return `${rawName} is empty. Give it a value (${flag.value}), or leave the flag out.`;
   const wanted = wantedOf(flag, value);
   return wanted && `${rawName}: ${quote(value)} is not ${wanted}.`;
 }

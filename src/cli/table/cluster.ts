@@ -92,6 +92,7 @@ Unlike in kubectl, --previous means the run before, and not the container before
   flags: [
     {
       name: "run",
+      selects: true,
       value: "RUN",
       help: "Name of its Job, or its scheduled time such as 2026-01-31T00:00:00Z.",
       fallback: "the newest run",
@@ -170,6 +171,7 @@ const MANY: readonly Flag[] = [
   { name: "all", help: "All LockedCronJobs of the namespace." },
   {
     name: "selector",
+    selects: true,
     short: "l",
     value: "LABELS",
     help: "All that have these labels, such as team=billing.",
@@ -228,7 +230,12 @@ const resume: Row = {
 With --cluster, the whole cluster continues. LockedCronJobs that are suspended stay so.`,
   operand: { ...NAME, many: true, optional: true },
   flags: [
-    { name: "note", value: "TEXT", help: "Resume only what was suspended with this note." },
+    {
+      name: "note",
+      selects: true,
+      value: "TEXT",
+      help: "Resume only what was suspended with this note.",
+    },
     ...MANY,
     ...SWITCH,
     ...CLUSTER,

@@ -19,7 +19,12 @@ export const restored: Row = {
       name: "start",
       help: "Start times of one job. Choose them by --run, --from and --to, or --all.",
     },
-    { name: "run", value: "TIME", help: "One scheduled time, such as 2026-01-31T00:00:00Z." },
+    {
+      name: "run",
+      selects: true,
+      value: "TIME",
+      help: "One scheduled time, such as 2026-01-31T00:00:00Z.",
+    },
     { name: "from", value: "TIME", help: "First time to start." },
     { name: "to", value: "TIME", help: "Last time to start." },
     {

@@ -13,7 +13,7 @@ export const stop: Row = {
 The scheduled times do not change. If a later run waits, it starts at once. To prevent this, run suspend first.`,
   operand: NAME,
   flags: [
-    { name: "run", value: "RUN", help: RUN, fallback: "the only active run" },
+    { name: "run", selects: true, value: "RUN", help: RUN, fallback: "the only active run" },
     { name: "all", help: "Stop all active runs of this LockedCronJob." },
     { name: "wait", help: "Wait until the run has ended." },
     ...CLUSTER,
@@ -32,6 +32,7 @@ It refuses a time that has succeeded, or whose run is still active. To repeat a 
   flags: [
     {
       name: "run",
+      selects: true,
       value: "RUN",
       help: RUN,
       fallback: "the newest run that failed, was stopped or was missed",

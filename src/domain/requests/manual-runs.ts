@@ -1,4 +1,5 @@
 /** Asks for a run now, or for those of a past range again. The operator obeys the annotations. */
+import { shellWord } from "../text.ts";
 import {
   BACKFILL_ANNOTATION,
   keyOf,
@@ -79,7 +80,7 @@ function inFleet(object: LockedCronJob, { id, override, changes }: RunNow): stri
   const other = inTheWay(object);
   const goesAhead = override || object.spec.concurrencyPolicy === "Replace";
   if (other === undefined || !goesAhead || Object.keys(changes).length > 0) {
-    const instead = `Or ask another cluster with the same id, so that it runs once: --id ${id}`;
+    const instead = `Or ask another cluster with the same id, so that it runs once: --id ${shellWord(id)}`;
     const beside =
       other !== undefined && override
         ? `Variables and arguments are not passed on, so only ${other} can start a run beside its own. ${askThere(other)}`

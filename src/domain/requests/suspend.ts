@@ -4,12 +4,12 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { catchUpOf } from "../decide/lateness.ts";
 import { isUnderWay, underWay } from "../view/move.ts";
 import { isPaused, pausedText } from "../pause.ts";
-import { MAX_NOTE, suspensionOf, untilAndWhy, type Suspension } from "../suspension.ts";
+import { MAX_NOTE, shownNote, suspensionOf, untilAndWhy, type Suspension } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
 import { Refusal, type Change } from "./change.ts";
 import { clustersText, isInFleet, offIn, runners, standsBack, withoutUs } from "../view/fleet.ts";
 
-export const isNote = (text: string): boolean => text.length <= MAX_NOTE && !/\p{C}/u.test(text);
+export const isNote = (text: string): boolean => shownNote(text) === text;
 export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
 
 /** What is suspended for as long already stays as it is. So its note still says why, and it can be resumed by it. */
