@@ -6,6 +6,7 @@ import {
   createKubeClient,
   hasReason,
   loadKubeConfig,
+  withProxies,
   type KubeClient,
   type KubeObject,
   type ResourceType,
@@ -57,13 +58,15 @@ export function clusterCommand(
 export function openCluster(
   { kubeconfig, context, namespace }: Call["values"],
   timeoutMs = TIMEOUT_MS,
+  isAttended = true,
 ): Cluster & AsyncDisposable {
-  const load = () => loadKubeConfig({ file: kubeconfig, context });
+  const load = () => withProxies(loadKubeConfig({ file: kubeconfig, context }));
   const config = load();
   const current = config.getContextObject(config.getCurrentContext());
   const skew = createSkewMeter(systemClock);
   const client = createKubeClient({
     config: load,
+    isAttended,
     userAgent: "lockedcron-cli",
     timeoutMs,
     onServerTime: skew.observe,

@@ -3,7 +3,13 @@ import { API_VERSION, GROUP, PLURAL } from "../api/names.ts";
 import { systemClock, systemTimers } from "../clock.ts";
 import { createSkewMeter } from "../kube/clock-skew.ts";
 import { createClient } from "../kube/client.ts";
-import { createKubeTransport, hasReason, loadKubeConfig, type Transport } from "../kube/index.ts";
+import {
+  createKubeTransport,
+  hasReason,
+  loadKubeConfig,
+  withProxies,
+  type Transport,
+} from "../kube/index.ts";
 import { isAllowed } from "../kube/rights.ts";
 import type { Command, ExitCode } from "./command.ts";
 import { readFiles } from "./ui/files.ts";
@@ -18,13 +24,15 @@ const TIMEOUT_MS = 60_000;
 
 export const ui: Command = {
   async run({ values }, io): Promise<ExitCode> {
-    const load = () => loadKubeConfig({ file: values.kubeconfig, context: values.context });
+    const load = () =>
+      withProxies(loadKubeConfig({ file: values.kubeconfig, context: values.context }));
     const config = load();
     const context = config.getCurrentContext();
     const files = await readFiles();
     const skew = createSkewMeter(systemClock);
     await using transport = createKubeTransport({
       config: load,
+      isAttended: true,
       userAgent: "lockedcron-ui",
       timeoutMs: TIMEOUT_MS,
       onServerTime: skew.observe,

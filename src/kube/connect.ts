@@ -5,6 +5,7 @@ import type { KubeClient, KubeClientOptions } from "./verbs.ts";
 
 const DEFAULTS = {
   userAgent: "lockedcron",
+  isAttended: false,
   maxInFlight: 32,
   timeoutMs: 10_000,
   clock: systemClock,

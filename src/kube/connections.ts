@@ -1,7 +1,9 @@
-import { type buildConnector, type Dispatcher, Pool, ProxyAgent } from "undici";
+import { SocksClient } from "socks";
+import { buildConnector, type Dispatcher, Pool, ProxyAgent } from "undici";
 
 import type { ConnectionOptions } from "node:tls";
 
+import { messageOf } from "../domain/text.ts";
 import type { Credentials } from "./credentials.ts";
 
 /**
@@ -110,12 +112,55 @@ function openLane(
   const lane = { ...options, pipelining: 1 };
   const server = connectOptions({ ...tls, preferH2: options.allowH2 === true }, connectMs);
   if (proxy === undefined) return new Pool(origin, { ...lane, connect: server });
+  if (proxy.startsWith("socks"))
+    return new Pool(origin, {
+      ...lane,
+      connect: throughSocks(new URL(proxy), server, lane, connectMs),
+    });
   return new ProxyAgent({
     ...lane,
     uri: proxy,
     requestTls: server,
     connect: connectOptions({}, connectMs),
   });
+}
+
+const bare = (host: string): string => host.replace(/^\[(.*)\]$/, "$1");
+
+/** The SOCKS agent of undici takes none of the options of a lane. */
+function throughSocks(
+  url: URL,
+  server: buildConnector.BuildOptions,
+  { allowH2 = false }: Pool.Options,
+  timeout: number,
+): buildConnector.connector {
+  const secure = buildConnector({ ...server, allowH2 });
+  const proxy = {
+    type: 5,
+    host: bare(url.hostname),
+    port: Number(url.port || 1080),
+    userId: decodeURIComponent(url.username),
+    password: decodeURIComponent(url.password),
+  } as const;
+  async function open(to: buildConnector.Options, done: buildConnector.Callback): Promise<void> {
+    const isSecure = to.protocol === "https:";
+    const destination = { host: bare(to.hostname), port: Number(to.port || (isSecure ? 443 : 80)) };
+    try {
+      const { socket } = await SocksClient.createConnection({
+        command: "connect",
+        proxy,
+        destination,
+        timeout,
+      });
+      socket.setKeepAlive(true, TCP_KEEP_ALIVE_MS);
+      if (isSecure) secure({ ...to, httpSocket: socket }, done);
+      else done(null, socket);
+    } catch (error) {
+      // SECURITY: the error of the library carries the password.
+      done(new Error(`SOCKS proxy ${url.host}: ${messageOf(error)}`), null);
+    }
+  }
+  return (to, done) => void open(to, done);
 }
 
 /** The cast is needed because undici's type forbids undefined where Node's TLS options allow it. */

@@ -2,6 +2,7 @@ export { createKubeClient, createKubeTransport } from "./connect.ts";
 export { hasReason, isExpired, isKubeError, KubeError, undefinedIfGone } from "./errors.ts";
 export { createEventRecorder } from "./events.ts";
 export { loadKubeConfig } from "./kubeconfig.ts";
+export { withProxies } from "./proxy.ts";
 export { createReflector } from "./reflector.ts";
 export type { Reflector, ReflectorHealth, ReflectorOptions } from "./reflector.ts";
 export { jobs, namespaces, objectKey, resourceType } from "./resources.ts";

@@ -1,9 +1,25 @@
 /** Finds and reads the kubeconfig, as kubectl does. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join, resolve, sep } from "node:path";
 
-import { KubeConfig } from "@kubernetes/client-node";
+import { KubeConfig, type Cluster, type User } from "@kubernetes/client-node";
+import { LineCounter, parseDocument } from "yaml";
+
+import { isRecord } from "../domain/is-record.ts";
+
+/** With the fields that client-node leaves out. */
+export interface WholeUser extends User {
+  tokenFile?: string | undefined;
+  impersonateUid?: string | undefined;
+  impersonateGroups?: string[] | undefined;
+  impersonateExtra?: Record<string, string[]> | undefined;
+}
+
+export interface WholeCluster extends Cluster {
+  /** What the kubeconfig has to tell an exec plugin of this cluster. */
+  execConfig?: unknown;
+}
 
 /**
  * Reads the file, else those of $KUBECONFIG, else ~/.kube/config, else the service account of the pod.
@@ -60,16 +76,66 @@ function addMissing(config: KubeConfig, more: KubeConfig): void {
   if (!config.getCurrentContext()) config.setCurrentContext(more.getCurrentContext());
 }
 
+interface Contents {
+  users?: { name?: string; user?: Record<string, unknown> }[];
+  clusters?: {
+    name?: string;
+    cluster?: { extensions?: { name?: string; extension?: unknown }[] };
+  }[];
+}
+
+const EXEC_EXTENSION = "client.authentication.k8s.io/exec";
+
+/** An incomplete entry is left out. That is an error only for the context that is used. */
 function readFile(file: string): KubeConfig {
+  const contents = contentsOf(file);
+  const folder = dirname(resolve(file));
   const config = new KubeConfig();
-  try {
-    config.loadFromFile(file);
-  } catch (error) {
-    // SECURITY: the message of the YAML reader quotes the lines around the mistake, which may have a token.
-    const { reason, mark } = error as { reason?: string; mark?: { line: number } };
-    if (reason === undefined) throw error;
-    // oxlint-disable-next-line eslint/preserve-caught-error -- it has the token
-    throw new Error(`${file}:${(mark?.line ?? 0) + 1}: ${reason}`);
+  config.loadFromString(JSON.stringify(contents), { onInvalidEntry: "filter" });
+  config.makePathsAbsolute(folder);
+  for (const user of config.getUsers()) {
+    const written = contents.users?.find((one) => one?.name === user.name)?.user;
+    Object.assign(user, restOf(written ?? {}, folder));
+  }
+  for (const cluster of config.getClusters()) {
+    const { extensions } =
+      contents.clusters?.find((one) => one?.name === cluster.name)?.cluster ?? {};
+    const execConfig = extensions?.find(({ name }) => name === EXEC_EXTENSION)?.extension;
+    if (execConfig !== undefined) Object.assign(cluster, { execConfig });
   }
   return config;
+}
+
+function restOf(user: Record<string, unknown>, folder: string): Record<string, unknown> {
+  const { tokenFile, exec } = user as { tokenFile?: string; exec?: { command?: string } };
+  return {
+    tokenFile: tokenFile ? resolve(folder, tokenFile) : undefined,
+    impersonateUid: user["as-uid"],
+    impersonateGroups: user["as-groups"],
+    impersonateExtra: user["as-user-extra"],
+    // A bare name is looked up in $PATH.
+    ...(exec?.command?.includes(sep) === true && {
+      exec: { ...exec, command: resolve(folder, exec.command) },
+    }),
+  };
+}
+
+function contentsOf(file: string): Contents {
+  const bytes = readFileSync(file);
+  // Windows PowerShell writes UTF-16.
+  const encoding = { 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0] ?? 0];
+  const lineCounter = new LineCounter();
+  const how = { lineCounter, uniqueKeys: false, merge: true, prettyErrors: false };
+  const document = parseDocument(new TextDecoder(encoding).decode(bytes), how);
+  const [mistake] = document.errors;
+  if (mistake !== undefined) {
+    // SECURITY: its message may quote a token.
+    const what = mistake.code.toLowerCase().replaceAll("_", " ");
+    throw new Error(
+      `${file}:${lineCounter.linePos(mistake.pos[0]).line}: not valid YAML (${what})`,
+    );
+  }
+  const contents: unknown = document.toJS() ?? {};
+  if (!isRecord(contents)) throw new Error(`${file} is not a kubeconfig: it has no fields`);
+  return contents;
 }

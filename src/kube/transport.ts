@@ -117,12 +117,14 @@ export function createTransport(options: TransportOptions): Transport {
 
   return {
     async call(request) {
+      if (options.isAttended) await credentials.current();
       const deadline = deadlineOf(request);
       const once = (): Promise<unknown> => attempt(request, deadline);
       if (request.method !== "GET") return await once();
       return await repeatRead(once, deadline, request, options);
     },
     async stream(request, lane, reader) {
+      if (options.isAttended) await credentials.current();
       const deadline = deadlineOf(request);
       const user = await login(request, deadline);
       const what = exchangeOf(request, user, options.userAgent, deadline);

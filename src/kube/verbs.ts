@@ -137,6 +137,8 @@ export interface CallReport {
 export interface KubeClientOptions {
   /** Called again when the server refuses the credentials. */
   config: () => KubeConfig;
+  /** A person is at the terminal. An exec plugin may ask for a login, and the time limit of a call begins after that. */
+  isAttended?: boolean;
   clock?: Clock;
   timers?: Timers;
   random?: () => number;

@@ -21,7 +21,7 @@ test.each([
   expect(error).toContain(`\n  ${problem}`);
 });
 
-it.each([
+test.each([
   ["suspend", "-A", "-l"],
   ["resume", "-A", "--selector"],
   ["resume", "--all", "--note"],
@@ -34,7 +34,7 @@ it.each([
   }
 });
 
-it.each([
+test.each([
   ["Persian", "\u0628\u0647\u200c\u0631\u0648\u0632", true],
   ["Hebrew with a direction mark", "\u05d2\u05d9\u05d1\u05d5\u05d9\u200f 2", true],
   ["a joined emoji", "\u{1f469}\u200d\u{1f4bb}", true],
@@ -48,7 +48,7 @@ it.each([
   expect(shownNote(note).isWellFormed()).toBe(true);
 });
 
-it.each(["prod", "my cluster", "it's", "$(id)", "a;b", ""])("a shell reads %j back", (word) => {
+test.each(["prod", "my cluster", "it's", "$(id)", "a;b", ""])("a shell reads %j back", (word) => {
   const printed = execFileSync("sh", ["-c", `printf '[%s]' ${shellWord(word)}`]);
   expect(String(printed)).toBe(`[${word}]`);
 });

@@ -149,6 +149,38 @@ describe("credentials", () => {
     expect((await source.current()).headers).toEqual({ authorization: "Bearer from-exec" });
   });
 
+  it("the token of an exec plugin is used until it expires, and not after that", async () => {
+    const time = manualTime();
+    const answer = join(dir, "answer");
+    const offer = (token: string) => {
+      const expirationTimestamp = new Date(time.clock.now() + 600_000);
+      return writeFile(answer, JSON.stringify({ status: { token, expirationTimestamp } }));
+    };
+    const { source } = sourceOf(() => configOf({ exec: { command: "cat", args: [answer] } }), time);
+    const tokens = [];
+    for (const token of ["a", "b", "c"]) {
+      await offer(token);
+      tokens.push((await source.current()).headers["authorization"]);
+      await time.pass(tokens.length === 1 ? 599_000 : 1_000);
+    }
+    expect(tokens).toEqual(["Bearer a", "Bearer a", "Bearer c"]);
+  });
+
+  it("after a long pause, the first call has the new token of a file", async () => {
+    const tokenFile = join(dir, "token");
+    const { source, time } = sourceOf(() => configOf({ tokenFile } as Partial<User>));
+    await writeFile(tokenFile, "old");
+    await source.current();
+    await writeFile(tokenFile, "new");
+    await time.pass(3_600_000);
+    expect((await source.current()).headers).toEqual({ authorization: "Bearer new" });
+  });
+
+  it("the operator sends nothing through HTTPS_PROXY, which is for its reports", async () => {
+    vi.stubEnv("HTTPS_PROXY", "http://proxy.invalid");
+    expect((await sourceOf(() => configOf({})).source.current()).proxy).toBeUndefined();
+  });
+
   it("an exec plugin that fails does not run for each call", async () => {
     let runs = 0;
     const config = new KubeConfig();
@@ -208,7 +240,7 @@ describe("credentials", () => {
   });
 
   it.each([
-    [() => configOf({}, { proxyUrl: "socks5://p:1080" }), "SOCKS proxy, which is not supported"],
+    [() => configOf({}, { proxyUrl: "ftp://p:1080" }), "must begin with http://"],
     [() => configOf({ certFile: "/nowhere/cert" }), "/nowhere/cert"],
     [() => new KubeConfig(), "has no current context"],
     [() => loadKubeConfig(), "set KUBECONFIG"],

@@ -9,7 +9,7 @@ import type { Stored } from "../../fleet/copies.ts";
 import type { Data } from "../../fleet/answers.ts";
 import type { VotingServer } from "../../fleet/signs.ts";
 import { storedIn } from "../../fleet/vote.ts";
-import { createKubeClient, hasReason, undefinedIfGone } from "../../kube/index.ts";
+import { createKubeClient, withProxies, hasReason, undefinedIfGone } from "../../kube/index.ts";
 import { createSkewMeter } from "../../kube/clock-skew.ts";
 import { resources } from "../../kube/kinds.ts";
 import { explain } from "../command.ts";
@@ -28,7 +28,7 @@ export function openVotes(kubeconfig: string, timeoutMs: number): Vote[] {
     const config = new KubeConfig();
     config.loadFromString(kubeconfig);
     if (name !== undefined) config.setCurrentContext(name);
-    return config;
+    return withProxies(config);
   };
   return contextIn()
     .getContexts()

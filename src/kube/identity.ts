@@ -1,0 +1,100 @@
+/** Who we are to the API server, and how we know that it is the right one. */
+import { readFile } from "node:fs/promises";
+import type { RequestOptions } from "node:https";
+import { isIP } from "node:net";
+import { checkServerIdentity, getCACertificates, type ConnectionOptions } from "node:tls";
+
+import { KubeConfig, type Cluster } from "@kubernetes/client-node";
+
+import { present } from "../domain/present.ts";
+import type { ExecPlugin, Login } from "./exec-plugin.ts";
+import type { WholeUser } from "./kubeconfig.ts";
+
+export interface Identity {
+  headers: Record<string, string | string[]>;
+  tls: ConnectionOptions;
+  /** Wall clock, ms. */
+  expiresAt: number;
+}
+
+export async function identityOf(
+  config: KubeConfig,
+  cluster: Cluster,
+  logIn: (plugin: ExecPlugin) => Promise<Login>,
+): Promise<Identity> {
+  const user: WholeUser = config.getCurrentUser() ?? { name: "" };
+  const options: RequestOptions = {};
+  await (user.exec ? withoutPlugin(cluster, user) : config).applyToHTTPSOptions(options);
+  const headers = headersOf(options);
+  const fromFile = await tokenIn(user);
+  // As in kubectl, other credentials come before the plugin.
+  const hasOther = Boolean(fromFile ?? headers["authorization"] ?? options.cert);
+  const login = user.exec && !hasOther ? await logIn(user.exec as ExecPlugin) : undefined;
+  const token = fromFile ?? login?.token;
+  return {
+    headers: {
+      ...headers,
+      ...(token && { authorization: `Bearer ${token}` }),
+      ...impersonationOf(user),
+    },
+    tls: {
+      ...trustOf(options, cluster),
+      ...present({
+        cert: login?.clientCertificateData ?? options.cert,
+        key: login?.clientKeyData ?? options.key,
+      }),
+    },
+    expiresAt: login?.expiresAt ?? Infinity,
+  };
+}
+
+/** client-node would run it without its cluster and without a terminal, and would not tell when its token expires. */
+function withoutPlugin(cluster: Cluster, user: WholeUser): KubeConfig {
+  const config = new KubeConfig();
+  config.loadFromClusterAndUser(cluster, { ...user, exec: undefined });
+  return config;
+}
+
+/** The file counts also beside `token`, if it can be read. */
+async function tokenIn({ tokenFile, token }: WholeUser): Promise<string | undefined> {
+  if (tokenFile === undefined) return undefined;
+  const reading = readFile(tokenFile, "utf8");
+  return (await (token ? reading.catch(() => token) : reading)).trim();
+}
+
+function headersOf({ headers, auth }: RequestOptions): Record<string, string> {
+  const result: Record<string, string> = {};
+  for (const [name, value] of Object.entries((headers ?? {}) as Record<string, unknown>)) {
+    // A token file usually ends with a line break, which is not allowed in a header.
+    result[name.toLowerCase()] = String(value).trim();
+  }
+  if (auth) result["authorization"] = `Basic ${Buffer.from(auth).toString("base64")}`;
+  return result;
+}
+
+function impersonationOf(user: WholeUser): Identity["headers"] {
+  const extra = Object.entries(user.impersonateExtra ?? {}).map(
+    ([key, values]) => [`impersonate-extra-${encodeURIComponent(key)}`, values] as const,
+  );
+  return {
+    ...(user.impersonateUid && { "impersonate-uid": user.impersonateUid }),
+    ...(user.impersonateGroups && { "impersonate-group": user.impersonateGroups }),
+    ...Object.fromEntries(extra),
+  };
+}
+
+function trustOf(
+  { ca, rejectUnauthorized }: RequestOptions,
+  { tlsServerName }: Cluster,
+): ConnectionOptions {
+  const name = tlsServerName || undefined;
+  return {
+    // Go trusts each certificate that it is given, also one that is no root. Without one, it takes those of the system.
+    ca: ca ?? [...getCACertificates("default"), ...getCACertificates("system")],
+    allowPartialTrustChain: true,
+    ...present({ rejectUnauthorized }),
+    // TLS does not allow an address as the name that the client sends.
+    ...(name && isIP(name) === 0 && { servername: name }),
+    ...(name && { checkServerIdentity: (_, found) => checkServerIdentity(name, found) }),
+  };
+}
