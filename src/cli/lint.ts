@@ -1,23 +1,18 @@
 /** `lockedcron lint`: what the API server and the operator would say of manifests, without either. */
-import { API_VERSION, CALENDAR_LABEL, GROUP, KIND } from "../api/names.ts";
+import { API_VERSION, GROUP, KIND } from "../api/names.ts";
 import type { LockedCronJobSpec } from "../api/types.ts";
-import { readApart } from "../calendars/apart.ts";
-import { isIcs, type CalendarFiles } from "../calendars/read.ts";
+import { isIcs } from "../calendars/read.ts";
 import { isRecord } from "../domain/is-record.ts";
 import { quote, type Command } from "./command.ts";
 import schema from "./crd-schema.json" with { type: "json" };
-import { checkHints } from "./lint/hints.ts";
+import { isCalendar, judgeCalendar } from "./lint/calendars.ts";
+import type { Finding } from "./lint/finding.ts";
+import { checkHints, explainSchedules } from "./lint/hints.ts";
 import { mixedMutexes, type CheckMutexes } from "./lint/mutexes.ts";
 import { checkRepeated } from "./lint/repeated.ts";
 import { checkDoubts, checkName, checkRules, checkSchedule } from "./lint/rules.ts";
 import { checkSchema, type Report, type Schema } from "./lint/schema.ts";
 import { pathText, readManifests, type Manifest, type Path } from "./manifests.ts";
-
-interface Finding {
-  line: number;
-  severity: "error" | "warning" | "hint";
-  text: string;
-}
 
 /** Only a list of dates has it. */
 const DATE_LINE = /^\d{4}-\d\d-\d\d/m;
@@ -34,7 +29,7 @@ export const lint: Command = {
     for (const one of unreadable) await io.out(`${one.place}: error: ${one.message}\n`);
     const objects = files.flatMap(({ manifests }) => manifests);
     const lockedCronJobs = objects.filter(isOurs);
-    const counts = { error: unreadable.length, warning: 0, hint: 0 };
+    const counts = { error: unreadable.length, warning: 0, hint: 0, note: 0 };
     const calendars = objects.filter(isCalendar);
     const checkMutexes = mixedMutexes(lockedCronJobs);
     for (const manifest of [...lockedCronJobs, ...calendars]) {
@@ -59,35 +54,6 @@ export const lint: Command = {
 /** Also with a wrong version, which is then an error. */
 function isOurs({ value }: Manifest): boolean {
   return value.kind === KIND || String(value.apiVersion).startsWith(`${GROUP}/`);
-}
-
-/** Also without its label, as far as that can be seen. */
-function isCalendar({ value }: Manifest): boolean {
-  const { kind, data } = value;
-  if (kind !== "ConfigMap" || !isRecord(data)) return false;
-  const isText = Object.values(data).every((text) => typeof text === "string");
-  return isText && (labelOf(value) !== undefined || Object.keys(data).some(isIcs));
-}
-
-function labelOf({ metadata }: Manifest["value"]): unknown {
-  return isRecord(metadata) && isRecord(metadata.labels)
-    ? metadata.labels[CALENDAR_LABEL]
-    : undefined;
-}
-
-async function judgeCalendar({ lineOf, value }: Manifest, now: number): Promise<Finding[]> {
-  if (labelOf(value) !== "true") {
-    const text = `metadata.labels: the label ${CALENDAR_LABEL} must be "true". Without it, this is not a calendar`;
-    return [{ line: lineOf(["metadata", "labels"]), severity: "warning", text }];
-  }
-  const findings: Finding[] = [];
-  for (const [name, file] of Object.entries(value.data as CalendarFiles)) {
-    const read = await readApart({ [name]: file }, now);
-    if (read.ok) continue;
-    const text = `data: ${read.message}`;
-    findings.push({ line: lineOf(["data", name]), severity: "error", text });
-  }
-  return findings;
 }
 
 function judge(manifest: Manifest, now: number, checkMutexes: CheckMutexes): Finding[] {
@@ -121,6 +87,7 @@ function judge(manifest: Manifest, now: number, checkMutexes: CheckMutexes): Fin
     checkDoubts(subject, now, reporter("warning"));
     checkMutexes(manifest, reporter("warning"));
     checkHints(subject.spec, reporter("hint"));
+    explainSchedules(subject, reporter("note"));
   } else if (isRecord(value.spec)) {
     // People should not find a wrong schedule only after they have corrected everything else.
     const { schedule, timeZone } = value.spec;

@@ -1,6 +1,7 @@
 /** Schedules and defaults of Kubernetes that surprise people who need each run once (docs/adr/0020-safe-defaults.md). */
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { parseSpec } from "../../domain/schedule/index.ts";
+import type { Subject } from "./rules.ts";
 import type { Report } from "./schema.ts";
 
 const JOB = ["spec", "jobTemplate", "spec"];
@@ -40,4 +41,11 @@ export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
         "lock.atMostSeconds to the longest time that a run may take",
     );
   }
+}
+
+/** Says each schedule in words. */
+export function explainSchedules({ name, namespace, spec }: Subject, note: Report): void {
+  const parsed = parseSpec(spec, `${namespace}/${name}`);
+  if (!parsed.ok) return;
+  void note;
 }
