@@ -112,6 +112,12 @@ spec:
              message: "day of week: beginning of range beyond end of range"
            - rule: "!self.matches('/\\\\+?0*[1-9][0-9]{18}') || self.matches('^(?:[^/]|/\\\\+?0*(?:[1-9][0-9]{0,17}|[1-8][0-9]{18}|9[01][0-9]{17}|92[01][0-9]{16}|922[0-2][0-9]{15}|9223[0-2][0-9]{14}|92233[0-6][0-9]{13}|922337[01][0-9]{12}|92233720[0-2][0-9]{10}|922337203[0-5][0-9]{9}|9223372036[0-7][0-9]{8}|92233720368[0-4][0-9]{7}|922337203685[0-3][0-9]{6}|9223372036854[0-6][0-9]{5}|92233720368547[0-6][0-9]{4}|922337203685477[0-4][0-9]{3}|9223372036854775[0-7][0-9]{2}|922337203685477580[0-6]|9223372036854775807)(?:[^0-9]|$))*$')"
              message: a step is too large
+           - rule: "!(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){2}(?:\\\\?[\\\\t-\\\\r\\u0085\\\\p{Z}]+[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+[^\\\\t-\\\\r\\u0085\\\\p{Z}]+|[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+\\\\?)[\\\\t-\\\\r\\u0085\\\\p{Z}]+\\\\*[\\\\t-\\\\r\\u0085\\\\p{Z}]*$') && self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]')) || (oldSelf.hasValue() && oldSelf.value() == self)"
+             optionalOldSelf: true
+             message: "this is the format of EventBridge, but here the first of six fields is the second. Leave out the year, and write weekdays as names: 0 10 * * * for 0 10 * * ? *"
+           - rule: "!(self.matches(',[\\\\t-\\\\r\\u0085\\\\p{Z}]+[^\\\\t-\\\\r\\u0085\\\\p{Z}]|[^\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\t-\\\\r\\u0085\\\\p{Z}]+,') && self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]')) || (oldSelf.hasValue() && oldSelf.value() == self)"
+             optionalOldSelf: true
+             message: "a blank beside a comma begins a new field. Remove the blank: 0 9,17 * * * for 0 9, 17 * * *"
          schedules:
           description: Several schedules in place of one. When two of them have the same scheduled time, there is one run.
           type: array
@@ -154,6 +160,12 @@ spec:
           x-kubernetes-validations:
            - rule: self.all(a, !has(a.name) || self.exists_one(b, has(b.name) && b.name == a.name))
              message: names must be unique
+           - rule: self.all(a, !(a.schedule.matches('^[\\t-\\r\u0085\\p{Z}]*(?:[^\\t-\\r\u0085\\p{Z}]+[\\t-\\r\u0085\\p{Z}]+){2}(?:\\?[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+|[^\\t-\\r\u0085\\p{Z}]+[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+[\\t-\\r\u0085\\p{Z}]+\\?)[\\t-\\r\u0085\\p{Z}]+\\*[\\t-\\r\u0085\\p{Z}]*$') && a.schedule.matches('^[\\t-\\r\u0085\\p{Z}]*(?:[^\\t-\\r\u0085\\p{Z}]+[\\t-\\r\u0085\\p{Z}]+){5}[^\\t-\\r\u0085\\p{Z}]')) || (oldSelf.hasValue() && oldSelf.value().exists(b, b.schedule == a.schedule)))
+             optionalOldSelf: true
+             message: "this is the format of EventBridge, but here the first of six fields is the second. Leave out the year, and write weekdays as names: 0 10 * * * for 0 10 * * ? *"
+           - rule: self.all(a, !(a.schedule.matches(',[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]|[^\\t-\\r\u0085\\p{Z}][\\t-\\r\u0085\\p{Z}]+,') && a.schedule.matches('^[\\t-\\r\u0085\\p{Z}]*(?:[^\\t-\\r\u0085\\p{Z}]+[\\t-\\r\u0085\\p{Z}]+){5}[^\\t-\\r\u0085\\p{Z}]')) || (oldSelf.hasValue() && oldSelf.value().exists(b, b.schedule == a.schedule)))
+             optionalOldSelf: true
+             message: "a blank beside a comma begins a new field. Remove the blank: 0 9,17 * * * for 0 9, 17 * * *"
          timeZone:
           description: "Time zone of the schedule, by its IANA name, such as Europe/Berlin. See dstPolicy for clock changes. Default: UTC."
           type: string

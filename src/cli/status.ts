@@ -11,7 +11,8 @@ import type { Presence } from "../domain/view/presence.ts";
 import { isRun, openBackfill } from "../domain/view/runs.ts";
 import { commandFor } from "../domain/requests/change.ts";
 import { whyWaiting } from "../domain/view/problem.ts";
-import { parseSpec } from "../domain/schedule/index.ts";
+import { doubtsIn, parseSpec } from "../domain/schedule/index.ts";
+import { inWords } from "../domain/view/schedule.ts";
 import { stateOf } from "../domain/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../domain/suspension.ts";
 import { ago, rfc3339 } from "../domain/text.ts";
@@ -76,6 +77,7 @@ export function describe(
     ...(members === undefined ? [] : [["Fleet:", members]]),
     ["Schedule:", `${scheduleText(object)} (${spec.timeZone ?? "UTC"})`],
     ...(resolved.length > 0 ? [["Resolved:", resolved.join("; ")]] : []),
+    ...wordRows(object),
     ["Suspended:", suspendedText(object, now)],
     ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
     ["Start deadline:", secondsOf(spec.startingDeadlineSeconds)],
@@ -113,6 +115,17 @@ export function describe(
       ["DECIDED AT", "SCHEDULED FOR", "DECISION", "REASON", "MESSAGE"],
     ),
   ].join("");
+}
+
+/** From the spec, so they are right also before the operator has seen an edit. */
+function wordRows({ spec, metadata }: LockedCronJob): string[][] {
+  const parsed = parseSpec(spec, keyOf(metadata.namespace, metadata.name));
+  if (!parsed.ok) return [];
+  const words = parsed.schedule.resolved.map(({ schedule }) => inWords(schedule));
+  return [
+    ["In words:", words.join("; ")],
+    ...doubtsIn(spec).map(({ message }) => ["Warning:", message]),
+  ];
 }
 
 function lockText(object: LockedCronJob): string {

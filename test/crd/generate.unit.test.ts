@@ -92,7 +92,7 @@ describe("the manifest", () => {
     const extract = readExtract();
     const container = extract.components.schemas["io.k8s.api.core.v1.Container"]!;
     container.properties!["image"]!.description = "x".repeat(40_000);
-    expect(() => render(extract)).toThrow(/The CRD has \d+ bytes as JSON, more than 240000/);
+    expect(() => render(extract)).toThrow(/The CRD has \d+ bytes as JSON, more than 250000/);
   });
 
   test("can stand in a Helm template", async () => {

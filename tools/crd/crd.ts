@@ -11,7 +11,7 @@ import type { Extract } from "./source.ts";
  * `kubectl apply` stores the whole manifest as JSON in an annotation, and all annotations of an object may have 262,144
  * bytes together. This leaves some for others. The file has the same limit.
  */
-export const MAX_BYTES = 240_000;
+export const MAX_BYTES = 250_000;
 
 export function customResourceDefinition(extract: Extract): object {
   return definition(

@@ -33,6 +33,8 @@ export interface ValidationRule {
   messageExpression?: string;
   reason?: "FieldValueInvalid" | "FieldValueForbidden" | "FieldValueRequired";
   fieldPath?: string;
+  /** The rule also applies to a new object, where `oldSelf` has no value. */
+  optionalOldSelf?: true;
 }
 
 /** JSONSchemaProps of apiextensions.k8s.io/v1, as far as it is used here. */

@@ -1,7 +1,12 @@
 /** The fields that say when a LockedCronJob runs. */
 import { object, type Field, type Fields } from "./object.ts";
 import type { ValidationRule } from "./openapi.ts";
-import { scheduleItemRules, scheduleRules } from "./schedule-rules.ts";
+import {
+  mistakeListRules,
+  mistakeRules,
+  scheduleItemRules,
+  scheduleRules,
+} from "./schedule-rules.ts";
 import { timeZoneRules } from "./time-zone-rules.ts";
 
 export const SCHEDULE_RULES: ValidationRule[] = [
@@ -41,7 +46,7 @@ export function scheduleFields(): Fields {
         "jobs do not start together. Either schedule or schedules is required.",
       type: "string",
       maxLength: 512, // bounds the estimated cost of the rules
-      "x-kubernetes-validations": scheduleRules(),
+      "x-kubernetes-validations": [...scheduleRules(), ...mistakeRules()],
     },
     schedules: schedulesField(),
     timeZone: timeZone(
@@ -179,6 +184,7 @@ function schedulesField(): Field {
         rule: "self.all(a, !has(a.name) || self.exists_one(b, has(b.name) && b.name == a.name))",
         message: "names must be unique",
       },
+      ...mistakeListRules(),
     ],
   };
 }

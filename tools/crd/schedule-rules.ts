@@ -121,6 +121,43 @@ export function scheduleItemRules(): ValidationRule[] {
   ];
 }
 
+/** Six fields that can only be a mistake, see src/domain/schedule/doubts.ts. */
+export const MISTAKES: readonly { pattern: string; message: string }[] = [
+  {
+    pattern: `^${before(2)}(?:\\?${BLANKS}${WORD}${BLANKS}${WORD}|${WORD}${BLANKS}${WORD}${BLANKS}\\?)${BLANKS}\\*[${BLANK}]*$`,
+    message:
+      "this is the format of EventBridge, but here the first of six fields is the second. Leave out the year, and write " +
+      "weekdays as names: 0 10 * * * for 0 10 * * ? *",
+  },
+  {
+    pattern: `,${BLANKS}${NO_BLANK}|${NO_BLANK}${BLANKS},`,
+    message:
+      "a blank beside a comma begins a new field. Remove the blank: 0 9,17 * * * for 0 9, 17 * * *",
+  },
+];
+
+const isMistake = (subject: string, pattern: string): string =>
+  `${subject}.matches(${celString(pattern)}) && ${subject}.matches(${celString(SIX_WORDS)})`;
+
+/**
+ * Releases have stored such schedules, so each rule lets pass what the object has already. It does not leave that to the ratcheting of
+ * the API server: older ones do not ratchet a write of the status, and none ratchets one item of a changed list.
+ */
+export const mistakeRules = (): ValidationRule[] =>
+  MISTAKES.map(({ pattern, message }) => ({
+    rule: `!(${isMistake("self", pattern)}) || (oldSelf.hasValue() && oldSelf.value() == self)`,
+    optionalOldSelf: true,
+    message,
+  }));
+
+/** The same for the list `schedules`. */
+export const mistakeListRules = (): ValidationRule[] =>
+  MISTAKES.map(({ pattern, message }) => ({
+    rule: `self.all(a, !(${isMistake("a.schedule", pattern)}) || (oldSelf.hasValue() && oldSelf.value().exists(b, b.schedule == a.schedule)))`,
+    optionalOldSelf: true,
+    message,
+  }));
+
 function stepRule(): ValidationRule {
   return {
     rule: `!self.matches(${celString(LONG_STEP)}) || self.matches(${celString(NO_STEP_TOO_LARGE)})`,

@@ -34,7 +34,8 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
 const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
   clock: /^/,
   api: /^/,
-  domain: /^/,
+  // That one is a pure function.
+  domain: /^(?!cronstrue$)/,
   kube: /^(ioredis|winston|prom-client|node-cron)\b/,
   lock: /^(@kubernetes\/|winston\b|prom-client\b|node-cron\b|undici\b)/,
   telemetry: /^(@kubernetes\/|ioredis\b|node-cron\b|undici\b)/,

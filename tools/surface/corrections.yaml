@@ -17,3 +17,7 @@
 - why: Scripts for the first release do not give this flag, so it is optional.
   entries:
     - "lockedcron release-finalizers = requires --operator-namespace"
+- why: Two forms with six fields ran at other times than their authors meant. An object that has one keeps it.
+  entries:
+    - "v1alpha1 LockedCronJob.spec.schedule = string, rules 15, maxLength 512"
+    - 'v1alpha1 LockedCronJob.spec.schedules = array, rules 1, list-type "atomic", maxItems 16, minItems 1'

@@ -1,7 +1,8 @@
 /** Schedules and defaults of Kubernetes that surprise people who need each run once (docs/adr/0020-safe-defaults.md). */
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { parseSpec } from "../../domain/schedule/index.ts";
-import type { Subject } from "./rules.ts";
+import { inWords } from "../../domain/view/schedule.ts";
+import { schedulePath, type Subject } from "./rules.ts";
 import type { Report } from "./schema.ts";
 
 const JOB = ["spec", "jobTemplate", "spec"];
@@ -47,5 +48,7 @@ export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
 export function explainSchedules({ name, namespace, spec }: Subject, note: Report): void {
   const parsed = parseSpec(spec, `${namespace}/${name}`);
   if (!parsed.ok) return;
-  void note;
+  for (const [i, { schedule, timeZone }] of parsed.schedule.resolved.entries()) {
+    note(schedulePath(spec.schedules && i), `${inWords(schedule)} (${timeZone})`);
+  }
 }

@@ -4,6 +4,7 @@ import type { LockedCronJobSpec, ScheduleSpec } from "../../api/types.ts";
 import { isOperators } from "../../domain/container-changes.ts";
 import {
   describeClockChange,
+  doubtsIn,
   parseInstant,
   parseSpec,
   readExclude,
@@ -144,7 +145,12 @@ export function checkSchedule(
   error: Report,
 ): void {
   const parsed = parseSpec(spec, identity);
-  if (parsed.ok) return;
+  if (parsed.ok) {
+    for (const { isMistake, message } of doubtsIn(spec)) {
+      if (isMistake) error([...path, "schedule"], message);
+    }
+    return;
+  }
   const message = `${parsed.reason}: ${parsed.message.replace(/^schedules\[0\]: /, "")}`;
   const window = /^(notBefore|notAfter) /.exec(parsed.message)?.[1];
   if (window !== undefined) return error(["spec", window], message);
@@ -157,12 +163,19 @@ export function checkSchedule(
   checkSchedule({ ...anywhere, ...(schedules && { schedules }) }, identity, path, error);
 }
 
+/** @param index in `schedules`; undefined: `schedule` */
+export const schedulePath = (index: number | undefined): Path =>
+  index === undefined ? ["spec", "schedule"] : ["spec", "schedules", index, "schedule"];
+
 /** What is allowed, but may surprise; `now` in ms. */
 export function checkDoubts({ name, namespace, spec }: Subject, now: number, warn: Report): void {
   const parsed = parseSpec(spec, `${namespace}/${name}`);
   if (!parsed.ok) return;
   const { schedule } = parsed;
   const where: Path = ["spec", spec.schedules === undefined ? "schedule" : "schedules"];
+  for (const { isMistake, index, message } of doubtsIn(spec)) {
+    if (!isMistake) warn(schedulePath(index), message);
+  }
   if (schedule.next(now) === null) warn(where, "has no scheduled time in the next five years");
   if (schedule.intervalSeconds === 1 && spec.schedule?.trim() !== "@every 1s") {
     warn(where, "runs each second. An interval below one second counts as one second");

@@ -54,7 +54,7 @@ const MONTH: Bounds = {
   max: 12,
   names: ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"],
 };
-const DAY_OF_WEEK: Bounds = {
+export const DAY_OF_WEEK: Bounds = {
   label: "day of week",
   min: 0,
   max: 6,

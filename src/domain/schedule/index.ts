@@ -7,8 +7,10 @@ export {
   type ClockChange,
 } from "./clock-changes.ts";
 export { DATE_FORMS, readDateLines } from "./dates.ts";
+export { doubtOf, doubtsIn } from "./doubts.ts";
 export { allTimes, excludedTimes, type ExcludedTimes, type Period } from "./excluded.ts";
 export { readExclude, type CalendarOf, type CalendarResult } from "./excludes.ts";
+export { parseExpression, type CronFields } from "./expression.ts";
 export { DST_POLICIES } from "./member.ts";
 export { formatInstant, parseInstant } from "./rfc3339.ts";
 export { parseSchedule, type ParseScheduleResult, type Schedule } from "./schedule.ts";

@@ -1,9 +1,8 @@
 /** When a LockedCronJob runs, in words. */
-import cronstrue from "cronstrue";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseSchedule, type Schedule } from "../../domain/schedule/index.ts";
-import { duration } from "../../domain/text.ts";
+import { inWords } from "../../domain/view/schedule.ts";
 import { cityOf, dayAndTime, here, midnightOf, type OffsetAt } from "../parts/clock.ts";
 
 /** One of the schedules of a LockedCronJob. */
@@ -30,24 +29,11 @@ export function partsOf({ metadata, spec }: LockedCronJob): Part[] {
     return {
       name: "name" in entry ? entry.name : undefined,
       expression,
-      words: schedule === undefined ? "" : wordsOf(expression, schedule),
+      words: schedule === undefined ? "" : inWords(expression),
       timeZone,
       schedule,
     };
   });
-}
-
-function wordsOf(expression: string, { intervalSeconds }: Schedule): string {
-  if (intervalSeconds !== null) return `Every ${duration(1_000 * intervalSeconds)}`;
-  // An empty part of a field matches nothing, which the library does not know.
-  if (/(^|\s),/.test(expression)) return "";
-  try {
-    const words = cronstrue.toString(expression, { use24HourTimeFormat: true });
-    return /^At [\d:, and]+$/.test(words) ? `${words} each day` : words;
-  } catch {
-    // Nor does it know rare forms such as +5.
-    return "";
-  }
 }
 
 /**
