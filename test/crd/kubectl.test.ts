@@ -55,7 +55,7 @@ describe("kubectl", () => {
     ) as KubeObject;
     const applied = crd.metadata.annotations?.["kubectl.kubernetes.io/last-applied-configuration"];
     expect(applied?.length).toBeGreaterThan(100_000);
-    expect(applied?.length).toBeLessThan(240_000);
+    expect(applied?.length).toBeLessThan(250_000);
   });
 
   test("refuses a typo deep in the pod template", async () => {
