@@ -195,6 +195,8 @@ spec:
             - rule: "!has(self.from) || !has(self.to) || self.from < self.to"
               message: must be later than from
               fieldPath: .to
+            - rule: has(self.calendar) || !has(self.only) && !has(self.except)
+              message: only and except need calendar
            properties:
             dates:
              description: "Days without runs, in the time zone of the schedule: 2026-12-24, or 2026-12-24/2027-01-01 with both days."
@@ -206,6 +208,20 @@ spec:
             from: {description: "No runs from this time on, until to.", type: string, format: date-time}
             to: {description: The first time with runs again., type: string, format: date-time}
             calendar: {description: "A calendar of the administrator. Without it, no run starts.", type: string, maxLength: 253}
+            only:
+             description: Only events with such a name or category count. * is any text.
+             type: array
+             minItems: 1
+             maxItems: 32
+             items: {type: string, maxLength: 128}
+             x-kubernetes-list-type: atomic
+            except:
+             description: Such events do not count.
+             type: array
+             minItems: 1
+             maxItems: 32
+             items: {type: string, maxLength: 128}
+             x-kubernetes-list-type: atomic
           x-kubernetes-list-type: atomic
          startingDeadlineSeconds: {description: "How many seconds late a run may start. A run that cannot start by then is recorded as missed. Default: no limit.", type: integer, format: int64, minimum: 0}
          concurrencyPolicy:

@@ -11,13 +11,21 @@ export const TROUBLE: Rows = {
     "The job was restored from a backup that lacked something, or had something that cannot be read.",
     "Follow the message. Then run `lockedcron restored NAME --dismiss`.",
   ],
+  CalendarDoubtful: [
+    "A calendar in `excludes` has events that may be no days off. No run starts during them.",
+    "[Choose the events](../calendars.md#choose-events) that count.",
+  ],
   CalendarOutdated: [
     "A calendar in `excludes` was edited, and the operator could not read it to its end. The dates from before the edit still count.",
     "The operator tries again. If a run must not start on a new date, suspend the LockedCronJob.",
   ],
+  CalendarRunsOut: [
+    "A calendar in `excludes` ends within 30 days, or has ended. Later runs start on holidays too.",
+    "Ask your administrator to [add the next days](../calendars.md#when-a-calendar-runs-out).",
+  ],
   CalendarUnavailable: [
-    "A calendar in `excludes` does not exist, or cannot be read. No run starts.",
-    "Ask your administrator for the [calendar](../schedules.md#not-on-holidays). The message says what is wrong.",
+    "A calendar in `excludes` does not exist or cannot be read, or `only` chooses none of its events. No run starts.",
+    "Ask your administrator for the [calendar](../calendars.md). The message says what is wrong.",
   ],
   ClockSkew: [
     "The clock of this replica is wrong by 30 seconds or more. It starts no runs.",
@@ -227,6 +235,7 @@ export const WELL: Rows = {
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],
   Backfill: ["You asked for this run with a backfill."],
   CaughtUp: ["A missed run starts now."],
+  DaysAhead: ["No calendar in `excludes` ends within 30 days."],
   Deleted: [
     "The LockedCronJob is being deleted, or did not exist at this time. Or a deleted one of the same name has claimed this time.",
   ],

@@ -20,6 +20,8 @@ export const EventReason = {
 
   CalendarUnavailable: "CalendarUnavailable",
   CalendarOutdated: "CalendarOutdated",
+  CalendarRunsOut: "CalendarRunsOut",
+  CalendarDoubtful: "CalendarDoubtful",
   ForeignJob: "ForeignJob",
   TemplateRejected: "TemplateRejected",
   InvalidAnnotation: "InvalidAnnotation",
@@ -53,6 +55,7 @@ export const ConditionType = {
   ScheduleValid: "ScheduleValid",
   TemplateAccepted: "TemplateAccepted",
   ClockChangeSafe: "ClockChangeSafe",
+  CalendarsHealthy: "CalendarsHealthy",
   LockBackendAvailable: "LockBackendAvailable",
   Suspended: "Suspended",
   /** kstatus: it needs an edit. */
@@ -158,6 +161,9 @@ export const Reason = {
   UnparseableSchedule: "UnparseableSchedule",
   UnknownTimeZone: "UnknownTimeZone",
   CalendarUnavailable: "CalendarUnavailable",
+  CalendarRunsOut: "CalendarRunsOut",
+  CalendarDoubtful: "CalendarDoubtful",
+  DaysAhead: "DaysAhead",
   QuorumReachable: "QuorumReachable",
   QuorumLost: "QuorumLost",
   MutexesFree: "MutexesFree",

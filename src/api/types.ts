@@ -98,8 +98,14 @@ export interface ScheduleSpec {
   excludes?: readonly ExcludeSpec[];
 }
 
+/** Which events of a calendar count. */
+export interface EventChoice {
+  only?: readonly string[] | undefined;
+  except?: readonly string[] | undefined;
+}
+
 /** Times without runs. Exactly one of `dates`, `calendar`, and `from` with `to` is there. */
-export interface ExcludeSpec {
+export interface ExcludeSpec extends EventChoice {
   /** Such as `2026-12-24`, or `2026-12-24/2027-01-01` with both days. */
   dates?: readonly string[];
   /** RFC 3339. A run at `to` takes place. */

@@ -1,115 +1,219 @@
-/** iCalendar files (RFC 5545), by node-ical. It can take minutes for a hostile one, so apart.ts reads them in another thread. */
-import { expandRecurringEvent, sync, type EventInstance } from "node-ical";
-import { excludedTimes, type ExcludedTimes, type Period } from "../domain/schedule/index.ts";
+/** The events of an iCalendar file (RFC 5545). Hostile rules can take minutes, so apart.ts reads them in another thread. */
+import {
+  excludedTimes,
+  type CalendarEvent,
+  type Period,
+  type Zone,
+} from "../domain/schedule/index.ts";
+import { describe, type Words } from "./doubts.ts";
+import type { Decoded } from "./files.ts";
+import {
+  all,
+  one,
+  parameterOf,
+  partsOf,
+  textOf,
+  wrong,
+  type Line,
+  type Part,
+} from "./ics-lines.ts";
+import { startsOf } from "./ics-rules.ts";
+import { DAY, dayOf, instantOf, readDuration, readTime, type Time } from "./ics-times.ts";
+import { UTC, zonesOf, type Zones } from "./ics-zones.ts";
 
-const YEAR = 366 * 86_400_000;
+const YEAR = 366 * DAY;
 /** Events count for so long. The operator reads a calendar again after a week. */
 const YEARS_BACK = 2;
 const YEARS_AHEAD = 10;
 const MAX_TIMES = 10_000;
+/** A clock change can turn a short event round, so that it ends before it begins. In seconds. */
+const MAX_TURN = 2 * 3600;
+
+/** Without a zone it is a date, or a time on any clock. Then `at` is a reading. */
+interface Moment extends Time {
+  readonly zone: Zone | undefined;
+  readonly at: number;
+}
+
+interface Span extends Period {
+  readonly zone: Zone | undefined;
+}
+
+interface File {
+  readonly zones: Zones;
+  readonly range: Period;
+}
 
 /**
  * An all-day event excludes its days. Any other event excludes its time.
  *
  * @param now in ms
- * @throws Error for a text that cannot be read. Its message quotes nothing
+ * @throws Error for a text that cannot be read: see `wrong`
  */
-export function readIcs(text: string, now: number): ExcludedTimes {
-  refuseIgnored(text);
-  const parts = Object.values(strictly(() => sync.parseICS(text)));
-  const events = parts.flatMap((part) => {
-    if (typeof part !== "object" || !("type" in part) || part.type !== "VEVENT") return [];
-    // Without the series that they belong to, node-ical lists only the first of such events.
-    const dates = new Set(Object.values(part.recurrences ?? {})) as Set<typeof part>;
-    return part.recurrenceid === undefined ? [part] : [...dates];
-  });
-  if (events.length === 0) throw new Error("it has no events");
-  const range = { from: new Date(now - YEARS_BACK * YEAR), to: new Date(now + YEARS_AHEAD * YEAR) };
-  const found = { readings: new Array<Period>(), instants: new Array<Period>() };
-  for (const event of events) {
-    // The types promise a start. The file may have none.
-    if (Number.isNaN(Number(event.start ?? NaN))) throw new Error("an event has no valid DTSTART");
-    if ("rdate" in event) throw new Error("RDATE is not supported: write an event for each date");
-    const options = { ...range, expandOngoing: true };
-    for (const one of strictly(() => expandRecurringEvent(event, options))) {
-      if (one.event.status !== "CANCELLED") add(found, one);
-    }
-    if (found.readings.length + found.instants.length > MAX_TIMES) {
-      throw new Error(`it has more than ${MAX_TIMES} times`);
+export function readIcs({ text, isGuessed }: Decoded, now: number): CalendarEvent[] {
+  const parts = partsOf(text);
+  const range = { from: now / 1000 - YEARS_BACK * YEAR, to: now / 1000 + YEARS_AHEAD * YEAR };
+  const file = { zones: zonesOf(parts, range.to + YEAR), range };
+  const events: CalendarEvent[] = [];
+  let count = 0;
+  for (const { series, changes } of familiesOf(parts)) {
+    const moved = changes.flatMap((change) => all(change, "RECURRENCE-ID"));
+    for (const part of series === undefined ? changes : [series, ...changes]) {
+      const isCancelled = all(part, "STATUS").at(-1)?.value.toUpperCase() === "CANCELLED";
+      const spans = isCancelled ? [] : spansOf(part, file, part === series ? moved : [], series);
+      count += spans.filter(({ from }) => from <= range.to).length;
+      if (count > MAX_TIMES) {
+        throw wrong(
+          part.begin,
+          `with this event, it has more than ${MAX_TIMES} times. Write fewer and longer events`,
+        );
+      }
+      const periods = (isReading: boolean): Period[] =>
+        spans.flatMap(({ from, to, zone }) =>
+          (zone === undefined) === isReading ? { from, to } : [],
+        );
+      const times = excludedTimes({ readings: periods(true), instants: periods(false) });
+      events.push({ ...describe(wordsOf(part, series), isGuessed), times });
     }
   }
-  return excludedTimes(found);
+  if (events.length === 0) throw new Error("it has no events");
+  return events;
 }
 
-/** node-ical keeps only the last of several calendars, and of several entries with the same UID. It does not know RANGE. */
-function refuseIgnored(text: string): void {
-  const lines = text.replaceAll(/\r?\n[ \t]/g, "");
-  const [begins, ends] = [/^BEGIN:VCALENDAR/gim, /^END:VCALENDAR/gim].map(
-    (line) => lines.match(line)?.length,
-  );
-  if (begins !== 1 || ends !== 1) {
-    throw new Error(
-      "it must have BEGIN:VCALENDAR and END:VCALENDAR once. Write each calendar under its own key",
+/** Each event, with the entries that change single times of it. A file may have only those. */
+function familiesOf(parts: readonly Part[]): { series: Part | undefined; changes: Part[] }[] {
+  const families = new Map<string | Part, { series?: Part; changes: Map<string, Part> }>();
+  const sequenceOf = (part: Part | undefined): number =>
+    Number(part && all(part, "SEQUENCE")[0]?.value) || 0;
+  for (const part of parts.filter(({ kind }) => kind === "VEVENT")) {
+    const [uid] = all(part, "UID");
+    const family = families.get(uid?.value ?? part) ?? { changes: new Map<string, Part>() };
+    families.set(uid?.value ?? part, family);
+    const id = one(part, "RECURRENCE-ID");
+    if (id === undefined) {
+      if (family.series !== undefined) {
+        const other = family.series.begin.number;
+        throw wrong(
+          uid ?? part.begin,
+          `the event of line ${other} has the same UID. Give each a different one`,
+        );
+      }
+      family.series = part;
+    } else if (parameterOf(id, "RANGE") !== undefined) {
+      throw wrong(
+        id,
+        "RANGE is not supported. End the series, and write a new one for the later dates",
+      );
+    } else if (sequenceOf(part) >= sequenceOf(family.changes.get(id.value))) {
+      family.changes.set(id.value, part);
+    }
+  }
+  return [...families.values()].map(({ series, changes }) => ({
+    series,
+    changes: [...changes.values()],
+  }));
+}
+
+/** A changed time has the words of its series, unless it has its own. */
+function wordsOf(part: Part, series: Part | undefined): Words {
+  const values = (name: string): string[] => {
+    const own = all(part, name);
+    return (own.length > 0 || series === undefined ? own : all(series, name)).map(
+      ({ value }) => value,
+    );
+  };
+  const categories = values("CATEGORIES").flatMap((list) => list.split(/(?<!\\),/));
+  return {
+    name: textOf(values("SUMMARY")[0] ?? ""),
+    kinds: [...categories, ...values("X-APPLE-SPECIAL-DAY")].map(textOf),
+    description: textOf(values("DESCRIPTION")[0] ?? ""),
+  };
+}
+
+/** @param start of the event. Its zone is that of other times without one */
+function momentOf(line: Line, text: string, { zones }: File, start?: Moment): Moment {
+  const time = readTime(line, text);
+  if (time.isDate || parameterOf(line, "VALUE")?.toUpperCase() === "DATE") {
+    const reading = dayOf(time.reading);
+    return { reading, at: reading, isDate: true, isUtc: false, zone: undefined };
+  }
+  const zone = time.isUtc ? UTC : (zones.named(line) ?? start?.zone ?? zones.implied(line));
+  return { ...time, zone, at: instantOf(time.reading, zone) };
+}
+
+const valuesOf = ({ value }: Line): string[] =>
+  value.split(",").filter((text) => text.trim() !== "");
+
+/** @param moved the times of this series that other entries replace */
+function spansOf(part: Part, file: File, moved: readonly Line[], series: Part | undefined): Span[] {
+  const begin = one(part, "DTSTART") ?? one(part, "RECURRENCE-ID");
+  if (begin === undefined) {
+    throw wrong(
+      part.begin,
+      "this event has no DTSTART. Add a line such as DTSTART;VALUE=DATE:20271224",
     );
   }
-  const uids = new Set<string>();
-  for (const entry of lines.split(/^BEGIN:V(?!ALARM)/im)) {
-    if (/^RECURRENCE-ID[^:]*;RANGE=/im.test(entry)) {
-      throw new Error(
-        "RANGE is not supported: end the series, and write a new one for the later dates",
-      );
+  const start = momentOf(begin, begin.value, file);
+  const end = one(part, "DTEND") ?? one(part, "DURATION");
+  const length = lengthOf(start, end, end?.value ?? "", file);
+  const range = { from: file.range.from - Math.max(0, length), to: file.range.to };
+  const startsBy = (rule: Line): number[] =>
+    startsOf(rule, start, start.zone, range).filter((at) => at <= range.to);
+  // Some programs copy the rule of a series into the entry that changes one time of it.
+  const isChange = series !== undefined && part !== series;
+  const rules = isChange ? [] : all(part, "RRULE");
+  const starts = rules.length === 0 ? [start.at] : new Set(rules.flatMap(startsBy));
+  const spans = [...starts].map((from): Span => ({ from, to: from + length, zone: start.zone }));
+  for (const line of isChange ? [] : all(part, "RDATE")) {
+    for (const text of valuesOf(line)) spans.push(listedSpan(line, text, start, length, file));
+  }
+
+  const gone = { days: new Set<number>(), starts: new Set(all(part, "EXRULE").flatMap(startsBy)) };
+  for (const line of isChange ? [] : [...all(part, "EXDATE"), ...moved]) {
+    for (const text of valuesOf(line)) {
+      const { reading, at, isDate } = momentOf(line, text, file, start);
+      if (isDate || start.isDate) gone.days.add(dayOf(reading));
+      else gone.starts.add(at);
     }
-    const uid = /^UID(?:;[^:\r\n]*)?:(.*)/im.exec(entry)?.[1]?.trim();
-    if (uid === undefined || /^RECURRENCE-ID[;:]/im.test(entry)) continue;
-    if (uids.has(uid)) throw new Error("two entries have the same UID: give each a different one");
-    uids.add(uid);
   }
-}
-
-/** node-ical goes on without what it does not understand, and complains. A run on a holiday would be worse. */
-function strictly<T>(read: () => T): T {
-  const { warn } = console;
-  let isWrong = false;
-  console.warn = (complaint: unknown) => {
-    isWrong ||= !String(complaint).includes("Ignoring older");
-  };
-  try {
-    const result = read();
-    if (!isWrong) return result;
-  } catch {
-    // Its message can quote the file.
-  } finally {
-    console.warn = warn;
-  }
-  throw new Error("an event has a wrong line: check the dates, DURATION, RRULE, EXDATE and TZID");
-}
-
-/** A clock change can turn a short event round, so that it ends before it begins. In seconds. */
-const MAX_TURN = 2 * 3600;
-
-function add(found: { readings: Period[]; instants: Period[] }, event: EventInstance): void {
-  const { start, end, isFullDay } = event;
-  const timeZone = start.tz;
-  if (timeZone !== undefined && !isTimeZone(timeZone)) {
-    throw new Error("an event has an unknown time zone");
-  }
-  // Without a time zone it is a time on any clock, and node-ical reads it on the clock of this process.
-  const isReading = isFullDay || timeZone === undefined;
-  const [from, to] = [start, end].map(
-    (date) => (isReading ? readingOf(date) : date.getTime()) / 1000,
-  ) as [number, number];
-  if (from - to > MAX_TURN) throw new Error("an event ends before it begins: correct its DTEND");
+  const isGone = ({ from, zone }: Span): boolean =>
+    gone.starts.has(from) ||
+    (gone.days.size > 0 && gone.days.has(dayOf(from + (zone?.spanAt(from).offset ?? 0))));
   // By RFC 5545, an event without an end takes no time. Reminders are like that.
-  if (to > from) (isReading ? found.readings : found.instants).push({ from, to });
+  return spans.filter(
+    (span) => span.to > span.from && span.to >= dayOf(file.range.from) && !isGone(span),
+  );
 }
 
-/** What the clock of this process shows, as if it were UTC. */
-const readingOf = (date: Date): number => date.getTime() - date.getTimezoneOffset() * 60_000;
-
-function isTimeZone(name: string): boolean {
-  try {
-    return new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions().timeZone !== "";
-  } catch {
-    return false;
+/** One value of RDATE: a date, a time, or a time with its own end. */
+function listedSpan(line: Line, text: string, start: Moment, length: number, file: File): Span {
+  const [first = "", end] = text.split("/");
+  const own = momentOf(line, first, file, start);
+  if (end !== undefined) {
+    return { from: own.at, to: own.at + lengthOf(own, line, end, file), zone: own.zone };
   }
+  if (!own.isDate && !start.isDate) return { from: own.at, to: own.at + length, zone: own.zone };
+  const timeOfDay = start.reading - dayOf(start.reading);
+  const from = instantOf(dayOf(own.reading) + timeOfDay, start.zone);
+  return { from, to: from + length, zone: start.zone };
+}
+
+/** @param text the end or the duration in `line` */
+function lengthOf(start: Moment, line: Line | undefined, text: string, file: File): number {
+  if (line === undefined) return start.isDate ? DAY : 0;
+  const length = endOf(start, line, text, file) - start.at;
+  if (length < -MAX_TURN)
+    throw wrong(line, `the event ends before it begins. Correct its ${line.name}`);
+  return start.isDate ? Math.max(DAY, dayOf(length)) : length;
+}
+
+function endOf(start: Moment, line: Line, text: string, file: File): number {
+  if (line.name === "DURATION" || /^\s*[+-]?P/i.test(text)) {
+    const { days, seconds } = readDuration(line, text);
+    return instantOf(start.reading + days * DAY, start.zone) + seconds;
+  }
+  const { reading, zone = start.zone } = momentOf(line, text, file, start);
+  if (start.isDate) return reading;
+  const at = instantOf(reading, zone);
+  return at > start.at ? at : instantOf(reading, zone, true);
 }

@@ -1,21 +1,32 @@
 /** Calendars: dates and iCalendar files under a name, as an administrator keeps them in a ConfigMap. */
 import {
-  allTimes,
+  choose,
   DATE_FORMS,
   readDateLines,
+  type CalendarEvent,
   type CalendarResult,
-  type ExcludedTimes,
 } from "../domain/schedule/index.ts";
 import { messageOf } from "../domain/text.ts";
+import { describe } from "./doubts.ts";
+import {
+  bytesIn,
+  decode,
+  isIcs,
+  MAX_FILE_BYTES,
+  type CalendarFiles,
+  type Decoded,
+} from "./files.ts";
 import { readIcs } from "./ics.ts";
 
-/** `data` of a ConfigMap. */
-export type CalendarFiles = Readonly<Record<string, string>>;
+export { isIcs, type CalendarFiles };
 
-export const isIcs = (name: string): boolean => name.toLowerCase().endsWith(".ics");
+type Refusal = Extract<CalendarResult, { ok: false }>;
 
-/** Plain dates are read in no time. */
-export const needsThread = (files: CalendarFiles): boolean => Object.keys(files).some(isIcs);
+const isTooLarge = (file: string | Uint8Array): boolean => bytesIn(file) > MAX_FILE_BYTES;
+
+/** Plain dates are read in no time, and a file that is too large is not read. */
+export const needsThread = (files: CalendarFiles): boolean =>
+  Object.keys(files).some(isIcs) && !Object.values(files).some(isTooLarge);
 
 /**
  * Messages name the file and the line, and quote nothing. Each user of the calendar can read them.
@@ -23,21 +34,42 @@ export const needsThread = (files: CalendarFiles): boolean => Object.keys(files)
  * @param now in ms
  */
 export function readCalendar(files: CalendarFiles, now: number): CalendarResult {
-  const times: ExcludedTimes[] = [];
-  for (const [name, text] of Object.entries(files)) {
-    if (isIcs(name)) {
-      try {
-        times.push(readIcs(text, now));
-      } catch (error) {
-        return { ok: false, message: `${name} is not a valid iCalendar file: ${messageOf(error)}` };
-      }
-      continue;
-    }
-    const read = readDateLines(text);
-    if ("wrongLine" in read) {
-      return { ok: false, message: `line ${read.wrongLine} of ${name} is not ${DATE_FORMS}` };
-    }
-    times.push(read);
+  const [large] = Object.entries(files).find(([, file]) => isTooLarge(file)) ?? [];
+  if (large !== undefined) {
+    const message = `${large} is larger than ${MAX_FILE_BYTES / 2 ** 20} MiB, the limit of a calendar file. Export fewer years, or only the holidays`;
+    return { ok: false, message };
   }
-  return { ok: true, times: allTimes(times) };
+  const lists: CalendarEvent[][] = [];
+  for (const [name, file] of Object.entries(files)) {
+    const read = isIcs(name) ? eventsIn(name, decode(file), now) : datesIn(name, decode(file));
+    if (!Array.isArray(read)) return read;
+    lists.push(read);
+  }
+  const events = lists.flat();
+  return { ok: true, times: choose(events, {}).times, events };
+}
+
+function eventsIn(name: string, file: Decoded, now: number): CalendarEvent[] | Refusal {
+  try {
+    return readIcs(file, now);
+  } catch (error) {
+    const message = `${name} is not a valid iCalendar file: ${messageOf(error)}`;
+    const line = error instanceof Error ? error.cause : undefined;
+    return { ok: false, message, ...(typeof line === "string" && { line }) };
+  }
+}
+
+function datesIn(name: string, { text, isGuessed }: Decoded): CalendarEvent[] | Refusal {
+  const read = readDateLines(text);
+  if ("wrongLine" in read) {
+    const hint = /^BEGIN:VCALENDAR/i.test(read.line)
+      ? ". The name of an iCalendar file must end with .ics"
+      : "";
+    const message = `line ${read.wrongLine} of ${name} is not ${DATE_FORMS}${hint}`;
+    return { ok: false, message, line: read.line };
+  }
+  return [...read].map(([comment, times]) => ({
+    ...describe({ name: comment, kinds: [], description: "" }, isGuessed),
+    times,
+  }));
 }

@@ -4,15 +4,14 @@ import {
   formatInstant,
   parseInstant,
   parseSchedule,
-  type CalendarResult,
   type ExcludedTimes,
   type Schedule,
 } from "../domain/schedule/index.ts";
-import { messageOf } from "../domain/text.ts";
 import { quote, type Call, type Command, type ExitCode, type Io } from "./command.ts";
 
 const DEFAULT_COUNT = 5;
 const MAX_COUNT = 10_000;
+const CHOICES = ["only", "except"];
 const MAX_LINE = 1024 * 1024;
 
 interface Question {
@@ -30,45 +29,39 @@ interface Checked {
 }
 
 export const next: Command = {
-  problems({ values, switches }, now) {
-    if (!switches.has("jsonl")) return checkFlags(values, switches, now).problems;
-    return [...Object.keys(values), ...switches]
-      .filter((name) => name !== "jsonl")
-      .map((name) => `--${name} does not go with --jsonl. Write it into each line of the input.`);
+  problems({ values, lists, switches }, now) {
+    const choices = CHOICES.filter((name) => lists[name]?.length);
+    if (switches.has("jsonl")) {
+      return [...Object.keys(values), ...switches]
+        .filter((name) => name !== "jsonl")
+        .map((name) => `--${name} does not go with --jsonl. Write it into each line of the input.`)
+        .concat(choices.map((name) => `--${name} does not go with --jsonl.`));
+    }
+    const alone = values.calendar === undefined ? choices : [];
+    const { problems } = checkFlags(values, switches, now);
+    return [...problems, ...alone.map((name) => `--${name} needs --calendar.`)];
   },
-  async run({ values, switches }, io) {
+  async run({ values, lists, switches }, io) {
     if (switches.has("jsonl")) return answerLines(io);
-    const calendar = await calendarIn(values.calendar, io.now());
+    const [only, except] = CHOICES.map((name) => (lists[name]?.length ? lists[name] : undefined));
+    const calendar =
+      values.calendar === undefined
+        ? undefined
+        : await (
+            await import("./next-calendar.ts")
+          ).calendarIn(values.calendar, { only, except }, io.now());
     if (calendar?.ok === false) {
       io.error(`lockedcron next: --calendar: ${calendar.message}\n`);
       return 1;
     }
     const { question } = checkFlags(values, switches, io.now(), calendar?.times);
-    return question === undefined ? 2 : answerOne(io, question);
+    if (question === undefined) return 2;
+    for (const text of calendar?.warnings(question.after) ?? []) {
+      io.error(`lockedcron next: warning: ${text}.\n`);
+    }
+    return answerOne(io, question);
   },
 };
-
-async function calendarIn(
-  file: string | undefined,
-  now: number,
-): Promise<CalendarResult | undefined> {
-  if (file === undefined) return undefined;
-  // Most calls have no calendar, and need not load this.
-  const [{ readFile }, { readApart }] = await Promise.all([
-    import("node:fs/promises"),
-    import("../calendars/apart.ts"),
-  ]);
-  try {
-    const text = await readFile(file, "utf8");
-    if (/^kind:/m.test(text)) {
-      const message = `${file} is a manifest. Give a text with one date in a line, or an iCalendar file with the ending .ics`;
-      return { ok: false, message };
-    }
-    return await readApart({ [file]: text }, now);
-  } catch (error) {
-    return { ok: false, message: messageOf(error) };
-  }
-}
 
 function checkFlags(
   values: Call["values"],

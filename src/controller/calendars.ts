@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { CALENDAR_LABEL } from "../api/names.ts";
 import type { ConfigMap } from "../api/types.ts";
 import { LIMIT_SECONDS, readApart, type ReadResult } from "../calendars/apart.ts";
+import { filesOf } from "../calendars/files.ts";
 import { needsThread, readCalendar, type CalendarFiles } from "../calendars/read.ts";
 import type { Clock, Timers } from "../clock.ts";
 import { backoffMs } from "../domain/backoff.ts";
@@ -91,20 +92,17 @@ export function createCalendars(o: CalendarsOptions): Calendars {
       await Promise.race([lanes.first, late]);
       cancel();
     },
-    observe({ metadata: { name }, data: files = {}, binaryData = {} }) {
+    observe(configMap) {
+      const { name } = configMap.metadata;
+      const files = filesOf(configMap);
       const before = entries.get(name);
-      const [binary] = Object.keys(binaryData);
       // A watch that starts again lists each ConfigMap once more.
-      if (binary === undefined && isDeepStrictEqual(before?.files, files)) return;
+      if (isDeepStrictEqual(before?.files, files)) return;
       before?.reading?.cancel?.();
       const entry: Entry = { name, files, last: before?.last };
       entries.set(name, entry);
       const now = o.clock.now();
-      if (binary !== undefined) {
-        // No ConfigMap has an empty key. So the next version is read, also if it has the same `data`.
-        entry.files = { "": binary };
-        accept(o, entry, { ok: false, message: `${binary} is not UTF-8 text` }, now);
-      } else if (needsThread(files)) read(entry);
+      if (needsThread(files)) read(entry);
       else accept(o, entry, readCalendar(files, now), now);
     },
     observeDeleted({ metadata: { name } }) {

@@ -5,6 +5,7 @@
 import { ConditionType, Reason } from "../api/reasons.ts";
 import type { Condition } from "../api/types.ts";
 import { backlogOf } from "./backlog.ts";
+import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf } from "./condition-of.ts";
 import { NO_FLEET_TEXT } from "./fleet/standing.ts";
 import { MAX_RUNS, type Ledger, type Run } from "./ledger.ts";
@@ -79,6 +80,7 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
   const known = trouble ?? refusal ?? stalled ?? waiting(o, lock, runs) ?? podsPending(o, runs);
   const stuck = known === undefined ? standsStill(o) : undefined;
   const ready = known ?? stuck ?? asScheduled(o, runs, schedule);
+  const calendars = calendarHealth(o.schedule, o.now);
   const retried = refusal ?? stuck;
   const review = reviewOf(
     o.owner,
@@ -91,6 +93,7 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
     ...(o.schedule.ok
       ? [toCondition(o, ConditionType.ClockChangeSafe, clockChanges(o.schedule.schedule, o.now))]
       : []),
+    ...(calendars ? [toCondition(o, ConditionType.CalendarsHealthy, calendars)] : []),
     toCondition(o, ConditionType.LockBackendAvailable, lock),
     ...(mutexes === undefined ? [] : [toCondition(o, ConditionType.MutexesAvailable, mutexes)]),
     ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),

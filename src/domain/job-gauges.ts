@@ -1,5 +1,6 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType } from "../api/reasons.ts";
+import { firstToEnd } from "./calendar-health.ts";
 import { statusSince } from "./condition-of.ts";
 import { endsElsewhere, lastSuccessOf, resumedAt, missedAt } from "./last-runs.ts";
 import { activeRuns, ticksFrom } from "./ledger.ts";
@@ -17,7 +18,7 @@ export interface JobGauge {
   of(job: JobFacts): number | undefined;
 }
 
-/** Only the second and the third always exist. The others tell of a problem, or of an active run, so that there are few samples. */
+/** Only the second and the third always exist. The others tell of a problem, an active run or a calendar, so that there are few samples. */
 export const JOB_GAUGES: readonly JobGauge[] = [
   {
     name: "next_run_timestamp_seconds",
@@ -85,6 +86,12 @@ export const JOB_GAUGES: readonly JobGauge[] = [
       const status = ledger === undefined ? owner.status?.restore : restoreStatus(owner, ledger);
       return needsReview(status) ? seconds(Date.parse(status.time)) : undefined;
     },
+  },
+  {
+    name: "calendar_end_timestamp_seconds",
+    help: "When the last day of a calendar in `excludes` is over, for the one that ends first. 0: it has none. Absent while the job is suspended, or has no later run.",
+    of: ({ owner, schedule, ledger, now }) =>
+      isStopped(owner, ledger, now) ? undefined : seconds(firstToEnd(schedule, now)?.endsAt),
   },
 ];
 

@@ -2,7 +2,7 @@ import { describe, expect, it, test } from "vitest";
 import { readApart } from "../../src/calendars/apart.ts";
 import { readCalendar } from "../../src/calendars/read.ts";
 import { formatInstant } from "../../src/domain/schedule/index.ts";
-import { ENDLESS_ICS, ics } from "./files.ts";
+import { ENDLESS_ICS, ics, zoneLines } from "./files.ts";
 
 const NOW = Date.UTC(2026, 11, 1);
 
@@ -18,23 +18,7 @@ function excludedBy(text: string): string[] {
   ];
 }
 
-const OUTLOOK = [
-  "BEGIN:VTIMEZONE",
-  "TZID:W. Europe Standard Time",
-  "BEGIN:STANDARD",
-  "DTSTART:16010101T030000",
-  "TZOFFSETFROM:+0200",
-  "TZOFFSETTO:+0100",
-  "RRULE:FREQ=YEARLY;BYDAY=-1SU;BYMONTH=10",
-  "END:STANDARD",
-  "BEGIN:DAYLIGHT",
-  "DTSTART:16010101T020000",
-  "TZOFFSETFROM:+0100",
-  "TZOFFSETTO:+0200",
-  "RRULE:FREQ=YEARLY;BYDAY=-1SU;BYMONTH=3",
-  "END:DAYLIGHT",
-  "END:VTIMEZONE",
-];
+const OUTLOOK = zoneLines("W. Europe Standard Time");
 
 describe("an iCalendar file excludes", () => {
   test.each<[what: string, events: string[][], excluded: string[]]>([
@@ -82,6 +66,50 @@ describe("an iCalendar file excludes", () => {
         "2027-04-01T20:00:00Z 2027-04-01T21:00:00Z",
       ],
     ],
+    [
+      "the days of each rule and of RDATE, without those of EXRULE",
+      [
+        [
+          "DTSTART:20270301",
+          "RRULE:FREQ=WEEKLY;COUNT=2",
+          "RRULE:FREQ=WEEKLY;BYDAY=FR;UNTIL=20270305",
+          "RDATE:20270320",
+          "EXRULE:FREQ=MONTHLY;BYMONTHDAY=8",
+        ],
+      ],
+      [
+        "2027-03-01T00:00 2027-03-02T00:00",
+        "2027-03-05T00:00 2027-03-06T00:00",
+        "2027-03-20T00:00 2027-03-21T00:00",
+      ],
+    ],
+    [
+      "its first time, and the times and periods of RDATE",
+      [
+        [
+          "DTSTART;TZID=Asia/Tokyo:20270301T100000",
+          "DURATION:PT1H",
+          "RDATE:20270302T120000,20270303",
+          "RDATE;VALUE=PERIOD:20270304T000000Z/PT5H",
+        ],
+      ],
+      [
+        "2027-03-01T01:00:00Z 2027-03-01T02:00:00Z",
+        "2027-03-02T03:00:00Z 2027-03-02T04:00:00Z",
+        "2027-03-03T01:00:00Z 2027-03-03T02:00:00Z",
+        "2027-03-04T00:00:00Z 2027-03-04T05:00:00Z",
+      ],
+    ],
+    [
+      "the day of an event with an empty rule, and with January 32 as its end",
+      [["DTSTART:20270131", "DTEND:20270132", "RRULE:"]],
+      ["2027-01-31T00:00 2027-02-01T00:00"],
+    ],
+    [
+      "a time without a zone in the first zone of the file",
+      [["DTSTART:20270801T080000", "DTEND:20270801T090000"]],
+      ["2027-08-01T06:00:00Z 2027-08-01T07:00:00Z"],
+    ],
     ["no cancelled event", [["DTSTART;VALUE=DATE:20271003", "STATUS:CANCELLED"]], []],
   ])("%s", (_, events, excluded) => {
     expect(excludedBy(ics(events, OUTLOOK))).toEqual(excluded);
@@ -90,6 +118,25 @@ describe("an iCalendar file excludes", () => {
   it("a time without a zone on the clock of each schedule", () => {
     const text = ics([["DTSTART:20270801T080000", "DTEND:20270801T090000"]]);
     expect(excludedBy(text)).toEqual(["2027-08-01T08:00 2027-08-01T09:00"]);
+  });
+
+  it.each(["Mitteleuropäische Zeit", "tzone://Microsoft/Custom"])(
+    "the same in the zone %s of the file as in Berlin",
+    (name) => {
+      const nightly = (zone: string) => [
+        [`DTSTART;TZID=${zone}:20200101T023000`, "DURATION:PT1H", "RRULE:FREQ=DAILY"],
+      ];
+      const inBerlin = excludedBy(ics(nightly("Europe/Berlin")));
+      // The clock skips 02:30 on the first of these days, and shows it twice on the second.
+      expect(inBerlin).toContain("2027-03-28T01:30:00Z 2027-03-28T02:30:00Z");
+      expect(inBerlin).toContain("2027-10-31T00:30:00Z 2027-10-31T01:30:00Z");
+      expect(excludedBy(ics(nightly(name), zoneLines(name)))).toEqual(inBerlin);
+    },
+  );
+
+  it("the time of a zone of Outlook that the file does not define", () => {
+    const text = ics([["DTSTART;TZID=Tokyo Standard Time:20270301T100000", "DURATION:PT1H"]]);
+    expect(excludedBy(text)).toEqual(["2027-03-01T01:00:00Z 2027-03-01T02:00:00Z"]);
   });
 
   it("a yearly holiday for ten years", () => {
@@ -130,63 +177,48 @@ describe("an iCalendar file excludes", () => {
   });
 });
 
-const WHOLE =
-  "a.ics is not a valid iCalendar file: it must have BEGIN:VCALENDAR and END:VCALENDAR once. Write each calendar under its own key";
-const SAME_UID =
-  "a.ics is not a valid iCalendar file: two entries have the same UID: give each a different one";
-const WRONG_LINE =
-  "a.ics is not a valid iCalendar file: an event has a wrong line: check the dates, DURATION, RRULE, EXDATE and TZID";
+const DAY = "DTSTART;VALUE=DATE:20271003";
+const TWO = ics([[DAY], ["DTSTART;VALUE=DATE:20271004"]]);
+/** The first of these lines is line 5. */
+const event = (...lines: string[]): string => ics([lines]);
 
-it.each<[file: string, text: string, message: string | RegExp]>([
+it.each<[message: string, text: string]>([
+  ["it must have BEGIN:VCALENDAR and END:VCALENDAR once", "<html>"],
+  ["it ends before END:VCALENDAR", event(DAY).slice(0, -30)],
+  ["line 8: it must have BEGIN:VCALENDAR and END:VCALENDAR once", event(DAY).repeat(2)],
+  ["it has no events", ics([])],
+  ["line 8: the event of line 3 has the same UID", TWO.replace("UID:1", "UID:0")],
+  ["line 3: this BEGIN has no END", TWO.replace("END:VEVENT\r\n", "")],
+  ["line 5: this event has no BEGIN:VEVENT", TWO.replace("BEGIN:VEVENT\r\n", "")],
+  ["line 5: DTSTART is in no event", TWO.replaceAll("VEVENT", "VEVNT")],
+  ["line 3: this event has no DTSTART", event("SUMMARY:secret")],
+  ["line 5: RANGE is not supported", event("RECURRENCE-ID;RANGE=THISANDFUTURE:20271003", DAY)],
   [
-    "dates",
-    "2026-12-24\n24.12.2027",
-    "line 2 of dates is not a date such as 2026-12-24, or a range such as 2026-12-24/2027-01-01",
+    "line 6: the event ends before it begins",
+    event("DTSTART:20271003T100000Z", "DTEND:20271002T100000Z"),
   ],
-  ["a.ics", ics([["DTSTART:20270301T180000Z"]]).slice(0, -20), WHOLE],
-  ["a.ics", ics([["DTSTART;VALUE=DATE:20271003"]]).repeat(2), WHOLE],
+  ["line 6: the event ends before it begins", event("DTSTART:20271224", "DTEND:20270102")],
+  ["line 6: this is a second DTSTART", event(DAY, "DTSTART:20271004")],
+  ["line 5: its time zone is unknown", event("DTSTART;TZID=secret:20270301T180000")],
+  ["line 5: DTSTART has a date that does not exist", event("DTSTART:20272512")],
+  ["line 7: DTSTART has a date that does not exist", event("SUMMARY:a", " b", "DTSTART:20270229")],
+  ["line 5: DTSTART has a time that does not exist", event("DTSTART:20270101T250000Z")],
+  ["line 5: DTSTART needs a date such as", event("DTSTART:secret")],
+  ["line 6: DTEND has a date that does not exist", event("DTSTART:20270201", "DTEND:20270230")],
+  ["line 6: EXDATE has a date that does not exist", event(DAY, "EXDATE:20271003,20271131")],
+  ["line 6: RRULE has a date that does not exist", event(DAY, "RRULE:FREQ=DAILY;UNTIL=20273112")],
+  ["line 6: DURATION needs a length", event(DAY, "DURATION:2 days")],
+  ["line 6: FREQ of RRULE needs a word", event(DAY, "RRULE:FREQ=secret")],
   [
-    "a.ics",
-    ics([["DTSTART;VALUE=DATE:20271003"], ["DTSTART;VALUE=DATE:20271004"]]).replace(
-      "UID:1",
-      "UID:0",
-    ),
-    SAME_UID,
+    "line 6: BYMONTH of RRULE needs numbers from 1 to 12",
+    event(DAY, "RRULE:FREQ=YEARLY;BYMONTH=13"),
   ],
+  ["line 6: RRULE has an unknown part", event(DAY, "RRULE:FREQ=DAILY;secret=20280101")],
+  ["line 6: RRULE repeats too often", event("DTSTART:20270101T000000Z", "RRULE:FREQ=MINUTELY")],
+  ["line 6: it needs a colon", event(DAY, "RRULE FREQ=YEARLY")],
+  ["line 7: it begins with a blank", event(DAY, "SUMMARY:secret", "  RRULE:FREQ=YEARLY")],
   [
-    "a.ics",
-    ics([["DTSTART;VALUE=DATE:20271003"]], ["BEGIN:VTODO", "UID:0", "END:VTODO"]),
-    SAME_UID,
-  ],
-  [
-    "a.ics",
-    ics([["RECURRENCE-ID;RANGE=THISANDFUTURE:20271003T100000Z", "DTSTART:20271003T110000Z"]]),
-    "a.ics is not a valid iCalendar file: RANGE is not supported: end the series, and write a new one for the later dates",
-  ],
-  [
-    "a.ics",
-    ics([["DTSTART:20271003T100000Z", "DTEND:20271002T100000Z"]]),
-    "a.ics is not a valid iCalendar file: an event ends before it begins: correct its DTEND",
-  ],
-  ["a.ics", ics([["DTSTART:20271003T100000Z", "DTSTART:20271004T100000Z"]]), WRONG_LINE],
-  ["a.ics", ics([]), "a.ics is not a valid iCalendar file: it has no events"],
-  [
-    "a.ics",
-    ics([["SUMMARY:x"]]),
-    "a.ics is not a valid iCalendar file: an event has no valid DTSTART",
-  ],
-  [
-    "a.ics",
-    ics([["DTSTART;TZID=Mars:20270301T180000", "DURATION:PT1H"]]),
-    "a.ics is not a valid iCalendar file: an event has an unknown time zone",
-  ],
-  [
-    "a.ics",
-    ics([["DTSTART;VALUE=DATE:20270326", "RDATE;VALUE=DATE:20280414"]]),
-    "a.ics is not a valid iCalendar file: RDATE is not supported: write an event for each date",
-  ],
-  [
-    "a.ics",
+    "line 15: with this event, it has more than 10000 times",
     ics(
       [6, 7, 8].map((hour) => [
         `DTSTART:20250101T0${hour}0000Z`,
@@ -194,14 +226,18 @@ it.each<[file: string, text: string, message: string | RegExp]>([
         "RRULE:FREQ=DAILY",
       ]),
     ),
-    "a.ics is not a valid iCalendar file: it has more than 10000 times",
   ],
-])("a wrong file is named: %s", (file, text, message) => {
-  const read = readCalendar({ [file]: text }, NOW);
-  expect(read).toEqual({
-    ok: false,
-    message: typeof message === "string" ? message : expect.stringMatching(message),
-  });
+])("a wrong file is named, and not quoted: %s", (message, text) => {
+  const [said] = excludedBy(text);
+  expect(said).toContain(`holidays.ics is not a valid iCalendar file: ${message}`);
+  expect(said).not.toMatch(/secret/i);
+});
+
+it.each([
+  ["2026-12-24\n24.12.2027", /^line 2 of dates is not a date such as 2026-12-24, or a range/],
+  [TWO, /^line 1 of dates .* must end with \.ics$/],
+])("a wrong list of dates is named: %#", (dates, message) => {
+  expect(readCalendar({ dates }, NOW)).toMatchObject({ message: expect.stringMatching(message) });
 });
 
 describe("apart", () => {
@@ -214,7 +250,7 @@ describe("apart", () => {
     const wrong = ics([["DTSTART;VALUE=DATE:20271003", "RRULE:FREQ=SOMETIMES"]]);
     const right = ics([["DTSTART;VALUE=DATE:20271003"]]);
     const read = await readApart({ "0.ics": right, "a.ics": wrong }, NOW);
-    expect(read).toEqual({ ok: false, message: WRONG_LINE });
+    expect(read).toMatchObject({ ok: false, message: expect.stringMatching(/^a.ics .* line 6/) });
   });
 
   it("gives up on a file that would take minutes", async () => {

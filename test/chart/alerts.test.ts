@@ -102,6 +102,24 @@ test.each<Row>([
     ["LockedCronJobNeedsReview"],
   ],
   [
+    "a calendar ends in more than 30 days",
+    { ...FINE, [JOB("calendar_end_timestamp_seconds")]: `${30 * 86_400 + 600}x70` },
+    5,
+    [],
+  ],
+  [
+    "a calendar ends within 30 days",
+    { ...FINE, [JOB("calendar_end_timestamp_seconds")]: `${30 * 86_400 + 600}x70` },
+    15,
+    ["LockedCronJobCalendarRunsOut"],
+  ],
+  [
+    "a calendar has no day",
+    { ...FINE, [JOB("calendar_end_timestamp_seconds")]: "0x70" },
+    5,
+    ["LockedCronJobCalendarRunsOut"],
+  ],
+  [
     "most votes of the fleet are lost, which is one alert",
     { ...RUNNING, [VOTE("a")]: "1x60", [VOTE("b")]: "1x9 0x50", [VOTE("c")]: "1x9 0x50" },
     20,

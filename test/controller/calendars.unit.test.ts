@@ -34,7 +34,7 @@ function aRig() {
     ),
     async readApart(files, _, seconds = 0) {
       seen.reads.push(time.clock.monotonic() / 1000);
-      const answer = answers.get(files["a.ics"] ?? "");
+      const answer = answers.get(String(files["a.ics"]));
       if (answer !== undefined) return structuredClone(answer);
       await new Promise<void>((resolve) => void time.timers.after(seconds * 1000, resolve));
       return { ok: false, message: "it takes too long", unfinished: true };
@@ -103,11 +103,13 @@ test("the same contents are not read again", async () => {
   expect([rig.reads, rig.changed]).toEqual([[0], []]);
 });
 
-test("a calendar counts again when its binary file is gone", async () => {
+test("binaryData is read like data", async () => {
   const rig = await aRigWithDates();
-  const contents = { data: { "a.ics": "first" }, binaryData: { b: "/w==" } };
-  rig.calendars.observe(rig.object("holidays", contents));
-  expect(rig.of()).toEqual(refused("b is not UTF-8 text"));
+  const days = Buffer.from("\uFEFF1970-01-04", "utf16le").toString("base64");
+  rig.calendars.observe(rig.object("holidays", { binaryData: { days } }));
+  expect(rig.of()).toMatchObject(dates(3));
+  rig.calendars.observe(rig.object("holidays", { binaryData: { days: "/w==" } }));
+  expect(rig.of()).toEqual(refused("line 1 of days is not a date"));
   await rig.write("first");
   expect(rig.of()).toEqual(dates(1));
 });
@@ -118,7 +120,7 @@ test("a slow calendar holds up another one only for its first try, and plain dat
   await rig.write("endless", "slow");
   await rig.write("first");
   rig.calendars.observe(rig.object("plain", { data: { days: "1970-01-04" } }));
-  expect(rig.calendars.of("plain")).toEqual(dates(3));
+  expect(rig.calendars.of("plain")).toMatchObject(dates(3));
   await rig.pass(2_000);
   expect(rig.of()).toEqual(dates(1));
 });
@@ -167,7 +169,7 @@ test("a read of contents that were replaced meanwhile changes nothing", async ()
   await rig.write("endless");
   rig.calendars.observe(rig.object("holidays", { data: { days: "1970-01-04" } }));
   await rig.pass(60_000);
-  expect([rig.of(), rig.told, rig.pendingTimers()]).toEqual([dates(3), [], 0]);
+  expect([rig.of(), rig.told, rig.pendingTimers()]).toMatchObject([dates(3), [], 0]);
 });
 
 test.each(["deleted", "closed"])("the retries end when it is %s", async (how) => {

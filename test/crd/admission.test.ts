@@ -97,10 +97,12 @@ describe("an invalid manifest is refused, naming the field and what is wrong", (
           { dates: ["2026-12-24"], calendar: "holidays" },
           { from: "2026-12-24T00:00:00Z" },
           { from: "2026-12-24T00:00:00Z", to: "2026-12-24T01:00:00+01:00" },
+          { dates: ["2026-12-24"], only: ["Public holiday"] },
         ]),
       "spec.excludes[0]: Invalid value: needs exactly one of dates, calendar, and from with to",
       "spec.excludes[1]: Invalid value: needs exactly one of dates, calendar, and from with to",
       "spec.excludes[2].to: Invalid value: must be later than from",
+      "spec.excludes[3]: Invalid value: only and except need calendar",
     ],
     [
       "another dstPolicy",
@@ -361,7 +363,7 @@ test.each<[what: string, change: (m: Manifest) => void]>([
         excludes: [
           { dates: ["2026-12-24", "2026-12-31/2027-01-01"] },
           { from: "2026-12-24T18:00:00Z", to: "2026-12-27T06:00:00+01:00" },
-          { calendar: "holidays.de" },
+          { calendar: "holidays.de", only: ["Public holiday*"], except: ["*补班*"] },
         ],
       }),
   ],

@@ -10,6 +10,8 @@ import { operatorIn } from "./operated.ts";
 
 const configMaps = resourceType<KubeObject & { data: object }>("v1", "ConfigMap", "configmaps");
 
+const events = resourceType<KubeObject & { reason: string }>("v1", "Event", "events");
+
 const SYSTEM = "calendars-system";
 const TEAM = "calendars-team";
 const KEY = { namespace: SYSTEM, name: "holidays" };
@@ -61,6 +63,28 @@ test("no run is scheduled until the calendar exists, and an edit of it applies",
   const edited = { "dates.txt": null, "closed.ics": lines.join("\r\n") };
   await site.admin.patch(configMaps, KEY, { type: "merge", body: { data: edited } });
   await expectStatus("the event is excluded", firstIs(1));
+
+  const job = { namespace: TEAM, name: "report" };
+  const choose = (choice: object) =>
+    site.admin.patch(resources.lockedCronJobs, job, {
+      type: "merge",
+      body: { spec: { excludes: [{ calendar: KEY.name, ...choice }] } },
+    });
+  const days = Buffer.from(`\uFEFF${day(1)} # Bridge day`, "utf16le").toString("base64");
+  await site.admin.patch(configMaps, KEY, { type: "merge", body: { binaryData: { days } } });
+  await expectStatus("the day in binaryData is excluded", firstIs(2));
+  await choose({ only: ["bridge*"] });
+  await expectStatus("only the chosen day is excluded", firstIs(0));
+  await choose({ except: ["*"] });
+  await expectStatus("no day is left", ({ conditions = [] }) =>
+    conditions.some(
+      ({ type, reason }) => type === "CalendarsHealthy" && reason === "CalendarRunsOut",
+    ),
+  );
+  await until("the warning", async () => {
+    const { items } = await site.admin.list(events, { namespace: TEAM });
+    return items.some(({ reason }) => reason === "CalendarRunsOut");
+  });
 
   const daily = { ...report.spec, notBefore: undefined };
   const old = { ...report, metadata: { name: "old" }, spec: daily };

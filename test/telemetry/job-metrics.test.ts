@@ -3,6 +3,7 @@ import { RECEIVER_LABEL, SEVERITY_LABEL } from "../../src/api/names.ts";
 import { Reason } from "../../src/api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../src/api/types.ts";
 import type { Elsewhere } from "../../src/domain/fleet/standing.ts";
+import { readCalendar } from "../../src/calendars/read.ts";
 import type { JobFacts } from "../../src/domain/job-gauges.ts";
 import type { Ledger } from "../../src/domain/ledger.ts";
 import { lineOf } from "../../src/domain/past-run.ts";
@@ -197,4 +198,14 @@ it("labels of a LockedCronJob become labels of its metrics, and the rest is coun
   );
   expect(text).toContain("\nlockedcron_jobs_left_out 2\n");
   expect(text.match(/^lockedcron_job_consecutive_failures/gm)).toHaveLength(1);
+});
+
+it("tells when the first of its calendars ends, unless the job is suspended", async () => {
+  const excludes = [{ calendar: "2031-05-01" }, { calendar: "2030-12-25" }];
+  const endOf = async (suspend: boolean): Promise<number | undefined> => {
+    const owner = aLockedCronJob({ excludes, suspend });
+    const schedule = parseSpec(owner.spec, "team/report", (days) => readCalendar({ days }, NOON));
+    return (await gauges({ ...facts(), owner, schedule })).calendar_end;
+  };
+  expect([await endOf(false), await endOf(true)]).toEqual([Date.parse("2030-12-26"), undefined]);
 });

@@ -95,6 +95,15 @@ export function scheduleFields(): Fields {
 
 const DATE = "\\d{4}-[01]\\d-[0-3]\\d";
 
+const eventTexts = (description: string): Field => ({
+  description,
+  type: "array",
+  minItems: 1,
+  maxItems: 32,
+  items: { type: "string", maxLength: 128 },
+  "x-kubernetes-list-type": "atomic",
+});
+
 function excludesField(): Field {
   const exclude: Fields = {
     dates: {
@@ -125,6 +134,8 @@ function excludesField(): Field {
       type: "string",
       maxLength: 253,
     },
+    only: eventTexts("Only events with such a name or category count. * is any text."),
+    except: eventTexts("Such events do not count."),
   };
   return {
     description: "Times without runs, such as holidays.",
@@ -141,6 +152,10 @@ function excludesField(): Field {
           rule: "!has(self.from) || !has(self.to) || self.from < self.to",
           message: "must be later than from",
           fieldPath: ".to",
+        },
+        {
+          rule: "has(self.calendar) || !has(self.only) && !has(self.except)",
+          message: "only and except need calendar",
         },
       ],
     }),

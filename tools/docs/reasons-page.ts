@@ -55,6 +55,10 @@ const CONDITIONS = {
     "No clock change skips or repeats a run in the next year.",
     "One does. The message names the date.",
   ],
+  CalendarsHealthy: [
+    "No calendar runs out soon. Only there if the job has a calendar.",
+    "One does, or it has events that may be no days off.",
+  ],
   LockBackendAvailable: [
     "Most Redis nodes answer.",
     "They do not. Jobs still run, with few exceptions.",

@@ -163,6 +163,13 @@ groups:
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} was restored, and times may have run or its backup had a problem. See `lockedcron restored {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook_url: docs/on-call.md#lockedcronjobneedsreview
+      - alert: LockedCronJobCalendarRunsOut
+        expr: min by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_calendar_end_timestamp_seconds) - time() < 30 * 86400
+        keep_firing_for: 2m
+        labels: {severity: warning, namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "A calendar of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} ends within 30 days, or has ended. Later runs start on holidays too. The condition CalendarsHealthy names it: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
+          runbook_url: docs/on-call.md#lockedcronjobcalendarrunsout
       - alert: LockedCronJobsLeftOut
         expr: sum by (namespace) (lockedcron_jobs_left_out) > 0
         for: 15m

@@ -1,36 +1,146 @@
-/** What the operator would say of a ConfigMap that is a calendar. */
+/** What the operator would say of a ConfigMap that is a calendar, and the days that it excludes. */
 import { CALENDAR_LABEL } from "../../api/names.ts";
+import type { EventChoice } from "../../api/types.ts";
 import { readApart } from "../../calendars/apart.ts";
-import { isIcs, type CalendarFiles } from "../../calendars/read.ts";
+import { bytesIn, filesOf, isIcs } from "../../calendars/files.ts";
+import { daysOf, refusalText, runsOut, warningsOf } from "../../calendars/report.ts";
 import { isRecord } from "../../domain/is-record.ts";
-import type { Manifest } from "../manifests.ts";
+import { choose, readExclude, type CalendarEvent } from "../../domain/schedule/index.ts";
+import { quote } from "../command.ts";
+import type { Manifest, Path } from "../manifests.ts";
 import type { Finding } from "./finding.ts";
+
+const MAX_CONFIG_MAP_BYTES = 1024 * 1024;
+const FIELDS = ["data", "binaryData"] as const;
+const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
 
 /** Also without its label, as far as that can be seen. */
 export function isCalendar({ value }: Manifest): boolean {
-  const { kind, data } = value;
-  if (kind !== "ConfigMap" || !isRecord(data)) return false;
-  const isText = Object.values(data).every((text) => typeof text === "string");
-  return isText && (labelOf(value) !== undefined || Object.keys(data).some(isIcs));
+  if (value.kind !== "ConfigMap") return false;
+  return labelOf(value) !== undefined || entriesOf(value).some(({ name }) => isIcs(name));
 }
 
-function labelOf({ metadata }: Manifest["value"]): unknown {
-  return isRecord(metadata) && isRecord(metadata.labels)
-    ? metadata.labels[CALENDAR_LABEL]
-    : undefined;
+const metadataOf = ({ metadata }: Manifest["value"]): Record<string, unknown> =>
+  isRecord(metadata) ? metadata : {};
+
+function labelOf(value: Manifest["value"]): unknown {
+  const { labels } = metadataOf(value);
+  return isRecord(labels) ? labels[CALENDAR_LABEL] : undefined;
 }
 
-export async function judgeCalendar({ lineOf, value }: Manifest, now: number): Promise<Finding[]> {
+function entriesOf(value: Manifest["value"]): { field: string; name: string; text: unknown }[] {
+  return FIELDS.flatMap((field) => {
+    const files = value[field];
+    return Object.entries(isRecord(files) ? files : {}).map(([name, text]) => ({
+      field,
+      name,
+      text,
+    }));
+  });
+}
+
+type Report = (severity: Finding["severity"], path: Path, text: string) => void;
+
+/** @param lockedCronJobs of the same input. If some use the calendar, it is judged by the events that they choose */
+export async function judgeCalendar(
+  { lineOf, value }: Manifest,
+  now: number,
+  lockedCronJobs: readonly Manifest[] = [],
+): Promise<Finding[]> {
   if (labelOf(value) !== "true") {
     const text = `metadata.labels: the label ${CALENDAR_LABEL} must be "true". Without it, this is not a calendar`;
     return [{ line: lineOf(["metadata", "labels"]), severity: "warning", text }];
   }
   const findings: Finding[] = [];
-  for (const [name, file] of Object.entries(value.data as CalendarFiles)) {
-    const read = await readApart({ [name]: file }, now);
-    if (read.ok) continue;
-    const text = `data: ${read.message}`;
-    findings.push({ line: lineOf(["data", name]), severity: "error", text });
+  const report: Report = (severity, path, text) =>
+    void findings.push({ line: lineOf(path), severity, text: `${path[0]}: ${text}` });
+  const events = await eventsOf(value, now, report);
+  if (findings.length > 0) return findings;
+  const name = String(metadataOf(value).name);
+  const path = [value.data === undefined && value.binaryData !== undefined ? "binaryData" : "data"];
+  for (const use of usesOf(name, lockedCronJobs)) {
+    const subject = use.job === undefined ? "the calendar" : `for ${use.job}, the calendar`;
+    const read = readExclude({ calendar: name, ...use.choice }, () => ({
+      ok: true,
+      times: choose(events, {}).times,
+      events,
+    }));
+    if (!read.ok) {
+      report("error", path, `for ${use.job}, only: ${read.message}`);
+      continue;
+    }
+    const chosen = choose(events, use.choice);
+    const end = runsOut(chosen.endsAt, now, use.until);
+    const warnings = warningsOf(
+      events,
+      use.choice,
+      now,
+      (texts) =>
+        `To run then, write except: [${texts.join(", ")}] beside the calendar in spec.excludes`,
+    );
+    if (end !== undefined) warnings.push(`${end}. Add the next days`);
+    for (const text of warnings) report("warning", path, `${subject} ${text}`);
+    const [heading, ...days] = daysOf(chosen.events, now);
+    for (const text of [`${subject} ${heading}`, ...days]) report("note", path, text);
   }
   return findings;
+}
+
+async function eventsOf(
+  value: Manifest["value"],
+  now: number,
+  report: Report,
+): Promise<CalendarEvent[]> {
+  const lists: (readonly CalendarEvent[])[] = [];
+  let bytes = 0;
+  for (const { field, name, text } of entriesOf(value)) {
+    const error = (why: string): void => report("error", [field, name], why);
+    if (typeof text !== "string" && text !== null)
+      error(`${quote(name)} must be text. Write | before its lines`);
+    else if (field === "binaryData" && !BASE64.test(text?.replaceAll(/[\r\n]/g, "") ?? ""))
+      error(`${quote(name)} is not base64. Text belongs into data`);
+    else {
+      const files = filesOf({ [field]: { [name]: text ?? "" } });
+      bytes += bytesIn(files[name] ?? "");
+      if (bytes > MAX_CONFIG_MAP_BYTES) {
+        error(
+          `with ${name}, the ConfigMap is larger than 1 MiB, and Kubernetes refuses it. Export fewer years, or make two calendars`,
+        );
+        break;
+      }
+      const read = await readApart(files, now);
+      if (read.ok) lists.push(read.events ?? []);
+      else error(refusalText(read));
+    }
+  }
+  return lists.flat();
+}
+
+interface Use {
+  /** The first LockedCronJob with this choice. */
+  job?: string;
+  choice: EventChoice;
+  /** None of them runs later, ms. */
+  until: number;
+}
+
+/** Each choice once. The LockedCronJobs may have mistakes, which lint names elsewhere. */
+function usesOf(calendar: string, lockedCronJobs: readonly Manifest[]): Use[] {
+  const texts = (list: unknown): string[] | undefined =>
+    Array.isArray(list) ? list.map(String) : undefined;
+  const uses = new Map<string, Use>();
+  for (const { value } of lockedCronJobs) {
+    const { excludes, notAfter } = isRecord(value.spec) ? value.spec : {};
+    for (const entry of Array.isArray(excludes) ? (excludes as unknown[]) : []) {
+      if (!isRecord(entry) || entry.calendar !== calendar) continue;
+      const choice = { only: texts(entry.only), except: texts(entry.except) };
+      const key = JSON.stringify(choice);
+      const use = uses.get(key) ?? { job: quote(metadataOf(value).name), choice, until: 0 };
+      uses.set(key, {
+        ...use,
+        until: Math.max(use.until, Date.parse(String(notAfter)) || Infinity),
+      });
+    }
+  }
+  return uses.size > 0 ? [...uses.values()] : [{ choice: {}, until: Infinity }];
 }

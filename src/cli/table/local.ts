@@ -53,6 +53,18 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
       help: "Leave out the times of this calendar: an iCalendar file with the ending .ics, or a text with one date in a line.",
       suggest: "file",
     },
+    {
+      name: "only",
+      value: "TEXT",
+      help: "Of the calendar, count only events with this name or category. * stands for any characters.",
+      many: true,
+    },
+    {
+      name: "except",
+      value: "TEXT",
+      help: "Of the calendar, do not count events with this name or category.",
+      many: true,
+    },
     { name: "jsonl", help: "Read questions from standard input, one JSON object per line." },
   ],
   load: async () => (await import("../next.ts")).next,

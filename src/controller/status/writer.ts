@@ -7,20 +7,30 @@ import { splitKey, type Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
-import { conditionOf } from "../../domain/condition-of.ts";
 import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
 import { rankOf } from "../../domain/election.ts";
+import { calendarHealth, type CalendarHealth } from "../../domain/calendar-health.ts";
+import { conditionOf } from "../../domain/condition-of.ts";
 import { standsStillAt, type LockBackend, type StatusFacts } from "../../domain/conditions.ts";
 import { jobOf, type JobView } from "../../domain/job.ts";
 import type { Ledger } from "../../domain/ledger.ts";
 import { isBriefTurn, standingOf } from "../../domain/fleet/standing.ts";
 import { mutexesOf } from "../../domain/lock-terms.ts";
 import { buildStatus } from "../../domain/status.ts";
+import { cut } from "../../domain/text.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Context } from "../context.ts";
 import { createStuckReports } from "../fleet/index.ts";
-import type { Jobs, LedgerRecord, Ledgers, Members, Owners, StepHook } from "../interfaces.ts";
+import type {
+  EventSink,
+  Jobs,
+  LedgerRecord,
+  Ledgers,
+  Members,
+  Owners,
+  StepHook,
+} from "../interfaces.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../schedule-cache.ts";
 import type { Agenda } from "../queue/agenda.ts";
@@ -47,6 +57,7 @@ export interface StatusWriterOptions {
   lockBackend(): LockBackend;
   whyBlocked?(key: Key, mutexes: readonly string[]): string | undefined;
   templates: TemplateCheck;
+  events: EventSink;
   setbacks: Pick<Setbacks, "of">;
   hasPods(key: Key): boolean;
   /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
@@ -107,7 +118,9 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const facts = factsOf(o, key, known, rank);
     const stillAt = standsStillAt(facts);
     if (stillAt > now && isBriefTurn(owner, ledger, now)) return again(now + STARTING_MS);
-    o.alarms.set(key, stillAt > now ? stillAt : now + STILL_MS);
+    const calendars = calendarHealth(facts.schedule, now);
+    const alarmAt = stillAt > now ? stillAt : now + STILL_MS;
+    o.alarms.set(key, Math.min(alarmAt, calendars?.changesAt ?? Infinity));
     const status = buildStatus(facts);
     // ORDER: before the write, which may be what fails.
     const reportAt = await reportStuck(key, whyNotReady(status));
@@ -116,6 +129,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       // Our watch may be behind, and the run has started.
       if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
       await write(o, owner, patch);
+      warnOfCalendars(o, owner, calendars);
       await o.onStep("statusWritten", key);
     }
     await noteTaken(o.client, owner, ledger);
@@ -126,6 +140,17 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
 }
 
 const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));
+
+/** Once, when the condition gets this message. */
+function warnOfCalendars(
+  { events }: StatusWriterOptions,
+  owner: LockedCronJob,
+  health: CalendarHealth | undefined,
+): void {
+  const told = conditionOf(owner, ConditionType.CalendarsHealthy);
+  if (health?.ok !== false || told?.message === cut(health.message)) return;
+  events.event(owner, "Warning", health.reason, health.message);
+}
 
 function whyNotReady({ conditions }: LockedCronJobStatus): Reason | undefined {
   const ready = conditions?.find(({ type }) => type === ConditionType.Ready);

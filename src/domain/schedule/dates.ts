@@ -21,15 +21,26 @@ function readDate(text: string): number | undefined {
   return isDate ? at / 1000 : undefined;
 }
 
-/** The dates of a text, one in a line. What follows a # is a comment. @returns the number of the first wrong line otherwise */
-export function readDateLines(text: string): ExcludedTimes | { wrongLine: number } {
-  const readings: Period[] = [];
-  for (const [i, line] of text.split("\n").entries()) {
-    const date = line.replace(/#.*/, "").trim();
+/** With the line ends of any system. A file that was converted twice has two carriage returns in each. */
+export const linesOf = (text: string): string[] => text.split(/\r{0,2}\n|\r/);
+
+/** The dates of a text, one in a line, by their names. What follows a # is the name. @returns the first wrong line otherwise */
+export function readDateLines(
+  text: string,
+): Map<string, ExcludedTimes> | { wrongLine: number; line: string } {
+  const byName = new Map<string, Period[]>();
+  for (const [i, line] of linesOf(text).entries()) {
+    const mark = line.includes("#") ? line.indexOf("#") : line.length;
+    const date = line.slice(0, mark).trim();
     if (date === "") continue;
     const period = readDates(date);
-    if (period === undefined) return { wrongLine: i + 1 };
-    readings.push(period);
+    if (period === undefined) return { wrongLine: i + 1, line };
+    const name = line.slice(mark + 1).trim();
+    const periods = byName.get(name) ?? [];
+    periods.push(period);
+    byName.set(name, periods);
   }
-  return excludedTimes({ readings, instants: [] });
+  return new Map(
+    [...byName].map(([name, readings]) => [name, excludedTimes({ readings, instants: [] })]),
+  );
 }

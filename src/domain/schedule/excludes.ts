@@ -1,11 +1,21 @@
 /** `spec.excludes`: the times at which a LockedCronJob has no runs. */
 import type { ExcludeSpec } from "../../api/types.ts";
 import { DATE_FORMS, readDates } from "./dates.ts";
+import { choose, type CalendarEvent, type Chosen } from "./events.ts";
 import { allTimes, excludedTimes, type ExcludedTimes, type Period } from "./excluded.ts";
 import { parseInstant } from "./rfc3339.ts";
 
 /** A calendar that an administrator has written, or why it cannot be used. */
-export type CalendarResult = { ok: true; times: ExcludedTimes } | { ok: false; message: string };
+export type CalendarResult =
+  /** `events` is absent from what stands in for a calendar that is not known. */
+  | { ok: true; times: ExcludedTimes; events?: readonly CalendarEvent[] }
+  /** `line` is the text of the wrong line. Only administrators may see it. */
+  | { ok: false; message: string; line?: string };
+
+/** What one entry of `spec.excludes` takes from its calendar. */
+export interface CalendarUse extends Chosen {
+  readonly name: string;
+}
 
 /** Finds a calendar by its name. */
 export type CalendarOf = (name: string) => CalendarResult;
@@ -13,7 +23,7 @@ export type CalendarOf = (name: string) => CalendarResult;
 type ExcludeReason = "UnparseableSchedule" | "CalendarUnavailable";
 
 type ExcludeResult =
-  | { ok: true; times: ExcludedTimes }
+  | { ok: true; times: ExcludedTimes; use?: CalendarUse }
   /** `path` leads to the wrong field of the entry. */
   | {
       ok: false;
@@ -26,10 +36,13 @@ type ExcludeResult =
 export function readExcludes(
   excludes: readonly ExcludeSpec[],
   calendarOf?: CalendarOf,
-): { ok: true; times: ExcludedTimes[] } | { ok: false; reason: ExcludeReason; message: string } {
+):
+  | { ok: true; times: ExcludedTimes[]; uses: CalendarUse[] }
+  | { ok: false; reason: ExcludeReason; message: string } {
   const own: ExcludedTimes[] = [];
   // Many schedules share a calendar. So it is not copied into each.
   const calendars: ExcludedTimes[] = [];
+  const uses: CalendarUse[] = [];
   for (const [i, exclude] of excludes.entries()) {
     const read = readExclude(exclude, calendarOf);
     if (!read.ok) {
@@ -38,8 +51,9 @@ export function readExcludes(
       return { ok: false, reason: read.reason, message };
     }
     (exclude.calendar === undefined ? own : calendars).push(read.times);
+    if (read.use !== undefined) uses.push(read.use);
   }
-  return { ok: true, times: own.length === 0 ? calendars : [allTimes(own), ...calendars] };
+  return { ok: true, times: own.length === 0 ? calendars : [allTimes(own), ...calendars], uses };
 }
 
 const TIME_FORM = "a time such as 2026-12-24T18:00:00Z";
@@ -56,12 +70,24 @@ export function readExclude(
   if (kinds.length !== 1 || (from === undefined) !== (to === undefined)) {
     return refused([], "needs exactly one of dates, calendar, and from with to");
   }
-  if (calendar !== undefined) {
-    const found = calendarOf(calendar);
-    if (found.ok) return found;
-    return { ok: false, reason: "CalendarUnavailable", path: ["calendar"], message: found.message };
+  if (calendar !== undefined) return readChoice(calendar, calendarOf(calendar), exclude);
+  if (exclude.only !== undefined || exclude.except !== undefined) {
+    return refused([], "only and except need calendar");
   }
   return dates === undefined ? readWindow(from ?? "", to ?? "") : readAllDates(dates);
+}
+
+function readChoice(name: string, found: CalendarResult, choice: ExcludeSpec): ExcludeResult {
+  const reason = "CalendarUnavailable";
+  if (!found.ok) return { ok: false, reason, path: ["calendar"], message: found.message };
+  if (found.events === undefined) return found;
+  const chosen = choose(found.events, choice);
+  // A typing mistake must not start runs on all holidays.
+  if (choice.only !== undefined && chosen.events.length === 0 && found.events.length > 0) {
+    const message = `${JSON.stringify(choice.only)} chooses no event of calendar ${name}, so no run starts. Write the whole name or category of an event, or use * for a part of it`;
+    return { ok: false, reason, path: ["only"], message };
+  }
+  return { ok: true, times: chosen.times, use: { ...chosen, name } };
 }
 
 function readWindow(from: string, to: string): ExcludeResult {

@@ -1,16 +1,28 @@
 /** The calendar: when a schedule runs (docs/adr/0003-calendar.md). */
 export type { DstPolicy, ScheduleSpec } from "../../api/types.ts";
+export { SECONDS_PER_DAY } from "./civil.ts";
 export {
   comparePolicies,
   describeClockChange,
   effectText,
   type ClockChange,
 } from "./clock-changes.ts";
-export { DATE_FORMS, readDateLines } from "./dates.ts";
+export { DATE_FORMS, linesOf, readDateLines } from "./dates.ts";
+export {
+  choose,
+  DOUBTS,
+  endOf,
+  labelOf,
+  matcherOf,
+  type CalendarEvent,
+  type Chosen,
+  type Doubt,
+} from "./events.ts";
 export { allTimes, excludedTimes, type ExcludedTimes, type Period } from "./excluded.ts";
-export { readExclude, type CalendarOf, type CalendarResult } from "./excludes.ts";
+export { readExclude, type CalendarOf, type CalendarResult, type CalendarUse } from "./excludes.ts";
 export { DST_POLICIES } from "./member.ts";
 export { formatInstant, parseInstant } from "./rfc3339.ts";
 export { parseSchedule, type ParseScheduleResult, type Schedule } from "./schedule.ts";
 export { parseSpec, specOfText, specText } from "./spec.ts";
 export { tzdataVersion } from "./tz-table.ts";
+export { loadZone, zoneFrom, type Zone } from "./zone.ts";

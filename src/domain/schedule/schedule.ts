@@ -2,12 +2,14 @@ import { hash32 } from "../hash.ts";
 import { MAX_SECOND, MIN_SECOND } from "./civil.ts";
 import { clockChangesOf, type ClockChange } from "./clock-changes.ts";
 import { unionOf, withinWindow } from "./combine.ts";
+import type { CalendarUse } from "./excludes.ts";
 import type { TickSource } from "./tick-source.ts";
 import { readMember, type Member, type ReadOptions, type ScheduleErrorReason } from "./member.ts";
 import { formatInstant } from "./rfc3339.ts";
 
 export type ParseScheduleResult =
-  | { ok: true; schedule: Schedule }
+  /** `calendars` is absent without one that is known. */
+  | { ok: true; schedule: Schedule; calendars?: readonly CalendarUse[] }
   | { ok: false; reason: ScheduleErrorReason; message: string };
 
 /** A schedule as the operator reads it. */

@@ -63,7 +63,8 @@ export function parseSpec(
   if (Number.isNaN(notAfter))
     return refused(`notAfter ${quote(spec.notAfter)} is no RFC 3339 time`);
   const { jitterSeconds } = spec;
-  return { ok: true, schedule: scheduleOf(members, { notBefore, notAfter, jitterSeconds, seed }) };
+  const schedule = scheduleOf(members, { notBefore, notAfter, jitterSeconds, seed });
+  return { ok: true, schedule, ...(excludes.uses.length > 0 && { calendars: excludes.uses }) };
 }
 
 function refused(message: string): ParseScheduleResult {

@@ -11,6 +11,7 @@ const TITLES: readonly (readonly [type: ConditionType, title: string, when?: "Tr
   [ConditionType.FleetInSync, "The clusters of the fleet do not agree"],
   [ConditionType.LockBackendAvailable, "Most Redis nodes do not answer"],
   [ConditionType.ClockChangeSafe, "A clock change affects runs"],
+  [ConditionType.CalendarsHealthy, "A calendar may have the wrong days"],
 ];
 
 interface Trouble {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { decisionsOf } from "../../../src/api/deprecated.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../../src/api/types.ts";
+import { readCalendar } from "../../../src/calendars/read.ts";
 import { createScheduleCache } from "../../../src/controller/schedule-cache.ts";
 import { difference } from "../../../src/controller/status/patch.ts";
 import { createStatusWriter } from "../../../src/controller/status/writer.ts";
@@ -33,6 +34,8 @@ function setUp(
     owner?: LockedCronJob;
     ledger?: Ledger;
     jobs?: JobView[];
+    /** Of each calendar. */
+    days?: string;
     fails?: () => Promise<never>;
   } = {},
 ) {
@@ -49,6 +52,8 @@ function setUp(
   };
   const writes: Write[] = [];
   const steps: string[] = [];
+  const events: string[] = [];
+  const calendar = readCalendar({ days: o.days ?? "" }, NOON);
   const writerOf = (replica: string, quorum?: boolean) =>
     createStatusWriter({
       sharedMutexNamespaces: [],
@@ -80,7 +85,8 @@ function setUp(
       clockSkewMs: () => world.clockSkewMs,
       clusterPause: () => undefined,
       replica,
-      schedules: createScheduleCache(),
+      schedules: createScheduleCache(() => calendar),
+      events: { event: (_, type, reason) => void events.push(`${type} ${reason}`) },
       lockBackend: () => ({ quorum: quorum ?? world.quorum, message: "backend" }),
       templates: {
         verdict: () => Promise.resolve(world.template),
@@ -89,7 +95,7 @@ function setUp(
       },
       onStep: async (point) => void steps.push(point),
     });
-  return { time, world, writes, steps, writerOf };
+  return { time, world, writes, steps, events, writerOf };
 }
 
 describe("the first in line", () => {
@@ -107,6 +113,23 @@ describe("the first in line", () => {
       },
     ]);
     expect(steps).toEqual(["statusWritten"]);
+  });
+
+  it("looks again when a calendar begins to run out, and then warns once", async () => {
+    const days = at(NOON + 40 * 86_400_000).slice(0, 10);
+    const owner = aLockedCronJob({ suspend: true, excludes: [{ calendar: "holidays" }] });
+    const { time, world, events, writerOf } = setUp({ owner, ledger: aLedger(), days });
+    const writer = writerOf(first);
+    const told = () =>
+      world.owner.status?.conditions?.find(({ type }) => type === "CalendarsHealthy");
+    await writer.reconcile(KEY);
+    expect([told()?.status, events]).toEqual(["True", []]);
+    expect(world.alarm).toBe(Date.parse(days) - 29 * 86_400_000);
+    await time.pass((world.alarm ?? 0) - NOON);
+    await writer.reconcile(KEY);
+    world.quorum = false;
+    await writer.reconcile(KEY);
+    expect([told()?.status, events]).toEqual(["False", ["Warning CalendarRunsOut"]]);
   });
 
   it("writes nothing when it says so already", async () => {

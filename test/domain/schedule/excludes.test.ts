@@ -200,12 +200,14 @@ it.each<[exclude: ExcludeSpec, refusal: string]>([
 it("a text of dates has one in a line, with comments", () => {
   const times = readDateLines("# 2026\n2026-12-24/2026-12-26 # Christmas\r\n\n  2027-01-01");
   const shown =
-    "readings" in times
-      ? times.readings.map(({ from, to }) => [formatInstant(from * 1000), formatInstant(to * 1000)])
+    times instanceof Map
+      ? [...times.values()]
+          .flatMap(({ readings }) => readings)
+          .map(({ from, to }) => [formatInstant(from * 1000), formatInstant(to * 1000)])
       : times;
   expect(shown).toEqual([
     ["2026-12-24T00:00:00Z", "2026-12-27T00:00:00Z"],
     ["2027-01-01T00:00:00Z", "2027-01-02T00:00:00Z"],
   ]);
-  expect(readDateLines("2026-12-24\n24.12.2027")).toEqual({ wrongLine: 2 });
+  expect(readDateLines("2026-12-24\n24.12.2027")).toEqual({ wrongLine: 2, line: "24.12.2027" });
 });

@@ -1,0 +1,75 @@
+/** Dates, times and durations of an iCalendar file. All are in seconds. */
+import { SECONDS_PER_DAY, type Zone } from "../domain/schedule/index.ts";
+import { wrong, type Line } from "./ics-lines.ts";
+
+export const DAY = SECONDS_PER_DAY;
+
+export interface Time {
+  /** What a clock shows, since 1970-01-01T00:00:00 on that clock. */
+  readonly reading: number;
+  readonly isDate: boolean;
+  readonly isUtc: boolean;
+}
+
+const TIME = /^(\d{4})(\d\d)(\d\d)(?:T(\d\d)(\d\d)(\d\d)(Z)?)?$/;
+
+/** @param text one value of the line */
+export function readTime(line: Line, text: string): Time {
+  const match = TIME.exec(text.replaceAll(/\s/g, "").toUpperCase());
+  if (match === null) {
+    throw wrong(
+      line,
+      `${line.name} needs a date such as 20271224, or a time such as 20271224T180000`,
+    );
+  }
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match
+    .slice(1, match[4] === undefined ? 4 : 7)
+    .map(Number);
+  const first = new Date(0).setUTCFullYear(year, month - 1, 1) / 1000;
+  const days = (new Date(0).setUTCFullYear(year, month, 1) / 1000 - first) / DAY;
+  // DTEND is the day after an event. Scripts get it by adding 1, and write January 32.
+  const lastDay = line.name === "DTEND" && match[4] === undefined ? days + 1 : days;
+  if (month < 1 || month > 12 || day < 1 || day > lastDay) {
+    throw wrong(
+      line,
+      `${line.name} has a date that does not exist. Write year, month and day, such as 20271224`,
+    );
+  }
+  const time = hour * 3600 + minute * 60 + second;
+  if (minute > 59 || second > 60 || time > DAY) {
+    throw wrong(
+      line,
+      `${line.name} has a time that does not exist. Write hour, minute and second, such as T180000`,
+    );
+  }
+  const reading = first + (day - 1) * DAY + time;
+  return { reading, isDate: match[4] === undefined, isUtc: match[7] !== undefined };
+}
+
+export const dayOf = (reading: number): number => Math.floor(reading / DAY) * DAY;
+
+/** Days are those of a clock, which can have 23 or 25 hours. */
+export function readDuration(line: Line, text: string): { days: number; seconds: number } {
+  const match =
+    /^([+-]?)P(?=.*\d)(?:T?(\d{1,5})W)?(?:T?(\d{1,6})D)?(?:T(?:(\d{1,7})H)?(?:(\d{1,9})M)?(?:(\d{1,10})S)?)?$/.exec(
+      text.replaceAll(/\s/g, "").toUpperCase(),
+    );
+  if (match === null) throw wrong(line, `${line.name} needs a length such as P1D or PT1H30M`);
+  const part = (i: number): number => (match[1] === "-" ? -1 : 1) * Number(match[i] ?? 0);
+  return { days: 7 * part(2) + part(3), seconds: 3600 * part(4) + 60 * part(5) + part(6) };
+}
+
+/**
+ * When the clock of a zone shows a reading. A time that it skips counts with the offset from before, as RFC 5545 says.
+ *
+ * @param zone undefined: the reading stays one
+ * @param later of a time that it shows twice, take the second
+ */
+export function instantOf(reading: number, zone: Zone | undefined, later = false): number {
+  if (zone === undefined) return reading;
+  const before = zone.spanAt(reading - DAY).offset;
+  const after = zone.spanAt(reading + DAY).offset;
+  if (before === after) return reading - before;
+  const fits = (offset: number): boolean => zone.spanAt(reading - offset).offset === offset;
+  return reading - (fits(after) && (later || !fits(before)) ? after : before);
+}
