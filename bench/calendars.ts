@@ -2,14 +2,15 @@
  * What it costs to read a calendar: `make bench-calendars`. Ten times the input may take twelve times the CPU time and the
  * memory. An event with a time zone may take twice as long as an all-day event.
  *
- * Each measure has its own process, and is the least of several reads. So the results are ratios that other load hardly changes.
+ * Each measure has its own process, and is the best of several batches. So the results are ratios that other load hardly changes.
  */
 import { execFileSync } from "node:child_process";
 import { readCalendar, type CalendarFiles } from "../src/calendars/read.ts";
 import { ics, zoneLines } from "../test/calendars/files.ts";
 
 const NOW = Date.UTC(2026, 11, 1);
-const ROUNDS = 15;
+const BATCHES = 6;
+const BATCH_MS = 300;
 
 const date = (n: number): string => new Date(NOW + n * 86_400_000).toISOString().slice(0, 10);
 const times = <T>(count: number, make: (n: number) => T): T[] =>
@@ -58,25 +59,31 @@ interface Cost {
 }
 
 function measure(files: CalendarFiles): Cost {
+  const read = (): void => {
+    const result = readCalendar(files, NOW);
+    if (!result.ok) throw new Error(result.message);
+  };
+  // The kernel counts CPU time in steps of some milliseconds. So short reads are measured together.
+  const batch = (): number => {
+    const before = process.threadCpuUsage();
+    for (let reads = 1; ; reads++) {
+      read();
+      const { user, system } = process.threadCpuUsage(before);
+      if (user + system >= BATCH_MS * 1000) return (user + system) / 1000 / reads;
+    }
+  };
+  const ms = Math.min(...times(BATCHES, batch));
   const bytes = Object.values(files).reduce((sum, text) => sum + text.length, 0);
-  const costs = times(ROUNDS, (): Cost => {
-    globalThis.gc?.();
-    const [heap, before] = [process.memoryUsage().heapUsed, process.threadCpuUsage()];
-    const read = readCalendar(files, NOW);
-    const { user, system } = process.threadCpuUsage(before);
-    if (!read.ok) throw new Error(read.message);
-    return {
-      ms: (user + system) / 1000,
-      megabytes: (process.memoryUsage().heapUsed - heap + bytes) / 2 ** 20,
-    };
-  });
-  const least = (key: keyof Cost): number => Math.min(...costs.map((cost) => cost[key]));
-  return { ms: least("ms"), megabytes: least("megabytes") };
+  globalThis.gc?.();
+  const heap = process.memoryUsage().heapUsed;
+  read();
+  return { ms, megabytes: (process.memoryUsage().heapUsed - heap + bytes) / 2 ** 20 };
 }
 
 /** The young generation is so large that no read is interrupted to collect it. */
-function apart(name: string, size = 1): Cost {
-  const flags = ["--expose-gc", "--min-semi-space-size=512", "--max-semi-space-size=512"];
+const NO_COLLECTION = ["--expose-gc", "--min-semi-space-size=512", "--max-semi-space-size=512"];
+
+function apart(name: string, size = 1, flags: readonly string[] = []): Cost {
   const argv = [...flags, import.meta.filename, name, String(size)];
   return JSON.parse(execFileSync(process.execPath, argv, { encoding: "utf8" })) as Cost;
 }
@@ -94,7 +101,8 @@ if (asked === undefined) {
   for (const name of Object.keys(GROWING)) {
     const [small, large] = [apart(name), apart(name, 10)];
     compare(`${name}, ms`, small.ms, large.ms, 12);
-    compare(`${name}, MB`, small.megabytes, large.megabytes, 12);
+    const megabytes = (size: number): number => apart(name, size, NO_COLLECTION).megabytes;
+    compare(`${name}, MB`, megabytes(1), megabytes(10), 12);
   }
   const allDay = apart(ALL_DAY);
   for (const name of Object.keys(DAILY).slice(1))

@@ -18,17 +18,21 @@ const SIGNS: readonly (readonly [Doubt, RegExp])[] = [
   ["regional", /regional holiday/],
 ];
 
+const REGIONAL = /^(?:\w+ )?(?:state|local|district|community|regional) (?:\w+ )?holiday$/i;
+
 /** @param isGuessed the file is in an unknown encoding */
 export function describe(words: Words, isGuessed: boolean): Omit<CalendarEvent, "times"> {
   const { name, kinds, description } = words;
   // The first line is where Google Calendar has the kind of a day.
   const [heading = "", advice = ""] = description.split("\n", 2);
+  // Thunderbird has it before a dash.
+  const lead = /^(.{1,40}?) - /.exec(heading)?.[1] ?? heading;
   const marks = [name, ...kinds].map(labelOf);
-  const labels = [...new Set([...marks, labelOf(heading)])];
+  const labels = [...new Set([...marks, labelOf(heading), labelOf(lead)])];
   const isGarbled = isGuessed && labels.some((label) => /\P{ASCII}/u.test(label));
   const doubt =
     signIn(marks) ??
-    signInDescription(heading.trim(), advice) ??
+    signInDescription(lead.trim(), advice) ??
     (isGarbled ? { kind: "encoding" as const } : undefined);
   return { name, labels, ...(doubt && { doubt }) };
 }
@@ -49,7 +53,9 @@ function signIn(marks: readonly string[]): CalendarEvent["doubt"] {
 function signInDescription(heading: string, advice: string): CalendarEvent["doubt"] {
   // In each language, Google's second line tells the way through its settings that hides observances.
   const isHidable = heading !== "" && advice.includes("Google") && advice.includes(">");
-  if (isHidable || /^observance$/i.test(heading)) return { kind: "observance", text: heading };
+  if (isHidable || /^(?:\w+ )?observance$/i.test(heading))
+    return { kind: "observance", text: heading };
+  if (REGIONAL.test(heading)) return { kind: "regional", text: heading };
   if (/^observance in\b/i.test(heading)) return { kind: "observance", text: "Observance in*" };
   if (/^public holiday in\b/i.test(heading))
     return { kind: "regional", text: "Public holiday in*" };

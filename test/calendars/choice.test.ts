@@ -1,5 +1,5 @@
 /** Which events of a calendar count, and when a calendar is doubtful or runs out. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { EventChoice, ScheduleSpec } from "../../src/api/types.ts";
 import { readCalendar } from "../../src/calendars/read.ts";
@@ -61,6 +61,9 @@ test.each<[line: string, doubt: string | undefined]>([
   ["DESCRIPTION:Gedenktag\\nAusblenden: Google Kalender > Feiertage", "observance"],
   ["CATEGORIES:Holidays,Observances", "observance"],
   ["SUMMARY:Tulip Day (Not a Public Holiday)", "observance"],
+  ["DESCRIPTION:State Observance - in Ohio", "observance"],
+  ["DESCRIPTION:State Legal Holiday - in Ohio", "regional"],
+  ["DESCRIPTION:Federal Holiday - no state holiday", undefined],
   ["DESCRIPTION:Public holiday in Ohio", "regional"],
   ["SUMMARY:春节 补班 第1天", "workday"],
   ["SUMMARY:春节（班）", "workday"],

@@ -1,5 +1,5 @@
 /** Each way to save a calendar gives the same result. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { filesOf } from "../../src/calendars/files.ts";
 import { readCalendar } from "../../src/calendars/read.ts";
