@@ -18,13 +18,10 @@ const MAX_EXAMPLES = 3;
 const MAX_DAYS = 40;
 const YEAR_SECONDS = 365 * SECONDS_PER_DAY;
 
-/** On one line, and without characters that a terminal would obey. */
+/** On one line. The command line escapes what a terminal would obey. */
 function quoted(text: string): string {
   const short = text.length > MAX_QUOTED ? `${text.slice(0, MAX_QUOTED).toWellFormed()}…` : text;
-  return JSON.stringify(short).replaceAll(
-    /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu,
-    (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+  return JSON.stringify(short);
 }
 
 export const refusalText = ({ message, line }: { message: string; line?: string }): string =>
