@@ -1,5 +1,6 @@
 /** `lockedcron next`: the next scheduled times of a schedule. */
 import {
+  doubtOf,
   DST_POLICIES,
   formatInstant,
   parseInstant,
@@ -56,7 +57,8 @@ export const next: Command = {
     }
     const { question } = checkFlags(values, switches, io.now(), calendar?.times);
     if (question === undefined) return 2;
-    for (const text of calendar?.warnings(question.after) ?? []) {
+    const doubt = doubtOf(values.schedule ?? "")?.message ?? [];
+    for (const text of [doubt, calendar?.warnings(question.after) ?? []].flat()) {
       io.error(`lockedcron next: warning: ${text}.\n`);
     }
     return answerOne(io, question);

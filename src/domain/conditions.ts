@@ -14,7 +14,7 @@ import { resumedAt } from "./last-runs.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "./pause.ts";
 import type { RedisNode } from "./replica.ts";
-import { describeClockChange, type Schedule } from "./schedule/index.ts";
+import { describeClockChange, doubtsIn, type Schedule } from "./schedule/index.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "./suspension.ts";
 import { cut, rfc3339 } from "./text.ts";
 import { isLostInRestore, restoreStatus, reviewOf } from "./view/restore.ts";
@@ -62,7 +62,7 @@ const no = (reason: Reason, message: string): Verdict => ({ ok: false, reason, m
 
 export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
   const schedule: Verdict = o.schedule.ok
-    ? valid(o.schedule.schedule, o.now)
+    ? valid(o.schedule.schedule, o)
     : no(o.schedule.reason, o.schedule.message);
   const lock = o.lock.quorum
     ? yes(Reason.QuorumReachable, o.lock.message)
@@ -123,9 +123,13 @@ function toCondition(o: StatusFacts, type: ConditionType, v: Verdict): Condition
   };
 }
 
-function valid(schedule: Schedule, now: number): Verdict {
-  return schedule.next(now) === null
-    ? yes(Reason.NeverFires, "the schedule is valid, but has no time in the next five years")
+function valid(schedule: Schedule, { owner, now }: StatusFacts): Verdict {
+  if (schedule.next(now) === null) {
+    return yes(Reason.NeverFires, "the schedule is valid, but has no time in the next five years");
+  }
+  const doubts = doubtsIn(owner.spec).map(({ message }) => message);
+  return doubts.length > 0
+    ? yes(Reason.ScheduleDoubtful, doubts.join("; "))
     : yes(Reason.ScheduleParsed, "the schedule is valid");
 }
 

@@ -4,12 +4,12 @@
  */
 import { ConditionType } from "../../api/reasons.ts";
 import { splitKey, type Key } from "../../api/names.ts";
-import { Reason } from "../../api/reasons.ts";
+import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import type { Clock } from "../../clock.ts";
 import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
 import { rankOf } from "../../domain/election.ts";
-import { calendarHealth, type CalendarHealth } from "../../domain/calendar-health.ts";
+import { calendarHealth } from "../../domain/calendar-health.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { standsStillAt, type LockBackend, type StatusFacts } from "../../domain/conditions.ts";
 import { jobOf, type JobView } from "../../domain/job.ts";
@@ -17,7 +17,6 @@ import type { Ledger } from "../../domain/ledger.ts";
 import { isBriefTurn, standingOf } from "../../domain/fleet/standing.ts";
 import { mutexesOf } from "../../domain/lock-terms.ts";
 import { buildStatus } from "../../domain/status.ts";
-import { cut } from "../../domain/text.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Context } from "../context.ts";
@@ -129,7 +128,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       // Our watch may be behind, and the run has started.
       if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
       await write(o, owner, patch);
-      warnOfCalendars(o, owner, calendars);
+      warnOfDoubts(o, owner, status);
       await o.onStep("statusWritten", key);
     }
     await noteTaken(o.client, owner, ledger);
@@ -141,15 +140,25 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
 
 const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));
 
-/** Once, when the condition gets this message. */
-function warnOfCalendars(
+/** Runs start, so Ready does not show these. */
+const DOUBTS = [
+  EventReason.CalendarRunsOut,
+  EventReason.CalendarDoubtful,
+  EventReason.ScheduleDoubtful,
+];
+
+/** Once, when a condition gets this message. */
+function warnOfDoubts(
   { events }: StatusWriterOptions,
   owner: LockedCronJob,
-  health: CalendarHealth | undefined,
+  { conditions = [] }: LockedCronJobStatus,
 ): void {
-  const told = conditionOf(owner, ConditionType.CalendarsHealthy);
-  if (health?.ok !== false || told?.message === cut(health.message)) return;
-  events.event(owner, "Warning", health.reason, health.message);
+  for (const { reason, message } of conditions) {
+    const doubt = DOUBTS.find((one) => one === reason);
+    if (doubt === undefined || owner.status?.conditions?.some((told) => told.message === message))
+      continue;
+    events.event(owner, "Warning", doubt, message);
+  }
 }
 
 function whyNotReady({ conditions }: LockedCronJobStatus): Reason | undefined {

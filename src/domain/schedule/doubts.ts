@@ -3,14 +3,14 @@ import type { ScheduleSpec } from "../../api/types.ts";
 import { dialectOf, dialectText, every, fromSundayAsOne, withNames } from "./dialects.ts";
 import { layoutOf, splitFields, type Bounds } from "./expression.ts";
 
-export interface Doubt {
+interface ExpressionDoubt {
   /** It can only be a mistake. The CRD refuses it, unless the object has it already. A CronJob never accepts it. */
   isMistake: boolean;
   message: string;
 }
 
 /** One for each doubtful schedule of a spec. */
-export interface SpecDoubt extends Doubt {
+interface SpecDoubt extends ExpressionDoubt {
   /** Its place in `schedules`; undefined for `schedule`. */
   index: number | undefined;
 }
@@ -25,7 +25,7 @@ export function doubtsIn({ schedule, schedules }: ScheduleSpec): SpecDoubt[] {
 }
 
 /** Only for a valid expression. */
-export function doubtOf(expression: string): Doubt | undefined {
+export function doubtOf(expression: string): ExpressionDoubt | undefined {
   if (expression.startsWith("@")) return undefined;
   const words = splitFields(expression);
   const quoted = JSON.stringify(words.join(" "));

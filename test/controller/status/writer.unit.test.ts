@@ -132,6 +132,20 @@ describe("the first in line", () => {
     expect([told()?.status, events]).toEqual(["False", ["Warning CalendarRunsOut"]]);
   });
 
+  it("warns once of a stored schedule that is refused today, and stays Ready", async () => {
+    const owner = aLockedCronJob({ schedule: "0 10 * * ? *", suspend: true });
+    const { world, events, writerOf } = setUp({ owner, ledger: aLedger() });
+    const writer = writerOf(first);
+    await writer.reconcile(KEY);
+    const [ready, valid] = world.owner.status?.conditions ?? [];
+    expect(ready).toMatchObject({ type: "Ready", status: "True" });
+    expect(valid).toMatchObject({ status: "True", reason: "ScheduleDoubtful" });
+    expect(valid?.message).toContain('Write "0 10 * * *"');
+    world.quorum = false;
+    await writer.reconcile(KEY);
+    expect(events).toEqual(["Warning ScheduleDoubtful"]);
+  });
+
   it("writes nothing when it says so already", async () => {
     const { writes, writerOf } = setUp({ ledger: aLedger() });
     const writer = writerOf(first);

@@ -1,0 +1,183 @@
+/** The reasons that need the help of a person. reason-texts.ts has all others, and says how the texts are written. */
+export type Row = readonly [meaning: string, todo?: string];
+export type Rows = Readonly<Record<string, Row>>;
+
+export const TROUBLE: Rows = {
+  BackupIncomplete: [
+    "The job was restored from a backup that lacked something, or had something that cannot be read.",
+    "Follow the message. Then run `lockedcron restored NAME --dismiss`.",
+  ],
+  CalendarDoubtful: [
+    "A calendar in `excludes` has events that may be no days off. No run starts during them.",
+    "[Choose the events](../calendars.md#choose-events) that count.",
+  ],
+  CalendarOutdated: [
+    "A calendar in `excludes` was edited, and the operator could not read it to its end. The dates from before the edit still count.",
+    "The operator tries again. If a run must not start on a new date, suspend the LockedCronJob.",
+  ],
+  CalendarRunsOut: [
+    "A calendar in `excludes` ends within 30 days, or has ended. Later runs start on holidays too.",
+    "Ask your administrator to [add the next days](../calendars.md#when-a-calendar-runs-out).",
+  ],
+  CalendarUnavailable: [
+    "A calendar in `excludes` does not exist or cannot be read, or `only` chooses none of its events. No run starts.",
+    "Ask your administrator for the [calendar](../calendars.md). The message says what is wrong.",
+  ],
+  ClockSkew: [
+    "The clock of this replica is wrong by 30 seconds or more. It starts no runs.",
+    "Repair NTP on its node. The other replicas do its work.",
+  ],
+  CreateRefused: [
+    "The API server refuses the Job, for example because of a quota.",
+    "Correct what the message names.",
+  ],
+  FailedCreate: [
+    "The API server refuses the Job. This is the event for `CreateRefused`.",
+    "Read the message. The operator tries again.",
+  ],
+  FailedDelete: ["An old Job could not be deleted.", "Read the message. The operator tries again."],
+  FinalizerStuck: [
+    "The API server refuses to remove the finalizer of the operator from a Job. Runs go on, but this Job cannot be deleted.",
+    "Correct what the message names. Often it is a webhook that changes Jobs on each update.",
+  ],
+  ForeignJob: [
+    "Another Job already has the name that this run needs.",
+    "If a CronJob created it, suspend the CronJob and keep the Job: it does the work of this run. Otherwise, delete the Job.",
+  ],
+  ClusterSilent: [
+    "Another cluster of the fleet has the newest run, and gives no sign of life. The next run waits for it, so that nothing runs twice.",
+    "Repair the connection of that cluster. If it is lost for good, run the command of the message.",
+  ],
+  ClusterStuck: [
+    "Another cluster of the fleet has the turn, and cannot go on. The next run waits for it, so that nothing runs twice.",
+    "Look at the job in the cluster that the message names.",
+  ],
+  DuplicateCluster: [
+    "Two living clusters of the fleet have the same name. `prefer` and `fleet drain` mean both. If they also have the same `clusterId`, they start no runs.",
+    "Change `fleet.cluster` in the chart of one of them.",
+  ],
+  HeartbeatFailed: [
+    "`spec.heartbeat` is true, but the monitoring service refused the report of a run, or the operator has no URL for it.",
+    "Read the message. The runs themselves are not affected.",
+  ],
+  InvalidAnnotation: [
+    "The annotation for a run on request is wrong.",
+    "The message says what to write.",
+  ],
+  LedgerBlocked: [
+    "The Ledger with the records is being deleted, but another finalizer keeps it. No run starts.",
+    "Remove the finalizer that the message names.",
+  ],
+  LedgerUnreadable: [
+    "The records of the runs are from a newer version, or corrupt. While a condition says so, no run starts.",
+    "Upgrade this replica, or follow the message.",
+  ],
+  MigrationFailed: [
+    "The operator cannot move a ledger or mutex out of its Lease. Runs that need it wait.",
+    "Remove the cause that the message names. See [Upgrade](../upgrade.md#from-75173a8).",
+  ],
+  LockLost: [
+    "Another program holds the lock of an active run in Redis. The cluster still prevents a second run.",
+    "See [On call](../on-call.md#lockedcronlockslost).",
+  ],
+  LockStuck: [
+    "A key in Redis blocks the lock for a long time, or for ever.",
+    "Follow the message. It names the key.",
+  ],
+  MarkIgnored: [
+    "Redis has a record of this job with a time in the future. The operator ignores it, and runs go on.",
+    "Check the clocks of the nodes, and who else writes to this Redis.",
+  ],
+  MayHaveRun: [
+    "After a restore from a backup, no record shows whether this time has run. It does not start by itself.",
+    "Run `lockedcron restored`. See [Times that may have run](../backup-and-restore.md#times-that-may-have-run).",
+  ],
+  MutexNotAllowed: [
+    "The mutex belongs to another namespace, which does not share it. No run starts.",
+    "Ask your administrator for `lock.sharedMutexNamespaces`, or use a mutex of your namespace.",
+  ],
+  MutexHolderUnknown: [
+    "The holder of the mutex is no run, so the operator never frees it. Runs that need it wait.",
+    "Make sure that nothing uses the mutex. Then remove `spec.holder` from the Mutex object.",
+  ],
+  NeverFires: [
+    "The schedule is valid, but no run comes in the next five years.",
+    "Check the date. `0 0 31 2 *` is 31 February.",
+  ],
+  NeverStarted: [
+    "Its pods did not start within `pendingTimeoutSeconds`. The run has failed.",
+    "Correct what the message names. Then run `lockedcron retry NAME`.",
+  ],
+  NoFleet: [
+    "`spec.fleet` is set, but this cluster is in no fleet. No run starts.",
+    "Ask your administrator to set `fleet.cluster` in the chart, or remove `spec.fleet`.",
+  ],
+  PausedAfterFailures: [
+    "As many runs in a row have failed as `pauseAfterFailures` says. No scheduled run starts.",
+    "Fix the cause, then run `lockedcron resume NAME`.",
+  ],
+  PodsPending: [
+    "A run has its Job, but its pods do not start. It keeps its locks, so later runs may wait.",
+    "Correct what the message names. If that needs a new template, run `lockedcron stop NAME` and `lockedcron retry NAME`.",
+  ],
+  QuorumLost: [
+    "Most Redis nodes do not answer.",
+    "See [On call](../on-call.md#lockedcronredismajoritylost).",
+  ],
+  ReconcileFailed: [
+    "For 30 seconds or more, the operator has failed at a step that later runs need.",
+    "Correct what the message names. The operator tries again.",
+  ],
+  Restored: [
+    "The records of the job were restored from a backup. What happened to a run since that backup is lost. It does not start again.",
+    "Run `lockedcron restored`. For the result of a run, look at the data that the job writes.",
+  ],
+  RunOverdue: [
+    "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more. In a fleet, no cluster has told of its start.",
+    "The message has the last error. If it has none, read the log of the operator. In a fleet, run `lockedcron fleet status`.",
+  ],
+  RunsAffected: [
+    "At a clock change in the next year, some times do not run, or run twice.",
+    "Set `dstPolicy: RunOnce`. See [When clocks change](../schedules.md#when-clocks-change).",
+  ],
+  RunsOutsideFleet: [
+    "Another cluster has this LockedCronJob without `spec.fleet`. During a rollout, it starts all runs. Otherwise, it runs in addition to the fleet. The message says which.",
+    "Add `spec.fleet` in the cluster that the message names. Or suspend or delete the LockedCronJob there.",
+  ],
+  ScheduleDoubtful: [
+    "The schedule is valid and runs, but hardly at the times that its author meant.",
+    "Write one of the forms in the message. See [Schedules](../schedules.md#schedules-from-other-systems).",
+  ],
+  ScheduleDiffers: [
+    "The clusters of the fleet have different schedules for this job. Only one counts. A cluster with another one starts no scheduled runs.",
+    "Give all clusters the same manifest. During a rollout, this ends by itself.",
+  ],
+  TemplateRejected: [
+    "The API server would refuse the Job. The operator has tried it without creating it.",
+    "Correct the Job template before the next run.",
+  ],
+  TooManyRuns: [
+    "250 Jobs of this LockedCronJob are active. New runs wait.",
+    "Stop some of them, or do not use `Allow`.",
+  ],
+  UnexpectedJob: [
+    "A Job of this LockedCronJob is running, but the operator did not record it.",
+    "Nothing, if a person created it. It does not block other runs.",
+  ],
+  UnknownCluster: [
+    "`fleet.prefer` has a name that no cluster of the fleet has. Runs go on in the other clusters.",
+    "Correct the name. `lockedcron fleet status` lists the clusters.",
+  ],
+  UnknownTimeZone: [
+    "`timeZone` does not exist.",
+    "The message suggests a name. Capital letters matter.",
+  ],
+  UnparseableSchedule: [
+    "`schedule` is not valid. No run starts.",
+    "The message says what is wrong.",
+  ],
+  VotesLost: [
+    "Most API servers that decide for the fleet do not answer. No run of the fleet starts.",
+    "Run `lockedcron fleet status`.",
+  ],
+};
