@@ -1,10 +1,9 @@
 /** `lockedcron check`: could an operator with these settings work from here? `helm test` runs it. */
 import { randomUUID } from "node:crypto";
-import { readFile } from "node:fs/promises";
 import { API_VERSION } from "../api/names.ts";
 import type { Config } from "../config.ts";
 import { isLive, namespacesOf, REPLICAS } from "../domain/replica.ts";
-import { jobs, type KubeClient } from "../kube/index.ts";
+import { jobs, readSettings, type KubeClient } from "../kube/index.ts";
 import { leases, ledgers, listIn, lockedCronJobs, mutexes } from "./cluster.ts";
 import { explain, type Io } from "./command.ts";
 import { reportOn } from "./fleet/ask.ts";
@@ -61,7 +60,7 @@ async function probeCrd(client: KubeClient, namespace: string | undefined): Prom
 
 async function probeFleet(file: string, now: number): Promise<string> {
   await using stack = new AsyncDisposableStack();
-  const open = openVotes(await readFile(file, "utf8"), ANSWER_MS).map((vote) => stack.use(vote));
+  const open = openVotes(readSettings(file).toString(), ANSWER_MS).map((vote) => stack.use(vote));
   const { votes, clusters } = await reportOn(open, now);
   // That another cluster is lost is no fault of this one.
   const live = clusters.filter(({ state }) => state === "live");

@@ -1,6 +1,6 @@
 /** For commands that take the operator's settings, and see what a replica with these settings would see. */
 import { loadConfig, type Config } from "../config.ts";
-import { createKubeClient, loadKubeConfig, type KubeClient } from "../kube/index.ts";
+import { createKubeClient, loadKubeConfig, readSettings, type KubeClient } from "../kube/index.ts";
 import { createBackend, type Backend } from "../operator/lock-backend.ts";
 import type { Command, ExitCode, Io } from "./command.ts";
 
@@ -16,7 +16,8 @@ export function settingsCommand(
 ): Command {
   return {
     async run({ argv }, io) {
-      const loaded = loadConfig({ argv, env: io.env });
+      const readFile = (file: string): string => readSettings(file).toString();
+      const loaded = loadConfig({ argv, env: io.env, readFile });
       if (loaded.kind !== "config") {
         const text = loaded.kind === "invalid" ? loaded.text : "--version belongs to lockedcron.\n";
         io.error(`lockedcron ${name}: ${text}`);

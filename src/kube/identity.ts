@@ -1,5 +1,4 @@
 /** Who we are to the API server, and how we know that it is the right one. */
-import { readFile } from "node:fs/promises";
 import type { RequestOptions } from "node:https";
 import { isIP } from "node:net";
 import { checkServerIdentity, getCACertificates, type ConnectionOptions } from "node:tls";
@@ -8,6 +7,7 @@ import { KubeConfig, type Cluster } from "@kubernetes/client-node";
 
 import { present } from "../domain/present.ts";
 import type { ExecPlugin, Login } from "./exec-plugin.ts";
+import { checkSize, readSettings } from "./files.ts";
 import type { WholeUser } from "./kubeconfig.ts";
 
 export interface Identity {
@@ -24,9 +24,10 @@ export async function identityOf(
 ): Promise<Identity> {
   const user: WholeUser = config.getCurrentUser() ?? { name: "" };
   const options: RequestOptions = {};
+  for (const file of [cluster.caFile, user.certFile, user.keyFile]) checkSize(file);
   await (user.exec ? withoutPlugin(cluster, user) : config).applyToHTTPSOptions(options);
   const headers = headersOf(options);
-  const fromFile = await tokenIn(user);
+  const fromFile = tokenIn(user);
   // As in kubectl, other credentials come before the plugin.
   const hasOther = Boolean(fromFile ?? headers["authorization"] ?? options.cert);
   const login = user.exec && !hasOther ? await logIn(user.exec as ExecPlugin) : undefined;
@@ -56,10 +57,14 @@ function withoutPlugin(cluster: Cluster, user: WholeUser): KubeConfig {
 }
 
 /** The file counts also beside `token`, if it can be read. */
-async function tokenIn({ tokenFile, token }: WholeUser): Promise<string | undefined> {
+function tokenIn({ tokenFile, token }: WholeUser): string | undefined {
   if (tokenFile === undefined) return undefined;
-  const reading = readFile(tokenFile, "utf8");
-  return (await (token ? reading.catch(() => token) : reading)).trim();
+  try {
+    return readSettings(tokenFile).toString().trim();
+  } catch (error) {
+    if (token) return token.trim();
+    throw error;
+  }
 }
 
 function headersOf({ headers, auth }: RequestOptions): Record<string, string> {

@@ -1,6 +1,7 @@
 export { createKubeClient, createKubeTransport } from "./connect.ts";
 export { hasReason, isExpired, isKubeError, KubeError, undefinedIfGone } from "./errors.ts";
 export { createEventRecorder } from "./events.ts";
+export { readSettings } from "./files.ts";
 export { loadKubeConfig } from "./kubeconfig.ts";
 export { withProxies } from "./proxy.ts";
 export { createReflector } from "./reflector.ts";

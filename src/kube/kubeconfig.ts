@@ -1,5 +1,5 @@
 /** Finds and reads the kubeconfig, as kubectl does. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve, sep } from "node:path";
 
@@ -7,6 +7,7 @@ import { KubeConfig, type Cluster, type User } from "@kubernetes/client-node";
 import { LineCounter, parseDocument } from "yaml";
 
 import { isRecord } from "../domain/is-record.ts";
+import { readSettings } from "./files.ts";
 
 /** With the fields that client-node leaves out. */
 export interface WholeUser extends User {
@@ -121,7 +122,7 @@ function restOf(user: Record<string, unknown>, folder: string): Record<string, u
 }
 
 function contentsOf(file: string): Contents {
-  const bytes = readFileSync(file);
+  const bytes = readSettings(file);
   // Windows PowerShell writes UTF-16.
   const encoding = { 0xff: "utf-16le", 0xfe: "utf-16be" }[bytes[0] ?? 0];
   const lineCounter = new LineCounter();

@@ -1,8 +1,7 @@
 /** The clusters that a person names to `lockedcron fleet join`, with the rights of that person. */
-import { readFile } from "node:fs/promises";
 import { KubeConfig, type Cluster as Server } from "@kubernetes/client-node";
 import { NAMESPACE } from "../../config/option-kinds.ts";
-import { loadKubeConfig, namespaces, undefinedIfGone } from "../../kube/index.ts";
+import { loadKubeConfig, namespaces, readSettings, undefinedIfGone } from "../../kube/index.ts";
 import { openCluster, type Cluster } from "../cluster.ts";
 import { quote, type Call } from "../command.ts";
 import { atVote } from "./votes.ts";
@@ -85,7 +84,7 @@ export async function kubeconfigOf(
   tokens: readonly string[],
 ): Promise<string> {
   const clusters = sites.map(async ({ name, server: { caFile, ...server } }) => {
-    const ca = caFile === undefined ? {} : { caData: (await readFile(caFile)).toString("base64") };
+    const ca = caFile === undefined ? {} : { caData: readSettings(caFile).toString("base64") };
     return { ...server, ...ca, name };
   });
   const names = sites.map(({ name }) => name);
