@@ -45,7 +45,7 @@ export function extractFromModule(): { text: string } | { unavailable: string } 
   return { text: `${JSON.stringify(extract, sortKeys, 1)}\n` };
 }
 
-function findModule(): { dir: string; version: string } | { unavailable: string } {
+export function findModule(): { dir: string; version: string } | { unavailable: string } {
   if (!existsSync(path.join(PINNED_IN, "go.mod")))
     return { unavailable: `${path.relative(process.cwd(), PINNED_IN)}/go.mod does not exist` };
   const list = ["list", "-m", "-f", "{{.Version}} {{.Dir}}", MODULE];

@@ -32,6 +32,8 @@ export async function makePackage(dir: string, addresses?: Addresses): Promise<P
   try {
     await buildPackage(work);
     await cp(path.join(ROOT, "README.md"), path.join(work, "README.md"));
+    const kustomize = "examples/kustomize";
+    await cp(path.join(ROOT, kustomize), path.join(work, kustomize), { recursive: true });
     // In a release the Helm chart is in DIR, and has the name that npm gives.
     const archive = path.join(dir, `lockedcron-cli-${about.version}.tgz`);
     await rename(await pack(work, work, addresses), archive);
