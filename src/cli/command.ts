@@ -6,6 +6,8 @@ export interface Io {
   stdin: AsyncIterable<string | Uint8Array>;
   /** Resolves when the text is written; false when the reader has closed the pipe. */
   out(text: string): Promise<boolean>;
+  /** Whether `out` writes to a terminal. */
+  isTerminal?: boolean;
   error(text: string): void;
   /** Wall clock, ms. */
   now(): number;
@@ -28,6 +30,8 @@ export interface Call {
 }
 
 export interface Command {
+  /** Its output is the user's own files, which must not be changed on their way into a file or a pipe. */
+  readonly printsFiles?: true;
   /** What is wrong with the call beyond what the table can tell. */
   problems?(call: Call, now: number): string[];
   run(call: Call, io: Io): Promise<ExitCode>;

@@ -1,104 +1,82 @@
 /** `lockedcron convert`: CronJob to LockedCronJob and back. The rest of the text stays as people wrote it. */
-import { isDeepStrictEqual } from "node:util";
+import path from "node:path";
 import { API_VERSION, KIND } from "../api/names.ts";
-import { isRecord } from "../domain/is-record.ts";
-import type { Command } from "./command.ts";
-import { applyEdits, editsBetween } from "./convert/edit.ts";
-import { asOther, NATIVE, type Converted, type Fields } from "./convert/kinds.ts";
-import { parseManifests, readManifests, type Manifest, type ManifestFile } from "./manifests.ts";
+import type { Command, Io } from "./command.ts";
+import { convertPart, type Task } from "./convert/document.ts";
+import { NATIVE } from "./convert/kinds.ts";
+import { useFinder } from "./convert/kustomization.ts";
+import { partsOf } from "./manifests/documents.ts";
+import { readInput } from "./manifests/input.ts";
 
-/** Of any version. Without one, the kind has to do. */
-function isOf({ apiVersion, kind }: Fields, type: { apiVersion: string; kind: string }): boolean {
-  const group = type.apiVersion.replace(/\/.*/, "/");
-  const isOfGroup = typeof apiVersion !== "string" || apiVersion.startsWith(group);
-  return kind === type.kind && isOfGroup;
-}
-
-const SHARED =
-  "not converted: a field that must change is shared by a YAML anchor or merge key. Write it out";
-
-interface Change extends Pick<Converted, "lost" | "notes"> {
-  manifest: Manifest;
-  /** The object as it shall be. */
-  object: Fields;
-}
+const OURS = { apiVersion: API_VERSION, kind: KIND };
 
 export const convert: Command = {
+  printsFiles: true,
   async run({ operands, values, switches }, io) {
-    const from = values.to === "cronjob" ? { apiVersion: API_VERSION, kind: KIND } : NATIVE;
-    let left = 0;
-    const texts: string[] = [];
-    for (const file of await readManifests(io, operands)) {
-      const changes = file.manifests.map((manifest): Change => {
-        if (!isOf(manifest.value, from)) return unchanged(manifest);
-        const converted = asOther(manifest.value, io.now());
-        const { object } = converted;
-        if (object === manifest.value) return { ...converted, manifest, object };
-        const isSuspended = switches.has("suspend");
-        return { ...converted, manifest, object: isSuspended ? suspended(object) : object };
-      });
-      const { text, done } = rewritten(file, changes);
-      for (const { place, message } of file.unreadable) io.error(`${place}: ${message}\n`);
-      for (const { manifest, lost, notes } of done) {
-        const { name = "?" } = isRecord(manifest.value.metadata) ? manifest.value.metadata : {};
-        for (const one of [...lost, ...notes]) io.error(`${file.name}: ${String(name)}: ${one}\n`);
-      }
-      left += file.unreadable.length + done.flatMap(({ lost }) => lost).length;
-      texts.push(text);
+    const [from, to] = values.to === "cronjob" ? [OURS, NATIVE] : [NATIVE, OURS];
+    const how = { from, to, now: io.now(), suspend: switches.has("suspend") };
+    const useOf = useFinder(io.stdin);
+    const kustomizations = new Set<string>();
+    const files: Outcome[] = [];
+    for (const file of operands) {
+      const use = await useOf(file);
+      const outcome = await convertFile({ ...how, file, role: use?.role }, operands.length > 1, io);
+      if (use?.role === "resource" && outcome.converted > 0) kustomizations.add(use.by);
+      files.push(outcome);
     }
-    await io.out(joined(texts));
-    return left > 0 ? 1 : 0;
+    for (const file of kustomizations) io.error(`${file}: ${advice(file, to.kind)}\n`);
+    const hasFailed = files.some(({ failures }) => failures > 0);
+    if (!hasFailed && !files.some(({ isChanged }) => isChanged)) {
+      const where = operands.length === 1 ? operands[0] : `${operands.length} files`;
+      io.error(`${where}: nothing was converted: found no ${from.kind} of ${from.apiVersion}\n`);
+    }
+    await io.out(joined(files.map(({ text }) => text)));
+    return hasFailed ? 1 : 0;
   },
 };
 
-function unchanged(manifest: Manifest, lost: string[] = []): Change {
-  return { manifest, object: manifest.value, lost, notes: [] };
+interface Outcome {
+  text: string;
+  isChanged: boolean;
+  converted: number;
+  failures: number;
 }
 
-function suspended(object: Fields): Fields {
-  return isRecord(object.spec) ? { ...object, spec: { ...object.spec, suspend: true } } : object;
+/** @param isJoined whether the text will be in one stream with others */
+async function convertFile(task: Task, isJoined: boolean, io: Io): Promise<Outcome> {
+  const { text, unreadable, doubts } = await readInput(io.stdin, task.file);
+  for (const { place, message } of [...unreadable, ...doubts]) io.error(`${place}: ${message}\n`);
+  const outcome = { isChanged: false, converted: 0, failures: unreadable.length };
+  const texts: string[] = [];
+  let isStream = false;
+  for (const part of partsOf(text)) {
+    const result = convertPart(part, task);
+    for (const { place, message } of result.lines) io.error(`${place}: ${message}\n`);
+    outcome.isChanged ||= result.text !== part.text;
+    outcome.converted += result.converted;
+    outcome.failures += result.lost.length;
+    isStream = part.form === "json";
+    texts.push(result.text);
+  }
+  // In a stream that has `---`, kubectl reads only one JSON value of each document.
+  return { ...outcome, text: isStream && isJoined ? joined(texts) : texts.join("") };
 }
 
-/**
- * Changes the text, and reads it again. A document in which an object has not become what it shall be stays as it was. `done` is what
- * has really been done.
- */
-function rewritten(
-  file: ManifestFile,
-  changes: readonly Change[],
-): { text: string; done: readonly Change[] } {
-  const { name, text, manifests } = file;
-  const edits = changes.map(({ manifest, object }) =>
-    editsBetween(text, manifest.node, manifest.value, object),
-  );
-  const result = applyEdits(text, edits.flat());
-  const found = parseManifests(name, result).manifests;
-  const isRight = ({ object }: Change, i: number) =>
-    found.length === manifests.length && isDeepStrictEqual(found[i]?.value, object);
-  if (changes.every(isRight)) return { text: result, done: changes };
-  const wrong = changes.filter((change, i) => !isRight(change, i));
-  const documents = new Set(wrong.map(({ manifest }) => manifest.document));
-  const isChanged = ({ manifest, object }: Change) => manifest.value !== object;
-  const isCause = (change: Change) => isChanged(change) && documents.has(change.manifest.document);
-  // An anchor of one document is not known in another one. This is only to be sure that it ends.
-  const isToStay = changes.some(isCause) ? isCause : isChanged;
-  const rest = changes.map((change) =>
-    isToStay(change) ? unchanged(change.manifest, [SHARED]) : change,
-  );
-  return rewritten(file, rest);
+function advice(kustomization: string, kind: string): string {
+  const targets = `Also convert this ${path.basename(kustomization)}, its overlays and their patches: a patch whose target has the old kind is passed over`;
+  return kind === KIND
+    ? `lists a ${KIND} now. ${targets}. Kustomize also needs the component examples/kustomize here. See lockedcron convert --help`
+    : `lists a ${kind} now. ${targets}`;
 }
 
 /** One stream of documents, as `kubectl apply -f -` reads it. */
 function joined(texts: readonly string[]): string {
-  let all = "";
-  for (const text of texts.filter((each) => each !== "")) {
-    if (all === "") {
-      all = text;
-      continue;
-    }
+  const filled = texts.filter((each) => each !== "");
+  const parts = filled.map((text, i) => {
+    if (i === 0) return text;
     const next = text.replace(/^\uFEFF/, "");
     const separator = next.startsWith("---") ? "" : "---\n";
-    all += `${all.endsWith("\n") ? "" : "\n"}${separator}${next}`;
-  }
-  return all;
+    return `${filled[i - 1]?.endsWith("\n") === true ? "" : "\n"}${separator}${next}`;
+  });
+  return parts.join("");
 }

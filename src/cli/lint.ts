@@ -8,40 +8,54 @@ import schema from "./crd-schema.json" with { type: "json" };
 import { isCalendar, judgeCalendar } from "./lint/calendars.ts";
 import type { Finding } from "./lint/finding.ts";
 import { checkHints, explainSchedules } from "./lint/hints.ts";
-import { mixedMutexes, type CheckMutexes } from "./lint/mutexes.ts";
+import { checkJob } from "./lint/job.ts";
+import { checkMetadata } from "./lint/metadata.ts";
+import { mixedMutexes, mutexUseOf, type MutexUse } from "./lint/mutexes.ts";
 import { checkRepeated } from "./lint/repeated.ts";
 import { checkDoubts, checkName, checkRules, checkSchedule } from "./lint/rules.ts";
-import { checkSchema, type Report, type Schema } from "./lint/schema.ts";
-import { pathText, readManifests, type Manifest, type Path } from "./manifests.ts";
+import { checkSchema, withoutNulls, type Report, type Schema } from "./lint/schema.ts";
+import { pathText, readDocument, type Manifest, type Path } from "./manifests.ts";
+import { partsOf } from "./manifests/documents.ts";
+import { readInput, type Input, type Problem } from "./manifests/input.ts";
 
 /** Only a list of dates has it. */
 const DATE_LINE = /^\d{4}-\d\d-\d\d/m;
 const NO_MANIFEST = "is not a manifest. To check it: lockedcron next --schedule @daily --calendar";
 
+/** What is kept of the files. The manifests of LockedCronJobs are not, because they need much memory. */
+interface Judged {
+  /** Of files, and of documents that are no manifests. */
+  problems: (Problem & { severity: "error" | "warning" })[];
+  lockedCronJobs: { file: string; findings: Finding[]; use: MutexUse }[];
+  calendars: Manifest[];
+  skipped: number;
+}
+
 export const lint: Command = {
   async run({ operands, switches }, io) {
-    const files = await readManifests(io, operands);
-    const unreadable = files.flatMap(({ name, text, unreadable }) =>
-      isIcs(name) || (unreadable.length > 0 && DATE_LINE.test(text))
-        ? [{ place: name, message: `${NO_MANIFEST} ${name}` }]
-        : unreadable,
-    );
-    for (const one of unreadable) await io.out(`${one.place}: error: ${one.message}\n`);
-    const objects = files.flatMap(({ manifests }) => manifests);
-    const lockedCronJobs = objects.filter(isOurs);
-    const counts = { error: unreadable.length, warning: 0, hint: 0, note: 0 };
-    const calendars = objects.filter(isCalendar);
-    const checkMutexes = mixedMutexes(lockedCronJobs);
-    for (const manifest of [...lockedCronJobs, ...calendars]) {
-      const findings = isOurs(manifest)
-        ? judge(manifest, io.now(), checkMutexes)
-        : await judgeCalendar(manifest, io.now());
-      for (const { line, severity, text } of findings) {
-        counts[severity] += 1;
-        await io.out(`${manifest.file}:${line}: ${severity}: ${text}\n`);
-      }
+    const judged: Judged = { problems: [], lockedCronJobs: [], calendars: [], skipped: 0 };
+    for (const name of operands) judgeFile(await readInput(io.stdin, name), io.now(), judged);
+    const { problems, lockedCronJobs, calendars, skipped } = judged;
+    const counts = { error: 0, warning: 0, hint: 0, note: 0 };
+    const print = (place: string, severity: Finding["severity"], text: string) => {
+      counts[severity] += 1;
+      return io.out(`${place}: ${severity}: ${text}\n`);
+    };
+    const printAll = async (file: string, findings: readonly Finding[]): Promise<void> => {
+      for (const { line, severity, text } of findings)
+        await print(`${file}:${line}`, severity, text);
+    };
+    for (const { place, severity, message } of problems) await print(place, severity, message);
+    const ofMutexes = mixedMutexes(lockedCronJobs.map(({ use }) => use));
+    for (const { file, findings, use } of lockedCronJobs) {
+      await printAll(
+        file,
+        [...findings, ...ofMutexes(use)].toSorted((a, b) => a.line - b.line),
+      );
     }
-    const skipped = objects.length - lockedCronJobs.length - calendars.length;
+    for (const manifest of calendars) {
+      await printAll(manifest.file, await judgeCalendar(manifest, io.now()));
+    }
     io.error(
       `${count(lockedCronJobs.length, "LockedCronJob")}${calendars.length > 0 ? `, ${count(calendars.length, "calendar")}` : ""}` +
         `: ${count(counts.error, "error")}, ${count(counts.warning, "warning")}` +
@@ -51,12 +65,32 @@ export const lint: Command = {
   },
 };
 
+function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judged: Judged): void {
+  const errors = [...unreadable];
+  for (const part of isIcs(name) ? [] : partsOf(text)) {
+    const document = readDocument(name, part);
+    for (const problem of document.unreadable) errors.push(problem);
+    for (const manifest of document.manifests) {
+      if (isOurs(manifest)) {
+        const findings = judge(manifest, now);
+        judged.lockedCronJobs.push({ file: name, findings, use: mutexUseOf(manifest) });
+      } else if (isCalendar(manifest)) judged.calendars.push(manifest);
+      else judged.skipped += 1;
+    }
+  }
+  const isDates = isIcs(name) || (errors.length > 0 && DATE_LINE.test(text));
+  for (const problem of isDates ? [{ place: name, message: `${NO_MANIFEST} ${name}` }] : errors) {
+    judged.problems.push({ ...problem, severity: "error" });
+  }
+  for (const problem of doubts) judged.problems.push({ ...problem, severity: "warning" });
+}
+
 /** Also with a wrong version, which is then an error. */
 function isOurs({ value }: Manifest): boolean {
   return value.kind === KIND || String(value.apiVersion).startsWith(`${GROUP}/`);
 }
 
-function judge(manifest: Manifest, now: number, checkMutexes: CheckMutexes): Finding[] {
+function judge(manifest: Manifest, now: number): Finding[] {
   const findings: Finding[] = [];
   const reporter =
     (severity: Finding["severity"]): Report =>
@@ -73,19 +107,20 @@ function judge(manifest: Manifest, now: number, checkMutexes: CheckMutexes): Fin
   const metadata = isRecord(value.metadata) ? value.metadata : {};
   const name = typeof metadata.name === "string" ? metadata.name : "";
   const namespace = typeof metadata.namespace === "string" ? metadata.namespace : "default";
-  if (name === "" && typeof metadata.generateName !== "string") {
+  if (!metadata.name && !metadata.generateName) {
     error(["metadata", "name"], "Required value: name or generateName is required");
   }
   checkSchema(schema as Schema, value, [], error);
   const isSound = findings.length === 0;
   checkName(name, error);
+  checkMetadata(value.metadata, error);
   checkRepeated(manifest.node, [], reporter("warning"));
   // The rules rely on the types of the fields.
   if (isSound) {
-    const subject = { name, namespace, spec: value.spec as LockedCronJobSpec };
+    const subject = { name, namespace, spec: withoutNulls(value.spec) as LockedCronJobSpec };
     checkRules(subject, error);
+    checkJob(subject.spec.jobTemplate, error);
     checkDoubts(subject, now, reporter("warning"));
-    checkMutexes(manifest, reporter("warning"));
     checkHints(subject.spec, reporter("hint"));
     explainSchedules(subject, reporter("note"));
   } else if (isRecord(value.spec)) {
@@ -100,7 +135,7 @@ function judge(manifest: Manifest, now: number, checkMutexes: CheckMutexes): Fin
       );
     }
   }
-  return findings.toSorted((a, b) => a.line - b.line);
+  return findings;
 }
 
 function count(n: number, what: string): string {

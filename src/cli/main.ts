@@ -15,6 +15,7 @@ const exitCode = await runCli(process.argv.slice(2), {
     new Promise((resolve) => {
       process.stdout.write(text, (error) => resolve(!error));
     }),
+  isTerminal: process.stdout.isTTY,
   error: (text) => void process.stderr.write(text),
   now: Date.now,
   env: process.env,

@@ -1,129 +1,90 @@
 /** YAML and JSON manifests, with the lines of their fields. */
-import { readFile } from "node:fs/promises";
-import { text as readAll } from "node:stream/consumers";
-import {
-  isMap,
-  isNode,
-  isScalar,
-  isSeq,
-  LineCounter,
-  parseAllDocuments,
-  YAMLParseError,
-  type Document,
-} from "yaml";
+import { isMap, isNode, isScalar, isSeq, LineCounter } from "yaml";
 import { isRecord } from "../domain/is-record.ts";
-import { messageOf } from "../domain/text.ts";
-import type { Io } from "./command.ts";
-import { valueOf } from "./manifests/value.ts";
+import { readPart, type Contents, type Part } from "./manifests/documents.ts";
+import type { Problem } from "./manifests/input.ts";
 
 export type Path = readonly (string | number)[];
+type Fields = Record<string, unknown>;
 
 /** One object of a file. */
 export interface Manifest {
   /** As the user wrote it; "-" is standard input. */
   file: string;
-  value: Record<string, unknown>;
+  /** An item of a list such as CronJobList has its kind here, also if it is not written. */
+  value: Fields;
   /** What the text of the object became when it was read. */
   node: unknown;
-  /** The same for each object of a List. */
-  document: object;
+  /** Where it is in its document. Empty, unless it is an item of a list. */
+  path: Path;
   /** Line of a field, from 1. For an absent field: the line of the nearest field around it. */
   lineOf(path: Path): number;
 }
 
-export interface Unreadable {
-  /** `FILE` or `FILE:LINE`. */
-  place: string;
-  message: string;
-}
-
-export interface ManifestFile {
-  name: string;
-  text: string;
+export interface Document extends Contents {
   /** Also each object of a List, which `kubectl get -o yaml` prints. */
   manifests: Manifest[];
-  unreadable: Unreadable[];
+  unreadable: Problem[];
+  lineOf(path: Path): number;
 }
 
-/** All scalars are text. `valueOf` says what they mean. */
-const ONLY_NODES = {
-  schema: "failsafe",
-  resolveKnownTags: false,
-  uniqueKeys: false,
-  prettyErrors: false,
-} as const;
-
-export function readManifests(io: Io, files: readonly string[]): Promise<ManifestFile[]> {
-  return Promise.all(
-    files.map(async (name) => {
-      try {
-        const text = name === "-" ? await readAll(io.stdin) : await readFile(name, "utf8");
-        return parseManifests(name, text);
-      } catch (error) {
-        const { code } = error as NodeJS.ErrnoException;
-        const message =
-          code === "EISDIR" ? `is a folder. Name its files: ${name}/*.yaml` : messageOf(error);
-        return { name, text: "", manifests: [], unreadable: [{ place: name, message }] };
-      }
-    }),
-  );
-}
-
-export function parseManifests(name: string, text: string): ManifestFile {
-  const manifests: Manifest[] = [];
-  const unreadable: Unreadable[] = [];
-  const lines = new LineCounter();
-  for (const document of parseAllDocuments(text, { ...ONLY_NODES, lineCounter: lines })) {
-    if ("empty" in document) continue;
-    const lineAt = (offset: number) => lines.linePos(offset).line;
-    const refuse = (line: number, message: string) =>
-      unreadable.push({ place: `${name}:${line}`, message });
-    const lineOf = (path: Path): number => lineAt(offsetOf(document, path));
-    let value: unknown;
-    try {
-      const [error] = document.errors;
-      if (error !== undefined) throw error;
-      value = valueOf(document);
-    } catch (error) {
-      const line = error instanceof YAMLParseError ? lineAt(error.pos[0]) : lineOf([]);
-      refuse(line, withAdvice(messageOf(error), text));
-      continue;
-    }
-    // Only comments, or nothing after the last `---`.
-    if (value === null) continue;
+/** @param part one of `partsOf` the text of `file` */
+export function readDocument(file: string, part: Part): Document {
+  const read = readPart(part);
+  if ("message" in read) {
+    const unreadable = [{ place: `${file}:${read.line}`, message: read.message }];
+    return { value: null, node: null, manifests: [], unreadable, lineOf: () => read.line };
+  }
+  const lineAt = lineFinder(part);
+  const lineOf = (path: Path): number => lineAt(find(read.node, path).offset);
+  const document: Document = { ...read, manifests: [], unreadable: [], lineOf };
+  const add = (value: unknown, path: Path): void => {
     if (!isRecord(value)) {
-      refuse(lineOf([]), "not a Kubernetes object");
-      continue;
-    }
-    if (!Array.isArray(value.items)) {
-      manifests.push({ file: name, value, node: document.contents, document, lineOf });
-      continue;
-    }
-    for (const [i, item] of value.items.entries()) {
-      manifests.push({
-        file: name,
-        value: isRecord(item) ? item : {},
-        node: document.getIn(["items", i], true),
-        document,
-        lineOf: (path) => lineOf(["items", i, ...path]),
+      const message = `not a Kubernetes object${isListOfObjects(value) ? AS_LIST : ""}`;
+      document.unreadable.push({ place: `${file}:${lineOf(path)}`, message });
+    } else if (Array.isArray(value.items)) {
+      for (const [i, item] of value.items.entries()) add(typed(item, value), [...path, "items", i]);
+    } else if (value.items !== null) {
+      const { node } = find(read.node, path);
+      document.manifests.push({
+        file,
+        value,
+        node,
+        path,
+        lineOf: (to) => lineOf([...path, ...to]),
       });
     }
-  }
-  return { name, text, manifests, unreadable };
+  };
+  if (read.value !== null) add(read.value, []);
+  return document;
 }
 
-function withAdvice(message: string, text: string): string {
-  if (/^\s*(- )?\{\{/m.test(text)) {
-    return `${message}. Is it a Helm template? Then run \`helm template\` first`;
-  }
-  // kubectl reads text in quotes that continues too far left. The parser does not.
-  const isQuote = message.startsWith("Missing closing");
-  return isQuote ? `${message}. If it is there, indent each line more than the field` : message;
+const AS_LIST = ". kubectl reads several objects with --- between them, or as the items of a List";
+
+const isListOfObjects = (value: unknown): boolean =>
+  Array.isArray(value) && value.some((item) => isRecord(item) && "kind" in item);
+
+/** The API server does not write the kind into each item of a CronJobList. kubectl takes it from the list. */
+export function typed(item: unknown, { apiVersion, kind }: Fields): unknown {
+  if (!isRecord(item) || item.kind || item.apiVersion) return item;
+  const own = typeof kind === "string" ? kind.replace(/List$/, "") : "";
+  if (own === "") return item;
+  return { ...item, ...(apiVersion !== undefined && { apiVersion }), kind: own };
 }
 
-function offsetOf(document: Document.Parsed, path: Path): number {
-  let node: unknown = document.contents;
-  let offset = document.contents?.range[0] ?? 0;
+function lineFinder({ text, line }: Part): (offset: number) => number {
+  const lines = new LineCounter();
+  lines.addNewLine(0);
+  for (let at = text.indexOf("\n"); at !== -1; at = text.indexOf("\n", at + 1)) {
+    lines.addNewLine(at + 1);
+  }
+  return (offset) => line - 1 + lines.linePos(offset).line;
+}
+
+/** The node at a path, and the place of the last field on the way that exists. */
+function find(root: unknown, path: Path): { node: unknown; offset: number } {
+  let node = root;
+  let offset = isNode(root) ? (root.range?.[0] ?? 0) : 0;
   for (const step of path) {
     // The key: its value may begin on the next line. Of two equal keys the last one counts.
     const pair = isMap(node)
@@ -134,7 +95,7 @@ function offsetOf(document: Document.Parsed, path: Path): number {
     if (!isNode(place)) break;
     offset = place.range?.[0] ?? offset;
   }
-  return offset;
+  return { node, offset };
 }
 
 /** `spec.jobTemplate.spec.template.spec.containers[0].name`, as the API server writes it. */

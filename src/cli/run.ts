@@ -19,6 +19,20 @@ function printable(text: string): string {
   );
 }
 
+/** A file or a pipe gets each character as it is: an escape would change a value. A terminal is still protected. */
+function forFiles(given: Io, safe: Io): Io {
+  const out = (text: string): Promise<boolean> => {
+    if (given.isTerminal !== true) return given.out(text);
+    if (printable(text) !== text) {
+      safe.error(
+        "This terminal shows control characters as \\u and a number. Do not copy from it. Write to a file: > FILE\n",
+      );
+    }
+    return safe.out(text);
+  };
+  return { ...safe, out };
+}
+
 /** Runs the command that the first word names. Never throws for what a user can write. */
 export async function runCli(argv: readonly string[], given: Io): Promise<ExitCode> {
   const io: Io = {
@@ -51,7 +65,7 @@ export async function runCli(argv: readonly string[], given: Io): Promise<ExitCo
   problems.push(...(command.problems?.(call, io.now()) ?? []));
   if (problems.length === 0) {
     try {
-      return await command.run(call, io);
+      return await command.run(call, command.printsFiles ? forFiles(given, io) : io);
     } catch (error) {
       io.error(`lockedcron ${row.name}: ${explain(error)}\n`);
       return 1;

@@ -16,12 +16,9 @@ import type {
   ObjectMeta,
   StoredRecord,
 } from "../api/types.ts";
-import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS } from "../domain/job.ts";
+import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS, MAX_TEMPLATE } from "../domain/job.ts";
 import { present } from "../domain/present.ts";
 import { KubeError } from "../kube/errors.ts";
-
-/** Parsed, a template can need twenty times its size, and many are launched at once. `kubectl apply` takes no more either. */
-const MAX_TEMPLATE = 262_144;
 
 /**
  * The Job template is the largest part. As text it needs far less memory. Only a launch reads it, and parses it each time.

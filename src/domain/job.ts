@@ -69,6 +69,9 @@ export interface JobView {
   resourceVersion: string;
 }
 
+/** Characters of JSON. Parsed, a template can need twenty times its size, and many are launched at once. `kubectl apply` takes no more either. */
+export const MAX_TEMPLATE = 262_144;
+
 /** The operator writes nothing longer. Users may write it too, and the views of all Jobs stay in memory. */
 const MAX_TEXT = 2_048;
 

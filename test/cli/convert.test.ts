@@ -171,7 +171,7 @@ describe("a CronJob", () => {
     expect(out).not.toContain("Allow");
   });
 
-  test("that is only a patch gets no policy, and a warning about its lists", async () => {
+  test("that is only a patch gets no policy, and that is said", async () => {
     const patch =
       "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: report}\nspec: {suspend: true}\n";
     const { code, out, error } = await call(["convert", "-"], patch);
@@ -189,7 +189,11 @@ describe("a CronJob", () => {
 
   test("of another API group is another kind", async () => {
     const text = "apiVersion: example.com/v1\nkind: CronJob\nspec: {schedule: x}\n";
-    expect(await call(["convert", "-"], text)).toEqual({ code: 0, out: text, error: "" });
+    expect(await call(["convert", "-"], text)).toEqual({
+      code: 0,
+      out: text,
+      error: expect.stringContaining('not converted: it is "CronJob" of "example.com/v1"'),
+    });
   });
 
   test("may begin with a field that goes, as an item of a List", async () => {

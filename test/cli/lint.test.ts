@@ -58,7 +58,7 @@ describe("lockedcron lint", () => {
     expect(code).toBe(1);
     expect(out.trim().split("\n")).toEqual([
       "-:7: error: spec.scheduel: unknown field. Did you mean schedule?",
-      '-:8: error: spec.schedule: Invalid value: "integer": must be of type string',
+      '-:8: error: spec.schedule: Invalid value: "integer": must be of type string. YAML reads 5 here. Put the value in quotes',
       '-:9: error: spec.concurrencyPolicy: Unsupported value: "Never": supported values: "Allow", "Forbid", "Queue", "Replace", "Skip"',
       "-:10: error: spec.startingDeadlineSeconds: Invalid value: -1: should be greater than or equal to 0",
       "-:12: error: spec.lock.leaseSeconds: Invalid value: 4: should be greater than or equal to 5",
@@ -323,7 +323,7 @@ describe("lockedcron lint", () => {
   });
 
   test.each([
-    ["YAML that is broken", "a: [1\nb: 2", /^-:2: error: /],
+    ["YAML that is broken", "a: 1\nb: [1\nc: 2", /^-:2: error: /],
     ["a list", "- a", /^-:1: error: not a Kubernetes object\n$/],
   ])("says where %s is", async (_, text, want) => {
     const { code, out } = await lint(text);
@@ -342,7 +342,7 @@ describe("lockedcron lint", () => {
     const lines = ["env: [{name: A, value: yes}]", "ports: [{containerPort: 0x50}]"];
     const text = `${sound}${lines.map((line) => `              ${line}\n`).join("")}`;
     expect(await findings(text)).toEqual([
-      '17: error: spec.jobTemplate.spec.template.spec.containers[0].env[0].value: Invalid value: "boolean": must be of type string',
+      '17: error: spec.jobTemplate.spec.template.spec.containers[0].env[0].value: Invalid value: "boolean": must be of type string. YAML reads true here. Put the value in quotes',
     ]);
   });
 

@@ -1,11 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { parseManifests } from "../../src/cli/manifests.ts";
 import { FIELDS, REFUSED, SCALARS, withSpec } from "./kubectl-reads.ts";
-
-const read = (text: string) => {
-  const { manifests, unreadable } = parseManifests("a.yaml", text);
-  return { values: manifests.map(({ value }) => value), unreadable };
-};
+import { read } from "./read.ts";
 
 describe("a manifest is read as kubectl reads it:", () => {
   test.each(SCALARS)("%j is %j", (text, value) => {
@@ -30,13 +25,6 @@ describe("a manifest is read as kubectl reads it:", () => {
     const { unreadable } = read(`a: 1\n---\n${withSpec("a: 1\nb: .inf")}`);
     const message = "Kubernetes has no number .inf. If it is text, put it in quotes";
     expect(unreadable).toEqual([{ place: "a.yaml:8", message }]);
-  });
-
-  test("text in quotes that continues too far left is refused, with advice", () => {
-    const { unreadable } = read(withSpec('a: "b\nc"'));
-    expect(unreadable[0]?.message).toBe(
-      'Missing closing "quote. If it is there, indent each line more than the field',
-    );
   });
 
   test("several documents and a byte order mark", () => {

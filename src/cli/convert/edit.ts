@@ -5,10 +5,12 @@ import {
   isNode,
   isPair,
   isScalar,
+  isSeq,
   stringify,
   type Pair,
   type Scalar,
   type YAMLMap,
+  type YAMLSeq,
 } from "yaml";
 import { isRecord } from "../../domain/is-record.ts";
 
@@ -19,7 +21,7 @@ export interface Edit {
   text: string;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+type Parent = YAMLMap | YAMLSeq;
 
 interface Field {
   name: string;
@@ -29,21 +31,24 @@ interface Field {
 }
 
 /**
- * What to write so that `map`, which means `before`, means `after`. Values that the map takes from elsewhere in the file, by an
+ * What to write so that the node `map`, which means `before`, means `after`. Values that the map takes from elsewhere in the file, by an
  * alias or a merge key, cannot be changed here.
  */
-export function editsBetween(text: string, map: unknown, before: Fields, after: Fields): Edit[] {
-  if (!isMap(map) || before === after) return [];
+export function editsBetween(text: string, map: unknown, before: unknown, after: unknown): Edit[] {
+  if (before === after) return [];
+  if (isSeq(map) && Array.isArray(before) && Array.isArray(after)) {
+    return map.items.flatMap((value, i) =>
+      editsOf(text, map, { name: "", start: 0, end: 0, value }, before[i], after[i]),
+    );
+  }
+  if (!isMap(map) || !isRecord(before) || !isRecord(after)) return [];
   const fields = map.items.flatMap(fieldOf);
   // A merge key `<<` is in neither.
   const stays = ({ name }: Field) => name in after || !(name in before);
   const kept = fields.filter(stays);
-  const changes = kept.flatMap((field): Edit[] => {
-    const { name, value } = field;
-    const [old, wanted] = [before[name], after[name]];
-    if (isRecord(old) && isRecord(wanted)) return editsBetween(text, value, old, wanted);
-    return Object.is(old, wanted) ? [] : replaced(text, map, field, wanted);
-  });
+  const changes = kept.flatMap((field) =>
+    editsOf(text, map, field, before[field.name], after[field.name]),
+  );
   const removed = fields.flatMap((field, i) =>
     stays(field) ? [] : [without(text, map, fields, i, kept[0])],
   );
@@ -54,6 +59,19 @@ export function editsBetween(text: string, map: unknown, before: Fields, after: 
     ...removed,
     ...(place === undefined ? [] : added.map((name) => line(text, map, place, name, after[name]))),
   ];
+}
+
+function editsOf(
+  text: string,
+  parent: Parent,
+  field: Field,
+  old: unknown,
+  wanted: unknown,
+): Edit[] {
+  if (Object.is(old, wanted)) return [];
+  return typeof wanted === "object"
+    ? editsBetween(text, field.value, old, wanted)
+    : replaced(text, parent, field, wanted);
 }
 
 export function applyEdits(text: string, edits: readonly Edit[]): string {
@@ -82,7 +100,7 @@ function endOf(node: unknown): number | undefined {
   return isNode(node) ? node.range?.[1] : undefined;
 }
 
-function replaced(text: string, map: YAMLMap, field: Field, value: unknown): Edit[] {
+function replaced(text: string, map: Parent, field: Field, value: unknown): Edit[] {
   const { value: node } = field;
   if (!isScalar(node) || !node.range) return [];
   const [start, end] = node.range;
@@ -93,7 +111,16 @@ function replaced(text: string, map: YAMLMap, field: Field, value: unknown): Edi
   }
   // The range of a block has the line break behind it.
   const length = text.slice(start, end).trimEnd().length;
-  return [{ start, end: start + length, text: written(value, map, node.type) }];
+  const isBlock = node.type === "BLOCK_LITERAL" && typeof value === "string";
+  const now = isBlock ? block(text.slice(start, end), value) : written(value, map, node.type);
+  return [{ start, end: start + length, text: now }];
+}
+
+/** `value` with the first line and the indentation of the block `old`. */
+function block(old: string, value: string): string {
+  const [, header = "|", eol = "\n", indent = ""] = /^(.*)(\r?\n)(?: *\r?\n)*( *)/.exec(old) ?? [];
+  const lines = value.trimEnd().split("\n");
+  return [header, ...lines.map((each) => each && indent + each)].join(eol);
 }
 
 /** Removes field `i`, in `{a: 1, b: 2}` with one comma. */
@@ -124,33 +151,38 @@ function placeFor(kept: readonly Field[]): Field | undefined {
 }
 
 function line(text: string, map: YAMLMap, after: Field, name: string, value: unknown): Edit {
-  const from = lineStart(text, after.start);
-  const indent = text.slice(from, after.start).replaceAll(/\S/g, " ");
-  const eol = text.includes("\r\n") ? "\r\n" : "\n";
   const field = `${isJson(map) ? JSON.stringify(name) : name}: ${written(value, map)}`;
   if (map.flow === true) {
-    const startsLine = indent === text.slice(from, after.start);
-    const blank = startsLine ? eol + indent : " ";
+    // Not by the beginning of the line: JSON may have megabytes in one line.
+    let from = after.start;
+    while (text[from - 1] === " " || text[from - 1] === "\t") from--;
+    const blank = text[from - 1] === "\n" ? eolAt(text, from) + text.slice(from, after.start) : " ";
     return { start: after.end, end: after.end, text: `,${blank}${field}` };
   }
+  const from = lineStart(text, after.start);
+  const indent = text.slice(from, after.start).replaceAll(/\S/g, " ");
   const start = nextLine(text, after.end);
   const isLast = text[start - 1] !== "\n";
+  const eol = eolAt(text, isLast ? from : start);
   return { start, end: start, text: isLast ? eol + indent + field : indent + field + eol };
 }
 
+/** How the line ends that is before the line at `start`. */
+const eolAt = (text: string, start: number): string => (text[start - 2] === "\r" ? "\r\n" : "\n");
+
 /** @param before how the old value was written */
-function written(value: unknown, map: YAMLMap, before?: Scalar["type"]): string {
+function written(value: unknown, map: Parent, before?: Scalar["type"]): string {
   if (typeof value !== "string") return String(value);
   const isSpecial = map.flow === true && !/^[\w./-]+$/.test(value);
-  if (isSpecial || isJson(map)) return JSON.stringify(value);
+  if (isSpecial || value.includes("\n") || isJson(map)) return JSON.stringify(value);
   const isQuoted = before === "QUOTE_DOUBLE" || before === "QUOTE_SINGLE";
   const defaultStringType = isQuoted ? before : "PLAIN";
   return stringify(value, { lineWidth: 0, defaultStringType }).trimEnd();
 }
 
-function isJson({ flow, items }: YAMLMap): boolean {
-  const key = items[0]?.key;
-  return flow === true && isScalar(key) && key.type === "QUOTE_DOUBLE";
+function isJson(map: Parent): boolean {
+  const key = isMap(map) ? map.items[0]?.key : map.items[0];
+  return map.flow === true && isScalar(key) && key.type === "QUOTE_DOUBLE";
 }
 
 /** A byte order mark at the beginning of the file is no part of the first line. */

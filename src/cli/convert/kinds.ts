@@ -8,7 +8,7 @@ import {
   TRIGGER_ANNOTATION,
 } from "../../api/names.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
-import { isRecord } from "../../domain/is-record.ts";
+import { isRecord, valueAt } from "../../domain/is-record.ts";
 import {
   comparePolicies,
   DST_POLICIES,
@@ -18,7 +18,7 @@ import {
   type DstPolicy,
 } from "../../domain/schedule/index.ts";
 import schema from "../crd-schema.json" with { type: "json" };
-import { checkSchema, type Schema } from "../lint/schema.ts";
+import { checkSchema, withoutNulls, type Schema } from "../lint/schema.ts";
 
 export type Fields = Record<string, unknown>;
 
@@ -32,6 +32,18 @@ export interface Converted {
 }
 
 export const NATIVE = { apiVersion: "batch/v1", kind: "CronJob" };
+const NATIVE_FIELDS = new Set([
+  "concurrencyPolicy",
+  "failedJobsHistoryLimit",
+  "jobTemplate",
+  "schedule",
+  "startingDeadlineSeconds",
+  "successfulJobsHistoryLimit",
+  "suspend",
+  "timeZone",
+]);
+export const OTHER_DEFAULT =
+  "this patch removes the policy, and the default is Allow in a CronJob and Forbid in a LockedCronJob. Set the policy instead";
 /** The cluster writes these. They do not belong into a manifest. */
 const SERVER_FIELDS = [
   "uid",
@@ -50,40 +62,67 @@ const SERVER_ANNOTATIONS = [
   DONE_UNTIL_ANNOTATION,
 ];
 const PATCH =
-  "has no schedule or no jobTemplate, so it is taken for a patch. Kustomize merges no lists of a LockedCronJob: a patch must " +
-  "contain the whole list, with all fields of each container";
+  "has no schedule or no jobTemplate, so it is taken for a patch. If it is none, set concurrencyPolicy: the default " +
+  "is Allow in a CronJob, and Forbid in a LockedCronJob";
+const NO_POLICY =
+  "has no restartPolicy, so it is taken for a patch. If it is none, set restartPolicy and concurrencyPolicy";
+
+/** What a kustomization uses an object for. A patch must not get fields: they would replace those of its base. */
+export type Role = "resource" | "patch";
 
 /** How far ahead the runs are compared that clock changes add or remove. */
 const CLOCK_YEARS = 2;
 const TIMES_SHOWN = 4;
 
 /** @param now in ms */
-export function asOther(source: Fields, now: number): Converted {
-  const converted = source.kind === KIND ? toCronJob(source, now) : toLockedCronJob(source);
+export function asOther(source: Fields, now: number, role?: Role): Converted {
+  if (role === "patch") return asOtherPatch(source);
+  const converted =
+    source.kind === KIND ? toCronJob(source, now, role) : toLockedCronJob(source, role);
   return { ...converted, notes: [...converted.notes, ...clockNotes(source, converted, now)] };
 }
 
+/** Only the kind changes. */
+function asOtherPatch(source: Fields): Converted {
+  const spec = isRecord(source.spec) ? source.spec : {};
+  const notes = spec.concurrencyPolicy === null ? [`spec.concurrencyPolicy: ${OTHER_DEFAULT}`] : [];
+  if (source.kind !== KIND) {
+    return { object: { ...source, apiVersion: API_VERSION, kind: KIND }, lost: [], notes };
+  }
+  const lost = Object.keys(spec)
+    .filter((field) => !NATIVE_FIELDS.has(field))
+    .map((field) => `spec.${field}: a CronJob has no such field. Remove it from this patch`);
+  return { object: { ...source, ...NATIVE }, lost, notes };
+}
+
 /** Nothing of a CronJob is lost. */
-function toLockedCronJob(source: Fields): Converted {
+function toLockedCronJob(source: Fields, role?: Role): Converted {
   const object = { ...withoutServerFields(source), apiVersion: API_VERSION, kind: KIND };
   const { spec } = source;
-  if (!isRecord(spec) || !isRecord(spec.jobTemplate) || typeof spec.schedule !== "string") {
-    return { object, lost: [], notes: [PATCH] };
+  if (!isRecord(spec)) return { object, lost: [], notes: [PATCH] };
+  if (role === undefined) {
+    const isWhole = isRecord(spec.jobTemplate) && typeof spec.schedule === "string";
+    if (!isWhole) return { object, lost: [], notes: [PATCH] };
+    const pod = valueAt(spec, "jobTemplate.spec.template.spec");
+    if (isRecord(pod) && !pod.restartPolicy) return { object, lost: [], notes: [NO_POLICY] };
   }
   // The defaults differ. So an absent or empty policy is written out.
   const concurrencyPolicy = spec.concurrencyPolicy || "Allow";
   return { object: { ...object, spec: { ...spec, concurrencyPolicy } }, lost: [], notes: [] };
 }
 
-function toCronJob(source: Fields, now: number): Converted {
+function toCronJob(source: Fields, now: number, role?: Role): Converted {
   const problems: string[] = [];
   const spec = isRecord(source.spec) ? source.spec : {};
-  checkSchema(schema.properties.spec as Schema, spec, [], (_, message) => problems.push(message));
+  checkSchema(schema.properties.spec as Schema, spec, [], ([field], message) => {
+    // Overlays may complete the template of a base, and it is the same in both kinds.
+    if (role === undefined || field !== "jobTemplate") problems.push(message);
+  });
   if (problems.length > 0) {
     const lost = ["not converted: it is not valid. See lockedcron lint."];
     return { object: source, lost, notes: [] };
   }
-  const own = spec as unknown as LockedCronJobSpec;
+  const own = withoutNulls(spec) as LockedCronJobSpec;
   const schedule = scheduleOver(source, own);
   const policies = policiesOver(own);
   const isSuspended = (parseInstant(own.suspendUntil ?? "") ?? 0) > now;

@@ -3,6 +3,7 @@
  * that the CRD of LockedCronJob uses. The CEL rules are in rules.ts.
  */
 import { closest } from "../../config/closest.ts";
+import { isRecord } from "../../domain/is-record.ts";
 import type { Path } from "../manifests.ts";
 
 export interface Schema {
@@ -39,7 +40,14 @@ export function checkSchema(schema: Schema, value: unknown, path: Path, report: 
   if (value === null || value === undefined) return;
   const wrong = wrongType(schema, value);
   if (wrong !== undefined) {
-    report(path, `Invalid value: ${JSON.stringify(typeOf(value))}: must be of type ${wrong}`);
+    const isMeantAsText = wrong === "string" && typeof value !== "object";
+    const advice = isMeantAsText
+      ? `. YAML reads ${JSON.stringify(value)} here. Put the value in quotes`
+      : "";
+    report(
+      path,
+      `Invalid value: ${JSON.stringify(typeOf(value))}: must be of type ${wrong}${advice}`,
+    );
     return;
   }
   if (schema.enum !== undefined && !schema.enum.includes(value)) {
@@ -53,6 +61,14 @@ export function checkSchema(schema: Schema, value: unknown, path: Path, report: 
 }
 
 type Fields = Record<string, unknown>;
+
+/** As the API server stores it. */
+export function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (!isRecord(value)) return value;
+  const fields = Object.entries(value).filter(([, field]) => field !== null);
+  return Object.fromEntries(fields.map(([name, field]) => [name, withoutNulls(field)]));
+}
 
 function typeOf(value: unknown): string {
   if (Array.isArray(value)) return "array";
@@ -112,7 +128,9 @@ function checkList(s: Schema, value: readonly unknown[], path: Path, report: Rep
     const key = keyOf(s, item);
     if (key !== undefined && seen.has(key)) report([...path, i], `Duplicate value: ${key}`);
     if (key !== undefined) seen.add(key);
-    if (items !== undefined) checkSchema(items, item, [...path, i], report);
+    // Only a field may be null.
+    if (item === null) report([...path, i], "Invalid value: an item is empty. Remove it");
+    else if (items !== undefined) checkSchema(items, item, [...path, i], report);
   }
 }
 

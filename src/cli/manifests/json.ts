@@ -1,0 +1,70 @@
+/**
+ * JSON, which kubectl reads with another parser than YAML: values may follow each other without `---`. `JSON.parse` says what a
+ * value means. This file finds where it ends, and where its fields are.
+ */
+import { Pair, Scalar, YAMLMap, YAMLSeq, type Node } from "yaml";
+
+/** What is more than a separator. */
+const FILLED = /[^\s,:]/g;
+
+/** The place behind the text in quotes that begins at `start`. */
+function endOfString(text: string, start: number): number {
+  let at = start + 1;
+  while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
+  return at + 1;
+}
+
+/** The place behind the object that begins at `start`, or the end of the text. */
+export function endOfObject(text: string, start: number): number {
+  const marks = /["{}]/g;
+  marks.lastIndex = start;
+  let depth = 0;
+  for (let found = marks.exec(text); found !== null; found = marks.exec(text)) {
+    if (found[0] === '"') marks.lastIndex = endOfString(text, found.index);
+    else depth += found[0] === "{" ? 1 : -1;
+    if (depth === 0) return marks.lastIndex;
+  }
+  return text.length;
+}
+
+/**
+ * The nodes that the package `yaml` would find, in a fraction of its time and memory.
+ *
+ * @param text valid JSON
+ */
+export function jsonNode(text: string, from = 0): Node {
+  const start = nextOf(FILLED, text, from);
+  const first = text[start];
+  if (first === "{" || first === "[") return collectionAt(text, start);
+  const isString = first === '"';
+  const end = isString ? endOfString(text, start) : nextOf(/[\s,\]}]/g, text, start);
+  const source = text.slice(start, end);
+  const scalar = new Scalar<unknown>(isString ? JSON.parse(source) : source);
+  scalar.type = isString ? "QUOTE_DOUBLE" : "PLAIN";
+  scalar.range = [start, end, end];
+  return scalar;
+}
+
+function collectionAt(text: string, start: number): Node {
+  const node = text[start] === "{" ? new YAMLMap() : new YAMLSeq();
+  let at = start + 1;
+  const next = (): Node => {
+    const part = jsonNode(text, at);
+    at = part.range?.[1] ?? text.length;
+    return part;
+  };
+  for (;;) {
+    at = nextOf(FILLED, text, at);
+    if (text[at] === "}" || text[at] === "]") break;
+    if (node instanceof YAMLMap) node.items.push(new Pair(next(), next()));
+    else node.items.push(next());
+  }
+  node.flow = true;
+  node.range = [start, at + 1, at + 1];
+  return node;
+}
+
+function nextOf(pattern: RegExp, text: string, from: number): number {
+  pattern.lastIndex = from;
+  return pattern.exec(text)?.index ?? text.length;
+}
