@@ -72,7 +72,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-footprint bench-run-locks bench-tick bench-marks bench-fair bench-lock ## all of them, one after the other (about an hour; results in bench/out)
+bench: bench-schedule bench-manifests bench-footprint bench-run-locks bench-tick bench-marks bench-fair bench-lock ## all of them, one after the other (about an hour; results in bench/out)
 
 .PHONY: bench-tick
 bench-tick: setup ## tick to Job, beside native CronJob on the same cluster
@@ -93,6 +93,10 @@ bench-footprint: setup ## start to ready, CPU and memory of a replica at rest
 .PHONY: bench-schedule
 bench-schedule: deps ## the calendar: next, ranges, memory of 10,000 schedules
 	@node --expose-gc bench/schedule.ts
+
+.PHONY: bench-manifests
+bench-manifests: deps ## lint and convert: CPU time and memory for ten times the input (bench/out/manifests.json)
+	@node bench/manifests.ts $(BENCH)
 
 .PHONY: bench-run-locks
 bench-run-locks: setup ## what 1,000 live run locks cost: CPU, Redis calls (bench/out/run-locks.json)

@@ -66,10 +66,11 @@ export const lint: Command = {
 };
 
 function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judged: Judged): void {
-  const errors = [...unreadable];
+  const [errors, warnings] = [[...unreadable], [...doubts]];
   for (const part of isIcs(name) ? [] : partsOf(text)) {
     const document = readDocument(name, part);
     for (const problem of document.unreadable) errors.push(problem);
+    for (const problem of document.doubts) warnings.push(problem);
     for (const manifest of document.manifests) {
       if (isOurs(manifest)) {
         const findings = judge(manifest, now);
@@ -82,7 +83,7 @@ function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judge
   for (const problem of isDates ? [{ place: name, message: `${NO_MANIFEST} ${name}` }] : errors) {
     judged.problems.push({ ...problem, severity: "error" });
   }
-  for (const problem of doubts) judged.problems.push({ ...problem, severity: "warning" });
+  for (const problem of warnings) judged.problems.push({ ...problem, severity: "warning" });
 }
 
 /** Also with a wrong version, which is then an error. */

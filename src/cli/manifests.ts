@@ -21,10 +21,11 @@ export interface Manifest {
   lineOf(path: Path): number;
 }
 
-export interface Document extends Contents {
+export interface Document extends Omit<Contents, "doubts"> {
   /** Also each object of a List, which `kubectl get -o yaml` prints. */
   manifests: Manifest[];
   unreadable: Problem[];
+  doubts: Problem[];
   lineOf(path: Path): number;
 }
 
@@ -33,11 +34,22 @@ export function readDocument(file: string, part: Part): Document {
   const read = readPart(part);
   if ("message" in read) {
     const unreadable = [{ place: `${file}:${read.line}`, message: read.message }];
-    return { value: null, node: null, manifests: [], unreadable, lineOf: () => read.line };
+    return {
+      value: null,
+      node: null,
+      manifests: [],
+      unreadable,
+      doubts: [],
+      lineOf: () => read.line,
+    };
   }
   const lineAt = lineFinder(part);
   const lineOf = (path: Path): number => lineAt(find(read.node, path).offset);
-  const document: Document = { ...read, manifests: [], unreadable: [], lineOf };
+  const doubts = (read.doubts ?? []).map(({ offset, message }) => ({
+    place: `${file}:${lineAt(offset)}`,
+    message,
+  }));
+  const document: Document = { ...read, manifests: [], unreadable: [], doubts, lineOf };
   const add = (value: unknown, path: Path): void => {
     if (!isRecord(value)) {
       const message = `not a Kubernetes object${isListOfObjects(value) ? AS_LIST : ""}`;

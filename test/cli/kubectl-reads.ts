@@ -54,6 +54,19 @@ export const FIELDS: readonly (readonly [what: string, lines: string, value: obj
   ["the first of several merged maps", "<<: [{a: 1}, {a: 2, b: 2}]", { a: 1, b: 2 }],
   ["a quoted << as a key", "'<<': 1", { "<<": 1 }],
   ["a key without value", "a:\nb: 1", { a: null, b: 1 }],
+  [
+    "text in quotes that continues further left",
+    'a:\n  b: "c\nd"\n  e: 1',
+    { a: { b: "c d", e: 1 } },
+  ],
+  [
+    "a list that continues further left",
+    "a:\n  b: [c,\nd\n]\n  e: 1",
+    { a: { b: ["c", "d"], e: 1 } },
+  ],
+  ["a dash as an item", "a: [-, -f, -]", { a: ["-", "-f", "-"] }],
+  ["a comment without a blank before it", 'a: "b"#c', { a: "b" }],
+  ["an escaped apostrophe", String.raw`a: ["\'", "\\'", b\']`, { a: ["'", "\\'", "b\\'"] }],
   ["__proto__ as a key", "a: 1\n__proto__: 2", JSON.parse('{"a": 1, "__proto__": 2}') as object],
 ];
 
@@ -67,11 +80,22 @@ export const REFUSED: readonly (readonly [what: string, lines: string])[] = [
   ["an alias inside its anchor", "a: &x [*x]"],
   ["a merge of text", "<<: a"],
   ["a merge of an aliased list", "a: &x [{b: 1}]\n<<: *x"],
+  ["a control character", "a: \u001b"],
+  ["a schedule with a star and no quotes", "a: */5 * * * *"],
   ["a tag that does not fit", "a: !!int b"],
   [
     "aliases that stand for a billion fields",
     `a0: &a0 [1, 1]\n${Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`).join("\n")}`,
   ],
+];
+
+/** Valid YAML that kubectl refuses, and a word of the warning. */
+export const DOUBTFUL: readonly (readonly [what: string, lines: string, word: string])[] = [
+  ["a question mark inside of brackets", "a: [curl, http://b/?c]", "quotes"],
+  ["a line with only a tab", "a: 1\n\t\nb: 2", "tab"],
+  ["an escaped slash", String.raw`a: "\/"`, "escape"],
+  ["an emoji as two escapes", String.raw`a: "\ud83d\ude00"`, "escape"],
+  ["a line separator", "a: b\u2028c", "invisible"],
 ];
 
 /** An object that has `lines` as its spec. */

@@ -1,9 +1,10 @@
 /** examples/kustomize with the Kustomize that is part of kubectl. */
-import { copyFile, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { copyFile, cp, mkdir, mkdtemp, mkdtempDisposable, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, inject, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
+import { call } from "../cli/call.ts";
 import { openCluster } from "../cluster/cluster.ts";
 import { EXAMPLES, type Manifest } from "./fixture.ts";
 
@@ -53,6 +54,7 @@ const objects = [
 
 test.each([
   { commonLabels: { team: "a" } },
+  { commonAnnotations: { team: "a" } },
   { labels: [{ pairs: { team: "a" }, includeTemplates: true }] },
 ])("Kustomize changes names and labels in a LockedCronJob as in a CronJob: %j", async (labels) => {
   const folder = await mkdtemp(path.join(tmpdir(), "lockedcron-kustomize-"));
@@ -87,4 +89,99 @@ test.each([
   } finally {
     await rm(folder, { recursive: true });
   }
+});
+
+const native = { apiVersion: "batch/v1", kind: "CronJob", metadata };
+const inPod = (fields: object): object => ({ template: { spec: fields } });
+const oneMore = { containers: [{ name: "main", env: [{ name: "C", value: "$(WHEN)" }] }] };
+const operation = (at: string, value: unknown): string =>
+  stringify([{ op: "add", path: at, value }]);
+const yaml = (value: unknown): string => stringify(value, { aliasDuplicateObjects: false });
+
+/** A base and an overlay, with each way to name a CronJob. The lists of the Deployment must still merge. */
+const TREE: Record<string, unknown> = {
+  "base/kustomization.yaml": { resources: ["job.yaml", "web.yaml"] },
+  "base/job.yaml": { ...native, spec: { ...spec, concurrencyPolicy: "Replace" } },
+  "base/web.yaml": { apiVersion: "apps/v1", kind: "Deployment", metadata, spec: inPod(pod) },
+  "prod/job.yaml": {
+    ...native,
+    spec: { schedule: "@hourly", jobTemplate: { spec: inPod(oneMore) } },
+  },
+  "prod/web.yaml": { apiVersion: "apps/v1", kind: "Deployment", metadata, spec: inPod(oneMore) },
+  "prod/labels.yaml": {
+    apiVersion: "builtin",
+    kind: "LabelTransformer",
+    metadata,
+    labels: { by: "transformer" },
+    fieldSpecs: [{ group: "batch", kind: "CronJob", path: "metadata/labels", create: true }],
+  },
+  "prod/copy.yaml": [
+    {
+      source: { kind: "CronJob", fieldPath: "spec.schedule" },
+      targets: [
+        {
+          select: { group: "batch", version: "v1", kind: "CronJob" },
+          fieldPaths: ["metadata.annotations.when"],
+          options: { create: true },
+        },
+      ],
+    },
+  ],
+  "prod/kustomization.yaml": {
+    resources: ["../base"],
+    commonAnnotations: { mesh: "off" },
+    transformers: ["labels.yaml"],
+    replacements: [{ path: "copy.yaml" }],
+    vars: [
+      {
+        name: "WHEN",
+        objref: { apiVersion: "batch/v1", kind: "CronJob", ...metadata },
+        fieldref: { fieldpath: "spec.schedule" },
+      },
+    ],
+    patchesStrategicMerge: [yaml({ ...native, spec: { failedJobsHistoryLimit: 4 } })],
+    patchesJson6902: [
+      {
+        target: { group: "batch", version: "v1", kind: "CronJob", ...metadata },
+        patch: operation("/spec/timeZone", "UTC"),
+      },
+    ],
+    patches: [
+      { path: "job.yaml" },
+      { path: "web.yaml" },
+      { target: { kind: "CronJob" }, patch: operation("/spec/suspend", true) },
+      { patch: yaml({ ...native, spec: { successfulJobsHistoryLimit: 5 } }) },
+    ],
+  },
+};
+
+test("an overlay gives the same objects after convert, and after the way back", async () => {
+  await using folder = await mkdtempDisposable(path.join(tmpdir(), "lockedcron-kustomize-"));
+  const at = (name: string): string => path.join(folder.path, name);
+  const { kubectl } = await openCluster(inject("cluster").name);
+  const build = async (): Promise<Record<string, object>> => {
+    const documents = parseAllDocuments(await kubectl(["kustomize", at("prod")]));
+    const built = documents.map((document) => document.toJS() as { kind: string });
+    return Object.fromEntries(built.map((object) => [object.kind, object]));
+  };
+  const convert = async (to: string): Promise<void> => {
+    for (const file of Object.keys(TREE).map(at)) {
+      const { code, out, error } = await call(["convert", "--to", to, file]);
+      expect(code, error).toBe(0);
+      await writeFile(file, out);
+    }
+  };
+  for (const name of ["base", "prod"]) await mkdir(at(name));
+  for (const [name, value] of Object.entries(TREE)) await writeFile(at(name), yaml(value));
+  const before = await build();
+
+  await convert("lockedcronjob");
+  await cp(path.join(EXAMPLES, "kustomize"), at("lockedcron"), { recursive: true });
+  await writeFile(at("base/kustomization.yaml"), "components: [../lockedcron]\n", { flag: "a" });
+  const ours = { apiVersion: "lockedcron.io/v1alpha1", kind: "LockedCronJob" };
+  const { CronJob, Deployment } = before;
+  expect(await build()).toEqual({ Deployment, LockedCronJob: { ...CronJob, ...ours } });
+
+  await convert("cronjob");
+  expect(await build()).toEqual(before);
 });

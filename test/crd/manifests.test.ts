@@ -1,7 +1,7 @@
 /** YAML as kubectl reads it, and what `lockedcron convert` makes of it. */
 import { beforeAll, describe, expect, inject, test } from "vitest";
 import { call } from "../cli/call.ts";
-import { FIELDS, REFUSED, SCALARS, withSpec } from "../cli/kubectl-reads.ts";
+import { DOUBTFUL, FIELDS, REFUSED, SCALARS, withSpec } from "../cli/kubectl-reads.ts";
 import { openCluster, type ControlPlaneCluster } from "../cluster/cluster.ts";
 import type { Manifest } from "./fixture.ts";
 
@@ -32,9 +32,12 @@ describe("what the command line reads is what kubectl reads:", () => {
     expect(specs).toEqual(FIELDS.map(([, , fields]) => fields));
   });
 
-  test.each(REFUSED)("%s is refused", async (_, lines) => {
-    await expect(specsOf([lines])).rejects.toThrow("error converting YAML to JSON");
-  });
+  test.each([...REFUSED, ...DOUBTFUL.map(([what, lines]) => [what, lines] as const)])(
+    "%s is refused",
+    async (_, lines) => {
+      await expect(specsOf([lines])).rejects.toThrow("error converting YAML to JSON");
+    },
+  );
 });
 
 test("a converted CronJob has the Job template that the API server reads in the CronJob", async () => {

@@ -2,6 +2,7 @@
  * Places outside of a CronJob that name its kind. Those of Kustomize are rewritten: it passes over a patch whose target matches
  * nothing, and says no word. All others are named.
  */
+import { KIND } from "../../api/names.ts";
 import { isRecord } from "../../domain/is-record.ts";
 import { quote } from "../command.ts";
 import type { Path } from "../manifests.ts";
@@ -31,6 +32,7 @@ export function isOfKustomize(value: unknown): boolean {
   return Object.keys(value).some((name) => KUSTOMIZE_FIELDS.has(name));
 }
 
+const OWN_SCHEMA = `Kustomize uses only one schema. Unless this one describes a ${KIND}, a patch replaces its lists as a whole. Add the definitions of examples/kustomize/openapi.json`;
 const INLINE = new Set(["patch", "patches", "patchesStrategicMerge", "transformers", "jsonOp"]);
 const KUSTOMIZE_FIELDS = new Set(
   [
@@ -65,6 +67,9 @@ export function retargeted(value: unknown, path: Path, context: Context): unknow
     return value;
   }
   if (isRecord(value) && field === "target") return widened(value, path, context);
+  if (isRecord(value) && path.length === 1 && field === "openapi" && context.to.kind === KIND) {
+    context.say(path, OWN_SCHEMA);
+  }
   // Names and values of these are free text.
   if (["pairs", "metadata", "valuesInline"].includes(field)) {
     nameReferences(value, path, context);

@@ -5,7 +5,7 @@ import { quote } from "../command.ts";
 import { linesIn } from "./input.ts";
 import { endOfObject, jsonNode } from "./json.ts";
 import { valueOf } from "./value.ts";
-import { refuseAt, yamlDocument } from "./yaml.ts";
+import { refuseAt, yamlDocument, type Doubt } from "./yaml.ts";
 
 /** The texts of all parts of a file, one after the other, are the text of the file. */
 export interface Part {
@@ -21,6 +21,7 @@ export interface Contents {
   value: unknown;
   /** Its ranges count from the beginning of the part. */
   node: unknown;
+  doubts?: Doubt[];
 }
 
 export interface Refusal {
@@ -91,8 +92,9 @@ function contentsOf({ text, form }: Part): Contents {
         refuseAt(offset, "not valid JSON. Check the commas, quotes and brackets");
     }
   }
-  const document = yamlDocument(text);
-  return { value: valueOf(document), node: document.contents };
+  const doubts: Doubt[] = [];
+  const document = yamlDocument(text, doubts);
+  return { value: valueOf(document), node: document.contents, doubts };
 }
 
 /** A value that begins with a character that YAML keeps for itself, as `*` and `@` in schedules. */

@@ -28,40 +28,60 @@ export function endOfObject(text: string, start: number): number {
 }
 
 /**
- * The nodes that the package `yaml` would find, in a fraction of its time and memory.
+ * The nodes that the package `yaml` would find, in a fraction of its time. Of the objects in a List, only the one that was used last
+ * has its nodes in memory.
  *
  * @param text valid JSON
  */
-export function jsonNode(text: string, from = 0): Node {
-  const start = nextOf(FILLED, text, from);
-  const first = text[start];
-  if (first === "{" || first === "[") return collectionAt(text, start);
-  const isString = first === '"';
+export function jsonNode(text: string): Node {
+  let last: { start: number; items: unknown[] } | undefined;
+
+  /** @param depth how many lists and maps are around it */
+  function nodeAt(from: number, depth: number): Node {
+    const start = nextOf(FILLED, text, from);
+    if (text[start] === "{" && depth === ITEM) return itemAt(start);
+    return "{[".includes(text.charAt(start)) ? collectionAt(start, depth) : scalarAt(text, start);
+  }
+
+  function collectionAt(start: number, depth: number): YAMLMap | YAMLSeq {
+    const node = text[start] === "{" ? new YAMLMap() : new YAMLSeq();
+    let at = nextOf(FILLED, text, start + 1);
+    const next = (): Node => {
+      const part = nodeAt(at, depth + 1);
+      at = nextOf(FILLED, text, part.range?.[1] ?? text.length);
+      return part;
+    };
+    while (!"}]".includes(text.charAt(at))) {
+      if (node instanceof YAMLMap) node.items.push(new Pair(next(), next()));
+      else node.items.push(next());
+    }
+    return Object.assign(node, { flow: true, range: [start, at + 1, at + 1] });
+  }
+
+  function itemAt(start: number): Node {
+    const end = endOfObject(text, start);
+    const get = (): unknown[] => {
+      if (last?.start !== start) last = { start, items: collectionAt(start, ITEM).items };
+      return last.items;
+    };
+    const node = Object.defineProperty(new YAMLMap(), "items", { get });
+    return Object.assign(node, { flow: true, range: [start, end, end] });
+  }
+
+  return nodeAt(0, 0);
+}
+
+/** The depth of an object in a List. */
+const ITEM = 2;
+
+function scalarAt(text: string, start: number): Node {
+  const isString = text[start] === '"';
   const end = isString ? endOfString(text, start) : nextOf(/[\s,\]}]/g, text, start);
   const source = text.slice(start, end);
   const scalar = new Scalar<unknown>(isString ? JSON.parse(source) : source);
   scalar.type = isString ? "QUOTE_DOUBLE" : "PLAIN";
   scalar.range = [start, end, end];
   return scalar;
-}
-
-function collectionAt(text: string, start: number): Node {
-  const node = text[start] === "{" ? new YAMLMap() : new YAMLSeq();
-  let at = start + 1;
-  const next = (): Node => {
-    const part = jsonNode(text, at);
-    at = part.range?.[1] ?? text.length;
-    return part;
-  };
-  for (;;) {
-    at = nextOf(FILLED, text, at);
-    if (text[at] === "}" || text[at] === "]") break;
-    if (node instanceof YAMLMap) node.items.push(new Pair(next(), next()));
-    else node.items.push(next());
-  }
-  node.flow = true;
-  node.range = [start, at + 1, at + 1];
-  return node;
 }
 
 function nextOf(pattern: RegExp, text: string, from: number): number {

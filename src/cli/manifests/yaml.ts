@@ -1,7 +1,8 @@
 /** The nodes of one YAML document, where the package `yaml` is stricter or less strict than kubectl. */
-import { Composer, Lexer, Parser, YAMLParseError, type CST, type Document } from "yaml";
+import { Composer, CST, Lexer, Parser, visit, YAMLParseError, type Document } from "yaml";
+import { quote } from "../command.ts";
 
-/** The parser needs about forty times the size of a document in memory. */
+/** The parser needs about seventy times the size of a document in memory. */
 export const MAX_YAML_MB = 16;
 
 /** All scalars are text. `valueOf` says what they mean. */
@@ -10,8 +11,16 @@ const ONLY_NODES = { schema: "failsafe", resolveKnownTags: false, uniqueKeys: fa
 /** What YAML allows only as an escape. */
 const FORBIDDEN = /(?![\t\n\r\u0085])[\p{Cc}\uFFFE\uFFFF]/u;
 
-/** @throws YAMLParseError where kubectl refuses the text, or would pass over a part of it */
-export function yamlDocument(text: string): Document.Parsed {
+export interface Doubt {
+  offset: number;
+  message: string;
+}
+
+/**
+ * @param doubts gets what only kubectl does not read
+ * @throws YAMLParseError where the text is no YAML, or kubectl would pass over a part of it
+ */
+export function yamlDocument(text: string, doubts: Doubt[]): Document.Parsed {
   if (text.length > MAX_YAML_MB * 2 ** 20) {
     refuseAt(
       0,
@@ -26,13 +35,27 @@ export function yamlDocument(text: string): Document.Parsed {
       `YAML does not allow this control character. Remove it, or write "${escape}" in double quotes`,
     );
   }
-  const [first, ...others] = new Composer(ONLY_NODES).compose(tokensOf(text), true, text.length);
+  const [first, ...others] = new Composer(ONLY_NODES).compose(
+    tokensOf(text, doubts),
+    true,
+    text.length,
+  );
   if (first === undefined) refuseAt(0, "not a YAML document");
-  const [error] = first.errors;
+  // kubectl needs no blank before the # of a comment.
+  const error = first.errors.find(
+    ({ message }) => !message.startsWith("Comments must be separated"),
+  );
   if (error !== undefined) throw error;
   const ignored = others.find(({ contents }) => contents?.range[0] !== contents?.range[1]);
   if (ignored !== undefined) {
     refuseAt(ignored.range[0], "kubectl ignores all that follows the line `...`. Write --- there");
+  }
+  if (text.includes("\\'")) {
+    visit(first, {
+      Scalar(_, scalar) {
+        scalar.value = String(scalar.value).replaceAll(APOSTROPHE, "'");
+      },
+    });
   }
   return first;
 }
@@ -41,35 +64,83 @@ export function refuseAt(offset: number, message: string): never {
   throw new YAMLParseError([offset, offset], "IMPOSSIBLE", message);
 }
 
-function* tokensOf(text: string): Generator<CST.Token> {
+/** Stands for the escape `\'`, which only kubectl knows. It is as long, and FORBIDDEN keeps it out of the text. */
+const APOSTROPHE = "\uFFFE\uFFFF";
+
+function* tokensOf(text: string, doubts: Doubt[]): Generator<CST.Token> {
   const parser = new Parser();
-  for (const lexeme of lenientLexer().lex(text)) yield* parser.next(lexeme);
+  const lexer = lenientLexer();
+  let [offset, isPlain, isIndent] = [0, false, true];
+  for (const lexeme of lexer.lex(text)) {
+    const isInBrackets = lexer.flowLevel > 0;
+    const message = doubtOf(lexeme, { isPlain, isIndent, isInBrackets });
+    if (message !== undefined) doubts.push({ offset, message });
+    const isQuoted = !isPlain && lexeme.startsWith('"');
+    yield* parser.next(
+      isQuoted ? lexeme.replaceAll(/\\./g, (one) => (one === "\\'" ? APOSTROPHE : one)) : lexeme,
+    );
+    isPlain = lexeme === CST.SCALAR;
+    // These three are marks of the lexer, and no text.
+    if (isPlain || lexeme === CST.DOCUMENT || lexeme === CST.FLOW_END) continue;
+    isIndent = lexeme.endsWith("\n") || (isIndent && /^ *$/.test(lexeme));
+    offset += lexeme.length;
+  }
   yield* parser.end();
+}
+
+/** Valid YAML that kubectl refuses or reads in another way. Other programs, such as Kustomize, may read it. */
+function doubtOf(
+  lexeme: string,
+  { isPlain, isIndent, isInBrackets }: Record<"isPlain" | "isIndent" | "isInBrackets", boolean>,
+): string | undefined {
+  if (isPlain && isInBrackets && /^:|\?/.test(lexeme)) {
+    return `kubectl does not read ${quote(lexeme)} as text inside of brackets. Put it in quotes`;
+  }
+  if (!isPlain && isIndent && !isInBrackets && lexeme.startsWith("\t")) {
+    return "kubectl refuses a tab at the beginning of a line. Use spaces";
+  }
+  const isQuoted = !isPlain && /^["']/.test(lexeme);
+  if ((isQuoted ? /\u0085/ : /[\u0085\u2028\u2029]/).test(lexeme)) {
+    return "kubectl reads an invisible character here as the end of a line. Remove it, or write it as an escape in double quotes";
+  }
+  const escapes = isQuoted && lexeme.startsWith('"') ? lexeme.match(/\\(ud[89a-f]..|.)/gi) : null;
+  const escape = escapes?.find((one) => one === "\\/" || one.length > 2);
+  return escape && `kubectl refuses the escape ${escape} in YAML. Write the character itself`;
 }
 
 type Step = () => Generator<string, unknown>;
 
-/** Private parts of the lexer. test/cli/manifests.test.ts fails when a new version has others. */
-interface Inside {
+/** With private parts of the lexer. test/cli/manifests.test.ts fails when a new version has others. */
+interface OpenLexer {
+  lex: Lexer["lex"];
   /** How far the next line must be indented. */
   indentNext: number;
+  /** How many brackets are open. */
+  flowLevel: number;
+  peek(length: number): string;
   parseFlowCollection: Step;
   parseQuotedScalar: Step;
+  pushIndicators: Step;
 }
 
-/** For kubectl, text in quotes or brackets may continue in any column. The package has no option for that. */
-function lenientLexer(): Lexer {
-  const lexer = new Lexer();
-  const inside = lexer as unknown as Inside;
+/** The package has no options for what kubectl allows beyond YAML. */
+function lenientLexer(): OpenLexer {
+  const lexer = new Lexer() as unknown as OpenLexer;
+  // Text in quotes or brackets may continue in any column.
   for (const name of ["parseFlowCollection", "parseQuotedScalar"] as const) {
-    const strict = inside[name].bind(lexer);
-    inside[name] = function* () {
-      const { indentNext } = inside;
-      inside.indentNext = 0;
+    const strict = lexer[name].bind(lexer);
+    lexer[name] = function* () {
+      const { indentNext } = lexer;
+      lexer.indentNext = 0;
       const next = yield* strict();
-      inside.indentNext = indentNext;
+      lexer.indentNext = indentNext;
       return next;
     };
   }
+  // The last dash of `[apply, -f, -]` is text.
+  const indicators = lexer.pushIndicators.bind(lexer);
+  lexer.pushIndicators = function* () {
+    return lexer.flowLevel > 0 && /^-[,\]}]/.test(lexer.peek(2)) ? 0 : yield* indicators();
+  };
   return lexer;
 }

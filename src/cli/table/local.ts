@@ -62,7 +62,7 @@ const lint: Row = {
   name: "lint",
   summary: "find mistakes in manifests",
   example: "lockedcron lint report.yaml",
-  details: `Finds what the API server would refuse in LockedCronJobs, and schedules that may surprise you. It also finds what is wrong in calendars, and skips other kinds of objects. Each finding is one line: FILE:LINE: error, warning or hint: FIELD: MESSAGE. The exit code is 1 if there is an error.
+  details: `Finds what the API server would refuse in LockedCronJobs and in their Jobs, and schedules that may surprise you. It also finds what is wrong in calendars, and skips other kinds of objects. Each finding is one line: FILE:LINE: error, warning or hint: FIELD: MESSAGE. The exit code is 1 if there is an error.
 
 Quotas, admission plugins and images are known only to a cluster. To check them too, use kubectl apply --dry-run=server.`,
   operand: { value: "FILE", many: true, suggest: "file" },
@@ -74,7 +74,9 @@ const convert: Row = {
   name: "convert",
   summary: "turn CronJobs into LockedCronJobs, and back",
   example: "lockedcron convert cronjob.yaml > lockedcronjob.yaml",
-  details: `Prints the manifests with each CronJob replaced by a LockedCronJob. All other text stays as it is, with its comments. Fields that the cluster added, such as status and uid, are removed. Standard error lists the runs that change because the kinds treat clock changes differently.
+  details: `Prints the manifests with each CronJob replaced by a LockedCronJob. All other text stays as it is, with its comments. Fields that the cluster added, such as status and uid, are removed. Standard error lists the runs that change because the kinds treat clock changes differently. It also names each CronJob that was passed over.
+
+With Kustomize, also convert each kustomization.yaml and each patch. Then copy the folder examples/kustomize, from the repository or the npm package. Add it to the components of each kustomization that lists a LockedCronJob.
 
 With --to cronjob it converts LockedCronJobs back. Standard error then also lists what a CronJob cannot do, and the exit code is 1 if there is anything.`,
   operand: { value: "FILE", many: true, suggest: "file" },
