@@ -56,6 +56,7 @@ describe("lint names the cause and the line of", () => {
       /^-:7: error: .* quotes: "\*\/5 \* \* \* \*"\n/,
     ],
     ["a macro", lockedCronJob("schedule: @daily"), /^-:7: error: .* quotes: "@daily"\n/],
+    ["a no-break space", sound.replace("kind: ", "kind:\u00a0"), /^-:2: error: .*no-break space/],
     ["text behind ---", `a: 1\n--- ${json}`, /^-:2: error: .*only a comment behind ---/],
     ["a document behind ...", `a: 1\n...\n${sound}`, /^-:3: error: kubectl ignores/],
     ["broken JSON among others", `${json}\n{\n"a": 1,\n}`, /^-:6: error: not valid JSON/],

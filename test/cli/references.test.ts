@@ -52,6 +52,7 @@ test.each([
     "resources: []\nopenapi: {path: a.json}\n",
     "-:2: openapi: Kustomize uses only one",
   ],
+  ["the values of a chart", "resources: {}\nbackup: {kind: CronJob}\n", "-:2: backup.kind: names"],
   ["a misspelt kind", "apiVersion: batch/v1\nkind: Cronjob\n", 'not converted: it is "Cronjob"'],
   [
     "a CronJob in a template",

@@ -21,23 +21,31 @@ export interface Context {
   inline(text: string, path: Path): string;
 }
 
-/** A kustomization and the files that it names may have no kind. */
+/** A kustomization and the files that it names may have no kind. Those of other programs, such as Helm, must not pass for them. */
 export function isOfKustomize(value: unknown): boolean {
-  if (Array.isArray(value)) return value.every((item) => isRecord(item) && !("kind" in item));
+  // A JSON patch, or replacements.
+  if (Array.isArray(value)) {
+    return value.every((item) => isRecord(item) && ("op" in item || "targets" in item));
+  }
   if (!isRecord(value)) return false;
-  const { apiVersion } = value;
+  const { apiVersion, kind } = value;
   if (typeof apiVersion === "string") {
     return apiVersion === "builtin" || apiVersion.startsWith("kustomize.config.k8s.io/");
   }
-  return Object.keys(value).some((name) => KUSTOMIZE_FIELDS.has(name));
+  return kind === "Kustomization" || Object.keys(value).every((name) => KUSTOMIZE_FIELDS.has(name));
 }
 
 const OWN_SCHEMA = `Kustomize uses only one schema. Unless this one describes a ${KIND}, a patch replaces its lists as a whole. Add the definitions of examples/kustomize/openapi.json`;
 const INLINE = new Set(["patch", "patches", "patchesStrategicMerge", "transformers", "jsonOp"]);
+const SELECTORS = new Set(["source", "select", "reject", "objref", "nameReference"]);
 const KUSTOMIZE_FIELDS = new Set(
   [
-    "bases components resources patches patchesJson6902 patchesStrategicMerge transformers replacements vars targets",
-    "commonAnnotations commonLabels templateLabels labels images namePrefix nameSuffix nameReference varReference",
+    "bases buildMetadata commonAnnotations commonLabels components configMapGenerator configurations crds",
+    "generatorOptions generators helmCharts helmGlobals images imageTags labels namePrefix nameSuffix namespace",
+    "openapi patches patchesJson6902 patchesStrategicMerge replacements replicas resources secretGenerator",
+    "sortOptions transformers validators vars",
+    // Of a configuration, and of a replacement.
+    "nameReference templateLabels varReference source sourceValue targets",
   ].flatMap((names) => names.split(" ")),
 );
 
@@ -71,12 +79,15 @@ export function retargeted(value: unknown, path: Path, context: Context): unknow
     context.say(path, OWN_SCHEMA);
   }
   // Names and values of these are free text.
-  if (["pairs", "metadata", "valuesInline"].includes(field)) {
+  if (
+    ["pairs", "metadata", "helmCharts", "configMapGenerator", "secretGenerator"].includes(field)
+  ) {
     nameReferences(value, path, context);
     return value;
   }
   const inner = mapped(value, (part, step) => retargeted(part, [...path, step], context));
-  return isRecord(inner) && path.length > 0 ? exchanged(inner, path, context) : inner;
+  const isSelector = isRecord(inner) && (SELECTORS.has(field) || "path" in inner);
+  return isSelector ? exchanged(inner, path, context) : inner;
 }
 
 function checkOperation(operation: Fields, path: Path, context: Context): void {
@@ -136,8 +147,7 @@ function exchanged(selector: Fields, path: Path, context: Context): Fields {
   if (group && group !== from.group) return selector;
   if (kind !== from.kind) {
     const isPattern = typeof kind === "string" && kind !== "" && matches(kind, from.kind);
-    const isSelector = path.includes("select") || path.includes("reject") || "path" in selector;
-    const byType = Boolean(group) || (isSelector && selector.version === from.version);
+    const byType = Boolean(group) || selector.version === from.version;
     if (isPattern ? !matches(kind, to.kind) : !kind && byType) {
       context.say(path, `may select a ${from.kind}, but no ${to.kind}. Add an entry for that kind`);
     }

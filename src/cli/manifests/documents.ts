@@ -107,6 +107,8 @@ function withAdvice(message: string, text: string, offset: number): string {
   }
   const start = text.lastIndexOf("\n", offset - 1) + 1;
   const [line = ""] = text.slice(start, start + 500).split(/\r?\n/, 1);
+  const near = text.slice(Math.max(0, text.lastIndexOf("\n", start - 2)), start + line.length);
+  if (/[:\n-] *\u00a0/.test(near)) return `${message}. Replace each no-break space with a space`;
   const value = NEEDS_QUOTES.exec(line)?.[1];
   return value === undefined
     ? message
