@@ -1,5 +1,5 @@
 /** Each way to save manifests gives the same result. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { call } from "./call.ts";

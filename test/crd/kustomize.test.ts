@@ -129,7 +129,7 @@ const TREE: Record<string, unknown> = {
   ],
   "prod/kustomization.yaml": {
     resources: ["../base"],
-    commonAnnotations: { mesh: "off" },
+    commonAnnotations: { mesh: "none" },
     transformers: ["labels.yaml"],
     replacements: [{ path: "copy.yaml" }],
     vars: [
@@ -167,7 +167,7 @@ test("an overlay gives the same objects after convert, and after the way back", 
   const convert = async (to: string): Promise<void> => {
     for (const file of Object.keys(TREE).map(at)) {
       const { code, out, error } = await call(["convert", "--to", to, file]);
-      expect(code, error).toBe(0);
+      expect({ code, error }).toMatchObject({ code: 0 });
       await writeFile(file, out);
     }
   };
@@ -180,7 +180,13 @@ test("an overlay gives the same objects after convert, and after the way back", 
   await writeFile(at("base/kustomization.yaml"), "components: [../lockedcron]\n", { flag: "a" });
   const ours = { apiVersion: "lockedcron.io/v1alpha1", kind: "LockedCronJob" };
   const { CronJob, Deployment } = before;
-  expect(await build()).toEqual({ Deployment, LockedCronJob: { ...CronJob, ...ours } });
+  const after = { Deployment, LockedCronJob: { ...CronJob, ...ours } };
+  expect(await build()).toEqual(after);
+
+  // Here the schema takes the place of the built-in one.
+  await copyFile(at("lockedcron/openapi.json"), at("prod/openapi.json"));
+  await writeFile(at("prod/kustomization.yaml"), "openapi: {path: openapi.json}\n", { flag: "a" });
+  expect(await build()).toEqual(after);
 
   await convert("cronjob");
   expect(await build()).toEqual(before);

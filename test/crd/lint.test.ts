@@ -25,5 +25,5 @@ test.each(changes)("lint fails exactly if the API server refuses: $what", async 
     ...(await refusals(client().create(jobs, job, HOW))),
   ];
   const errors = await errorsOf(object);
-  expect(errors.length > 0, [...errors, ...refused].join("\n")).toBe(refused.length > 0);
+  expect({ errors, refused }).toSatisfy(() => errors.length > 0 === refused.length > 0);
 });
