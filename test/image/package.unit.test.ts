@@ -70,7 +70,7 @@ describe("the archive", () => {
       ].toSorted(),
     );
     expect(
-      files.filter((file) => !/\.(js|d\.ts|html|css|bash|zsh|fish|json|md)$/.test(file)),
+      files.filter((file) => !/\.(js|d\.ts|html|css|bash|zsh|fish|json|yaml|md)$/.test(file)),
     ).toEqual(["LICENSE", "NOTICE"]);
   });
 
