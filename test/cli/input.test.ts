@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { MAX_FILE_MB } from "../../src/cli/manifests/input.ts";
-import { MAX_YAML_MB } from "../../src/cli/manifests/yaml.ts";
+import { MAX_YAML_MB } from "../../src/cli/manifests/documents.ts";
 import { runCli } from "../../src/cli/run.ts";
 import { checkSize, MAX_SETTINGS_MB } from "../../src/kube/files.ts";
 import { call, lockedCronJob, NOW } from "./call.ts";
@@ -31,6 +31,11 @@ describe("limits:", () => {
     expect(unreadable).toEqual([
       { place: "a.yaml:1", message: expect.stringContaining("Use JSON") },
     ]);
+  });
+
+  test("convert takes a document that becomes larger than the limit", async () => {
+    const text = "kind: CronJob\n#".padEnd(MAX_YAML_MB * MB, "#");
+    expect((await call(["convert", "-"], text)).code).toBe(0);
   });
 
   test("a kubeconfig or certificate that is too large is refused by its name", async () => {

@@ -41,7 +41,7 @@ const SHARED =
 export function convertPart(part: Part, task: Task): Result {
   const { wanted, changed, ...result } = planned(part, task);
   if (changed.length === 0) return result;
-  const read = readPart({ ...part, text: result.text });
+  const read = readPart({ ...part, text: result.text }, false);
   if ("value" in read && isDeepStrictEqual(read.value, wanted)) return result;
   const lost = changed.map((place) => ({ place, message: SHARED }));
   return { text: part.text, converted: 0, lost, lines: lost };

@@ -7,6 +7,9 @@ import { endOfObject, jsonNode } from "./json.ts";
 import { valueOf } from "./value.ts";
 import { refuseAt, yamlDocument, type Doubt } from "./yaml.ts";
 
+/** The YAML parser needs about seventy times the size of a document in memory. */
+export const MAX_YAML_MB = 16;
+
 /** The texts of all parts of a file, one after the other, are the text of the file. */
 export interface Part {
   text: string;
@@ -63,10 +66,11 @@ function isJsonStream(text: string): boolean {
   return /^\s*\{\s*["}]/.test(text) && /^\s*\{/.test(text.slice(endOfObject(text, 0)));
 }
 
-export function readPart(part: Part): Contents | Refusal {
+/** @param isLimited false for what `convert` has made of a part, which may be a little longer */
+export function readPart(part: Part, isLimited = true): Contents | Refusal {
   const { text, line } = part;
   try {
-    return contentsOf(part);
+    return contentsOf(part, isLimited);
   } catch (error) {
     const offset = error instanceof YAMLParseError ? error.pos[0] : 0;
     const message = error instanceof RangeError ? "is nested too deeply" : messageOf(error);
@@ -74,7 +78,7 @@ export function readPart(part: Part): Contents | Refusal {
   }
 }
 
-function contentsOf({ text, form }: Part): Contents {
+function contentsOf({ text, form }: Part, isLimited: boolean): Contents {
   if (form === "separator") {
     if (/^---\s*(#|$)/.test(text)) return { value: null, node: null };
     refuseAt(
@@ -91,6 +95,12 @@ function contentsOf({ text, form }: Part): Contents {
       if (form === "json")
         refuseAt(offset, "not valid JSON. Check the commas, quotes and brackets");
     }
+  }
+  if (isLimited && text.length > MAX_YAML_MB * 2 ** 20) {
+    refuseAt(
+      0,
+      `this YAML document has more than ${MAX_YAML_MB} MB. Use JSON (kubectl get -o json), or split it with ---`,
+    );
   }
   const doubts: Doubt[] = [];
   const document = yamlDocument(text, doubts);

@@ -2,9 +2,6 @@
 import { Composer, CST, Lexer, Parser, visit, YAMLParseError, type Document } from "yaml";
 import { quote } from "../command.ts";
 
-/** The parser needs about seventy times the size of a document in memory. */
-export const MAX_YAML_MB = 16;
-
 /** All scalars are text. `valueOf` says what they mean. */
 const ONLY_NODES = { schema: "failsafe", resolveKnownTags: false, uniqueKeys: false } as const;
 
@@ -21,12 +18,6 @@ export interface Doubt {
  * @throws YAMLParseError where the text is no YAML, or kubectl would pass over a part of it
  */
 export function yamlDocument(text: string, doubts: Doubt[]): Document.Parsed {
-  if (text.length > MAX_YAML_MB * 2 ** 20) {
-    refuseAt(
-      0,
-      `this YAML document has more than ${MAX_YAML_MB} MB. Use JSON (kubectl get -o json), or split it with ---`,
-    );
-  }
   const control = FORBIDDEN.exec(text);
   if (control !== null) {
     const escape = `\\u${control[0].charCodeAt(0).toString(16).padStart(4, "0")}`;
