@@ -72,7 +72,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-footprint bench-run-locks bench-tick bench-marks bench-fair bench-lock ## all of them, one after the other (about an hour; results in bench/out)
+bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-tick bench-marks bench-fair bench-lock ## all of them, one after the other (about an hour; results in bench/out)
 
 .PHONY: bench-tick
 bench-tick: setup ## tick to Job, beside native CronJob on the same cluster
@@ -97,6 +97,10 @@ bench-schedule: deps ## the calendar: next, ranges, memory of 10,000 schedules
 .PHONY: bench-calendars
 bench-calendars: deps ## holiday calendars: time and memory for ten times the input, and what a time zone costs
 	@node bench/calendars.ts
+
+.PHONY: bench-manifests
+bench-manifests: deps ## lint and convert: CPU time and memory for ten times the input (bench/out/manifests.json)
+	@node bench/manifests.ts $(BENCH)
 
 .PHONY: bench-run-locks
 bench-run-locks: setup ## what 1,000 live run locks cost: CPU, Redis calls (bench/out/run-locks.json)

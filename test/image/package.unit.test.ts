@@ -61,13 +61,16 @@ describe("the archive", () => {
         "LICENSE",
         "NOTICE",
         "README.md",
+        "examples/kustomize/kustomization.yaml",
+        "examples/kustomize/lockedcronjob.yaml",
+        "examples/kustomize/openapi.json",
         "THIRD-PARTY.md",
         "lockedcron.js",
         "package.json",
       ].toSorted(),
     );
     expect(
-      files.filter((file) => !/\.(js|d\.ts|html|css|bash|zsh|fish|json|md)$/.test(file)),
+      files.filter((file) => !/\.(js|d\.ts|html|css|bash|zsh|fish|json|yaml|md)$/.test(file)),
     ).toEqual(["LICENSE", "NOTICE"]);
   });
 
