@@ -5,7 +5,7 @@ import { isIcs } from "../calendars/read.ts";
 import { isRecord } from "../domain/is-record.ts";
 import { quote, type Command } from "./command.ts";
 import schema from "./crd-schema.json" with { type: "json" };
-import { isCalendar, judgeCalendar } from "./lint/calendars.ts";
+import { calendarUsesOf, isCalendar, judgeCalendar, type CalendarUse } from "./lint/calendars.ts";
 import type { Finding } from "./lint/finding.ts";
 import { checkHints, explainSchedules } from "./lint/hints.ts";
 import { checkJob } from "./lint/job.ts";
@@ -28,18 +28,28 @@ interface Judged {
   problems: (Problem & { severity: "error" | "warning" })[];
   lockedCronJobs: { file: string; findings: Finding[]; use: MutexUse }[];
   calendars: Manifest[];
+  calendarUses: CalendarUse[];
   skipped: number;
 }
 
 export const lint: Command = {
   async run({ operands, switches }, io) {
-    const judged: Judged = { problems: [], lockedCronJobs: [], calendars: [], skipped: 0 };
+    const judged: Judged = {
+      problems: [],
+      lockedCronJobs: [],
+      calendars: [],
+      calendarUses: [],
+      skipped: 0,
+    };
     for (const name of operands) judgeFile(await readInput(io.stdin, name), io.now(), judged);
     const { problems, lockedCronJobs, calendars, skipped } = judged;
     const counts = { error: 0, warning: 0, hint: 0, note: 0 };
-    const print = (place: string, severity: Finding["severity"], text: string) => {
+    const print = async (place: string, severity: Finding["severity"], text: string) => {
       counts[severity] += 1;
-      return io.out(`${place}: ${severity}: ${text}\n`);
+      const line = `${place}: ${severity}: ${text}\n`;
+      // Scripts take each line of the standard output for a fault.
+      if (severity === "note") io.error(line);
+      else await io.out(line);
     };
     const printAll = async (file: string, findings: readonly Finding[]): Promise<void> => {
       for (const { line, severity, text } of findings)
@@ -54,7 +64,7 @@ export const lint: Command = {
       );
     }
     for (const manifest of calendars) {
-      await printAll(manifest.file, await judgeCalendar(manifest, io.now()));
+      await printAll(manifest.file, await judgeCalendar(manifest, io.now(), judged.calendarUses));
     }
     io.error(
       `${count(lockedCronJobs.length, "LockedCronJob")}${calendars.length > 0 ? `, ${count(calendars.length, "calendar")}` : ""}` +
@@ -75,6 +85,7 @@ function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judge
       if (isOurs(manifest)) {
         const findings = judge(manifest, now);
         judged.lockedCronJobs.push({ file: name, findings, use: mutexUseOf(manifest) });
+        judged.calendarUses.push(...calendarUsesOf(manifest));
       } else if (isCalendar(manifest)) judged.calendars.push(manifest);
       else judged.skipped += 1;
     }

@@ -10,17 +10,17 @@ import { isRecord } from "../domain/is-record.ts";
 import { readSettings } from "./files.ts";
 
 /** With the fields that client-node leaves out. */
-export interface WholeUser extends User {
+export type WholeUser = User & {
   tokenFile?: string | undefined;
   impersonateUid?: string | undefined;
   impersonateGroups?: string[] | undefined;
   impersonateExtra?: Record<string, string[]> | undefined;
-}
+};
 
-export interface WholeCluster extends Cluster {
+export type WholeCluster = Cluster & {
   /** What the kubeconfig has to tell an exec plugin of this cluster. */
   execConfig?: unknown;
-}
+};
 
 /**
  * Reads the file, else those of $KUBECONFIG, else ~/.kube/config, else the service account of the pod.

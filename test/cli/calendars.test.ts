@@ -3,10 +3,8 @@ import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { parse, stringify } from "yaml";
+import { stringify } from "yaml";
 import { MAX_FILE_BYTES } from "../../src/calendars/files.ts";
-import { judgeCalendar } from "../../src/cli/lint/calendars.ts";
-import type { Manifest } from "../../src/cli/manifests.ts";
 import { HOLIDAYS_ICS, ics } from "../calendars/files.ts";
 import { call, lockedCronJob } from "./call.ts";
 
@@ -63,11 +61,13 @@ describe("lockedcron next --calendar", () => {
 describe("lockedcron lint", () => {
   const metadata = { name: "days", labels: { "lockedcron.io/calendar": "true" } };
   const configMap = (contents: object) => ({ kind: "ConfigMap", metadata, ...contents });
-  const lint = async (contents: object): Promise<string[]> =>
-    (await call(["lint", "-"], stringify(configMap(contents)))).out
+  const lint = async (contents: object, more = ""): Promise<string[]> => {
+    const { out, error } = await call(["lint", "-"], stringify(configMap(contents)) + more);
+    return (out + error.replace(/.*\n$/, ""))
       .trimEnd()
       .split("\n")
       .map((line) => line.replace(/^-:\d+: /, ""));
+  };
 
   test("shows the excluded days with their names, which stay text", async () => {
     const days =
@@ -103,12 +103,13 @@ describe("lockedcron lint", () => {
   });
 
   test("judges a calendar by what the LockedCronJobs beside it choose", async () => {
-    const manifest = (value: unknown) => ({ value, lineOf: () => 1 }) as unknown as Manifest;
     const judged = async (only: string): Promise<string[]> => {
-      const job = parse(lockedCronJob(`excludes: [{calendar: days, only: [${only}]}]`));
-      const calendar = manifest(configMap({ data: { "a.ics": HOLIDAYS_ICS } }));
-      const findings = await judgeCalendar(calendar, Date.UTC(2026, 11, 1), [manifest(job)]);
-      return findings.map(({ severity, text }) => `${severity}: ${text}`);
+      const job = lockedCronJob(
+        "schedule: 0 9 * * *",
+        `excludes: [{calendar: days, only: [${only}]}]`,
+      );
+      const lines = await lint({ data: { "a.ics": HOLIDAYS_ICS } }, `---\n${job}`);
+      return lines.filter((line) => line.includes(": data: "));
     };
     expect(await judged("Public holiday")).toEqual([
       'note: data: for "report", the calendar excludes times on 1 day of the next year',

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { RULES } from "../../src/cli/lint/rules.ts";
+import { MISTAKES } from "../../tools/crd/schedule-rules.ts";
 import { call, lockedCronJob, TEMPLATE } from "./call.ts";
 
 const lint = (text: string, ...flags: string[]) => call(["lint", "-f", "-", ...flags], text);
@@ -41,7 +42,8 @@ describe("lockedcron lint", () => {
     expect(await lint(good)).toEqual({
       code: 0,
       out: "",
-      error: "1 LockedCronJob: 0 errors, 0 warnings\n",
+      error:
+        "-:7: note: spec.schedule: At 09:00 each day (UTC)\n1 LockedCronJob: 0 errors, 0 warnings\n",
     });
   });
 
@@ -216,7 +218,10 @@ describe("lockedcron lint", () => {
 
   test("hints at defaults that repeat work or block later runs, also with --strict", async () => {
     const { code, out, error } = await lint(sound, "--strict");
-    expect({ code, error }).toEqual({ code: 0, error: "1 LockedCronJob: 0 errors, 0 warnings\n" });
+    expect({ code, error }).toEqual({
+      code: 0,
+      error: expect.stringContaining("0 errors, 0 warnings"),
+    });
     expect(out.trim().split("\n")).toEqual([
       expect.stringMatching(/^-:10: hint: spec\.jobTemplate\.spec: .*set backoffLimit: 0 and/),
       expect.stringMatching(/^-:10: hint: spec\.jobTemplate\.spec: .*Set lock\.atMostSeconds/),
@@ -267,7 +272,9 @@ describe("lockedcron lint", () => {
       const { code, error } = await call(["lint", file, "--filename", "-"], sound);
       expect({ code, error }).toEqual({
         code: 0,
-        error: "3 LockedCronJobs: 0 errors, 0 warnings; skipped 1 object of other kinds\n",
+        error: expect.stringContaining(
+          "3 LockedCronJobs: 0 errors, 0 warnings; skipped 1 object of other kinds\n",
+        ),
       });
     } finally {
       await rm(folder, { recursive: true });
@@ -403,6 +410,7 @@ test("every CEL rule of the CRD has its counterpart", async () => {
   const ours = RULES.map(({ message }) =>
     message.replace(/^(?:Invalid value|Required value|Forbidden): /, ""),
   );
-  expect(messages.toSorted()).toEqual([...ours, "must be no more than 52 characters"].toSorted());
+  const others = [...MISTAKES.map(({ message }) => message), "must be no more than 52 characters"];
+  expect(messages.toSorted()).toEqual([...ours, ...others].toSorted());
   expect(TEMPLATE.length).toBeGreaterThan(0);
 });

@@ -328,3 +328,9 @@ describe("the start of lockedcron next", () => {
     expect(seen.size).toBeGreaterThan(10);
   });
 });
+
+test("next warns of a doubtful schedule, and prints the times that it has", async () => {
+  const { code, out, error } = await call(["next", "--schedule", "*/90 * * * *", "--count=2"]);
+  expect([code, out]).toEqual([0, "2026-11-30T13:00:00Z\n2026-11-30T14:00:00Z\n"]);
+  expect(error).toMatch(/^lockedcron next: warning: .*"@every 90m"/);
+});

@@ -267,3 +267,12 @@ it("a run without a Job is shown too: one that waits, and one whose Job was dele
     /Job deleted +- +pod \S+ is terminating, and should have ended 12s ago$/m,
   );
 });
+
+it("says each schedule in words, and warns of a doubtful one", () => {
+  const { schedule: _, ...spec } = aLockedCronJob().spec;
+  const schedules = [{ schedule: "0 2 * * *" }, { schedule: "0 10 * * ? *" }];
+  const object = { ...aLockedCronJob(), spec: { ...spec, schedules } };
+  const all = text(object, { jobs: [], pods: [], warnings: [] }, NOON);
+  expect(all).toMatch(/^In words: +At 02:00 each day; At 10 minutes past the hour$/m);
+  expect(all).toMatch(/^Warning: .*EventBridge.*Write "0 10 \* \* \*"$/m);
+});

@@ -41,11 +41,11 @@ function entriesOf(value: Manifest["value"]): { field: string; name: string; tex
 
 type Report = (severity: Finding["severity"], path: Path, text: string) => void;
 
-/** @param lockedCronJobs of the same input. If some use the calendar, it is judged by the events that they choose */
+/** @param uses by the LockedCronJobs of the same input. If some use the calendar, it is judged by the events that they choose */
 export async function judgeCalendar(
   { lineOf, value }: Manifest,
   now: number,
-  lockedCronJobs: readonly Manifest[] = [],
+  uses: readonly CalendarUse[],
 ): Promise<Finding[]> {
   if (labelOf(value) !== "true") {
     const text = `metadata.labels: the label ${CALENDAR_LABEL} must be "true". Without it, this is not a calendar`;
@@ -58,7 +58,7 @@ export async function judgeCalendar(
   if (findings.length > 0) return findings;
   const name = String(metadataOf(value).name);
   const path = [value.data === undefined && value.binaryData !== undefined ? "binaryData" : "data"];
-  for (const use of usesOf(name, lockedCronJobs)) {
+  for (const use of choicesOf(name, uses)) {
     const subject = use.job === undefined ? "the calendar" : `for ${use.job}, the calendar`;
     const read = readExclude({ calendar: name, ...use.choice }, () => ({
       ok: true,
@@ -116,31 +116,35 @@ async function eventsOf(
   return lists.flat();
 }
 
-interface Use {
-  /** The first LockedCronJob with this choice. */
+export interface CalendarUse {
+  calendar: unknown;
+  /** The LockedCronJob, in quotes. */
   job?: string;
   choice: EventChoice;
-  /** None of them runs later, ms. */
+  /** It runs no later, ms. */
   until: number;
 }
 
-/** Each choice once. The LockedCronJobs may have mistakes, which lint names elsewhere. */
-function usesOf(calendar: string, lockedCronJobs: readonly Manifest[]): Use[] {
+/** The LockedCronJob may have mistakes, which lint names elsewhere. */
+export function calendarUsesOf({ value }: Manifest): CalendarUse[] {
   const texts = (list: unknown): string[] | undefined =>
     Array.isArray(list) ? list.map(String) : undefined;
-  const uses = new Map<string, Use>();
-  for (const { value } of lockedCronJobs) {
-    const { excludes, notAfter } = isRecord(value.spec) ? value.spec : {};
-    for (const entry of Array.isArray(excludes) ? (excludes as unknown[]) : []) {
-      if (!isRecord(entry) || entry.calendar !== calendar) continue;
-      const choice = { only: texts(entry.only), except: texts(entry.except) };
-      const key = JSON.stringify(choice);
-      const use = uses.get(key) ?? { job: quote(metadataOf(value).name), choice, until: 0 };
-      uses.set(key, {
-        ...use,
-        until: Math.max(use.until, Date.parse(String(notAfter)) || Infinity),
-      });
-    }
+  const { excludes, notAfter } = isRecord(value.spec) ? value.spec : {};
+  return (Array.isArray(excludes) ? (excludes as unknown[]) : []).filter(isRecord).map((entry) => ({
+    calendar: entry.calendar,
+    job: quote(metadataOf(value).name),
+    choice: { only: texts(entry.only), except: texts(entry.except) },
+    until: Date.parse(String(notAfter)) || Infinity,
+  }));
+}
+
+/** Each choice once, with the first LockedCronJob that has it. */
+function choicesOf(calendar: string, all: readonly CalendarUse[]): CalendarUse[] {
+  const uses = new Map<string, CalendarUse>();
+  for (const use of all.filter((one) => one.calendar === calendar)) {
+    const key = JSON.stringify(use.choice);
+    const first = uses.get(key) ?? use;
+    uses.set(key, { ...first, until: Math.max(first.until, use.until) });
   }
-  return uses.size > 0 ? [...uses.values()] : [{ choice: {}, until: Infinity }];
+  return uses.size > 0 ? [...uses.values()] : [{ calendar, choice: {}, until: Infinity }];
 }

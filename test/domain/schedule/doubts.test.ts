@@ -5,6 +5,7 @@ import { inWords } from "../../../src/domain/view/schedule.ts";
 import { MISTAKES } from "../../../tools/crd/schedule-rules.ts";
 import { NOON } from "../../builders/objects.ts";
 import { mulberry32 } from "../../builders/random.ts";
+import { call, lockedCronJob } from "../../cli/call.ts";
 import { randomExpressions } from "../../crd/random-expressions.ts";
 
 const parse = (expression: string) => parseSchedule(expression, { seconds: "auto", seed: "a/b" });
@@ -120,4 +121,21 @@ test.each([
   [", 2 * * *", "Never"],
 ])("the words for %j say what runs: %s", (expression, words) => {
   expect(inWords(expression)).toBe(words);
+});
+
+test("lint says each schedule in words, and names the line of each doubt", async () => {
+  const entries = [
+    '  - schedule: "0 9, 17 * * *"',
+    "  - schedule: 0 2 * * *",
+    '  - schedule: "* 2 * * *"',
+  ];
+  const lint = (...all: string[]) =>
+    call(["lint", "--strict", "-"], lockedCronJob("schedules:", ...all));
+  expect((await lint(...entries)).out).toMatch(
+    /^-:8: error: spec.schedules\[0\].schedule: .*comma/m,
+  );
+  const { code, out, error } = await lint(...entries.slice(1));
+  expect(code).toBe(1);
+  expect(out).toMatch(/^-:9: warning: spec.schedules\[1\].schedule: .*"0 2 \* \* \*"/m);
+  expect(error).toContain("-:8: note: spec.schedules[0].schedule: At 02:00 each day (UTC)\n");
 });
