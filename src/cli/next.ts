@@ -229,7 +229,10 @@ function check(
   // An unknown zone is found first. It must not hide a mistake in the expression.
   const alone = timeZone === undefined ? parsed : parseSchedule(expression, how);
   if (!alone.ok) {
-    const isMeant = seconds !== true && parseSchedule(expression, { ...how, seconds: true }).ok;
+    const isMeant =
+      seconds !== true &&
+      parseSchedule(expression, { ...how, seconds: true }).ok &&
+      doubtOf(expression)?.isMistake !== true;
     const hint = isMeant ? `. For a schedule with seconds, set ${nameOf("seconds")}` : "";
     problems.push(`${nameOf("schedule")}: ${alone.message}${hint}`);
   }

@@ -1,6 +1,13 @@
 /** Valid expressions that hardly mean what their author thinks. Each text names a way to write the same times without a doubt. */
 import type { ScheduleSpec } from "../../api/types.ts";
-import { dialectOf, dialectText, every, fromSundayAsOne, withNames } from "./dialects.ts";
+import {
+  dialectOf,
+  dialectText,
+  every,
+  fromSundayAsOne,
+  problemOf,
+  withNames,
+} from "./dialects.ts";
 import { layoutOf, splitFields, type Bounds } from "./expression.ts";
 
 interface ExpressionDoubt {
@@ -38,6 +45,7 @@ export function doubtOf(expression: string): ExpressionDoubt | undefined {
   const text =
     strayComma(words) ??
     weekdayNumbers(words) ??
+    bothDayFields(words) ??
     layout.map((bounds, i) => longStep(words, i, bounds)).find((one) => one !== undefined) ??
     openFirstField(words, layout);
   return text === undefined ? undefined : { isMistake: false, message: `${quoted} ${text}` };
@@ -55,9 +63,23 @@ function strayComma(words: readonly string[]): string | undefined {
 function weekdayNumbers(words: readonly string[]): string | undefined {
   const weekdays = words.at(-1) ?? "";
   const names = withNames(weekdays, 0);
+  if (words.at(-3) !== "?" || names === weekdays) return undefined;
   const theirs = fromSundayAsOne(words);
-  if (words.at(-3) !== "?" || names === weekdays || theirs === undefined) return undefined;
+  if (problemOf(theirs) !== undefined) return undefined;
   return `runs on ${names}, because Sunday is 0. In Quartz and EventBridge it is 1. For their days, write "${theirs}". Else write ${names}`;
+}
+
+/** In Spring, whose expressions have six fields, both must match. A week of days with one weekday means that in any system. */
+function bothDayFields(words: readonly string[]): string | undefined {
+  const [days = "", , weekday = ""] = words.slice(-3);
+  if ([days, weekday].some((word) => /^[*?](\/1)?$/.test(word))) return undefined;
+  const nth = ["1-7", "8-14", "15-21", "22-28"].indexOf(days) + 1;
+  const isNth = nth > 0 && /^\w+$/.test(weekday);
+  if (!isNth && words.length < 6) return undefined;
+  const both = isNth
+    ? `write ${written(words.with(-3, "*").with(-1, `${weekday}#${nth}`))}`
+    : "as in Spring, let the job check one of them";
+  return `runs on the days ${days} of the month, and also on each weekday ${weekday}. To run only where both match, ${both}. For these times, make two schedules`;
 }
 
 /** By the label of the field: what it is a part of, and its length in seconds. */
@@ -79,8 +101,12 @@ function longStep(words: readonly string[], i: number, bounds: Bounds): string |
   const first = Number(start) || min;
   const values = [first, first + step].filter((value) => value <= max);
   const [whole, seconds] = UNITS[label] ?? [];
+  const isAlone = words.every(
+    (word, at) => at === i || (at < i ? word === "0" : /^[*?]$/.test(word)),
+  );
+  const but = isAlone ? "" : ", which has no place for the other fields";
   const interval =
-    seconds === undefined ? "" : `For a fixed pause, write "${every(step * seconds)}". `;
+    seconds === undefined ? "" : `For a fixed pause, write "${every(step * seconds)}"${but}. `;
   const same = written(words.with(i, values.join(",")));
   return `runs only at ${label} ${values.join(" and ")} of each ${whole}, because a step begins anew there. ${interval}For these times, write ${same}`;
 }

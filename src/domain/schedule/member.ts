@@ -1,7 +1,7 @@
 /** One cron expression in one time zone. A schedule has one or several of them. */
 import type { DstPolicy } from "../../api/types.ts";
 import { cronTicks } from "./cron.ts";
-import { adviceFor } from "./dialects.ts";
+import { withAdvice } from "./dialects.ts";
 import type { TickSource } from "./tick-source.ts";
 import { everyTicks } from "./every.ts";
 import { without, type ExcludedTimes } from "./excluded.ts";
@@ -78,7 +78,7 @@ export function readMember(expression: string, options: ReadOptions): MemberResu
     return { ok: true, member };
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    const message = error.message + adviceFor(expression);
+    const message = withAdvice(expression, error.message);
     return { ok: false, reason: "UnparseableSchedule", message };
   }
 }

@@ -11,7 +11,8 @@ export function inWords(expression: string): string {
   const plain = plainFields(fields);
   if (plain.includes("")) return "Never";
   const words = cronstrue.toString(plain.join(" "), { use24HourTimeFormat: true });
-  return /^At [\d:, and]+$/.test(words) ? `${words} each day` : words;
+  if (/^At [\d:, and]+$/.test(words)) return `${words} each day`;
+  return words.replace(/between (\S+) and \1/, "at $1");
 }
 
 function plainFields(fields: CronFields): string[] {
@@ -27,11 +28,20 @@ function plainFields(fields: CronFields): string[] {
   return [
     ...(seconds === "0" ? [] : [seconds]),
     plainField(fields.minutes, 0, 59),
-    plainField(fields.hours, 0, 23),
+    hoursOf(fields),
     day,
     plainField(fields.months, 1, 12),
     weekday,
   ];
+}
+
+/** With several runs in an hour, the library would call the hours 14,18 "at 14:00 and 18:00". Of ranges it says that they last. */
+function hoursOf({ minutes, hours }: CronFields): string {
+  const plain = plainField(hours, 0, 23);
+  if (minutes.length < 2 || !plain.includes(",")) return plain;
+  const firsts = hours.filter((hour) => !hours.includes(hour - 1));
+  const lasts = hours.filter((hour) => !hours.includes(hour + 1));
+  return firsts.map((first, i) => `${first}-${lasts[i]}`).join(",");
 }
 
 /** With a star only where all pauses are equal. */

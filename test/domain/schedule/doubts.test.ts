@@ -34,7 +34,21 @@ test.each([
   ["rate(5 minutes)", "refused", "EventBridge", "@every 5m"],
   ["rate(1 day)", "refused", "EventBridge", "@every 24h"],
   ["0 15 10 ? * 2-6/2 *", "refused", "Quartz", "0 15 10 * * MON-FRI/2"],
-  ["0 0 12 ? * 1,7", "refused", "7 is Saturday", "0 0 12 * * SUN,SAT"],
+  ["0 0 12 ? * 1,7", "refused", "are Saturday", "0 0 12 * * SUN,SAT"],
+  ["0 0 12 ? * L", "refused", "are Saturday", "0 0 12 * * SAT"],
+  ["0 0 22-2 * * ? *", "refused", "Quartz", "0 0 22-23,0-2 * * *"],
+  ["cron(0 12 * * ? 2027)", "refused", "notBefore", "0 12 * * *"],
+  ["0 0 * * 7", "refused", "Sunday is 0", "0 0 * * 0"],
+  ["0 0 * * 5-7", "refused", "Sunday is 0", "0 0 * * FRI-SAT,SUN"],
+  ["0 0 * * 0-7", "refused", "Sunday is 0", "0 0 * * 0-6"],
+  ["0 0 * nov-feb *", "refused", "beyond its end", "0 0 * NOV-DEC,JAN-FEB *"],
+  ["0 2 * * * /usr/bin/backup.sh --all", "refused", "command", "0 2 * * *"],
+  ["0 2 * * 1 /usr/bin/backup.sh", "refused", "command", "0 2 * * 1"],
+  ["* /5 * * * *", "refused", "blank", "*/5 * * * *"],
+  ["0 9 -17 * * *", "refused", "blank", "0 9-17 * * *"],
+  ["0 0 0 1-7 * MON", "doubt", "and also on each", "0 0 0 * * MON#1"],
+  ["0 9 15-21 * 5", "doubt", "and also on each", "0 9 * * 5#3"],
+  ["*/120 9-17 * * 1-5", "doubt", "no place for the other fields", "0 9-17 * * 1-5"],
   ["0 9, 17 * * *", "mistake", "comma", "0 9,17 * * *"],
   ["H 9 ,17 * * *", "mistake", "comma", "H 9,17 * * *"],
   ["0 9, 12, 17 * * *", "refused", "comma", "0 9,12,17 * * *"],
@@ -51,8 +65,8 @@ test.each([
   expect(said(offer)).toBeUndefined();
 });
 
-test.each(["0 10 * * ? 2027", "0 15 10 ? * 6L *"])("for %j, nothing is offered", (expression) => {
-  expect(said(expression)).toMatch(/^refused: .* is the year\. Write minute, hour/);
+test("for a form that has no equal here, the message names the part", () => {
+  expect(said("0 15 10 ? * 6L *")).toMatch(/^refused: .*Quartz.*There is no last Friday$/);
 });
 
 test.each(["*/90 * * * *", "*/45 * * * *", "0 3/20 * * *", "0 0 */30 * *", "* */2 * * *"])(
@@ -119,6 +133,9 @@ test.each([
   ["0 9 1-31 * 1", "At 09:00 each day"],
   ["+5 2 , * 1", "At 02:05, only on Monday"],
   [", 2 * * *", "Never"],
+  ["0 0/5 14,18 * * ?", "Every 5 minutes, at 14:00 through 14:59 and 18:00 through 18:59"],
+  ["* 2-3 * * *", "Every minute, between 02:00 and 03:59"],
+  ["* 0 2 * * *", "Every second, on the hour, at 02:00"],
 ])("the words for %j say what runs: %s", (expression, words) => {
   expect(inWords(expression)).toBe(words);
 });

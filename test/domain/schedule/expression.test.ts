@@ -28,8 +28,14 @@ describe("a schedule that cannot be read says what and where", () => {
     ["* 24 * * *", '24 is above the maximum 23 in hour (0-23): "24"'],
     ["* * 0 * *", '0 is below the minimum 1 in day of month (1-31): "0"'],
     ["* * * 13 *", '13 is above the maximum 12 in month (1-12): "13"'],
-    ["* * * * 7", '7 is above the maximum 6 (Sunday is 0) in day of week (0-6): "7"'],
-    ["5-1 * * * *", 'the range begins at 5 beyond its end 1 in minute (0-59): "5-1"'],
+    [
+      "* * * * 7",
+      '7 is above the maximum 6 (Sunday is 0) in day of week (0-6): "7". Write "* * * * 0"',
+    ],
+    [
+      "5-1 * * * *",
+      'the range begins at 5 beyond its end 1 in minute (0-59): "5-1". To go round the end, write "5-59,0-1 * * * *"',
+    ],
     ["*/0 * * * *", 'the step must be a positive number in minute (0-59): "*/0"'],
     ["1-2-3 * * * *", 'too many hyphens in minute (0-59): "1-2-3"'],
     ["1/2/3 * * * *", 'too many slashes in minute (0-59): "1/2/3"'],
