@@ -109,6 +109,12 @@ async function credentialsOf(
 ): Promise<Credentials> {
   const cluster = kubeConfig.getCurrentCluster();
   if (cluster === null) throw new Error(missingCluster(kubeConfig));
+  if (!/^https?:\/\//i.test(cluster.server) || !URL.canParse(cluster.server)) {
+    // SECURITY: the value may have a password.
+    throw new Error(
+      `the server of cluster ${JSON.stringify(cluster.name)} in the kubeconfig is no address. Write it as https://HOST:PORT`,
+    );
+  }
   const server = new URL(cluster.server);
   const proxy = proxyOf(cluster);
   const way = { origin: server.origin, basePath: server.pathname.replace(/\/+$/u, ""), proxy };

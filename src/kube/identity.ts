@@ -67,11 +67,14 @@ function tokenIn({ tokenFile, token }: WholeUser): string | undefined {
   }
 }
 
+/** A header is sent with one byte for each character, and the API server reads UTF-8. */
+const inUtf8 = (text: string): string => Buffer.from(text).toString("latin1");
+
 function headersOf({ headers, auth }: RequestOptions): Record<string, string> {
   const result: Record<string, string> = {};
   for (const [name, value] of Object.entries((headers ?? {}) as Record<string, unknown>)) {
     // A token file usually ends with a line break, which is not allowed in a header.
-    result[name.toLowerCase()] = String(value).trim();
+    result[name.toLowerCase()] = inUtf8(String(value).trim());
   }
   if (auth) result["authorization"] = `Basic ${Buffer.from(auth).toString("base64")}`;
   return result;
@@ -79,11 +82,12 @@ function headersOf({ headers, auth }: RequestOptions): Record<string, string> {
 
 function impersonationOf(user: WholeUser): Identity["headers"] {
   const extra = Object.entries(user.impersonateExtra ?? {}).map(
-    ([key, values]) => [`impersonate-extra-${encodeURIComponent(key)}`, values] as const,
+    ([key, values]) =>
+      [`impersonate-extra-${encodeURIComponent(key)}`, values.map(inUtf8)] as const,
   );
   return {
     ...(user.impersonateUid && { "impersonate-uid": user.impersonateUid }),
-    ...(user.impersonateGroups && { "impersonate-group": user.impersonateGroups }),
+    ...(user.impersonateGroups && { "impersonate-group": user.impersonateGroups.map(inUtf8) }),
     ...Object.fromEntries(extra),
   };
 }

@@ -4,7 +4,7 @@ import { homedir } from "node:os";
 import { delimiter, dirname, join, resolve, sep } from "node:path";
 
 import { KubeConfig, type Cluster, type User } from "@kubernetes/client-node";
-import { LineCounter, parseDocument } from "yaml";
+import { isScalar, LineCounter, parseDocument, visit } from "yaml";
 
 import { isRecord } from "../domain/is-record.ts";
 import { readSettings } from "./files.ts";
@@ -121,6 +121,9 @@ function restOf(user: Record<string, unknown>, folder: string): Record<string, u
   };
 }
 
+/** kubectl reads YAML 1.1, where `yes` and `on` are true. */
+const SWITCHES = new Set<unknown>(["insecure-skip-tls-verify", "provideClusterInfo"]);
+
 function contentsOf(file: string): Contents {
   const bytes = readSettings(file);
   // Windows PowerShell writes UTF-16.
@@ -136,6 +139,12 @@ function contentsOf(file: string): Contents {
       `${file}:${lineCounter.linePos(mistake.pos[0]).line}: not valid YAML (${what})`,
     );
   }
+  visit(document, {
+    Pair(_, { key, value }) {
+      if (!isScalar(key) || !SWITCHES.has(key.value) || !isScalar(value)) return;
+      if (value.type === "PLAIN") value.value = /^(y|yes|on|true)$/i.test(String(value.value));
+    },
+  });
   const contents: unknown = document.toJS() ?? {};
   if (!isRecord(contents)) throw new Error(`${file} is not a kubeconfig: it has no fields`);
   return contents;

@@ -78,7 +78,7 @@ console.log(JSON.stringify({ ...info, spec: undefined, status: ${plugin?.status}
     clusters: [...(unused?.clusters ?? []), { name: "c", cluster: { ...own, ...cluster } }],
     users: [{ name: "u", user: plugin ? { exec, ...user } : (user ?? { token: "plain" }) }],
   };
-  await writeFile(at("config"), JSON.stringify(config));
+  await writeFile(at("config"), JSON.stringify(config).replace(':"yes"', ": yes"));
   const files = [first, "config"].flatMap((name) => (name === undefined ? [] : [at(name)]));
   return { PATH: process.env["PATH"], HOME: root.dir, KUBECONFIG: files.join(":"), ...env };
 }
@@ -140,6 +140,20 @@ it.each<[string, () => Form, Visit]>([
     "HTTPS_PROXY",
     () => ({ cluster: remote, env: { HTTPS_PROXY: proxy() } }),
     { ...PLAIN, via: `HTTP to ${NAME}:443` },
+  ],
+  [
+    "names beyond ASCII",
+    () => ({ user: { token: "plain", as: "josé", "as-groups": ["运维"] } }),
+    {
+      ...PLAIN,
+      "impersonate-user": [Buffer.from("josé").toString("latin1")],
+      "impersonate-group": [Buffer.from("运维").toString("latin1")],
+    },
+  ],
+  [
+    "yes for true",
+    () => ({ cluster: { "certificate-authority": undefined, "insecure-skip-tls-verify": "yes" } }),
+    PLAIN,
   ],
   ["no proxy for loopback", () => ({ env: { https_proxy: proxy() } }), PLAIN],
   [
@@ -208,6 +222,7 @@ it.each<[string, () => Promise<Form> | Form, RegExp]>([
     }),
     /certificate/,
   ],
+  ["a server that is no address", () => ({ cluster: { server: "https://a b" } }), /host|HOST/],
   [
     "a plugin that is not installed",
     () => ({

@@ -16,6 +16,7 @@ export const KUBECONFIG: Flag = {
   name: "kubeconfig",
   value: "FILE",
   help: "Credentials for the cluster.",
+  selects: true,
   fallback: "KUBECONFIG, then ~/.kube/config, then the service account of the pod",
   suggest: "file",
 };
