@@ -60,7 +60,9 @@ export function readIcs({ text, isGuessed }: Decoded, now: number): CalendarEven
     const moved = changes.flatMap((change) => all(change, "RECURRENCE-ID"));
     for (const part of series === undefined ? changes : [series, ...changes]) {
       const isCancelled = all(part, "STATUS").at(-1)?.value.toUpperCase() === "CANCELLED";
-      const spans = isCancelled ? [] : spansOf(part, file, part === series ? moved : [], series);
+      const found = isCancelled ? [] : spansOf(part, file, part === series ? moved : [], series);
+      // By RFC 5545, an event without an end takes no time. Reminders are like that.
+      const spans = found.filter(({ from, to }) => to > from);
       count += spans.filter(({ from }) => from <= range.to).length;
       if (count > MAX_TIMES) {
         throw wrong(
@@ -73,7 +75,13 @@ export function readIcs({ text, isGuessed }: Decoded, now: number): CalendarEven
           (zone === undefined) === isReading ? { from, to } : [],
         );
       const times = excludedTimes({ readings: periods(true), instants: periods(false) });
-      events.push({ ...describe(wordsOf(part, series), isGuessed), times });
+      const until = 1000 * found.reduce((last, { from }) => Math.max(last, from), 0);
+      const isInstant = spans.length === 0 && found.length > 0;
+      events.push({
+        ...describe(wordsOf(part, series), isGuessed),
+        ...(isInstant && { doubt: { kind: "instant" as const, until } }),
+        times,
+      });
     }
   }
   if (events.length === 0) throw new Error("it has no events");
@@ -179,10 +187,7 @@ function spansOf(part: Part, file: File, moved: readonly Line[], series: Part | 
   const isGone = ({ from, zone }: Span): boolean =>
     gone.starts.has(from) ||
     (gone.days.size > 0 && gone.days.has(dayOf(from + (zone?.spanAt(from).offset ?? 0))));
-  // By RFC 5545, an event without an end takes no time. Reminders are like that.
-  return spans.filter(
-    (span) => span.to > span.from && span.to >= dayOf(file.range.from) && !isGone(span),
-  );
+  return spans.filter((span) => span.to >= dayOf(file.range.from) && !isGone(span));
 }
 
 /** One value of RDATE: a date, a time, or a time with its own end. */

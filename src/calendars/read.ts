@@ -59,6 +59,9 @@ function eventsIn(name: string, file: Decoded, now: number): CalendarEvent[] | R
   }
 }
 
+/** A folded text of YAML has all lines in one. A single date may be a part of the name. */
+const JOINED = /\d{4}-\d\d-\d\d (?:#|\d{4}-\d\d-\d\d)/;
+
 function datesIn(name: string, { text, isGuessed }: Decoded): CalendarEvent[] | Refusal {
   const read = readDateLines(text);
   if ("wrongLine" in read) {
@@ -70,6 +73,7 @@ function datesIn(name: string, { text, isGuessed }: Decoded): CalendarEvent[] | 
   }
   return [...read].map(([comment, times]) => ({
     ...describe({ name: comment, kinds: [], description: "" }, isGuessed),
+    ...(JOINED.test(comment) && { doubt: { kind: "joined" as const, until: Infinity } }),
     times,
   }));
 }

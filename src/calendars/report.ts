@@ -3,10 +3,11 @@ import type { EventChoice } from "../api/types.ts";
 import { RUNS_OUT_MS, runsOutText } from "../domain/calendar-health.ts";
 import {
   choose,
+  doubtedUntil,
   DOUBTS,
-  endOf,
   formatInstant,
   matcherOf,
+  REPAIRS,
   SECONDS_PER_DAY,
   type CalendarEvent,
   type Doubt,
@@ -47,14 +48,11 @@ export function warningsOf(
         `has no event that ${quoted(text)} matches. Write a whole name or category, or use * for a part of it`,
     );
   const doubtText = (kind: Doubt): string => {
-    const found = events.filter(({ doubt, times }) => doubt?.kind === kind && endOf(times) > now);
+    const found = events.filter((event) => event.doubt?.kind === kind && doubtedUntil(event) > now);
     const examples = firstOnes(found.map(({ name }) => name));
     const texts = firstOnes(found.map(({ doubt }) => doubt?.text ?? ""));
     const such = examples.length === 0 ? "" : `, such as ${examples.join(", ")}`;
-    const advice =
-      kind === "encoding"
-        ? "Save the file as UTF-8"
-        : `No run starts during them. ${wayOut(texts)}`;
+    const advice = REPAIRS[kind] ?? `No run starts during them. ${wayOut(texts)}`;
     return `has events that ${DOUBTS[kind]}${such}. ${advice}`;
   };
   return [

@@ -3,9 +3,16 @@ import { API_VERSION, GROUP, KIND } from "../api/names.ts";
 import type { LockedCronJobSpec } from "../api/types.ts";
 import { isIcs } from "../calendars/read.ts";
 import { isRecord } from "../domain/is-record.ts";
+import { shellWord } from "../domain/text.ts";
 import { quote, type Command } from "./command.ts";
 import schema from "./crd-schema.json" with { type: "json" };
-import { calendarUsesOf, isCalendar, judgeCalendar, type CalendarUse } from "./lint/calendars.ts";
+import {
+  absentCalendars,
+  calendarUsesOf,
+  isCalendar,
+  judgeCalendar,
+  type CalendarUse,
+} from "./lint/calendars.ts";
 import type { Finding } from "./lint/finding.ts";
 import { checkHints, explainSchedules } from "./lint/hints.ts";
 import { checkJob } from "./lint/job.ts";
@@ -25,7 +32,7 @@ const NO_MANIFEST = "is not a manifest. To check it: lockedcron next --schedule 
 /** What is kept of the files. The manifests of LockedCronJobs are not, because they need much memory. */
 interface Judged {
   /** Of files, and of documents that are no manifests. */
-  problems: (Problem & { severity: "error" | "warning" })[];
+  problems: (Problem & Pick<Finding, "severity">)[];
   lockedCronJobs: { file: string; findings: Finding[]; use: MutexUse }[];
   calendars: Manifest[];
   calendarUses: CalendarUse[];
@@ -66,6 +73,9 @@ export const lint: Command = {
     for (const manifest of calendars) {
       await printAll(manifest.file, await judgeCalendar(manifest, io.now(), judged.calendarUses));
     }
+    for (const { place, message } of absentCalendars(calendars, judged.calendarUses)) {
+      await print(place, "note", message);
+    }
     io.error(
       `${count(lockedCronJobs.length, "LockedCronJob")}${calendars.length > 0 ? `, ${count(calendars.length, "calendar")}` : ""}` +
         `: ${count(counts.error, "error")}, ${count(counts.warning, "warning")}` +
@@ -77,6 +87,7 @@ export const lint: Command = {
 
 function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judged: Judged): void {
   const [errors, warnings] = [[...unreadable], [...doubts]];
+  let cronJob: string | undefined;
   for (const part of isIcs(name) ? [] : partsOf(text)) {
     const document = readDocument(name, part);
     for (const problem of document.unreadable) errors.push(problem);
@@ -87,11 +98,20 @@ function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judge
         judged.lockedCronJobs.push({ file: name, findings, use: mutexUseOf(manifest) });
         judged.calendarUses.push(...calendarUsesOf(manifest));
       } else if (isCalendar(manifest)) judged.calendars.push(manifest);
-      else judged.skipped += 1;
+      else {
+        judged.skipped += 1;
+        if (manifest.value.kind === "CronJob") cronJob ??= `${name}:${manifest.lineOf(["kind"])}`;
+      }
     }
   }
+  if (cronJob !== undefined) {
+    const message = `a CronJob is not checked. To check what it becomes: lockedcron convert ${shellWord(name)} | lockedcron lint -`;
+    judged.problems.push({ place: cronJob, severity: "note", message });
+  }
   const isDates = isIcs(name) || (errors.length > 0 && DATE_LINE.test(text));
-  for (const problem of isDates ? [{ place: name, message: `${NO_MANIFEST} ${name}` }] : errors) {
+  for (const problem of isDates
+    ? [{ place: name, message: `${NO_MANIFEST} ${shellWord(name)}` }]
+    : errors) {
     judged.problems.push({ ...problem, severity: "error" });
   }
   for (const problem of warnings) judged.problems.push({ ...problem, severity: "warning" });

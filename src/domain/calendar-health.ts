@@ -1,9 +1,12 @@
 /** What is wrong with a calendar that can be read: it runs out, or it has events that may be no days off. Pure. */
 import { Reason } from "../api/reasons.ts";
-import { DOUBTS, type CalendarUse, type ParseScheduleResult } from "./schedule/index.ts";
+import { DOUBTS, REPAIRS, type CalendarUse, type ParseScheduleResult } from "./schedule/index.ts";
 
 /** So long before its last day, a calendar runs out soon. The alert of the chart has the same number. */
 export const RUNS_OUT_MS = 30 * 86_400_000;
+
+const CHOOSE =
+  "No run starts during them. Choose events with only or except beside the calendar in excludes";
 
 export type CalendarHealth = (
   | { ok: true; reason: typeof Reason.DaysAhead }
@@ -44,10 +47,11 @@ export function calendarHealth(
     const ahead = [...doubts].filter(([, until]) => until > now);
     if (ahead.length === 0) continue;
     const what = ahead.map(([kind]) => `events that ${DOUBTS[kind]}`).join(", and ");
+    const advice = new Set(ahead.map(([kind]) => REPAIRS[kind] ?? CHOOSE));
     return {
       ok: false,
       reason: Reason.CalendarDoubtful,
-      message: `calendar ${name} has ${what}. No run starts during them. Choose events with only or except beside the calendar in excludes. To keep all, write only: ["*"]`,
+      message: `calendar ${name} has ${what}. ${[...advice].join(". ")}. To keep all, write only: ["*"]`,
       changesAt: Math.min(warnAt, ...ahead.map(([, until]) => until)),
     };
   }

@@ -42,6 +42,19 @@ describe("lockedcron next --calendar", () => {
     expect((await call([...argv, "--only=a"])).error).toContain("--only needs --calendar");
   });
 
+  test("warns of an event that has a time and no end", async () => {
+    const { error } = await next(ics([["DTSTART:20270601T000000", "SUMMARY:Bridge day"]]));
+    expect(error).toMatch(
+      /no end, and so exclude nothing, such as "Bridge day"\. Give them an end/,
+    );
+  });
+
+  test("suggests a command that a shell reads", async () => {
+    await writeFile(join(dir, "my days.ics"), HOLIDAYS_ICS);
+    const { out } = await call(["lint", join(dir, "my days.ics")]);
+    expect(out).toContain(`--calendar '${dir}/my days.ics'`);
+  });
+
   test("shows the wrong line", async () => {
     const { code, error } = await next(ics([["DTSTART;VALUE=DATE:20272512"]]));
     expect(code).toBe(1);
@@ -71,12 +84,12 @@ describe("lockedcron lint", () => {
 
   test("shows the excluded days with their names, which stay text", async () => {
     const days =
-      "2020-01-01 # over\n2027-05-01 # May\u001B[2J\u009B\n2027-03-02/2027-03-04\n2027-03-04 # Twice";
+      "2020-01-01 # over\n2027-05-01 # May\u001B[2J\n2027-03-02/2027-03-04\n2027-03-04 # Twice";
     expect(await lint({ data: { days } })).toEqual([
       "note: data: the calendar excludes times on 4 days of the next year",
       "note: data: 2027-03-02/2027-03-04",
       'note: data: 2027-03-04 "Twice"',
-      String.raw`note: data: 2027-05-01 "May\u001b[2J\u009b"`,
+      String.raw`note: data: 2027-05-01 "May\u001b[2J"`,
     ]);
   });
 
@@ -95,11 +108,25 @@ describe("lockedcron lint", () => {
       { binaryData: { days: btoa("2027-05-01 # B\xFCro") } },
       /^warning: binaryData: .* UTF-8/,
     ],
+    [
+      "is folded into one line",
+      { data: { days: "2027-05-01 # May 2027-12-25 # Christmas" } },
+      /^warning: .* more dates in their names.*begin the text with \|/,
+    ],
     ["is no base64", { binaryData: { days: "2027-05-01" } }, /^error: .* is not base64/],
     ["is a list", { data: { days: ["2027-05-01"] } }, /^error: .* must be text/],
     ["is too large", { data: { days: "#".repeat(2 ** 20 + 1) } }, /^error: .* larger than 1 MiB/],
   ])("tells of a calendar that %s", async (_, contents, first) => {
     expect((await lint(contents))[0]).toMatch(first);
+  });
+
+  test("says what it has not checked", async () => {
+    const job = lockedCronJob("schedule: 0 9 * * *", "excludes: [{calendar: dais}]");
+    const lines = await lint({ data: { days: "2999-01-01" } }, `---\n${job}---\nkind: CronJob\n`);
+    expect(lines).toContainEqual(
+      expect.stringMatching(/^note: .*calendar "dais" is not in these files/),
+    );
+    expect(lines).toContainEqual(expect.stringMatching(/^note: .*CronJob.*lockedcron convert/));
   });
 
   test("judges a calendar by what the LockedCronJobs beside it choose", async () => {

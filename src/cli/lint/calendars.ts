@@ -118,6 +118,8 @@ async function eventsOf(
 
 export interface CalendarUse {
   calendar: unknown;
+  /** `FILE:LINE` of the entry. */
+  place?: string;
   /** The LockedCronJob, in quotes. */
   job?: string;
   choice: EventChoice;
@@ -126,16 +128,33 @@ export interface CalendarUse {
 }
 
 /** The LockedCronJob may have mistakes, which lint names elsewhere. */
-export function calendarUsesOf({ value }: Manifest): CalendarUse[] {
+export function calendarUsesOf({ value, file, lineOf }: Manifest): CalendarUse[] {
   const texts = (list: unknown): string[] | undefined =>
     Array.isArray(list) ? list.map(String) : undefined;
   const { excludes, notAfter } = isRecord(value.spec) ? value.spec : {};
-  return (Array.isArray(excludes) ? (excludes as unknown[]) : []).filter(isRecord).map((entry) => ({
-    calendar: entry.calendar,
-    job: quote(metadataOf(value).name),
-    choice: { only: texts(entry.only), except: texts(entry.except) },
-    until: Date.parse(String(notAfter)) || Infinity,
-  }));
+  return (Array.isArray(excludes) ? (excludes as unknown[]) : [])
+    .filter(isRecord)
+    .map((entry, i) => ({
+      calendar: entry.calendar,
+      place: `${file}:${lineOf(["spec", "excludes", i])}`,
+      job: quote(metadataOf(value).name),
+      choice: { only: texts(entry.only), except: texts(entry.except) },
+      until: Date.parse(String(notAfter)) || Infinity,
+    }));
+}
+
+/** Who gives lint some calendars expects that it has judged those of the jobs. */
+export function absentCalendars(
+  calendars: readonly Manifest[],
+  uses: readonly CalendarUse[],
+): { place: string; message: string }[] {
+  const names = new Set(calendars.map(({ value }) => metadataOf(value).name));
+  return uses
+    .filter(({ calendar }) => names.size > 0 && calendar !== undefined && !names.has(calendar))
+    .map(({ calendar, place = "" }) => ({
+      place,
+      message: `spec.excludes: calendar ${quote(calendar)} is not in these files. No run starts unless the cluster has it`,
+    }));
 }
 
 /** Each choice once, with the first LockedCronJob that has it. */

@@ -1,7 +1,7 @@
 /** The text of a manifest file, decoded as kubectl decodes it. */
 import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
-import { messageOf } from "../../domain/text.ts";
+import { messageOf, shellWord } from "../../domain/text.ts";
 import type { Io } from "../command.ts";
 
 /** Of one file, or of standard input. */
@@ -30,7 +30,9 @@ export async function readInput(stdin: Io["stdin"], name: string): Promise<Input
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const message =
-      code === "EISDIR" ? `is a folder. Name its files: ${name}/*.yaml` : messageOf(error);
+      code === "EISDIR"
+        ? `is a folder. Name its files: ${shellWord(name)}/*.yaml`
+        : messageOf(error);
     return { name, text: "", unreadable: [{ place: name, message }], doubts: [] };
   }
 }

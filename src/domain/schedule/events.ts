@@ -8,8 +8,17 @@ export const DOUBTS = {
   observance: "look like observances, on which most people work",
   regional: "look like holidays of single regions",
   encoding: "have names that are not UTF-8 text, and may be misread",
+  instant: "have a time and no end, and so exclude nothing",
+  joined: "have more dates in their names, which exclude nothing",
 } as const;
 export type Doubt = keyof typeof DOUBTS;
+
+/** For the doubts that are faults of the file. The others need a choice. */
+export const REPAIRS: Readonly<Partial<Record<Doubt, string>>> = {
+  encoding: "Save the file as UTF-8",
+  instant: "Give them an end, or write DTSTART;VALUE=DATE for a whole day",
+  joined: "Write one date in a line. In YAML, begin the text with | and not with >",
+};
 
 export interface CalendarEvent {
   /** As the file has it. Only administrators may see it. */
@@ -17,9 +26,13 @@ export interface CalendarEvent {
   /** What `only` and `except` are compared with, each by `labelOf`. */
   readonly labels: readonly string[];
   readonly times: ExcludedTimes;
-  /** `text` is an entry of `except` that leaves the event out. */
-  readonly doubt?: { readonly kind: Doubt; readonly text?: string };
+  /** `text` is an entry of `except` that leaves the event out. `until`, in ms: the doubt lasts longer than `times`. */
+  readonly doubt?: { readonly kind: Doubt; readonly text?: string; readonly until?: number };
 }
+
+/** Until then its doubt matters, ms. */
+export const doubtedUntil = ({ doubt, times }: CalendarEvent): number =>
+  doubt?.until ?? endOf(times);
 
 /** What a schedule takes from a calendar. Times are in ms. For a date, they are those of that date in UTC. */
 export interface Chosen {
@@ -80,8 +93,9 @@ function chooseAnew(
     (event) => (wanted?.some((is) => is(event)) ?? true) && !unwanted.some((is) => is(event)),
   );
   const doubts = new Map<Doubt, number>();
-  for (const { doubt, times } of only === undefined ? events : []) {
-    if (doubt) doubts.set(doubt.kind, Math.max(doubts.get(doubt.kind) ?? 0, endOf(times)));
+  for (const event of only === undefined ? events : []) {
+    const kind = event.doubt?.kind;
+    if (kind) doubts.set(kind, Math.max(doubts.get(kind) ?? 0, doubtedUntil(event)));
   }
   const times = allTimes(events.map((event) => event.times));
   return { events, times, endsAt: endOf(times), doubts };

@@ -11,7 +11,9 @@ export { DATE_FORMS, linesOf, readDateLines } from "./dates.ts";
 export { doubtOf, doubtsIn } from "./doubts.ts";
 export {
   choose,
+  doubtedUntil,
   DOUBTS,
+  REPAIRS,
   endOf,
   labelOf,
   matcherOf,
