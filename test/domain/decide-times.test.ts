@@ -262,7 +262,7 @@ describe("behind an active run, the next one", () => {
     [
       "is skipped by a later rank later",
       { ...active, ...policy("Skip"), standByMs: 75 },
-      skipped,
+      { ...skipped, behind: expect.objectContaining({ uid: active.run.jobUID }) },
       NOON + 75,
     ],
     [

@@ -51,7 +51,12 @@ describe("a run gets on", () => {
 
 describe("a run waits", () => {
   it("without a pod", () => {
-    expect(pending()).toEqual({ pod: undefined, cause: undefined, hasBegun: false });
+    expect(pending()).toEqual({
+      pod: undefined,
+      cause: undefined,
+      hasBegun: false,
+      isRefused: false,
+    });
   });
 
   it.each([
