@@ -105,10 +105,10 @@ test("convert changes the kind and the policy, and no other value", async () => 
 
 test("lint finds the same", async () => {
   const verdict = async (input: Parameters<typeof call>[1]) => {
-    const { out, ...rest } = await call(["lint", "-"], input);
+    const { code, out, error } = await call(["lint", "-"], input);
     return {
-      ...rest,
-      findings: out
+      code,
+      findings: (out + error)
         .replaceAll(/^-:\d+: /gm, "")
         .split("\n")
         .toSorted(),

@@ -62,7 +62,11 @@ test("a stored mistake hinders no edit and no status, and cannot be replaced by 
   const crd = { name: `copies.${group}` };
   const { apiVersion, kind } = crds;
   await client().create(crds, { apiVersion, kind, metadata: crd, spec: released });
-  await using _ = { [Symbol.asyncDispose]: async () => void (await client().delete(crds, crd)) };
+  await using _ = {
+    [Symbol.asyncDispose]: async () => {
+      await client().delete(crds, crd);
+    },
+  };
   const [first, second] = MISTAKES;
   const named = (name: string, m: Manifest) =>
     objectOf(type, { ...m, metadata: { name } }, "default");

@@ -24,9 +24,8 @@ describe("the schedule in words", () => {
     ["0 3 * * FRI#2", "At 03:00, on the second Friday of the month"],
     ["*/10 * * * * *", "Every 10 seconds"],
     ["@every 90m", "Every 1 h 30 min"],
-    // It matches nothing.
-    ["0 9 , * *", ""],
-    ["+5 2 * * *", ""],
+    ["0 9 , * *", "Never"],
+    ["+5 2 * * *", "At 02:05 each day"],
   ])("%s: %s", (schedule, words) => {
     expect(partsOf(jobWith({ schedule })).map((part) => part.words)).toEqual([words]);
   });

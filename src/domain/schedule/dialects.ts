@@ -90,7 +90,7 @@ export function dialectText({ cause, ours, years }: Dialect): string {
   return `${cause}. Write ${JSON.stringify(ours)}${limit}`;
 }
 
-/** @param refusal what the parser says of the expression, which takes each field for one of ours */
+/** @param refusal what the parser says of the expression */
 export function withAdvice(expression: string, refusal: string): string {
   const words = splitFields(expression);
   // No other system has more, and each repair reads it again.

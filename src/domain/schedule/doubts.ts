@@ -71,13 +71,13 @@ function weekdayNumbers(words: readonly string[]): string | undefined {
 
 /** In Spring, whose expressions have six fields, both must match. A week of days with one weekday means that in any system. */
 function bothDayFields(words: readonly string[]): string | undefined {
-  const [days = "", , weekday = ""] = words.slice(-3);
+  const [days = "", month = "", weekday = ""] = words.slice(-3);
   if ([days, weekday].some((word) => /^[*?](\/1)?$/.test(word))) return undefined;
   const nth = ["1-7", "8-14", "15-21", "22-28"].indexOf(days) + 1;
   const isNth = nth > 0 && /^\w+$/.test(weekday);
   if (!isNth && words.length < 6) return undefined;
   const both = isNth
-    ? `write ${written(words.with(-3, "*").with(-1, `${weekday}#${nth}`))}`
+    ? `write ${written([...words.slice(0, -3), "*", month, `${weekday}#${nth}`])}`
     : "as in Spring, let the job check one of them";
   return `runs on the days ${days} of the month, and also on each weekday ${weekday}. To run only where both match, ${both}. For these times, make two schedules`;
 }
@@ -92,7 +92,7 @@ const UNITS: Readonly<Record<string, readonly [whole: string, seconds?: number]>
   "day of week": ["week", 86_400],
 };
 
-/** A step begins anew when its field does. With more than half of the field, the pauses are far from the step. */
+/** A step begins again when its field does. With more than half of the field, the pauses are far from the step. */
 function longStep(words: readonly string[], i: number, bounds: Bounds): string | undefined {
   const { label, min, max } = bounds;
   const [, start = "", digits] = /^([*?]|\d+)\/(\d+)$/.exec(words[i] ?? "") ?? [];
@@ -108,7 +108,7 @@ function longStep(words: readonly string[], i: number, bounds: Bounds): string |
   const interval =
     seconds === undefined ? "" : `For a fixed pause, write "${every(step * seconds)}"${but}. `;
   const same = written(words.with(i, values.join(",")));
-  return `runs only at ${label} ${values.join(" and ")} of each ${whole}, because a step begins anew there. ${interval}For these times, write ${same}`;
+  return `runs only at ${label} ${values.join(" and ")} of each ${whole}, because a step begins again there. ${interval}For these times, write ${same}`;
 }
 
 /** Single values or steps. A range, such as 9-17, is a period in which people do want each minute. */

@@ -10,7 +10,7 @@ export interface Part {
   readonly name: string | undefined;
   /** In cron format, with a number for each H. */
   readonly expression: string;
-  /** Empty if there are none. */
+  /** Empty if it is not valid. */
   readonly words: string;
   readonly timeZone: string;
   /** undefined if it is not valid. */
