@@ -411,6 +411,6 @@ test("every CEL rule of the CRD has its counterpart", async () => {
     message.replace(/^(?:Invalid value|Required value|Forbidden): /, ""),
   );
   const others = [...MISTAKES.map(({ message }) => message), "must be no more than 52 characters"];
-  expect(messages.toSorted()).toEqual([...ours, ...others].toSorted());
+  expect([...new Set(messages)].toSorted()).toEqual([...ours, ...others].toSorted());
   expect(TEMPLATE.length).toBeGreaterThan(0);
 });

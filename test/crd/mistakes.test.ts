@@ -56,7 +56,7 @@ test("a stored mistake hinders no edit and no status, and cannot be replaced by 
   const today = { ...spec, group, names: { kind: "Copy", plural: "copies" } };
   const released = JSON.parse(JSON.stringify(today), (key, value) =>
     key === "x-kubernetes-validations"
-      ? value.filter((rule: object) => !("optionalOldSelf" in rule))
+      ? value.filter(({ rule }: { rule: string }) => !rule.includes("oldSelf"))
       : value,
   );
   const crd = { name: `copies.${group}` };

@@ -150,13 +150,15 @@ export const mistakeRules = (): ValidationRule[] =>
     message,
   }));
 
-/** The same for the list `schedules`. */
+/** The same for the list `schedules`, in two rules: the API server has no bound for the cost of a search in an optional list. */
 export const mistakeListRules = (): ValidationRule[] =>
-  MISTAKES.map(({ pattern, message }) => ({
-    rule: `self.all(a, !(${isMistake("a.schedule", pattern)}) || (oldSelf.hasValue() && oldSelf.value().exists(b, b.schedule == a.schedule)))`,
-    optionalOldSelf: true,
-    message,
-  }));
+  MISTAKES.flatMap(({ pattern, message }) => {
+    const isFine = `!(${isMistake("a.schedule", pattern)})`;
+    return [
+      { rule: `oldSelf.hasValue() || self.all(a, ${isFine})`, optionalOldSelf: true, message },
+      { rule: `self.all(a, ${isFine} || oldSelf.exists(b, b.schedule == a.schedule))`, message },
+    ];
+  });
 
 function stepRule(): ValidationRule {
   return {
