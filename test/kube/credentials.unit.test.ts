@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { chmod, copyFile, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
@@ -204,20 +206,18 @@ describe("credentials", () => {
     expect(runs).toBe(2);
   });
 
-  it("an exec plugin that hangs is given up", async () => {
-    const config = new KubeConfig();
-    config.addAuthenticator({
-      isAuthProvider: () => true,
-      applyAuthentication: () => new Promise(() => {}),
-    });
-    config.loadFromClusterAndUser(
-      { name: "c", server: "https://api.example", skipTLSVerify: false },
-      { name: "u" },
+  it("an exec plugin that hangs is given up, and its process ends", async () => {
+    await using server = createServer().listen(join(dir, "socket"));
+    const args = ["-e", "net.connect(process.argv[1])", join(dir, "socket")];
+    const { source, time } = sourceOf(() =>
+      configOf({ exec: { command: process.execPath, args } }),
     );
-    const { source, time } = sourceOf(() => config);
     const failure = failureOf(source.current());
+    const [plugin] = await once(server, "connection");
+    const hasEnded = once(plugin, "close");
     await time.pass(30_000);
     expect((await failure).message).toContain("no credentials after 30 s");
+    await hasEnded;
   });
 
   it("another certificate is another identity, another token is not", async () => {
@@ -241,6 +241,7 @@ describe("credentials", () => {
 
   it.each([
     [() => configOf({}, { proxyUrl: "ftp://p:1080" }), "must begin with http://"],
+    [() => configOf({}, { server: "api.example:6443" }), "Write it as https://HOST:PORT"],
     [() => configOf({ certFile: "/nowhere/cert" }), "/nowhere/cert"],
     [() => new KubeConfig(), "has no current context"],
     [() => loadKubeConfig(), "set KUBECONFIG"],
