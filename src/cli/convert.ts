@@ -45,8 +45,10 @@ interface Outcome {
 /** @param isJoined whether the text will be in one stream with others */
 async function convertFile(task: Task, isJoined: boolean, io: Io): Promise<Outcome> {
   const { text, unreadable, doubts } = await readInput(io.stdin, task.file);
-  for (const { place, message } of [...unreadable, ...doubts]) io.error(`${place}: ${message}\n`);
-  const outcome = { isChanged: false, converted: 0, failures: unreadable.length };
+  // With a doubt the output lacks bytes of the file, so a script must not write it over the file.
+  const problems = [...unreadable, ...doubts];
+  for (const { place, message } of problems) io.error(`${place}: ${message}\n`);
+  const outcome = { isChanged: false, converted: 0, failures: problems.length };
   const texts: string[] = [];
   let isStream = false;
   for (const part of partsOf(text)) {

@@ -78,6 +78,12 @@ describe("lint names the cause and the line of", () => {
     expect((await call(["lint", "-"], [input])).out).toMatch(message);
   });
 
+  test("convert fails for bytes that it cannot print again, so that a script keeps the file", async () => {
+    const { code, error } = await call(["convert", "-"], [Buffer.from("a: 1\nb: é\n", "latin1")]);
+    expect(code).toBe(1);
+    expect(error).toMatch(/^-:2: .*Save the file as UTF-8\n$/);
+  });
+
   test.each(DOUBTFUL)("%s, which only kubectl refuses", async (_, lines, word) => {
     const { code, out } = await call(["lint", "-"], withSpec(lines).replaceAll(/locked/gi, ""));
     expect(code).toBe(0);
