@@ -60,7 +60,10 @@ async function probeCrd(client: KubeClient, namespace: string | undefined): Prom
 
 async function probeFleet(file: string, now: number): Promise<string> {
   await using stack = new AsyncDisposableStack();
-  const open = openVotes(readSettings(file).toString(), ANSWER_MS).map((vote) => stack.use(vote));
+  // Like the operator, without the proxy of the environment.
+  const open = openVotes(readSettings(file).toString(), ANSWER_MS, {}).map((vote) =>
+    stack.use(vote),
+  );
   const { votes, clusters } = await reportOn(open, now);
   // That another cluster is lost is no fault of this one.
   const live = clusters.filter(({ state }) => state === "live");

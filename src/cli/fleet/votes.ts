@@ -22,13 +22,20 @@ export interface Vote extends VotingServer, AsyncDisposable {
   skewMs(): number;
 }
 
-/** @param kubeconfig in which each context is a vote */
-export function openVotes(kubeconfig: string, timeoutMs: number): Vote[] {
+/**
+ * @param kubeconfig in which each context is a vote
+ * @param env names the proxies
+ */
+export function openVotes(
+  kubeconfig: string,
+  timeoutMs: number,
+  env: NodeJS.ProcessEnv = process.env,
+): Vote[] {
   const contextIn = (name?: string): KubeConfig => {
     const config = new KubeConfig();
     config.loadFromString(kubeconfig);
     if (name !== undefined) config.setCurrentContext(name);
-    return withProxies(config);
+    return withProxies(config, env);
   };
   return contextIn()
     .getContexts()
