@@ -1,5 +1,5 @@
 /** Dates, times and durations of an iCalendar file. All are in seconds. */
-import { SECONDS_PER_DAY, type Zone } from "../domain/schedule/index.ts";
+import { dayOfDate, SECONDS_PER_DAY, type Zone } from "../domain/schedule/index.ts";
 import { wrong, type Line } from "./ics-lines.ts";
 
 export const DAY = SECONDS_PER_DAY;
@@ -25,8 +25,7 @@ export function readTime(line: Line, text: string): Time {
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match
     .slice(1, match[4] === undefined ? 4 : 7)
     .map(Number);
-  const first = new Date(0).setUTCFullYear(year, month - 1, 1) / 1000;
-  const days = (new Date(0).setUTCFullYear(year, month, 1) / 1000 - first) / DAY;
+  const days = dayOfDate(year, month + 1, 1) - dayOfDate(year, month, 1);
   // DTEND is the day after an event. Scripts get it by adding 1, and write January 32.
   const lastDay = line.name === "DTEND" && match[4] === undefined ? days + 1 : days;
   if (month < 1 || month > 12 || day < 1 || day > lastDay) {
@@ -42,7 +41,7 @@ export function readTime(line: Line, text: string): Time {
       `${line.name} has a time that does not exist. Write hour, minute and second, such as T180000`,
     );
   }
-  const reading = first + (day - 1) * DAY + time;
+  const reading = dayOfDate(year, month, day) * DAY + time;
   return { reading, isDate: match[4] === undefined, isUtc: match[7] !== undefined };
 }
 

@@ -5,7 +5,7 @@ import type { EventChoice } from "../api/types.ts";
 import { readApart } from "../calendars/apart.ts";
 import { decode, isIcs, MAX_FILE_BYTES } from "../calendars/files.ts";
 import { refusalText, runsOut, warningsOf } from "../calendars/report.ts";
-import { choose, type ExcludedTimes } from "../domain/schedule/index.ts";
+import { choose, whyNoneIsChosen, type ExcludedTimes } from "../domain/schedule/index.ts";
 import { messageOf } from "../domain/text.ts";
 
 type Answer =
@@ -30,11 +30,9 @@ export async function calendarIn(file: string, choice: EventChoice, now: number)
     return { ok: false, message };
   }
   const { events: all = [] } = read;
-  const { events, times, endsAt } = choose(all, choice);
-  if (choice.only !== undefined && events.length === 0 && all.length > 0) {
-    const message = `--only ${JSON.stringify(choice.only)} chooses no event of ${file}. Write the whole name or category of an event, or use * for a part of it`;
-    return { ok: false, message };
-  }
+  const why = whyNoneIsChosen(all, choice, file);
+  if (why !== undefined) return { ok: false, message: `--only ${why}` };
+  const { times, endsAt } = choose(all, choice);
   const wayOut = (texts: readonly string[]): string =>
     `To run then, add --except for ${texts.join(" and for ")}`;
   return {

@@ -5,6 +5,7 @@ import type { ConnectionOptions } from "node:tls";
 
 import { messageOf } from "../domain/text.ts";
 import type { Credentials } from "./credentials.ts";
+import { bareHost } from "./proxy.ts";
 
 /**
  * The connections to the API server, in lanes, so that a burst of events never delays a write.
@@ -125,8 +126,6 @@ function openLane(
   });
 }
 
-const bare = (host: string): string => host.replace(/^\[(.*)\]$/, "$1");
-
 /** The SOCKS agent of undici takes none of the options of a lane. */
 function throughSocks(
   url: URL,
@@ -137,14 +136,17 @@ function throughSocks(
   const secure = buildConnector({ ...server, allowH2 });
   const proxy = {
     type: 5,
-    host: bare(url.hostname),
+    host: bareHost(url.hostname),
     port: Number(url.port || 1080),
     userId: decodeURIComponent(url.username),
     password: decodeURIComponent(url.password),
   } as const;
   async function open(to: buildConnector.Options, done: buildConnector.Callback): Promise<void> {
     const isSecure = to.protocol === "https:";
-    const destination = { host: bare(to.hostname), port: Number(to.port || (isSecure ? 443 : 80)) };
+    const destination = {
+      host: bareHost(to.hostname),
+      port: Number(to.port || (isSecure ? 443 : 80)),
+    };
     try {
       const { socket } = await SocksClient.createConnection({
         command: "connect",

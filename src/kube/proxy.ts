@@ -15,13 +15,16 @@ export function withProxies(config: KubeConfig, env: Environment = process.env):
   return config;
 }
 
+/** Without the brackets that an IPv6 address has in a URL. */
+export const bareHost = (host: string): string => host.replace(/^\[(.*)\]$/, "$1");
+
 const LOOPBACK = ["127.0.0.0/8", "::1"];
 
 export function proxyFor(server: URL, env: Environment): string | undefined {
   const read = (name: string): string => env[name] || env[name.toLowerCase()] || "";
   const isSecure = server.protocol === "https:";
   const proxy = read(isSecure ? "HTTPS_PROXY" : "HTTP_PROXY");
-  const host = server.hostname.replace(/^\[(.*)\]$/, "$1");
+  const host = bareHost(server.hostname);
   const port = server.port || (isSecure ? "443" : "80");
   const rules = [...LOOPBACK, ...read("NO_PROXY").toLowerCase().split(",")];
   const isDirect = host === "localhost" || rules.some((rule) => covers(rule.trim(), host, port));

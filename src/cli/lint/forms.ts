@@ -47,8 +47,9 @@ export const shortName = form(
   63,
   `must have only lower case letters, digits and "-", ${ENDS}`,
 );
+export const OBJECT_NAME = new RegExp(`^${DOMAIN}$`);
 export const objectName = form(
-  new RegExp(`^${DOMAIN}$`),
+  OBJECT_NAME,
   253,
   `must have only lower case letters, digits, "-" and ".", ${ENDS}`,
 );

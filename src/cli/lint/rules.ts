@@ -10,6 +10,7 @@ import {
   readExclude,
 } from "../../domain/schedule/index.ts";
 import type { Path } from "../manifests.ts";
+import { OBJECT_NAME } from "./forms.ts";
 import type { Report } from "./schema.ts";
 
 export interface Subject {
@@ -96,9 +97,6 @@ export const RULES: readonly Rule[] = [
   },
 ];
 
-/** Names of Kubernetes objects. */
-const NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
-
 export function checkName(name: string, error: Report): void {
   if (name.length > MAX_NAME_LENGTH) {
     error(
@@ -106,7 +104,7 @@ export function checkName(name: string, error: Report): void {
       `Invalid value: ${JSON.stringify(name)}: must be no more than ${MAX_NAME_LENGTH} characters`,
     );
   }
-  if (name !== "" && !NAME.test(name)) {
+  if (name !== "" && !OBJECT_NAME.test(name)) {
     error(
       ["metadata", "name"],
       `Invalid value: ${JSON.stringify(name)}: must have only lower case letters, digits, "-" and ".", and begin and end with a letter or digit`,

@@ -83,6 +83,21 @@ export function choose(all: readonly CalendarEvent[], { only, except }: EventCho
   return chosen;
 }
 
+/**
+ * A typing mistake in `only` must not start runs on all holidays. undefined: the choice is good.
+ *
+ * @param source ends the sentence "... chooses no event of"
+ */
+export function whyNoneIsChosen(
+  all: readonly CalendarEvent[],
+  choice: EventChoice,
+  source: string,
+): string | undefined {
+  if (choice.only === undefined || all.length === 0) return undefined;
+  if (choose(all, choice).events.length > 0) return undefined;
+  return `${JSON.stringify(choice.only)} chooses no event of ${source}. Write the whole name or category of an event, or use * for a part of it`;
+}
+
 function chooseAnew(
   all: readonly CalendarEvent[],
   only: readonly string[] | undefined,

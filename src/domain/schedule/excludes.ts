@@ -1,7 +1,7 @@
 /** `spec.excludes`: the times at which a LockedCronJob has no runs. */
 import type { ExcludeSpec } from "../../api/types.ts";
 import { DATE_FORMS, readDates } from "./dates.ts";
-import { choose, type CalendarEvent, type Chosen } from "./events.ts";
+import { choose, whyNoneIsChosen, type CalendarEvent, type Chosen } from "./events.ts";
 import { allTimes, excludedTimes, type ExcludedTimes, type Period } from "./excluded.ts";
 import { parseInstant } from "./rfc3339.ts";
 
@@ -81,12 +81,9 @@ function readChoice(name: string, found: CalendarResult, choice: ExcludeSpec): E
   const reason = "CalendarUnavailable";
   if (!found.ok) return { ok: false, reason, path: ["calendar"], message: found.message };
   if (found.events === undefined) return found;
+  const message = whyNoneIsChosen(found.events, choice, `calendar ${name}, so no run starts`);
+  if (message !== undefined) return { ok: false, reason, path: ["only"], message };
   const chosen = choose(found.events, choice);
-  // A typing mistake must not start runs on all holidays.
-  if (choice.only !== undefined && chosen.events.length === 0 && found.events.length > 0) {
-    const message = `${JSON.stringify(choice.only)} chooses no event of calendar ${name}, so no run starts. Write the whole name or category of an event, or use * for a part of it`;
-    return { ok: false, reason, path: ["only"], message };
-  }
   return { ok: true, times: chosen.times, use: { ...chosen, name } };
 }
 

@@ -1,6 +1,6 @@
 /** The calendar: when a schedule runs (docs/adr/0003-calendar.md). */
 export type { DstPolicy, ScheduleSpec } from "../../api/types.ts";
-export { SECONDS_PER_DAY } from "./civil.ts";
+export { dayOfDate, SECONDS_PER_DAY } from "./civil.ts";
 export {
   comparePolicies,
   describeClockChange,
@@ -17,6 +17,7 @@ export {
   endOf,
   labelOf,
   matcherOf,
+  whyNoneIsChosen,
   type CalendarEvent,
   type Chosen,
   type Doubt,
