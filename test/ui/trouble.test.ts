@@ -59,6 +59,8 @@ it("the page says that the cluster does not answer, and catches up later", async
   await create("before");
   await using page = await pages.open();
   await page.getByRole("row", { name: "before" }).waitFor();
+  // The row comes before the other lists. The browser complains of an answer that is cut in the middle.
+  await page.waitForLoadState("networkidle");
   await proxy.refuse();
   const trouble = page.getByText("Not up to date: no answer from the API server");
   await trouble.waitFor();
