@@ -19,6 +19,7 @@ import {
 } from "../../domain/schedule/index.ts";
 import schema from "../crd-schema.json" with { type: "json" };
 import { checkSchema, withoutNulls, type Schema } from "../lint/schema.ts";
+import { isNativeField, lostFields, WITHOUT_OWN_FIELDS } from "./fields.ts";
 
 export type Fields = Record<string, unknown>;
 
@@ -32,16 +33,6 @@ export interface Converted {
 }
 
 export const NATIVE = { apiVersion: "batch/v1", kind: "CronJob" };
-const NATIVE_FIELDS = new Set([
-  "concurrencyPolicy",
-  "failedJobsHistoryLimit",
-  "jobTemplate",
-  "schedule",
-  "startingDeadlineSeconds",
-  "successfulJobsHistoryLimit",
-  "suspend",
-  "timeZone",
-]);
 export const OTHER_DEFAULT =
   "this patch removes the policy, and the default is Allow in a CronJob and Forbid in a LockedCronJob. Set the policy instead";
 /** The cluster writes these. They do not belong into a manifest. */
@@ -90,7 +81,7 @@ function asOtherPatch(source: Fields): Converted {
     return { object: { ...source, apiVersion: API_VERSION, kind: KIND }, lost: [], notes };
   }
   const lost = Object.keys(spec)
-    .filter((field) => !NATIVE_FIELDS.has(field))
+    .filter((field) => !isNativeField(field))
     .map((field) => `spec.${field}: a CronJob has no such field. Remove it from this patch`);
   return { object: { ...source, ...NATIVE }, lost, notes };
 }
@@ -181,48 +172,17 @@ function scheduleOver({ metadata }: Fields, spec: LockedCronJobSpec): Part {
   return { fields: { schedule, timeZone, schedules: undefined, hashSeed: undefined }, lost };
 }
 
-/** What a CronJob has no field for: the value that changes nothing, and why any other is lost. */
-const ONLY_HERE: [field: keyof LockedCronJobSpec, harmless: unknown, why: string][] = [
-  ["dstPolicy", "Kubernetes", "a CronJob always does what Kubernetes does here"],
-  ["jitterSeconds", 0, "a CronJob has no jitter"],
-  ["notBefore", undefined, "a CronJob has no start time. Suspend it until then"],
-  ["notAfter", undefined, "a CronJob has no end time. Suspend it then"],
-  [
-    "suspendUntil",
-    undefined,
-    "a CronJob does not resume by itself. Set suspend to false at that time",
-  ],
-  ["excludes", undefined, "a CronJob runs on each day of its schedule"],
-  ["queueLimit", undefined, "a CronJob has no queue"],
-  ["catchUp", undefined, "a CronJob starts only the latest missed run"],
-  ["onResume", "CatchUp", "when you resume a CronJob, the latest missed run starts"],
-  ["onScheduleChange", "CatchUp", "a CronJob may start a run for a past time of the new schedule"],
-  ["heartbeat", false, "a CronJob sends no heartbeats. Let the job itself send them"],
-  ["pauseAfterFailures", undefined, "a CronJob goes on, however many runs fail"],
-  ["pendingTimeoutSeconds", undefined, "a CronJob waits for ever for pods that do not start"],
-  ["manualRuns", undefined, "kubectl create job --from uses the template as it is"],
-  ["lock", undefined, "a CronJob has no locks. Runs can overlap after a restart of its controller"],
-];
-
 function policiesOver(spec: LockedCronJobSpec): Part {
   const { concurrencyPolicy = "Forbid" } = spec;
   const isNative = ["Allow", "Forbid", "Replace"].includes(concurrencyPolicy);
   const policy = `spec.concurrencyPolicy: a CronJob has no ${concurrencyPolicy}. It is Forbid now, which starts only the latest missed run`;
-  const isLost = ([field, harmless]: (typeof ONLY_HERE)[number]) =>
-    spec[field] !== undefined && spec[field] !== harmless;
   return {
-    fields: {
-      ...Object.fromEntries(ONLY_HERE.map(([field]) => [field, undefined])),
-      concurrencyPolicy: isNative ? concurrencyPolicy : "Forbid",
-    },
-    lost: [
-      ...(isNative ? [] : [policy]),
-      ...ONLY_HERE.filter(isLost).map(([field, , why]) => `spec.${field}: ${why}`),
-    ],
+    fields: { ...WITHOUT_OWN_FIELDS, concurrencyPolicy: isNative ? concurrencyPolicy : "Forbid" },
+    lost: [...(isNative ? [] : [policy]), ...lostFields(spec)],
   };
 }
 
-function withoutServerFields(source: Fields): Fields {
+export function withoutServerFields(source: Fields): Fields {
   const { metadata, ...object } = without(source, ["status"]);
   if (!isRecord(metadata)) return object;
   const { annotations, ...rest } = without(metadata, SERVER_FIELDS);
