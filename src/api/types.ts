@@ -219,8 +219,8 @@ export interface Job extends KubeObject {
 }
 
 export interface CronJob extends KubeObject {
-  spec: { suspend?: boolean };
-  status?: { lastScheduleTime?: string };
+  spec: { suspend?: boolean; schedule?: string; timeZone?: string; concurrencyPolicy?: string };
+  status?: { lastScheduleTime?: string; lastSuccessfulTime?: string; active?: unknown[] };
 }
 
 interface ContainerState {

@@ -1,6 +1,7 @@
 /** CronJobs that become LockedCronJobs and the other way round, by `lockedcron migrate`, while ticks come and go. */
 import { resources } from "../../src/kube/kinds.ts";
-import { back, over } from "../../src/cli/migrate.ts";
+import { planOf, type Wish } from "../../src/cli/migrate/plan.ts";
+import { select } from "../../src/cli/migrate/select.ts";
 import type { KubeClient, KubeObject } from "../../src/kube/index.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { until } from "../until.ts";
@@ -19,10 +20,13 @@ interface Move {
   from: Kind;
   /** How many steps are done before the first tick. After it, the command is called again, and does all of them. */
   stoppedAfter?: number;
-  calls: readonly (typeof over)[];
+  calls: readonly Wish[];
   /** Who runs the first tick, and who the second. */
   runs: readonly [Kind, Kind];
 }
+
+const over: Wish = { isBack: false };
+const back: Wish = { isBack: true };
 
 const OVER = { from: "CronJob", calls: [over] } as const;
 const BACK = { from: "LockedCronJob", calls: [back] } as const;
@@ -75,7 +79,7 @@ export async function moveAll(cluster: Cluster, client: KubeClient): Promise<voi
     // Where neither is active at the time of the tick, that waits for the last step.
     const isActive = move.runs[0] === move.from;
     if (isActive) await hasRun(client, move, 0, first);
-    for (const migrate of move.calls) await call(client, move.name, migrate);
+    for (const wish of move.calls) await call(client, move.name, wish);
     if (!isActive) await hasRun(client, move, 0, first);
   });
   const second = Math.max(await nextTick(client), first + MINUTE);
@@ -86,18 +90,13 @@ export async function moveAll(cluster: Cluster, client: KubeClient): Promise<voi
 }
 
 /** @param steps to take; all by default */
-async function call(
-  client: KubeClient,
-  name: string,
-  migrate: typeof over,
-  steps = Infinity,
-): Promise<void> {
+async function call(client: KubeClient, name: string, wish: Wish, steps = Infinity): Promise<void> {
   // On a busy machine the operator may need long for its first answer. For the command, no time passes.
   const start = Date.now();
   const io = { out: async () => true, error: () => undefined, now: () => start };
-  for (const { act } of (await migrate({ client, namespace: MOVED, name, io })).slice(0, steps)) {
-    await act();
-  }
+  const move = { client, namespace: MOVED, name, io };
+  const { subjects } = await select(client, { ...move, ...wish });
+  for (const { act } of (await planOf(move, subjects[0]!, wish)).slice(0, steps)) await act();
 }
 
 /** The first minute after the youngest LockedCronJob was made: whatever the steps take, all of them know this tick. */

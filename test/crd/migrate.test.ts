@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
 import { markOf } from "../../src/domain/view/move.ts";
 import type { ResourceType } from "../../src/kube/index.ts";
+import { WAITING } from "../conformance/ticks.ts";
 import { cronJobs, lockedCronJobs, manifest, objectOf, type Manifest } from "./fixture.ts";
 import { operatorIn } from "./operated.ts";
 
@@ -66,4 +67,51 @@ test("is left to end what it has begun: resume does not", async () => {
   await create(lockedCronJobs, "between", "0 0 * * *", markOf("back"));
   const { code, error } = await command("resume", "between");
   expect([code, error]).toEqual([1, expect.stringContaining("migrate between --back -n migrate")]);
+});
+
+test.for([
+  ["creates", "last-day", false],
+  ["changes", "last-day-too", true],
+] as const)(
+  "--back changes nothing if Kubernetes refuses the CronJob that it %s",
+  async ([, name, exists]) => {
+    const object = manifest((m) => {
+      m.metadata.name = name;
+      m.spec.schedule = "0 2 L 2 *";
+    });
+    await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, NAMESPACE));
+    if (exists) await create(cronJobs, name, "0 9 * * *");
+    for (const more of [["--dry-run"], []]) {
+      const { code, error } = await command("migrate", name, "--back", ...more);
+      expect([code, error]).toEqual([
+        1,
+        expect.stringMatching(/nothing was changed.*on the days 28-31/),
+      ]);
+    }
+    const { metadata } = await site.admin.get(lockedCronJobs, { namespace: NAMESPACE, name });
+    expect(metadata.generation).toBe(1);
+  },
+);
+
+test("with a paused job whose CronJob was resumed, it keeps the pause, or lets the CronJob run", async () => {
+  const key = { namespace: NAMESPACE, name: "twin" };
+  const resume = () =>
+    site.admin.patch(cronJobs, key, { type: "merge", body: { spec: { suspend: false } } });
+  await create(lockedCronJobs, "twin", "0 0 * * *", {
+    [DONE_UNTIL_ANNOTATION]: "2026-01-01T00:00:00Z",
+  });
+  await create(cronJobs, "twin", WAITING);
+  await resume();
+  expect(await command("migrate", "twin")).toMatchObject({ code: 0, error: "" });
+  expect((await site.admin.get(cronJobs, key)).spec.suspend).toBe(true);
+  expect(await specOf("twin")).toMatchObject({ schedule: "0 0 * * *", suspend: true });
+
+  await resume();
+  expect(await command("migrate", "twin", "--back")).toMatchObject({ code: 0, error: "" });
+  expect(await site.admin.get(cronJobs, key)).toMatchObject({
+    spec: { schedule: WAITING, suspend: false },
+    status: { lastScheduleTime: expect.any(String) },
+  });
+  const { metadata } = await site.admin.get(lockedCronJobs, key);
+  expect(metadata.annotations?.[DONE_UNTIL_ANNOTATION]).toBeUndefined();
 });

@@ -21,3 +21,6 @@
   entries:
     - "v1alpha1 LockedCronJob.spec.schedule = string, rules 15, maxLength 512"
     - 'v1alpha1 LockedCronJob.spec.schedules = array, rules 1, list-type "atomic", maxItems 16, minItems 1'
+- why: With --all, --all-namespaces or --selector there is no name. Each call with a name is still accepted.
+  entries:
+    - "lockedcron migrate = requires OPERAND"

@@ -1,17 +1,41 @@
 /** What a move has to know of the cluster, and wait for. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { viewOf } from "../../domain/job.ts";
 import { parseLedger } from "../../domain/ledger-json.ts";
 import { parseTime } from "../../domain/text.ts";
 import { handOverAt } from "../../domain/backlog.ts";
-import type { CronJob } from "../../api/types.ts";
-import { isAllowed, type Right } from "../../kube/rights.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import type { Condition, CronJob, LockedCronJob } from "../../api/types.ts";
+import type { ResourceType } from "../../kube/index.ts";
+import { isAllowed } from "../../kube/rights.ts";
 import { cronJobs, jobs, ledgers, lockedCronJobs, type Named } from "../cluster.ts";
 import type { Io } from "../command.ts";
 
 export interface Move extends Named {
   io: Pick<Io, "out" | "error" | "now">;
+}
+
+/** The two objects of a move, as far as they exist. */
+export interface Pair {
+  cronJob: CronJob | undefined;
+  locked: LockedCronJob | undefined;
+}
+
+export interface Step {
+  text: string;
+  /** A few words for the table of many. */
+  effect?: string;
+  /** What people should know before they do it. */
+  notes?: readonly string[];
+  /** Those of the notes that say what a CronJob cannot do. */
+  lost?: readonly string[];
+  /** Until a later step, neither of the two objects starts runs. */
+  stopsRuns?: true;
+  /** Throws what would keep the move from ending. All checks come before the first act, and change nothing. */
+  check?(): Promise<unknown>;
+  act(): Promise<unknown>;
 }
 
 const MINUTE_MS = 60_000;
@@ -20,17 +44,25 @@ const LOOK_MS = 1_000;
 /** Until then, a replica that watches the namespace has answered. */
 const ANSWER_MS = 60_000;
 
-/** Waits until no replica can start a run any more. */
-export async function isSuspended({ client, namespace, name, io }: Move): Promise<void> {
+/**
+ * Waits until a condition of the LockedCronJob is as wanted.
+ * @param what ends the sentence "the operator cannot …"
+ * @param why the condition whose message explains a failure
+ */
+export async function hasAnswered(
+  { client, namespace, name, io }: Move,
+  wanted: Pick<Condition, "type" | "status"> & { reason?: string },
+  what: string,
+  why = wanted.type,
+): Promise<void> {
   const until = io.now() + ANSWER_MS;
   for (;;) {
     const object = await client.get(lockedCronJobs, { namespace, name });
-    const condition = conditionOf(object, "Suspended");
-    const isSeen = condition?.observedGeneration === object.metadata.generation;
-    if (isSeen && condition?.status === "True") return;
+    const { observedGeneration, status, reason } = conditionOf(object, wanted.type) ?? {};
+    const isSeen = observedGeneration === object.metadata.generation;
+    if (isSeen && status === wanted.status && reason === (wanted.reason ?? reason)) return;
     if (io.now() > until && isSeen) {
-      const why = conditionOf(object, "Ready")?.message;
-      throw new Error(`the operator cannot suspend LockedCronJob ${name}: ${why}`);
+      throw new Error(`the operator cannot ${what}: ${conditionOf(object, why)?.message}`);
     }
     if (io.now() > until) {
       throw new Error(
@@ -41,6 +73,15 @@ export async function isSuspended({ client, namespace, name, io }: Move): Promis
     await sleep(LOOK_MS);
   }
 }
+
+/** Waits until no replica can start a run any more. */
+export const isSuspended = (move: Move): Promise<void> =>
+  hasAnswered(
+    move,
+    { type: "Suspended", status: "True" },
+    `suspend LockedCronJob ${move.name}`,
+    "Ready",
+  );
 
 /** Waits until no run is active. `active` names their Jobs. */
 export async function haveEnded({ io }: Move, active: () => Promise<string[]>): Promise<void> {
@@ -90,6 +131,10 @@ export async function lastTimeOf({ client, namespace, name, io }: Move): Promise
   );
 }
 
+/** The last time of the CronJob that a move has handed over, ms; 0 unless a move to it has ended, and none back has begun. */
+export const doneUntilOf = ({ metadata }: LockedCronJob): number =>
+  parseTime(metadata.annotations?.[DONE_UNTIL_ANNOTATION]);
+
 /** The last scheduled time that the operator has decided, ms; or since when the schedule counts. */
 export async function decidedUntil({ client, namespace, name }: Move): Promise<number> {
   const { spec } = await client.get(ledgers, { namespace, name });
@@ -98,14 +143,20 @@ export async function decidedUntil({ client, namespace, name }: Move): Promise<n
   return handOverAt(parsed.ledger);
 }
 
-/** Asked before anything changes. The role `edit` may not write the status of CronJobs. */
+/** @throws Refusal unless the person may do all of this with the object of the move */
 export async function may(
-  { client, namespace }: Move,
-  right: Omit<Right, "namespace">,
+  { client, namespace, name }: Move,
+  verbs: readonly string[],
+  { apiVersion, plural: resource }: ResourceType,
+  subresource?: string,
 ): Promise<void> {
-  if (await isAllowed(client, { namespace, ...right })) return;
-  const what = [right.resource, right.subresource].filter(Boolean).join("/");
-  throw new Error(
-    `you may not ${right.verb} ${what} in namespace ${namespace}. The CronJob learns its last run that way. Nothing was changed`,
-  );
+  const [group = ""] = apiVersion.split("/");
+  for (const verb of verbs) {
+    const right = { namespace, name, verb, group, resource, ...(subresource && { subresource }) };
+    if (await isAllowed(client, right)) continue;
+    const what = [resource, subresource].filter(Boolean).join("/");
+    throw new Refusal(
+      `you may not ${verb} ${what} in namespace ${namespace}. Ask an administrator for this right`,
+    );
+  }
 }

@@ -2,6 +2,7 @@
 import { OUTCOMES } from "../../domain/past-run.ts";
 import type { Flag, Row } from "../command.ts";
 import { CLUSTER, NAME } from "./flags.ts";
+import { migrate } from "./migrate.ts";
 import { restored } from "./restored.ts";
 import { retry, stop } from "./runs.ts";
 
@@ -241,22 +242,6 @@ With --cluster, the whole cluster continues. LockedCronJobs that are suspended s
     ...CLUSTER,
   ],
   load: async () => (await import("../suspend.ts")).resume,
-};
-
-const migrate: Row = {
-  name: "migrate",
-  summary: "move a CronJob that is in use to a LockedCronJob, or back",
-  example: "lockedcron migrate report --namespace team --dry-run",
-  details: `Creates a LockedCronJob with the same name, waits until the last run of the CronJob has ended, and continues after it. No scheduled time runs twice. The CronJob stays, suspended. If you stop the command, repeat it with the same flags: until it has ended, no run starts.
-
-With --back, the CronJob continues after the last run of the LockedCronJob. You need the right to patch cronjobs/status.`,
-  operand: { value: "NAME" },
-  flags: [
-    { name: "back", help: "Move from the LockedCronJob to the CronJob." },
-    { name: "dry-run", help: "Show the steps, and change nothing." },
-    ...CLUSTER,
-  ],
-  load: async () => (await import("../migrate.ts")).migrate,
 };
 
 const ui: Row = {

@@ -1,0 +1,127 @@
+/** From CronJob to a LockedCronJob that only names it, and back. The operator does the work; the steps ask for it, and wait. */
+import { API_VERSION, KIND } from "../../api/names.ts";
+import type { CronJob, LockedCronJob } from "../../api/types.ts";
+import { conditionOf } from "../../domain/condition-of.ts";
+import { valueAt } from "../../domain/is-record.ts";
+import { suspensionOf } from "../../domain/suspension.ts";
+import { isUnderWay, markOf, underWay } from "../../domain/view/move.ts";
+import { undefinedIfGone, type KubeObject } from "../../kube/index.ts";
+import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../cluster.ts";
+import { lostFields } from "../convert/fields.ts";
+import { asOther } from "./hand-over.ts";
+import { edit, releaseFields } from "./managers.ts";
+import { unclaimedLabels } from "./owner.ts";
+import {
+  activeRunsOf,
+  hasAnswered,
+  haveEnded,
+  isSuspended,
+  may,
+  type Move,
+  type Step,
+} from "./state.ts";
+
+const TAKEN = "CronJobTaken";
+
+/** The name of the CronJob that it refers to. */
+export const referenceIn = (locked: LockedCronJob | undefined): string | undefined =>
+  valueAt(locked, "spec.cronJobRef.name") as string | undefined;
+
+export const hasTaken = (locked: LockedCronJob): boolean =>
+  conditionOf(locked, TAKEN)?.status === "True";
+
+export function referenceTo(cronJob: CronJob): KubeObject & { spec: object } {
+  const { name, namespace } = cronJob.metadata;
+  const labels = unclaimedLabels(cronJob);
+  const metadata = { name, namespace, ...(Object.keys(labels).length > 0 && { labels }) };
+  return { apiVersion: API_VERSION, kind: KIND, metadata, spec: { cronJobRef: { name } } };
+}
+
+export function refer(move: Move, cronJob: CronJob): Step[] {
+  const { client, name, io } = move;
+  const create = (dryRun: boolean): Promise<unknown> =>
+    client.create<KubeObject>(lockedCronJobs, referenceTo(cronJob), {
+      dryRun,
+      fieldManager: FIELD_MANAGER,
+    });
+  const stays =
+    cronJob.spec.suspend === true
+      ? [`CronJob ${name} is suspended. No run starts until you resume it.`]
+      : [];
+  return [
+    {
+      text: `Create LockedCronJob ${name}, which refers to the CronJob. The spec of the CronJob stays as it is.`,
+      effect: "create a LockedCronJob",
+      notes: [...stays, ...asOther(cronJob, io.now()).notes],
+      async check() {
+        await may(move, ["create", "patch"], lockedCronJobs);
+        await create(true);
+      },
+      async act() {
+        await create(false);
+        await releaseFields(move, lockedCronJobs);
+      },
+    },
+    takeOver(move, name),
+  ];
+}
+
+/** What is left to do when the reference exists. */
+export function referAgain(move: Move, locked: LockedCronJob): Step[] {
+  // The operator may have given the CronJob back already.
+  if (isUnderWay(locked)) throw new Error(underWay(locked));
+  if (hasTaken(locked)) return [];
+  const step = takeOver({ ...move, name: locked.metadata.name }, move.name);
+  return [{ ...step, effect: "wait for the operator" }];
+}
+
+const takeOver = (move: Move, cronJob: string): Step => ({
+  text: `Wait until the operator has taken CronJob ${cronJob} over. It continues after the last run of the CronJob.`,
+  act: () => hasAnswered(move, { type: TAKEN, status: "True" }, `take CronJob ${cronJob} over`),
+});
+
+export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | undefined): Step[] {
+  const { name, uid } = locked.metadata;
+  const move = { ...given, name };
+  const lost = lostFields(locked.spec);
+  const isPaused = suspensionOf(locked, move.io.now()) !== undefined && !isUnderWay(locked);
+  const back = { type: TAKEN, status: "False", reason: "CronJobGivenBack" } as const;
+  return [
+    ...(isPaused && cronJob !== undefined && cronJob.spec.suspend !== true
+      ? [keepPaused({ ...move, name: cronJob.metadata.name })]
+      : []),
+    {
+      text:
+        cronJob === undefined
+          ? `CronJob ${referenceIn(locked)} is gone. Suspend LockedCronJob ${name}, and wait until its last run has ended.`
+          : `Suspend LockedCronJob ${name}, and wait until its last run has ended. Then CronJob ${cronJob.metadata.name} continues after it.`,
+      notes: lost,
+      lost,
+      check: () => may(move, ["patch", "delete"], lockedCronJobs),
+      async act() {
+        const metadata = { annotations: markOf("back") };
+        await edit(move, lockedCronJobs, { metadata, spec: { suspend: true } });
+        await isSuspended(move);
+        await haveEnded(move, () => activeRunsOf(move));
+        if (cronJob !== undefined) await hasAnswered(move, back, "give the CronJob back");
+      },
+    },
+    {
+      text: `Delete LockedCronJob ${name}, with its Jobs and its history.`,
+      effect: "delete the LockedCronJob",
+      notes: [
+        "If it is in git or in a chart, remove it there. Otherwise it takes the CronJob over again.",
+      ],
+      act: () =>
+        undefinedIfGone(move.client.delete(lockedCronJobs, move, { preconditions: { uid } })),
+    },
+  ];
+}
+
+const keepPaused = (move: Move): Step => ({
+  text: `Suspend CronJob ${move.name}, because the LockedCronJob is suspended.`,
+  effect: "suspend the CronJob",
+  notes: ["A deploy that sets suspend: false resumes it."],
+  check: () => may(move, ["patch"], cronJobs),
+  act: () => edit(move, cronJobs, { spec: { suspend: true } }),
+});

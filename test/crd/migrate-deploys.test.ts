@@ -1,0 +1,185 @@
+/** Deploys with Helm 3, Helm 4 and kubectl after a copy by `lockedcron migrate`, and after the way back. */
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { planOf } from "../../src/cli/migrate/plan.ts";
+import { select } from "../../src/cli/migrate/select.ts";
+import { openHelm } from "../chart/helm.ts";
+import { openCluster } from "../cluster/cluster.ts";
+import { WAITING } from "../conformance/ticks.ts";
+import { cronJobs, lockedCronJobs } from "./fixture.ts";
+import { operatorIn } from "./operated.ts";
+import { containerOf } from "./suite.ts";
+
+const NAMESPACE = "migrate-deploys";
+const site = operatorIn(NAMESPACE);
+
+/** Each version has another image, and another variable in place of the one before. */
+const TEMPLATE = `apiVersion: {{ .Values.apiVersion }}
+kind: {{ .Values.kind }}
+metadata:
+  name: {{ .Release.Name }}
+  labels: { version: {{ .Values.version }} }
+spec:
+  schedule: "${WAITING}"
+  suspend: false
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      template:
+        spec:
+          restartPolicy: Never
+          containers:
+            - name: main
+              image: busybox:{{ .Values.version }}
+              env: [{ name: {{ .Values.version }}, value: "1" }]
+`;
+
+let chart: string;
+beforeAll(async () => {
+  chart = await mkdtemp(join(tmpdir(), "migrate-chart-"));
+  await mkdir(join(chart, "templates"));
+  await writeFile(join(chart, "Chart.yaml"), "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+  await writeFile(join(chart, "templates/job.yaml"), TEMPLATE);
+});
+afterAll(() => rm(chart, { recursive: true }));
+
+type Tool = "helm" | "helm3" | "kubectl";
+type Kind = typeof cronJobs;
+
+async function deploy(
+  tool: Tool,
+  name: string,
+  { apiVersion, kind }: Kind,
+  version: string,
+  ...more: string[]
+) {
+  const helm = await openHelm(tool === "kubectl" ? "helm" : tool);
+  const args = [name, chart, "--namespace", NAMESPACE, "--values=-"];
+  const options = {
+    kubeconfig: inject("cluster").kubeconfigPath,
+    stdin: JSON.stringify({ apiVersion, kind, version }),
+  };
+  if (tool !== "kubectl") return helm(["upgrade", "--install", ...args, ...more], options);
+  const stdin = await helm(["template", ...args], options);
+  const cluster = await openCluster(inject("cluster").name);
+  return cluster.kubectl(["apply", "--server-side", "-n", NAMESPACE, "-f", "-", ...more], {
+    stdin,
+  });
+}
+
+async function migrate(...argv: string[]): Promise<string> {
+  const { code, out, error } = await site.command("migrate", ...argv, "-n", NAMESPACE);
+  expect({ code, error }).toEqual({ code: 0, error: "" });
+  return out;
+}
+
+async function deployed(kind: Kind, name: string) {
+  const object = await site.admin.get(kind, { namespace: NAMESPACE, name });
+  const { image, env } = containerOf(object);
+  return {
+    image,
+    env: env.map(({ name }: { name: string }) => name),
+    suspend: object.spec.suspend,
+  };
+}
+
+const running = (version: string) => ({
+  image: `busybox:${version}`,
+  env: [version],
+  suspend: false,
+});
+
+describe.concurrent("after a copy", () => {
+  test.for(["helm", "kubectl"] as const)(
+    "%s changes the kind and the values in one deploy, there and back",
+    async (tool) => {
+      const name = `kind-${tool}`;
+      await deploy(tool, name, cronJobs, "v1");
+      expect(await migrate(name)).toMatch(/Warning: (Helm|kubectl apply) owns .*--by reference/s);
+      await deploy(tool, name, lockedCronJobs, "v2");
+      expect(await deployed(lockedCronJobs, name)).toEqual(running("v2"));
+
+      // Helm has deleted the CronJob. kubectl has left it, with the old template.
+      await migrate(name, "--back");
+      expect(await deployed(cronJobs, name)).toEqual(running("v2"));
+      await deploy(tool, name, cronJobs, "v3");
+      const env = expect.arrayContaining(["v3"]);
+      expect(await deployed(cronJobs, name)).toEqual({
+        ...running("v3"),
+        ...(tool === "kubectl" && { env }),
+      });
+    },
+  );
+
+  test("Helm 3 adopts the copy as it is, and its later deploys change it", async () => {
+    await deploy("helm3", "adopted", cronJobs, "v1");
+    await migrate("adopted");
+    await deploy("helm3", "adopted", lockedCronJobs, "v2");
+    expect(await deployed(lockedCronJobs, "adopted")).toEqual(running("v1"));
+    await deploy("helm3", "adopted", lockedCronJobs, "v3");
+    expect(await deployed(lockedCronJobs, "adopted")).toEqual(running("v3"));
+  });
+
+  test.for(["helm", "helm3", "kubectl"] as const)(
+    "%s resumes the CronJob, and both ways out work",
+    async (tool) => {
+      const name = `twin-${tool}`;
+      await deploy(tool, name, cronJobs, "v1");
+      await migrate(name);
+      await deploy(tool, name, cronJobs, "v2");
+      expect(await deployed(cronJobs, name)).toEqual(running("v2"));
+
+      expect(await migrate(name)).toContain("is active again. Suspend it.");
+      expect(await deployed(cronJobs, name)).toEqual({ ...running("v2"), suspend: true });
+      expect(await deployed(lockedCronJobs, name)).toEqual(running("v1"));
+
+      await deploy(tool, name, cronJobs, "v3");
+      await migrate(name, "--back");
+      expect(await deployed(cronJobs, name)).toEqual(running("v1"));
+      await deploy(tool, name, cronJobs, "v4");
+      expect(await deployed(cronJobs, name)).toMatchObject({ image: "busybox:v4", suspend: false });
+    },
+  );
+
+  test("no step of either direction leaves a conflict", async () => {
+    const name = "steps";
+    await deploy("kubectl", name, cronJobs, "v1");
+    const start = Date.now();
+    const io = { out: async () => true, error: () => undefined, now: () => start };
+    const move = { client: site.admin, namespace: NAMESPACE, name, io };
+    const applied: string[] = [];
+    for (const isBack of [false, true]) {
+      const { subjects } = await select(site.admin, { ...move, isBack });
+      for (const { act } of await planOf(move, subjects[0]!, { isBack })) {
+        await act();
+        for (const kind of [cronJobs, lockedCronJobs]) {
+          applied.push(await deploy("kubectl", name, kind, "v2", "--dry-run=server"));
+        }
+      }
+    }
+    expect(applied).toEqual(
+      Array.from({ length: 12 }, () => expect.stringContaining("serverside-applied")),
+    );
+  });
+
+  test("a repeated command releases the fields that an earlier one has kept", async () => {
+    const name = "earlier";
+    await deploy("kubectl", name, cronJobs, "v1");
+    await migrate(name);
+    const patch = { type: "merge", body: { spec: { suspend: false } } } as const;
+    const key = { namespace: NAMESPACE, name };
+    await site.admin.patch(cronJobs, key, patch);
+    await site.admin.patch(
+      cronJobs,
+      key,
+      { ...patch, body: { spec: { suspend: true } } },
+      { fieldManager: "lockedcron-cli" },
+    );
+    await expect(deploy("kubectl", name, cronJobs, "v2")).rejects.toThrow(/conflict/);
+    expect(await migrate(name)).toContain("Release the fields of CronJob");
+    await deploy("kubectl", name, cronJobs, "v2");
+    expect(await deployed(cronJobs, name)).toEqual(running("v2"));
+  });
+});
