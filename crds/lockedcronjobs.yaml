@@ -32,6 +32,7 @@ spec:
      - {name: Holder, type: string, jsonPath: .status.lock.holder, description: The run that holds the lock, priority: 1}
      - {name: Token, type: integer, jsonPath: .status.token, description: The newest fencing token, priority: 1}
      - {name: Cluster, type: string, jsonPath: .status.lastCluster, description: Where the newest run started, priority: 1}
+     - {name: CronJob, type: string, jsonPath: .spec.cronJobRef.name, description: What it takes over, priority: 1}
     schema:
      openAPIV3Schema:
       description: A CronJob for work that must run once per scheduled time.
@@ -52,7 +53,7 @@ spec:
         description: What to run, and when to run it.
         type: object
         x-kubernetes-validations:
-         - rule: has(self.schedule) || has(self.schedules)
+         - rule: has(self.schedule) || has(self.schedules) || has(self.cronJobRef)
            message: set schedule, or schedules when there are several
            reason: FieldValueRequired
            fieldPath: .schedule
@@ -75,10 +76,45 @@ spec:
          - rule: "!has(self.manualRuns) || !has(self.manualRuns.env) || !self.manualRuns.env.exists(name, name.startsWith('LOCKEDCRON_'))"
            message: must not have names that begin with LOCKEDCRON_, because the operator sets them
            fieldPath: .manualRuns.env
-        required: [jobTemplate]
+         - rule: has(self.jobTemplate) || has(self.cronJobRef)
+           message: set jobTemplate, or cronJobRef to take over a CronJob
+           reason: FieldValueRequired
+           fieldPath: .jobTemplate
+         - rule: "!has(self.cronJobRef) || !(has(self.jobTemplate))"
+           message: comes from the CronJob of cronJobRef; set it there
+           reason: FieldValueForbidden
+           fieldPath: .jobTemplate
+         - rule: "!has(self.cronJobRef) || !(has(self.schedule))"
+           message: comes from the CronJob of cronJobRef; set it there
+           reason: FieldValueForbidden
+           fieldPath: .schedule
+         - rule: "!has(self.cronJobRef) || !(has(self.schedules))"
+           message: comes from the CronJob of cronJobRef; set it there
+           reason: FieldValueForbidden
+           fieldPath: .schedules
+         - rule: "!has(self.cronJobRef) || !(has(self.timeZone))"
+           message: comes from the CronJob of cronJobRef; set it there
+           reason: FieldValueForbidden
+           fieldPath: .timeZone
+         - rule: "!has(self.cronJobRef) || !(has(self.startingDeadlineSeconds))"
+           message: comes from the CronJob of cronJobRef; set it there
+           reason: FieldValueForbidden
+           fieldPath: .startingDeadlineSeconds
+         - rule: "!has(self.cronJobRef) || !(self.concurrencyPolicy in ['Allow', 'Replace'])"
+           message: comes from the CronJob of cronJobRef; set it there
+           reason: FieldValueForbidden
+           fieldPath: .concurrencyPolicy
+         - rule: "!has(self.cronJobRef) || !(self.successfulJobsHistoryLimit != 3)"
+           message: comes from the CronJob of cronJobRef; set it there
+           reason: FieldValueForbidden
+           fieldPath: .successfulJobsHistoryLimit
+         - rule: "!has(self.cronJobRef) || !(self.failedJobsHistoryLimit != 1)"
+           message: comes from the CronJob of cronJobRef; set it there
+           reason: FieldValueForbidden
+           fieldPath: .failedJobsHistoryLimit
         properties:
          schedule:
-          description: "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is the second. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a fixed number that is made from the name, so that many jobs do not start together. Either schedule or schedules is required."
+          description: "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is the second. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a fixed number that is made from the name, so that many jobs do not start together. One of schedule, schedules and cronJobRef is required."
           type: string
           maxLength: 512
           x-kubernetes-validations:
@@ -300,7 +336,7 @@ spec:
            args: {description: "Whether it may replace the arguments of the first container. Default: false.", type: boolean}
          suspendUntil: {description: "No run starts before this time, for example 2027-01-04T06:00:00Z. Then the job resumes by itself, as onResume says. Default: runs start.", type: string, format: date-time}
          jobTemplate:
-          description: "The Job to create for each run, as in a CronJob. Kubernetes starts a failed pod again, up to 6 times. If the work must not be repeated, set backoffLimit: 0 and restartPolicy: Never. The template may have 256 KB as JSON."
+          description: "The Job to create for each run, as in a CronJob. Kubernetes starts a failed pod again, up to 6 times. If the work must not be repeated, set backoffLimit: 0 and restartPolicy: Never. The template may have 256 KB as JSON. Required, unless there is a cronJobRef."
           properties:
            metadata:
             type: object
@@ -2866,6 +2902,12 @@ spec:
                fieldPath: .template.spec.restartPolicy
           type: object
           required: [spec]
+         cronJobRef:
+          description: Takes over a CronJob of this namespace, instead of a jobTemplate. The schedule, the template and all other fields of a CronJob come from there, after each edit too. Only Queue and Skip replace its concurrencyPolicy. suspend counts in both.
+          type: object
+          required: [name]
+          properties:
+           name: {description: The name of the CronJob., type: string, maxLength: 52, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"}
          successfulJobsHistoryLimit: {description: "How many successful Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 3.", type: integer, format: int32, minimum: 0, default: 3}
          failedJobsHistoryLimit: {description: "How many failed Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 1.", type: integer, format: int32, minimum: 0, default: 1}
          heartbeat: {description: "Set it to true to report each run to the monitoring service that your administrator has chosen. It hears when a run starts, succeeds, fails or is missed. It can also alert you when it hears nothing. Default: false.", type: boolean}
@@ -3037,6 +3079,17 @@ spec:
             properties:
              trigger: {description: The id of the trigger., type: string}
              cluster: {description: The cluster in which it runs., type: string}
+         cronJob:
+          description: The CronJob of cronJobRef, as the operator has last seen it.
+          type: object
+          properties:
+           name: {description: As in the CronJob., type: string}
+           generation: {description: As in the CronJob., type: integer}
+           schedule: {description: As in the CronJob., type: string}
+           timeZone: {description: As in the CronJob., type: string}
+           concurrencyPolicy: {description: As in the CronJob., type: string}
+           startingDeadlineSeconds: {description: As in the CronJob., type: integer}
+           suspend: {description: As in the CronJob., type: boolean}
          decisions:
           description: The last ten decisions about runs, newest last. They say why a run started, waits or was missed.
           type: array

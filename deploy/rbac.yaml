@@ -56,6 +56,16 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch, list]
+  # For spec.cronJobRef, and to notice a CronJob with the name of a LockedCronJob. The operator cannot change the spec of a CronJob.
+  - apiGroups: [batch]
+    resources: [cronjobs]
+    verbs: [get, list, watch]
+  - apiGroups: [batch]
+    resources: [cronjobs/status]
+    verbs: [patch]
+  - apiGroups: [lockedcron.io]
+    resources: [takeovers]
+    verbs: [list, watch, create, update, delete]
   # Only for an upgrade from release 75173a8, which keeps ledgers and mutexes in Leases (docs/upgrade.md).
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -127,7 +137,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [lockedcron.io]
-    resources: [lockedcronjobs, lockedcronjobs/status, ledgers, histories, mutexes]
+    resources: [lockedcronjobs, lockedcronjobs/status, ledgers, histories, mutexes, takeovers]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

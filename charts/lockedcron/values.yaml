@@ -104,6 +104,12 @@ rbac:
   aggregate: true
   # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade from release 75173a8 needs it.
   leaseMigration: true
+  # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it.
+  takeover: true
+
+admissionPolicy:
+  # -- Refuses the scheduled Jobs of each CronJob that is taken over. `auto`: if the chart installs the CRDs, or a ClusterRole for the operator.
+  enabled: auto
 
 # -- Requests and limits of the operator. A higher memory limit also gives it a larger heap.
 resources:

@@ -359,6 +359,30 @@ rules:
       - patch
       - list
   - apiGroups:
+      - batch
+    resources:
+      - cronjobs
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - batch
+    resources:
+      - cronjobs/status
+    verbs:
+      - patch
+  - apiGroups:
+      - lockedcron.io
+    resources:
+      - takeovers
+    verbs:
+      - list
+      - watch
+      - create
+      - update
+      - delete
+  - apiGroups:
       - coordination.k8s.io
     resources:
       - leases
@@ -399,6 +423,7 @@ rules:
       - ledgers
       - histories
       - mutexes
+      - takeovers
     verbs:
       - get
       - list
@@ -1051,3 +1076,63 @@ spec:
                   drop:
                     - ALL
                 readOnlyRootFilesystem: true
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: lockedcron-takeover
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.1.0
+spec:
+  failurePolicy: Ignore
+  paramKind:
+    apiVersion: lockedcron.io/v1alpha1
+    kind: Takeover
+  matchConstraints:
+    matchPolicy: Equivalent
+    resourceRules:
+      - apiGroups:
+          - batch
+        apiVersions:
+          - v1
+        operations:
+          - CREATE
+        resources:
+          - jobs
+        scope: Namespaced
+    objectSelector:
+      matchExpressions:
+        - key: lockedcron.io/name
+          operator: DoesNotExist
+    namespaceSelector: {}
+  matchConditions:
+    - name: scheduled
+      expression: has(object.metadata.ownerReferences) && has(object.metadata.annotations) && 'batch.kubernetes.io/cronjob-scheduled-timestamp' in object.metadata.annotations
+  validations:
+    - expression: "!object.metadata.ownerReferences.exists(owner, owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name)"
+      messageExpression: "'LockedCronJob ' + params.spec.holder + ' starts the runs of this CronJob. If it does not exist, delete Takeover ' + params.metadata.name"
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: lockedcron-takeover
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.1.0
+spec:
+  policyName: lockedcron-takeover
+  validationActions:
+    - Deny
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow

@@ -108,3 +108,37 @@ spec:
          holder: {type: string, description: The run that holds the mutex.}
          token: {type: integer, format: int64, minimum: 0, description: The newest fencing token.}
          since: {type: string, format: date-time, description: Since when the holder has it.}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+ name: takeovers.lockedcron.io
+spec:
+ group: lockedcron.io
+ names:
+  kind: Takeover
+  plural: takeovers
+  singular: takeover
+  listKind: TakeoverList
+ scope: Namespaced
+ versions:
+  - name: v1alpha1
+    served: true
+    storage: true
+    additionalPrinterColumns:
+     - {name: Holder, type: string, jsonPath: .spec.holder}
+     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
+    schema:
+     openAPIV3Schema:
+      description: A LockedCronJob has taken over the CronJob with this name. The admission policy of the chart refuses the Jobs of the CronJob controller. Only the operator writes it.
+      type: object
+      required: [spec]
+      properties:
+       apiVersion: {type: string}
+       kind: {type: string}
+       metadata: {type: object}
+       spec:
+        description: What the operator remembers.
+        type: object
+        properties:
+         holder: {type: string, description: The LockedCronJob that starts the runs.}

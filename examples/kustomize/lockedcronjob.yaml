@@ -67,6 +67,12 @@ nameReference:
       - group: lockedcron.io
         kind: LockedCronJob
         path: spec/jobTemplate/spec/template/spec/volumes/persistentVolumeClaim/claimName
+  - group: batch
+    kind: CronJob
+    fieldSpecs:
+      - group: lockedcron.io
+        kind: LockedCronJob
+        path: spec/cronJobRef/name
 commonLabels:
   - group: lockedcron.io
     kind: LockedCronJob

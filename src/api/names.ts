@@ -9,6 +9,8 @@ export const PLURAL = "lockedcronjobs";
 export const LEDGER_KIND = "Ledger";
 export const MUTEX_KIND = "Mutex";
 export const HISTORY_KIND = "History";
+/** For each CronJob that is taken over. */
+export const TAKEOVER_KIND = "Takeover";
 
 /** The default namespace of the operator. */
 export const OPERATOR_NAMESPACE = "lockedcron-system";
@@ -79,6 +81,8 @@ export const HEALTH_ANNOTATION = `${GROUP}/health`;
  * when the LockedCronJob is resumed. Without a time: the move is under way.
  */
 export const DONE_UNTIL_ANNOTATION = `${GROUP}/done-until`;
+/** On a CronJob that spec.cronJobRef names, set by the operator: see domain/hold.ts. JSON. */
+export const HOLD_ANNOTATION = `${GROUP}/hold`;
 /** On Jobs of such runs: `trigger` or `backfill`, and its id. */
 export const MANUAL_ANNOTATION = `${GROUP}/manual`;
 /** `kubectl create job --from=cronjob/…` writes it, and tools recognise manual Jobs by it. */

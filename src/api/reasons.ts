@@ -47,6 +47,11 @@ export const EventReason = {
   Restored: "Restored",
   MarkIgnored: "MarkIgnored",
   RequestDone: "RequestDone",
+  CronJobHeld: "CronJobHeld",
+  CronJobNotHeld: "CronJobNotHeld",
+  CronJobNotFound: "CronJobNotFound",
+  CronJobInUse: "CronJobInUse",
+  CronJobActive: "CronJobActive",
 } as const;
 export type EventReason = (typeof EventReason)[keyof typeof EventReason];
 
@@ -68,6 +73,8 @@ export const ConditionType = {
   Restored: "Restored",
   /** Only with spec.fleet. */
   FleetInSync: "FleetInSync",
+  /** Only with spec.cronJobRef. */
+  CronJobTaken: "CronJobTaken",
 } as const;
 export type ConditionType = (typeof ConditionType)[keyof typeof ConditionType];
 
@@ -132,6 +139,14 @@ export const Reason = {
   BackupIncomplete: "BackupIncomplete",
   RequestDone: "RequestDone",
   JobInherited: "JobInherited",
+
+  // CronJobs that are taken over.
+  CronJobHeld: "CronJobHeld",
+  CronJobNotHeld: "CronJobNotHeld",
+  CronJobNotFound: "CronJobNotFound",
+  CronJobInUse: "CronJobInUse",
+  CronJobGivenBack: "CronJobGivenBack",
+  CronJobActive: "CronJobActive",
 
   // Why a run was missed.
   TooLate: "TooLate",

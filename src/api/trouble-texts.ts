@@ -31,6 +31,26 @@ export const TROUBLE: Rows = {
     "The API server refuses the Job, for example because of a quota.",
     "Correct what the message names.",
   ],
+  CronJobActive: [
+    "A CronJob with the same name is not suspended. Unless the admission policy refuses its Jobs, a time can run twice.",
+    "Run `lockedcron migrate NAME` to suspend it. If a tool deploys the CronJob, [use a reference](../cronjob-ref.md).",
+  ],
+  CronJobGivenBack: [
+    "The CronJob of `cronJobRef` starts its runs again, after `lockedcron migrate --back`.",
+    "Delete the LockedCronJob.",
+  ],
+  CronJobInUse: [
+    "Another LockedCronJob has taken over the CronJob of `cronJobRef`. This one starts no runs.",
+    "Delete one of the two.",
+  ],
+  CronJobNotFound: [
+    "The CronJob of `cronJobRef` does not exist. No run starts, and none is caught up later.",
+    "Create the CronJob again, or delete the LockedCronJob.",
+  ],
+  CronJobNotHeld: [
+    "The operator has not yet [told the CronJob controller](../cronjob-ref.md#how-it-works) to leave out the next time. The run waits.",
+    "This takes seconds. If it stays, correct what the message names. Often a right or a CRD is missing.",
+  ],
   FailedCreate: [
     "The API server refuses the Job. This is the event for `CreateRefused`.",
     "Read the message. The operator tries again.",

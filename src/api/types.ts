@@ -4,6 +4,7 @@
  */
 
 import type { FleetSpec, FleetStatus } from "./fleet.ts";
+import type { ReferenceStatus } from "./reference.ts";
 import type {
   ActiveJobReference,
   DecisionRecord,
@@ -135,7 +136,9 @@ export interface LockedCronJobSpec extends ScheduleSpec {
   manualRuns?: { env?: string[]; args?: boolean };
   successfulJobsHistoryLimit?: number;
   failedJobsHistoryLimit?: number;
-  jobTemplate: JobTemplate;
+  /** Exactly one of the two is there, until the controller has resolved the reference. */
+  jobTemplate?: JobTemplate;
+  cronJobRef?: { name: string };
   lock?: LockSpec;
   fleet?: FleetSpec;
 }
@@ -185,6 +188,7 @@ export interface LockedCronJobStatus {
   /** How far the newest backfill is. */
   backfill?: { id?: string; cursor?: string };
   restore?: RestoreStatus;
+  cronJob?: ReferenceStatus;
   decisions?: DecisionRecord[];
   /** Release of the tz database that was used for these times. */
   tzdata?: string;
@@ -216,11 +220,6 @@ export interface Job extends KubeObject {
     succeeded?: number;
     failed?: number;
   };
-}
-
-export interface CronJob extends KubeObject {
-  spec: { suspend?: boolean };
-  status?: { lastScheduleTime?: string };
 }
 
 interface ContainerState {

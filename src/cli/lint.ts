@@ -151,7 +151,7 @@ function judge(manifest: Manifest, now: number): Finding[] {
   if (isSound) {
     const subject = { name, namespace, spec: withoutNulls(value.spec) as LockedCronJobSpec };
     checkRules(subject, error);
-    checkJob(subject.spec.jobTemplate, error);
+    if (subject.spec.jobTemplate !== undefined) checkJob(subject.spec.jobTemplate, error);
     checkDoubts(subject, now, reporter("warning"));
     checkHints(subject.spec, reporter("hint"));
     explainSchedules(subject, reporter("note"));

@@ -2,6 +2,7 @@
 import { keyOf } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { parseLedger } from "../domain/ledger-json.ts";
+import { withReference } from "../domain/reference.ts";
 import { Refusal, type Change } from "../domain/requests/change.ts";
 import { dismissed, startRequested, type Choice } from "../domain/requests/restored.ts";
 import { parseInstant } from "../domain/schedule/index.ts";
@@ -86,7 +87,7 @@ async function dismiss(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> 
 async function search({ client, ...cluster }: Cluster, { switches }: Call) {
   const namespace = switches.has("all-namespaces") ? undefined : cluster.namespace;
   const [{ items: objects }, { items: stored }] = await Promise.all([
-    client.list(lockedCronJobs, { namespace }),
+    client.list(lockedCronJobs, { namespace, map: withReference }),
     client.list(ledgers, { namespace }),
   ]);
   const keyIn = ({ metadata }: Pick<LockedCronJob, "metadata">) =>

@@ -6,6 +6,7 @@ import { conditionOf } from "../domain/condition-of.ts";
 import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger } from "../domain/manual.ts";
 import { isPaused } from "../domain/pause.ts";
+import { withReference } from "../domain/reference.ts";
 import { podsOfJob, podTrouble, type Found } from "../domain/view/pods.ts";
 import type { Presence } from "../domain/view/presence.ts";
 import { isRun, openBackfill } from "../domain/view/runs.ts";
@@ -41,7 +42,7 @@ const OPERATOR: Readonly<Record<Presence, string>> = {
 export const status = clusterCommand(async (cluster, call, io) => {
   const { client, namespace } = cluster;
   const [name = ""] = call.operands;
-  const object = await client.get(lockedCronJobs, { namespace, name });
+  const object = withReference(await client.get(lockedCronJobs, { namespace, name }));
   const presence = presenceFor(object, await workingReplicas(cluster), io.now());
   if (call.values.output === "json") {
     if (isMissing(presence)) io.error(absenceText(presence, "This status may be old."));
@@ -69,7 +70,6 @@ export function describe(
     (one) => `${one.name === undefined ? "" : `${one.name}: `}${one.schedule} (${one.timeZone})`,
   );
   const behind = (s.observedGeneration ?? 0) < (metadata.generation ?? 0);
-  const { successfulJobsHistoryLimit: good = 3, failedJobsHistoryLimit: bad = 1 } = spec;
   const [members, others, back] = [membersText(object), otherRuns(object), standsBack(object)];
   const facts = table([
     ["Name:", `${metadata.namespace}/${metadata.name}`],
@@ -81,8 +81,7 @@ export function describe(
     ["Suspended:", suspendedText(object, now)],
     ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
     ["Start deadline:", secondsOf(spec.startingDeadlineSeconds)],
-    ["Jobs kept:", `${good} successful, ${bad} failed`],
-    ["Pods of a Job:", countsOf(spec)],
+    ...templateRows(spec),
     ["Last scheduled:", timeAndAge(s.lastScheduleTime, now)],
     ["Last success:", timeAndAge(s.lastSuccessfulTime, now)],
     ["Last failure:", timeAndAge(s.lastFailureTime, now)],
@@ -213,12 +212,21 @@ function nextRows({ spec, metadata, status }: LockedCronJob, now: number): strin
   ]);
 }
 
-function countsOf({ jobTemplate }: LockedCronJob["spec"]): string {
+function templateRows(spec: LockedCronJob["spec"]): string[][] {
+  const {
+    jobTemplate,
+    successfulJobsHistoryLimit: good = 3,
+    failedJobsHistoryLimit: bad = 1,
+  } = spec;
+  if (jobTemplate === undefined) return [["Template:", `of CronJob ${spec.cronJobRef?.name}`]];
   const { parallelism = 1, completions } = jobTemplate.spec as {
     parallelism?: number;
     completions?: number;
   };
-  return `completions ${completions ?? 1}, parallelism ${parallelism}`;
+  return [
+    ["Jobs kept:", `${good} successful, ${bad} failed`],
+    ["Pods of a Job:", `completions ${completions ?? 1}, parallelism ${parallelism}`],
+  ];
 }
 
 const secondsOf = (seconds: number | undefined): string =>

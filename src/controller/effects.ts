@@ -6,6 +6,7 @@ import { withClaims, type Ledger } from "../domain/ledger.ts";
 import { againIn, decideAgain, type Context, type StepResult, type Subject } from "./context.ts";
 import { fleetStep } from "./fleet/index.ts";
 import {
+  follow,
   noteSuspend,
   rebase,
   recordMiss,
@@ -17,7 +18,7 @@ import { initLedger } from "./ledger/make.ts";
 import { inheritJob, mayBeRestored, passRequest, restore } from "./ledger/restore.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
-import { discard, prune, stop } from "./runs/delete.ts";
+import { discard, prune, replaceJob, stop } from "./runs/delete.ts";
 import { abandon, takeName } from "./runs/abandon.ts";
 import { close, finish, lookForJob, neverBegan, releaseLock } from "./runs/end.ts";
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
@@ -33,7 +34,7 @@ export interface World {
 }
 
 /** These record times as missed. `launch` asks together with its election. */
-const NEEDS_MARK: readonly Decision["do"][] = ["miss", "rebase", "resume"];
+const NEEDS_MARK: readonly Decision["do"][] = ["miss", "rebase", "resume", "follow"];
 
 /** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
 function timeInDoubt(d: Decision, ledger: Ledger): number | undefined {
@@ -52,6 +53,7 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
   if (d.do === "initLedger") return initLedger(c, key);
   if (d.do === "dropFinalizer") return dropFinalizer(c, world, d);
   if (d.do === "discard") return discard(c, world, d);
+  if (d.do === "replaceJob") return replaceJob(c, world, d);
   const ledger = ledgerOf(snapshot);
   if (record === undefined || ledger === undefined) {
     return isFleetStep(d)
@@ -108,6 +110,8 @@ export async function carryOut(c: Context, world: World, d: Decision): Promise<S
       return prune(c, subject, d);
     case "rebase":
       return rebase(c, subject, d, snapshot.schedule);
+    case "follow":
+      return follow(c, subject, d);
     case "noteSuspend":
       return noteSuspend(c, subject, d);
     case "resume":

@@ -64,10 +64,13 @@ function createParts(o: InstanceOptions, phase: () => Phase) {
     busy: scheduler.busy,
     setbacks: scheduler.setbacks,
     hasPods: caches.hasPods,
+    takeovers: known.takeovers,
   });
   const progress = watchProgress(o.clock, members, caches, queue);
   const beat = (): void =>
-    [sweeper, scheduler.earlyMarks, status, progress].forEach((part) => part.beat());
+    [sweeper, scheduler.earlyMarks, status, progress, known.takeovers].forEach((part) =>
+      part.beat(),
+    );
   return { known, schedules, scheduler, watchdog, status, progress, beat, changed };
 }
 
@@ -89,6 +92,7 @@ export function createInstance(o: InstanceOptions): Instance {
       phase = "running";
       attachFleet(o, known, parts.changed);
       queue.resume();
+      known.takeovers.start();
       watchdog.start();
       mutexSweep.start();
       markSweep.start();

@@ -1,4 +1,5 @@
 /** What is kept of the objects that the watches report. Users write them, and each replica holds all of them in memory. */
+import type { CronJob } from "../api/cron-job.ts";
 import {
   GROUP,
   LAUNCH_FINALIZER,
@@ -16,6 +17,7 @@ import type {
   ObjectMeta,
   StoredRecord,
 } from "../api/types.ts";
+import { holdIn, lastTimeOf, type HeldCronJob } from "../domain/hold.ts";
 import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS, MAX_TEMPLATE } from "../domain/job.ts";
 import { present } from "../domain/present.ts";
 import { KubeError } from "../kube/errors.ts";
@@ -38,13 +40,32 @@ export function keptOfLockedCronJob(
   };
 }
 
+/** @param known the version before */
+export function keptOfCronJob(
+  { apiVersion, kind, metadata, spec, status = {} }: CronJob,
+  known?: HeldCronJob,
+): HeldCronJob {
+  const before = known?.metadata.uid === metadata.uid ? known : undefined;
+  const { lastScheduleTime, lastSuccessfulTime } = status;
+  const kept = {
+    apiVersion,
+    kind,
+    metadata: keptMetadata(metadata),
+    spec: before && before.metadata.generation === metadata.generation ? before.spec : packed(spec),
+    status: present({ lastScheduleTime, lastSuccessfulTime }),
+  };
+  const lostHold = before && holdIn(kept) === undefined && (holdIn(before) ?? before.lostHold);
+  return lostHold && lostHold.until === lastTimeOf(kept) ? { ...kept, lostHold } : kept;
+}
+
 const TEMPLATE = Symbol("jobTemplate as JSON");
 
 /** Where all specs have their getter: a getter on each object needs three times the memory. */
 const PACKED: object = {
   /** @throws KubeError as the API server does for what is too large */
-  get jobTemplate(): JobTemplate {
-    const { [TEMPLATE]: template = "" } = this as { [TEMPLATE]?: string };
+  get jobTemplate(): JobTemplate | undefined {
+    const { [TEMPLATE]: template } = this as { [TEMPLATE]?: string };
+    if (template === undefined) return undefined;
     if (template.length <= MAX_TEMPLATE) return JSON.parse(template) as JobTemplate;
     const message = `spec.jobTemplate has ${template.length} characters as JSON, and may have ${MAX_TEMPLATE}. Move data to a ConfigMap`;
     const reason = "RequestEntityTooLarge";
@@ -59,9 +80,15 @@ export function specText(spec: LockedCronJob["spec"]): string {
 }
 
 /** A copy of the result has no template, so that copying does not parse it. */
-function packed({ jobTemplate, ...spec }: LockedCronJob["spec"]): LockedCronJob["spec"] {
+function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, ...spec }: S): S {
   const fields = { ...spec, [TEMPLATE]: JSON.stringify(jobTemplate) };
-  return Object.assign(Object.create(PACKED) as LockedCronJob["spec"], fields);
+  return Object.assign(Object.create(PACKED) as S, fields);
+}
+
+/** @param source a spec that is kept already. Its template is not parsed */
+export function withTemplateOf(source: object, spec: LockedCronJob["spec"]): LockedCronJob["spec"] {
+  const { [TEMPLATE]: template } = source as { [TEMPLATE]?: string };
+  return Object.assign(Object.create(PACKED) as typeof spec, spec, { [TEMPLATE]: template });
 }
 
 /** Whose it is, which run it belongs to, and how it ended. */

@@ -20,6 +20,7 @@ import { createMutexSweep, type MutexSweep } from "./mutexes/sweep.ts";
 import { createWaiters, type Waiters } from "./mutexes/waiters.ts";
 import type { ControllerOptions } from "./options.ts";
 import { createJobStore, type JobStore } from "./runs/jobs.ts";
+import { createTakeovers, type Takeovers } from "./takeover/index.ts";
 
 export interface Knowledge {
   ledgers: LedgerStore;
@@ -31,6 +32,7 @@ export interface Knowledge {
   markSweep: MarkSweep;
   calendars: Calendars;
   caches: Caches;
+  takeovers: Takeovers;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;
   /** When an administrator has last declared a restore, ms. */
@@ -75,6 +77,7 @@ export function createKnowledge(
     onChange(key) {
       on.changed(key);
       waiters.ledgerChanged(key);
+      takeovers.ledgerChanged(key);
     },
     onDeleted: on.ledgerDeleted,
   });
@@ -101,9 +104,12 @@ export function createKnowledge(
   const markSweep = createMarkSweep({ ...o, marks, ledgers, records, onAhead: on.changed });
   const orders = createOrders(members, on);
   const calendars = createCalendars({ ...o, ...calendarUsers(o, () => caches, on) });
-  const caches: Caches = createCaches({
+  const watched = createCaches({
     ...o,
-    ownerChanged: on.ownerChanged,
+    ownerChanged(key) {
+      takeovers.ownerChanged(key);
+      on.ownerChanged(key);
+    },
     jobs,
     ledgers,
     mutexes: records,
@@ -112,7 +118,10 @@ export function createKnowledge(
     podGone: on.changed,
     onHealth: hooks.watchHealth,
   });
+  const takeovers: Takeovers = createTakeovers(o, watched, { ledgers, members }, on.ownerChanged);
+  const { caches } = takeovers;
   return {
+    takeovers,
     ledgers,
     jobs,
     members,

@@ -55,6 +55,8 @@ export interface ControllerOptions {
     historyFailed(key: Key, error: unknown): void;
     /** The log of a failed run could not be read. */
     logFailed(key: Key, error: unknown): void;
+    /** A read or a write for a CronJob has failed. @param what its key, or the resource */
+    takeoverFailed?(what: string, error: unknown): void;
     /** A read of a calendar did not come to an end. */
     calendarFailed?(name: string, why: string, next: string): void;
   };

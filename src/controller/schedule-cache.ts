@@ -1,5 +1,6 @@
 import type { Key } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
+import { referenceTrouble } from "../domain/reference.ts";
 import {
   parseSpec,
   specText,
@@ -57,7 +58,10 @@ export function createScheduleCache(calendarOf?: CalendarOf): ScheduleCache {
     [...calendars].every(([name, one]) => isSame(one, calendarOf?.(name)));
 
   return {
-    of(key, { spec }) {
+    of(key, owner) {
+      const trouble = referenceTrouble(owner);
+      if (trouble !== undefined) return trouble;
+      const { spec } = owner;
       const last = known.get(key);
       const current = last !== undefined && isCurrent(last.parsed) ? last : undefined;
       // The usual case: the object has not changed, and no text is needed.

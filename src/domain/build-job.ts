@@ -64,14 +64,16 @@ export type NewJob = Omit<Job, "metadata"> & { metadata: Partial<ObjectMeta> };
 export function buildJob(
   owner: {
     metadata: Pick<ObjectMeta, "name" | "namespace" | "uid">;
-    spec: { jobTemplate: JobTemplate };
+    spec: { jobTemplate?: JobTemplate };
   },
   run: Run,
   attempt: number,
   { timestamp, names }: Occasion,
 ): NewJob {
   const { name, namespace, uid } = owner.metadata;
-  const { metadata, spec } = owner.spec.jobTemplate;
+  const { jobTemplate } = owner.spec;
+  if (jobTemplate === undefined) throw new Error(`the CronJob of ${name} is not known`);
+  const { metadata, spec } = jobTemplate;
   const { manual } = run;
   const { [PLACEHOLDER_ANNOTATION]: _, ...annotations } = metadata?.annotations ?? {};
   return {
@@ -121,8 +123,11 @@ export function buildPlaceholder(
   reason: string,
 ): NewJob {
   const occasion = { timestamp: new Date(run.tick).toISOString(), names: [] };
-  const gone = { metadata: { ...splitKey(key), uid: "" }, spec: { jobTemplate: NO_TEMPLATE } };
-  const { metadata, spec, ...job } = buildJob(owner ?? gone, run, 0, occasion);
+  const source = {
+    metadata: owner?.metadata ?? { ...splitKey(key), uid: "" },
+    spec: { jobTemplate: owner?.spec.jobTemplate ?? NO_TEMPLATE },
+  };
+  const { metadata, spec, ...job } = buildJob(source, run, 0, occasion);
   const annotations = { ...metadata.annotations, [PLACEHOLDER_ANNOTATION]: reason };
   return {
     ...job,
@@ -131,7 +136,7 @@ export function buildPlaceholder(
   };
 }
 
-/** For the placeholder of a LockedCronJob that is gone. */
+/** For the placeholder of a LockedCronJob that is gone, or whose CronJob is. */
 const NO_TEMPLATE: JobTemplate = {
   spec: {
     template: { spec: { restartPolicy: "Never", containers: [{ name: "none", image: "none" }] } },

@@ -4,20 +4,23 @@
  */
 import { ConditionType, Reason } from "../api/reasons.ts";
 import type { Condition } from "../api/types.ts";
-import { backlogOf } from "./backlog.ts";
+import { asScheduled } from "./as-scheduled.ts";
 import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf } from "./condition-of.ts";
 import { NO_FLEET_TEXT } from "./fleet/standing.ts";
-import { MAX_RUNS, type Ledger, type Run } from "./ledger.ts";
+import { MAX_RUNS, type Run } from "./ledger.ts";
 import type { Mutexes } from "./lock-terms.ts";
 import { resumedAt } from "./last-runs.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts, type Setback } from "./overdue.ts";
-import { isPaused, isStopped, pausedText } from "./pause.ts";
+import { isStopped, pausedText } from "./pause.ts";
+import { referenceOf, type Reference } from "./reference.ts";
 import type { RedisNode } from "./replica.ts";
 import { describeClockChange, doubtsIn, type Schedule } from "./schedule/index.ts";
-import { clusterPausedMessage, suspensionOf, untilAndWhy } from "./suspension.ts";
+import { suspensionOf, untilAndWhy } from "./suspension.ts";
+import { takenVerdict, twinVerdict } from "./takeover-status.ts";
 import { cut, rfc3339 } from "./text.ts";
-import { isLostInRestore, restoreStatus, reviewOf } from "./view/restore.ts";
+import { no, yes, type Verdict } from "./verdict.ts";
+import { restoreStatus, reviewOf } from "./view/restore.ts";
 
 /** Whether Redis can elect a replica. */
 export interface LockBackend {
@@ -47,18 +50,11 @@ export interface StatusFacts extends RunFacts {
   /** Absent: the spec has none. */
   mutexes?: Mutexes;
   setback?: Setback | undefined;
+  /** The CronJob with the same name. */
+  twin?: Reference | undefined;
   /** Another replica ranks first, and its words for the same trouble stay. */
   follows?: boolean;
 }
-
-interface Verdict {
-  ok: boolean;
-  reason: Reason;
-  message: string;
-}
-
-const yes = (reason: Reason, message: string): Verdict => ({ ok: true, reason, message });
-const no = (reason: Reason, message: string): Verdict => ({ ok: false, reason, message });
 
 export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
   const schedule: Verdict = o.schedule.ok
@@ -77,9 +73,12 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
       : undefined;
   const stalled = [schedule, template, hopeless].find((v) => v?.ok === false);
   const trouble = o.ledgerTrouble && { ok: false, ...o.ledgerTrouble };
-  const known = trouble ?? refusal ?? stalled ?? waiting(o, lock, runs) ?? podsPending(o, runs);
+  const taken = takenVerdict(o.owner, o.now);
+  const untaken = taken?.ok === false ? taken : undefined;
+  const known =
+    trouble ?? refusal ?? stalled ?? untaken ?? waiting(o, lock, runs) ?? podsPending(o, runs);
   const stuck = known === undefined ? standsStill(o) : undefined;
-  const ready = known ?? stuck ?? asScheduled(o, runs, schedule);
+  const ready = known ?? stuck ?? twinVerdict(o.owner, o.twin) ?? asScheduled(o, runs, schedule);
   const calendars = calendarHealth(o.schedule, o.now);
   const retried = refusal ?? stuck;
   const review = reviewOf(
@@ -97,6 +96,7 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
     toCondition(o, ConditionType.LockBackendAvailable, lock),
     ...(mutexes === undefined ? [] : [toCondition(o, ConditionType.MutexesAvailable, mutexes)]),
     ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),
+    ...(taken === undefined ? [] : [toCondition(o, ConditionType.CronJobTaken, taken)]),
     toCondition(o, ConditionType.Suspended, suspended(o)),
     ...(review === undefined
       ? []
@@ -164,7 +164,10 @@ function suspended({ owner, ledger, now }: StatusFacts): Verdict {
   }
   const suspension = suspensionOf(owner, now);
   if (suspension === undefined) return yes(Reason.PausedAfterFailures, pausedText(owner));
-  const wayOut = owner.spec.suspend === true ? "Set suspend to false" : "Remove suspendUntil";
+  const { cronJob, name } = referenceOf(owner) ?? {};
+  const where = cronJob?.spec.suspend === true ? ` in CronJob ${name}` : "";
+  const wayOut =
+    owner.spec.suspend === true ? `Set suspend to false${where}` : "Remove suspendUntil";
   return yes(
     Reason.Suspended,
     `no scheduled run starts${untilAndWhy(suspension)}. ${wayOut} to resume`,
@@ -234,57 +237,4 @@ function standsStill(o: StatusFacts): Verdict | undefined {
   return run === undefined
     ? no(Reason.ReconcileFailed, `the operator cannot go on, and tries again${error}`)
     : no(Reason.RunOverdue, `run ${rfc3339(run.tick)} is due, and ${where}${error}`);
-}
-
-function asScheduled(o: StatusFacts, runs: readonly Run[], { reason }: Verdict): Verdict {
-  const { owner, schedule, ledger, now, clusterPause, fleet } = o;
-  const suspension = suspensionOf(owner, now);
-  if (suspension !== undefined) {
-    return yes(Reason.Suspended, `suspended${untilAndWhy(suspension)}: no scheduled run starts`);
-  }
-  if (isPaused(owner.spec, ledger)) return yes(Reason.PausedAfterFailures, pausedText(owner));
-  if (clusterPause !== undefined) {
-    return yes(Reason.ClusterPaused, clusterPausedMessage(clusterPause));
-  }
-  const [active] = runs;
-  const mayWait = active !== undefined && owner.spec.concurrencyPolicy !== "Allow";
-  const due =
-    schedule.ok && ledger !== undefined && (mayWait || owner.spec.fleet !== undefined)
-      ? lastDue(ledger, schedule.schedule, now)
-      : null;
-  const elsewhere = due === null ? undefined : fleet?.elsewhere;
-  if (elsewhere !== undefined) return elsewhere;
-  if (ledger !== undefined && mayWait) {
-    // Without its mutexes, a run has no Job.
-    const first = active.waiting ? `run ${rfc3339(active.tick)}` : whatRuns(o, active);
-    if (due !== null)
-      return yes(Reason.JobAlreadyActive, `run ${rfc3339(due)} waits until ${first} has ended`);
-    const last = ledger.decisions.at(-1);
-    // Runs up to the anchor were missed for another reason, for example while it was suspended.
-    const isMissed =
-      last?.decision === "Missed" &&
-      !isLostInRestore(last.reason) &&
-      last.tick > Math.max(active.tick, ledger.anchor);
-    if (isMissed && active.manual === undefined && owner.spec.concurrencyPolicy !== "Replace") {
-      const message = `${first} is still active, and a later run was missed`;
-      return yes(Reason.JobAlreadyActive, message);
-    }
-  }
-  return reason === Reason.NeverFires
-    ? yes(Reason.NeverFires, "never runs: the schedule has no time in the next five years")
-    : yes(Reason.Scheduled, "runs start as scheduled");
-}
-
-function lastDue(ledger: Ledger, schedule: Schedule, now: number): number | null {
-  const backlog = backlogOf(ledger, schedule);
-  return backlog.schedule.lastDue(backlog.from, now);
-}
-
-/** Without its Job, nothing else leads people to the pod that they wait for. */
-function whatRuns({ jobs, hasPods }: StatusFacts, { jobName, jobUID }: Run): string {
-  const isDeleted =
-    jobUID !== undefined && !jobs.some((job) => job.uid === jobUID && !job.deleting);
-  return isDeleted && hasPods === true
-    ? `the last pod of the deleted Job ${jobName}`
-    : `Job ${jobName}`;
 }

@@ -6,6 +6,7 @@ import type { Standing } from "./fleet/standing.ts";
 import { jobOf, type JobView } from "./job.ts";
 import { activeRuns, MAX_RUNS, type Ledger, type Run } from "./ledger.ts";
 import { isStopped } from "./pause.ts";
+import { jobInTheWay } from "./reference.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "./schedule/index.ts";
 import type { Suspension } from "./suspension.ts";
 import { parseTime } from "./text.ts";
@@ -112,6 +113,7 @@ function firstOpen({ owner, ledger, fleet }: RunFacts, schedule: Schedule): numb
 function isHeldBack({ owner, jobs, hasPods, now }: RunFacts, active: readonly Run[]): boolean {
   const { concurrencyPolicy: policy } = owner.spec;
   if (policy === "Allow") return active.length >= MAX_RUNS;
+  if (jobInTheWay(owner) !== undefined && policy !== "Replace") return true;
   return active.some(({ runId, waiting, keptUntil }) => {
     if (keptUntil !== undefined) return now < keptUntil + OVERDUE_MS;
     if (waiting !== undefined) return true;

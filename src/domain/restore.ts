@@ -4,7 +4,7 @@ import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { adopt } from "./ahead.ts";
 import { backlogOf, MAX_COUNTED } from "./backlog.ts";
-import { missedRuns } from "./decide/due.ts";
+import { missedRuns } from "./decide/missed.ts";
 import { jobOf, type JobView } from "./job.ts";
 import { addMissed, withEntry, type Entry, type Ledger, type Run } from "./ledger.ts";
 import { backfillOf, type Manual } from "./manual.ts";

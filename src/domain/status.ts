@@ -13,6 +13,7 @@ import { activeRuns, ticksFrom, type Ledger, type Run } from "./ledger.ts";
 import { triggerOf } from "./manual.ts";
 import { isPaused } from "./pause.ts";
 import { present } from "./present.ts";
+import { referenceStatus } from "./reference.ts";
 import { tzdataVersion, type Schedule } from "./schedule/index.ts";
 import { suspensionOf } from "./suspension.ts";
 import { cut, rfc3339 } from "./text.ts";
@@ -52,6 +53,7 @@ export function buildStatus(o: StatusFacts): LockedCronJobStatus {
     nextScheduleTimes: next.length === 0 ? undefined : next,
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
     fleet: o.fleet?.status,
+    cronJob: referenceStatus(owner),
     tzdata: o.tzdata ?? tzdataVersion,
     ...(ledger === undefined ? {} : { lock: lockOf(o, runs) }),
   });

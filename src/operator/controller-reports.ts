@@ -64,6 +64,7 @@ export function createHooks(
         next: "suspend or delete the Job by hand",
       }),
     statusFailed: createReportTrouble("status not written", log),
+    takeoverFailed: createReportTrouble("cannot read or take over CronJobs", log),
     historyFailed: createReportTrouble("history not written", log),
     logFailed: (key, error) => logTrouble(key, error, "the history keeps this run without its log"),
     calendarFailed: (calendar, reason, next) =>

@@ -49,7 +49,7 @@ async function dueOnce(
 async function putForeignJob(name: string, tick: number): Promise<void> {
   const { namespace } = common();
   const { apiVersion, kind } = resources.jobs;
-  const { spec } = manifest(namespace, name).spec.jobTemplate;
+  const { spec } = manifest(namespace, name).spec.jobTemplate!;
   await world().client.create(resources.jobs, {
     apiVersion,
     kind,
@@ -140,7 +140,7 @@ const noJobs = (namespace: string) => ({
 /** The API server learns of quotas by a watch. */
 async function untilNoJobIsTaken(namespace: string): Promise<void> {
   const { apiVersion, kind } = resources.jobs;
-  const { spec } = manifest(namespace, "probe").spec.jobTemplate;
+  const { spec } = manifest(namespace, "probe").spec.jobTemplate!;
   const job = { apiVersion, kind, metadata: { name: "probe", namespace }, spec } as unknown as Job;
   await until("the quota is in force", async () => {
     try {

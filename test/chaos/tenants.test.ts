@@ -117,7 +117,7 @@ function forgedJob({ metadata }: LockedCronJob, name: string, lockKey: string, m
         [LOCK_TERMS_ANNOTATION]: JSON.stringify({ mutexes: [mutex] }),
       },
     },
-    spec: jobTemplate.spec,
+    spec: jobTemplate!.spec,
   } as unknown as Job;
 }
 

@@ -186,6 +186,15 @@ describe("an object with a status", () => {
       problem: "it had no Ledger",
       mayHaveRun: [{ first: "2025-12-30T00:00:00Z", last: "2025-12-31T00:00:00Z", count: 2 }],
     },
+    cronJob: {
+      name: "report",
+      generation: 2,
+      schedule: "0 2 * * *",
+      timeZone: "Etc/UTC",
+      concurrencyPolicy: "Allow",
+      startingDeadlineSeconds: 60,
+      suspend: false,
+    },
   } satisfies Required<LockedCronJobStatus>;
 
   const patchStatus = (body: object) =>

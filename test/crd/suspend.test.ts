@@ -1,7 +1,8 @@
 /** `lockedcron suspend` and `resume` for many LockedCronJobs, for a time, and for the whole cluster, with an operator at work. */
 import { expect, test } from "vitest";
 import { NAME_LABEL } from "../../src/api/names.ts";
-import type { CronJob, LockedCronJob } from "../../src/api/types.ts";
+import type { CronJob } from "../../src/api/cron-job.ts";
+import type { LockedCronJob } from "../../src/api/types.ts";
 import { markOf } from "../../src/domain/view/move.ts";
 import { jobs } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";

@@ -201,9 +201,9 @@ async function applySamples(
 /** The sample with simulated pods that last as long as its real ones would. */
 function playedFor(manifest: LockedCronJob): LockedCronJob {
   const { jobTemplate } = manifest.spec;
-  const { template } = jobTemplate.spec;
+  const { template } = jobTemplate!.spec;
   const annotations = { ...template.metadata?.annotations, [RUN_FOR]: `${PLAYED_SECONDS}s` };
   const played = { ...template, metadata: { ...template.metadata, annotations } };
-  const spec = { ...jobTemplate.spec, template: played };
+  const spec = { ...jobTemplate!.spec, template: played };
   return { ...manifest, spec: { ...manifest.spec, jobTemplate: { ...jobTemplate, spec } } };
 }

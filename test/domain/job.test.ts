@@ -86,7 +86,7 @@ describe("the Job of an attempt", () => {
   });
 
   it("passes everything else of the template through untouched", () => {
-    const { template } = aLockedCronJob().spec.jobTemplate.spec;
+    const { template } = aLockedCronJob().spec.jobTemplate!.spec;
     const { spec } = built({ spec: { template, backoffLimit: 2, fieldOfTomorrow: { a: [1] } } });
     expect(spec).toMatchObject({ backoffLimit: 2, fieldOfTomorrow: { a: [1] } });
     expect(spec.template.spec.restartPolicy).toBe("Never");

@@ -104,7 +104,7 @@ export function neverStarts(scene: () => Scene): void {
       ).toEqual([]);
 
       // The limit applies to the run that waits. Its Job keeps the old template.
-      const corrected = manifest(name, { script: "true" }).spec.jobTemplate;
+      const corrected = manifest(name, { script: "true" }).spec.jobTemplate!;
       Object.assign(corrected.spec.template.spec, { nodeSelector: null, volumes: null });
       await patch(name, { jobTemplate: corrected, pendingTimeoutSeconds: 30 });
       const failed = await soon("it fails", () => warning(name, EventReason.NeverStarted));

@@ -123,7 +123,7 @@ export async function loseNode(scene: Scene): Promise<{ run: SeenRun; pod: SeenP
 function exampleOf(object: LockedCronJob, change = (script: string) => script): LockedCronJob {
   const copy = structuredClone(object);
   copy.metadata.namespace = NAMESPACE;
-  for (const container of copy.spec.jobTemplate.spec.template.spec.containers)
+  for (const container of copy.spec.jobTemplate!.spec.template.spec.containers)
     container["args"] = (container["args"] as string[]).map(change);
   return copy;
 }

@@ -128,7 +128,7 @@ export async function openScene(o: SceneOptions = {}): Promise<Scene> {
       metadata.namespace = namespace;
       metadata.annotations = { [TRIGGER_ANNOTATION]: "once" };
       spec.suspend = true;
-      const pod = spec.jobTemplate.spec.template.spec;
+      const pod = spec.jobTemplate!.spec.template.spec;
       await mkdir(join(gates, name));
       pod["volumes"] = [{ name: "gate", hostPath: { path: join(gates, name) } }];
       for (const container of [...(pod.initContainers ?? []), ...pod.containers])

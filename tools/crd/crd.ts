@@ -3,6 +3,7 @@ import { Document, isScalar, visit, type YAMLMap } from "yaml";
 import { COLUMNS, NAME_RULE, specFields, statusFields } from "./fields.ts";
 import { object } from "./object.ts";
 import { SPEC_RULES } from "./policy-fields.ts";
+import { REFERENCE_RULES } from "./reference-fields.ts";
 import { SCHEDULE_RULES } from "./schedule-fields.ts";
 import type { StructuralSchema } from "./openapi.ts";
 import type { Extract } from "./source.ts";
@@ -56,7 +57,7 @@ export function rootSchema(extract: Extract): StructuralSchema {
       kind: { type: "string" },
       metadata: { type: "object", properties: { name: { type: "string" } } }, // NAME_RULE points at it
       spec: object("What to run, and when to run it.", specFields(extract), {
-        "x-kubernetes-validations": [...SCHEDULE_RULES, ...SPEC_RULES],
+        "x-kubernetes-validations": [...SCHEDULE_RULES, ...SPEC_RULES, ...REFERENCE_RULES],
       }),
       status: object(
         "What the operator reports about the runs. Do not edit it.",

@@ -8,6 +8,7 @@ import { structuralSchema } from "./openapi.ts";
 import { fleetField, fleetStatusField } from "./fleet-fields.ts";
 import { lockField } from "./lock-fields.ts";
 import { jobTemplateSchema, REPLACEMENTS } from "./job-template.ts";
+import { cronJobRefField, cronJobStatusField } from "./reference-fields.ts";
 import { restoreField } from "./restore-field.ts";
 import { scheduleFields } from "./schedule-fields.ts";
 import { manualRunsField, policyFields } from "./policy-fields.ts";
@@ -66,11 +67,11 @@ export function specFields(document: OpenApiDocument): Fields {
     },
     jobTemplate: {
       ...jobTemplateSchema(document),
-      mandatory: true,
       description:
         "The Job to create for each run, as in a CronJob. Kubernetes starts a failed pod again, up to 6 times. If the work " +
-        "must not be repeated, set backoffLimit: 0 and restartPolicy: Never. The template may have 256 KB as JSON.",
+        "must not be repeated, set backoffLimit: 0 and restartPolicy: Never. The template may have 256 KB as JSON. Required, unless there is a cronJobRef.",
     },
+    cronJobRef: cronJobRefField(),
     successfulJobsHistoryLimit: jobsToKeep("successful", 3),
     failedJobsHistoryLimit: jobsToKeep("failed", 1),
     heartbeat: {
@@ -153,6 +154,7 @@ export function statusFields(document: OpenApiDocument): Fields {
     }),
     restore: restoreField(),
     fleet: fleetStatusField(),
+    cronJob: cronJobStatusField(),
     decisions: decisionsField(),
   };
 }
@@ -283,6 +285,7 @@ export const COLUMNS: PrinterColumn[] = [
     ...column("Cluster", "string", ".status.lastCluster", "Where the newest run started"),
     priority: 1,
   },
+  { ...column("CronJob", "string", ".spec.cronJobRef.name", "What it takes over"), priority: 1 },
 ];
 
 function column(

@@ -8,6 +8,8 @@ const HELD_COLUMNS = [
   { name: "Since", type: "date", jsonPath: ".spec.since" },
 ];
 
+const AGE_COLUMN = { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" };
+
 const HELD = {
   token: {
     type: "integer",
@@ -36,7 +38,7 @@ const RECORDS = [
     names: { kind: "History", plural: "histories", singular: "history" },
     description:
       "Runs of the LockedCronJob with the same name that are over. Only the operator writes it. `lockedcron history` shows it.",
-    columns: [{ name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" }],
+    columns: [AGE_COLUMN],
     spec: {
       runs: { type: "string", description: `The last 500 runs, ${PACKED}.` },
       days: { type: "string", description: `How many runs each day of a year had, ${PACKED}.` },
@@ -55,6 +57,13 @@ const RECORDS = [
       holder: { type: "string", description: "The run that holds the mutex." },
       ...HELD,
     },
+  },
+  {
+    names: { kind: "Takeover", plural: "takeovers", singular: "takeover" },
+    columns: [HELD_COLUMNS[0], AGE_COLUMN],
+    description:
+      "A LockedCronJob has taken over the CronJob with this name. The admission policy of the chart refuses the Jobs of the CronJob controller. Only the operator writes it.",
+    spec: { holder: { type: "string", description: "The LockedCronJob that starts the runs." } },
   },
 ] as const;
 

@@ -11,7 +11,7 @@ import { timeZoneRules } from "./time-zone-rules.ts";
 
 export const SCHEDULE_RULES: ValidationRule[] = [
   {
-    rule: "has(self.schedule) || has(self.schedules)",
+    rule: "has(self.schedule) || has(self.schedules) || has(self.cronJobRef)",
     message: "set schedule, or schedules when there are several",
     reason: "FieldValueRequired",
     fieldPath: ".schedule",
@@ -43,7 +43,7 @@ export function scheduleFields(): Fields {
       description:
         "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is the " +
         "second. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a fixed number that is made from the name, so that many " +
-        "jobs do not start together. Either schedule or schedules is required.",
+        "jobs do not start together. One of schedule, schedules and cronJobRef is required.",
       type: "string",
       maxLength: 512, // bounds the estimated cost of the rules
       "x-kubernetes-validations": [...scheduleRules(), ...mistakeRules()],

@@ -71,6 +71,10 @@ const CONDITIONS = {
     "The clusters of the fleet agree on this job. Only there with `spec.fleet`.",
     "They do not. `Ready` says whether runs start.",
   ],
+  CronJobTaken: [
+    "The operator starts the runs of the CronJob. Only there with `spec.cronJobRef`.",
+    "It does not. The reason says why.",
+  ],
   Suspended: ["The job is paused.", "It is not."],
   Restored: ["A restore from a backup has left something to review. Otherwise, it is absent.", ""],
   Stalled: ["The job needs an edit. Otherwise, this condition is absent.", ""],

@@ -52,12 +52,15 @@ export function renderConfiguration(schema: StructuralSchema): string {
   const inTemplates = (name: string): object[] =>
     [JOB, `${JOB}/spec/template`].map((at) => field(`${at}/metadata/${name}`, { create: true }));
   const configuration = {
-    nameReference: Object.entries(NAMES).map(([kind, paths]) => ({
-      ...(kind === "PriorityClass" && { group: "scheduling.k8s.io" }),
-      kind,
-      version: "v1",
-      fieldSpecs: paths.map(inPod),
-    })),
+    nameReference: [
+      ...Object.entries(NAMES).map(([kind, paths]) => ({
+        ...(kind === "PriorityClass" && { group: "scheduling.k8s.io" }),
+        kind,
+        version: "v1",
+        fieldSpecs: paths.map(inPod),
+      })),
+      { group: "batch", kind: "CronJob", fieldSpecs: [field("spec/cronJobRef/name")] },
+    ],
     commonLabels: inTemplates("labels"),
     templateLabels: inTemplates("labels"),
     commonAnnotations: inTemplates("annotations"),

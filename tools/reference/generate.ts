@@ -19,12 +19,12 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
   spec: {
     title: "Fields of `spec`",
     intro: [
-      "You write these fields into a LockedCronJob. Only `jobTemplate` and a schedule are required. `kubectl explain lcj.spec` shows the same texts.",
+      "You write these fields into a LockedCronJob. Only `jobTemplate` and a schedule are required, or else `cronJobRef`. `kubectl explain lcj.spec` shows the same texts.",
     ],
     groups: {
       "When it runs":
         "schedule schedules timeZone dstPolicy excludes notBefore notAfter jitterSeconds hashSeed",
-      "What it runs": "jobTemplate manualRuns",
+      "What it runs": "jobTemplate cronJobRef manualRuns",
       "Overlap and late runs":
         "concurrencyPolicy queueLimit startingDeadlineSeconds catchUp suspend suspendUntil pauseAfterFailures pendingTimeoutSeconds onResume onScheduleChange",
       Locks: "lock",
@@ -43,7 +43,7 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
       "Is it working?": "conditions observedGeneration restore",
       "Active and past runs":
         "active activeCount decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures",
-      "Next runs": "nextScheduleTime nextScheduleTimes resolvedSchedules tzdata",
+      "Next runs": "nextScheduleTime nextScheduleTimes resolvedSchedules cronJob tzdata",
       "Requested runs": "lastTrigger backfill",
       Locks: "lock token",
       "Several clusters": "lastCluster fleet",

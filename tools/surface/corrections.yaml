@@ -21,3 +21,7 @@
   entries:
     - "v1alpha1 LockedCronJob.spec.schedule = string, rules 15, maxLength 512"
     - 'v1alpha1 LockedCronJob.spec.schedules = array, rules 1, list-type "atomic", maxItems 16, minItems 1'
+- why: cronJobRef may stand in the place of the schedule and the template. Without it, rules still require both.
+  entries:
+    - "v1alpha1 LockedCronJob.spec = object, requires jobTemplate"
+    - 'v1alpha1 LockedCronJob.spec rule = "has(self.schedule) || has(self.schedules)"'

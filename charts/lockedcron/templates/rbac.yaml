@@ -123,7 +123,7 @@ metadata:
   {{- include "lockedcron.metadata" (merge (dict "cluster" true "name" (printf "%s-view" $full) "labels" (dict "rbac.authorization.k8s.io/aggregate-to-view" "true")) $o) | nindent 2 }}
 rules:
   - apiGroups: [lockedcron.io]
-    resources: [lockedcronjobs, lockedcronjobs/status, ledgers, histories, mutexes]
+    resources: [lockedcronjobs, lockedcronjobs/status, ledgers, histories, mutexes, takeovers]
     verbs: [get, list, watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -176,6 +176,18 @@ rules:
 - apiGroups: [""]
   resources: [events]
   verbs: [create, patch, list]
+{{- if ne (toString .Values.rbac.takeover) "false" }}
+# For spec.cronJobRef, and to notice a CronJob with the name of a LockedCronJob. The operator cannot change the spec of a CronJob.
+- apiGroups: [batch]
+  resources: [cronjobs]
+  verbs: [get, list, watch]
+- apiGroups: [batch]
+  resources: [cronjobs/status]
+  verbs: [patch]
+- apiGroups: [lockedcron.io]
+  resources: [takeovers]
+  verbs: [list, watch, create, update, delete]
+{{- end }}
 {{ include "lockedcron.migrationRules" . }}
 {{- end -}}
 {{- define "lockedcron.migrationRules" -}}

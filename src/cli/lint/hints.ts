@@ -9,6 +9,7 @@ const JOB = ["spec", "jobTemplate", "spec"];
 
 /** Only for a valid spec. */
 export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
+  if (spec.jobTemplate === undefined) return;
   // Only the numbers for H depend on the name.
   const when = parseSpec(spec, "");
   if (when.ok && when.schedule.eitherDay) {

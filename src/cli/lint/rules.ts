@@ -25,11 +25,17 @@ interface Rule {
   message: string;
 }
 
+const fromCronJob = (field: keyof LockedCronJobSpec, ...allowed: unknown[]): Rule => ({
+  path: ["spec", field],
+  broken: (spec) => spec.cronJobRef !== undefined && ![undefined, ...allowed].includes(spec[field]),
+  message: "Forbidden: comes from the CronJob of cronJobRef; set it there",
+});
+
 /** The CEL rules of tools/crd, one by one. A test finds one that is missing here. */
 export const RULES: readonly Rule[] = [
   {
     path: ["spec", "schedule"],
-    broken: (spec) => spec.schedule === undefined && spec.schedules === undefined,
+    broken: (spec) => (spec.schedule ?? spec.schedules ?? spec.cronJobRef) === undefined,
     message: "Required value: set schedule, or schedules when there are several",
   },
   {
@@ -86,15 +92,29 @@ export const RULES: readonly Rule[] = [
   },
   {
     path: ["spec", "jobTemplate", "spec", "selector"],
-    broken: ({ jobTemplate }) => jobTemplate.spec.selector !== undefined,
+    broken: ({ jobTemplate }) => jobTemplate?.spec.selector !== undefined,
     message: "Invalid value: `selector` will be auto-generated",
   },
   {
     path: ["spec", "jobTemplate", "spec", "template", "spec", "restartPolicy"],
-    broken: ({ jobTemplate: { spec: job } }) =>
-      job.podFailurePolicy !== undefined && job.template.spec.restartPolicy !== "Never",
+    broken: ({ jobTemplate }) =>
+      jobTemplate?.spec.podFailurePolicy !== undefined &&
+      jobTemplate.spec.template.spec.restartPolicy !== "Never",
     message: 'Invalid value: only "Never" is supported when podFailurePolicy is specified',
   },
+  {
+    path: ["spec", "jobTemplate"],
+    broken: (spec) => (spec.jobTemplate ?? spec.cronJobRef) === undefined,
+    message: "Required value: set jobTemplate, or cronJobRef to take over a CronJob",
+  },
+  fromCronJob("jobTemplate"),
+  fromCronJob("schedule"),
+  fromCronJob("schedules"),
+  fromCronJob("timeZone"),
+  fromCronJob("startingDeadlineSeconds"),
+  fromCronJob("concurrencyPolicy", "Forbid", "Queue", "Skip"),
+  fromCronJob("successfulJobsHistoryLimit", 3),
+  fromCronJob("failedJobsHistoryLimit", 1),
 ];
 
 export function checkName(name: string, error: Report): void {
@@ -167,6 +187,11 @@ export const schedulePath = (index: number | undefined): Path =>
 
 /** What is allowed, but may surprise; `now` in ms. */
 export function checkDoubts({ name, namespace, spec }: Subject, now: number, warn: Report): void {
+  if (spec.cronJobRef !== undefined && spec.concurrencyPolicy === "Forbid") {
+    const message =
+      "has no effect: the policy comes from the CronJob. Set Forbid there, or Queue or Skip here";
+    warn(["spec", "concurrencyPolicy"], message);
+  }
   const parsed = parseSpec(spec, `${namespace}/${name}`);
   if (!parsed.ok) return;
   const { schedule } = parsed;

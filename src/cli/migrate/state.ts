@@ -5,7 +5,7 @@ import { viewOf } from "../../domain/job.ts";
 import { parseLedger } from "../../domain/ledger-json.ts";
 import { parseTime } from "../../domain/text.ts";
 import { handOverAt } from "../../domain/backlog.ts";
-import type { CronJob } from "../../api/types.ts";
+import type { CronJob } from "../../api/cron-job.ts";
 import { isAllowed, type Right } from "../../kube/rights.ts";
 import { cronJobs, jobs, ledgers, lockedCronJobs, type Named } from "../cluster.ts";
 import type { Io } from "../command.ts";

@@ -14,6 +14,7 @@ import { activeRuns, skipTo, type Ledger } from "../../domain/ledger.ts";
 import { serializeLedger } from "../../domain/ledger-json.ts";
 import { specText } from "../../domain/schedule/index.ts";
 import { rfc3339 } from "../../domain/text.ts";
+import { versionOf } from "../../domain/reference.ts";
 import {
   againIn,
   decideAgain,
@@ -141,8 +142,7 @@ export async function follow(
 }
 
 async function isOldCopy(c: Context, { key, owner }: Subject): Promise<boolean> {
-  const { uid, generation } = (await c.owners.read(key))?.metadata ?? {};
-  return uid !== owner?.metadata.uid || generation !== owner?.metadata.generation;
+  return versionOf(await c.owners.read(key)) !== versionOf(owner);
 }
 
 /** From now on the schedule of this cluster counts, as after an edit. */

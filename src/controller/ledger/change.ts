@@ -97,6 +97,21 @@ export function withoutMissingCalendars(
   return { parsed, isKnown };
 }
 
+/** The ledger continues after the last time of the CronJob controller. */
+export async function follow(
+  c: Context,
+  s: Subject,
+  { tick, message }: DecisionTo<"follow">,
+): Promise<StepResult> {
+  const { metadata, spec } = s.owner as LockedCronJob;
+  // No earlier time is open. So the schedule counts from there, also if it is another one.
+  const schedule = tick >= ticksFrom(s.ledger) ? specText(spec) : s.ledger.schedule;
+  const next = skipTo({ ...s.ledger, schedule }, tick, parseTime(metadata.creationTimestamp));
+  const { lost } = await writeLedger(c, s, next);
+  if (lost === undefined) tell(c, s, "Normal", EventReason.CronJobHeld, message);
+  return lost ?? decideAgain("follows the CronJob");
+}
+
 /** Marks the ledger as suspended, so that onResume can be obeyed later. */
 export async function noteSuspend(
   c: Context,

@@ -87,7 +87,7 @@ function isHeldInDeletion(object: StoredRecord): boolean {
   return isHeld(object) && object.metadata.deletionTimestamp !== undefined;
 }
 
-function referenceTo({ metadata }: LockedCronJob): OwnerReference {
+export function referenceTo({ metadata }: LockedCronJob): OwnerReference {
   const { name, uid } = metadata;
   return { apiVersion: API_VERSION, kind: KIND, name, uid, controller: true };
 }

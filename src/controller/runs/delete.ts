@@ -4,6 +4,7 @@ import type { JobView } from "../../domain/job.ts";
 import { stopRun } from "../../domain/ledger.ts";
 import { messageOf } from "../../domain/text.ts";
 import {
+  againIn,
   decideAgain,
   tell,
   type Context,
@@ -40,6 +41,16 @@ export async function discard(
 ): Promise<StepResult> {
   const failed = await remove(c, s, job, "Background");
   return failed === undefined ? decideAgain("discarded") : { ...failed, next: "pause" };
+}
+
+/** The Job belongs to the CronJob. With a foreground deletion it stays until its pods are gone. */
+export async function replaceJob(
+  c: Context,
+  s: Pick<Subject, "owner">,
+  { job }: DecisionTo<"replaceJob">,
+): Promise<StepResult> {
+  const failed = await remove(c, s, job, "Foreground");
+  return failed === undefined ? againIn(c, 1_000, "deleted") : { ...failed, next: "retry" };
 }
 
 /** Other keys have their turn before the next ones. */

@@ -6,6 +6,7 @@ import { createAgenda } from "../queue/agenda.ts";
 import { createReports } from "../queue/reports.ts";
 import type { ScheduleCache } from "../schedule-cache.ts";
 import type { Setbacks } from "../setbacks.ts";
+import type { Takeovers } from "../takeover/index.ts";
 import { watchRenewers } from "./renewers.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { createStatusWriter } from "./writer.ts";
@@ -34,6 +35,7 @@ export function createStatusReports(
     schedules: ScheduleCache;
     setbacks: Pick<Setbacks, "of">;
     hasPods(key: Key): boolean;
+    takeovers?: Takeovers;
     /** Runs are due and have to start first. */
     busy(): boolean;
   },

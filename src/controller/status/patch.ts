@@ -40,6 +40,15 @@ const FIELDS = {
   lastTrigger: true,
   backfill: { id: true, cursor: true },
   restore: { time: true, problem: true, mayHaveRun: true },
+  cronJob: {
+    name: true,
+    generation: true,
+    schedule: true,
+    timeZone: true,
+    concurrencyPolicy: true,
+    startingDeadlineSeconds: true,
+    suspend: true,
+  },
   decisions: true,
   tzdata: true,
 } satisfies Record<keyof LockedCronJobStatus, true | Fields>;

@@ -9,6 +9,7 @@ import type { Clock } from "../../clock.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { buildJob } from "../../domain/build-job.ts";
 import type { TemplateVerdict } from "../../domain/conditions.ts";
+import { referenceOf, referenceTrouble, versionOf } from "../../domain/reference.ts";
 import { isKubeError, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { EventSink } from "../interfaces.ts";
@@ -31,8 +32,7 @@ const UNKNOWN_FIELD =
   ". This alone stops no run: Jobs are created without unknown fields. Remove them, or upgrade Kubernetes";
 
 interface Known {
-  uid: string;
-  generation: number;
+  version: string;
   /** undefined: there was no clear answer. */
   verdict: TemplateVerdict | undefined;
   /** Infinity when it is valid until the next edit. */
@@ -67,14 +67,15 @@ export function createTemplateCheck(o: {
 
   return {
     async verdict(key, owner) {
-      const { uid, generation = 0 } = owner.metadata;
+      if (referenceTrouble(owner) !== undefined) return undefined;
+      const version = versionOf(owner);
       const before = known.get(key);
-      const isCurrent = before?.uid === uid && before.generation === generation;
+      const isCurrent = before?.version === version;
       if (isCurrent && o.clock.now() < before.until) return before.verdict;
       const told = isCurrent ? undefined : verdictInStatus(owner);
       const verdict = told?.accepted === true ? told : await ask(owner);
       const until = verdict?.accepted === true ? Infinity : o.clock.now() + RECHECK_MS;
-      known.set(key, { uid, generation, verdict, until });
+      known.set(key, { version, verdict, until });
       if (verdict?.accepted === false && verdict.message !== before?.verdict?.message) {
         const message = `The API server refuses the Job of this template: ${verdict.message}`;
         o.events.event(owner, "Warning", EventReason.TemplateRejected, message);
@@ -95,6 +96,8 @@ export function createTemplateCheck(o: {
 export function verdictInStatus(owner: LockedCronJob): TemplateVerdict | undefined {
   const told = conditionOf(owner, ConditionType.TemplateAccepted);
   if (told === undefined || told.observedGeneration !== owner.metadata.generation) return undefined;
+  const { cronJob } = referenceOf(owner) ?? {};
+  if (owner.status?.cronJob?.generation !== cronJob?.metadata.generation) return undefined;
   return { accepted: told.status === "True", message: told.message };
 }
 

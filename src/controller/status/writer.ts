@@ -34,6 +34,7 @@ import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../schedule-cache.ts";
 import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../setbacks.ts";
+import type { Takeovers } from "../takeover/index.ts";
 import { difference } from "./patch.ts";
 import { noteTaken } from "./taken.ts";
 import { verdictInStatus, type TemplateCheck } from "./template-check.ts";
@@ -59,6 +60,7 @@ export interface StatusWriterOptions {
   events: EventSink;
   setbacks: Pick<Setbacks, "of">;
   hasPods(key: Key): boolean;
+  takeovers?: Pick<Takeovers, "twinOf" | "isLoading">;
   /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
   alarms: Pick<Agenda, "set" | "delete">;
   onStep: StepHook;
@@ -108,7 +110,8 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const jobs = o.jobs.cached(key);
     const record = o.ledgers.cached(key);
     const ledger = ledgerOf({ ledger: ledgerFor(owner, record, jobs) });
-    if (isStarting(ledger, jobs, now)) return again(now + STARTING_MS);
+    if (isStarting(ledger, jobs, now) || o.takeovers?.isLoading(key))
+      return again(now + STARTING_MS);
     const told = rank > 0 ? verdictInStatus(owner) : undefined;
     const template = told ?? (await o.templates.verdict(key, owner));
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
@@ -140,8 +143,9 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
 
 const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));
 
-/** Runs start, so Ready does not show these. */
+/** Runs start, so no decision tells of these. */
 const DOUBTS = [
+  EventReason.CronJobActive,
   EventReason.CalendarRunsOut,
   EventReason.CalendarDoubtful,
   EventReason.ScheduleDoubtful,
@@ -184,6 +188,7 @@ function factsOf(
     lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? o.lockBackend(),
     hasPods: o.hasPods(key),
     setback: o.setbacks.of(key),
+    twin: o.takeovers?.twinOf(key),
     follows: rank > 0,
   };
 }

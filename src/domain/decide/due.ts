@@ -1,11 +1,13 @@
 /** Runs that are due: which one starts, which ones are missed, and which one waits for an active run. */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { ConcurrencyPolicy } from "../../api/types.ts";
-import { MAX_COUNTED } from "../backlog.ts";
 import { activeRuns, MAX_RUNS, type Run } from "../ledger.ts";
+import { jobInTheWay } from "../reference.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { rfc3339 } from "../text.ts";
 import { catchUpOf, deadlineOf, holdsBack, ON_TIME_MS } from "./lateness.ts";
+import { missedRuns } from "./missed.ts";
+import { behindCronJob, unlessHeld } from "./reference.ts";
 import {
   isTime,
   nothing,
@@ -34,7 +36,8 @@ export interface Due {
 type KnownDue = Known & { due: Due };
 
 export function decideDue(k: KnownDue): Decision {
-  return tooLate(k) ?? tooMany(k) ?? notOnTime(k) ?? whileActive(k) ?? launchNext(k);
+  const missed = unlessHeld(k) ?? tooLate(k) ?? tooMany(k) ?? notOnTime(k);
+  return missed ?? whileActive(k) ?? whileCronJobActive(k) ?? launchNext(k);
 }
 
 /** Runs that are older than startingDeadlineSeconds never start. */
@@ -109,6 +112,26 @@ function whileActive(known: KnownDue): Decision | undefined {
     return nothing(Reason.LaunchInProgress, message);
   }
   return stop ?? waitsFor(first, due, policy, s.rank);
+}
+
+function whileCronJobActive(known: KnownDue): Decision | undefined {
+  const { s, owner, schedule, due } = known;
+  const policy = owner.spec.concurrencyPolicy;
+  const job = policy === "Allow" ? undefined : jobInTheWay(owner);
+  if (job === undefined) return undefined;
+  if (policy !== "Skip") return behindCronJob(known, `run ${rfc3339(due.latest)}`);
+  return (
+    standBy(s, schedule.dueAt(due.latest), "records the skipped run") ?? {
+      ...miss(
+        schedule,
+        due,
+        due.latest,
+        Reason.JobAlreadyActive,
+        `Job ${job.name} is still active`,
+      ),
+      event: alreadyActive(due, policy),
+    }
+  );
 }
 
 function skip({ s, schedule, due }: KnownDue, active: Run): Decision {
@@ -214,20 +237,6 @@ function miss(
 ): Decision {
   const { count, text } = missedRuns(schedule, from, tick);
   return { do: "miss", tick, count, reason, message: `${text} missed: ${why}` };
-}
-
-/** The runs after `from`, up to and including `latest`; `text` names them in a sentence that ends with "missed". */
-export function missedRuns(
-  schedule: Schedule,
-  from: number,
-  latest: number,
-): { count: number; text: string } {
-  const count = schedule.countFires(from, latest, MAX_COUNTED);
-  const text =
-    count === 1
-      ? `run ${rfc3339(latest)} was`
-      : `${count} runs from ${rfc3339(schedule.next(from) ?? latest)} to ${rfc3339(latest)} were`;
-  return { count, text };
 }
 
 /** What such a message says behind the runs that were missed or wait. */

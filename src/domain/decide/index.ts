@@ -11,11 +11,13 @@ import { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 import { decideBackfill, decideTrigger } from "./manual.ts";
 import { inTurn, giveUpTurn, overtaken } from "./fleet.ts";
 import { decidePause } from "./pause.ts";
+import { decideFollow } from "./reference.ts";
 import { decideInherit, decideRestore } from "./restore.ts";
 import { decideRun } from "./runs.ts";
 import { decideStrays, unexpectedJob } from "./strays.ts";
 import { isFromVelero } from "../first-ledger.ts";
 import { isMarked } from "../pause.ts";
+import { versionOf } from "../reference.ts";
 import { specText } from "../schedule/index.ts";
 import { clusterPausedMessage, suspensionOf } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
@@ -35,7 +37,7 @@ import {
 } from "./types.ts";
 import { upkeepOf } from "./upkeep.ts";
 
-export { missedRuns } from "./due.ts";
+export { missedRuns } from "./missed.ts";
 export { goneAt } from "./fleet-upkeep.ts";
 export { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 export { isAlive, isFleetStep, ledgerOf, overAttempts, stepId } from "./types.ts";
@@ -107,7 +109,7 @@ function decideNow(s: Look): Decision {
   if (inherited !== undefined) return inherited;
   if (!schedule.ok) {
     const { reason, message } = schedule;
-    const once = `generation ${owner.metadata.generation ?? 0}`;
+    const once = `${reason} ${versionOf(owner)}`;
     return giveUpTurn(s, ledger) ?? warning(s, reason, reason, message, once);
   }
   const known = { s, owner, ledger, schedule: schedule.schedule };
@@ -173,6 +175,8 @@ function decideTick(known: Known): Decision {
     lookSoon(s);
     return nothing(Reason.ClockSkew, clockSkewMessage(s.clockSkewMs));
   }
+  const follow = decideFollow(known);
+  if (follow !== undefined) return follow;
   const schedule = specText(owner.spec);
   if (ledger.schedule !== schedule && known.standsBack === undefined) {
     const then =

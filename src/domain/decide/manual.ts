@@ -5,9 +5,11 @@ import { refusalOf } from "../container-changes.ts";
 import { backlogOf } from "../backlog.ts";
 import { activeRuns, MAX_RUNS } from "../ledger.ts";
 import { backfillOf, triggerOf, type Manual } from "../manual.ts";
+import { jobInTheWay } from "../reference.ts";
 import { cursorOf, hasRequest, wasDoneBefore } from "../requests-done.ts";
 import { rfc3339 } from "../text.ts";
 import { mutexTrouble, stopFirst } from "./due.ts";
+import { behindCronJob } from "./reference.ts";
 import { isOurTurn, warning, type Decision, type Known, type Look } from "./types.ts";
 
 /** One run now; undefined when none was requested, or it has to wait. */
@@ -32,6 +34,8 @@ export function decideTrigger({ s, owner, ledger, ...known }: Known): Decision |
   if (trouble !== undefined) return trouble;
   if (!isOurTurn(s, `trigger ${id}`)) return undefined;
   if (inTheWay) return stopFirst(s, active, `the run of trigger ${id}`);
+  const behind = beside ? undefined : behindCronJob({ s, owner }, `trigger ${id}`);
+  if (behind !== undefined) return behind;
   return {
     do: "launch",
     tick: Math.floor(s.now / 1000) * 1000,
@@ -59,6 +63,7 @@ export function decideBackfill({ s, owner, ledger, schedule }: Known): Decision 
   s.askedForMs(`backfill ${id} ${cursor}`);
   const active = activeRuns(ledger);
   if (active.length > 0 && (policy === "Forbid" || active.length >= MAX_RUNS)) return undefined;
+  if (policy === "Forbid" && jobInTheWay(owner) !== undefined) return undefined;
   const trouble = mutexTrouble({ s, owner });
   if (trouble !== undefined) return trouble;
   if (!isOurTurn(s, `backfill ${id} ${cursor}`)) return undefined;

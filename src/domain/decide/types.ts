@@ -117,6 +117,10 @@ export type Action =
   /** The request was carried out before. */
   | { do: "passRequest"; request: Manual; cursor: number }
   | { do: "rebase"; schedule: string }
+  /** The times up to `tick` were those of the CronJob controller. */
+  | { do: "follow"; tick: number }
+  /** Deletes a Job that the CronJob owns. */
+  | { do: "replaceJob"; job: JobView }
   | { do: "releaseLedger" }
   /** Marks the ledger as suspended. */
   | { do: "noteSuspend"; until: number }

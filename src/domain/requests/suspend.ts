@@ -51,19 +51,28 @@ export function resumed(object: LockedCronJob, { note, id }: Resumption, now: nu
   const hasFailed = note === undefined && isPaused(spec, object.status);
   // The pause after failures ends there, too.
   const off = hasFailed ? undefined : offIn(object);
-  if (before === undefined && !hasFailed) return { text: parts("not suspended", off) };
+  const stays = suspendedCronJob(object);
+  if (before === undefined && !hasFailed) return { text: stays ?? parts("not suspended", off) };
   if (note !== undefined && note !== before?.note) {
     return { text: `still suspended${before ? untilAndWhy(before) : ""}: it has another note` };
   }
   const staysPaused = !hasFailed && isPaused(spec, object.status);
   const text = staysPaused
     ? `no longer suspended, but ${pausedText(object)}`
-    : parts(resumedText(object, hasFailed), off);
+    : (stays ?? parts(resumedText(object, hasFailed), off));
   const annotations = {
     [SUSPEND_NOTE_ANNOTATION]: null,
     ...(hasFailed ? { [RESUME_ANNOTATION]: id } : {}),
   };
   return { text, body: { spec: { suspend: false, suspendUntil: null }, annotations } };
+}
+
+/** Its chart may own that field, so nothing here writes it. */
+function suspendedCronJob({ status }: LockedCronJob): string | undefined {
+  const { name, suspend } = status?.cronJob ?? {};
+  return suspend === true
+    ? `still suspended, because CronJob ${name} is. Set suspend to false there`
+    : undefined;
 }
 
 /** A fleet has one pause after failures. A suspension is that of one cluster. */
@@ -95,10 +104,10 @@ function missedText(spec: LockedCronJobSpec): string {
  * @throws Refusal while it is active
  */
 export function refuseBeside(
-  { metadata: { namespace, name } }: LockedCronJob,
+  { metadata: { namespace, name }, spec }: LockedCronJob,
   cronJob: { spec: { suspend?: boolean } } | undefined,
 ): void {
-  if (cronJob === undefined || cronJob.spec.suspend === true) return;
+  if (cronJob === undefined || cronJob.spec.suspend === true || spec.cronJobRef) return;
   throw new Refusal(
     `${name}: CronJob ${name} is active, and each time would run twice. To move it over: lockedcron migrate ${name} -n ${namespace}`,
   );

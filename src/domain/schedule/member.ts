@@ -20,7 +20,13 @@ import { loadZone, type Zone } from "./zone.ts";
 export const DST_POLICIES: readonly DstPolicy[] = ["Kubernetes", "WallClock", "RunOnce"];
 
 /** A CronJob has the same event reasons for the first two. */
-export type ScheduleErrorReason = "UnparseableSchedule" | "UnknownTimeZone" | "CalendarUnavailable";
+export type ScheduleErrorReason =
+  | "UnparseableSchedule"
+  | "UnknownTimeZone"
+  | "CalendarUnavailable"
+  | "CronJobNotFound"
+  | "CronJobInUse"
+  | "CronJobNotHeld";
 
 export interface ReadOptions {
   /** A name of the tz database in its exact spelling. Default: UTC. */

@@ -21,7 +21,7 @@ export async function deletedInHolder(sites: Sites): Promise<string[]> {
   await using runs = await watchRuns([eu, us], "deleted");
   const [report, clock] = [runs.manifest("report"), runs.manifest("clock")];
   // A pod that has a node stays after its deletion, until it has ended.
-  Object.assign(report.spec.jobTemplate.spec.template.spec, { nodeName: "played" });
+  Object.assign(report.spec.jobTemplate!.spec.template.spec, { nodeName: "played" });
   runs.hold("report");
   await eu.apply({ apiVersion: "v1", kind: "Node", metadata: { name: "played" } }, report);
   await us.apply(clock);

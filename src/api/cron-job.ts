@@ -1,0 +1,22 @@
+/** A CronJob, and the record of who has taken it over (ADR 52). */
+import type { JobTemplate, KubeObject } from "./types.ts";
+
+export interface CronJob extends KubeObject {
+  spec: {
+    schedule: string;
+    timeZone?: string;
+    concurrencyPolicy?: "Allow" | "Forbid" | "Replace";
+    startingDeadlineSeconds?: number;
+    suspend?: boolean;
+    successfulJobsHistoryLimit?: number;
+    failedJobsHistoryLimit?: number;
+    jobTemplate?: JobTemplate;
+  };
+  status?: { lastScheduleTime?: string; lastSuccessfulTime?: string };
+}
+
+/** It has the name of a CronJob. While it exists, the admission policy refuses the Jobs of the CronJob controller. */
+export interface Takeover extends KubeObject {
+  /** `holder`: the name of the LockedCronJob that starts the runs. */
+  spec: { holder?: string };
+}

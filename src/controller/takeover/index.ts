@@ -1,0 +1,60 @@
+/** CronJobs that LockedCronJobs take over (ADR 52). The rest of the controller uses only this file. */
+import type { Key } from "../../api/names.ts";
+import type { Reference } from "../../domain/reference.ts";
+import type { Caches } from "../caches.ts";
+import type { Ledgers } from "../interfaces.ts";
+import type { Membership } from "../membership/membership.ts";
+import type { ControllerOptions } from "../options.ts";
+import { createKeeper } from "./keeper.ts";
+import { createReferences } from "./references.ts";
+import { createTwinSearch } from "./twins.ts";
+
+export interface Takeovers {
+  /** The same caches, with resolved references. */
+  caches: Caches;
+  ownerChanged(key: Key): void;
+  ledgerChanged(key: Key): void;
+  twinOf(key: Key): Reference | undefined;
+  /** What its status says of a CronJob is not known yet. */
+  isLoading(key: Key): boolean;
+  /** From now on it writes. */
+  start(): void;
+  /** Once a second. */
+  beat(): void;
+}
+
+export function createTakeovers(
+  o: ControllerOptions,
+  caches: Caches,
+  known: { ledgers: Pick<Ledgers, "cached" | "read">; members: Pick<Membership, "rank"> },
+  changed: (owner: Key) => void,
+): Takeovers {
+  const references = createReferences(o, caches.owners, {
+    ownerChanged: changed,
+    cronJobChanged: (key) => keeper.changed(key),
+  });
+  const keeper = createKeeper(o, { ...known, references });
+  const twins = createTwinSearch(o, references);
+  const refers = (key: Key): boolean => caches.owners.cached(key)?.spec.cronJobRef !== undefined;
+  return {
+    caches: {
+      ...caches,
+      owners: references.owners,
+      knows: (key) => caches.knows(key) && !(refers(key) && references.isLoading(key)),
+      async [Symbol.asyncDispose]() {
+        await Promise.all([caches[Symbol.asyncDispose](), keeper.stop(0), references.stop()]);
+      },
+    },
+    ownerChanged(key) {
+      references.observe(key);
+      if (caches.owners.cached(key)?.status?.observedGeneration === 0) twins.soon();
+    },
+    ledgerChanged(key) {
+      if (refers(key)) references.observe(key);
+    },
+    twinOf: (key) => (refers(key) ? undefined : references.twinOf(key)),
+    isLoading: (key) => references.isLoading(key),
+    start: keeper.start,
+    beat: () => [keeper, twins].forEach((part) => part.beat()),
+  };
+}

@@ -1,0 +1,213 @@
+/** The one place where spec.cronJobRef is resolved. All other parts see a LockedCronJob with a schedule and a template. */
+import type { CronJob, Takeover } from "../../api/cron-job.ts";
+import { keyOf, splitKey, type Key } from "../../api/names.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
+import { conditionOf } from "../../domain/condition-of.ts";
+import { isAlive } from "../../domain/decide/index.ts";
+import { present } from "../../domain/present.ts";
+import { specWith, type Reference, type Resolved } from "../../domain/reference.ts";
+import { isCopy } from "../../domain/takeover.ts";
+import { undefinedIfGone } from "../../kube/index.ts";
+import { resources } from "../../kube/kinds.ts";
+import type { Caches } from "../caches.ts";
+import { keptOfCronJob, withTemplateOf } from "../kept.ts";
+import type { ControllerOptions } from "../options.ts";
+import { createWatches, type Watches } from "./watches.ts";
+
+export interface References {
+  /** With resolved references. */
+  owners: Caches["owners"];
+  /** As people wrote them. */
+  unresolved: Caches["owners"];
+  /** A LockedCronJob is new, different or gone. */
+  observe(owner: Key): void;
+  /** There is a CronJob with the name of this LockedCronJob. */
+  watchTwin(owner: Key): void;
+  isWatched(namespace: string | undefined): boolean;
+  /** A watch that this LockedCronJob needs has not answered yet. */
+  isLoading(owner: Key): boolean;
+  /** The CronJob with the name of a LockedCronJob that has a template. */
+  twinOf(owner: Key): Reference | undefined;
+  /** undefined while it is not known. */
+  objectsOf(cronJob: Key): { cronJob?: CronJob; takeover?: Takeover } | undefined;
+  usersOf(cronJob: Key): Key[];
+  /** undefined: the last write has worked. */
+  noteError(cronJob: Key, message: string | undefined): void;
+  stop(): Promise<unknown>;
+}
+
+interface Hooks {
+  /** What this LockedCronJob knows of a CronJob is new. */
+  ownerChanged(owner: Key): void;
+  cronJobChanged(cronJob: Key): void;
+}
+
+/** A replica that was restarted learns from these that there may be a twin. */
+const TWIN_SIGNS: readonly unknown[] = [Reason.CronJobActive, Reason.ForeignJob];
+
+export function createReferences(
+  o: ControllerOptions,
+  raw: Caches["owners"],
+  on: Hooks,
+): References {
+  const users = createUsers(raw);
+  const errors = new Map<Key, string>();
+  const changed = (key: Key): void => {
+    users.of(key).forEach(on.ownerChanged);
+    on.cronJobChanged(key);
+  };
+  const { all, areaOf } = createAreas(o, changed, users.cronJobs);
+
+  function referenceTo(key: Key): Reference {
+    const { cronJobs, takeovers, jobs, jobsOf } = areaOf(key);
+    const unknown = [cronJobs, takeovers, jobs].find((watch) => !watch.isKnown());
+    return {
+      name: splitKey(key).name,
+      cronJob: living(cronJobs.store.get(key)),
+      holder: takeovers.store.get(key)?.spec.holder,
+      jobs: jobsOf(key),
+      unreadable: unknown && (unknown.error() ?? "no answer yet"),
+      error: errors.get(key) ?? cronJobs.error() ?? takeovers.error(),
+    };
+  }
+
+  function watchTwin(key: Key): void {
+    areaOf(key).cronJobs.start();
+    areaOf(key).takeovers.start();
+  }
+
+  const watches = all.flatMap(({ cronJobs, takeovers, jobs }) => [cronJobs, takeovers, jobs]);
+  return {
+    owners: resolving(o, raw, referenceTo),
+    unresolved: raw,
+    observe(key) {
+      const owner = raw.cached(key);
+      const [before, target] = [users.move(key, targetOf(owner)), targetOf(owner)];
+      const isSign = owner && TWIN_SIGNS.includes(conditionOf(owner, "Ready")?.reason);
+      if (target !== undefined) areaOf(key).jobs.start();
+      if (target !== undefined || (owner && (isCopy(owner) || isSign))) watchTwin(key);
+      const { cronJobs, takeovers } = areaOf(key);
+      const twin = cronJobs.store.has(key) || takeovers.store.has(key) ? key : undefined;
+      for (const one of [before, target, twin]) if (one !== undefined) on.cronJobChanged(one);
+    },
+    watchTwin,
+    isWatched: (namespace = "") => areaOf(keyOf(namespace, "")).cronJobs.isStarted(),
+    isLoading(key) {
+      const { cronJobs, takeovers, jobs } = areaOf(key);
+      return [cronJobs, takeovers, jobs].some((watch) => watch.isLoading());
+    },
+    twinOf: (key) => (areaOf(key).cronJobs.store.has(key) ? referenceTo(key) : undefined),
+    objectsOf: (key) => objectsIn(areaOf(key), key),
+    usersOf: users.of,
+    noteError(key, message) {
+      if (errors.get(key) === message) return;
+      if (message === undefined) errors.delete(key);
+      else errors.set(key, message);
+      users.of(key).forEach(on.ownerChanged);
+    },
+    stop: () => Promise.all(watches.map((watch) => watch.stop())),
+  };
+}
+
+const living = (cronJob: CronJob | undefined): CronJob | undefined =>
+  cronJob?.metadata.deletionTimestamp === undefined ? cronJob : undefined;
+
+function objectsIn(
+  { cronJobs, takeovers }: Watches,
+  key: Key,
+): ReturnType<References["objectsOf"]> {
+  if (!cronJobs.isKnown() || !takeovers.isKnown()) return undefined;
+  return present({ cronJob: living(cronJobs.store.get(key)), takeover: takeovers.store.get(key) });
+}
+
+function targetOf(owner: LockedCronJob | undefined): Key | undefined {
+  const name = owner?.spec.cronJobRef?.name;
+  return owner && name !== undefined ? keyOf(owner.metadata.namespace, name) : undefined;
+}
+
+/** The watches of each namespace of the operator, or of the whole cluster. */
+function createAreas(
+  o: ControllerOptions,
+  changed: (key: Key) => void,
+  named: () => Iterable<Key>,
+) {
+  const areas = new Map<string | undefined, Watches>();
+  const scopes = o.watchNamespaces.length === 0 ? [undefined] : o.watchNamespaces;
+  for (const namespace of scopes) {
+    const watches: Watches = createWatches(o, namespace, {
+      changed,
+      stateChanged() {
+        const { cronJobs, takeovers } = watches;
+        const own = [...named()].filter((key) => areaOf(key) === watches);
+        new Set([...own, ...cronJobs.store.keys(), ...takeovers.store.keys()]).forEach(changed);
+      },
+    });
+    areas.set(namespace, watches);
+  }
+  /** Each key comes from a watch of one of them. */
+  const areaOf = (key: Key): Watches =>
+    (areas.get(undefined) ?? areas.get(splitKey(key).namespace)) as Watches;
+  return { all: [...areas.values()], areaOf };
+}
+
+/** Which LockedCronJobs name a CronJob, or have its name. */
+function createUsers(raw: Caches["owners"]) {
+  const targets = new Map<Key, Key>();
+  const naming = new Map<Key, Set<Key>>();
+  return {
+    cronJobs: (): Iterable<Key> => naming.keys(),
+    of: (key: Key): Key[] => [
+      ...new Set([...(naming.get(key) ?? []), ...(raw.cached(key) ? [key] : [])]),
+    ],
+    /** @returns the CronJob that it named before */
+    move(owner: Key, target: Key | undefined): Key | undefined {
+      const before = targets.get(owner);
+      if (before === target) return undefined;
+      if (before !== undefined) naming.get(before)?.delete(owner);
+      if (before !== undefined && naming.get(before)?.size === 0) naming.delete(before);
+      targets.delete(owner);
+      if (target === undefined) return before;
+      targets.set(owner, target);
+      naming.set(target, (naming.get(target) ?? new Set<Key>()).add(owner));
+      return before;
+    },
+  };
+}
+
+function resolving(
+  { client }: ControllerOptions,
+  raw: Caches["owners"],
+  referenceTo: (cronJob: Key) => Reference,
+): Caches["owners"] {
+  /** A spec stays the same object until one of the two is edited. Caches rely on that. */
+  const specs = new WeakMap<LockedCronJobSpec, { of: object; spec: LockedCronJobSpec }>();
+
+  function resolve(owner: LockedCronJob, reference: Reference): Resolved {
+    const of = reference.cronJob?.spec;
+    if (of === undefined) return { ...owner, reference };
+    const known = specs.get(owner.spec);
+    const spec = known?.of === of ? known.spec : withTemplateOf(of, specWith(owner.spec, of));
+    specs.set(owner.spec, { of, spec });
+    return { ...owner, spec, reference };
+  }
+
+  return {
+    ...raw,
+    cached(key) {
+      const owner = raw.cached(key);
+      const target = targetOf(owner);
+      return owner && target !== undefined ? resolve(owner, referenceTo(target)) : owner;
+    },
+    async read(key) {
+      const owner = await raw.read(key);
+      const target = targetOf(owner);
+      if (!isAlive(owner) || target === undefined) return owner;
+      const live = await undefinedIfGone(client.get(resources.cronJobs, splitKey(target)));
+      return resolve(owner, {
+        ...referenceTo(target),
+        cronJob: living(live && keptOfCronJob(live)),
+      });
+    },
+  };
+}

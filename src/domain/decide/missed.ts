@@ -1,0 +1,17 @@
+import { MAX_COUNTED } from "../backlog.ts";
+import type { Schedule } from "../schedule/index.ts";
+import { rfc3339 } from "../text.ts";
+
+/** The runs after `from`, up to and including `latest`; `text` names them in a sentence that ends with "missed". */
+export function missedRuns(
+  schedule: Schedule,
+  from: number,
+  latest: number,
+): { count: number; text: string } {
+  const count = schedule.countFires(from, latest, MAX_COUNTED);
+  const text =
+    count === 1
+      ? `run ${rfc3339(latest)} was`
+      : `${count} runs from ${rfc3339(schedule.next(from) ?? latest)} to ${rfc3339(latest)} were`;
+  return { count, text };
+}

@@ -1,0 +1,67 @@
+/** With spec.cronJobRef, each scheduled time belongs to the CronJob controller or to the operator, never to both (ADR 52). */
+import { EventReason, Reason } from "../../api/reasons.ts";
+import { backlogOf } from "../backlog.ts";
+import { expiryOf, holdOf, LEAD_MS } from "../hold.ts";
+import { jobInTheWay, referenceOf } from "../reference.ts";
+import { specText } from "../schedule/index.ts";
+import { parseTime, rfc3339 } from "../text.ts";
+import { missedRuns } from "./missed.ts";
+import { isOurTurn, isTime, nothing, type Decision, type Known } from "./types.ts";
+
+const notHeld = (name: string): Decision =>
+  nothing(Reason.CronJobNotHeld, `the controller of CronJob ${name} may still start a run`);
+
+/** The ledger continues after the last time of the CronJob controller. */
+export function decideFollow(known: Known): Decision | undefined {
+  const { s, owner, ledger } = known;
+  const { cronJob, jobs = [], name = "" } = referenceOf(owner) ?? {};
+  if (cronJob === undefined || known.standsBack !== undefined) return undefined;
+  const hold = holdOf(owner, cronJob);
+  const isEdited = ledger.schedule !== specText(owner.spec);
+  // ORDER: a rebase would count from now on, and not from the last time of the CronJob.
+  if (hold === undefined) return isEdited ? notHeld(name) : undefined;
+  // In a fleet, the times before are those of other clusters.
+  const created = owner.spec.fleet ? 0 : parseTime(cronJob.metadata.creationTimestamp);
+  // People create Jobs as well, and may put any time there.
+  const started = jobs.map(({ tick = 0 }) => (tick <= s.now + LEAD_MS ? tick : 0));
+  const tick = started.reduce((a, b) => Math.max(a, b), Math.max(hold.after, created));
+  if (tick <= ledger.lastTick) return undefined;
+  const message = `it continues after ${rfc3339(tick)}, the last time of CronJob ${name}`;
+  if (!isOurTurn(s, `follow ${tick}`)) return nothing(Reason.StandBy, message);
+  const { from, schedule } = backlogOf(ledger, known.schedule);
+  const lost = isEdited ? null : schedule.lastFire(from, created);
+  if (lost === null) return { do: "follow", tick, reason: Reason.CronJobHeld, message };
+  const { count, text } = missedRuns(schedule, from, lost);
+  const why = `${text} missed: CronJob ${name} was deleted`;
+  return { do: "miss", tick: lost, count, reason: Reason.CronJobNotFound, message: why };
+}
+
+/** No time is decided while the CronJob controller may start it. */
+export function unlessHeld({ s, owner }: Known): Decision | undefined {
+  const { cronJob, holder, name = "" } = referenceOf(owner) ?? {};
+  if (cronJob === undefined) return undefined;
+  const hold = holder === owner.metadata.name ? holdOf(owner, cronJob) : undefined;
+  const isHeld = hold !== undefined && expiryOf(cronJob) > s.now && isTime(s, hold.settled);
+  return isHeld ? undefined : notHeld(name);
+}
+
+/**
+ * A Job that the CronJob owns is active like a run.
+ * @param what the run that wants to start
+ */
+export function behindCronJob(
+  { s, owner }: Pick<Known, "s" | "owner">,
+  what: string,
+): Decision | undefined {
+  const job = jobInTheWay(owner);
+  if (job === undefined) return undefined;
+  const message = `${what} waits: Job ${job.name} of the CronJob is still active`;
+  if (owner.spec.concurrencyPolicy !== "Replace" || job.deleting) {
+    const event = { reason: EventReason.JobAlreadyActive, type: "Normal" as const, message };
+    const told = s.rank === 0 && { event: { ...event, once: what } };
+    return { ...nothing(Reason.JobAlreadyActive, message), ...told };
+  }
+  if (!isOurTurn(s, `replace ${job.uid}`)) return nothing(Reason.StandBy, message);
+  const why = `Job ${job.name} is replaced by ${what}`;
+  return { do: "replaceJob", job, reason: Reason.Replaced, message: why };
+}

@@ -1,0 +1,46 @@
+/** What the status says about the CronJob of a reference, and about a CronJob with the same name. Pure. */
+import { Reason } from "../api/reasons.ts";
+import type { LockedCronJob } from "../api/types.ts";
+import { expiryOf, holdOf } from "./hold.ts";
+import { referenceOf, referenceTrouble, type Reference, type Resolved } from "./reference.ts";
+import { isGoingBack } from "./takeover.ts";
+import type { Verdict } from "./verdict.ts";
+
+/** The condition CronJobTaken; undefined without a reference. */
+export function takenVerdict(owner: Resolved, now: number): Verdict | undefined {
+  const reference = referenceOf(owner);
+  if (reference === undefined) return undefined;
+  const { name, cronJob, holder, error, unreadable } = reference;
+  const isHolder = holder === owner.metadata.name;
+  const hold = cronJob && holdOf(owner, cronJob);
+  if (isGoingBack(owner) && !isHolder && hold === undefined && unreadable === undefined) {
+    const message = `CronJob ${name} was given back. Delete this LockedCronJob`;
+    return { ok: false, reason: Reason.CronJobGivenBack, message };
+  }
+  const trouble = referenceTrouble(owner);
+  if (trouble !== undefined) return trouble;
+  if (isHolder && cronJob !== undefined && hold !== undefined && expiryOf(cronJob) > now) {
+    const message = `the schedule and the template come from CronJob ${name}, whose controller starts no runs`;
+    return { ok: true, reason: Reason.CronJobHeld, message };
+  }
+  const why = error === undefined ? "" : `. Last error: ${error}`;
+  const message = `no scheduled run starts until the operator has written the status of CronJob ${name}${why}`;
+  return { ok: false, reason: Reason.CronJobNotHeld, message };
+}
+
+/** @param twin the CronJob with the name of a LockedCronJob that has a template */
+export function twinVerdict(
+  { metadata: { name, namespace }, spec }: LockedCronJob,
+  twin: Reference | undefined,
+): Verdict | undefined {
+  if (twin?.cronJob === undefined || twin.cronJob.spec.suspend === true) return undefined;
+  const isTaken = twin.holder === name;
+  if (spec.suspend === true && !isTaken) return undefined;
+  const risk = isTaken
+    ? "only the admission policy keeps it from starting runs"
+    : "a time can run twice";
+  const message =
+    `CronJob ${name} is not suspended, so ${risk}. To suspend it: lockedcron migrate ${name} -n ${namespace}. ` +
+    "To let it run instead, add --back. If a tool deploys it, use spec.cronJobRef";
+  return { ok: false, reason: Reason.CronJobActive, message };
+}
