@@ -2,8 +2,10 @@
 import { expect, test } from "vitest";
 import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
 import { markOf } from "../../src/domain/view/move.ts";
-import type { ResourceType } from "../../src/kube/index.ts";
+import { undefinedIfGone, type ResourceType } from "../../src/kube/index.ts";
+import { resources } from "../../src/kube/kinds.ts";
 import { WAITING } from "../conformance/ticks.ts";
+import { until } from "../until.ts";
 import { cronJobs, lockedCronJobs, manifest, objectOf, type Manifest } from "./fixture.ts";
 import { operatorIn } from "./operated.ts";
 
@@ -101,6 +103,8 @@ test("with a paused job whose CronJob was resumed, it keeps the pause, or lets t
     [DONE_UNTIL_ANNOTATION]: "2026-01-01T00:00:00Z",
   });
   await create(cronJobs, "twin", WAITING);
+  const takeover = () => undefinedIfGone(site.admin.get(resources.takeovers, key));
+  await until("the operator refuses the Jobs of the CronJob", takeover);
   await resume();
   expect(await command("migrate", "twin")).toMatchObject({ code: 0, error: "" });
   expect((await site.admin.get(cronJobs, key)).spec.suspend).toBe(true);
@@ -114,4 +118,5 @@ test("with a paused job whose CronJob was resumed, it keeps the pause, or lets t
   });
   const { metadata } = await site.admin.get(lockedCronJobs, key);
   expect(metadata.annotations?.[DONE_UNTIL_ANNOTATION]).toBeUndefined();
+  await until("the Takeover is gone", async () => (await takeover()) === undefined);
 });

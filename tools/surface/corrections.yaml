@@ -24,3 +24,7 @@
 - why: With --all, --all-namespaces or --selector there is no name. Each call with a name is still accepted.
   entries:
     - "lockedcron migrate = requires OPERAND"
+- why: cronJobRef may stand in the place of the schedule and the template. Without it, rules still require both.
+  entries:
+    - "v1alpha1 LockedCronJob.spec = object, requires jobTemplate"
+    - 'v1alpha1 LockedCronJob.spec rule = "has(self.schedule) || has(self.schedules)"'

@@ -1,5 +1,5 @@
 /** What becomes of each field of the spec in a CronJob. A new field does not compile until it is in one of these lists. */
-import type { LockedCronJobSpec } from "../../api/types.ts";
+import type { ConcurrencyPolicy, LockedCronJobSpec } from "../../api/types.ts";
 
 type Field = keyof LockedCronJobSpec;
 
@@ -15,7 +15,7 @@ const NATIVE_FIELDS = [
 ] as const satisfies Field[];
 
 /** kinds.ts turns them into fields of a CronJob, or says why it cannot. */
-type Translated = "schedules" | "hashSeed";
+type Translated = "schedules" | "hashSeed" | "cronJobRef";
 
 type OwnField = Exclude<Field, (typeof NATIVE_FIELDS)[number] | Translated>;
 
@@ -57,4 +57,14 @@ export function lostFields(spec: LockedCronJobSpec): string[] {
   return OWN_FIELDS.filter(
     (field) => spec[field] !== undefined && spec[field] !== ONLY_HERE[field].harmless,
   ).map((field) => `spec.${field}: ${ONLY_HERE[field].why}`);
+}
+
+export const isNativePolicy = (policy: ConcurrencyPolicy): boolean =>
+  ["Allow", "Forbid", "Replace"].includes(policy);
+
+/** What ends when the CronJob of a reference runs by itself again. */
+export function lostByReference(spec: LockedCronJobSpec): string[] {
+  const { concurrencyPolicy = "Forbid" } = spec;
+  const policy = `spec.concurrencyPolicy: a CronJob has no ${concurrencyPolicy}. Its own policy counts again`;
+  return [...(isNativePolicy(concurrencyPolicy) ? [] : [policy]), ...lostFields(spec)];
 }

@@ -3,6 +3,7 @@ import {
   API_VERSION,
   BACKFILL_ANNOTATION,
   DONE_UNTIL_ANNOTATION,
+  HOLD_ANNOTATION,
   KIND,
   RESUME_ANNOTATION,
   TRIGGER_ANNOTATION,
@@ -19,7 +20,13 @@ import {
 } from "../../domain/schedule/index.ts";
 import schema from "../crd-schema.json" with { type: "json" };
 import { checkSchema, withoutNulls, type Schema } from "../lint/schema.ts";
-import { isNativeField, lostFields, WITHOUT_OWN_FIELDS } from "./fields.ts";
+import {
+  isNativeField,
+  isNativePolicy,
+  lostByReference,
+  lostFields,
+  WITHOUT_OWN_FIELDS,
+} from "./fields.ts";
 
 export type Fields = Record<string, unknown>;
 
@@ -51,6 +58,7 @@ const SERVER_ANNOTATIONS = [
   BACKFILL_ANNOTATION,
   RESUME_ANNOTATION,
   DONE_UNTIL_ANNOTATION,
+  HOLD_ANNOTATION,
 ];
 const PATCH =
   "has no schedule or no jobTemplate, so it is taken for a patch. If it is none, set concurrencyPolicy: the default " +
@@ -114,6 +122,10 @@ function toCronJob(source: Fields, now: number, role?: Role): Converted {
     return { object: source, lost, notes: [] };
   }
   const own = withoutNulls(spec) as LockedCronJobSpec;
+  if (own.cronJobRef !== undefined) {
+    const none = `not converted: it has no Job template, and refers to CronJob ${own.cronJobRef.name}. Keep that CronJob, run lockedcron migrate --back, and remove this manifest`;
+    return { object: source, lost: [none, ...lostByReference(own)], notes: [] };
+  }
   const schedule = scheduleOver(source, own);
   const policies = policiesOver(own);
   const isSuspended = (parseInstant(own.suspendUntil ?? "") ?? 0) > now;
@@ -174,7 +186,7 @@ function scheduleOver({ metadata }: Fields, spec: LockedCronJobSpec): Part {
 
 function policiesOver(spec: LockedCronJobSpec): Part {
   const { concurrencyPolicy = "Forbid" } = spec;
-  const isNative = ["Allow", "Forbid", "Replace"].includes(concurrencyPolicy);
+  const isNative = isNativePolicy(concurrencyPolicy);
   const policy = `spec.concurrencyPolicy: a CronJob has no ${concurrencyPolicy}. It is Forbid now, which starts only the latest missed run`;
   return {
     fields: { ...WITHOUT_OWN_FIELDS, concurrencyPolicy: isNative ? concurrencyPolicy : "Forbid" },

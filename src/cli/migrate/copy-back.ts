@@ -1,5 +1,6 @@
 /** From a LockedCronJob that has its own schedule and Job template to CronJob. */
-import type { CronJob, LockedCronJob } from "../../api/types.ts";
+import type { CronJob } from "../../api/cron-job.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
 import { parseTime, rfc3339 } from "../../domain/text.ts";
 import { clustersText, runners } from "../../domain/view/fleet.ts";

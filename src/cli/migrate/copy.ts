@@ -1,9 +1,12 @@
 /** From CronJob to a LockedCronJob that has its own schedule and Job template. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
-import type { CronJob, LockedCronJob } from "../../api/types.ts";
+import type { CronJob } from "../../api/cron-job.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../domain/text.ts";
 import { isUnderWay, markIn, markOf } from "../../domain/view/move.ts";
+import { undefinedIfGone } from "../../kube/index.ts";
+import { resources } from "../../kube/kinds.ts";
 import { cronJobs, lockedCronJobs } from "../cluster.ts";
 import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";
 import { edit } from "./managers.ts";
@@ -28,7 +31,7 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
   const runs = locked !== undefined && locked.spec.suspend !== true;
   const hasMoved = locked !== undefined && doneUntilOf(locked) > 0;
   if (isStopped && (runs || hasMoved)) return isUnderWay(cronJob) ? [unmark(move, cronJobs)] : [];
-  if (hasMoved) return [suspendAgain(move, cronJob, locked)];
+  if (hasMoved && (runs || (await isRefused(move)))) return [suspendAgain(move, cronJob, locked)];
   if (runs) {
     throw new Error(
       `both CronJob ${name} and LockedCronJob ${name} start runs in namespace ${namespace}. To move to the LockedCronJob, run lockedcron suspend ${name}, and repeat this command`,
@@ -36,6 +39,10 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
   }
   return wholeMove(move, cronJob, locked);
 }
+
+/** Whether the operator refuses the Jobs of the CronJob. If not, a person has gone back by hand, and the CronJob runs. */
+const isRefused = async (move: Move): Promise<boolean> =>
+  (await undefinedIfGone(move.client.get(resources.takeovers, move))) !== undefined;
 
 function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undefined): Step[] {
   const { client, namespace, name, io } = move;

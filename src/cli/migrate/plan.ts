@@ -1,6 +1,6 @@
 /** Which way a move takes, and its steps. They follow from what is in the cluster, so that the command can be repeated. */
 import { keyOf, MAX_NAME_LENGTH } from "../../api/names.ts";
-import type { CronJob } from "../../api/types.ts";
+import type { CronJob } from "../../api/cron-job.ts";
 import { parseSpec } from "../../domain/schedule/index.ts";
 import { messageOf } from "../../domain/text.ts";
 import { isUnderWay } from "../../domain/view/move.ts";

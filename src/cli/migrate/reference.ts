@@ -1,31 +1,24 @@
 /** From CronJob to a LockedCronJob that only names it, and back. The operator does the work; the steps ask for it, and wait. */
 import { API_VERSION, KIND } from "../../api/names.ts";
-import type { CronJob, LockedCronJob } from "../../api/types.ts";
+import type { CronJob } from "../../api/cron-job.ts";
+import type { Condition, LockedCronJob } from "../../api/types.ts";
+import { ConditionType, Reason } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
-import { valueAt } from "../../domain/is-record.ts";
 import { suspensionOf } from "../../domain/suspension.ts";
 import { isUnderWay, markOf, underWay } from "../../domain/view/move.ts";
 import { undefinedIfGone, type KubeObject } from "../../kube/index.ts";
 import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../cluster.ts";
-import { lostFields } from "../convert/fields.ts";
+import { lostByReference } from "../convert/fields.ts";
 import { asOther } from "./hand-over.ts";
 import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
-import {
-  activeRunsOf,
-  hasAnswered,
-  haveEnded,
-  isSuspended,
-  may,
-  type Move,
-  type Step,
-} from "./state.ts";
+import { activeRunsOf, answerTo, haveEnded, isTrue, may, type Move, type Step } from "./state.ts";
 
-const TAKEN = "CronJobTaken";
+const TAKEN = ConditionType.CronJobTaken;
 
 /** The name of the CronJob that it refers to. */
 export const referenceIn = (locked: LockedCronJob | undefined): string | undefined =>
-  valueAt(locked, "spec.cronJobRef.name") as string | undefined;
+  locked?.spec.cronJobRef?.name;
 
 export const hasTaken = (locked: LockedCronJob): boolean =>
   conditionOf(locked, TAKEN)?.status === "True";
@@ -77,15 +70,15 @@ export function referAgain(move: Move, locked: LockedCronJob): Step[] {
 
 const takeOver = (move: Move, cronJob: string): Step => ({
   text: `Wait until the operator has taken CronJob ${cronJob} over. It continues after the last run of the CronJob.`,
-  act: () => hasAnswered(move, { type: TAKEN, status: "True" }, `take CronJob ${cronJob} over`),
+  act: () =>
+    answerTo(move, { type: TAKEN, isAnswer: isTrue, what: `take CronJob ${cronJob} over` }),
 });
 
 export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | undefined): Step[] {
   const { name, uid } = locked.metadata;
   const move = { ...given, name };
-  const lost = lostFields(locked.spec);
+  const lost = lostByReference(locked.spec);
   const isPaused = suspensionOf(locked, move.io.now()) !== undefined && !isUnderWay(locked);
-  const back = { type: TAKEN, status: "False", reason: "CronJobGivenBack" } as const;
   return [
     ...(isPaused && cronJob !== undefined && cronJob.spec.suspend !== true
       ? [keepPaused({ ...move, name: cronJob.metadata.name })]
@@ -101,9 +94,7 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
       async act() {
         const metadata = { annotations: markOf("back") };
         await edit(move, lockedCronJobs, { metadata, spec: { suspend: true } });
-        await isSuspended(move);
-        await haveEnded(move, () => activeRunsOf(move));
-        if (cronJob !== undefined) await hasAnswered(move, back, "give the CronJob back");
+        await isGivenBack(move);
       },
     },
     {
@@ -116,6 +107,18 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
         undefinedIfGone(move.client.delete(lockedCronJobs, move, { preconditions: { uid } })),
     },
   ];
+}
+
+/** A run may have started just before the suspension. The operator answers only after its end. */
+async function isGivenBack(move: Move): Promise<void> {
+  const hasRuns = ({ status }: LockedCronJob): boolean => (status?.active ?? []).length > 0;
+  const question = {
+    type: TAKEN,
+    isAnswer: ({ reason }: Condition, object: LockedCronJob) =>
+      reason === Reason.CronJobGivenBack || hasRuns(object),
+    what: "give the CronJob back",
+  };
+  while (hasRuns(await answerTo(move, question))) await haveEnded(move, () => activeRunsOf(move));
 }
 
 const keepPaused = (move: Move): Step => ({

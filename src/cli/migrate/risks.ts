@@ -1,6 +1,6 @@
 /** What can go wrong with a CronJob as it is today. */
 import { keyOf } from "../../api/names.ts";
-import type { CronJob } from "../../api/types.ts";
+import type { CronJob } from "../../api/cron-job.ts";
 import { effectText, parseSpec } from "../../domain/schedule/index.ts";
 import { ago, parseTime, rfc3339 } from "../../domain/text.ts";
 

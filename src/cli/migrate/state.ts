@@ -1,13 +1,15 @@
 /** What a move has to know of the cluster, and wait for. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
+import type { ConditionType } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { viewOf } from "../../domain/job.ts";
 import { parseLedger } from "../../domain/ledger-json.ts";
 import { parseTime } from "../../domain/text.ts";
 import { handOverAt } from "../../domain/backlog.ts";
 import { Refusal } from "../../domain/requests/change.ts";
-import type { Condition, CronJob, LockedCronJob } from "../../api/types.ts";
+import type { CronJob } from "../../api/cron-job.ts";
+import type { Condition, LockedCronJob } from "../../api/types.ts";
 import type { ResourceType } from "../../kube/index.ts";
 import { isAllowed } from "../../kube/rights.ts";
 import { cronJobs, jobs, ledgers, lockedCronJobs, type Named } from "../cluster.ts";
@@ -44,23 +46,28 @@ const LOOK_MS = 1_000;
 /** Until then, a replica that watches the namespace has answered. */
 const ANSWER_MS = 60_000;
 
-/**
- * Waits until a condition of the LockedCronJob is as wanted.
- * @param what ends the sentence "the operator cannot …"
- * @param why the condition whose message explains a failure
- */
-export async function hasAnswered(
+interface Question {
+  /** The condition that answers it. */
+  type: ConditionType;
+  isAnswer(condition: Condition, object: LockedCronJob): boolean;
+  /** Ends the sentence "the operator cannot …". */
+  what: string;
+  /** The condition that explains a failure. */
+  why?: ConditionType;
+}
+
+/** Waits until the operator has seen the LockedCronJob as it is, and says what is wanted. */
+export async function answerTo(
   { client, namespace, name, io }: Move,
-  wanted: Pick<Condition, "type" | "status"> & { reason?: string },
-  what: string,
-  why = wanted.type,
-): Promise<void> {
+  { type, isAnswer, what, why = type }: Question,
+): Promise<LockedCronJob> {
   const until = io.now() + ANSWER_MS;
   for (;;) {
     const object = await client.get(lockedCronJobs, { namespace, name });
-    const { observedGeneration, status, reason } = conditionOf(object, wanted.type) ?? {};
-    const isSeen = observedGeneration === object.metadata.generation;
-    if (isSeen && status === wanted.status && reason === (wanted.reason ?? reason)) return;
+    const condition = conditionOf(object, type);
+    const isSeen =
+      condition !== undefined && condition.observedGeneration === object.metadata.generation;
+    if (isSeen && isAnswer(condition, object)) return object;
     if (io.now() > until && isSeen) {
       throw new Error(`the operator cannot ${what}: ${conditionOf(object, why)?.message}`);
     }
@@ -74,14 +81,16 @@ export async function hasAnswered(
   }
 }
 
+export const isTrue = ({ status }: Condition): boolean => status === "True";
+
 /** Waits until no replica can start a run any more. */
-export const isSuspended = (move: Move): Promise<void> =>
-  hasAnswered(
-    move,
-    { type: "Suspended", status: "True" },
-    `suspend LockedCronJob ${move.name}`,
-    "Ready",
-  );
+export const isSuspended = (move: Move): Promise<unknown> =>
+  answerTo(move, {
+    type: "Suspended",
+    isAnswer: isTrue,
+    what: `suspend LockedCronJob ${move.name}`,
+    why: "Ready",
+  });
 
 /** Waits until no run is active. `active` names their Jobs. */
 export async function haveEnded({ io }: Move, active: () => Promise<string[]>): Promise<void> {
