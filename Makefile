@@ -72,7 +72,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-tick bench-marks bench-fair bench-lock ## all of them, one after the other (about an hour; results in bench/out)
+bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-tick bench-marks bench-fair bench-migrate bench-lock ## all of them, one after the other (about an hour; results in bench/out)
 
 .PHONY: bench-tick
 bench-tick: setup ## tick to Job, beside native CronJob on the same cluster
@@ -85,6 +85,10 @@ bench-marks: setup ## tick to Job, with and without the marks in Redis (bench/ou
 .PHONY: bench-fair
 bench-fair: setup ## how late a run is while another namespace has 10,000 due runs or broken objects (bench/out/fair.json)
 	@node bench/fair.ts $(BENCH)
+
+.PHONY: bench-migrate
+bench-migrate: setup ## how long lockedcron migrate takes for 200 idle CronJobs, both ways (bench/out/migrate.json)
+	@node bench/migrate.ts $(BENCH)
 
 .PHONY: bench-footprint
 bench-footprint: setup ## start to ready, CPU and memory of a replica at rest

@@ -3,6 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { isNativeField } from "../../src/cli/convert/fields.ts";
+import schema from "../../src/cli/crd-schema.json" with { type: "json" };
 import { call, lockedCronJob, TEMPLATE } from "./call.ts";
 
 const cronJob = (...spec: string[]): string =>
@@ -274,6 +276,53 @@ describe("back to a CronJob", () => {
     expect(objects(out)[0]?.spec.suspend).toBe(true);
     const over = await back("schedule: '@daily'", "suspendUntil: 2026-01-01T00:00:00Z");
     expect(objects(over.out)[0]?.spec.suspend).toBeUndefined();
+  });
+
+  test("says of each field that a CronJob lacks that it is lost, and removes it", async () => {
+    const own = {
+      dstPolicy: "WallClock",
+      jitterSeconds: 5,
+      notBefore: "2026-01-01T00:00:00Z",
+      notAfter: "2036-01-01T00:00:00Z",
+      suspendUntil: "2036-01-01T00:00:00Z",
+      excludes: [{ dates: ["2026-12-24"] }],
+      queueLimit: 2,
+      catchUp: { policy: "None" },
+      onResume: "FromNow",
+      onScheduleChange: "FromNow",
+      heartbeat: true,
+      pauseAfterFailures: 2,
+      pendingTimeoutSeconds: 60,
+      manualRuns: { args: true },
+      lock: { mutexes: ["db"] },
+      fleet: { prefer: ["east"] },
+    };
+    const others = Object.keys(schema.properties.spec.properties).filter(
+      (field) => !isNativeField(field) && !(field in own),
+    );
+    expect(others.toSorted()).toEqual(["cronJobRef", "hashSeed", "schedules"]);
+    const lines = Object.entries(own).map(([field, value]) => `${field}: ${JSON.stringify(value)}`);
+    const { code, out, error } = await back("schedule: 0 3 * * *", ...lines);
+    expect(code).toBe(1);
+    expect(error.match(/(?<=: spec\.)\w+/g)?.toSorted()).toEqual(Object.keys(own).toSorted());
+    expect(
+      Object.keys(objects(out)[0]?.spec ?? {}).filter((field) => !isNativeField(field)),
+    ).toEqual([]);
+  });
+
+  test("leaves a reference as it is, and says what the CronJob lacks", async () => {
+    const text = lockedCronJob(
+      "cronJobRef: { name: old }",
+      "concurrencyPolicy: Queue",
+      "lock: { mutexes: [db] }",
+    ).replace(/  jobTemplate:.*/s, "");
+    expect(await call(["convert", "--to=cronjob", "-"], text)).toEqual({
+      code: 1,
+      out: text,
+      error: expect.stringMatching(
+        /no Job template, and refers to CronJob old.*no Queue.*spec\.lock/s,
+      ),
+    });
   });
 
   test("H goes over as its numbers", async () => {

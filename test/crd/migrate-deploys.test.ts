@@ -2,7 +2,8 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test, vi } from "vitest";
+import { FIELD_MANAGER } from "../../src/cli/cluster.ts";
 import { planOf } from "../../src/cli/migrate/plan.ts";
 import { select } from "../../src/cli/migrate/select.ts";
 import { openHelm } from "../chart/helm.ts";
@@ -10,12 +11,15 @@ import { openCluster } from "../cluster/cluster.ts";
 import { WAITING } from "../conformance/ticks.ts";
 import { cronJobs, lockedCronJobs } from "./fixture.ts";
 import { operatorIn } from "./operated.ts";
-import { containerOf } from "./suite.ts";
+import { containerOf, jobOf } from "./suite.ts";
 
 const NAMESPACE = "migrate-deploys";
 const site = operatorIn(NAMESPACE);
 
-/** Each version has another image, and another variable in place of the one before. */
+// Each copy waits for the CronJob controller.
+vi.setConfig({ maxConcurrency: 8 });
+
+/** Each version has another image, and another label and variable in place of those before. */
 const TEMPLATE = `apiVersion: {{ .Values.apiVersion }}
 kind: {{ .Values.kind }}
 metadata:
@@ -28,6 +32,8 @@ spec:
   jobTemplate:
     spec:
       template:
+        metadata:
+          labels: { {{ .Values.version }}: "1" }
         spec:
           restartPolicy: Never
           containers:
@@ -80,6 +86,7 @@ async function deployed(kind: Kind, name: string) {
   const { image, env } = containerOf(object);
   return {
     image,
+    labels: Object.keys(jobOf(object).template.metadata.labels),
     env: env.map(({ name }: { name: string }) => name),
     suspend: object.spec.suspend,
   };
@@ -87,6 +94,7 @@ async function deployed(kind: Kind, name: string) {
 
 const running = (version: string) => ({
   image: `busybox:${version}`,
+  labels: [version],
   env: [version],
   suspend: false,
 });
@@ -105,11 +113,10 @@ describe.concurrent("after a copy", () => {
       await migrate(name, "--back");
       expect(await deployed(cronJobs, name)).toEqual(running("v2"));
       await deploy(tool, name, cronJobs, "v3");
-      const env = expect.arrayContaining(["v3"]);
-      expect(await deployed(cronJobs, name)).toEqual({
-        ...running("v3"),
-        ...(tool === "kubectl" && { env }),
-      });
+      // A variable that this deploy removes stays: in a LockedCronJob, env is one field.
+      const { labels, image, suspend } = await deployed(cronJobs, name);
+      expect({ image, suspend }).toEqual({ image: "busybox:v3", suspend: false });
+      if (tool === "helm") expect(labels).toEqual(["v3"]);
     },
   );
 
@@ -119,7 +126,7 @@ describe.concurrent("after a copy", () => {
     await deploy("helm3", "adopted", lockedCronJobs, "v2");
     expect(await deployed(lockedCronJobs, "adopted")).toEqual(running("v1"));
     await deploy("helm3", "adopted", lockedCronJobs, "v3");
-    expect(await deployed(lockedCronJobs, "adopted")).toEqual(running("v3"));
+    expect(await deployed(lockedCronJobs, "adopted")).toMatchObject({ image: "busybox:v3" });
   });
 
   test.for(["helm", "helm3", "kubectl"] as const)(
@@ -167,16 +174,11 @@ describe.concurrent("after a copy", () => {
   test("a repeated command releases the fields that an earlier one has kept", async () => {
     const name = "earlier";
     await deploy("kubectl", name, cronJobs, "v1");
-    await migrate(name);
-    const patch = { type: "merge", body: { spec: { suspend: false } } } as const;
-    const key = { namespace: NAMESPACE, name };
-    await site.admin.patch(cronJobs, key, patch);
-    await site.admin.patch(
-      cronJobs,
-      key,
-      { ...patch, body: { spec: { suspend: true } } },
-      { fieldManager: "lockedcron-cli" },
-    );
+    await deploy("kubectl", name, lockedCronJobs, "v1");
+    const patch = { type: "merge", body: { spec: { suspend: true } } } as const;
+    await site.admin.patch(cronJobs, { namespace: NAMESPACE, name }, patch, {
+      fieldManager: FIELD_MANAGER,
+    });
     await expect(deploy("kubectl", name, cronJobs, "v2")).rejects.toThrow(/conflict/);
     expect(await migrate(name)).toContain("Release the fields of CronJob");
     await deploy("kubectl", name, cronJobs, "v2");

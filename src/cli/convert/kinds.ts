@@ -117,7 +117,8 @@ function toCronJob(source: Fields, now: number, role?: Role): Converted {
     // Overlays may complete the template of a base, and it is the same in both kinds.
     if (role === undefined || field !== "jobTemplate") problems.push(message);
   });
-  if (problems.length > 0) {
+  const lacksTemplate = role === undefined && !spec.jobTemplate && !spec.cronJobRef;
+  if (problems.length > 0 || lacksTemplate) {
     const lost = ["not converted: it is not valid. See lockedcron lint."];
     return { object: source, lost, notes: [] };
   }

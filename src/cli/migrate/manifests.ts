@@ -1,6 +1,7 @@
 /** The LockedCronJobs of a move, for git. */
 import { stringify } from "yaml";
 import { keyOf } from "../../api/names.ts";
+import type { LockedCronJobSpec } from "../../api/types.ts";
 import { isUnderWay, underWay } from "../../domain/view/move.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { explain, type ExitCode, type Io } from "../command.ts";
@@ -41,8 +42,17 @@ export async function printManifests(
 function manifestOf(subject: Subject, wish: Wish, now: number): object {
   const { cronJob, locked } = subject;
   if (locked !== undefined && isUnderWay(locked)) throw new Error(underWay(locked));
-  const hasMoved =
-    locked !== undefined && (referenceIn(locked) !== undefined || doneUntilOf(locked) > 0);
+  if (locked !== undefined && referenceIn(locked) !== undefined) {
+    return withoutServerFields({ ...locked, spec: { ...locked.spec, ...unwritten(locked.spec) } });
+  }
+  const hasMoved = locked !== undefined && doneUntilOf(locked) > 0;
   if (hasMoved || cronJob === undefined) return withoutServerFields({ ...locked });
   return wayOf(subject, wish) === "reference" ? referenceTo(cronJob) : asOther(cronJob, now).object;
 }
+
+/** The API server writes these defaults into a reference, too. There they have no effect. */
+const unwritten = ({ concurrencyPolicy }: LockedCronJobSpec): object => ({
+  successfulJobsHistoryLimit: undefined,
+  failedJobsHistoryLimit: undefined,
+  ...(concurrencyPolicy === "Forbid" && { concurrencyPolicy: undefined }),
+});

@@ -56,10 +56,13 @@ export async function select(client: KubeClient, search: Search): Promise<Found>
   // What has the mark of a move may be all that is left of its pair.
   const objects = isBack
     ? [...named.values(), ...native.filter((one) => markIn(one) === "over")]
-    : [...native, ...(ours ?? []).filter((one) => markIn(one) === "over")];
-  const all = [...byKey<{ metadata: ObjectMeta }>(objects)]
-    .toSorted(([a], [b]) => a.localeCompare(b))
-    .map(([, { metadata }]) => subjectOf(metadata.namespace, metadata.name));
+    : [
+        ...native.filter((one) => !isOfOperator(one)),
+        ...(ours ?? []).filter((one) => markIn(one) === "over"),
+      ];
+  const all = [...byKey<{ metadata: ObjectMeta }>(objects).values()]
+    .map(({ metadata }) => subjectOf(metadata.namespace, metadata.name))
+    .toSorted((a, b) => a.namespace.localeCompare(b.namespace) || a.name.localeCompare(b.name));
   if (labelSelector === undefined) return { subjects: all, isInstalled };
   const selection = { namespace, labelSelector, metadataOnly: true };
   const { items: chosen } = await client.list(cronJobs, selection);
@@ -73,6 +76,11 @@ export async function select(client: KubeClient, search: Search): Promise<Found>
   );
   return { subjects, isInstalled };
 }
+
+/** It renews the certificate of Redis. That must also work while the operator does not. */
+const isOfOperator = ({ metadata: { labels = {} } }: { metadata: ObjectMeta }): boolean =>
+  labels["app.kubernetes.io/part-of"] === "lockedcron" &&
+  labels["app.kubernetes.io/component"] === "credentials";
 
 /** By the key of their CronJob. Of several, the one that has it. */
 function referencesIn(all: readonly LockedCronJob[]): Map<Key, LockedCronJob> {
