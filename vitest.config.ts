@@ -58,7 +58,7 @@ export default defineConfig({
           setupFiles: LOGS,
           globalSetup: [BUNDLE, "test/cluster/vitest-setup.ts"],
           include: [
-            "test/{kube,controller,chaos,crd,chart,conformance,ui,fleet,upgrade,compat,restore}/**/*.test.ts",
+            "test/{kube,controller,chaos,crd,chart,conformance,ui,fleet,upgrade,compat,restore,takeover}/**/*.test.ts",
           ],
           exclude: ["**/*.unit.test.ts"],
           isolate: false,

@@ -53,7 +53,6 @@ export function createKnowledge(
   o: ControllerOptions & { memory: Memory; onRewound(): void },
   on: KnowledgeHooks,
 ): Knowledge {
-  const { hooks } = o;
   const waiters: Waiters = createWaiters(
     () => ({
       ledgers,
@@ -82,21 +81,7 @@ export function createKnowledge(
     onDeleted: on.ledgerDeleted,
   });
   const jobs = createJobStore({ ...o, onChange: on.jobChanged });
-  const members = createMembership({
-    ...o,
-    leaseSeconds: o.membershipLeaseSeconds,
-    health: () => ({
-      redis: o.lockBackend().nodes ?? [],
-      clockSkewSeconds: Math.round(o.clockSkewMs() / 1000),
-    }),
-    onHealth: hooks.membershipHealth,
-    onTrouble: hooks.membershipTrouble,
-    onSuperseded: hooks.superseded,
-    owes: (replica) => withAttemptsOf(ledgers, (by) => replicaOf(by) === replica).length > 0,
-    onChange() {
-      for (const [key] of ledgers.inUse()) on.changed(key);
-    },
-  });
+  const members = membersOf(o, ledgers, on.changed);
   const { tokens } = o.memory;
   const records = createMutexStore({ ...o, tokens, onChange: waiters.mutexChanged });
   const mutexes = createMutexBook({ ...o, records, ledgers, jobs });
@@ -116,7 +101,7 @@ export function createKnowledge(
     leases: orders,
     calendars,
     podGone: on.changed,
-    onHealth: hooks.watchHealth,
+    onHealth: o.hooks.watchHealth,
   });
   const takeovers: Takeovers = createTakeovers(o, watched, { ledgers, members }, on.ownerChanged);
   const { caches } = takeovers;
@@ -134,6 +119,28 @@ export function createKnowledge(
     clusterPause: () => pauseOf(orders.pause(), clock.now()),
     declaredAt: orders.declaredAt,
   };
+}
+
+function membersOf(
+  o: ControllerOptions,
+  ledgers: LedgerStore,
+  changed: (key: Key) => void,
+): Membership {
+  return createMembership({
+    ...o,
+    leaseSeconds: o.membershipLeaseSeconds,
+    health: () => ({
+      redis: o.lockBackend().nodes ?? [],
+      clockSkewSeconds: Math.round(o.clockSkewMs() / 1000),
+    }),
+    onHealth: o.hooks.membershipHealth,
+    onTrouble: o.hooks.membershipTrouble,
+    onSuperseded: o.hooks.superseded,
+    owes: (replica) => withAttemptsOf(ledgers, (by) => replicaOf(by) === replica).length > 0,
+    onChange() {
+      for (const [key] of ledgers.inUse()) changed(key);
+    },
+  });
 }
 
 /** Keys with an open attempt of a process for which this holds. */

@@ -75,7 +75,7 @@ describe("the Job of an attempt", () => {
   it("keeps the user's labels and annotations, but for ours", () => {
     const template = aLockedCronJob().spec.jobTemplate;
     const { metadata } = built({
-      ...template,
+      ...template!,
       metadata: {
         labels: { app: "report", "lockedcron.io/name": "forged" },
         annotations: { team: "a", "lockedcron.io/token": "999" },

@@ -1,0 +1,157 @@
+/** What people and their tools do to a CronJob that is taken over, and to its LockedCronJob. */
+import { expect } from "vitest";
+import { HOLD_ANNOTATION } from "../../src/api/names.ts";
+import { resources } from "../../src/kube/kinds.ts";
+import { until } from "../until.ts";
+import { cronJob, reference, templateOf, twice, type Site } from "./site.ts";
+
+/** Its Jobs never end. */
+const LASTING = { jobTemplate: templateOf("app:1", { suspend: true }) };
+const NEVER = "0 0 1 1 *";
+
+async function taken(site: Site, name: string, spec: object = {}, own: object = {}) {
+  await site.create(cronJob(name, spec), reference(name, own));
+  await site.says(name, "CronJobTaken", "CronJobHeld");
+}
+
+const patch = (site: Site, name: string, spec: object) =>
+  site.client.patch(
+    resources.cronJobs,
+    { namespace: site.namespace, name },
+    { type: "merge", body: { spec } },
+  );
+
+const cronJobOf = ({ client, namespace }: Site, name: string) =>
+  client.get(resources.cronJobs, { namespace, name });
+
+/** The CronJob has no time before the Job by hand is there. */
+async function behindJobByHand(site: Site, name: string, spec: object, own: object = {}) {
+  await taken(site, name, { ...LASTING, schedule: NEVER, ...spec }, own);
+  await site.kubectl(`create job ${name}-by-hand --from=cronjob/${name}`);
+  await patch(site, name, { schedule: "@every 5s" });
+}
+
+const ours = (site: Site, name: string) =>
+  site.jobsOf(name).filter(({ by }) => by === "LockedCronJob");
+
+export const EDITS: Record<string, (site: Site) => Promise<void>> = {
+  async "kubectl set image reaches the next run, and the spec stays the team's"(site) {
+    await taken(site, "image");
+    await site.next("image");
+    expect((await cronJobOf(site, "image")).metadata.generation).toBe(1);
+    await site.kubectl("set image cronjob/image main=app:2");
+    await until(
+      "it is seen",
+      async () => (await site.get("image")).status?.cronJob?.generation === 2,
+    );
+    expect(await site.next("image")).toMatchObject({ by: "LockedCronJob", image: "app:2" });
+    const { out } = await site.command("status", "image");
+    expect(out).toMatch(/Schedule: +@every 5s[^]*Policy: +Allow[^]*Template: +of CronJob image/);
+  },
+
+  async "suspend in the CronJob pauses, and resume says where"(site) {
+    await taken(site, "pause");
+    await site.next("pause");
+    await patch(site, "pause", { suspend: true });
+    expect(await site.says("pause", "Suspended", "Suspended")).toContain("in CronJob pause");
+    const since = Date.now();
+    expect((await site.command("resume", "pause")).out).toContain("because CronJob pause is");
+    await until("two times have passed", () => Date.now() > since + 11_000);
+    expect(site.jobsOf("pause").filter(({ time }) => time > since)).toEqual([]);
+    await patch(site, "pause", { suspend: false });
+    expect((await site.next("pause")).by).toBe("LockedCronJob");
+  },
+
+  async "a missing CronJob stops the runs, and a new one is taken over"(site) {
+    await site.create(reference("gone"));
+    expect(await site.says("gone", "Ready", "CronJobNotFound")).toContain("CronJob gone");
+    await site.create(cronJob("gone"));
+    await site.next("gone");
+    await site.kubectl("delete cronjob gone");
+    await site.says("gone", "Ready", "CronJobNotFound");
+    const since = Date.now();
+    await until("two times have passed", () => Date.now() > since + 11_000);
+    await site.create(cronJob("gone", { jobTemplate: templateOf("app:2") }));
+    const created = Date.parse((await cronJobOf(site, "gone")).metadata.creationTimestamp);
+    const first = await site.next("gone", since);
+    expect([first.image, first.time > created]).toEqual(["app:2", true]);
+    const isRecorded = async () =>
+      (await site.get("gone")).status?.decisions?.some(
+        ({ reason }) => reason === "CronJobNotFound",
+      );
+    await until("the times between are recorded as missed", isRecorded);
+  },
+
+  async "of two references one runs, and the other one after it"(site) {
+    await taken(site, "first");
+    await site.create(reference("second", {}, "first"));
+    expect(await site.says("second", "Ready", "CronJobInUse")).toContain("LockedCronJob first");
+    await site.next("first");
+    expect(site.jobsOf("second")).toEqual([]);
+    await site.kubectl("delete lcj first");
+    await site.next("second", 0);
+    const last = Math.max(...ours(site, "first").map(({ time }) => time));
+    expect(site.jobsOf("second").filter(({ time }) => time <= last)).toEqual([]);
+  },
+
+  async "with Forbid, runs and triggers wait for a Job by hand"(site) {
+    await behindJobByHand(site, "forbid", { concurrencyPolicy: "Forbid" });
+    await site.kubectl("annotate lcj forbid lockedcron.io/trigger=now");
+    expect(await site.says("forbid", "Ready", "JobAlreadyActive")).toContain("forbid-by-hand");
+    const since = Date.now();
+    await until("the hold has settled", () => Date.now() > since + 15_000);
+    expect(ours(site, "forbid")).toEqual([]);
+    await site.kubectl("delete job forbid-by-hand");
+    await until("a run starts", () => ours(site, "forbid").length > 0);
+  },
+
+  async "Skip in the LockedCronJob counts, though the CronJob says Allow"(site) {
+    await behindJobByHand(site, "skip", {}, { concurrencyPolicy: "Skip" });
+    await until("a run is skipped", async () =>
+      (await site.get("skip")).status?.decisions?.some(({ message }) =>
+        message.includes("by-hand"),
+      ),
+    );
+    expect(ours(site, "skip")).toEqual([]);
+  },
+
+  async "with Replace, the Job by hand goes first"(site) {
+    await behindJobByHand(site, "replace", { concurrencyPolicy: "Replace" });
+    await until("a run starts", () => ours(site, "replace").length > 0);
+    expect(await site.kubectl("get jobs -o name")).not.toContain("replace-by-hand");
+  },
+
+  async "kubectl replace removes the annotation, and loses no time"(site) {
+    await taken(site, "whole", {}, { concurrencyPolicy: "Queue" });
+    const { time } = await site.next("whole");
+    await site.kubectl("replace -f -", cronJob("whole", { jobTemplate: templateOf("app:2") }));
+    await site.next("whole", time + 30_000);
+    const times = ours(site, "whole").map((job) => job.time);
+    expect(times).toEqual(times.map((_, i) => (times[0] ?? 0) + i * 5_000));
+  },
+
+  async "kubectl delete gives the CronJob back, with the time that was held"(site) {
+    await taken(site, "deleted", { schedule: "* * * * *" });
+    const held = await until("the next time is held", async () => {
+      const time = Date.parse((await cronJobOf(site, "deleted")).status?.lastScheduleTime ?? "");
+      return time > Date.now() + 12_000 && time;
+    });
+    await site.kubectl("delete lcj deleted");
+    expect(await site.next("deleted", held - 1)).toMatchObject({ by: "CronJob", time: held });
+    const { metadata } = await cronJobOf(site, "deleted");
+    expect(metadata.annotations?.[HOLD_ANNOTATION]).toBeUndefined();
+    expect(twice(site.jobsOf("deleted"))).toEqual([]);
+  },
+
+  async "the CronJob tells of the last success"(site) {
+    // With the same name, the CronJob controller would find the Jobs itself.
+    await site.create(cronJob("named", { jobTemplate: templateOf("app:1", { completions: 0 }) }));
+    await site.create(reference("other-name", {}, "named"));
+    const { created } = await site.next("other-name");
+    await until("it has it", async () => {
+      const { status } = await cronJobOf(site, "named");
+      return Date.parse(status?.lastSuccessfulTime ?? "") >= created;
+    });
+    await site.kubectl("delete lcj/other-name cronjob/named");
+  },
+};

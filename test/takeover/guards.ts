@@ -1,0 +1,88 @@
+/** What keeps the two controllers apart, and what shows when nothing does. */
+import { expect } from "vitest";
+import { conditionOf } from "../../src/domain/condition-of.ts";
+import { until } from "../until.ts";
+import {
+  answerToController,
+  cronJob,
+  locked,
+  reference,
+  templateOf,
+  twice,
+  type Site,
+} from "./site.ts";
+
+const MINUTELY = { schedule: "* * * * *" };
+
+const isRefused = (site: Site, name: string) =>
+  until("the policy is in force", () => answerToController(site, name), Boolean);
+
+export async function policyRefusesOnlyThese(site: Site, neighbour: Site): Promise<void> {
+  await site.create(cronJob("guarded", { schedule: "0 0 1 1 *" }), reference("guarded"));
+  expect(await isRefused(site, "guarded")).toContain("LockedCronJob guarded starts the runs");
+  expect(await answerToController(site, "another")).toBe("");
+  expect(await answerToController(neighbour, "guarded")).toBe("");
+  await site.kubectl("create job by-hand --from=cronjob/guarded");
+  await site.kubectl("delete lcj guarded");
+  await until("it refuses no more", async () => (await answerToController(site, "guarded")) === "");
+}
+
+/** As after `lockedcron migrate`, and a deploy that writes suspend: false. */
+export async function resumedAfterCopy(site: Site): Promise<void> {
+  await site.create(cronJob("copied", { ...MINUTELY, suspend: false }));
+  expect((await site.command("migrate", "copied")).code).toBe(0);
+  await isRefused(site, "copied");
+  const { time } = await site.next("copied");
+  await site.kubectl('patch cronjob copied -p {"spec":{"suspend":false}}');
+  expect(await site.says("copied", "Ready", "CronJobActive")).toContain("admission policy");
+  expect((await site.command("list")).out).toMatch(/copied .*CronJobActive/);
+  await until("its controller was refused", async () => {
+    const events = await site.kubectl("get events --field-selector=involvedObject.name=copied");
+    return /FailedCreate +cronjob\/copied .*LockedCronJob copied starts/.test(events);
+  });
+  expect((await site.next("copied", time)).by).toBe("LockedCronJob");
+  expect(twice(site.jobsOf("copied"))).toEqual([]);
+}
+
+/** Someone has applied the converted manifest beside the CronJob. */
+export async function twinWithoutMove(site: Site): Promise<void> {
+  const spec = { schedule: "0 0 1 1 *", jobTemplate: templateOf("app:1") };
+  await site.create(cronJob("twin", spec), locked("twin", spec));
+  expect(await site.says("twin", "Ready", "CronJobActive")).toContain("a time can run twice");
+  await site.kubectl('patch cronjob twin -p {"spec":{"suspend":true}}');
+  await site.says("twin", "Ready", "Scheduled");
+}
+
+/** Without the policy, the CronJob controller steps in. The operator does not repeat its runs. */
+export async function outageWithoutPolicy(site: Site): Promise<void> {
+  const first = await site.replica("a");
+  await site.create(cronJob("alone", MINUTELY), reference("alone", { catchUp: { policy: "All" } }));
+  await site.says("alone", "CronJobTaken", "CronJobHeld");
+  const { time } = await site.next("alone");
+  await first.stop();
+  const native = await until("the CronJob controller runs it", () =>
+    site.jobsOf("alone").find((job) => job.by === "CronJob" && job.time > time),
+  );
+  await until(
+    "its Job is gone",
+    async () => !(await site.kubectl("get jobs")).includes(native.name),
+  );
+  await site.replica("b");
+  const since = Date.now();
+  expect((await site.next("alone", since + 20_000)).by).toBe("LockedCronJob");
+  expect(twice(site.jobsOf("alone"))).toEqual([]);
+}
+
+export async function withoutRights(site: Site): Promise<void> {
+  const replica = await site.replica("a");
+  const plain = { schedule: "@every 5s", jobTemplate: templateOf("app:1") };
+  await site.create(cronJob("refused", MINUTELY), reference("refused"), locked("plain", plain));
+  const message = await site.says("refused", "Ready", "CronJobNotHeld");
+  expect(message).toMatch(/rbac\.takeover: true.*forbidden/);
+  // The others do not suffer, and the CronJob goes on.
+  await site.next("plain");
+  await replica.ready();
+  expect(conditionOf(await site.get("plain"), "Ready")?.status).toBe("True");
+  expect((await site.next("refused")).by).toBe("CronJob");
+  await replica.stop();
+}

@@ -1,0 +1,63 @@
+/** The life of a Helm release whose CronJob is taken over and given back. The chart knows nothing of it. */
+import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect } from "vitest";
+import { stringify } from "yaml";
+import { openHelm, type HelmName } from "../chart/helm.ts";
+import { until } from "../until.ts";
+import { cronJob, reference, templateOf, type Site } from "./site.ts";
+
+const MINUTE = 60_000;
+
+export async function lifeOfRelease(site: Site, helmName: HelmName): Promise<void> {
+  const name = `of-${helmName}`;
+  const chart = await mkdtemp(join(tmpdir(), "lockedcron-chart-"));
+  const program = await openHelm(helmName);
+  const helm = (...args: string[]) =>
+    program([...args, `--namespace=${site.namespace}`], { kubeconfig: site.kubeconfig });
+  /** Who starts the first time after the last step, and with what. */
+  const next = async () => {
+    const { by, image } = await site.next(name, Date.now() + 1_000);
+    return `${by} ${image}`;
+  };
+  try {
+    await writeChart(chart, name);
+    await helm("install", name, chart, "--set=image=app:1");
+    expect(await next()).toBe("CronJob app:1");
+
+    await site.create(reference(name));
+    await site.says(name, "CronJobTaken", "CronJobHeld");
+    await helm("upgrade", name, chart, "--set=image=app:2");
+    expect(await next()).toBe("LockedCronJob app:2");
+
+    await helm("rollback", name, "1");
+    expect(await next()).toBe("LockedCronJob app:1");
+
+    await site.kubectl(`annotate lcj ${name} lockedcron.io/done-until=back`);
+    await site.kubectl(`patch lcj ${name} --type=merge -p {"spec":{"suspend":true}}`);
+    await site.says(name, "CronJobTaken", "CronJobGivenBack");
+    await site.kubectl(`delete lcj ${name}`);
+    await helm("upgrade", name, chart, "--set=image=app:3");
+    expect(await next()).toBe("CronJob app:3");
+
+    await helm("uninstall", name);
+  } finally {
+    await rm(chart, { recursive: true });
+  }
+  const times = site.jobsOf(name).map(({ time }) => time);
+  expect(times).toEqual(times.map((_, i) => (times[0] ?? 0) + i * MINUTE));
+  await until("nothing is left", async () => {
+    const left = await site.kubectl("get cronjobs,lockedcronjobs,takeovers,ledgers -o name");
+    return !left.includes(`/${name}\n`);
+  });
+}
+
+async function writeChart(folder: string, name: string): Promise<void> {
+  await mkdir(join(folder, "templates"));
+  await writeFile(join(folder, "Chart.yaml"), "apiVersion: v2\nname: shop\nversion: 1.0.0\n");
+  // Each deploy writes suspend: false again.
+  const jobTemplate = templateOf("{{ .Values.image }}");
+  const object = cronJob(name, { schedule: "* * * * *", suspend: false, jobTemplate });
+  await writeFile(join(folder, "templates/cronjob.yaml"), stringify(object));
+}
