@@ -380,7 +380,6 @@ rules:
       - list
       - watch
       - create
-      - update
       - delete
   - apiGroups:
       - coordination.k8s.io

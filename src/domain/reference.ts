@@ -88,7 +88,7 @@ export function referenceTrouble(owner: Resolved): Trouble | undefined {
   if (reference === undefined) return undefined;
   const { name, cronJob, holder = owner.metadata.name, unreadable } = reference;
   if (unreadable !== undefined) {
-    const message = `no run starts: the operator cannot take over CronJob ${name}. Upgrade the chart and its CRDs, with rbac.takeover: true. The error: ${unreadable}`;
+    const message = `the operator starts no runs, because it cannot take over CronJob ${name}. Upgrade the chart and its CRDs, with rbac.takeover: true. The error: ${unreadable}`;
     return { ok: false, reason: Reason.CronJobNotHeld, message };
   }
   if (cronJob === undefined) {

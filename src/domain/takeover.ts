@@ -23,7 +23,7 @@ export interface TakeoverFacts {
 /** `by` is the LockedCronJob that the step is for. */
 export type TakeoverStep =
   | { do: "nothing"; at: number }
-  /** Writes the Takeover. */
+  /** Creates the Takeover. */
   | { do: "take"; by: string; owner: LockedCronJob }
   /** `isNew`: it renews none. */
   | { do: "hold"; by: string; hold: Hold; isNew: boolean }
@@ -48,10 +48,8 @@ export function decideTakeover(f: TakeoverFacts): TakeoverStep {
   }
   const { holder: by = "" } = takeover.spec;
   const owner = f.users.find(({ metadata }) => metadata.name === by);
-  if (owner === undefined || !keeps(f, owner)) return { do: "drop", by };
-  if (takeover.metadata.ownerReferences?.[0]?.uid !== owner.metadata.uid) {
-    return { do: "take", by, owner };
-  }
+  const isOwned = takeover.metadata.ownerReferences?.[0]?.uid === owner?.metadata.uid;
+  if (owner === undefined || !isOwned || !keeps(f, owner)) return { do: "drop", by };
   if (cronJob === undefined || !refers(f, owner)) return { do: "nothing", at: Infinity };
   const hold = nextHold(owner, cronJob, f.now);
   if (hold !== undefined) return { do: "hold", by, hold, isNew: !holdOf(owner, cronJob) };

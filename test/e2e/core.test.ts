@@ -1,6 +1,7 @@
 /** The life of an installation on a real node, in order: installed, running, killed, upgraded, removed, back again. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { call } from "../cli/call.ts";
+import { answerToController, cronJob, reference } from "../takeover/site.ts";
 import { until } from "../until.ts";
 import { allows, openAudit, unused, type Audit, type Rule } from "./audit.ts";
 import {
@@ -92,6 +93,20 @@ test("a LockedCronJob that is created again takes over its ledger and its histor
   ];
   expect((await call(history)).out).toMatch(/Failed .* broken-m\w+/);
   await kubectl("delete", "lockedcronjob", "broken");
+});
+
+test("a CronJob is taken over, and the policy of the chart keeps its controller out", async () => {
+  const kubectl = (line: string, object?: object) =>
+    site.cluster.kubectl([...line.split(" "), `--namespace=${WORK}`], {
+      ...(object && { stdin: JSON.stringify(object) }),
+    });
+  const { jobTemplate } = JSON.parse(workload("taken", "")).spec;
+  await kubectl("create -f -", cronJob("taken", { jobTemplate, concurrencyPolicy: "Forbid" }));
+  await kubectl("create -f -", reference("taken"));
+  const success = () => kubectl("get lcj taken -o jsonpath={.status.lastSuccessfulTime}");
+  await until("a run has succeeded", success);
+  await until("the policy is in force", () => answerToController({ kubectl }, "taken"));
+  await kubectl("delete cronjob/taken lcj/taken");
 });
 
 test("helm test acquires and releases a lock on the chart's own Redis", async () => {
@@ -197,6 +212,9 @@ const USED_ELSEWHERE = [
   "list lockedcron.io/ledgers",
   "list lockedcron.io/lockedcronjobs",
   "list lockedcron.io/mutexes",
+  "list lockedcron.io/takeovers",
+  // When a CronJob is given back: test/takeover.
+  "delete lockedcron.io/takeovers",
   // No LockedCronJob here has mutexes: test/chaos/mutexes.test.ts.
   "create lockedcron.io/mutexes",
   "update lockedcron.io/mutexes",
@@ -259,7 +277,7 @@ test("helm uninstall leaves the CRD and what is people's, and a new installation
   );
   const cluster = await site.cluster.kubectl([
     "get",
-    "clusterroles,clusterrolebindings,customresourcedefinitions",
+    "clusterroles,clusterrolebindings,customresourcedefinitions,validatingadmissionpolicies,validatingadmissionpolicybindings",
     "--output=name",
   ]);
   expect(cluster.split("\n").filter((name) => name.includes("lockedcron"))).toEqual([
@@ -267,6 +285,7 @@ test("helm uninstall leaves the CRD and what is people's, and a new installation
     "customresourcedefinition.apiextensions.k8s.io/ledgers.lockedcron.io",
     "customresourcedefinition.apiextensions.k8s.io/lockedcronjobs.lockedcron.io",
     "customresourcedefinition.apiextensions.k8s.io/mutexes.lockedcron.io",
+    "customresourcedefinition.apiextensions.k8s.io/takeovers.lockedcron.io",
   ]);
   expect(await left("lockedcronjobs", WORK)).toHaveLength(2);
   const held = await site.cluster.kubectl([

@@ -144,7 +144,10 @@ export const twice = (jobs: readonly SeenJob[]) =>
   jobs.filter((job, i) => jobs.findIndex(({ time }) => time === job.time) < i && job.time > 0);
 
 /** What the API server says to a Job as the CronJob controller makes it; "" if it takes it. */
-export function answerToController({ kubectl }: Site, name: string): Promise<string> {
+export function answerToController(
+  { kubectl }: Pick<Site, "kubectl">,
+  name: string,
+): Promise<string> {
   const owner = { apiVersion: "batch/v1", kind: "CronJob", name, uid: "1", controller: true };
   const annotations = { [SCHEDULED_TIMESTAMP_ANNOTATION]: "2026-01-01T00:00:00Z" };
   const metadata = { name: "probe", annotations, ownerReferences: [owner] };

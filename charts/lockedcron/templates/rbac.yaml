@@ -186,7 +186,7 @@ rules:
   verbs: [patch]
 - apiGroups: [lockedcron.io]
   resources: [takeovers]
-  verbs: [list, watch, create, update, delete]
+  verbs: [list, watch, create, delete]
 {{- end }}
 {{ include "lockedcron.migrationRules" . }}
 {{- end -}}

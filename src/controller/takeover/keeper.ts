@@ -157,10 +157,8 @@ async function write(client: KubeClient, key: Key, f: TakeoverFacts, step: Write
       await patch({ lastSuccessfulTime: step.time });
       return;
     case "take": {
-      const ownerReferences = [referenceTo(step.owner)];
-      const metadata = { ...f.takeover?.metadata, ...place, ownerReferences };
-      const object = { metadata, spec: { holder: step.by } } as Takeover;
-      await (f.takeover ? client.update(takeovers, object) : client.create(takeovers, object));
+      const metadata = { ...place, ownerReferences: [referenceTo(step.owner)] };
+      await client.create(takeovers, { metadata, spec: { holder: step.by } } as Takeover);
       return;
     }
     case "drop": {

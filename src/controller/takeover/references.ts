@@ -203,6 +203,8 @@ function resolving(
       const owner = await raw.read(key);
       const target = targetOf(owner);
       if (!isAlive(owner) || target === undefined) return owner;
+      // A missing right must stop only this LockedCronJob. A refused step would make the replica unready.
+      if (referenceTo(target).unreadable !== undefined) return resolve(owner, referenceTo(target));
       const live = await undefinedIfGone(client.get(resources.cronJobs, splitKey(target)));
       return resolve(owner, {
         ...referenceTo(target),
