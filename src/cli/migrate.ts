@@ -36,7 +36,7 @@ export const migrate: Command = {
     const move = { ...cluster, name, io };
     const steps = await planOf(move, first, wish);
     if (!isTrial) return moveOne(move, steps);
-    const risks = first.cronJob && !first.locked ? risksOf(first.cronJob, io.now()) : [];
+    const risks = risksOf(first, io.now());
     if (risks.length > 0) await io.out(`At risk today: ${risks.join(", ")}.\n`);
     for (const [i, step] of steps.entries()) await io.out(textOf(step, i));
     if (steps.length === 0) await io.out(`${name} has been moved already.\n`);

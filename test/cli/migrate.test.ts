@@ -82,7 +82,7 @@ test.each([
   [["no success yet"], {}, { lastSuccessfulTime: undefined }],
   [[], { suspend: true }, { lastSuccessfulTime: undefined }],
 ])("the risks are %j for %j with %j", (risks, spec, status) => {
-  expect(risksOf(cronJob({}, spec, status), NOW)).toEqual(risks);
+  expect(risksOf({ cronJob: cronJob({}, spec, status), locked: undefined }, NOW)).toEqual(risks);
 });
 
 test.each(["reference", "copy"] as const)(

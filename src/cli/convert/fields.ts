@@ -1,4 +1,4 @@
-/** What becomes of each field of the spec in a CronJob. A new field does not compile until it is in one of these lists. */
+/** What happens to each field of the spec in a CronJob. A new field does not compile until it is in one of these lists. */
 import type { ConcurrencyPolicy, LockedCronJobSpec } from "../../api/types.ts";
 
 type Field = keyof LockedCronJobSpec;

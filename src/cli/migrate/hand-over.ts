@@ -31,8 +31,8 @@ export async function createFrom(
 ): Promise<void> {
   const { object } = asOther(source, move.io.now());
   const body = { ...object, spec: { ...specOf(object), suspend: true } };
-  await move.client.create(type, body, { dryRun, fieldManager: FIELD_MANAGER });
-  if (!dryRun) await releaseFields(move, type, appliersOf(source));
+  const written = await move.client.create(type, body, { dryRun, fieldManager: FIELD_MANAGER });
+  if (!dryRun) await releaseFields(move, type, written, appliersOf(source));
 }
 
 /**
@@ -51,7 +51,7 @@ export async function handOver(
 ): Promise<void> {
   const { client, io } = move;
   const { schedule, timeZone, jobTemplate } = specOf(asOther(source, io.now()).object);
-  await retryConflicts(async () => {
+  const written = await retryConflicts(async () => {
     const target = await client.get(type, move);
     const { metadata } = target;
     // A LockedCronJob can say more of its times than a CronJob, such as H.
@@ -64,9 +64,9 @@ export async function handOver(
       metadata: { ...metadata, annotations },
       spec: { ...specOf(target), ...times, jobTemplate, suspend },
     };
-    await client.update(type, body as KubeObject, { dryRun, fieldManager: FIELD_MANAGER });
+    return client.update(type, body as KubeObject, { dryRun, fieldManager: FIELD_MANAGER });
   });
-  if (!dryRun) await releaseFields(move, type);
+  if (!dryRun) await releaseFields(move, type, written);
 }
 
 /** The other direction was begun. The object that ran until then has the newest spec, and knows its last run. */

@@ -37,12 +37,14 @@ export const isOurField = (object: KubeObject, field: string): boolean =>
   );
 
 /**
- * It takes a write of its own, because each write gets the fields that it changes.
+ * It takes a second write, because each write gets the fields that it changes.
+ * @param written the answer to the last write
  * @param heirs get the same fields as in the object of the other kind. Then their next deploy also removes what it no longer has
  */
 export async function releaseFields(
   move: Move,
   type: ResourceType,
+  written: KubeObject,
   heirs: readonly Entry[] = [],
 ): Promise<void> {
   const { apiVersion } = type;
@@ -55,8 +57,9 @@ export async function releaseFields(
     fieldsType: "FieldsV1",
     fieldsV1: { "f:metadata": { "f:annotations": { [`f:${DONE_UNTIL_ANNOTATION}`]: {} } } },
   };
+  const known = [written];
   await retryConflicts(async () => {
-    const object = await move.client.get(type, move);
+    const object = known.pop() ?? (await move.client.get(type, move));
     const managedFields = [
       ...heirs.map((entry) => ({ ...entry, apiVersion })),
       ...entriesOf(object).filter((entry) => !isOurs(entry)),
@@ -69,7 +72,13 @@ export async function releaseFields(
 
 /** Merges `body` into an object. */
 export async function edit(move: Move, type: ResourceType, body: object): Promise<void> {
-  await change(move, type, body);
+  const written = await change(move, type, body);
+  const entries = entriesOf(written);
+  if (
+    entries.length > 0 &&
+    !entries.some((entry) => isOurs(entry) && valueAt(entry, "fieldsV1.f:spec"))
+  )
+    return;
   // CRASH WINDOW: the fields are still ours. A repeated command releases them.
-  await releaseFields(move, type);
+  await releaseFields(move, type, written);
 }

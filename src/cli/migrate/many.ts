@@ -84,7 +84,7 @@ export async function showMany(
 ): Promise<ExitCode> {
   let refused = 0;
   const rows = await each(found.subjects, async (subject) => {
-    const { namespace, name, cronJob, locked } = subject;
+    const { namespace, name, cronJob } = subject;
     let change: string;
     try {
       const steps = await planOf({ client, namespace, name, io }, subject, wish);
@@ -95,8 +95,7 @@ export async function showMany(
       change = `cannot be moved: ${explain(error)}`;
     }
     const owner = (cronJob && ownerOf(cronJob)) ?? "-";
-    // After a move, the status of the CronJob no longer tells how the runs end.
-    const risks = cronJob !== undefined && locked === undefined ? risksOf(cronJob, io.now()) : [];
+    const risks = risksOf(subject, io.now());
     return [namespace, name, owner, wayOf(subject, wish), risks.join(", ") || "-", change];
   });
   await io.out(table([["NAMESPACE", "NAME", "OWNER", "WAY", "AT RISK TODAY", "CHANGE"], ...rows]));

@@ -117,7 +117,7 @@ function releases(move: Move, { cronJob, locked }: Pair): Step[] {
     return {
       text: `Release the fields of ${type.kind} ${name} that a move has written, so that no deploy conflicts with them.`,
       effect: `release fields of the ${type.kind}`,
-      act: () => releaseFields({ ...move, name }, type),
+      act: () => releaseFields({ ...move, name }, type, object),
     };
   });
 }

@@ -32,7 +32,7 @@ export function referenceTo(cronJob: CronJob): KubeObject & { spec: object } {
 
 export function refer(move: Move, cronJob: CronJob): Step[] {
   const { client, name, io } = move;
-  const create = (dryRun: boolean): Promise<unknown> =>
+  const create = (dryRun: boolean): Promise<KubeObject> =>
     client.create<KubeObject>(lockedCronJobs, referenceTo(cronJob), {
       dryRun,
       fieldManager: FIELD_MANAGER,
@@ -51,8 +51,7 @@ export function refer(move: Move, cronJob: CronJob): Step[] {
         await create(true);
       },
       async act() {
-        await create(false);
-        await releaseFields(move, lockedCronJobs);
+        await releaseFields(move, lockedCronJobs, await create(false));
       },
     },
     takeOver(move, name),

@@ -1,13 +1,16 @@
 /** What can go wrong with a CronJob as it is today. */
 import { keyOf } from "../../api/names.ts";
-import type { CronJob } from "../../api/cron-job.ts";
 import { effectText, parseSpec } from "../../domain/schedule/index.ts";
 import { ago, parseTime, rfc3339 } from "../../domain/text.ts";
+import type { Pair } from "./state.ts";
 
 /** One scheduled time without a success may be a run that is still active. */
 const TIMES_WITHOUT_SUCCESS = 2;
 
-export function risksOf({ metadata, spec, status = {} }: CronJob, now: number): string[] {
+/** None after a move: then the status of the CronJob no longer tells how the runs end. */
+export function risksOf({ cronJob, locked }: Pair, now: number): string[] {
+  if (cronJob === undefined || locked !== undefined) return [];
+  const { metadata, spec, status = {} } = cronJob;
   if (spec.suspend === true) return [];
   const risks: string[] = [];
   if ((spec.concurrencyPolicy ?? "Allow") === "Allow") {
