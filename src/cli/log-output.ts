@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Pod } from "../api/types.ts";
 import { COLOUR, sourcesIn, type LogSource } from "../domain/view/container-log.ts";
+import { isKubeletError } from "../domain/failed-log.ts";
 import { finishedText, viewOf } from "../domain/job.ts";
 import { JOB_LABEL, podTrouble } from "../domain/view/pods.ts";
 import { messageOf } from "../domain/text.ts";
@@ -71,7 +72,16 @@ export async function whyNoLog(cluster: Cluster, job: string, io: Io): Promise<s
     podsOf(cluster, job),
     warningsIn(cluster.client, cluster.namespace),
   ]);
-  return podTrouble({ pods, warnings }, job, io.now()) ?? "its pod is starting";
+  const usual = pods.length === 0 ? "it has no pod at the moment" : "its pod is starting";
+  return podTrouble({ pods, warnings }, job, io.now()) ?? usual;
+}
+
+/** Of a run that has ended. A pod that a kubelet has evicted or refused stays, and has no log. */
+export async function whyLogIsGone(cluster: Cluster, job: string, io: Io): Promise<string> {
+  const pods = await podsOf(cluster, job);
+  if (pods.length === 0) return `The pods of Job ${job} are gone, and their logs with them`;
+  const trouble = podTrouble({ pods, warnings: [] }, job, io.now());
+  return `No pod of Job ${job} has a log to read${trouble === undefined ? "" : `: ${trouble}`}`;
 }
 
 async function podsOf({ client, namespace }: Cluster, job: string): Promise<Pod[]> {
@@ -96,7 +106,11 @@ function printerOf({ client, namespace }: Cluster, io: Io, areSeveral: () => boo
   /** Ends when the log ends, or when the reader has closed the pipe. */
   async function print(source: LogSource, follow: boolean): Promise<void> {
     const { pod, container } = source;
+    let isFirst = true;
+    let refusal: string | undefined;
     const onLines = (lines: readonly string[]): void => {
+      if (isFirst && isKubeletError(lines.join("\n"))) return void (refusal = lines[0]);
+      isFirst = false;
       const prefix = areSeveral() ? `${nameOf(source)} ` : "";
       // Other control characters are shown as text.
       const text = lines.map((line) => `${prefix}${line.replaceAll(COLOUR, "")}\n`).join("");
@@ -107,6 +121,7 @@ function printerOf({ client, namespace }: Cluster, io: Io, areSeveral: () => boo
     } catch (error) {
       if (!signal.aborted) throw error;
     }
+    if (refusal !== undefined && !follow) throw new Error(refusal);
   }
 
   return { print, closed: signal };

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { NAME_LABEL } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import { howToKeepLogs, LOG_RIGHTS } from "../domain/view/container-log.ts";
+import { LOG_RIGHTS, whyNotKept } from "../domain/view/container-log.ts";
 import type { FailedLog } from "../domain/failed-log.ts";
 import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger } from "../domain/manual.ts";
@@ -25,7 +25,7 @@ import { hasReason } from "../kube/index.ts";
 import { clusterCommand, jobs, type Cluster } from "./cluster.ts";
 import { quote, type Call, type Command, type ExitCode, type Io } from "./command.ts";
 import { historyOf } from "./history.ts";
-import { followLogs, printLogs, whyNoLog } from "./log-output.ts";
+import { followLogs, printLogs, whyLogIsGone, whyNoLog } from "./log-output.ts";
 
 /** How often to look whether a run has started, ms. */
 const LOOK_MS = 1_000;
@@ -37,6 +37,7 @@ interface Run {
   token: number;
   outcome: string | undefined;
   endedAt: number | undefined;
+  hasJob: boolean;
 }
 
 interface Known {
@@ -70,7 +71,7 @@ async function logsOfRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode
   const isActive = run.outcome === undefined;
   const print = isActive && call.switches.has("follow") ? followLogs : printLogs;
   if (await print(cluster, run.job, io)) return 0;
-  if (!isActive) return recordedEnd(known, run, io);
+  if (!isActive) return recordedEnd(cluster, known, run, io);
   const why = await whyNoLog(cluster, run.job, io);
   io.error(`Job ${run.job} has no log yet: ${why}\n--follow waits for it.\n`);
   return 1;
@@ -127,12 +128,12 @@ async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<
   const runs = new Map<string, Run>();
   for (const { job, tick, token = 0, outcome, startedAt, seconds = 0 } of past) {
     const endedAt = startedAt === undefined ? undefined : startedAt + seconds * 1000;
-    if (job !== undefined) runs.set(job, { job, tick, token, outcome, endedAt });
+    if (job !== undefined) runs.set(job, { job, tick, token, outcome, endedAt, hasJob: false });
   }
   for (const { name: job, tick, token = 0, outcome, finishedAt } of items
     .filter(isRun)
     .map(viewOf)) {
-    runs.set(job, { job, tick, token, outcome, endedAt: finishedAt });
+    runs.set(job, { job, tick, token, outcome, endedAt: finishedAt, hasJob: true });
   }
   return { object, past, logs, runs: [...runs.values()].toSorted((a, b) => a.token - b.token) };
 }
@@ -179,23 +180,21 @@ function neverRan(object: LockedCronJob): string {
   return `${none}. ${noFleet(object) ?? `To start a run now: lockedcron trigger ${metadata.name}`}`;
 }
 
-/** The pods are gone. */
-async function recordedEnd(
-  { logs }: Known,
-  { job, outcome, endedAt }: Run,
-  io: Io,
-): Promise<ExitCode> {
+/** No pod has a log. */
+async function recordedEnd(cluster: Cluster, { logs }: Known, run: Run, io: Io): Promise<ExitCode> {
+  const { job, endedAt } = run;
   const since =
     endedAt === undefined
       ? ""
       : ` The run ended at ${formatInstant(endedAt)} (${ago(formatInstant(endedAt), io.now())} ago).`;
-  io.error(`The pods of Job ${job} are gone, and their logs with them.${since}\n`);
+  io.error(`${await whyLogIsGone(cluster, job, io)}.${since}\n`);
   const log = logs.find((one) => one.job === job);
-  if (log !== undefined) {
+  if (log?.eviction !== undefined) io.error(`Its ${log.eviction}.\n`);
+  if (log !== undefined && log.container !== "") {
     io.error(`The operator has kept the last lines of container ${log.container}:\n`);
     await io.out(`${log.text}\n`);
     return 0;
   }
-  io.error(`${howToKeepLogs(outcome === "Failed").join("\n")}\n`);
+  for (const line of whyNotKept({ ...run, logs })) io.error(`${line}\n`);
   return 1;
 }

@@ -1,7 +1,7 @@
 /** Reads the pods of runs, and the events about them. */
 import { LIVE_PODS, NAME_LABEL } from "../api/names.ts";
-import type { Event, Pod } from "../api/types.ts";
-import type { Found } from "../domain/view/pods.ts";
+import type { Event, Job, Pod } from "../api/types.ts";
+import { JOB_LABEL, podTrouble, type Found } from "../domain/view/pods.ts";
 import { hasReason, type KubeClient } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 
@@ -33,6 +33,25 @@ export async function findBlocks(
     events("FailedMount"),
   ]);
   return { pods: found, warnings: warnings.flat() };
+}
+
+/** For a command that waits for a Job: what is new of its pods at each look, as lines. It does not foretell another pod. */
+export function newsOfPods(client: KubeClient): (job: Job | undefined) => Promise<string> {
+  const told = new Set<string>();
+  return async (job) => {
+    if (job === undefined) return "";
+    const { namespace, name } = job.metadata;
+    const selection = { namespace, labelSelector: `${JOB_LABEL}=${name}` };
+    const pods = await allowed(client.list(resources.pods, selection));
+    const { failed = 0 } = job.status ?? {};
+    const news = [
+      // Without the present time, a text stays the same from look to look.
+      podTrouble({ pods, warnings: [] }, name, 0),
+      failed > 0 && (failed === 1 ? "a pod failed" : `${failed} pods failed`),
+    ].filter((text): text is string => typeof text === "string" && !told.has(text));
+    for (const text of news) told.add(text);
+    return news.map((text) => `Job ${name}: ${text}.\n`).join("");
+  };
 }
 
 /** None for users who may not read them. */

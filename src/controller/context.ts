@@ -154,9 +154,14 @@ export interface Marks {
   raiseToken(mutex: string, token: number): Promise<void>;
 }
 
-/** The container whose log tells why a run failed. */
-export interface FailedContainer extends Pick<Exit, "pod" | "container"> {
+/** A run that has failed, or was stopped. */
+export interface FailedRun {
   job: string;
+  jobUid: string;
+  /** Of a failed pod that is still there. */
+  exit: Exit | undefined;
+  /** A time limit, a person or a newer run has ended it. */
+  isCutOff: boolean;
 }
 
 /** Keeps the runs that are over. It does so later, and loses nothing that a run needs. */
@@ -164,7 +169,7 @@ export interface HistoryBook {
   /** The newest runs in this ledger are a batch. */
   add(key: Key, ledger: Ledger): void;
   /** A run has failed. The end of its log is kept as well, if the settings say so. */
-  addFailed(key: Key, ledger: Ledger, container: FailedContainer): void;
+  addFailed(key: Key, ledger: Ledger, run: FailedRun): void;
   /** Why its History cannot be read, and what to do. Never rejects. */
   check(key: Key): Promise<string | undefined>;
   stop(graceMs: number): Promise<unknown>;

@@ -1,9 +1,15 @@
 /** The end of the log of a failed run, which outlives its pod. Pure. */
+import type { Pod } from "../api/types.ts";
+import { sourcesIn, type LogSource } from "./view/container-log.ts";
+import { mainOf } from "./view/pods.ts";
 
 export interface FailedLog {
   job: string;
+  /** Empty: there is no log, and the text says why. */
   container: string;
   text: string;
+  /** Which pod of the run was evicted, and why. */
+  eviction?: string;
 }
 
 const MAX_BYTES = 2_048;
@@ -22,7 +28,7 @@ export function endOfLog(log: string): string {
   return Buffer.from(lines.slice(tooMuch + 1).join("\n")).toString();
 }
 
-/** The newest come last. */
+/** The newest come last. A run without a log takes no place from those with one. */
 export function addLogs(
   before: readonly FailedLog[],
   added: readonly FailedLog[],
@@ -30,5 +36,36 @@ export function addLogs(
 ): FailedLog[] {
   const others = before.filter(({ job }) => !added.some((log) => log.job === job));
   const all = [...others, ...added];
-  return all.slice(Math.max(0, all.length - atMost));
+  const hasLines = ({ container }: FailedLog): boolean => container !== "";
+  return all.filter(
+    (log, i) => all.slice(i).filter((one) => hasLines(one) === hasLines(log)).length <= atMost,
+  );
 }
+
+/** The container whose failure tells most. Sidecars are init containers, and often fail after the first failure. */
+export function crashOf(pod: Pod): LogSource | undefined {
+  const endOf = ({ end }: LogSource): string => end?.finishedAt ?? "";
+  return sourcesIn(pod)
+    .filter(({ end }) => (end?.exitCode ?? 0) !== 0)
+    .toReversed()
+    .toSorted(
+      (a, b) =>
+        Number(a.isInit) - Number(b.isInit) ||
+        Number(a.isPrevious) - Number(b.isPrevious) ||
+        endOf(a).localeCompare(endOf(b)),
+    )[0];
+}
+
+/** The container that does the work of the pod now. If the main one has ended and a sidecar stays, it is the main one. */
+export function workOf(pod: Pod): LogSource | undefined {
+  const sources = sourcesIn(pod).filter(({ isPrevious }) => !isPrevious);
+  const running = sources.findLast(({ end }) => end === undefined);
+  const main = mainOf(pod);
+  return running && (sources.find(({ container }) => container === main) ?? running);
+}
+
+/** The kubelet answers 200 before it opens the log. If that fails, its error stands in the place of the log. */
+export const isKubeletError = (log: string): boolean =>
+  /^(?:unable to retrieve container logs for|failed to (?:try resolving symlinks in path|open log file)) .*\n?$/.test(
+    log,
+  );

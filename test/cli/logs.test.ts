@@ -105,7 +105,9 @@ test("when the pods are gone, it says since when, and prints the recorded end", 
   const without = await logs(failed);
   expect([without.code, without.out]).toEqual([1, ""]);
   expect(without.error).toContain("The run ended at 2026-01-01T12:00:00Z (60m ago)");
-  expect(without.error).toContain("raise spec.failedJobsHistoryLimit");
+  expect(without.error).toContain("while keepFailedLogs is set");
+  // The Job is still there.
+  expect(without.error).not.toContain("failedJobsHistoryLimit");
   const log = { job: "report-1", container: "main", text: "no disk" };
   const kept = { runs: [], days: [], logs: [log] };
   const history = await objectWith(kept, "team/report", "owner-1", undefined);

@@ -6,6 +6,7 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { until } from "../until.ts";
 import { disruptions } from "./disruptions.ts";
+import { failedLogs } from "./failed-logs.ts";
 import { neverStarts } from "./never-starts.ts";
 import { nodesLost } from "./nodes-lost.ts";
 import {
@@ -23,7 +24,7 @@ vi.setConfig({ maxConcurrency: 20 });
 
 let scene: Scene;
 beforeAll(async () => {
-  scene = await openScene();
+  scene = await openScene({ flags: ["--membership-lease-seconds=300", "--keep-failed-logs=3"] });
 });
 afterAll(() => scene?.[Symbol.asyncDispose]());
 
@@ -192,6 +193,7 @@ describe.concurrent("the lock of a run", () => {
   });
 });
 
+failedLogs(() => scene);
 neverStarts(() => scene);
 disruptions(() => scene);
 nodesLost(() => scene);

@@ -85,7 +85,7 @@ const logs: Row = {
   name: "logs",
   summary: "print the logs of a run",
   example: "lockedcron logs report --namespace team --follow",
-  details: `Prints the log of the newest run, with all its pods and containers. When the pods are deleted, it prints the last lines of a failed run. For this, the operator needs --keep-failed-logs.
+  details: `Prints the log of the newest run, with all its pods and containers. When the pods are deleted, it prints the last lines of a failed or stopped run. For this, the operator needs --keep-failed-logs.
 
 Unlike in kubectl, --previous means the run before, and not the container before its restart.`,
   operand: NAME,

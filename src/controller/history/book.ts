@@ -4,20 +4,20 @@
  */
 import { splitKey, type Key } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
-import { addLogs, endOfLog, type FailedLog } from "../../domain/failed-log.ts";
+import { addLogs, type FailedLog } from "../../domain/failed-log.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history.ts";
 import { parseLedger } from "../../domain/ledger-json.ts";
 import { hasLostPast, type PastOf } from "../../domain/restore.ts";
-import { hasReason, undefinedIfGone } from "../../kube/index.ts";
+import { undefinedIfGone } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { historyIn, isOwnedBy, objectWith, owningItself } from "../../kube/history.ts";
-import { logPath } from "../../kube/log.ts";
-import type { FailedContainer, HistoryBook } from "../context.ts";
+import type { HistoryBook } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
 import { NO_RESTORE_MS } from "../ledger/restore.ts";
 import type { ControllerOptions } from "../options.ts";
 import { createReports } from "../queue/reports.ts";
 import { done } from "../queue/workqueue.ts";
+import { startLogKeeper } from "./logs.ts";
 import { startHistorySweep } from "./sweep.ts";
 
 /** Further runs of the same moment come with it, ms. */
@@ -28,7 +28,7 @@ interface Batch {
   /** The ledger that had the newest lines, and when; monotonic, ms. */
   source?: { ledger: PastOf; at: number } | undefined;
   /** Of runs that failed. Each reads its log once: at the next try the pod may be gone. */
-  logs: readonly (() => Promise<FailedLog[]>)[];
+  logs: readonly (() => Promise<FailedLog>)[];
 }
 
 /** Only its owners have to be written. */
@@ -47,6 +47,7 @@ export function createHistoryBook(
 ): HistoryBook & { check(key: Key): Promise<string | undefined> } {
   const batches = new Map<Key, Batch>();
   const sweep = startHistorySweep(o, owners, (key) => add(key, NO_RUNS, 0));
+  const keeper = o.keepFailedLogs === 0 ? undefined : startLogKeeper(o);
   const queue = createReports(o, {
     busy,
     failed: o.hooks.historyFailed,
@@ -60,7 +61,7 @@ export function createHistoryBook(
       const before = await stored(o, key);
       // ORDER: after the History was read. That request may have waited for the end of a restore.
       const lines = keptOf(batch, await newerLedger(key, batch));
-      await write(o, key, { before, lines, logs: added.flat() }, { owner, isSwept });
+      await write(o, key, { before, lines, logs: added }, { owner, isSwept });
       if (batches.get(key) === batch) batches.delete(key);
       return done();
     },
@@ -96,12 +97,9 @@ export function createHistoryBook(
 
   return {
     add: (key, ledger) => add(key, batchOf(ledger, []), DELAY_MS),
-    addFailed(key, ledger, container) {
-      if (o.keepFailedLogs === 0) return;
-      let log: Promise<FailedLog[]> | undefined;
-      const read = () => (log ??= logOf(o, key, container));
+    addFailed(key, ledger, run) {
       // Its pod may be deleted in a moment.
-      add(key, batchOf(ledger, [read]), 0);
+      if (keeper !== undefined) add(key, batchOf(ledger, [keeper.of(key, run)]), 0);
     },
     check: (key) =>
       stored(o, key)
@@ -110,6 +108,7 @@ export function createHistoryBook(
         .catch(() => undefined),
     stop(graceMs) {
       sweep.stop();
+      keeper?.stop();
       return queue.drain(graceMs);
     },
   };
@@ -159,29 +158,4 @@ async function write(
   const outlives =
     owner !== undefined && (isSwept ?? isOwnedBy(before.metadata, before.metadata.uid));
   await client.update(resources.histories, outlives ? owningItself(object) : object, how);
-}
-
-/** More than fit into the history, in most logs. */
-const TAIL_LINES = "50";
-/**
- * The kubelet leaves out what comes after this, and so the last lines. Container runtimes split a line after 16 KB, so the tail is
- * shorter than this.
- */
-const LIMIT_BYTES = "1048576";
-
-/** Nothing if it cannot be read: the runs are worth more than the log. */
-async function logOf(
-  { client, hooks }: ControllerOptions,
-  key: Key,
-  { job, pod, container }: FailedContainer,
-): Promise<FailedLog[]> {
-  const path = logPath({ namespace: splitKey(key).namespace, name: pod });
-  const query = { container, tailLines: TAIL_LINES, limitBytes: LIMIT_BYTES };
-  try {
-    const log = await client.raw({ method: "GET", path, query }, { priority: "low" });
-    return typeof log === "string" ? [{ job, container, text: endOfLog(log) }] : [];
-  } catch (error) {
-    if (!hasReason(error, "NotFound")) hooks.logFailed(key, error);
-    return [];
-  }
 }

@@ -27,6 +27,7 @@ import { putLabel } from "./record.ts";
 
 /** How often to look for pods that outlive their Job, in case their watch is broken, ms. */
 const PODS_POLL_MS = 5_000;
+const TIME_LIMITS: readonly string[] = ["DeadlineExceeded", Reason.AtMostExceeded];
 
 interface Ended extends Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {
   reason: Reason;
@@ -59,7 +60,13 @@ export async function runEnded(
   const next = endRun(s.ledger, run.runId, { ...rest, entry, ...present({ keptUntil }) });
   const { lost } = await writeLedger(c, s, next);
   if (lost !== undefined) return lost;
-  if (exit !== undefined) c.history.addFailed(s.key, next, { job: run.jobName, ...exit });
+  const { past } = ended;
+  // The pod of a deleted Job may have done the whole work.
+  if (started && past !== undefined && past.outcome !== "Succeeded" && past.exitCode !== 0) {
+    const isCutOff = past.outcome === "Stopped" || TIME_LIMITS.includes(past.reason);
+    const { jobName: job, jobUID: jobUid = "" } = run;
+    c.history.addFailed(s.key, next, { job, jobUid, exit, isCutOff });
+  }
   const end = reason === Reason.AtMostExceeded ? "maxHold" : "released";
   if (keptUntil === undefined) await releaseLocks(c, s, run, end);
   if (ended.missed === true) {

@@ -1,5 +1,6 @@
 /** What the pods of a Job tell: whether one still runs, and how the last one failed. */
 import { LIVE_PODS, NAME_LABEL, splitKey, type Key } from "../../api/names.ts";
+import type { DetailedPod } from "../../api/pod.ts";
 import type { Event, Pod } from "../../api/types.ts";
 import { containersOf } from "../../domain/containers.ts";
 import { viewOf } from "../../domain/job.ts";
@@ -133,12 +134,14 @@ const byTime = (found: readonly Found[]): Found[] =>
   found.toSorted((a, b) => a.at.localeCompare(b.at));
 
 /** Sidecars are init containers. They come last, because they often end in the same second as the others. */
-function exitsIn({ metadata, status = {} }: Pod): Found[] {
+function exitsIn({ metadata, status = {} }: DetailedPod): Found[] {
   return containersOf(status)
     .toReversed()
     .flatMap(({ name, state }) => {
       const { exitCode = 0, reason, finishedAt } = state?.terminated ?? {};
-      const exit = { pod: metadata.name, container: name, exitCode, exitReason: reason };
+      // Of an evicted pod, the container only says that it was killed.
+      const exitReason = status.reason === "Evicted" ? status.reason : reason;
+      const exit = { pod: metadata.name, container: name, exitCode, exitReason };
       // It is null if the kubelet has lost the container.
       return exitCode === 0 ? [] : [{ exit, at: finishedAt ?? "" }];
     });

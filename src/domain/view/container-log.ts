@@ -43,12 +43,30 @@ export function sourcesIn({ metadata, status = {} }: Pod): LogSource[] {
   });
 }
 
-/** What to set so that the log of the next such run is kept. */
-export const howToKeepLogs = (hasFailed: boolean): string[] => [
-  `To keep more Jobs with their logs, raise spec.${hasFailed ? "failed" : "successful"}JobsHistoryLimit.`,
-  ...(hasFailed
-    ? [
-        "The operator can keep the last lines of the newest failed runs. An administrator sets keepFailedLogs in the Helm chart for that.",
-      ]
-    : []),
-];
+/** What is known of a run whose pods have no log. */
+export interface Logless {
+  job: string;
+  outcome: string | undefined;
+  /** The Job is still there, so no history limit has taken its pods. */
+  hasJob?: boolean;
+  /** All that the operator keeps for this LockedCronJob. */
+  logs: readonly { job: string; container: string; text: string }[];
+}
+
+/** Why no lines of this run are kept, and what helps the next time. */
+export function whyNotKept({ job, outcome, hasJob = false, logs }: Logless): string[] {
+  const limit = `spec.${outcome === "Failed" ? "failed" : "successful"}JobsHistoryLimit`;
+  const raise =
+    hasJob || outcome === "Stopped"
+      ? []
+      : [`Old Jobs are deleted with their pods. To keep more of them, raise ${limit}.`];
+  if (outcome !== "Failed" && outcome !== "Stopped") return raise;
+  const why = logs.find((log) => log.job === job)?.text;
+  if (why !== undefined) return [`The operator could keep no lines of it: ${why}.`];
+  // With keepFailedLogs, each such run leaves an entry. People who read this may not see the settings of the operator.
+  const rule =
+    logs.length > 0
+      ? "The operator keeps the last lines of the newest failed or stopped runs only, a moment after their end."
+      : "No lines of it are kept so far. The operator keeps them for runs that end while keepFailedLogs is set in the Helm chart.";
+  return [...raise, rule];
+}

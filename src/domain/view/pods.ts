@@ -1,8 +1,10 @@
 /** Why the pods of a run wait, or how they ended, in the words of Kubernetes. */
 import { keyOf } from "../../api/names.ts";
+import type { DetailedPod } from "../../api/pod.ts";
 import type { ContainerStatus, Event, Job, Pod } from "../../api/types.ts";
 import { conditionOf } from "../condition-of.ts";
 import { containersOf } from "../containers.ts";
+import { valueAt } from "../is-record.ts";
 import { ago } from "../text.ts";
 
 export const JOB_LABEL = "batch.kubernetes.io/job-name";
@@ -80,7 +82,9 @@ export function podTrouble(
 }
 
 /** What keeps a pod from its end, or how it failed; undefined when it is all right. */
-function troubleOf({ metadata, spec, status = {} }: Pod, now: number): string | undefined {
+function troubleOf(pod: DetailedPod, now: number): string | undefined {
+  const { metadata, spec, status = {} } = pod;
+  const eviction = evictionOf(pod);
   if (metadata.deletionTimestamp !== undefined) {
     const where = spec?.nodeName === undefined ? "" : ` on node ${spec.nodeName}`;
     // Kubernetes writes here when it will be stopped by force.
@@ -88,8 +92,10 @@ function troubleOf({ metadata, spec, status = {} }: Pod, now: number): string | 
       Date.parse(metadata.deletionTimestamp) > now
         ? ""
         : `, and should have ended ${ago(metadata.deletionTimestamp, now)} ago`;
+    if (eviction !== undefined) return `${eviction}. It is terminating${where}${since}`;
     return `pod ${metadata.name}${where} is terminating${since}`;
   }
+  if (eviction !== undefined) return eviction;
   const place = conditionOf({ status }, "PodScheduled");
   if (place?.status === "False") return said(place);
   const is = (type: string) => conditionOf({ status }, type)?.status;
@@ -98,9 +104,63 @@ function troubleOf({ metadata, spec, status = {} }: Pod, now: number): string | 
     return `node ${spec?.nodeName} does not answer, and the pod may still be running there`;
   }
   // Kubernetes stops sidecars last, and they often fail then. They are init containers.
-  return [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])]
+  const trouble = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])]
     .map(troubleOfContainer)
-    .find((trouble) => trouble !== undefined);
+    .find((one) => one !== undefined);
+  // A kubelet that refuses a pod says why only here.
+  const refusal = status.phase === "Failed" && status.reason !== undefined ? said(status) : "";
+  return [refusal || trouble, sidecarOf(pod)].filter(Boolean).join("; ") || undefined;
+}
+
+/** By the reason of the condition DisruptionTarget. The others have a message that people understand. */
+const EVICTIONS: Readonly<Record<string, string>> = {
+  EvictionByEvictionAPI: "was evicted, for example by kubectl drain or an autoscaler",
+  PreemptionByScheduler: "was preempted by a pod with a higher priority",
+};
+
+/** That Kubernetes has ended this pod, and why. */
+export function evictionOf({ metadata, status = {} }: DetailedPod): string | undefined {
+  // The condition comes first, and the deletion may never follow.
+  if (metadata.deletionTimestamp === undefined && status.phase !== "Failed") return undefined;
+  const target = conditionOf({ status }, "DisruptionTarget");
+  const cause = target?.status === "True" ? target : status.reason === "Evicted" && status;
+  if (cause === false) return undefined;
+  const why = (cause.message ?? cause.reason ?? "").trim().replace(/\.$/, "");
+  return `pod ${metadata.name} ${EVICTIONS[cause.reason ?? ""] ?? `was evicted: ${why}`}`;
+}
+
+/** The one that kubectl chooses. But a service mesh may put its proxy first. */
+export function mainOf({ metadata, spec }: DetailedPod): string | undefined {
+  const names = spec?.containers?.map(({ name }) => name) ?? [];
+  const chosen = metadata.annotations?.["kubectl.kubernetes.io/default-container"];
+  return (
+    names.find((name) => name === chosen) ??
+    names.find((name) => !/proxy|sidecar/.test(name)) ??
+    names[0]
+  );
+}
+
+export const SIDECAR_ADVICE = "Move a sidecar to initContainers, with restartPolicy: Always";
+
+/** The main container has ended for good, and others still run. */
+function sidecarOf(pod: DetailedPod): string | undefined {
+  const [main, all] = [mainOf(pod), pod.status?.containerStatuses ?? []];
+  const end = all.find(({ name }) => name === main)?.state?.terminated;
+  const left = all.filter(({ state }) => state?.running !== undefined).map(({ name }) => name);
+  if (end === undefined || left.length === 0) return undefined;
+  if (end.exitCode !== 0 && pod.spec?.restartPolicy === "OnFailure") return undefined;
+  const who =
+    left.length === 1 ? `container ${left[0]} keeps` : `containers ${left.join(", ")} keep`;
+  return `${who} the run active after ${main} has ended. ${SIDECAR_ADVICE}`;
+}
+
+/** Of a failed Job without pods. Kubernetes keeps a pod that has failed by itself, unless it restarts in place. */
+export function whyPodsAreGone({ spec, status = {} }: Job): string {
+  const { reason } = conditionOf({ status }, "Failed") ?? {};
+  const restarts = valueAt(spec, "template.spec.restartPolicy") === "OnFailure";
+  return reason === "BackoffLimitExceeded" && !restarts
+    ? "its pods were deleted, for example by an eviction"
+    : "its pods are gone";
 }
 
 function troubleOfContainer({ name, state, lastState }: ContainerStatus): string | undefined {

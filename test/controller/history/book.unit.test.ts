@@ -6,19 +6,22 @@ import { serializeLedger } from "../../../src/domain/ledger-json.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
 import { historyIn } from "../../../src/kube/history.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import type { ObjectKey } from "../../../src/kube/resources.ts";
+import type { LogRequest } from "../../../src/kube/verbs.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
 import { aContext } from "../../builders/context.ts";
 import { aLedger, aLockedCronJob } from "../../builders/objects.ts";
 import { until } from "../../until.ts";
 import { manualTime } from "../manual-time.ts";
 
-const failed = { job: "report-1", pod: "report-1-x", container: "main" };
+const exit = { pod: "report-1-x", container: "main", exitCode: 1, exitReason: "Error" };
+const failed = { job: "report-1", jobUid: "uid", exit, isCutOff: false };
 const past = { count: 1, lines: ["2026-01-01T12:00:00Z,Failed,,,,,,,,,,"] };
 
 /** A book whose operator keeps so many logs. */
 function aBook(
   keepFailedLogs: number,
-  raw: (request: { path: string }) => Promise<unknown>,
+  logOf: (pod: ObjectKey) => Promise<string>,
   beforeWrite = async (): Promise<void> => undefined,
 ) {
   const time = manualTime();
@@ -26,10 +29,9 @@ function aBook(
   const troubles: unknown[] = [];
   const api = { ledger: undefined as Ledger | undefined, isAway: false };
   const client = aClient({
-    raw: (request: { path: string }) =>
-      request.path.endsWith("/log")
-        ? raw(request)
-        : Promise.resolve({ status: { allowed: false } }),
+    raw: async () => ({ status: { allowed: false } }),
+    watch: () => new Promise(() => undefined),
+    log: async (pod: ObjectKey, { onLines }: LogRequest) => onLines([await logOf(pod)]),
     async get(resource: unknown) {
       if (api.isAway) return rejected(503, "ServiceUnavailable");
       if (resource !== resources.ledgers || api.ledger === undefined) return notFound();
@@ -80,22 +82,37 @@ it("without the right to read the log, the runs are written, and the operator sa
   expect(troubles).toMatchObject([{ reason: "Forbidden" }]);
 });
 
+it.each([
+  ["wrote nothing", async () => ""],
+  ["had removed the log", notFound],
+  ["had removed the log", async () => "unable to retrieve container logs for containerd://1"],
+  ["lacks the right", () => rejected(403, "Forbidden")],
+  ["could not read the log", () => rejected(500, "InternalError")],
+])("the history says why a run has no log: %s", async (why, logOf) => {
+  const { book, time, written } = aBook(3, logOf);
+  book.addFailed("team/report", aLedger({ past }), failed);
+  await time.pass(10_000);
+  const { logs } = await historyIn(await until("the history", () => written[0]));
+  expect(logs.map(({ container }) => container)).toEqual([""]);
+  expect(logs[0]?.text).toContain(why);
+});
+
 it("reads only the logs that it keeps, however many runs failed before it could write", async () => {
   const pods: string[] = [];
-  const { book, time, written } = aBook(3, async ({ path }) => {
-    pods.push(path);
+  const { book, time, written } = aBook(3, async ({ name }) => {
+    pods.push(name);
     return "no disk\n";
   });
   for (let n = 0; n < 50; n++) {
     book.addFailed("team/report", aLedger({ past }), {
       ...failed,
       job: `report-${n}`,
-      pod: `pod-${n}`,
+      exit: { ...exit, pod: `pod-${n}` },
     });
   }
   await time.pass(10_000);
   await until("the history", () => written[0]);
-  expect(pods.map((path) => /pod-\d+/.exec(path)?.[0])).toEqual(["pod-47", "pod-48", "pod-49"]);
+  expect(pods).toEqual(["pod-47", "pod-48", "pod-49"]);
 });
 
 it("the log is read once, also when another replica was first to write the history", async () => {

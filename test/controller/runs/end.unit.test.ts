@@ -77,7 +77,7 @@ it("the history gets a failed run together with its container", async () => {
     job,
   });
   expect(written[0]?.past?.lines).toHaveLength(1);
-  expect(told).toEqual([written[0], { job: run.jobName, ...exit }]);
+  expect(told).toEqual([written[0], { job: run.jobName, jobUid: job.uid, exit, isCutOff: false }]);
 });
 
 it("a placeholder that an older replica took for the Job counts as a missed run", async () => {

@@ -1,0 +1,7 @@
+import type { Pod } from "./types.ts";
+
+/** With the fields that tell why a pod has ended, or does not. */
+export interface DetailedPod extends Pod {
+  spec?: NonNullable<Pod["spec"]> & { restartPolicy?: string; containers?: { name: string }[] };
+  status?: NonNullable<Pod["status"]> & { reason?: string; message?: string };
+}
