@@ -121,7 +121,7 @@ describe("a run is explained in one sentence", () => {
       }),
     ],
     [
-      "2 runs up to Thu 1 Jan, 12:00 wait: Job report-1 has not ended.",
+      "The run of Thu 1 Jan, 12:00 waits: Job report-1 has not ended. The run before it will not start: only the newest one waits.",
       asked({
         state: "Waiting",
         reason: Reason.JobAlreadyActive,

@@ -1,7 +1,7 @@
 /** The log of a run: live, or what is left of it. */
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { howToKeepLogs, LOG_RIGHTS, type LogSource } from "../../domain/view/container-log.ts";
+import { LOG_RIGHTS, whyNotKept, type LogSource } from "../../domain/view/container-log.ts";
 import { podTrouble } from "../../domain/view/pods.ts";
 import { hasReason } from "../../kube/errors.ts";
 import { setQuery, view } from "../address.ts";
@@ -106,13 +106,14 @@ function NoLog({ object, job, run: { state }, watched }: LogProps) {
 }
 
 function KeptLog({ object, job, state }: { object: LockedCronJob; job: string; state: State }) {
-  const kept = useRecords(object).history?.logs.find((log) => log.job === job);
+  const logs = useRecords(object).history?.logs ?? [];
+  const kept = logs.find((log) => log.job === job && log.container !== "");
   const tail = useMemo(() => addLines(EMPTY, kept?.text.split("\n") ?? []), [kept?.text]);
   if (kept === undefined) {
     return (
       <>
         <p>The log is gone. Kubernetes deletes it together with the pod.</p>
-        {state !== "Stopped" && <p class="quiet">{howToKeepLogs(state === "Failed").join(" ")}</p>}
+        <p class="quiet">{whyNotKept({ job, outcome: state, logs }).join(" ")}</p>
       </>
     );
   }

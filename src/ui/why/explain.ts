@@ -4,6 +4,8 @@ import { textOf } from "../../api/reason-texts.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { whyIn } from "../../domain/decide/due.ts";
 import { valueAt } from "../../domain/is-record.ts";
+import { backlogText } from "../../domain/view/backlog.ts";
+import { SIDECAR_ADVICE } from "../../domain/view/pods.ts";
 import { isUnderWay, underWay } from "../../domain/view/move.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "../../domain/view/presence.ts";
 import { overdueSince } from "../../domain/view/problem.ts";
@@ -63,8 +65,9 @@ export function sentenceOf(asked: Asked): string {
     case "Waiting": {
       const end =
         waitsUntil === undefined ? "" : ` It gives up on ${timeText(waitsUntil, timeZone)}.`;
-      const verb = (run.count ?? 1) > 1 ? "wait" : "waits";
-      return `${who} ${verb}: ${waitsFor(asked)}.${end}`;
+      const { waiting: count, others } = backlogText(object.spec, run.count ?? 1);
+      const which = subjectOf({ ...asked, run: { ...run, count } });
+      return `${which} ${count > 1 ? "wait" : "waits"}: ${waitsFor(asked)}.${end}${others}`;
     }
     case "Planned":
       return plannedText(asked);
@@ -102,7 +105,7 @@ const JOB_REASONS: Readonly<Record<string, string>> = {
 
 /** The log has all of it. The cause stands at the end. */
 function short(text: string): string {
-  if (text.length <= MAX_TROUBLE) return `${text}.`;
+  if (text.length <= MAX_TROUBLE || text.endsWith(SIDECAR_ADVICE)) return `${text}.`;
   const cause = text.slice(text.lastIndexOf(": ") + 2);
   const isShort = cause.length < MAX_TROUBLE / 2;
   return `${text.slice(0, MAX_TROUBLE).replace(/\s\S*$/, "")} …${isShort ? ` ${cause}.` : ""}`;
