@@ -6,7 +6,7 @@ import { conditionOf } from "../domain/condition-of.ts";
 import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger } from "../domain/manual.ts";
 import { isPaused } from "../domain/pause.ts";
-import { podsOfJob, podTrouble, type Found } from "../domain/view/pods.ts";
+import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../domain/view/pods.ts";
 import type { Presence } from "../domain/view/presence.ts";
 import { isRun, openBackfill } from "../domain/view/runs.ts";
 import { commandFor } from "../domain/requests/change.ts";
@@ -186,7 +186,7 @@ function rowOf(job: Job, found: Found, now: number): string[] {
   if (outcome === "Failed") {
     const log =
       podsOfJob(found, name).length === 0
-        ? "its pods are gone"
+        ? whyPodsAreGone(job)
         : `log: kubectl logs -n ${namespace} job/${name}`;
     return [name, outcome, age, [trouble, log].filter(Boolean).join("; ")];
   }
