@@ -33,6 +33,7 @@ import {
 } from "./cluster.ts";
 import { quote, type Call, type Command, type ExitCode, type Io } from "./command.ts";
 import { warnIfUnheard } from "./presence.ts";
+import { newsOfPods } from "./pods.ts";
 
 async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const id = idOf(call);
@@ -73,7 +74,7 @@ async function endOf(
   io: Io,
 ): Promise<ExitCode> {
   const { namespace } = cluster;
-  let failedPods = 0;
+  const news = newsOfPods(cluster.client);
   let warnAt = io.now() + ANSWER_MS;
   let told: string | undefined;
   for (;;) {
@@ -86,14 +87,11 @@ async function endOf(
       return 0;
     }
     if (outcome === "Failed") {
-      io.error(`Job ${name} has failed. Log: kubectl -n ${namespace} logs job/${name}\n`);
+      const log = `lockedcron logs ${call.operands[0]} -n ${namespace} --run ${name}`;
+      io.error(`Job ${name} has failed. Log: ${log}\n`);
       return 1;
     }
-    const { failed = 0 } = job?.status ?? {};
-    if (failed > failedPods) {
-      await io.out(`Job ${name}: a pod failed. Kubernetes starts another.\n`);
-      failedPods = failed;
-    }
+    await io.out(await news(job));
     if (io.now() > warnAt) {
       warnAt = io.now() + ANSWER_MS;
       const why = whyWaiting(await read(cluster, call));

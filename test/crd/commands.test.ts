@@ -317,7 +317,7 @@ describe("lockedcron", () => {
     const failed = await command("trigger", "failing", "-n", "team", "--wait");
     expect(failed.code).toBe(1);
     expect(failed.error).toMatch(
-      /Job failing-m\w+ has failed\. Log: kubectl -n team logs job\/failing-/,
+      /Job failing-m\w+ has failed\. Log: lockedcron logs failing -n team --run failing-/,
     );
   });
 
