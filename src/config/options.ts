@@ -146,7 +146,7 @@ export const OPTIONS = {
     min: 0,
     max: 3,
     fallback: 0,
-    help: "Of how many failed runs to keep the last lines of the log, for each LockedCronJob. Logs can contain secrets. See docs/daily-use.md.",
+    help: "Of how many failed or stopped runs to keep the last lines of the log, for each LockedCronJob. Logs can contain secrets. See docs/daily-use.md.",
   }),
   shutdownGraceSeconds: integer({
     min: 0,

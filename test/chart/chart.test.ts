@@ -164,6 +164,22 @@ describe("what is rendered", () => {
     },
   );
 
+  it.each([
+    [{}, true],
+    [{ watchNamespaces: ["team-a"] }, true],
+    [{ crds: { install: false } }, true],
+    // Its administrator may have no rights outside of these namespaces.
+    [{ crds: { install: false }, watchNamespaces: ["team-a"] }, false],
+    [
+      { crds: { install: false }, watchNamespaces: ["team-a"], admissionPolicy: { enabled: true } },
+      true,
+    ],
+    [{ admissionPolicy: { enabled: false } }, false],
+  ])("the admission policy, with %j: %s", async (values, isThere) => {
+    const kinds = manifests(await textOf("helm", values)).map(({ kind }) => kind);
+    expect(kinds.includes("ValidatingAdmissionPolicyBinding")).toBe(isThere);
+  });
+
   it("kinds of the Prometheus operator only where there are such, or where asked for", async () => {
     const kinds = async (values: object, more: string[] = []) =>
       manifests(await render(helms.helm, values, more))

@@ -191,3 +191,22 @@ test("an overlay gives the same objects after convert, and after the way back", 
   await convert("cronjob");
   expect(await build()).toEqual(before);
 });
+
+test("a reference follows the new name of its CronJob, and gets no template", async () => {
+  await using folder = await mkdtempDisposable(path.join(tmpdir(), "lockedcron-kustomize-"));
+  const inFolder = (file: string) => path.join(folder.path, file);
+  await copyFile(path.join(EXAMPLES, "kustomize/cronjobref.yaml"), inFolder("cronjobref.yaml"));
+  const reference = { ...objects[1], spec: { cronJobRef: metadata } };
+  const texts = [objects[0], reference].map((object) => JSON.stringify(object));
+  await writeFile(inFolder("jobs.yaml"), texts.join("\n---\n"));
+  const kustomization = {
+    namePrefix: "test-",
+    commonLabels: { team: "a" },
+    resources: ["jobs.yaml"],
+    configurations: ["cronjobref.yaml"],
+  };
+  await writeFile(inFolder("kustomization.yaml"), stringify(kustomization));
+  const { kubectl } = await openCluster(inject("cluster").name);
+  const built = parseAllDocuments(await kubectl(["kustomize", folder.path]));
+  expect(built.at(-1)?.toJS().spec).toEqual({ cronJobRef: { name: "test-report" } });
+});

@@ -27,3 +27,34 @@ test.each(changes)("lint fails exactly if the API server refuses: $what", async 
   const errors = await errorsOf(object);
   expect({ errors, refused }).toSatisfy(() => errors.length > 0 === refused.length > 0);
 });
+
+const TEMPLATE = (changes[0]?.object as Manifest).spec.jobTemplate;
+
+test.each([
+  [{}, undefined],
+  [
+    { concurrencyPolicy: "Queue", queueLimit: 5, suspend: true, lock: { mutexes: ["a"] } },
+    undefined,
+  ],
+  [{ concurrencyPolicy: "Forbid", successfulJobsHistoryLimit: 3 }, undefined],
+  [{ cronJobRef: undefined, schedule: "@daily" }, "spec.jobTemplate"],
+  [{ cronJobRef: {} }, "spec.cronJobRef.name"],
+  [{ cronJobRef: { name: "team/report" } }, "spec.cronJobRef.name"],
+  [{ jobTemplate: TEMPLATE }, "spec.jobTemplate"],
+  [{ schedule: "@daily" }, "spec.schedule"],
+  [{ schedules: [{ schedule: "@daily" }] }, "spec.schedules"],
+  [{ timeZone: "Etc/UTC" }, "spec.timeZone"],
+  [{ startingDeadlineSeconds: 10 }, "spec.startingDeadlineSeconds"],
+  [{ concurrencyPolicy: "Allow" }, "spec.concurrencyPolicy"],
+  [{ concurrencyPolicy: "Replace" }, "spec.concurrencyPolicy"],
+  [{ successfulJobsHistoryLimit: 0 }, "spec.successfulJobsHistoryLimit"],
+  [{ failedJobsHistoryLimit: 5 }, "spec.failedJobsHistoryLimit"],
+])("both refuse the same field of a reference: %j", async (more, field) => {
+  const spec = { cronJobRef: { name: "report" }, ...more };
+  const metadata = { name: "report", namespace: "default" };
+  const object = { apiVersion: "lockedcron.io/v1alpha1", kind: "LockedCronJob", metadata, spec };
+  const answer = client().create(lockedCronJobs, object as unknown as Manifest, HOW);
+  for (const said of [await answer.then(() => "", String), (await errorsOf(object)).join()]) {
+    expect(said).toMatch(field === undefined ? /^$/ : `${field}: `);
+  }
+});

@@ -79,6 +79,7 @@ export async function makeWorld(
   { served, own }: { readonly served: string; readonly own: string },
 ): Promise<void> {
   await client.create(resources.lockedCronJobs, lockedCronJob("new", served, FAR));
+  await makeTakeover(client, served);
   // What a deleted namesake has left.
   const metadata = { name: "busy", namespace: served };
   await client.create(resources.ledgers, { metadata, spec: { token: 1 } } as never);
@@ -113,6 +114,19 @@ export async function makeWorld(
   } as never);
   await client.create(resources.leases, leaseFor(GHOST, own, Date.now() - 60_000, undefined));
   await makeJob(client, { name: run.jobName, namespace: served }, { suspend: true });
+}
+
+/** A reference, and the Takeover of a LockedCronJob that is gone. */
+async function makeTakeover(client: KubeClient, namespace: string): Promise<void> {
+  const metadata = { name: "taken", namespace };
+  const { jobTemplate } = lockedCronJob("taken", namespace, FAR).spec;
+  await client.create(resources.cronJobs, {
+    metadata,
+    spec: { schedule: FAR, jobTemplate },
+  } as never);
+  await client.create(resources.takeovers, { metadata, spec: { holder: "gone" } } as never);
+  const spec = { cronJobRef: { name: "taken" } };
+  await client.create(resources.lockedCronJobs, { metadata, spec } as never);
 }
 
 async function makeJob(client: KubeClient, metadata: object, spec: object): Promise<void> {

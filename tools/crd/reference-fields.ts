@@ -2,11 +2,9 @@
 import { object, type Field } from "./object.ts";
 import type { ValidationRule } from "./openapi.ts";
 
-const FROM_THERE = "comes from the CronJob of cronJobRef; set it there";
-
 const refused = (field: string, isSet = `has(self.${field})`): ValidationRule => ({
   rule: `!has(self.cronJobRef) || !(${isSet})`,
-  message: FROM_THERE,
+  message: `remove ${field}: with cronJobRef, it comes from the CronJob`,
   reason: "FieldValueForbidden",
   fieldPath: `.${field}`,
 });

@@ -10,7 +10,7 @@ import path from "node:path";
 import { rootSchema } from "../crd/crd.ts";
 import { findModule, readExtract } from "../crd/source.ts";
 import { generate } from "../generated.ts";
-import { renderConfiguration } from "./configuration.ts";
+import { REFERENCE_CONFIGURATION, renderConfiguration } from "./configuration.ts";
 import { onlyMerges, renderSchema, type Definitions } from "./schema.ts";
 
 const FOLDER = path.resolve(import.meta.dirname, "../../examples/kustomize");
@@ -27,6 +27,7 @@ const kubernetes =
 const crd = rootSchema(readExtract());
 const files = {
   [path.join(FOLDER, "lockedcronjob.yaml")]: renderConfiguration(crd),
+  [path.join(FOLDER, "cronjobref.yaml")]: REFERENCE_CONFIGURATION,
   [SCHEMA]: renderSchema(kubernetes, crd),
 };
 process.exitCode = generate(files, process.argv.includes("--check"));

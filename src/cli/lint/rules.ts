@@ -28,7 +28,7 @@ interface Rule {
 const fromCronJob = (field: keyof LockedCronJobSpec, ...allowed: unknown[]): Rule => ({
   path: ["spec", field],
   broken: (spec) => spec.cronJobRef !== undefined && ![undefined, ...allowed].includes(spec[field]),
-  message: "Forbidden: comes from the CronJob of cronJobRef; set it there",
+  message: `Forbidden: remove ${field}: with cronJobRef, it comes from the CronJob`,
 });
 
 /** The CEL rules of tools/crd, one by one. A test finds one that is missing here. */

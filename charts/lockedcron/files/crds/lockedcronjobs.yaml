@@ -81,35 +81,35 @@ spec:
            reason: FieldValueRequired
            fieldPath: .jobTemplate
          - rule: "!has(self.cronJobRef) || !(has(self.jobTemplate))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove jobTemplate: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .jobTemplate
          - rule: "!has(self.cronJobRef) || !(has(self.schedule))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove schedule: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .schedule
          - rule: "!has(self.cronJobRef) || !(has(self.schedules))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove schedules: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .schedules
          - rule: "!has(self.cronJobRef) || !(has(self.timeZone))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove timeZone: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .timeZone
          - rule: "!has(self.cronJobRef) || !(has(self.startingDeadlineSeconds))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove startingDeadlineSeconds: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .startingDeadlineSeconds
          - rule: "!has(self.cronJobRef) || !(self.concurrencyPolicy in ['Allow', 'Replace'])"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove concurrencyPolicy: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .concurrencyPolicy
          - rule: "!has(self.cronJobRef) || !(self.successfulJobsHistoryLimit != 3)"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove successfulJobsHistoryLimit: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .successfulJobsHistoryLimit
          - rule: "!has(self.cronJobRef) || !(self.failedJobsHistoryLimit != 1)"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove failedJobsHistoryLimit: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .failedJobsHistoryLimit
         properties:
