@@ -11,6 +11,10 @@ export interface DecisionRecord {
   reason: string;
   message: string;
   replica: string;
+  /** Of a run that has started, and of a manual run that was given up. `decisionsOf` adds it to those of older releases. */
+  job?: string;
+  /** With `Finished`. `decisionsOf` adds it too. */
+  outcome?: "Succeeded" | "Failed" | "Stopped";
 }
 
 export interface ActiveJobReference {

@@ -39,7 +39,8 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const run = findRun(before, runId);
   const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
   const ledger = withStart(isOpen ? putBack(before, run.tick) : before, run, ending);
-  const { entry, past, success, failure } = ending;
+  const { past, success, failure } = ending;
+  const entry = withResult(ending.entry, past);
   const told: Ledger = {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
     ...(past === undefined ? {} : { past: addPast(ledger.past, past) }),
@@ -58,6 +59,13 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   return withoutTurn(
     stays ? replaceRun(told, { ...run, ...kept, ended: true }) : closeRun(told, runId),
   );
+}
+
+/** The entry says what the history says. */
+function withResult(entry: Entry, past: PastRun | undefined): Entry {
+  if (past?.job === undefined) return entry;
+  const { job, outcome } = past;
+  return { ...entry, job, ...(outcome !== "Missed" && outcome !== "Skipped" && { outcome }) };
 }
 
 /** In a fleet, the turn ends with its last run. That saves a write. */

@@ -163,7 +163,15 @@ const LEDGER = shape({
   mayHaveRun: optional(list(shape({ first: number, last: number, count: number, at: number }))),
   backfill: optional(BACKFILL),
   backfills: optional(list(BACKFILL)),
-  decisions: list(shape({ at: number, tick: number, message: text })),
+  decisions: list(
+    shape({
+      at: number,
+      tick: number,
+      message: text,
+      job: optional(text),
+      outcome: optional(text),
+    }),
+  ),
   past: optional(shape({ count: number, lines: list(text) })),
   runs: list(RUN),
   carried: optional(list(number)),

@@ -8,6 +8,7 @@
  * are settled, an ended run stays in the ledger, and its Job keeps the finalizer.
  */
 import type { Reason } from "../api/reasons.ts";
+import type { DecisionRecord } from "../api/run-status.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import type { Manual } from "./manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "./past-run.ts";
@@ -78,7 +79,7 @@ export interface Run {
 }
 
 /** One entry of status.decisions. */
-export interface Entry {
+export interface Entry extends Pick<DecisionRecord, "job" | "outcome"> {
   /** Wall clock of the replica that decided, ms. */
   at: number;
   tick: number;
@@ -226,10 +227,10 @@ export function recordStarted(
   n: number,
   entry: Entry,
 ): Ledger {
-  const isManual = findRun(ledger, runId)?.manual !== undefined;
+  const found = findRun(ledger, runId);
   const started: Ledger = {
-    ...withEntry(ledger, entry),
-    ...(isManual ? {} : { lastLaunched: Math.max(entry.tick, ledger.lastLaunched ?? 0) }),
+    ...withEntry(ledger, { ...entry, ...(found && { job: found.jobName }) }),
+    ...(found?.manual ? {} : { lastLaunched: Math.max(entry.tick, ledger.lastLaunched ?? 0) }),
   };
   return changeRun(started, runId, (run) => {
     const { refusal: _, manual, ...rest } = run;

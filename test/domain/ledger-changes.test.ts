@@ -192,7 +192,7 @@ describe("a run that waits for mutexes", () => {
 describe("a run", () => {
   it("that is manual loses its changes to the Job, and is not the last scheduled run", () => {
     expect(recordStarted(having(aRun(secret)), runId, "job-1", 1, entry)).toEqual(
-      having(aStartedRun({ manual: trigger }), { decisions: [entry] }),
+      having(aStartedRun({ manual: trigger }), { decisions: [{ ...entry, job: aRun().jobName }] }),
     );
   });
 
