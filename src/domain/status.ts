@@ -100,15 +100,18 @@ function factsOf({ owner, fleet }: StatusFacts, ledger: Ledger, runs: readonly R
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),
     consecutiveFailures: ledger.consecutiveFailures,
     restore: restoreStatus(owner, ledger),
-    decisions: ledger.decisions.map(({ at, tick, decision, reason, message, replica }) => ({
-      time: new Date(at).toISOString(),
-      scheduledTime: rfc3339(tick),
-      tick: rfc3339(tick),
-      decision,
-      reason,
-      message: cut(message),
-      replica,
-    })),
+    decisions: ledger.decisions.map(
+      ({ at, tick, decision, reason, message, replica, job, outcome }) => ({
+        time: new Date(at).toISOString(),
+        scheduledTime: rfc3339(tick),
+        tick: rfc3339(tick),
+        decision,
+        reason,
+        message: cut(message),
+        replica,
+        ...present({ job, outcome }),
+      }),
+    ),
   };
 }
 
