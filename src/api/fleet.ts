@@ -18,6 +18,8 @@ export interface FleetStatus {
   active?: string[];
   /** The other clusters that have it, and start no scheduled runs: it is suspended there, or the cluster is paused or drained. */
   inactive?: string[];
+  /** The cluster of `turn` runs it without spec.fleet, or another cluster has the schedule that counts. */
+  standsBack?: "RunsOutsideFleet" | "ScheduleDiffers";
   /** The trigger of this cluster was passed to the one that has the turn, and runs there. */
   passedOn?: { trigger: string; cluster: string };
 }

@@ -2,9 +2,10 @@
 import { shellWord } from "../domain/text.ts";
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { decisionsOf } from "../api/deprecated.ts";
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import { finishedText, viewOf } from "../domain/job.ts";
+import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger, type Backfill } from "../domain/manual.ts";
 import { present } from "../domain/present.ts";
 import { commandFor, type Change } from "../domain/requests/change.ts";
@@ -112,14 +113,12 @@ async function ended(cluster: Cluster, call: Call, job: string, id: string) {
   if (waitingTrigger(object) === id || status.active?.some(({ name }) => name === job)) {
     return undefined;
   }
-  for (const outcome of ["Complete", "Failed"] as const) {
-    if (status.decisions?.some(({ message }) => message === finishedText(job, outcome)))
-      return outcome;
-  }
-  const end = status.decisions?.findLast(({ message }) => message.includes(job));
+  const end = decisionsOf(status).findLast((told) => told.job === job);
   if (end?.reason === Reason.StopRequested || end?.reason === Reason.NeverStarted) {
     throw new Error(`${end.reason}: ${end.message}`);
   }
+  if (end?.outcome === "Succeeded") return "Complete";
+  if (end?.outcome === "Failed") return "Failed";
   const gone = isInFleet(object)
     ? "is in another cluster of the fleet, or was deleted"
     : "was deleted";

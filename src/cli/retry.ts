@@ -1,6 +1,7 @@
 /** `lockedcron retry`: a backfill of the one scheduled time whose run did not succeed. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { withJobAndOutcome } from "../api/deprecated.ts";
 import { Reason } from "../api/reasons.ts";
 import { runOfLine } from "../domain/past-run.ts";
 import { commandFor } from "../domain/requests/change.ts";
@@ -85,7 +86,7 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
 }
 
 function failureOf({ object, ledger }: Records, job: string, reason: string): string {
-  const end = ledger.decisions.findLast(({ message }) => message.includes(job));
+  const end = ledger.decisions.map(withJobAndOutcome).findLast((told) => told.job === job);
   // It has no log.
   if (end?.reason === Reason.NeverStarted) return end.message;
   return `Job ${job} has failed: ${reason}. Log: ${commandFor(object, "logs", `--run ${job}`)}`;

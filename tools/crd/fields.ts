@@ -209,6 +209,8 @@ function decisionsField(): Field {
       reason: { ...text("Why, in one word."), mandatory: true },
       message: text("Why, in a sentence."),
       replica: text("The replica that decided."),
+      job: text("The Job of the run."),
+      outcome: text("With Finished: Succeeded, Failed or Stopped."),
     }),
     "x-kubernetes-list-type": "atomic",
   };

@@ -45,6 +45,7 @@ export function fleetStatusField(): Field {
     inactive: clusters(
       "The other clusters that have it, and start no scheduled runs. It is suspended there, or has a schedule that does not count. Or the cluster is paused or drained.",
     ),
+    standsBack: text("Why its runs start elsewhere: RunsOutsideFleet or ScheduleDiffers."),
     passedOn: object("A trigger of this cluster that runs in the cluster that has the turn.", {
       trigger: text("The id of the trigger."),
       cluster: text("The cluster in which it runs."),

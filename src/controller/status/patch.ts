@@ -3,7 +3,6 @@
  * stay as they are. Else replicas of two versions would remove each other's fields for ever.
  */
 import { isDeepStrictEqual } from "node:util";
-import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType } from "../../api/reasons.ts";
 import type { Condition, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
 import { isRecord } from "../../domain/is-record.ts";
@@ -31,7 +30,15 @@ const FIELDS = {
   lastFailureTime: true,
   consecutiveFailures: true,
   lastCluster: true,
-  fleet: { cluster: true, drained: true, turn: true, active: true, inactive: true, passedOn: true },
+  fleet: {
+    cluster: true,
+    drained: true,
+    turn: true,
+    active: true,
+    inactive: true,
+    passedOn: true,
+    standsBack: true,
+  },
   nextScheduleTime: true,
   nextScheduleTimes: true,
   resolvedSchedules: true,
@@ -56,14 +63,13 @@ export function difference(
     conditions === undefined
       ? wanted
       : { ...wanted, conditions: withForeign(old.conditions ?? [], conditions) };
-  // A replica that does not know `tick` removes it from the list. To add it again would start a contest without an end.
-  const lacksOnlyTick = isDeepStrictEqual(old.decisions, decisionsOf(wanted));
-  return patchOf(
-    { ...old },
-    { ...whole, ...(lacksOnlyTick && { decisions: old.decisions }) },
-    FIELDS,
-  );
+  const isTold = isDeepStrictEqual(sharedPart(old), sharedPart(wanted));
+  return patchOf({ ...old }, { ...whole, ...(isTold && { decisions: old.decisions }) }, FIELDS);
 }
+
+/** An older replica or CRD removes the other fields from the list. To add them again would start a contest without an end. */
+const sharedPart = ({ decisions }: LockedCronJobStatus) =>
+  decisions?.map(({ tick: _tick, job: _job, outcome: _outcome, ...shared }) => shared);
 
 /** A merge patch also merges nested objects, so a field that is gone has to be set to null. */
 function patchOf(

@@ -64,9 +64,14 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
   const differs = keepers.length === 0 ? undefined : behindKeepers(keepers, able);
   const decidedAt = shared === undefined ? 0 : Math.max(shared.decidedAt ?? 0, lastResult(shared));
   const forOthersMs = (clusters.live().length - 1) * HEAD_START_MS;
+  const sync = differs ? { ...differs, ok: false } : syncOf(sight, owner, others, behind);
+  // One that runs it in addition to the fleet never has the turn.
+  const isOutside = others.some((part) => part.outside && part.cluster === otherHolder(sight));
+  const outside = isOutside && sync.reason === Reason.RunsOutsideFleet ? sync.reason : undefined;
+  const standsBack = differs ? Reason.ScheduleDiffers : outside;
   return {
-    status: statusOf(sight, owner, others, able),
-    sync: differs ? { ...differs, ok: false } : syncOf(sight, owner, others, behind),
+    status: { ...statusOf(sight, owner, others, able), ...present({ standsBack }) },
+    sync,
     elsewhere: blockOf(sight, owner) ?? differs,
     lastTick: shared?.lastTick ?? 0,
     patience: (dueAt) => Math.max(dueAt, decidedAt) + forOthersMs,

@@ -1,4 +1,5 @@
 /** Asks the operator to end runs that are active. */
+import { decisionsOf } from "../../api/deprecated.ts";
 import { STOP_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -97,6 +98,16 @@ function few(names: readonly string[]): string {
   return names.slice(0, MAX_NAMES).join(", ") + more;
 }
 
+/** Whether a scheduled time has come, and is not decided. */
+function isDue({ object, ledger }: Seen, now: number): boolean {
+  const isDueAfter = (tick: number) => typeof writtenTimes(object)?.lastDue(tick, now) === "number";
+  if (ledger !== undefined) return isDueAfter(ticksFrom(ledger));
+  if (conditionOf(object, "Ready")?.reason !== Reason.JobAlreadyActive) return false;
+  // Ready also has this reason after a run was missed.
+  const last = decisionsOf(object.status).at(-1);
+  return last?.decision !== "Missed" || isDueAfter(Date.parse(last.scheduledTime));
+}
+
 /** When no run is active any more. In the order of the operator. */
 function whatStartsNext(seen: Seen, now: number): string {
   const { object, ledger } = seen;
@@ -107,11 +118,9 @@ function whatStartsNext(seen: Seen, now: number): string {
     return `Then Job ${triggeredJob(object.metadata.name, trigger)} starts at once. It was requested by trigger.`;
   }
   const isIdle = isStopped(object, ledger, now);
-  const isDue =
-    ledger === undefined
-      ? ready?.reason === Reason.JobAlreadyActive && ready.message.includes(" waits until ")
-      : typeof writtenTimes(object)?.lastDue(ticksFrom(ledger), now) === "number";
-  if (isDue && !isIdle) return "A scheduled run waits. It starts at once when this one has ended.";
+  if (isDue(seen, now) && !isIdle) {
+    return "A scheduled run waits. It starts at once when this one has ended.";
+  }
   const backfill = openBackfill(seen);
   if (backfill !== undefined) {
     return `Then a backfill starts the run of ${rfc3339(backfill.next)} at once. To cancel it: ${cancelBackfill(object)}`;

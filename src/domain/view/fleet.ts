@@ -28,11 +28,8 @@ export function disagreement(object: LockedCronJob): Condition | undefined {
 
 /** The cluster that runs it without `spec.fleet`, in place of the fleet. It has the turn all the time. */
 export function outsider(object: LockedCronJob): string | undefined {
-  const { reason, message = "" } = disagreement(object) ?? {};
-  const turn = fleetOf(object)?.turn;
-  // One that runs it in addition to the fleet never has the turn.
-  const hasTurn = reason === Reason.RunsOutsideFleet && message.startsWith(`cluster ${turn} `);
-  return hasTurn ? turn : undefined;
+  const { standsBack: why, turn } = fleetOf(object) ?? {};
+  return why === Reason.RunsOutsideFleet ? turn : undefined;
 }
 
 /** The other cluster that starts a run now, or has an active one. */
@@ -82,8 +79,7 @@ export function standsBack(object: LockedCronJob): string | undefined {
   const other = outsider(object);
   if (other !== undefined) return `cluster ${other} runs it without spec.fleet`;
   if (isDrained(object)) return "it is drained";
-  // All clusters have the same reason. Ready has it only when a run is due.
-  return disagreement(object)?.message.startsWith("another schedule counts") === true
+  return fleetOf(object)?.standsBack === Reason.ScheduleDiffers
     ? "another cluster has the schedule that counts"
     : undefined;
 }

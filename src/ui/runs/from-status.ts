@@ -2,7 +2,6 @@
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord, LockedCronJob } from "../../api/types.ts";
-import { finishedText } from "../../domain/job.ts";
 import { missedRun } from "../../domain/past-run.ts";
 import { present } from "../../domain/present.ts";
 import type { Run, State } from "./run.ts";
@@ -11,16 +10,14 @@ import type { Run, State } from "./run.ts";
 export function runsOfStatus({ status }: LockedCronJob, known: readonly Run[]): Run[] {
   const runs = new Map<string, Run>();
   for (const told of decisionsOf(status)) {
-    const { scheduledTime, reason, message, replica, time, decision } = told;
-    const hasJob = decision === "Launched" || decision === "Finished";
-    const job = hasJob ? /Job ([^\s:]+)/.exec(message)?.[1] : undefined;
+    const { scheduledTime, reason, message, replica, time, decision, job } = told;
     const id = job ?? scheduledTime;
     const { startedAt, replica: by = replica } = runs.get(id) ?? {};
     // It has waited until now.
     runs.delete(scheduledTime);
     runs.set(id, {
       tick: Date.parse(scheduledTime),
-      state: stateOf(told, job),
+      state: stateOf(told),
       reason,
       message,
       replica: by,
@@ -32,18 +29,10 @@ export function runsOfStatus({ status }: LockedCronJob, known: readonly Run[]): 
   );
 }
 
-function stateOf({ decision, reason, message }: DecisionRecord, job = ""): State {
+function stateOf({ decision, reason, outcome }: DecisionRecord): State {
+  if (outcome !== undefined) return outcome;
   if (decision === "Launched") return "Running";
   if (decision === "Waiting") return "Waiting";
-  if (decision === "Missed") {
-    if (reason === Reason.Restored) return "Skipped";
-    return missedRun({ tick: 0, reason, replica: "" }, 1).outcome;
-  }
-  if (message === finishedText(job, "Complete")) return "Succeeded";
-  const failures: readonly string[] = [
-    Reason.JobFinished,
-    Reason.AtMostExceeded,
-    Reason.NeverStarted,
-  ];
-  return failures.includes(reason) ? "Failed" : "Stopped";
+  if (reason === Reason.Restored) return "Skipped";
+  return missedRun({ tick: 0, reason, replica: "" }, 1).outcome;
 }

@@ -78,16 +78,17 @@ function pastRun(object: LockedCronJob, { outcome, ...run }: PastRun): Run {
 /** What the operator said last of this run. The status keeps only the newest decisions. */
 const saidOf = ({ status }: LockedCronJob, { tick, job }: Pick<PastRun, "tick" | "job">) =>
   decisionsOf(status).findLast(
-    ({ scheduledTime, message, decision }) =>
-      Date.parse(scheduledTime) === tick &&
+    (told) =>
+      Date.parse(told.scheduledTime) === tick &&
       // Runs of a backfill have the scheduled time of an earlier run.
-      (job === undefined ? decision === "Missed" : message.includes(job)),
+      told.job === job &&
+      (job !== undefined || told.decision === "Missed"),
   )?.message;
 
 function activeRun(object: LockedCronJob, run: LedgerRun): Run {
   const { tick, token, jobName: job, jobUID, refusal, waiting, attempts, stop, manual } = run;
-  const launched = object.status?.decisions?.findLast(
-    ({ decision, message }) => decision === "Launched" && message.includes(job),
+  const launched = decisionsOf(object.status).findLast(
+    (told) => told.decision === "Launched" && told.job === job,
   );
   const shared = {
     tick,

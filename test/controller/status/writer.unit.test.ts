@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { decisionsOf } from "../../../src/api/deprecated.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../../src/api/types.ts";
 import { readCalendar } from "../../../src/calendars/read.ts";
 import { createScheduleCache } from "../../../src/controller/schedule-cache.ts";
@@ -11,7 +10,15 @@ import type { JobView } from "../../../src/domain/job.ts";
 import type { Ledger } from "../../../src/domain/ledger.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
 import { aRecord } from "../../builders/context.ts";
-import { aJobView, aLedger, aLockedCronJob, aRun, at, NOON } from "../../builders/objects.ts";
+import {
+  aDecision,
+  aJobView,
+  aLedger,
+  aLockedCronJob,
+  aRun,
+  at,
+  NOON,
+} from "../../builders/objects.ts";
 import { manualTime } from "../manual-time.ts";
 
 const KEY = "team/report";
@@ -362,15 +369,20 @@ describe("the difference between two statuses", () => {
   });
 });
 
-it("a replica does not add the tick again that another version has removed", async () => {
-  const entry = { at: NOON, tick: NOON, reason: "Due", message: "", replica: "a" };
+it.each([
+  ["tick", "job", "outcome"],
+  ["job", "outcome"],
+])("a replica does not add %s and %s again that another version has removed", async (...gone) => {
+  const result = { job: "report-1", outcome: "Failed" } as const;
   const { world, writes, writerOf } = setUp({
-    ledger: aLedger({ decisions: [{ ...entry, decision: "Launched" }] }),
+    ledger: aLedger({ decisions: [{ ...aDecision(), decision: "Finished", ...result }] }),
   });
   await writerOf(first).reconcile(KEY);
-  const { status } = world.owner;
-  expect(status?.decisions).toMatchObject([{ tick: at(NOON), scheduledTime: at(NOON) }]);
-  world.owner.status = { ...status, decisions: decisionsOf(status) };
+  const { decisions } = world.owner.status ?? {};
+  expect(decisions).toMatchObject([{ tick: at(NOON), scheduledTime: at(NOON), ...result }]);
+  const older = { ...decisions![0]! };
+  for (const field of gone) Reflect.deleteProperty(older, field);
+  world.owner.status = { ...world.owner.status, decisions: [older] };
   await writerOf(first).reconcile(KEY);
   expect(writes).toHaveLength(1);
 });

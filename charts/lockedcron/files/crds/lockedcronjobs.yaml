@@ -3031,6 +3031,7 @@ spec:
             type: array
             items: {type: string}
             x-kubernetes-list-type: atomic
+           standsBack: {description: "Why its runs start elsewhere: RunsOutsideFleet or ScheduleDiffers.", type: string}
            passedOn:
             description: A trigger of this cluster that runs in the cluster that has the turn.
             type: object
@@ -3053,4 +3054,6 @@ spec:
             reason: {description: "Why, in one word.", type: string}
             message: {description: "Why, in a sentence.", type: string}
             replica: {description: The replica that decided., type: string}
+            job: {description: The Job of the run., type: string}
+            outcome: {description: "With Finished: Succeeded, Failed or Stopped.", type: string}
           x-kubernetes-list-type: atomic
