@@ -54,6 +54,9 @@ export const TRIGGER_ANNOTATION = `${GROUP}/trigger`;
 export const TRIGGER_POLICY_ANNOTATION = `${GROUP}/trigger-policy`;
 /** On a LockedCronJob, set by people: run a past range again, once for each id. JSON. */
 export const BACKFILL_ANNOTATION = `${GROUP}/backfill`;
+/** On a LockedCronJob, set by the commands and the page: the id of the request, and the name of its user. JSON. */
+export const TRIGGER_BY_ANNOTATION = `${GROUP}/trigger-by`;
+export const BACKFILL_BY_ANNOTATION = `${GROUP}/backfill-by`;
 /** On a LockedCronJob, set by the operator: digests of the trigger and the backfill that it has taken. A copy does not run them. */
 export const TAKEN_ANNOTATION = `${GROUP}/taken`;
 /** On a LockedCronJob, set by people: they have dealt with each restore up to this time. RFC 3339. */

@@ -8,6 +8,7 @@ import { parseInstant } from "../domain/schedule/index.ts";
 import { rfc3339, span } from "../domain/text.ts";
 import type { Seen } from "../domain/view/runs.ts";
 import { here, otherRuns } from "../domain/view/fleet.ts";
+import { changesText, requesterText } from "../domain/view/requested.ts";
 import { historyIn } from "../kube/history.ts";
 import { resources } from "../kube/kinds.ts";
 import { clusterCommand, find, ledgers, lockedCronJobs, table, type Named } from "./cluster.ts";
@@ -32,9 +33,14 @@ export const history: Command = {
     const [head, lines] = switches.has("days")
       ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values, DAY_MS))]
       : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];
-    if (values.output === "csv") await io.out(`${[head.join(","), ...lines].join("\n")}\n`);
-    else if (values.output === "json") {
-      const objects = lines.map((line) => objectOf(head, line));
+    if (values.output === "csv") {
+      const rows = [head, ...lines.map((line) => cellsOf(head, line))];
+      await io.out(rows.map((row) => `${row.join(",")}\n`).join(""));
+    } else if (values.output === "json") {
+      const objects = lines.map((line) => ({
+        ...objectOf(head, line),
+        requested: runOfLine(line)?.requested,
+      }));
       await io.out(`${JSON.stringify(objects, null, 2)}\n`);
     } else if (lines.length === 0) {
       const isFiltered = (values.from ?? values.to ?? values.outcome) !== undefined;
@@ -80,21 +86,35 @@ function isMeant(run: PastRun | undefined, values: Call["values"]): boolean {
   return values.outcome === undefined || run.outcome === values.outcome;
 }
 
+/** The line of a manual run has one more cell. Programs rely on the number of columns. */
+const cellsOf = (head: readonly string[], line: string): string[] => line.split(",", head.length);
+
 /** Without the empty cells. Numbers become numbers. */
 function objectOf(head: readonly string[], line: string): object {
-  const cells = line
-    .split(",")
-    .map((cell, i) => [head[i], /^-?\d+$/.test(cell) ? Number(cell) : cell]);
+  const cells = cellsOf(head, line).map((cell, i) => [
+    head[i],
+    /^-?\d+$/.test(cell) ? Number(cell) : cell,
+  ]);
   return Object.fromEntries(cells.filter(([, cell]) => cell !== ""));
 }
 
 function runsTable(lines: readonly string[]): string {
-  const rows = lines.flatMap((line) => {
-    const run = runOfLine(line);
-    return run === undefined ? [] : [rowOf(run)];
-  });
-  return table([["SCHEDULED", "OUTCOME", "STARTED", "TOOK", "REASON", "JOB"], ...rows]);
+  const runs = lines.flatMap((line) => runOfLine(line) ?? []);
+  const more = OF_MANUAL_RUNS.filter(([, textOf]) => runs.some((run) => textOf(run.requested)));
+  return table([
+    ["SCHEDULED", "OUTCOME", "STARTED", "TOOK", "REASON", "JOB", ...more.map(([name]) => name)],
+    ...runs.map((run) => [
+      ...rowOf(run),
+      ...more.map(([, textOf]) => textOf(run.requested) || "-"),
+    ]),
+  ]);
 }
+
+/** Columns that are left out while they are empty. */
+const OF_MANUAL_RUNS = [
+  ["REQUESTED BY", requesterText],
+  ["CHANGED", changesText],
+] as const;
 
 function rowOf({ tick, outcome, count = 1, startedAt, seconds, ...run }: PastRun): string[] {
   const exit = run.exitCode === undefined ? "" : `exit code ${run.exitCode}`;

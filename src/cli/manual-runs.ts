@@ -22,7 +22,7 @@ import { whyWaiting } from "../domain/view/problem.ts";
 import { isRun } from "../domain/view/runs.ts";
 import { isInFleet, noFleet, passedTo } from "../domain/view/fleet.ts";
 import { hasReason } from "../kube/index.ts";
-import { writeChange } from "../kube/requests.ts";
+import { withUser, writeChange } from "../kube/requests.ts";
 import {
   change,
   clusterCommand,
@@ -191,9 +191,9 @@ async function request(
     object = await read(cluster, call);
   } catch (error) {
     if (unchecked === undefined || !hasReason(error, "Forbidden")) throw error;
-    const { id, annotations } = unchecked;
+    const annotations = await withUser(cluster.client, unchecked.annotations);
     await change({ ...cluster, name }, lockedCronJobs, { metadata: { annotations } });
-    await io.out(`${namespace}/${name}: requested (id ${id})\n`);
+    await io.out(`${namespace}/${name}: requested (id ${unchecked.id})\n`);
     io.error("The request is not checked, because you may not get this LockedCronJob.\n");
     return;
   }

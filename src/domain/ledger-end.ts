@@ -14,6 +14,7 @@ import {
   type Ledger,
   type Run,
 } from "./ledger.ts";
+import { withoutChanges } from "./manual.ts";
 import { addPast, type PastRun } from "./past-run.ts";
 
 /** How a run ended. */
@@ -43,7 +44,7 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const entry = withResult(ending.entry, past);
   const told: Ledger = {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
-    ...(past === undefined ? {} : { past: addPast(ledger.past, past) }),
+    ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
     ...(success === undefined
       ? {}
       : { lastSuccess: Math.max(success, ledger.lastSuccess ?? 0), consecutiveFailures: 0 }),
@@ -87,8 +88,7 @@ function withStart(ledger: Ledger, run: Run | undefined, { again, entry }: Endin
 export function nameTaken(ledger: Ledger, runId: string, jobUID: string): Ledger {
   return changeRun(ledger, runId, ({ manual, ...run }) => ({
     ...run,
-    // Its changes may be secret.
-    ...(manual && { manual: { id: manual.id, kind: manual.kind } }),
+    ...(manual && { manual: withoutChanges(manual) }),
     jobUID,
   }));
 }

@@ -110,6 +110,13 @@ const TERMS = shape({
   mutexes: optional(mutexes),
 });
 
+const REQUESTED = shape({
+  unverifiedUser: optional(text),
+  tool: optional(text),
+  env: optional(list(text)),
+  args: optional(flag),
+});
+
 const RUN = shape({
   tick: number,
   token: number,
@@ -137,7 +144,12 @@ const RUN = shape({
   keptUntil: optional(number),
   overruled: optional(flag),
   manual: optional(
-    shape({ id: text, kind: oneOf("trigger", "backfill"), changes: optional(areChanges) }),
+    shape({
+      id: text,
+      kind: oneOf("trigger", "backfill"),
+      changes: optional(areChanges),
+      requested: optional(REQUESTED),
+    }),
   ),
 });
 

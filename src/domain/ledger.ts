@@ -10,7 +10,7 @@
 import type { Reason } from "../api/reasons.ts";
 import type { DecisionRecord } from "../api/run-status.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
-import type { Manual } from "./manual.ts";
+import { withoutChanges, type Manual } from "./manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "./past-run.ts";
 import type { FleetPart } from "./fleet/turn.ts";
 
@@ -236,8 +236,7 @@ export function recordStarted(
     const { refusal: _, manual, ...rest } = run;
     return {
       ...rest,
-      // The Job has its changes. They may be secret, and the ledger has to stay small.
-      ...(manual === undefined ? {} : { manual: { id: manual.id, kind: manual.kind } }),
+      ...(manual === undefined ? {} : { manual: withoutChanges(manual) }),
       jobUID,
       attempts: run.attempts.map((a) => (a.n === n ? { ...a, settled: true } : a)),
     };

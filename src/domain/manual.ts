@@ -4,10 +4,11 @@ import {
   TRIGGER_ANNOTATION,
   TRIGGER_POLICY_ANNOTATION,
 } from "../api/names.ts";
-import type { LockedCronJob } from "../api/types.ts";
+import type { LockedCronJob, ObjectMeta } from "../api/types.ts";
 import { areChanges, refusalOf, type Changes } from "./container-changes.ts";
 import { hash32 } from "./hash.ts";
 import { isRecord } from "./is-record.ts";
+import type { Requested } from "./past-run.ts";
 import { parseInstant } from "./schedule/index.ts";
 
 /** The request that a manual run belongs to. It changes no scheduled run. */
@@ -17,6 +18,18 @@ export interface Manual {
   kind: "trigger" | "backfill";
   /** Until the Job exists. */
   changes?: Changes;
+  requested?: Requested;
+}
+
+/** The Job has its changes. They may be secret, and the ledger has to stay small. */
+export function withoutChanges(manual: Manual): Manual {
+  const { changes: _, ...rest } = manual;
+  return rest;
+}
+
+/** A LockedCronJob, or a patch of one. */
+export interface Annotated {
+  metadata: Pick<ObjectMeta, "annotations">;
 }
 
 export type Parsed<T> = { ok: true; value: T } | { ok: false; message: string };
@@ -44,9 +57,7 @@ const MAX_JSON = 2_000;
 const LIKE_JSON = /^\s*\{(?![\w-]+\})/;
 const TRIGGER_FORM = `an id, or {"id": …, "env": {"NAME": "value"}, "args": ["value"]} with at most ${MAX_JSON} characters`;
 
-export function triggerOf({
-  metadata,
-}: Pick<LockedCronJob, "metadata">): Parsed<Trigger> | undefined {
+export function triggerOf({ metadata }: Annotated): Parsed<Trigger> | undefined {
   const text = metadata.annotations?.[TRIGGER_ANNOTATION];
   if (text === undefined || text === "") return undefined;
   const { id, ...changes } = LIKE_JSON.test(text) ? (fieldsOf(text) ?? {}) : { id: text };
@@ -80,7 +91,7 @@ export function waitingTrigger(owner: LockedCronJob): string | undefined {
 const BACKFILL_FORM =
   '{"id": …, "from": RFC 3339, "to": RFC 3339, "policy": "Forbid" (default) or "Allow"}';
 
-export function backfillOf({ metadata }: LockedCronJob): Parsed<Backfill> | undefined {
+export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefined {
   const text = metadata.annotations?.[BACKFILL_ANNOTATION];
   if (text === undefined || text === "") return undefined;
   const refuse = (): Parsed<Backfill> =>
@@ -95,7 +106,7 @@ export function backfillOf({ metadata }: LockedCronJob): Parsed<Backfill> | unde
 }
 
 /** A request in JSON; undefined when it is not valid or too long. */
-function fieldsOf(text: string): Record<string, unknown> | undefined {
+export function fieldsOf(text: string): Record<string, unknown> | undefined {
   if (text.length > MAX_JSON) return undefined;
   try {
     const fields: unknown = JSON.parse(text);

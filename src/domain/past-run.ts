@@ -3,7 +3,7 @@
  * the same lines from `lockedcron history`.
  */
 import { Reason } from "../api/reasons.ts";
-import { present } from "./present.ts";
+import { orNone, present } from "./present.ts";
 import { rfc3339 } from "./text.ts";
 
 export interface PastRun {
@@ -26,6 +26,20 @@ export interface PastRun {
   job?: string;
   /** So many scheduled times up to `tick` were missed together. */
   count?: number;
+  /** Of a manual run. */
+  requested?: Requested;
+}
+
+/** Who asked for a manual run, and what it changed. It never has a value of a variable or an argument. */
+export interface Requested {
+  /** Everyone who may ask for a run can write any name. */
+  unverifiedUser?: string;
+  /** The field manager that wrote the request. A program chooses this name itself. */
+  tool?: string;
+  /** The names of the variables. */
+  env?: string[];
+  /** It had other arguments. */
+  args?: true;
 }
 
 /**
@@ -82,13 +96,31 @@ export function lineOf(run: PastRun): string {
     word(run.replica),
     job,
     count,
+    ...(run.requested === undefined ? [] : [cellOf(run.requested)]),
   ].join(",");
+}
+
+/** One more cell behind COLUMNS, which older releases pass over. As the query of a URL, it has no comma and no line break. */
+function cellOf({ unverifiedUser: user, tool, env = [], args }: Requested): string {
+  const query = new URLSearchParams(present({ user, tool, args: args && "changed" }));
+  for (const name of env) query.append("env", name);
+  return query.toString();
+}
+
+function requestedIn(cell: string): Requested {
+  const query = new URLSearchParams(cell);
+  return present({
+    unverifiedUser: query.get("user") ?? undefined,
+    tool: query.get("tool") ?? undefined,
+    env: orNone(query.getAll("env")),
+    args: query.has("args") || undefined,
+  });
 }
 
 /** undefined for a line that this release cannot read. */
 export function runOfLine(line: string): PastRun | undefined {
   const [scheduled = "", outcome, reason = "", started = "", ...rest] = line.split(",");
-  const [seconds, exitCode, exitReason, attempt, token, replica = "", job, count] = rest;
+  const [seconds, exitCode, exitReason, attempt, token, replica = "", job, count, requested] = rest;
   const tick = Date.parse(scheduled);
   if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
   return {
@@ -105,6 +137,7 @@ export function runOfLine(line: string): PastRun | undefined {
       token: numberIn(token),
       job: job === "" ? undefined : job,
       count: numberIn(count),
+      requested: requested ? requestedIn(requested) : undefined,
     }),
   };
 }
@@ -129,9 +162,10 @@ export interface Past {
   lines: readonly string[];
 }
 
-export function addPast(past: Past | undefined, run: PastRun): Past {
+export function addPast(past: Past | undefined, run: PastRun, requested?: Requested): Past {
   const { count = 0, lines = [] } = past ?? {};
-  return { count: count + 1, lines: [...lines, lineOf(run)].slice(-MAX_LINES) };
+  const line = lineOf({ ...run, ...present({ requested }) });
+  return { count: count + 1, lines: [...lines, line].slice(-MAX_LINES) };
 }
 
 /** The runs that `after` has and `before` did not have. */

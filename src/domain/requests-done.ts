@@ -6,7 +6,7 @@ import { TAKEN_ANNOTATION } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { hash32 } from "./hash.ts";
 import { MAX_REQUESTS, type Ledger } from "./ledger.ts";
-import { backfillOf, triggerOf, type Manual } from "./manual.ts";
+import { backfillOf, triggerOf, type Annotated, type Manual } from "./manual.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_DONE = 500;
@@ -57,7 +57,7 @@ export function withRequest(ledger: Ledger, { kind, id }: Manual, cursor: number
 }
 
 /** What its annotations ask for. */
-export function requestsOf(owner: LockedCronJob): Manual[] {
+export function requestsOf(owner: Annotated): Manual[] {
   const asked = { trigger: triggerOf(owner), backfill: backfillOf(owner) };
   return (["trigger", "backfill"] as const).flatMap((kind) => {
     const request = asked[kind];

@@ -77,7 +77,7 @@ function withoutRun(ledger: Ledger, run: Run, why: Why, scene: Scene): Ledger {
   const rest = { ...ledger, runs: ledger.runs.filter((other) => other !== run) };
   const entry = entryFor(tick, why, `Job ${jobName} was`, scene);
   if (manual === undefined) return record(rest, entry, { first: tick, count: 1 }, scene);
-  const past = addPast(rest.past, { ...missedRun(entry, 1), job: jobName });
+  const past = addPast(rest.past, { ...missedRun(entry, 1), job: jobName }, manual.requested);
   const told = { ...withEntry(rest, { ...entry, job: jobName }), past };
   return manual.kind === "backfill"
     ? withRange(told, { first: tick, last: tick, count: 1 }, scene)

@@ -251,10 +251,10 @@ function change<T extends KubeObject>(
 }
 
 function prepare<T extends KubeObject>({ options, store }: State<T>, object: T): T {
-  // By far the largest part of most objects, and of no use to a reader.
+  const kept = options.transform?.(object, store.objects.get(objectKey(object))) ?? object;
+  // By far the largest part of most objects. A transform may have taken what it needs.
   delete object.metadata.managedFields;
-  if (options.transform === undefined) return object;
-  return options.transform(object, store.objects.get(objectKey(object)));
+  return kept;
 }
 
 function selectionOf(selection: Selection): Selection {

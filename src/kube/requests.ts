@@ -3,11 +3,15 @@ import type { Lease, LockedCronJob } from "../api/types.ts";
 import { parseLedger } from "../domain/ledger-json.ts";
 import type { Ledger } from "../domain/ledger.ts";
 import { REPLICAS } from "../domain/replica.ts";
+import { userAnnotations } from "../domain/requested.ts";
+import { requestsOf } from "../domain/requests-done.ts";
 import { patchOf, type Change } from "../domain/requests/change.ts";
+import type { Annotations } from "../domain/requests/manual-runs.ts";
 import { refuseBeside } from "../domain/requests/suspend.ts";
 import type { Seen } from "../domain/view/runs.ts";
 import { hasReason, undefinedIfGone } from "./errors.ts";
 import { resources } from "./kinds.ts";
+import { userOf } from "./rights.ts";
 import type { KubeClient } from "./verbs.ts";
 
 export async function writeChange(
@@ -16,8 +20,17 @@ export async function writeChange(
   body: NonNullable<Change["body"]>,
   fieldManager: string,
 ): Promise<void> {
-  const patch = { type: "merge", body: patchOf(object, body) } as const;
+  const annotations = await withUser(client, body.annotations);
+  const patch = { type: "merge", body: patchOf(object, { ...body, annotations }) } as const;
   await client.patch(resources.lockedCronJobs, object.metadata, patch, { fieldManager });
+}
+
+/** If the annotations of a patch ask for a manual run, they also get the name of the user. */
+export async function withUser(client: KubeClient, patch: Annotations): Promise<Annotations> {
+  const set = Object.entries(patch).filter((entry): entry is [string, string] => entry[1] !== null);
+  const requests = requestsOf({ metadata: { annotations: Object.fromEntries(set) } });
+  if (requests.length === 0) return patch;
+  return { ...patch, ...userAnnotations(requests, await userOf(client)) };
 }
 
 const MAX_TRIES = 5;

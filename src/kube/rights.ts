@@ -1,3 +1,5 @@
+import { valueAt } from "../domain/is-record.ts";
+import { isKubeError } from "./errors.ts";
 import type { KubeClient } from "./verbs.ts";
 
 export interface Right {
@@ -21,4 +23,18 @@ export async function isAllowed(client: KubeClient, right: Right): Promise<boole
     status?: { allowed?: boolean };
   };
   return status?.allowed === true;
+}
+
+/** The name that the API server has for the user of this client; undefined when it does not tell. */
+export async function userOf(client: KubeClient): Promise<string | undefined> {
+  const body = { apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" };
+  const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
+  try {
+    const review = await client.raw({ method: "POST", path, body });
+    const name = valueAt(review, "status.userInfo.username");
+    return typeof name === "string" ? name : undefined;
+  } catch (error) {
+    if (!isKubeError(error)) throw error;
+    return undefined;
+  }
 }

@@ -6,6 +6,7 @@ import { aDecision, aLedger, aRun, NOON } from "../builders/objects.ts";
 
 const on = { mutex: "team/db", reason: "MutexBusy", message: "held" };
 const waiting = { by: "me/1", since: 1, until: 2, retryMs: 3, on };
+const requested = { unverifiedUser: "alice", tool: "kubectl", env: ["A"], args: true as const };
 const full = aLedger({
   version: 4,
   lastLaunched: 1,
@@ -17,7 +18,7 @@ const full = aLedger({
   triggers: ["t1"],
   backfill: { id: "b2", cursor: 6 },
   backfills: [{ id: "b1", cursor: 7 }],
-  decisions: [aDecision()],
+  decisions: [{ ...aDecision(), job: "report-1", outcome: "Failed" }],
   past: { count: 1, lines: ["line"] },
   carried: [8],
   ahead: aRun(),
@@ -38,7 +39,7 @@ const full = aLedger({
       },
       keptUntil: 3,
       overruled: true,
-      manual: { id: "t1", kind: "trigger", changes: { args: ["-v"] } },
+      manual: { id: "t1", kind: "trigger", changes: { args: ["-v"] }, requested },
     }),
     aRun({ runId: "r2", attempts: [], waiting, formerOwner: "owner-0" }),
   ],
@@ -80,6 +81,8 @@ const OPTIONAL = [
     "refusal refusal.at stop pending lock keptUntil overruled manual manual.changes",
   ),
   ...fields("runs.0.lock.", "leaseSeconds atLeastSeconds atMostSeconds onLost mutexes"),
+  ...fields("decisions.0.", "job outcome"),
+  ...fields("runs.0.manual.requested.", "unverifiedUser tool env args"),
   "runs.1.waiting.on",
 ];
 

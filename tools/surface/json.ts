@@ -20,6 +20,7 @@ export async function jsonEntries(types: Types): Promise<string[]> {
       "ReplicaHealth",
     ),
     ...COLUMNS.map((name, i) => entry(`history: ${name}`, `column ${i + 1}`)),
+    ...types.ofType("history: requested", "src/domain/past-run.ts", "Requested"),
     ...DAY_COLUMNS.map((name, i) => entry(`history --days: ${name}`, `column ${i + 1}`)),
     ...foundIn("src/cli/**/*.ts", /= take\("(\w+)"/g).map((field) => `next: question.${field}`),
     ...(out.match(/.+/g) ?? []).flatMap((line) =>
@@ -46,6 +47,7 @@ const RUN: Required<Notice["run"]> = {
   replica: "a",
   job: "report-1",
   count: 2,
+  requested: { unverifiedUser: "alice" },
 };
 
 function eventOf(what: Notice["what"]): { type: string } {

@@ -56,6 +56,8 @@ const history: Row = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
   details: `Shows how the last 500 runs ended, also when their Jobs are deleted. The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one.
 
+For a manual run, it shows who asked for it, and what it changed. The name of the user is not verified.
+
 With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
 
 In a fleet, each cluster has only its own runs.`,
@@ -73,7 +75,7 @@ In a fleet, each cluster has only its own runs.`,
       name: "output",
       short: "o",
       value: "FORMAT",
-      help: "Print CSV or JSON, with all that is known of each run.",
+      help: "Print CSV or JSON, with more details. Only JSON says who asked for a run.",
       oneOf: ["csv", "json"],
     },
     ...CLUSTER,

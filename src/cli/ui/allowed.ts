@@ -11,6 +11,8 @@ const CALLS: readonly (readonly [method: string, path: string])[] = [
   ["GET", "/api/v1/namespaces/NAME/pods/NAME/log"],
   ["GET", `/apis/coordination.k8s.io/v1${IN}/leases`],
   ["POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"],
+  // A request for a run names its user.
+  ["POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews"],
   // Run, stop, retry, backfill, suspend and resume are changes of a LockedCronJob. The page reads its newest state first.
   ["(GET|PATCH)", `${OWN}/namespaces/NAME/lockedcronjobs/NAME`],
   // A LockedCronJob is not resumed beside an active CronJob of the same name.

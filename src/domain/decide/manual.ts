@@ -5,6 +5,7 @@ import { refusalOf } from "../container-changes.ts";
 import { backlogOf } from "../backlog.ts";
 import { activeRuns, MAX_RUNS } from "../ledger.ts";
 import { backfillOf, triggerOf, type Manual } from "../manual.ts";
+import { withRequested } from "../requested.ts";
 import { cursorOf, hasRequest, wasDoneBefore } from "../requests-done.ts";
 import { rfc3339 } from "../text.ts";
 import { mutexTrouble, stopFirst } from "./due.ts";
@@ -35,7 +36,7 @@ export function decideTrigger({ s, owner, ledger, ...known }: Known): Decision |
   return {
     do: "launch",
     tick: Math.floor(s.now / 1000) * 1000,
-    manual: { id, kind: "trigger", ...(changes && { changes }) },
+    manual: withRequested(owner, { ...request, ...(changes && { changes }) }),
     beside,
     reason: Reason.Triggered,
     message: `trigger ${id} starts a run now`,
@@ -65,7 +66,7 @@ export function decideBackfill({ s, owner, ledger, schedule }: Known): Decision 
   return {
     do: "launch",
     tick,
-    manual: { id, kind: "backfill" },
+    manual: withRequested(owner, request),
     beside: policy === "Allow",
     reason: Reason.Backfill,
     message: `backfill ${id} starts run ${rfc3339(tick)} again`,

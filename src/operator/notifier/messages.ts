@@ -88,7 +88,8 @@ function uuidOf(id: string): string {
 export function cloudEventOf(url: string, cluster: string, notice: Notice): Letter {
   const { owner, at, what, run } = notice;
   const { namespace, name } = owner.metadata;
-  const { tick, startedAt, reason, ...facts } = run;
+  // The names of people stay in the cluster.
+  const { tick, startedAt, reason, requested: _, ...facts } = run;
   const kind = what.toLowerCase();
   const event = {
     specversion: "1.0",

@@ -6,10 +6,11 @@ import { backlogOf } from "../../domain/backlog.ts";
 import { conditionOf } from "../../domain/condition-of.ts";
 import { addRuns, type History } from "../../domain/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger.ts";
-import { manualKindOf, triggeredJob, waitingTrigger } from "../../domain/manual.ts";
+import { manualKindOf, triggeredJob, triggerOf, waitingTrigger } from "../../domain/manual.ts";
 import { runOfLine, type PastRun } from "../../domain/past-run.ts";
 import { isPaused, stoppedUntil } from "../../domain/pause.ts";
 import { present } from "../../domain/present.ts";
+import { requestedOf } from "../../domain/requested.ts";
 import { whyWaiting } from "../../domain/view/problem.ts";
 import { hasCalendar, openBackfill } from "../../domain/view/runs.ts";
 import { rfc3339 } from "../../domain/text.ts";
@@ -95,7 +96,7 @@ function activeRun(object: LockedCronJob, run: LedgerRun): Run {
     token,
     job,
     attempt: attempts.at(-1)?.n ?? 1,
-    ...present({ manual: manual?.kind }),
+    ...present({ manual: manual?.kind, requested: manual?.requested }),
   };
   if (jobUID !== undefined) {
     return {
@@ -124,10 +125,13 @@ function activeRun(object: LockedCronJob, run: LedgerRun): Run {
 /** A person has asked for a run, and the operator has not begun with it. */
 function requestedRun(object: LockedCronJob, active: readonly Run[], now: number): Run[] {
   const id = waitingTrigger(object);
-  const job = id === undefined ? undefined : triggeredJob(object.metadata.name, id);
-  if (job === undefined || active.some((run) => run.job === job)) return [];
+  const trigger = triggerOf(object);
+  if (id === undefined || trigger?.ok !== true) return [];
+  const job = triggeredJob(object.metadata.name, id);
+  if (active.some((run) => run.job === job)) return [];
+  const requested = requestedOf(object, { ...trigger.value, kind: "trigger" });
   const [there, other] = [passedTo(object, id), activeIn(object)];
-  const asked = { tick: now, job, manual: "trigger" } as const;
+  const asked = { tick: now, job, manual: "trigger", ...present({ requested }) } as const;
   if (there !== undefined)
     return [{ ...elsewhere(now, `it started in cluster ${there}`), ...asked }];
   const why = other !== undefined && { message: `cluster ${other} has an active run` };
@@ -153,6 +157,7 @@ function repeatedRun(
       job: open.job,
       state: "Waiting",
       manual: "backfill",
+      ...present({ requested: requestedOf(object, { id: open.id, kind: "backfill" }) }),
       ...waitsFor(object),
       ...why,
     },
