@@ -1,24 +1,38 @@
 /** `lockedcron list`: every LockedCronJob with what it does now and next. */
-import { keyOf } from "../api/names.ts";
+import { GROUP, keyOf, KIND } from "../api/names.ts";
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { conditionOf } from "../domain/condition-of.ts";
+import { valueAt } from "../domain/is-record.ts";
 import { isPaused } from "../domain/pause.ts";
 import { blocksOf } from "../domain/view/pods.ts";
 import { problemOf } from "../domain/view/problem.ts";
 import { suspensionOf, untilAndWhy } from "../domain/suspension.ts";
-import { ago } from "../domain/text.ts";
+import { ago, messageOf } from "../domain/text.ts";
 import { activeIn, goesOnElsewhere, standsBack, withoutUs } from "../domain/view/fleet.ts";
+import { hasReason } from "../kube/index.ts";
 import { clusterCommand, lockedCronJobs, scheduleText, table } from "./cluster.ts";
+import { quote, type Call } from "./command.ts";
+import { objectList } from "./object-list.ts";
 import { findBlocks } from "./pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "./presence.ts";
 
-export const list = clusterCommand(async (cluster, { switches }, io) => {
+export const list = clusterCommand(async (cluster, call, io) => {
+  const {
+    switches,
+    values: { selector, output },
+  } = call;
   const { client, namespace } = cluster;
   const all = switches.has("all-namespaces");
   const within = all ? undefined : namespace;
   const [{ items }, found, working] = await Promise.all([
-    client.list(lockedCronJobs, { namespace: within }),
+    client
+      .list(lockedCronJobs, { namespace: within, labelSelector: selector })
+      .catch((error: unknown) => {
+        if (selector === undefined || !hasReason(error, "BadRequest")) throw error;
+        const wrong = `--selector: ${quote(selector)} is not a selector such as team=billing or "tier in (a,b)"`;
+        throw new Error(`${wrong}: ${messageOf(error)}`, { cause: error });
+      }),
     findBlocks(client, within),
     workingReplicas(cluster),
   ]);
@@ -28,7 +42,7 @@ export const list = clusterCommand(async (cluster, { switches }, io) => {
     const block = item.status?.active
       ?.map(({ name }) => blocks.get(keyOf(item.metadata.namespace, name)))
       .find((reason) => reason !== undefined);
-    return { item, presence, problem: problemOf(item, io.now(), block, presence) };
+    return { stored: item, item, presence, problem: problemOf(item, io.now(), block, presence) };
   });
   const shown = listed
     .filter(({ problem }) => !switches.has("problems") || problem !== undefined)
@@ -36,18 +50,16 @@ export const list = clusterCommand(async (cluster, { switches }, io) => {
       ({ item }) => !switches.has("not-ready") || conditionOf(item, "Ready")?.status !== "True",
     )
     .toSorted((a, b) => soonestFirst(a.item, b.item));
-  if (shown.length > 0) {
-    await io.out(rowsOf(shown, all, io.now()));
-  } else if (items.length > 0) {
-    io.error(
-      switches.has("not-ready")
-        ? "All LockedCronJobs are ready.\n"
-        : "No LockedCronJob has a problem.\n",
+  if (output === "json" || output === "yaml") {
+    await io.out(
+      objectList(
+        shown.map(({ stored }) => stored),
+        output,
+      ),
     );
-  } else {
-    const place = all ? "." : ` in namespace ${namespace}. To search all namespaces, add -A.`;
-    io.error(`No LockedCronJobs found${place}\n`);
-  }
+  } else if (output === "name") await io.out(shown.map(nameOf).join(""));
+  else if (shown.length > 0) await io.out(rowsOf(shown, call, io.now()));
+  else io.error(whyNone(call, namespace, items.length));
   const alone = listed.filter(({ presence }) => isMissing(presence));
   const [first] = alone;
   if (first !== undefined) {
@@ -58,9 +70,32 @@ export const list = clusterCommand(async (cluster, { switches }, io) => {
 });
 
 interface Listed {
+  /** As the API server has it. */
+  stored: LockedCronJob;
+  /** What the table shows. */
   item: LockedCronJob;
   problem: string | undefined;
 }
+
+function whyNone(
+  { switches, values: { selector } }: Call,
+  namespace: string,
+  count: number,
+): string {
+  const which = selector === undefined ? "" : ` with ${selector}`;
+  if (count > 0) {
+    return switches.has("not-ready")
+      ? `All LockedCronJobs${which} are ready.\n`
+      : `No LockedCronJob${which} has a problem.\n`;
+  }
+  const place = switches.has("all-namespaces")
+    ? "."
+    : ` in namespace ${namespace}. To search all namespaces, add -A.`;
+  return `No LockedCronJobs${which} found${place}\n`;
+}
+
+const nameOf = ({ item }: Listed): string =>
+  `${KIND.toLowerCase()}.${GROUP}/${item.metadata.name}\n`;
 
 function soonestFirst(a: LockedCronJob, b: LockedCronJob): number {
   // Times of one form sort as text. Those without one come last.
@@ -72,26 +107,33 @@ function soonestFirst(a: LockedCronJob, b: LockedCronJob): number {
 }
 
 /** A column that says the same in each row is left out, so that the rows fit on a screen. */
-function rowsOf(items: readonly Listed[], withNamespace: boolean, now: number): string {
-  const zones = items.some(({ item }) => zoneOf(item.spec) !== "UTC");
-  const head = ["NAME", "SCHEDULE", "TIMEZONE", "ACTIVE", "LAST", "NEXT", "PROBLEM", "NOTE"];
-  const rows = items.map(({ item, problem = "-" }) => [
-    item.metadata.name,
-    short(scheduleText(item)),
-    zoneOf(item.spec),
-    String(item.status?.activeCount ?? 0),
-    ago(item.status?.lastScheduleTime, now),
-    nextOf(item, now),
-    problem,
-    noteOf(item, now),
-  ]);
-  const notes = rows.some((row) => row.at(-1) !== "");
-  const shown = [head, ...rows]
-    .map((row) => (notes ? row : row.slice(0, -1)))
-    .map((row) => (zones ? row : row.toSpliced(2, 1)));
-  if (!withNamespace) return table(shown);
-  const namespaces = ["NAMESPACE", ...items.map(({ item }) => item.metadata.namespace)];
-  return table(shown.map((row, i) => [namespaces[i] ?? "", ...row]));
+function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: number): string {
+  const isWide = values.output === "wide";
+  const hasZones = listed.some(({ item }) => zoneOf(item.spec) !== "UTC");
+  const hasNotes = listed.some(({ item }) => noteOf(item, now) !== "");
+  const columns: [head: string, isShown: boolean, cellOf: (one: Listed) => string][] = [
+    ["NAMESPACE", switches.has("all-namespaces"), ({ item }) => item.metadata.namespace],
+    ["NAME", true, ({ item }) => item.metadata.name],
+    ["SCHEDULE", true, ({ item }) => (isWide ? scheduleText(item) : short(scheduleText(item)))],
+    ["TIMEZONE", isWide || hasZones, ({ item }) => zoneOf(item.spec)],
+    ["ACTIVE", true, ({ item }) => String(item.status?.activeCount ?? 0)],
+    ["LAST", true, ({ item }) => ago(item.status?.lastScheduleTime, now)],
+    ["NEXT", true, ({ item }) => nextOf(item, now)],
+    ["PROBLEM", true, ({ problem = "-" }) => problem],
+    ["POLICY", isWide, ({ item }) => item.spec.concurrencyPolicy ?? "Forbid"],
+    ["SUCCEEDED", isWide, ({ item }) => ago(item.status?.lastSuccessfulTime, now)],
+    ["IMAGES", isWide, ({ item }) => imagesOf(item)],
+    ["NOTE", hasNotes, ({ item }) => noteOf(item, now)],
+  ];
+  const shown = columns.filter(([, isShown]) => isShown);
+  const rows = listed.map((one) => shown.map(([, , cellOf]) => cellOf(one)));
+  return table([shown.map(([head]) => head), ...rows]);
+}
+
+function imagesOf({ spec }: LockedCronJob): string {
+  const containers = valueAt(spec, "jobTemplate.spec.template.spec.containers");
+  const images = Array.isArray(containers) ? containers.map((one) => valueAt(one, "image")) : [];
+  return images.filter((image) => typeof image === "string").join(",") || "-";
 }
 
 /** One long schedule would make all rows too wide. `lockedcron status` shows all of it. */

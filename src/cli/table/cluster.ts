@@ -2,6 +2,7 @@
 import { OUTCOMES } from "../../domain/past-run.ts";
 import type { Flag, Row } from "../command.ts";
 import { CLUSTER, NAME } from "./flags.ts";
+import { list } from "./list.ts";
 import { restored } from "./restored.ts";
 import { retry, stop } from "./runs.ts";
 
@@ -10,24 +11,6 @@ const ID: Flag = {
   value: "ID",
   help: "Idempotency key. The operator carries out each ID only once, so that you can repeat the command.",
   fallback: "a new one",
-};
-
-const list: Row = {
-  name: "list",
-  summary: "list LockedCronJobs, the next to run first",
-  example: "lockedcron list --all-namespaces",
-  details:
-    "Shows what is active, when the next run starts, and whether something is wrong. PROBLEM names what is wrong.",
-  flags: [
-    { name: "all-namespaces", short: "A", help: "List those of all namespaces." },
-    { name: "problems", help: "List only those that have a problem." },
-    {
-      name: "not-ready",
-      help: "Deprecated: use --problems. List only those whose condition Ready is not True.",
-    },
-    ...CLUSTER,
-  ],
-  load: async () => (await import("../list.ts")).list,
 };
 
 const status: Row = {
