@@ -12,7 +12,7 @@ import type { Requested } from "./past-run.ts";
 import { orNone, present } from "./present.ts";
 import { requestsOf } from "./requests-done.ts";
 
-/** The user has an annotation of its own, because release d0ec88d refuses a request with an unknown field. */
+/** The user is in another annotation, because release d0ec88d refuses a request with an unknown field. */
 const ANNOTATIONS = {
   trigger: { request: TRIGGER_ANNOTATION, by: TRIGGER_BY_ANNOTATION },
   backfill: { request: BACKFILL_ANNOTATION, by: BACKFILL_BY_ANNOTATION },
