@@ -2,9 +2,10 @@
 import { shellWord } from "../domain/text.ts";
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { decisionsOf } from "../api/deprecated.ts";
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import { finishedText, viewOf } from "../domain/job.ts";
+import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger, type Backfill } from "../domain/manual.ts";
 import { present } from "../domain/present.ts";
 import { commandFor, type Change } from "../domain/requests/change.ts";
@@ -20,8 +21,9 @@ import { ANSWER_MS } from "../domain/view/presence.ts";
 import { whyWaiting } from "../domain/view/problem.ts";
 import { isRun } from "../domain/view/runs.ts";
 import { isInFleet, noFleet, passedTo } from "../domain/view/fleet.ts";
+import { withReference } from "../domain/reference.ts";
 import { hasReason } from "../kube/index.ts";
-import { writeChange } from "../kube/requests.ts";
+import { withUser, writeChange } from "../kube/requests.ts";
 import {
   change,
   clusterCommand,
@@ -110,14 +112,12 @@ async function ended(cluster: Cluster, call: Call, job: string, id: string) {
   if (waitingTrigger(object) === id || status.active?.some(({ name }) => name === job)) {
     return undefined;
   }
-  for (const outcome of ["Complete", "Failed"] as const) {
-    if (status.decisions?.some(({ message }) => message === finishedText(job, outcome)))
-      return outcome;
-  }
-  const end = status.decisions?.findLast(({ message }) => message.includes(job));
+  const end = decisionsOf(status).findLast((told) => told.job === job);
   if (end?.reason === Reason.StopRequested || end?.reason === Reason.NeverStarted) {
     throw new Error(`${end.reason}: ${end.message}`);
   }
+  if (end?.outcome === "Succeeded") return "Complete";
+  if (end?.outcome === "Failed") return "Failed";
   const gone = isInFleet(object)
     ? "is in another cluster of the fleet, or was deleted"
     : "was deleted";
@@ -173,7 +173,7 @@ const notATime = (flag: string, text: string): string =>
 const idOf = ({ values }: Call): string => values.id || randomUUID();
 
 const read = ({ client, namespace }: Cluster, { operands: [name = ""] }: Call) =>
-  client.get(lockedCronJobs, { namespace, name });
+  client.get(lockedCronJobs, { namespace, name }).then(withReference);
 
 /** @param unchecked the request of a user who may patch the LockedCronJob, but not get it */
 async function request(
@@ -190,9 +190,9 @@ async function request(
     object = await read(cluster, call);
   } catch (error) {
     if (unchecked === undefined || !hasReason(error, "Forbidden")) throw error;
-    const { id, annotations } = unchecked;
+    const annotations = await withUser(cluster.client, unchecked.annotations);
     await change({ ...cluster, name }, lockedCronJobs, { metadata: { annotations } });
-    await io.out(`${namespace}/${name}: requested (id ${id})\n`);
+    await io.out(`${namespace}/${name}: requested (id ${unchecked.id})\n`);
     io.error("The request is not checked, because you may not get this LockedCronJob.\n");
     return;
   }

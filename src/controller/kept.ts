@@ -20,6 +20,7 @@ import type {
 import { holdIn, lastTimeOf, type HeldCronJob } from "../domain/hold.ts";
 import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS, MAX_TEMPLATE } from "../domain/job.ts";
 import { present } from "../domain/present.ts";
+import { requestManagers } from "../domain/requested.ts";
 import { KubeError } from "../kube/errors.ts";
 
 /**
@@ -35,7 +36,7 @@ export function keptOfLockedCronJob(
   const isSame = known?.metadata.uid === uid && known.metadata.generation === generation;
   return {
     ...rest,
-    metadata: keptMetadata(rest.metadata),
+    metadata: { ...keptMetadata(rest.metadata), ...requestManagers(rest.metadata) },
     spec: isSame ? known.spec : packed(spec),
   };
 }

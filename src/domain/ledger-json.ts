@@ -110,6 +110,13 @@ const TERMS = shape({
   mutexes: optional(mutexes),
 });
 
+const REQUESTED = shape({
+  unverifiedUser: optional(text),
+  tool: optional(text),
+  env: optional(list(text)),
+  args: optional(flag),
+});
+
 const RUN = shape({
   tick: number,
   token: number,
@@ -137,7 +144,12 @@ const RUN = shape({
   keptUntil: optional(number),
   overruled: optional(flag),
   manual: optional(
-    shape({ id: text, kind: oneOf("trigger", "backfill"), changes: optional(areChanges) }),
+    shape({
+      id: text,
+      kind: oneOf("trigger", "backfill"),
+      changes: optional(areChanges),
+      requested: optional(REQUESTED),
+    }),
   ),
 });
 
@@ -163,7 +175,15 @@ const LEDGER = shape({
   mayHaveRun: optional(list(shape({ first: number, last: number, count: number, at: number }))),
   backfill: optional(BACKFILL),
   backfills: optional(list(BACKFILL)),
-  decisions: list(shape({ at: number, tick: number, message: text })),
+  decisions: list(
+    shape({
+      at: number,
+      tick: number,
+      message: text,
+      job: optional(text),
+      outcome: optional(text),
+    }),
+  ),
   past: optional(shape({ count: number, lines: list(text) })),
   runs: list(RUN),
   carried: optional(list(number)),

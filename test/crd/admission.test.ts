@@ -247,7 +247,11 @@ describe("an invalid manifest is refused, naming the field and what is wrong", (
       (m) => (m.spec.lock = { onQuorumLoss: "Stop" }),
       'spec.lock.onQuorumLoss: Unsupported value: "Stop": supported values: "Proceed", "Wait"',
     ],
-    ["no template", (m) => delete m.spec.jobTemplate, "spec.jobTemplate: Required value"],
+    [
+      "no template",
+      (m) => delete m.spec.jobTemplate,
+      "spec.jobTemplate: Required value: set jobTemplate, or cronJobRef to take over a CronJob",
+    ],
     ["no pod", (m) => delete jobOf(m).template, "spec.jobTemplate.spec.template: Required value"],
     ["no containers", (m) => delete podOf(m).containers, `${POD}.containers: Required value`],
     [

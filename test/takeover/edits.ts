@@ -45,6 +45,7 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
       async () => (await site.get("image")).status?.cronJob?.generation === 2,
     );
     expect(await site.next("image")).toMatchObject({ by: "LockedCronJob", image: "app:2" });
+    expect((await site.command("list")).out).toMatch(/image .*@every 5s/);
     const { out } = await site.command("status", "image");
     expect(out).toMatch(/Schedule: +@every 5s[^]*Policy: +Allow[^]*Template: +of CronJob image/);
   },

@@ -2,6 +2,7 @@
 import { OUTCOMES } from "../../domain/past-run.ts";
 import type { Flag, Row } from "../command.ts";
 import { CLUSTER, NAME } from "./flags.ts";
+import { list } from "./list.ts";
 import { restored } from "./restored.ts";
 import { retry, stop } from "./runs.ts";
 
@@ -10,24 +11,6 @@ const ID: Flag = {
   value: "ID",
   help: "Idempotency key. The operator carries out each ID only once, so that you can repeat the command.",
   fallback: "a new one",
-};
-
-const list: Row = {
-  name: "list",
-  summary: "list LockedCronJobs, the next to run first",
-  example: "lockedcron list --all-namespaces",
-  details:
-    "Shows what is active, when the next run starts, and whether something is wrong. PROBLEM names what is wrong.",
-  flags: [
-    { name: "all-namespaces", short: "A", help: "List those of all namespaces." },
-    { name: "problems", help: "List only those that have a problem." },
-    {
-      name: "not-ready",
-      help: "Deprecated: use --problems. List only those whose condition Ready is not True.",
-    },
-    ...CLUSTER,
-  ],
-  load: async () => (await import("../list.ts")).list,
 };
 
 const status: Row = {
@@ -56,6 +39,8 @@ const history: Row = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
   details: `Shows how the last 500 runs ended, also when their Jobs are deleted. The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one.
 
+For a manual run, it shows who asked for it, and what it changed. The name of the user is not verified.
+
 With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
 
 In a fleet, each cluster has only its own runs.`,
@@ -73,7 +58,7 @@ In a fleet, each cluster has only its own runs.`,
       name: "output",
       short: "o",
       value: "FORMAT",
-      help: "Print CSV or JSON, with all that is known of each run.",
+      help: "Print CSV or JSON, with more details. Only JSON says who asked for a run.",
       oneOf: ["csv", "json"],
     },
     ...CLUSTER,
