@@ -96,7 +96,7 @@ export function failedLogs(scene: () => Scene): void {
 
     it("and status names a sidecar that keeps the run active", async () => {
       const object = manifest("meshed", { script: CAUSE });
-      const { containers } = object.spec.jobTemplate.spec.template.spec;
+      const { containers } = object.spec.jobTemplate!.spec.template.spec;
       containers.unshift({ ...PROXY, command: ["sh", "-c", LAST] });
       await scene().beginOnce(object);
       const said = await until(
