@@ -61,6 +61,7 @@ describe("the archive", () => {
         "LICENSE",
         "NOTICE",
         "README.md",
+        "examples/kustomize/cronjobref.yaml",
         "examples/kustomize/kustomization.yaml",
         "examples/kustomize/lockedcronjob.yaml",
         "examples/kustomize/openapi.json",

@@ -17,7 +17,6 @@ import { decideRun } from "./runs.ts";
 import { decideStrays, unexpectedJob } from "./strays.ts";
 import { isFromVelero } from "../first-ledger.ts";
 import { isMarked } from "../pause.ts";
-import { versionOf } from "../reference.ts";
 import { specText } from "../schedule/index.ts";
 import { clusterPausedMessage, suspensionOf } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
@@ -109,7 +108,7 @@ function decideNow(s: Look): Decision {
   if (inherited !== undefined) return inherited;
   if (!schedule.ok) {
     const { reason, message } = schedule;
-    const once = `${reason} ${versionOf(owner)}`;
+    const once = owner.spec.cronJobRef ? message : `generation ${owner.metadata.generation ?? 0}`;
     return giveUpTurn(s, ledger) ?? warning(s, reason, reason, message, once);
   }
   const known = { s, owner, ledger, schedule: schedule.schedule };
