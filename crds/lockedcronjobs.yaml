@@ -81,35 +81,35 @@ spec:
            reason: FieldValueRequired
            fieldPath: .jobTemplate
          - rule: "!has(self.cronJobRef) || !(has(self.jobTemplate))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove jobTemplate: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .jobTemplate
          - rule: "!has(self.cronJobRef) || !(has(self.schedule))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove schedule: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .schedule
          - rule: "!has(self.cronJobRef) || !(has(self.schedules))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove schedules: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .schedules
          - rule: "!has(self.cronJobRef) || !(has(self.timeZone))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove timeZone: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .timeZone
          - rule: "!has(self.cronJobRef) || !(has(self.startingDeadlineSeconds))"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove startingDeadlineSeconds: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .startingDeadlineSeconds
          - rule: "!has(self.cronJobRef) || !(self.concurrencyPolicy in ['Allow', 'Replace'])"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove concurrencyPolicy: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .concurrencyPolicy
          - rule: "!has(self.cronJobRef) || !(self.successfulJobsHistoryLimit != 3)"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove successfulJobsHistoryLimit: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .successfulJobsHistoryLimit
          - rule: "!has(self.cronJobRef) || !(self.failedJobsHistoryLimit != 1)"
-           message: comes from the CronJob of cronJobRef; set it there
+           message: "remove failedJobsHistoryLimit: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .failedJobsHistoryLimit
         properties:
@@ -3073,6 +3073,7 @@ spec:
             type: array
             items: {type: string}
             x-kubernetes-list-type: atomic
+           standsBack: {description: "Why its runs start elsewhere: RunsOutsideFleet or ScheduleDiffers.", type: string}
            passedOn:
             description: A trigger of this cluster that runs in the cluster that has the turn.
             type: object
@@ -3106,4 +3107,6 @@ spec:
             reason: {description: "Why, in one word.", type: string}
             message: {description: "Why, in a sentence.", type: string}
             replica: {description: The replica that decided., type: string}
+            job: {description: The Job of the run., type: string}
+            outcome: {description: "With Finished: Succeeded, Failed or Stopped.", type: string}
           x-kubernetes-list-type: atomic

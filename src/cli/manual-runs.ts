@@ -2,9 +2,10 @@
 import { shellWord } from "../domain/text.ts";
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { decisionsOf } from "../api/deprecated.ts";
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import { finishedText, viewOf } from "../domain/job.ts";
+import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger, type Backfill } from "../domain/manual.ts";
 import { present } from "../domain/present.ts";
 import { commandFor, type Change } from "../domain/requests/change.ts";
@@ -20,8 +21,9 @@ import { ANSWER_MS } from "../domain/view/presence.ts";
 import { whyWaiting } from "../domain/view/problem.ts";
 import { isRun } from "../domain/view/runs.ts";
 import { isInFleet, noFleet, passedTo } from "../domain/view/fleet.ts";
+import { withReference } from "../domain/reference.ts";
 import { hasReason } from "../kube/index.ts";
-import { writeChange } from "../kube/requests.ts";
+import { withUser, writeChange } from "../kube/requests.ts";
 import {
   change,
   clusterCommand,
@@ -33,6 +35,7 @@ import {
 } from "./cluster.ts";
 import { quote, type Call, type Command, type ExitCode, type Io } from "./command.ts";
 import { warnIfUnheard } from "./presence.ts";
+import { newsOfPods } from "./pods.ts";
 
 async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const id = idOf(call);
@@ -73,7 +76,7 @@ async function endOf(
   io: Io,
 ): Promise<ExitCode> {
   const { namespace } = cluster;
-  let failedPods = 0;
+  const news = newsOfPods(cluster.client);
   let warnAt = io.now() + ANSWER_MS;
   let told: string | undefined;
   for (;;) {
@@ -86,14 +89,11 @@ async function endOf(
       return 0;
     }
     if (outcome === "Failed") {
-      io.error(`Job ${name} has failed. Log: kubectl -n ${namespace} logs job/${name}\n`);
+      const log = `lockedcron logs ${call.operands[0]} -n ${namespace} --run ${name}`;
+      io.error(`Job ${name} has failed. Log: ${log}\n`);
       return 1;
     }
-    const { failed = 0 } = job?.status ?? {};
-    if (failed > failedPods) {
-      await io.out(`Job ${name}: a pod failed. Kubernetes starts another.\n`);
-      failedPods = failed;
-    }
+    await io.out(await news(job));
     if (io.now() > warnAt) {
       warnAt = io.now() + ANSWER_MS;
       const why = whyWaiting(await read(cluster, call));
@@ -112,14 +112,12 @@ async function ended(cluster: Cluster, call: Call, job: string, id: string) {
   if (waitingTrigger(object) === id || status.active?.some(({ name }) => name === job)) {
     return undefined;
   }
-  for (const outcome of ["Complete", "Failed"] as const) {
-    if (status.decisions?.some(({ message }) => message === finishedText(job, outcome)))
-      return outcome;
-  }
-  const end = status.decisions?.findLast(({ message }) => message.includes(job));
+  const end = decisionsOf(status).findLast((told) => told.job === job);
   if (end?.reason === Reason.StopRequested || end?.reason === Reason.NeverStarted) {
     throw new Error(`${end.reason}: ${end.message}`);
   }
+  if (end?.outcome === "Succeeded") return "Complete";
+  if (end?.outcome === "Failed") return "Failed";
   const gone = isInFleet(object)
     ? "is in another cluster of the fleet, or was deleted"
     : "was deleted";
@@ -175,7 +173,7 @@ const notATime = (flag: string, text: string): string =>
 const idOf = ({ values }: Call): string => values.id || randomUUID();
 
 const read = ({ client, namespace }: Cluster, { operands: [name = ""] }: Call) =>
-  client.get(lockedCronJobs, { namespace, name });
+  client.get(lockedCronJobs, { namespace, name }).then(withReference);
 
 /** @param unchecked the request of a user who may patch the LockedCronJob, but not get it */
 async function request(
@@ -192,9 +190,9 @@ async function request(
     object = await read(cluster, call);
   } catch (error) {
     if (unchecked === undefined || !hasReason(error, "Forbidden")) throw error;
-    const { id, annotations } = unchecked;
+    const annotations = await withUser(cluster.client, unchecked.annotations);
     await change({ ...cluster, name }, lockedCronJobs, { metadata: { annotations } });
-    await io.out(`${namespace}/${name}: requested (id ${id})\n`);
+    await io.out(`${namespace}/${name}: requested (id ${unchecked.id})\n`);
     io.error("The request is not checked, because you may not get this LockedCronJob.\n");
     return;
   }

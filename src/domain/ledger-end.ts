@@ -14,6 +14,7 @@ import {
   type Ledger,
   type Run,
 } from "./ledger.ts";
+import { withoutChanges } from "./manual.ts";
 import { addPast, type PastRun } from "./past-run.ts";
 
 /** How a run ended. */
@@ -39,10 +40,11 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const run = findRun(before, runId);
   const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
   const ledger = withStart(isOpen ? putBack(before, run.tick) : before, run, ending);
-  const { entry, past, success, failure } = ending;
+  const { past, success, failure } = ending;
+  const entry = withResult(ending.entry, past);
   const told: Ledger = {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
-    ...(past === undefined ? {} : { past: addPast(ledger.past, past) }),
+    ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
     ...(success === undefined
       ? {}
       : { lastSuccess: Math.max(success, ledger.lastSuccess ?? 0), consecutiveFailures: 0 }),
@@ -58,6 +60,13 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   return withoutTurn(
     stays ? replaceRun(told, { ...run, ...kept, ended: true }) : closeRun(told, runId),
   );
+}
+
+/** The entry says what the history says. */
+function withResult(entry: Entry, past: PastRun | undefined): Entry {
+  if (past?.job === undefined) return entry;
+  const { job, outcome } = past;
+  return { ...entry, job, ...(outcome !== "Missed" && outcome !== "Skipped" && { outcome }) };
 }
 
 /** In a fleet, the turn ends with its last run. That saves a write. */
@@ -79,8 +88,7 @@ function withStart(ledger: Ledger, run: Run | undefined, { again, entry }: Endin
 export function nameTaken(ledger: Ledger, runId: string, jobUID: string): Ledger {
   return changeRun(ledger, runId, ({ manual, ...run }) => ({
     ...run,
-    // Its changes may be secret.
-    ...(manual && { manual: { id: manual.id, kind: manual.kind } }),
+    ...(manual && { manual: withoutChanges(manual) }),
     jobUID,
   }));
 }

@@ -195,7 +195,7 @@ describe("what only one of the two is refused for", () => {
         `${POD}.containers: Required value`,
         `${POD}.restartPolicy: Required value: valid values: "OnFailure", "Never"`,
       ],
-      ["spec.jobTemplate: Required value"],
+      ["spec.jobTemplate: Required value: set jobTemplate, or cronJobRef to take over a CronJob"],
     ],
   ])("%s", async (_, change, native, ours = native) => {
     expect(await refusalsOf(client(), cronJobs, manifest(change))).toEqual(native);
