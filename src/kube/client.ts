@@ -29,6 +29,7 @@ const METADATA_LIST = "as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 export const PATCH_TYPE: Record<Patch["type"], string> = {
   merge: "application/merge-patch+json",
   strategic: "application/strategic-merge-patch+json",
+  apply: "application/apply-patch+yaml",
 };
 
 /** Knows nothing of Node, so that the page of `lockedcron ui` can use it. */

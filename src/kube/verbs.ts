@@ -52,7 +52,7 @@ export interface DeleteOptions extends CallOptions {
 }
 
 export interface Patch {
-  type: "merge" | "strategic";
+  type: "merge" | "strategic" | "apply";
   body: unknown;
 }
 

@@ -1,6 +1,7 @@
 /** `lockedcron migrate` where something is there already, or has gone. test/conformance/moves.ts moves jobs that are in use. */
 import { expect, test } from "vitest";
 import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
+import { UNTRACKED } from "../../src/controller/untracked.ts";
 import { markOf } from "../../src/domain/view/move.ts";
 import { undefinedIfGone, type ResourceType } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
@@ -48,6 +49,20 @@ test("changes direction: what ran before starts again, as it was", async () => {
   const { spec } = await site.admin.get(cronJobs, { namespace: NAMESPACE, name: "returned" });
   expect(spec).toMatchObject({ schedule: "0 9 * * *", suspend: false });
   expect(await specOf("returned")).toMatchObject({ suspend: true });
+});
+
+test("resumes a CronJob in one write that keeps what no one owns", async () => {
+  const key = { namespace: NAMESPACE, name: "unowned" };
+  await create(cronJobs, "unowned", WAITING, { ...markOf("over"), team: "shop" });
+  await site.admin.patch(cronJobs, key, { type: "merge", body: { metadata: UNTRACKED } });
+  const before = await site.admin.get(cronJobs, key);
+  expect(await command("migrate", "unowned", "--back")).toMatchObject({ code: 0, error: "" });
+  const { metadata, spec } = await site.admin.get(cronJobs, key);
+  expect([metadata.annotations, spec]).toEqual([
+    { team: "shop" },
+    { ...before.spec, suspend: false },
+  ]);
+  expect(JSON.stringify(metadata.managedFields)).not.toContain("f:suspend");
 });
 
 test("does nothing to a job that was paused after its move", async () => {

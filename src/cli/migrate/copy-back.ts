@@ -7,7 +7,7 @@ import { clustersText, runners } from "../../domain/view/fleet.ts";
 import { isUnderWay, markIn, markOf } from "../../domain/view/move.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../cluster.ts";
 import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";
-import { edit } from "./managers.ts";
+import { edit, resumeCronJob } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
 import { activeRunsOf, decidedUntil, doneUntilOf, haveEnded, isSuspended, may } from "./state.ts";
 import type { Move, Pair, Step } from "./state.ts";
@@ -15,7 +15,7 @@ import type { Move, Pair, Step } from "./state.ts";
 export async function copyBack(move: Move, { cronJob, locked: found }: Pair): Promise<Step[]> {
   if (cronJob?.spec.suspend === true && markIn(found ?? cronJob) === "over") {
     const rest = found === undefined ? [] : [unmark(move, lockedCronJobs)];
-    return [startAgain(move, cronJobs), ...rest];
+    return [startAgain(move, cronJobs, () => resumeCronJob(move)), ...rest];
   }
   // So it is after a reference was given back.
   if (found === undefined && cronJob !== undefined) return [];
@@ -95,7 +95,8 @@ function wholeMove(
       async act() {
         // ORDER: without its last time, the CronJob would repeat the last run as soon as it is resumed.
         await continueAfter(move, await decidedUntil(move));
-        await handOver(move, await sourceNow(), cronJobs, { suspend: !isActive });
+        await handOver(move, await sourceNow(), cronJobs, { suspend: true });
+        if (isActive) await resumeCronJob(move);
         await edit(move, lockedCronJobs, { metadata: { annotations: UNMARKED } });
       },
     },

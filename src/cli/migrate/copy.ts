@@ -24,7 +24,11 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
   if (mark === "back" && isStopped) {
     // With a time, the operator refuses the Jobs of the CronJob again. This one skips no run.
     const time = found === undefined ? null : locked?.metadata.creationTimestamp;
-    return [startAgain(move, lockedCronJobs, { [DONE_UNTIL_ANNOTATION]: time })];
+    const body = {
+      metadata: { annotations: { [DONE_UNTIL_ANNOTATION]: time } },
+      spec: { suspend: false },
+    };
+    return [startAgain(move, lockedCronJobs, () => edit(move, lockedCronJobs, body))];
   }
   if (mark === "over" && found === undefined) return [startAlone(move)];
   const cronJob = found ?? (await client.get(cronJobs, move));

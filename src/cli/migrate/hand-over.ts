@@ -36,7 +36,7 @@ export async function createFrom(
 }
 
 /**
- * In one write: gives an object what `source` runs, and when, and starts it. The rest of its spec stays, because it may be right for
+ * In one write: gives an object what `source` runs, and when. The rest of its spec stays, because it may be right for
  * only one of the two kinds.
  */
 export async function handOver(
@@ -70,14 +70,10 @@ export async function handOver(
 }
 
 /** The other direction was begun. The object that ran until then has the newest spec, and knows its last run. */
-export const startAgain = (
-  move: Move,
-  type: ResourceType,
-  annotations: object = UNMARKED,
-): Step => ({
-  text: `The move the other way had not ended. Start ${type.kind} ${move.name} again.`,
-  effect: `start the ${type.kind} again`,
-  act: () => edit(move, type, { metadata: { annotations }, spec: { suspend: false } }),
+export const startAgain = ({ name }: Move, { kind }: ResourceType, act: Step["act"]): Step => ({
+  text: `The move the other way had not ended. Start ${kind} ${name} again.`,
+  effect: `start the ${kind} again`,
+  act,
 });
 
 export const unmark = (move: Move, type: ResourceType): Step => ({
