@@ -12,7 +12,7 @@ import { readAgain, type Found, type Subject } from "./select.ts";
 import type { Step } from "./state.ts";
 
 /** A move waits most of the time. But an interruption leaves so many copies without runs. */
-const AT_ONCE = 50;
+const AT_ONCE = 100;
 
 /** The results are in the order of the subjects. */
 async function each<T>(
