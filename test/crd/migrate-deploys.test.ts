@@ -1,4 +1,4 @@
-/** Deploys with Helm 3, Helm 4 and kubectl after a copy by `lockedcron migrate`, and after the way back. */
+/** Deploys with Helm 3, Helm 4 and kubectl after a move by `lockedcron migrate`, and after the way back. */
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,7 +17,7 @@ const NAMESPACE = "migrate-deploys";
 const site = operatorIn(NAMESPACE);
 
 // Each copy waits for the CronJob controller.
-vi.setConfig({ maxConcurrency: 8 });
+vi.setConfig({ maxConcurrency: 10 });
 
 /** Each version has another image, and another label and variable in place of those before. */
 const TEMPLATE = `apiVersion: {{ .Values.apiVersion }}
@@ -40,6 +40,16 @@ spec:
             - name: main
               image: busybox:{{ .Values.version }}
               env: [{ name: {{ .Values.version }}, value: "1" }]
+{{- if .Values.refers }}
+---
+apiVersion: ${lockedCronJobs.apiVersion}
+kind: ${lockedCronJobs.kind}
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  cronJobRef:
+    name: {{ .Release.Name }}
+{{- end }}
 `;
 
 let chart: string;
@@ -185,3 +195,17 @@ describe.concurrent("after a copy", () => {
     expect(await deployed(cronJobs, name)).toEqual(running("v2"));
   });
 });
+
+test.concurrent.for(["helm", "helm3"] as const)(
+  "%s adopts a reference only when it is told to",
+  async (tool) => {
+    const name = `refers-${tool}`;
+    await deploy(tool, name, cronJobs, "v1");
+    await migrate(name, "--by=reference");
+    await expect(deploy(tool, name, cronJobs, "v2", "--set=refers=true")).rejects.toThrow(
+      /cannot be imported/,
+    );
+    await deploy(tool, name, cronJobs, "v2", "--set=refers=true", "--take-ownership");
+    expect(await deployed(cronJobs, name)).toEqual(running("v2"));
+  },
+);
