@@ -9,10 +9,11 @@ import { Mark } from "../parts/mark.tsx";
 import { STATES } from "../runs/run.ts";
 import { WhyPanel } from "../why/panel.tsx";
 import { moveFocus } from "./keys.ts";
-import { useCells, useWindow } from "./measure.ts";
+import { useCells } from "./measure.ts";
 import { RangeBar } from "./range-bar.tsx";
 import { JobRow } from "./row.tsx";
 import { filterOf, isShown, ONLY, rowsOf, type Filter, type Row } from "./rows.ts";
+import { Window } from "./window.tsx";
 
 export function Grid() {
   const { jobs, pending, presenceOf } = useCluster();
@@ -34,7 +35,7 @@ export function Grid() {
         <Filters rows={rows} filter={filter} />
         <ManyActions objects={shown.map(({ object }) => object)} />
       </div>
-      <Table rows={shown} />
+      {shown.length > 0 && <Table rows={shown} />}
       {rows.length > 0 && shown.length === 0 && <p>No LockedCronJob matches.</p>}
       {rows.length === 0 && (
         <p>
@@ -106,22 +107,29 @@ export function Filters({ rows, filter }: { rows: readonly Row[]; filter: Filter
 }
 
 function Table({ rows }: { rows: readonly Row[] }) {
-  const body = useRef<HTMLDivElement>(null);
-  const cells = useCells(body);
-  const { first, last, before, after } = useWindow(body, rows.length);
+  const heading = useRef<HTMLElement>(null);
+  const cells = useCells(heading);
   return (
     <div
-      ref={body}
       class="grid"
       role="grid"
       aria-label="Runs of each LockedCronJob, the newest last"
-      aria-rowcount={rows.length}
+      aria-rowcount={rows.length + 1}
       onKeyDown={moveFocus}
-      style={{ paddingTop: `${before}px`, paddingBottom: `${after}px` }}
     >
-      {rows.slice(first, last).map((row, i) => (
-        <JobRow key={row.object.metadata.uid} row={row} cells={cells} index={first + i} />
-      ))}
+      <div class="row headings quiet" role="row" aria-rowindex={1}>
+        {["Name", "State", "Schedule", "Last run"].map((name) => (
+          <span key={name} role="columnheader">
+            {name}
+          </span>
+        ))}
+        <span ref={heading} class="cells" role="columnheader">
+          Runs
+        </span>
+      </div>
+      <Window items={rows} keyOf={({ key }) => key}>
+        {(row, i) => <JobRow key={row.object.metadata.uid} row={row} cells={cells} index={i + 1} />}
+      </Window>
     </div>
   );
 }

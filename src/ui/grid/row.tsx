@@ -1,10 +1,10 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { suspensionOf } from "../../domain/suspension.ts";
-import { ago } from "../../domain/text.ts";
-import { activeIn, goesOnElsewhere } from "../../domain/view/fleet.ts";
+import { duration, span } from "../../domain/text.ts";
 import { setQuery, to, view } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { partsOf } from "../job/schedule.ts";
+import { cityOf } from "../parts/clock.ts";
 import { timeText } from "../parts/time.tsx";
 import { useNextStep } from "../parts/next-step.ts";
 import { labelOf } from "../runs/run.ts";
@@ -12,21 +12,55 @@ import { idOf, type Run } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { beginRange, chosenRange, extendRange, isInRange, type Range } from "./range.ts";
 import type { Row } from "./rows.ts";
+import { State } from "./state.tsx";
 
 export function JobRow({ row, cells, index }: { row: Row; cells: number; index: number }) {
-  const { key, object, problem } = row;
+  const { key, object } = row;
   // A thousand cells at once would stop the page while it scrolls.
-  const hasCells = useNextStep();
+  const hasRuns = useNextStep();
   return (
     <div class="row" role="row" aria-rowindex={index + 1}>
       <JobHeader object={object} />
-      <State object={object} problem={problem} />
-      {hasCells && <Cells job={key} object={object} count={cells} />}
+      <State row={row} />
+      <Schedules object={object} />
+      {hasRuns && <Runs job={key} object={object} count={cells} />}
     </div>
   );
 }
 
-function Cells({ job, object, count }: { job: string; object: LockedCronJob; count: number }) {
+function Schedules({ object }: { object: LockedCronJob }) {
+  const parts = useMemo(() => partsOf(object), [object]);
+  return (
+    <span class="schedule" role="cell">
+      {parts.map(({ expression, words, timeZone }, i) => (
+        <div key={i} title={words}>
+          <code>{expression}</code> <span class="zone quiet">{cityOf(timeZone)}</span>
+        </div>
+      ))}
+    </span>
+  );
+}
+
+/** The newest run that has started or was missed. */
+function LastRun({ runs }: { runs: readonly Run[] }) {
+  const now = useCluster().now.value;
+  const run = runs.findLast(({ state }) => state !== "Planned" && state !== "Waiting");
+  if (run === undefined) return <span class="quiet">None yet</span>;
+  const { tick, startedAt = tick, seconds, state } = run;
+  const ago = `${span(Math.max(0, now - startedAt))} ago`;
+  const what = state === "Running" ? "Started" : labelOf(run);
+  // Most runs succeed. Without the word, the others stand out.
+  const isWell = state === "Succeeded";
+  return (
+    <span class={isWell ? "quiet" : undefined} title={timeText(startedAt)}>
+      <span class={isWell ? "unseen" : undefined}>{what} </span>
+      {ago}
+      {isWell && seconds !== undefined && `, took ${duration(1_000 * seconds)}`}
+    </span>
+  );
+}
+
+function Runs({ job, object, count }: { job: string; object: LockedCronJob; count: number }) {
   const runs = useRuns(object, count);
   const open = view.value.query.get("run") ?? "";
   const chosen = open.startsWith(`${job}/`) ? open.slice(job.length + 1) : "";
@@ -34,7 +68,14 @@ function Cells({ job, object, count }: { job: string; object: LockedCronJob; cou
   // They are drawn again only if something in this row has changed.
   return useMemo(
     () => (
-      <span class="cells">{runs.slice(-count).map((run) => cellOf(run, job, chosen, range))}</span>
+      <>
+        <span class="last" role="cell">
+          <LastRun runs={runs} />
+        </span>
+        <span class="cells">
+          {runs.slice(-count).map((run) => cellOf(run, job, chosen, range))}
+        </span>
+      </>
     ),
     [runs, count, chosen, range],
   );
@@ -47,32 +88,11 @@ export function JobHeader({ object }: { object: LockedCronJob }) {
     <span class="name" role="rowheader">
       <a href={to(["jobs", namespace, name])}>
         <span class="quiet">{namespace}/</span>
-        {name}
+        <span class="own">{name}</span>
       </a>
     </span>
   );
 }
-
-function State({ object, problem }: { object: LockedCronJob; problem: string | undefined }) {
-  const { now } = useCluster();
-  const suspension = suspensionOf(object, now.value);
-  const { activeCount = 0, nextScheduleTime } = object.status ?? {};
-  const other = activeIn(object);
-  const idle =
-    other === undefined ? `Next ${ago(nextScheduleTime, now.value)}` : `Running in ${other}`;
-  const next = activeCount > 0 ? "Running" : idle;
-  const off = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
-  const said = [suspension && off, problem && inWords(problem)].filter(Boolean).join(". ");
-  return (
-    <span class={`state ${problem === undefined ? "quiet" : "wrong"}`} title={suspension?.note}>
-      {said || next}
-    </span>
-  );
-}
-
-/** `JobAlreadyActive` becomes `Job already active`. */
-const inWords = (reason: string): string =>
-  reason.replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 function cellOf(run: Run, job: string, chosen: string, range: Range | undefined) {
   const id = idOf(run);

@@ -20,6 +20,7 @@ import { useRecords, useRuns } from "../runs/use-runs.ts";
 import { Calendar } from "./calendar.tsx";
 import { Cells } from "./cells.tsx";
 import { DurationChart } from "./duration-chart.tsx";
+import { RunTable } from "./run-table.tsx";
 import { Spec } from "./spec.tsx";
 import { troublesOf } from "./troubles.ts";
 import { usePods } from "./use-pods.ts";
@@ -109,7 +110,7 @@ function signOf(object: LockedCronJob, now: number, presence: Presence): State {
 const LAST_RUNS = 60;
 
 function LastRuns({ object }: { object: LockedCronJob }) {
-  const runs = useRuns(object, LAST_RUNS).filter(({ state }) => state !== "Planned");
+  const runs = useRuns(object).filter(({ state }) => state !== "Planned");
   const members = membersText(object);
   return (
     <section>
@@ -119,7 +120,14 @@ function LastRuns({ object }: { object: LockedCronJob }) {
           Each cluster of the fleet shows only its own runs. {members && sentence(members)}
         </p>
       )}
-      {runs.length === 0 ? <p class="quiet">None yet.</p> : <Cells object={object} runs={runs} />}
+      {runs.length === 0 ? (
+        <p class="quiet">None yet.</p>
+      ) : (
+        <>
+          <Cells object={object} runs={runs.slice(-LAST_RUNS)} />
+          <RunTable object={object} runs={runs} />
+        </>
+      )}
     </section>
   );
 }

@@ -19,7 +19,8 @@ export interface Part {
 
 export function partsOf({ metadata, spec }: LockedCronJob): Part[] {
   const { dstPolicy, hashSeed: seed = keyOf(metadata.namespace, metadata.name) } = spec;
-  const entries = spec.schedules ?? [{ schedule: spec.schedule ?? "" }];
+  const entries =
+    spec.schedules ?? (spec.schedule === undefined ? [] : [{ schedule: spec.schedule }]);
   return entries.map(({ schedule: written, ...entry }) => {
     const own = "timeZone" in entry ? entry.timeZone : undefined;
     const timeZone = own ?? spec.timeZone ?? "UTC";

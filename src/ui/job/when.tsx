@@ -12,6 +12,7 @@ export function When({ object }: { object: LockedCronJob }) {
   return (
     <section>
       <h2>When it runs</h2>
+      {parts.length === 0 && <p class="quiet">It has no schedule.</p>}
       <ul class="schedules">
         {parts.map(({ name, expression, words, timeZone }, i) => (
           <li key={i}>

@@ -1,9 +1,9 @@
 /** When all LockedCronJobs run in the next 24 hours, and how many at once. */
-import { useMemo, useRef } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { view } from "../address.ts";
 import { Filters } from "../grid/grid.tsx";
-import { useWindow } from "../grid/measure.ts";
 import { filterOf, isShown } from "../grid/rows.ts";
+import { Window } from "../grid/window.tsx";
 import { here, utc, type OffsetAt } from "../parts/clock.ts";
 import { useNextStep } from "../parts/next-step.ts";
 import type { Period } from "./bars.ts";
@@ -86,25 +86,19 @@ interface TableProps {
 }
 
 function Table({ plans, clock, period, range }: TableProps) {
-  const body = useRef<HTMLDivElement>(null);
-  const { first, last, before, after } = useWindow(body, plans.length);
   const hours = hoursOf(clock, period).map(({ at }) => at);
   const lines = pathOfLines([...hours, ...(range ? [range.from, range.to] : [])], period);
   return (
     <div
-      ref={body}
       role="table"
       aria-label="Runs of each LockedCronJob, the next ones first"
       aria-rowcount={plans.length}
-      style={{ paddingTop: `${before}px`, paddingBottom: `${after}px` }}
     >
-      {plans.slice(first, last).map((plan, i) => (
-        <PlanRow
-          key={plan.row.object.metadata.uid}
-          {...{ plan, clock, period, lines }}
-          index={first + i}
-        />
-      ))}
+      <Window items={plans} keyOf={({ row }) => row.key}>
+        {(plan, index) => (
+          <PlanRow key={plan.row.object.metadata.uid} {...{ plan, clock, period, lines, index }} />
+        )}
+      </Window>
     </div>
   );
 }

@@ -21,11 +21,7 @@ export function PlanRow({ plan, index, period, clock, lines }: RowProps) {
   return (
     <div class="row plan" role="row" aria-rowindex={index + 1}>
       <JobHeader object={plan.row.object} />
-      <span
-        class={`state ${plan.error === undefined ? "quiet" : "wrong"}`}
-        role="cell"
-        title={said}
-      >
+      <span class={`state ${plan.error === undefined ? "quiet" : "wrong"}`} role="cell">
         {said}
       </span>
       <span role="cell">

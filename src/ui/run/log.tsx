@@ -11,7 +11,7 @@ import { exitText } from "../parts/exit.ts";
 import type { Run, State } from "../runs/runs.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { Lines } from "./lines.tsx";
-import { commandFor, firstShown, idOf, nameOf } from "./sources.ts";
+import { commandFor, firstShown, idOf, mainOf, nameOf } from "./sources.ts";
 import { addLines, EMPTY } from "./tail.ts";
 import type { WatchedJob } from "./watch-job.ts";
 
@@ -26,8 +26,7 @@ export function Log(props: LogProps) {
   const { object, job, watched } = props;
   const sources = watched.sources.value;
   const wanted = view.value.query.get("log");
-  const main = object.spec.jobTemplate.spec.template.spec.containers[0]?.name ?? "";
-  const source = sources.find((one) => idOf(one) === wanted) ?? firstShown(sources, main);
+  const source = sources.find((one) => idOf(one) === wanted) ?? firstShown(sources, mainOf(object));
   if (source === undefined) return <NoLog {...props} />;
   return (
     <>

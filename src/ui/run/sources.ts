@@ -1,10 +1,16 @@
 /** Which container's log a person wants to see. */
+import type { LockedCronJob } from "../../api/types.ts";
 import type { LogSource } from "../../domain/view/container-log.ts";
 import { safeName } from "../parts/safe-name.ts";
 
 /** Stays the same when the container starts again. */
 export const idOf = ({ pod, container, restarts }: LogSource): string =>
   `${pod}/${container}/${restarts}`;
+
+/** The first container of the template. Empty without a template. */
+export function mainOf({ spec }: { spec: Partial<LockedCronJob["spec"]> }): string {
+  return spec.jobTemplate?.spec.template.spec.containers[0]?.name ?? "";
+}
 
 /**
  * Of the newest pod: the container that failed, or else the main one.

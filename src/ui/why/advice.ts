@@ -13,7 +13,7 @@ export interface Advice {
   readonly command?: string;
 }
 
-export function adviceFor({ object, run, now }: Asked): Advice | undefined {
+export function adviceFor({ object, run, now, trouble }: Asked): Advice | undefined {
   const { name, namespace } = object.metadata;
   const { state, reason } = run;
   const todo = todoOf(reason);
@@ -44,8 +44,9 @@ export function adviceFor({ object, run, now }: Asked): Advice | undefined {
         : undefined;
     case "Running": {
       const ready = conditionOf(object, "Ready");
-      const isPending =
-        ready?.reason === Reason.PodsPending && ready.message.includes(run.job ?? "");
+      // The condition is about one of the active runs.
+      const isThisOne = trouble !== undefined || object.status?.activeCount === 1;
+      const isPending = ready?.reason === Reason.PodsPending && isThisOne;
       const text =
         "If the Job template is wrong, correct it. Then stop this run, and run it again.";
       return isPending && run.message === undefined ? { text } : undefined;

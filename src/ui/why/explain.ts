@@ -56,7 +56,7 @@ export function sentenceOf(asked: Asked): string {
       if (message !== undefined) return `${who} is being stopped: ${said(asked)}.`;
       if (isEnding === true) return `${who} is being stopped.`;
       if (trouble !== undefined)
-        return `${who} has started, but its pod has a problem: ${short(trouble)}`;
+        return `${who} has started, but its pod has a problem: ${trouble}.`;
       return startedAt === undefined
         ? `${who} is running.`
         : `${who} has been running since ${timeText(startedAt, timeZone)}.`;
@@ -100,25 +100,51 @@ const JOB_REASONS: Readonly<Record<string, string>> = {
   PodFailurePolicy: "a rule of `podFailurePolicy` ended it",
 };
 
-/** The log has all of it. The cause stands at the end. */
-function short(text: string): string {
-  if (text.length <= MAX_TROUBLE) return `${text}.`;
-  const cause = text.slice(text.lastIndexOf(": ") + 2);
-  const isShort = cause.length < MAX_TROUBLE / 2;
-  return `${text.slice(0, MAX_TROUBLE).replace(/\s\S*$/, "")} …${isShort ? ` ${cause}.` : ""}`;
-}
-const MAX_TROUBLE = 120;
-
 /** What stands behind "failed". */
-function failureOf({ object, run }: Asked): string {
-  const { reason, exitCode, exitReason } = run;
-  // Such as a wrong image.
-  const cause = reason === Reason.NeverStarted ? /: (.*)/s.exec(run.message ?? "")?.[1] : undefined;
-  if (cause !== undefined) return `, because its pod did not start: ${short(cause)}`;
-  const why = JOB_REASONS[reason] ?? meaningOf(reason, object);
+function failureOf(asked: Asked): string {
+  const { run } = asked;
+  const pod = podCauseOf(run);
+  if (pod !== undefined) return `, because ${pod}.`;
+  const why = failedBy(asked);
   if (why !== undefined) return `: ${why}.`;
-  const exit = exitText(exitCode, exitReason);
+  const exit = exitText(run.exitCode, run.exitReason);
   return exit === undefined ? "." : `. ${exit}`;
+}
+
+/** Such as a wrong image. Only the message has the words of the kubelet. */
+function podCauseOf({ reason, message = "" }: Run): string | undefined {
+  const cause = reason === Reason.NeverStarted ? /: (.*)/s.exec(message)?.[1] : undefined;
+  return cause && `its pod did not start: ${cause}`;
+}
+
+const failedBy = ({ object, run: { reason } }: Asked): string | undefined =>
+  JOB_REASONS[reason] ?? meaningOf(reason, object);
+
+/** Only the why, for a table that has the time and the outcome. undefined: there is nothing to explain. */
+export function causeOf(asked: Asked): string | undefined {
+  const { object, run } = asked;
+  const { state, reason, message, exitCode, exitReason } = run;
+  switch (state) {
+    case "Failed":
+      return (
+        podCauseOf(run) ??
+        failedBy(asked) ??
+        exitText(exitCode, exitReason) ??
+        (reason || undefined)
+      );
+    case "Stopped":
+      return meaningOf(reason, object) ?? said(asked);
+    case "Missed":
+    case "Skipped":
+      return said(asked);
+    case "Running":
+      return message === undefined ? undefined : `it is being stopped: ${said(asked)}`;
+    case "Waiting":
+      return waitsFor(asked);
+    case "Succeeded":
+    case "Planned":
+      return undefined;
+  }
 }
 
 /** Why it waits. The status does not know that no replica works. */

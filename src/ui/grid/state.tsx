@@ -1,0 +1,74 @@
+/** How a job is now: in a word, and with the whole message if something is wrong. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { suspensionOf, untilAndWhy } from "../../domain/suspension.ts";
+import { ago } from "../../domain/text.ts";
+import { activeIn, goesOnElsewhere } from "../../domain/view/fleet.ts";
+import { stateOf } from "../../domain/view/state.ts";
+import { to } from "../address.ts";
+import { useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { sentence } from "../parts/message.ts";
+import { Text } from "../parts/text.tsx";
+import { idOf } from "../runs/runs.ts";
+import { useRuns } from "../runs/use-runs.ts";
+import { sentenceOf } from "../why/explain.ts";
+import type { Row } from "./rows.ts";
+
+export function State({ row: { object, problem } }: { row: Row }) {
+  const now = useCluster().now.value;
+  const suspension = suspensionOf(object, now);
+  const { activeCount = 0, nextScheduleTime, consecutiveFailures = 0 } = object.status ?? {};
+  const other = activeIn(object);
+  const idle = other === undefined ? `Next ${ago(nextScheduleTime, now)}` : `Running in ${other}`;
+  const next = activeCount > 0 ? "Running" : idle;
+  const off = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
+  const times =
+    problem === "Failed" && consecutiveFailures > 1 ? ` ${consecutiveFailures} times` : "";
+  const said = [suspension && off, problem && inWords(problem) + times].filter(Boolean).join(". ");
+  const note = suspension === undefined ? "" : untilAndWhy(suspension);
+  return (
+    <span class="both" role="cell">
+      <span class={`state ${problem === undefined ? "quiet" : "wrong"}`}>{said || next}</span>
+      {problem !== undefined && !ABOVE.includes(problem) && (
+        <p class="message">
+          <Problem object={object} problem={problem} />
+        </p>
+      )}
+      {note !== "" && <p class="message quiet">{sentence(off + note)}</p>}
+    </span>
+  );
+}
+
+/** The top of the page explains them once for all jobs. */
+const ABOVE = ["NoOperator", "Unanswered"];
+
+/** `JobAlreadyActive` becomes `Job already active`. */
+const inWords = (reason: string): string =>
+  reason.replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+
+/** The run that went wrong is among so many of the newest. */
+const NEWEST = 10;
+
+function Problem({ object, problem }: { object: LockedCronJob; problem: string }) {
+  const { pending, presenceOf } = useCluster();
+  const now = useSlowNow();
+  const { namespace, name } = object.metadata;
+  const runs = useRuns(object, NEWEST);
+  // These two problems have the name of an outcome.
+  const run = ["Failed", "Missed"].includes(problem)
+    ? runs.findLast(({ state }) => state === problem)
+    : undefined;
+  if (run === undefined) {
+    const all = [...pending.found.value.objects.values()];
+    const pods = all.filter(({ metadata }) => metadata.namespace === namespace);
+    const state = stateOf(object, { pods, warnings: [] }, now, presenceOf(object, now));
+    return <Text object={object}>{sentence(state)}</Text>;
+  }
+  return (
+    <>
+      <Text object={object}>{sentenceOf({ object, run, now })}</Text>{" "}
+      <a href={to(["jobs", namespace, name, "runs", idOf(run)])}>
+        {run.job === undefined ? "Details" : "Log and details"}
+      </a>
+    </>
+  );
+}

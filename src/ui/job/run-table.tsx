@@ -1,0 +1,74 @@
+/** The runs of one job, the newest first. */
+import { useState } from "preact/hooks";
+import type { LockedCronJob } from "../../api/types.ts";
+import { duration } from "../../domain/text.ts";
+import { to } from "../address.ts";
+import { useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { Mark } from "../parts/mark.tsx";
+import { sentence } from "../parts/message.ts";
+import { Text } from "../parts/text.tsx";
+import { Time } from "../parts/time.tsx";
+import { labelOf } from "../runs/run.ts";
+import { idOf, type Run } from "../runs/runs.ts";
+import { causeOf } from "../why/explain.ts";
+
+const FIRST = 10;
+const MORE = 50;
+
+export function RunTable({ object, runs }: { object: LockedCronJob; runs: readonly Run[] }) {
+  const [count, setCount] = useState(FIRST);
+  const shown = runs.slice(-count).toReversed();
+  const older = Math.min(MORE, runs.length - count);
+  return (
+    <>
+      <table class="run-table" aria-label="Runs, the newest first">
+        <thead class="quiet">
+          <tr>
+            {["Time", "Outcome", "Duration", "Job", "Why"].map((name) => (
+              <th key={name}>{name}</th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {shown.map((run) => (
+            <RunRow key={idOf(run)} object={object} run={run} />
+          ))}
+        </tbody>
+      </table>
+      {older > 0 && (
+        <button type="button" onClick={() => setCount(count + MORE)}>
+          Show {older === 1 ? "1 older run" : `${older} older runs`}
+        </button>
+      )}
+    </>
+  );
+}
+
+function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
+  const now = useSlowNow();
+  const presence = useCluster().presenceOf(object, now);
+  const { namespace, name } = object.metadata;
+  const { tick, state, startedAt, seconds, job, count = 1 } = run;
+  const cause = causeOf({ object, run, now, presence });
+  return (
+    <tr>
+      <th scope="row">
+        <a href={to(["jobs", namespace, name, "runs", idOf(run)])}>
+          <Time at={tick} />
+        </a>
+      </th>
+      <td class="short">
+        <Mark state={state} /> {labelOf(run)}
+        {count > 1 && `, ${count} runs`}
+      </td>
+      <td class="short">
+        {seconds !== undefined && duration(1_000 * seconds)}
+        {state === "Running" &&
+          startedAt !== undefined &&
+          `${duration(Math.max(0, now - startedAt))} so far`}
+      </td>
+      <td class="name">{job !== undefined && <code>{job}</code>}</td>
+      <td class="cause">{cause !== undefined && <Text object={object}>{sentence(cause)}</Text>}</td>
+    </tr>
+  );
+}
