@@ -93,6 +93,12 @@ export function useCluster(): Cluster {
   return cluster;
 }
 
+/** The pods that have not started. Jobs of other namespaces may have the same names. */
+export function pendingIn({ pending }: Cluster, namespace: string) {
+  const all = [...pending.found.value.objects.values()];
+  return { pods: all.filter(({ metadata }) => metadata.namespace === namespace), warnings: [] };
+}
+
 /** How often ages and counts are computed again, ms. */
 const STEP_MS = 5_000;
 

@@ -7,6 +7,7 @@ import { CHANGE, may } from "../actions/rights.ts";
 import { RunAgain } from "../actions/run-again.tsx";
 import { setQuery } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { writtenSchedule } from "../runs/schedule.ts";
 import { tree } from "../tree.ts";
 import { chosenRange, type Range } from "./range.ts";
 
@@ -15,6 +16,8 @@ export function RangeBar() {
   const range = chosenRange.value;
   const object = jobs.found.value.objects.get(range?.job ?? "");
   if (range === undefined || object === undefined) return null;
+  // Without a schedule, it has no times to run again.
+  if (writtenSchedule(object) === undefined) return null;
   return may(client, CHANGE, object.metadata.namespace) ? (
     <Bar object={object} range={range} />
   ) : null;

@@ -1,4 +1,5 @@
 import { useMemo } from "preact/hooks";
+import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, span } from "../../domain/text.ts";
 import { setQuery, to, view } from "../address.ts";
@@ -55,7 +56,11 @@ function LastRun({ runs }: { runs: readonly Run[] }) {
     <span class={isWell ? "quiet" : undefined} title={timeText(startedAt)}>
       <span class={isWell ? "unseen" : undefined}>{what} </span>
       {ago}
-      {isWell && seconds !== undefined && `, took ${duration(1_000 * seconds)}`}
+      {isWell && seconds !== undefined && (
+        <>
+          , <span class="took">took {duration(1_000 * seconds)}</span>
+        </>
+      )}
     </span>
   );
 }
@@ -86,7 +91,7 @@ export function JobHeader({ object }: { object: LockedCronJob }) {
   const { namespace, name } = object.metadata;
   return (
     <span class="name" role="rowheader">
-      <a href={to(["jobs", namespace, name])}>
+      <a href={to(["jobs", namespace, name])} aria-label={keyOf(namespace, name)}>
         <span class="quiet">{namespace}/</span>
         <span class="own">{name}</span>
       </a>

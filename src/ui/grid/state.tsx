@@ -5,7 +5,7 @@ import { ago } from "../../domain/text.ts";
 import { activeIn, goesOnElsewhere } from "../../domain/view/fleet.ts";
 import { stateOf } from "../../domain/view/state.ts";
 import { to } from "../address.ts";
-import { useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { sentence } from "../parts/message.ts";
 import { Text } from "../parts/text.tsx";
 import { idOf } from "../runs/runs.ts";
@@ -49,7 +49,7 @@ const inWords = (reason: string): string =>
 const NEWEST = 10;
 
 function Problem({ object, problem }: { object: LockedCronJob; problem: string }) {
-  const { pending, presenceOf } = useCluster();
+  const cluster = useCluster();
   const now = useSlowNow();
   const { namespace, name } = object.metadata;
   const runs = useRuns(object, NEWEST);
@@ -58,9 +58,12 @@ function Problem({ object, problem }: { object: LockedCronJob; problem: string }
     ? runs.findLast(({ state }) => state === problem)
     : undefined;
   if (run === undefined) {
-    const all = [...pending.found.value.objects.values()];
-    const pods = all.filter(({ metadata }) => metadata.namespace === namespace);
-    const state = stateOf(object, { pods, warnings: [] }, now, presenceOf(object, now));
+    const state = stateOf(
+      object,
+      pendingIn(cluster, namespace),
+      now,
+      cluster.presenceOf(object, now),
+    );
     return <Text object={object}>{sentence(state)}</Text>;
   }
   return (

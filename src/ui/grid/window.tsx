@@ -54,6 +54,7 @@ export function Window<T>({ items, keyOf, children }: WindowProps<T>) {
         {shown.map((item, i) => children(item, first + i))}
       </div>
       <div class="left-out" style={roomFor(items.slice(last))} />
+      <div class="end-of-rows" />
     </>
   );
 }

@@ -2,8 +2,10 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration } from "../../domain/text.ts";
+import { podTrouble } from "../../domain/view/pods.ts";
+import { changesText, requesterText } from "../../domain/view/requested.ts";
 import { to } from "../address.ts";
-import { useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { sentence } from "../parts/message.ts";
 import { Text } from "../parts/text.tsx";
@@ -46,10 +48,12 @@ export function RunTable({ object, runs }: { object: LockedCronJob; runs: readon
 
 function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
   const now = useSlowNow();
-  const presence = useCluster().presenceOf(object, now);
+  const cluster = useCluster();
   const { namespace, name } = object.metadata;
   const { tick, state, startedAt, seconds, job, count = 1 } = run;
-  const cause = causeOf({ object, run, now, presence });
+  const isActive = state === "Running" && job !== undefined;
+  const trouble = isActive ? podTrouble(pendingIn(cluster, namespace), job, now) : undefined;
+  const cause = causeOf({ object, run, now, trouble, presence: cluster.presenceOf(object, now) });
   return (
     <tr>
       <th scope="row">
@@ -68,7 +72,17 @@ function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
           `${duration(Math.max(0, now - startedAt))} so far`}
       </td>
       <td class="name">{job !== undefined && <code>{job}</code>}</td>
-      <td class="cause">{cause !== undefined && <Text object={object}>{sentence(cause)}</Text>}</td>
+      <td class="cause">
+        {cause !== undefined && <Text object={object}>{sentence(cause)}</Text>}
+        {run.manual !== undefined && <div class="quiet">{requestText(run)}</div>}
+      </td>
     </tr>
   );
+}
+
+/** Such as `Manual run, requested by alice (unverified) with lockedcron-cli. Changed: arguments.` */
+function requestText({ manual, requested }: Run): string {
+  const [who, changes] = [requesterText(requested), changesText(requested)];
+  const what = manual === "trigger" ? "Manual run" : "Repeated run";
+  return `${what}${who && `, requested by ${who}`}.${changes && ` Changed: ${changes}.`}`;
 }

@@ -122,7 +122,7 @@ const failedBy = ({ object, run: { reason } }: Asked): string | undefined =>
 
 /** Only the why, for a table that has the time and the outcome. undefined: there is nothing to explain. */
 export function causeOf(asked: Asked): string | undefined {
-  const { object, run } = asked;
+  const { object, run, trouble } = asked;
   const { state, reason, message, exitCode, exitReason } = run;
   switch (state) {
     case "Failed":
@@ -138,7 +138,7 @@ export function causeOf(asked: Asked): string | undefined {
     case "Skipped":
       return said(asked);
     case "Running":
-      return message === undefined ? undefined : `it is being stopped: ${said(asked)}`;
+      return message === undefined ? trouble : `it is being stopped: ${said(asked)}`;
     case "Waiting":
       return waitsFor(asked);
     case "Succeeded":

@@ -1,6 +1,7 @@
 /** What is known of a run, in a few words each. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, rfc3339 } from "../../domain/text.ts";
+import { changesText, requesterText } from "../../domain/view/requested.ts";
 import { dueAtOf, writtenSchedule } from "../runs/schedule.ts";
 import { timeText } from "../parts/time.tsx";
 import type { Asked } from "./explain.ts";
@@ -16,7 +17,7 @@ export interface Fact {
 
 export function factsOf({ object, run, now, timeZone }: Asked): Fact[] {
   const { tick, startedAt, seconds, state, manual } = run;
-  const { attempt, token, replica, job, reason } = run;
+  const { attempt, token, replica, job, reason, requested } = run;
   const dueAt = manual === undefined ? dueAtOf(object, tick) : tick;
   const time = (name: string, at: number | undefined, more = ""): Fact[] =>
     at === undefined
@@ -35,6 +36,8 @@ export function factsOf({ object, run, now, timeZone }: Asked): Fact[] {
       tick,
       elsewhere(object, tick, timeZone),
     ),
+    ...text("Asked by", requesterText(requested) || undefined),
+    ...text("Changed", changesText(requested) || undefined),
     ...(dueAt === tick ? [] : time("Due", dueAt, ", moved by jitterSeconds")),
     ...time("Started", startedAt, late < LATE_MS ? "" : `, ${duration(late)} late`),
     ...text("Starts in", state === "Planned" && reason === "" ? duration(dueAt - now) : undefined),
