@@ -21,6 +21,7 @@ import { usualRuns } from "../test/builders/past-runs.ts";
 import { startCluster } from "../test/cluster/cluster.ts";
 import { clientOf, installCrd } from "../test/crd/fixture.ts";
 import { startBrowser, startUi } from "../test/ui/browser.ts";
+import { usualJob } from "../test/ui/company.ts";
 import { objectOfSample } from "../test/ui/sample.ts";
 import { buildPage } from "../tools/ui/build.ts";
 import { inParallel } from "./lib/jobs.ts";
@@ -41,7 +42,8 @@ const lines = usualRuns(Number(flags.runs));
 
 /** With what the operator writes for it. */
 async function create(i: number): Promise<void> {
-  const sample = { key: `default/job-${i}`, schedule: `${i % 60} ${i % 24} * * *`, minutes: 5 };
+  const usual = usualJob(i);
+  const sample = { ...usual, key: `default/${usual.key.split("/")[1]?.slice(0, 47)}-${i}` };
   const object = await client.create(resources.lockedCronJobs, objectOfSample(sample));
   const { name, namespace, uid } = object.metadata;
   const ledger = newLedger({ owner: uid, schedule: specText(object.spec), anchor: Date.now() });
@@ -117,8 +119,8 @@ async function longestTask(act: (page: Page) => Promise<unknown>): Promise<numbe
 }
 
 async function scroll(page: Page): Promise<void> {
-  for (let i = 0; i < 60; i++) await page.mouse.wheel(0, 600);
-  await page.waitForFunction("scrollY + innerHeight > document.body.scrollHeight - 800");
+  const isAtEnd = "scrollY + innerHeight > document.body.scrollHeight - 800";
+  while (!(await page.evaluate<boolean>(isAtEnd))) await page.mouse.wheel(0, 600);
 }
 
 /** The view is computed again each minute. */

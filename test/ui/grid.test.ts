@@ -72,10 +72,10 @@ it("finds jobs by name, label and namespace, and its address finds them again", 
   const search = page.getByLabel("Search");
   await search.fill("night");
   await rowOf(page, "busy").waitFor({ state: "detached" });
-  expect(await page.getByRole("row").count()).toBe(1);
+  expect(await page.getByRole("rowheader").count()).toBe(1);
   await search.fill(`team=${SPACE} bus`);
   await rowOf(page, "busy").waitFor();
-  expect(await page.getByRole("row").count()).toBe(1);
+  expect(await page.getByRole("rowheader").count()).toBe(1);
   await search.fill("team=other");
   await page.getByText("No LockedCronJob matches.").waitFor();
   await search.fill("night");
@@ -86,7 +86,7 @@ it("finds jobs by name, label and namespace, and its address finds them again", 
   await using other = await page.context().newPage();
   await other.goto(page.url());
   await other.getByRole("complementary", { name: "The chosen run" }).waitFor();
-  expect(await other.getByRole("row").count()).toBe(1);
+  expect(await other.getByRole("rowheader").count()).toBe(1);
   expect(await other.getByLabel("Search").inputValue()).toBe("night");
 });
 
@@ -129,6 +129,9 @@ it("runs, stops, suspends and resumes a job, and says so", async () => {
   expect(await barriersOf(page)).toEqual([]);
   await page.keyboard.press("Escape");
   await act("Run now", "Run now", "acted: run requested");
+  const runs = page.getByRole("table", { name: "Runs" });
+  const active = runs.getByRole("row", { name: "Running" });
+  expect(await active.innerText()).toMatch(/Manual run, requested by admin \(unverified\)/);
   await page
     .getByRole("link", { name: /^Running/ })
     .first()

@@ -30,6 +30,8 @@ export interface Sample {
   readonly failsEach?: number;
   /** So many of the newest runs failed. */
   readonly failing?: number;
+  /** How the container of a failed run ended. */
+  readonly exit?: Pick<PastRun, "exitCode" | "exitReason">;
   /** The newest run was missed for this reason. */
   readonly missed?: Reason;
   readonly spec?: Partial<LockedCronJobSpec>;
@@ -126,7 +128,7 @@ const chance = (n: number): number => Math.abs(Math.sin(n * 12.9898) * 43_758.54
 
 /** The newest runs before now, the oldest first. */
 export function pastRuns(sample: Sample, count: number, now: number): PastRun[] {
-  const { key, minutes, failing = 0, failsEach = Infinity, missed } = sample;
+  const { key, minutes, failing = 0, failsEach = Infinity, missed, exit } = sample;
   const object = objectOfSample(sample);
   const parsed = parseSpec(object.spec, key);
   if (!parsed.ok) throw new Error(parsed.message);
@@ -144,7 +146,7 @@ export function pastRuns(sample: Sample, count: number, now: number): PastRun[] 
       if (n === 0 && missed !== undefined)
         return { tick, outcome: "Missed", reason: missed, replica };
       const isFailed = n < failing || (n + 1) % failsEach === 0;
-      const failed = { reason: "BackoffLimitExceeded", exitCode: 1, exitReason: "Error" };
+      const failed = { reason: "BackoffLimitExceeded", exitCode: 1, exitReason: "Error", ...exit };
       return {
         tick,
         ...(isFailed ? { outcome: "Failed", ...failed } : { outcome: "Succeeded", reason: "" }),

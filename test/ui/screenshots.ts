@@ -1,6 +1,6 @@
 /**
  * `make screenshots`: the pictures in docs/ui.md and the README, from the page as it is now.
- * They show the jobs of sample.ts in a real control plane, with a replica of the operator at work.
+ * They show the jobs of company.ts in a real control plane, with a replica of the operator at work.
  */
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
@@ -12,7 +12,8 @@ import { clientOf, installCrd } from "../crd/fixture.ts";
 import { startReplica } from "../harness/replica.ts";
 import { until } from "../until.ts";
 import { startBrowser, startUi } from "./browser.ts";
-import { createSamples, SAMPLES } from "./sample.ts";
+import { COMPANY, makeTrouble, PULL_ERROR } from "./company.ts";
+import { createSamples } from "./sample.ts";
 
 const IMAGES = path.resolve(import.meta.dirname, "../../docs/images");
 
@@ -32,7 +33,8 @@ await using _replica = await startReplica({
   redis: [],
   namespace: "default",
 });
-await createSamples(client, SAMPLES);
+await createSamples(client, COMPANY);
+await makeTrouble(client);
 await until("each job has a status", async () => {
   const { items } = await client.list(resources.lockedCronJobs);
   return items.every(({ status }) => status?.conditions !== undefined);
@@ -41,8 +43,8 @@ await until("each job has a status", async () => {
 await using ui = await startUi(["--kubeconfig", kubeconfig]);
 await using browser = await startBrowser();
 const context = await browser.newContext({
-  viewport: { width: 1100, height: 620 },
-  deviceScaleFactor: 2,
+  viewport: { width: 1280, height: 760 },
+  deviceScaleFactor: 1.5,
   timezoneId: "Europe/Berlin",
   locale: "en-GB",
 });
@@ -63,11 +65,12 @@ async function take(
 }
 
 /** The histories come after the rows, which have ten runs until then. */
-const MANY_RUNS = ".row:nth-child(15) .cell:nth-child(12)";
+const manyRuns = (row: number): string => `.row:nth-child(${row}) .cell:nth-child(12)`;
 
-await take("ui-runs", "#/", MANY_RUNS);
-await take("ui-why", "#/", MANY_RUNS, async (page) => {
+await take("ui-runs", "#/", manyRuns(12), (page) => page.getByText(PULL_ERROR).waitFor());
+await take("ui-why", "#/?namespace=data", manyRuns(4), async (page) => {
   await page.click(".cell.Missed");
   await page.waitForSelector(".why-panel .sentence");
 });
+await take("ui-job", "#/jobs/billing/invoices", ".run-table + button");
 await take("ui-next", "#/next", ".plan .bars");

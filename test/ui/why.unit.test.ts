@@ -3,7 +3,7 @@ import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../src/api/types.ts";
 import { STATES, type Run } from "../../src/ui/runs/run.ts";
 import { adviceFor } from "../../src/ui/why/advice.ts";
-import { sentenceOf, type Asked } from "../../src/ui/why/explain.ts";
+import { causeOf, sentenceOf, type Asked } from "../../src/ui/why/explain.ts";
 import { factsOf } from "../../src/ui/why/facts.ts";
 import { aLockedCronJob, at, HOUR, MINUTE, NOON } from "../builders/objects.ts";
 
@@ -218,5 +218,33 @@ it("a run that never started has the cause of its pod", () => {
   } as const;
   expect(sentenceOf({ object: aLockedCronJob(), run, now: NOON })).toMatch(
     /failed, because its pod did not start: ErrImagePull: no such image\.$/,
+  );
+});
+
+it.each<[Partial<Run>, string | RegExp]>([
+  [{ state: "Failed", reason: "DeadlineExceeded" }, "it ran longer than `activeDeadlineSeconds`"],
+  [{ state: "Failed", reason: "BackoffLimitExceeded", exitCode: 127 }, /^Exit code 127: /],
+  [{ state: "Failed", reason: "BackoffLimitExceeded" }, "BackoffLimitExceeded"],
+  [{ state: "Missed", message: "mutex a/b is held by Job c-1" }, "mutex a/b was held by Job c-1"],
+])("the table of runs has the cause of %o", (run, cause) => {
+  expect(causeOf(asked(run))).toMatch(cause);
+});
+
+it("the advice for pods that do not start is for the run that has them", () => {
+  const { status, ...rest } = ready(Reason.PodsPending, "", "False");
+  const among = (activeCount: number) =>
+    asked({ state: "Running" }, {}, { ...rest, status: { ...status, activeCount } });
+  expect(adviceFor(among(1))?.text).toContain("Job template");
+  expect(adviceFor(among(2))).toBeUndefined();
+  expect(adviceFor({ ...among(2), trouble: "Unschedulable" })?.text).toContain("Job template");
+});
+
+it("the facts of a manual run say who asked, and what was changed", () => {
+  const requested = { unverifiedUser: "alice", env: ["MONTH"] };
+  expect(factsOf(asked({ manual: "trigger", requested }))).toEqual(
+    expect.arrayContaining([
+      { name: "Asked by", value: "alice (unverified)" },
+      { name: "Changed", value: "variable MONTH" },
+    ]),
   );
 });
