@@ -61,7 +61,7 @@ export const TROUBLED: readonly Sample[] = [
   NO_IMAGE,
   NOTED,
   {
-    key: "ml-platform/feature-store-rebuild-embeddings",
+    key: "data/feature-store-rebuild-embeddings",
     schedule: "0 23 * * *",
     minutes: 48,
     failing: 1,

@@ -43,7 +43,7 @@ await until("each job has a status", async () => {
 await using ui = await startUi(["--kubeconfig", kubeconfig]);
 await using browser = await startBrowser();
 const context = await browser.newContext({
-  viewport: { width: 1280, height: 760 },
+  viewport: { width: 1280, height: 780 },
   deviceScaleFactor: 1.5,
   timezoneId: "Europe/Berlin",
   locale: "en-GB",
@@ -69,6 +69,7 @@ const manyRuns = (row: number): string => `.row:nth-child(${row}) .cell:nth-chil
 
 await take("ui-runs", "#/", manyRuns(12), (page) => page.getByText(PULL_ERROR).waitFor());
 await take("ui-why", "#/?namespace=data", manyRuns(4), async (page) => {
+  await page.setViewportSize({ width: 1280, height: 560 });
   await page.click(".cell.Missed");
   await page.waitForSelector(".why-panel .sentence");
 });

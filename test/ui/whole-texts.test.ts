@@ -108,7 +108,7 @@ describe.each([{ width: 1920, height: 1080 }, DESKTOP, { width: 940, height: 800
 );
 
 it("one jump leads to the last row, although rows are higher than expected", async () => {
-  await using page = await pages.open("/", { viewport: PHONE });
+  await using page = await pages.open("/", { viewport: { ...PHONE, height: 400 } });
   await page.getByText(PULL_ERROR).waitFor();
   await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
   const last = page.locator(`[aria-rowindex="${KEYS.length + 1}"]`);

@@ -78,7 +78,7 @@ export function Filters({ rows, filter }: { rows: readonly Row[]; filter: Filter
       <input
         type="search"
         aria-label="Search"
-        placeholder="Name, or label such as team=billing"
+        placeholder="Name or label=value"
         value={filter.search}
         onInput={({ currentTarget }) => setQuery({ search: currentTarget.value })}
       />
