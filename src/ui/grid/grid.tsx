@@ -99,12 +99,15 @@ export function Filters({ rows, filter }: { rows: readonly Row[]; filter: Filter
           aria-pressed={filter.only === only}
           onClick={() => setQuery({ only: filter.only === only ? "" : only })}
         >
-          {rows.filter((row) => isShown(row, { ...filter, only }, now)).length} {only}
+          {countText(rows.filter((row) => isShown(row, { ...filter, only }, now)).length, only)}
         </button>
       ))}
     </search>
   );
 }
+
+const countText = (count: number, what: string): string =>
+  `${count} ${count === 1 && what === "problems" ? "problem" : what}`;
 
 function Table({ rows }: { rows: readonly Row[] }) {
   const heading = useRef<HTMLElement>(null);
