@@ -13,7 +13,12 @@ const USUAL = Array.from({ length: 40 }, (_, n) => {
   const job = usualJob(n);
   return { ...job, key: `${job.key}-${n}`, spec: { suspend: true } };
 });
-const JOBS = [...TROUBLED, ...USUAL].map((job) => ({
+/** Hours away, so that no scheduled run hides a trouble. */
+const LATER = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
+const IDLE = TROUBLED.map((job) =>
+  job.spec === undefined ? { ...job, schedule: LATER, timeZone: "UTC" } : job,
+);
+const JOBS = [...IDLE, ...USUAL].map((job) => ({
   ...job,
   key: job.key.replace(/^[^/]+/, SPACE),
 }));
@@ -122,7 +127,7 @@ it("a row has the schedule and the last run, and the job has a table of its runs
   await using page = await pages.open("/?search=embeddings");
   const row = page.getByRole("row", { name: "embeddings" });
   await row.getByRole("cell", { name: /^Failed \d+[smh] ago$/ }).waitFor();
-  await row.getByRole("cell", { name: "0 23 * * * UTC" }).waitFor();
+  await row.getByRole("cell", { name: `${LATER} UTC` }).waitFor();
   await row.getByRole("rowheader").getByRole("link").click();
   const runs = page.getByRole("table", { name: "Runs" }).locator("tbody tr");
   await page.getByRole("button", { name: "Show 2 older runs" }).click();
