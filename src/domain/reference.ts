@@ -54,13 +54,19 @@ export function specWith(
 }
 
 /** For the command line and the page: with what the status says of its CronJob. Never write the result back. */
-export function withReference(object: LockedCronJob): LockedCronJob {
+export function withReference(object: LockedCronJob): Shown {
   const { spec, status } = object;
   const told = status?.cronJob;
   return told === undefined || told.name !== spec.cronJobRef?.name
     ? object
-    : { ...object, spec: specWith(spec, told) };
+    : { ...object, spec: specWith(spec, told), written: spec };
 }
+
+type Shown = LockedCronJob & { written?: LockedCronJobSpec };
+
+/** Undoes `withReference`. */
+export const asWritten = ({ written, ...object }: Shown): LockedCronJob =>
+  written === undefined ? object : { ...object, spec: written };
 
 export function referenceStatus(owner: Resolved): ReferenceStatus | undefined {
   const { name, cronJob } = referenceOf(owner) ?? {};

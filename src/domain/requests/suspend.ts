@@ -4,6 +4,7 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { catchUpOf } from "../decide/lateness.ts";
 import { isUnderWay, underWay } from "../view/move.ts";
 import { isPaused, pausedText } from "../pause.ts";
+import { asWritten } from "../reference.ts";
 import { MAX_NOTE, shownNote, suspensionOf, untilAndWhy, type Suspension } from "../suspension.ts";
 import { rfc3339 } from "../text.ts";
 import { Refusal, type Change } from "./change.ts";
@@ -14,7 +15,7 @@ export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
 
 /** What is suspended for as long already stays as it is. So its note still says why, and it can be resumed by it. */
 export function suspended(object: LockedCronJob, wanted: Suspension, now: number): Change {
-  const before = suspensionOf(object, now);
+  const before = suspensionOf(asWritten(object), now);
   if (before !== undefined && before.until >= wanted.until) {
     return { text: parts(`already suspended${untilAndWhy(before)}`, withoutUs(object)) };
   }
@@ -45,7 +46,7 @@ export interface Resumption {
 /** @throws Refusal during a move */
 export function resumed(object: LockedCronJob, { note, id }: Resumption, now: number): Change {
   const { metadata, spec } = object;
-  const before = suspensionOf(object, now);
+  const before = suspensionOf(asWritten(object), now);
   if (isUnderWay(object)) throw new Refusal(`${metadata.name}: ${underWay(object)}`);
   // The end of a maintenance says nothing about a job that keeps failing.
   const hasFailed = note === undefined && isPaused(spec, object.status);

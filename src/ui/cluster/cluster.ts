@@ -9,6 +9,7 @@ import { parseLedger } from "../../domain/ledger-json.ts";
 import type { Ledger } from "../../domain/ledger.ts";
 import type { Presence } from "../../domain/view/presence.ts";
 import { jobsToStop } from "../../domain/view/runs.ts";
+import { withReference } from "../../domain/reference.ts";
 import { createClient } from "../../kube/client.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Transport } from "../../kube/transport.ts";
@@ -50,7 +51,7 @@ export function openCluster(
   const ended = new AbortController();
   const now = signal(Date.now() - (skewMs ?? 0));
   const clock = setInterval(() => void (now.value = Date.now() - (skewMs ?? 0)), 1_000);
-  const jobs = mirror(client, resources.lockedCronJobs, { namespace });
+  const jobs = mirror(client, resources.lockedCronJobs, { namespace, transform: withReference });
   const ledgers = mirror(client, resources.ledgers, { namespace });
   const pending = mirror(client, resources.pods, {
     namespace,
@@ -91,6 +92,12 @@ export function useCluster(): Cluster {
   const cluster = useContext(Context);
   if (cluster === undefined) throw new Error("no cluster");
   return cluster;
+}
+
+/** The pods that have not started. Jobs of other namespaces may have the same names. */
+export function pendingIn({ pending }: Cluster, namespace: string) {
+  const all = [...pending.found.value.objects.values()];
+  return { pods: all.filter(({ metadata }) => metadata.namespace === namespace), warnings: [] };
 }
 
 /** How often ages and counts are computed again, ms. */

@@ -18,7 +18,7 @@ export const isForbidden = ({ health }: Pick<Mirror<KubeObject>, "health">): boo
 export function mirror<T extends KubeObject>(
   client: KubeClient,
   type: ResourceType<T>,
-  selection: Selection,
+  selection: Selection & { transform?: (object: T) => T },
 ): Mirror<T> {
   const health = signal<ReflectorHealth>();
   let isComplete = false;
