@@ -28,7 +28,7 @@ test.each(changes)("lint fails exactly if the API server refuses: $what", async 
   expect({ errors, refused }).toSatisfy(() => errors.length > 0 === refused.length > 0);
 });
 
-const TEMPLATE = (changes[0]?.object as Manifest).spec.jobTemplate;
+const TEMPLATE = (changes[0]!.object as Manifest).spec.jobTemplate;
 
 test.each([
   [{}, undefined],
@@ -53,7 +53,7 @@ test.each([
   const spec = { cronJobRef: { name: "report" }, ...more };
   const metadata = { name: "report", namespace: "default" };
   const object = { apiVersion: "lockedcron.io/v1alpha1", kind: "LockedCronJob", metadata, spec };
-  const answer = client().create(lockedCronJobs, object as unknown as Manifest, HOW);
+  const answer = client().create(lockedCronJobs, object, HOW);
   for (const said of [await answer.then(() => "", String), (await errorsOf(object)).join()]) {
     expect(said).toMatch(field === undefined ? /^$/ : `${field}: `);
   }

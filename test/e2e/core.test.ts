@@ -105,7 +105,8 @@ test("a CronJob is taken over, and the policy of the chart keeps its controller 
   await kubectl("create -f -", reference("taken"));
   const success = () => kubectl("get lcj taken -o jsonpath={.status.lastSuccessfulTime}");
   await until("a run has succeeded", success);
-  await until("the policy is in force", () => answerToController({ kubectl }, "taken"));
+  const refusal = await until("it is in force", () => answerToController({ kubectl }, "taken"));
+  expect(refusal).toContain("LockedCronJob taken starts the runs");
   await kubectl("delete cronjob/taken lcj/taken");
 });
 

@@ -153,5 +153,5 @@ it("a reference shows with the schedule of its CronJob, and its manifest as it w
   await asAdmin("suspend", "payout");
   expect((await admin.get(resources.lockedCronJobs, metadata)).spec.suspend).toBe(true);
   const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-02T00:00:00Z"];
-  expect((await asAdmin("backfill", "payout", ...range)).out).toContain("1 run");
+  expect((await asAdmin("backfill", "payout", ...range)).out).toContain("2026-01-01T03:07:00Z");
 });
