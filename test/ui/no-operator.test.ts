@@ -128,3 +128,30 @@ it("the page says so above each view, and in a dialog", async () => {
   await page.getByRole("button", { name: "Run now" }).click();
   await page.getByRole("dialog").getByText(said).waitFor();
 });
+
+it("a reference shows with the schedule of its CronJob, and its manifest as it was written", async () => {
+  const metadata = { namespace: "default", name: "payout" };
+  const spec = { cronJobRef: { name: "payout" } };
+  await admin.create(resources.lockedCronJobs, { metadata, spec } as never);
+  const cronJob = {
+    name: "payout",
+    schedule: "7 3 * * *",
+    concurrencyPolicy: "Allow",
+    suspend: true,
+  };
+  const patch = { type: "merge", body: { status: { cronJob } } } as const;
+  await admin.patch(resources.lockedCronJobs, metadata, patch, { subresource: "status" });
+
+  await using page = await pages.open();
+  await page.getByRole("row", { name: "payout" }).getByText("7 3 * * *").waitFor();
+  await page.getByRole("link", { name: "payout" }).click();
+  await page.getByText("Manifest", { exact: true }).click();
+  const manifest = await page.locator("details pre").innerText();
+  expect([manifest.includes("cronJobRef"), manifest.includes("7 3")]).toEqual([true, false]);
+
+  // The next deploy may resume the CronJob.
+  await asAdmin("suspend", "payout");
+  expect((await admin.get(resources.lockedCronJobs, metadata)).spec.suspend).toBe(true);
+  const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-02T00:00:00Z"];
+  expect((await asAdmin("backfill", "payout", ...range)).out).toContain("2026-01-01T03:07:00Z");
+});

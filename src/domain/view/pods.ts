@@ -140,7 +140,7 @@ export function mainOf({ metadata, spec }: DetailedPod): string | undefined {
   );
 }
 
-export const SIDECAR_ADVICE = "Move a sidecar to initContainers, with restartPolicy: Always";
+const SIDECAR_ADVICE = "Move a sidecar to initContainers, with restartPolicy: Always";
 
 /** The main container has ended for good, and others still run. */
 function sidecarOf(pod: DetailedPod): string | undefined {

@@ -3,6 +3,7 @@ import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Refusal, type Change } from "../../domain/requests/change.ts";
 import { messageOf } from "../../domain/text.ts";
+import { withReference } from "../../domain/reference.ts";
 import { resources } from "../../kube/kinds.ts";
 import { retryConflicts, writeChange } from "../../kube/requests.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
@@ -48,7 +49,7 @@ export const changing =
   async () => {
     const key = keyOf(seen.metadata.namespace, seen.metadata.name);
     const change = async (): Promise<string> => {
-      const newest = await client.get(resources.lockedCronJobs, seen.metadata);
+      const newest = withReference(await client.get(resources.lockedCronJobs, seen.metadata));
       if (newest.metadata.uid !== seen.metadata.uid) {
         throw new Error("it was deleted and created again. Nothing was changed");
       }

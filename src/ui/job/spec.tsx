@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { stringify } from "yaml";
 import type { LockedCronJob } from "../../api/types.ts";
+import { asWritten } from "../../domain/reference.ts";
 import { fieldsOf } from "./fields.ts";
 
 /** What decides about its runs, and the whole manifest. */
@@ -46,7 +47,7 @@ function Manifest({ object }: { object: LockedCronJob }) {
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>Manifest</summary>
-      {isOpen && <pre tabIndex={0}>{manifestOf(object)}</pre>}
+      {isOpen && <pre tabIndex={0}>{manifestOf(asWritten(object))}</pre>}
     </details>
   );
 }
