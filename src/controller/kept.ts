@@ -17,7 +17,7 @@ import type {
   ObjectMeta,
   StoredRecord,
 } from "../api/types.ts";
-import { holdIn, lastTimeOf, type HeldCronJob } from "../domain/hold.ts";
+import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../domain/hold.ts";
 import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS, MAX_TEMPLATE } from "../domain/job.ts";
 import { present } from "../domain/present.ts";
 import { KubeError } from "../kube/errors.ts";
@@ -54,8 +54,9 @@ export function keptOfCronJob(
     spec: before && before.metadata.generation === metadata.generation ? before.spec : packed(spec),
     status: present({ lastScheduleTime, lastSuccessfulTime }),
   };
-  const lostHold = before && holdIn(kept) === undefined && (holdIn(before) ?? before.lostHold);
-  return lostHold && lostHold.until === lastTimeOf(kept) ? { ...kept, lostHold } : kept;
+  const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);
+  const lostHold = before && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
+  return lostHold ? { ...kept, lostHold } : kept;
 }
 
 const TEMPLATE = Symbol("jobTemplate as JSON");

@@ -103,7 +103,12 @@ export function createKnowledge(
     podGone: on.changed,
     onHealth: o.hooks.watchHealth,
   });
-  const takeovers: Takeovers = createTakeovers(o, watched, { ledgers, members }, on.ownerChanged);
+  const takeovers: Takeovers = createTakeovers(
+    o,
+    watched,
+    { ledgers, members, calendars },
+    on.ownerChanged,
+  );
   const { caches } = takeovers;
   return {
     takeovers,

@@ -24,11 +24,13 @@ export interface Hold {
   until: number;
   /** The times up to this one were not the holder's. */
   after: number;
+  /** The `until` before the controller started a time. What still waited then does not start any more. */
+  lapsed: number;
   /** The write came late. No run starts before this time, so that a Job of the CronJob controller is seen first. */
   settled: number;
 }
 
-/** `lostHold`: a tool has replaced the object, and so removed the annotation. */
+/** `lostHold`: a tool has removed the annotation, or has put an old one back. */
 export type HeldCronJob = CronJob & { lostHold?: Hold };
 
 /** People may write the annotation, and so disturb only their own runs. */
@@ -45,19 +47,27 @@ export function holdIn({ metadata }: CronJob): Hold | undefined {
     return undefined;
   }
   const time = (field: unknown): number => (typeof field === "string" ? parseTime(field) : 0);
-  const { by, uid, until, after, settled } = value;
-  return { by, uid, until: time(until), after: time(after), settled: time(settled) };
+  const { by, uid, until, after, lapsed, settled } = value;
+  return {
+    by,
+    uid,
+    until: time(until),
+    after: time(after),
+    lapsed: time(lapsed),
+    settled: time(settled),
+  };
 }
 
 export const timeOrNone = (ms: number): string | undefined => (ms > 0 ? rfc3339(ms) : undefined);
 
-export const holdText = ({ by, uid, until, after, settled }: Hold): string =>
+export const holdText = ({ by, uid, until, after, lapsed, settled }: Hold): string =>
   JSON.stringify(
     present({
       by,
       uid,
       until: timeOrNone(until),
       after: timeOrNone(after),
+      lapsed: timeOrNone(lapsed),
       settled: timeOrNone(settled),
     }),
   );
@@ -89,6 +99,12 @@ const countsFrom = (cronJob: CronJob): number =>
 export const expiryOf = (cronJob: CronJob): number =>
   scheduleOf(cronJob)?.next(countsFrom(cronJob)) ?? Infinity;
 
+/** The lastScheduleTime that opens the times after `now`. `@every` keeps the rhythm that it has at `beat`. */
+export function openAfter(cronJob: CronJob, now: number, beat: number): number {
+  const stepMs = (scheduleOf(cronJob)?.intervalSeconds ?? 1) * 1000;
+  return beat + Math.floor((now - beat) / stepMs) * stepMs;
+}
+
 /** The hold to write now; undefined while the one that exists will do. */
 export function nextHold(
   owner: LockedCronJob,
@@ -99,7 +115,7 @@ export function nextHold(
   if (holdOf(owner, cronJob) !== undefined && expiry > now + LEAD_MS) return undefined;
   const { name: by, uid } = owner.metadata;
   const last = lastTimeOf(cronJob);
-  const old = [holdIn(cronJob), cronJob.lostHold].find((hold) => hold?.uid === uid);
+  const old = [cronJob.lostHold, holdIn(cronJob)].find((hold) => hold?.uid === uid);
   const foreign = old?.until === last ? 0 : Math.min(last, now + LEAD_MS);
   const settled = expiry <= now + SETTLE_MS ? now + SETTLE_MS : 0;
   return {
@@ -107,6 +123,7 @@ export function nextHold(
     uid,
     until: scheduleOf(cronJob)?.lastFire(countsFrom(cronJob), now + LEAD_MS) ?? last,
     after: Math.max(old?.after ?? 0, foreign),
+    lapsed: (foreign > 0 ? old?.until : old?.lapsed) ?? 0,
     settled: settled || (old !== undefined && old.settled > now ? old.settled : 0),
   };
 }

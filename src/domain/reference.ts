@@ -14,8 +14,10 @@ export interface Reference {
   cronJob?: CronJob | undefined;
   /** The LockedCronJob that its Takeover names. */
   holder?: string | undefined;
-  /** The Jobs that it owns. Those that its controller has started have a `tick`. */
+  /** The Jobs that it owns. */
   jobs: readonly JobView[];
+  /** The newest scheduled time of such a Job, also of one that is gone, ms. */
+  lastStarted?: number | undefined;
   /** Why none of this is known. */
   unreadable?: string | undefined;
   /** What went wrong last with its watch, its Takeover or its hold. */

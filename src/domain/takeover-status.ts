@@ -28,12 +28,17 @@ export function takenVerdict(owner: Resolved, now: number): Verdict | undefined 
   return { ok: false, reason: Reason.CronJobNotHeld, message };
 }
 
-/** @param twin the CronJob with the name of a LockedCronJob that has a template */
+/** @param twin the CronJob with the name of this LockedCronJob */
 export function twinVerdict(
   { metadata: { name, namespace }, spec }: LockedCronJob,
   twin: Reference | undefined,
 ): Verdict | undefined {
   if (twin?.cronJob === undefined || twin.cronJob.spec.suspend === true) return undefined;
+  if (spec.cronJobRef !== undefined) {
+    if (spec.cronJobRef.name === name || twin.holder !== undefined) return undefined;
+    const message = `the Jobs of CronJob ${name} get the same names as these, so a run of either can be lost. Give this LockedCronJob another name, or suspend that CronJob`;
+    return { ok: false, reason: Reason.CronJobActive, message };
+  }
   const isTaken = twin.holder === name;
   if (spec.suspend === true && !isTaken) return undefined;
   const risk = isTaken

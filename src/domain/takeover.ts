@@ -1,10 +1,21 @@
 /** What to do next for one CronJob: who has it, and whether its controller is kept quiet (ADR 52). Pure. */
 import type { CronJob, Takeover } from "../api/cron-job.ts";
-import { DONE_UNTIL_ANNOTATION } from "../api/names.ts";
+import { DONE_UNTIL_ANNOTATION, keyOf } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import { handOverAt } from "./backlog.ts";
-import { expiryOf, holdIn, holdOf, lastTimeOf, LEAD_MS, nextHold, type Hold } from "./hold.ts";
+import { backlogOf, handOverAt } from "./backlog.ts";
+import {
+  expiryOf,
+  holdIn,
+  holdOf,
+  lastTimeOf,
+  LEAD_MS,
+  nextHold,
+  openAfter,
+  type Hold,
+} from "./hold.ts";
 import { activeRuns, type Ledger } from "./ledger.ts";
+import { specWith } from "./reference.ts";
+import { parseSpec, type CalendarOf } from "./schedule/index.ts";
 import { parseTime } from "./text.ts";
 import { markIn } from "./view/move.ts";
 
@@ -17,6 +28,7 @@ export interface TakeoverFacts {
   /** Whether this LockedCronJob lives, whatever it names. */
   lives(name: string, uid: string): boolean;
   ledgerOf(owner: LockedCronJob): Ledger | undefined;
+  calendarOf: CalendarOf;
   now: number;
 }
 
@@ -71,12 +83,17 @@ function releaseOf(f: TakeoverFacts, cronJob: CronJob): TakeoverStep | undefined
   if (owner === undefined || (f.takeover?.spec.holder ?? by) !== by) {
     // An old copy of a living LockedCronJob may still start the time that it holds.
     const isOpen = isIntact && !f.lives(by, uid) && last > f.now + NOT_BEGUN_MS;
-    return { do: "release", by, until: isOpen ? f.now : last };
+    return { do: "release", by, until: isOpen ? openAfter(cronJob, f.now, last) : last };
   }
   const ledger = atRest(f, owner);
   if (ledger === undefined) return undefined;
-  const until = Math.max(handOverAt(ledger), hold.after, isIntact ? 0 : last);
-  return { do: "release", by, until };
+  const done = Math.max(handOverAt(ledger), hold.after, isIntact ? 0 : last);
+  // The CronJob has times that were never to run: excluded ones, and the second 02:30 when the clocks go back.
+  const { namespace, name } = owner.metadata;
+  const own = parseSpec(specWith(owner.spec, cronJob.spec), keyOf(namespace, name), f.calendarOf);
+  const backlog = own.ok ? backlogOf(ledger, own.schedule) : undefined;
+  const isIdle = done < f.now && backlog?.schedule.lastFire(backlog.from, f.now) === null;
+  return { do: "release", by, until: isIdle ? openAfter(cronJob, f.now, done) : done };
 }
 
 const refers = ({ name }: TakeoverFacts, { spec }: LockedCronJob): boolean =>

@@ -2,10 +2,8 @@
 import type { Key } from "../../api/names.ts";
 import type { Reference } from "../../domain/reference.ts";
 import type { Caches } from "../caches.ts";
-import type { Ledgers } from "../interfaces.ts";
-import type { Membership } from "../membership/membership.ts";
 import type { ControllerOptions } from "../options.ts";
-import { createKeeper } from "./keeper.ts";
+import { createKeeper, type Known } from "./keeper.ts";
 import { createReferences } from "./references.ts";
 import { createTwinSearch } from "./twins.ts";
 
@@ -26,7 +24,7 @@ export interface Takeovers {
 export function createTakeovers(
   o: ControllerOptions,
   caches: Caches,
-  known: { ledgers: Pick<Ledgers, "cached" | "read">; members: Pick<Membership, "rank"> },
+  known: Omit<Known, "references">,
   changed: (owner: Key) => void,
 ): Takeovers {
   const references = createReferences(o, caches.owners, {
@@ -52,7 +50,7 @@ export function createTakeovers(
     ledgerChanged(key) {
       if (refers(key)) references.observe(key);
     },
-    twinOf: (key) => (refers(key) ? undefined : references.twinOf(key)),
+    twinOf: references.twinOf,
     isLoading: (key) => references.isLoading(key),
     start: keeper.start,
     beat: () => [keeper, twins].forEach((part) => part.beat()),

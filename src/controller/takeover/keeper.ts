@@ -15,6 +15,7 @@ import {
 import { messageOf } from "../../domain/text.ts";
 import { hasReason, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
+import type { Calendars } from "../calendars.ts";
 import { correctedClock } from "../corrected-clock.ts";
 import type { Ledgers } from "../interfaces.ts";
 import type { Membership } from "../membership/membership.ts";
@@ -33,10 +34,11 @@ export interface Keeper {
   stop(graceMs: number): Promise<unknown>;
 }
 
-interface Known {
+export interface Known {
   references: References;
   ledgers: Pick<Ledgers, "cached" | "read">;
   members: Pick<Membership, "rank">;
+  calendars: Pick<Calendars, "of">;
 }
 
 type Write = Exclude<TakeoverStep, { do: "nothing" }>;
@@ -100,7 +102,11 @@ export function createKeeper(o: ControllerOptions, known: Known): Keeper {
   };
 }
 
-function factsOf({ references, ledgers }: Known, key: Key, now: number): TakeoverFacts | undefined {
+function factsOf(
+  { references, ledgers, calendars }: Known,
+  key: Key,
+  now: number,
+): TakeoverFacts | undefined {
   const objects = references.objectsOf(key);
   if (objects === undefined) return undefined;
   const { namespace, name } = splitKey(key);
@@ -119,6 +125,7 @@ function factsOf({ references, ledgers }: Known, key: Key, now: number): Takeove
       const ledger = record && ledgerOf({ ledger: record.contents });
       return ledger?.owner === metadata.uid ? ledger : undefined;
     },
+    calendarOf: calendars.of,
     now,
   };
 }

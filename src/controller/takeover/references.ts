@@ -27,7 +27,7 @@ export interface References {
   isWatched(namespace: string | undefined): boolean;
   /** A watch that this LockedCronJob needs has not answered yet. */
   isLoading(owner: Key): boolean;
-  /** The CronJob with the name of a LockedCronJob that has a template. */
+  /** The CronJob with the name of this LockedCronJob. */
   twinOf(owner: Key): Reference | undefined;
   /** undefined while it is not known. */
   objectsOf(cronJob: Key): { cronJob?: CronJob; takeover?: Takeover } | undefined;
@@ -66,7 +66,7 @@ export function createReferences(
       name: splitKey(key).name,
       cronJob: living(cronJobs.store.get(key)),
       holder: takeovers.store.get(key)?.spec.holder,
-      jobs: jobsOf(key),
+      ...jobsOf(key),
       unreadable: unknown && (unknown.error() ?? "no answer yet"),
       error: errors.get(key) ?? cronJobs.error() ?? takeovers.error(),
     };

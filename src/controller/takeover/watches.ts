@@ -8,9 +8,11 @@ import {
   type Key,
 } from "../../api/names.ts";
 import type { Job, KubeObject } from "../../api/types.ts";
-import type { HeldCronJob } from "../../domain/hold.ts";
+import { LEAD_MS, type HeldCronJob } from "../../domain/hold.ts";
 import { viewOf, type JobView } from "../../domain/job.ts";
 import { present } from "../../domain/present.ts";
+import type { Reference } from "../../domain/reference.ts";
+import { parseTime } from "../../domain/text.ts";
 import { createReflector, type ReflectorOptions } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { keptOfCronJob, keptOfJob, keptOfPod } from "../kept.ts";
@@ -32,7 +34,7 @@ export interface Watches {
   cronJobs: Watch<HeldCronJob>;
   takeovers: Watch<Takeover>;
   jobs: Watch<Job>;
-  jobsOf(cronJob: Key): JobView[];
+  jobsOf(cronJob: Key): Pick<Reference, "jobs" | "lastStarted">;
 }
 
 export interface WatchHooks {
@@ -50,7 +52,15 @@ export function createWatches(o: Options, namespace: string | undefined, on: Wat
   const named = { namespace, changed, deleted: changed };
   const index = createJobIndex(on.changed);
   return {
-    cronJobs: lazily(o, on, { type: resources.cronJobs, transform: keptOfCronJob, ...named }),
+    cronJobs: lazily(o, on, {
+      type: resources.cronJobs,
+      transform: keptOfCronJob,
+      ...named,
+      deleted(cronJob) {
+        index.forget(keyOf(cronJob.metadata.namespace, cronJob.metadata.name));
+        changed(cronJob);
+      },
+    }),
     takeovers: lazily<Takeover>(o, on, { type: resources.takeovers, ...named }),
     jobs: lazily(o, on, {
       type: resources.jobs,
@@ -123,6 +133,8 @@ function createJobIndex(changed: (cronJob: Key) => void) {
   const views = new Map<Key, Map<string, JobView>>();
   /** By uid. Users may change the owner of a Job. */
   const owners = new Map<string, Key>();
+  /** It outlasts the Job, which may be gone before a ledger can take note of it. */
+  const started = new Map<Key, number>();
 
   function remove({ metadata: { uid } }: Job): void {
     const key = owners.get(uid);
@@ -138,10 +150,24 @@ function createJobIndex(changed: (cronJob: Key) => void) {
     const key = cronJobOf(job);
     if (owners.get(uid) !== key) remove(job);
     if (key === undefined) return;
+    const view = viewOf(job);
+    const { tick = 0 } = view;
+    // People create Jobs as well, and may put any time there.
+    if (!owners.has(uid) && tick <= parseTime(job.metadata.creationTimestamp) + LEAD_MS) {
+      started.set(key, Math.max(tick, started.get(key) ?? 0));
+    }
     owners.set(uid, key);
-    views.set(key, (views.get(key) ?? new Map<string, JobView>()).set(uid, viewOf(job)));
+    views.set(key, (views.get(key) ?? new Map<string, JobView>()).set(uid, view));
     changed(key);
   }
 
-  return { put, remove, of: (key: Key): JobView[] => [...(views.get(key)?.values() ?? [])] };
+  return {
+    put,
+    remove,
+    forget: (key: Key): void => void started.delete(key),
+    of: (key: Key) => ({
+      jobs: [...(views.get(key)?.values() ?? [])],
+      lastStarted: started.get(key),
+    }),
+  };
 }

@@ -1,7 +1,8 @@
 /** With spec.cronJobRef, each scheduled time belongs to the CronJob controller or to the operator, never to both (ADR 52). */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { backlogOf } from "../backlog.ts";
-import { expiryOf, holdOf, LEAD_MS } from "../hold.ts";
+import { expiryOf, holdOf, SETTLE_MS } from "../hold.ts";
+import { ticksFrom } from "../ledger.ts";
 import { jobInTheWay, referenceOf } from "../reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../text.ts";
@@ -14,7 +15,7 @@ const notHeld = (name: string): Decision =>
 /** The ledger continues after the last time of the CronJob controller. */
 export function decideFollow(known: Known): Decision | undefined {
   const { s, owner, ledger } = known;
-  const { cronJob, jobs = [], name = "" } = referenceOf(owner) ?? {};
+  const { cronJob, lastStarted = 0, name = "" } = referenceOf(owner) ?? {};
   if (cronJob === undefined || known.standsBack !== undefined) return undefined;
   const hold = holdOf(owner, cronJob);
   const isEdited = ledger.schedule !== specText(owner.spec);
@@ -22,18 +23,36 @@ export function decideFollow(known: Known): Decision | undefined {
   if (hold === undefined) return isEdited ? notHeld(name) : undefined;
   // In a fleet, the times before are those of other clusters.
   const created = owner.spec.fleet ? 0 : parseTime(cronJob.metadata.creationTimestamp);
-  // People create Jobs as well, and may put any time there.
-  const started = jobs.map(({ tick = 0 }) => (tick <= s.now + LEAD_MS ? tick : 0));
-  const tick = started.reduce((a, b) => Math.max(a, b), Math.max(hold.after, created));
+  const last = Math.max(hold.after, lastStarted);
+  const tick = Math.max(hasStoodBy(known, last) ? 0 : last, created);
   if (tick <= ledger.lastTick) return undefined;
   const message = `it continues after ${rfc3339(tick)}, the last time of CronJob ${name}`;
   if (!isOurTurn(s, `follow ${tick}`)) return nothing(Reason.StandBy, message);
   const { from, schedule } = backlogOf(ledger, known.schedule);
-  const lost = isEdited ? null : schedule.lastFire(from, created);
+  const lost = isEdited
+    ? null
+    : schedule.lastFire(from, Math.min(tick, Math.max(created, hold.lapsed)));
   if (lost === null) return { do: "follow", tick, reason: Reason.CronJobHeld, message };
   const { count, text } = missedRuns(schedule, from, lost);
-  const why = `${text} missed: CronJob ${name} was deleted`;
-  return { do: "miss", tick: lost, count, reason: Reason.CronJobNotFound, message: why };
+  const [reason, why] =
+    lost <= created
+      ? [Reason.CronJobNotFound, "was deleted"]
+      : [Reason.Superseded, "has started a later run while the operator was away"];
+  return {
+    do: "miss",
+    tick: lost,
+    count,
+    reason,
+    message: `${text} missed: CronJob ${name} ${why}`,
+  };
+}
+
+/** In a fleet, another cluster may have run the times that the CronJob left out before it was taken over. */
+function hasStoodBy({ owner, ledger, schedule }: Known, last: number): boolean {
+  if (owner.spec.fleet === undefined || last > ticksFrom(ledger)) return false;
+  if (jobInTheWay(owner) !== undefined) return false;
+  const open = schedule.next(last) ?? Infinity;
+  return open < parseTime(owner.metadata.creationTimestamp) - SETTLE_MS;
 }
 
 /** No time is decided while the CronJob controller may start it. */

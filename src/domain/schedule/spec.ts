@@ -104,6 +104,8 @@ export function specOfText(text: string): ScheduleSpec | undefined {
   if (!Array.isArray(value)) {
     return typeof value === "object" && value !== null ? value : undefined;
   }
-  const [schedule, timeZone] = value as [string, string | null];
+  const [schedule, timeZone] = value as [string | null, string | null];
+  // Of a reference whose CronJob was missing.
+  if (schedule === null) return {};
   return { schedule, ...(timeZone === null ? {} : { timeZone }) };
 }
