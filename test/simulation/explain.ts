@@ -2,6 +2,7 @@
 import type { FleetPlan } from "./fleet/plan.ts";
 import { clock, type Rules } from "./judge/seen.ts";
 import type { Plan } from "./plan.ts";
+import { smallerTakeover } from "./takeover/plan.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 
 const OPTIONAL = ["limit", "deadlineSeconds", "pendingSeconds", "ttlSeconds", "mutex"] as const;
@@ -38,6 +39,7 @@ function* smallerFleet(plan: FleetPlan): Iterable<FleetPlan> {
 }
 
 function* simplerThan(plan: AnyPlan): Iterable<AnyPlan> {
+  if ("cronJob" in plan) return yield* smallerTakeover(plan);
   yield* "sites" in plan ? smallerFleet(plan) : smallerCluster(plan);
   const { jobs } = plan;
   for (const [i, job] of jobs.entries()) {
@@ -73,6 +75,12 @@ export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> 
     if (!isRepeated) told.push(`${clock(at).padEnd(9)} ${withTimes(line)}`);
     else if (told.at(-1) !== "          …") told.push("          …");
   }
+  const steps = plan.steps.map((step) => `step: ${JSON.stringify(step)}`);
+  return [...settingOf(plan), ...steps, ...told].join("\n");
+}
+
+function settingOf(plan: AnyPlan): string[] {
+  if ("cronJob" in plan) return [JSON.stringify({ ...plan, steps: undefined })];
   return [
     "sites" in plan
       ? `replicas: ${plan.sites.map(({ name, replicas }) => `${name} ${replicas}`).join(", ")}`
@@ -81,9 +89,7 @@ export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> 
       ({ name, every, rules, fleet, isInterval }) =>
         `${name}: ${isInterval === true ? "@" : ""}every ${every} s ${JSON.stringify({ ...rules, fleet })}`,
     ),
-    ...plan.steps.map((step) => `step: ${JSON.stringify(step)}`),
-    ...told,
-  ].join("\n");
+  ];
 }
 
 /** The number in the name of a Job, as the time that it stands for. */

@@ -7,15 +7,29 @@ import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
 import { planOf } from "./plan.ts";
 import { RARE, ROWS } from "./rows.ts";
+import { takeoverPlanOf } from "./takeover/plan.ts";
+import { TAKEOVER_RARE, TAKEOVER_ROWS } from "./takeover/rows.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 
-const IS_FLEET = process.argv.includes("--fleet");
-const FLEET_FLAG = IS_FLEET ? ["--fleet"] : [];
-const draw = IS_FLEET ? fleetPlanOf : planOf;
-const ALL_ROWS: Record<string, AnyPlan> = { ...ROWS, ...FLEET_ROWS };
+interface Family {
+  flags: string[];
+  draw(seed: number): AnyPlan;
+  fixed: Record<string, AnyPlan>;
+}
+
+const FAMILIES: Family[] = [
+  { flags: ["--takeover"], draw: takeoverPlanOf, fixed: { ...TAKEOVER_ROWS, ...TAKEOVER_RARE } },
+  { flags: ["--fleet"], draw: fleetPlanOf, fixed: { ...FLEET_ROWS, ...FLEET_RARE } },
+  { flags: [], draw: planOf, fixed: RARE },
+];
+const { flags, draw, fixed } = FAMILIES.find((one) =>
+  one.flags.every((flag) => process.argv.includes(flag)),
+)!;
+const ALL_ROWS: Record<string, AnyPlan> = { ...ROWS, ...FLEET_ROWS, ...TAKEOVER_ROWS };
 
 const USAGE = `node test/simulation/main.ts [options]
   --fleet            plans of fleets, and not of one cluster
+  --takeover         plans of CronJobs that are taken over
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
   --brief            only count the violations
@@ -23,7 +37,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --kind TEXT        with --seed: the violation to keep (default: the first)
   --plan             with --seed: print the shrunk plan, for rare.json
   --whole            with --seed: do not shrink
-  --rare             play the plans of rare.json; with --fleet, all fixed plans of fleets
+  --rare             play the plans of rare.json; with --fleet or --takeover, all their fixed plans
   --row NAME         print the timeline of a fixed plan: ${Object.keys(ALL_ROWS).join(", ")}`;
 
 interface Tally {
@@ -53,7 +67,7 @@ async function playAll(from: number, to: number): Promise<Tally> {
 const NODE_FLAGS = ["--max-semi-space-size=64", "--min-semi-space-size=64", "--single-threaded-gc"];
 
 async function playApart(from: number, to: number): Promise<Tally> {
-  const child = fork(import.meta.filename, ["--part", ...FLEET_FLAG, "--seeds", `${from}..${to}`], {
+  const child = fork(import.meta.filename, ["--part", ...flags, "--seeds", `${from}..${to}`], {
     execArgv: NODE_FLAGS,
   });
   let tally: Tally | undefined;
@@ -71,11 +85,7 @@ async function explain(seed: number, wanted: string | undefined, whole = false):
   console.log(`\nseed ${seed}: ${kind ?? "no such violation"}`);
   console.log(await (isWhole ? timelineOf(plan) : timelineOf(await shrink(plan, kind), kind)));
   if (kind !== undefined) {
-    console.log(
-      "again: node test/simulation/main.ts",
-      ...FLEET_FLAG,
-      `--seed ${seed} --kind "${kind}"`,
-    );
+    console.log("again: node test/simulation/main.ts", ...flags, `--seed ${seed} --kind "${kind}"`);
   }
   return violations.length === 0;
 }
@@ -114,8 +124,7 @@ async function playMany(from: number, to: number, processes: number, brief: bool
 
 async function playRare(): Promise<boolean> {
   let isWell = true;
-  const plans: Record<string, AnyPlan> = IS_FLEET ? { ...FLEET_ROWS, ...FLEET_RARE } : RARE;
-  for (const [name, plan] of Object.entries(plans)) {
+  for (const [name, plan] of Object.entries(fixed)) {
     if ((await tryPlan(plan)).violations.length === 0) continue;
     isWell = false;
     console.log(`${name}:\n${await timelineOf(plan)}`);
@@ -134,6 +143,7 @@ async function main(): Promise<boolean> {
       kind: text,
       row: text,
       fleet: flag,
+      takeover: flag,
       brief: flag,
       rare: flag,
       plan: flag,

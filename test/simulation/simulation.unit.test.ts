@@ -69,3 +69,16 @@ describe("a fleet on virtual time", () => {
     expect((await simulate("--row", "blue-green")).output).toBe(output);
   });
 });
+
+describe("a CronJob that is taken over, on virtual time", () => {
+  it("does what the docs say in the fixed plans", async () => {
+    const { ok, output } = await simulate("--takeover", "--rare");
+    expect(ok ? "" : output).toBe("");
+  });
+
+  it("does what the docs say in 40 random histories", async () => {
+    const { ok, output } = await simulate("--takeover", "--seeds", "1..40");
+    expect(ok ? "" : output).toBe("");
+    expect(output).toContain("40 histories, 0 with a violation");
+  });
+});

@@ -6,11 +6,14 @@ import { judgeFleet } from "./judge/fleet/judge.ts";
 import { judge } from "./judge/judge.ts";
 import type { Seen, Violation } from "./judge/seen.ts";
 import type { Plan } from "./plan.ts";
+import { judgeTakeover } from "./takeover/judge.ts";
+import type { TakeoverPlan } from "./takeover/plan.ts";
+import { playTakeover } from "./takeover/world.ts";
 import type { Tell } from "./world/stage.ts";
 import { BEGIN } from "./world/time.ts";
 import { play } from "./world/world.ts";
 
-export type AnyPlan = Plan | FleetPlan;
+export type AnyPlan = Plan | FleetPlan | TakeoverPlan;
 
 export interface Verdict {
   violations: Violation[];
@@ -19,6 +22,11 @@ export interface Verdict {
 }
 
 export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
+  if ("cronJob" in plan) {
+    const seen = await playTakeover(plan, tell);
+    const virtualMs = seen.end - seen.begin;
+    return { violations: judgeTakeover(plan, seen), runs: seen.runs.length, virtualMs };
+  }
   if ("sites" in plan) {
     const seen = await playFleet(plan, tell);
     return { violations: judgeFleet(seen), runs: runsIn(seen.sites), virtualMs: seen.end - BEGIN };

@@ -73,7 +73,7 @@ function seenOf({ name, seen, orders, slow, builtAt }: Site, end: number): SiteS
   return { ...seen, name, orders, slow, builtAt, goneAt: Infinity, end };
 }
 
-function createWorld(plan: FleetPlan, tell: Tell): World {
+export function createWorld(plan: FleetPlan, tell: Tell): World {
   const time = createTime();
   const sites = plan.sites.map(({ name }, i): Site => {
     const label = `${name}${plan.sites.findIndex((one) => one.name === name) < i ? "'" : ""}`;
@@ -121,7 +121,7 @@ function connect({ time, sites, votes: all }: World, i: number, o: Parameters<Co
   return { fleet, clock, breakWatches };
 }
 
-function build({ plan, time, sites }: World, i: number): void {
+export function build({ plan, time, sites }: World, i: number): void {
   const { replicas } = plan.sites[i]!;
   if (replicas > 0) sites[i]!.builtAt = time.now;
   for (let slot = 0; slot < replicas; slot++) sites[i]!.replicas.start(slot);

@@ -69,6 +69,9 @@ export function createClient(
   const { time, api, fault, random } = stage;
   const wayMs = (): number => way.distanceMs + 1 + random() * 6;
 
+  const count = (what: string): void =>
+    void stage.requests.set(what, (stage.requests.get(what) ?? 0) + 1);
+
   function call(
     verb: Verb,
     { plural }: ResourceType,
@@ -76,6 +79,7 @@ export function createClient(
     serve: (sentAt: number) => unknown,
   ): Promise<never> {
     const { promise, resolve, reject } = Promise.withResolvers<never>();
+    count(`${verb} ${plural}`);
     const timeoutMs = how.timeoutMs ?? way.timeoutMs;
     const timeOut = (): void => {
       const message = `no answer from the API server within ${timeoutMs} ms`;
@@ -134,6 +138,7 @@ export function createClient(
   function watch(type: ResourceType, request: WatchRequest<Stored>): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const { objects, changes, listeners } = api.table(type.plural);
+    count(`watch ${type.plural} ${request.labelSelector ?? ""}`);
     const matches = matchOfWatch(request);
     let isOpen = true;
     let lastAt = 0;

@@ -34,7 +34,9 @@ export function createCluster(stage: Stage, jobs: readonly JobPlan[], connect?: 
   const people = createPeople(stage, seen, jobs);
   const started = jobs.map(() => 0);
   const nodes = startNodes(stage, ({ metadata }) => {
-    const i = jobs.findIndex(({ name }) => name === metadata.labels?.[NAME_LABEL]);
+    const found = jobs.findIndex(({ name }) => name === metadata.labels?.[NAME_LABEL]);
+    // Other Jobs, such as those of a CronJob, work like the first one.
+    const i = Math.max(0, found);
     const { work } = jobs[i]!;
     return work[started[i]!++ % work.length]!;
   });

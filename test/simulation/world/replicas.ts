@@ -182,6 +182,7 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
         statusFailed: failed,
         historyFailed: failed,
         logFailed: failed,
+        takeoverFailed: failed,
       },
     };
   }

@@ -4,14 +4,14 @@ import type { Stored } from "./api-server.ts";
 
 type Match = (object: Stored) => boolean;
 
-const TERM = /([\w./-]+)(?:(!?=)([^,]*)| in \(([^)]*)\))?/g;
+const TERM = /(!?)([\w./-]+)(?:(!?=)([^,]*)| in \(([^)]*)\))?/g;
 
 function termsOf(selector: string, read: (name: string) => (object: Stored) => unknown): Match[] {
-  return [...selector.matchAll(TERM)].map(([, name, operator, value, set]): Match => {
+  return [...selector.matchAll(TERM)].map(([, not, name, operator, value, set]): Match => {
     const of = read(name!);
     const values: unknown[] | undefined = set?.split(",");
     if (values !== undefined) return (object) => values.includes(of(object));
-    if (operator === undefined) return (object) => of(object) !== undefined;
+    if (operator === undefined) return (object) => (of(object) === undefined) === (not === "!");
     return (object) => (of(object) === value) === (operator === "=");
   });
 }

@@ -44,6 +44,8 @@ export function createStage(seed: number, tell: Tell, time = createTime(), index
     onChange: (listener: () => void): void => void listeners.push(listener),
     /** How often etcd went down for a restore. No request outlasts that. */
     restores: 0,
+    /** How often the operator has sent each kind of request, as "verb plural". */
+    requests: new Map<string, number>(),
     fault,
     say: tell && ((line: string): void => tell(time.now, line)),
     /** While the API server carries out a request of the operator: when that request left. */

@@ -1,0 +1,213 @@
+/**
+ * Stands in for the CronJob controller of Kubernetes 1.36, and for the admission policy of the chart. As the real one, it reads
+ * from a cache, creates the Job before it writes the status, and repeats what has failed later and later.
+ */
+import type { CronJob } from "../../../src/api/cron-job.ts";
+import type { Job } from "../../../src/api/types.ts";
+import { parseSpec, type Schedule } from "../../../src/domain/schedule/index.ts";
+import { hasReason } from "../../../src/kube/index.ts";
+import { resources } from "../../../src/kube/kinds.ts";
+import type { Stored } from "../world/api-server.ts";
+import type { Stage } from "../world/stage.ts";
+import { stamp } from "../world/time.ts";
+
+export const SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
+export const NAMESPACE = "team";
+
+type Status = NonNullable<CronJob["status"]> & { active?: { name: string; uid: string }[] };
+
+const REQUEST_MS = 8;
+const AFTER_TIME_MS = 100;
+const BACK_OFF = { firstMs: 5, lastMs: 1_000_000 };
+/** The policy reads Takeovers from a cache, too. */
+const POLICY_LAG_MS = 50;
+
+const schedules = new Map<string, Schedule>();
+
+/** test/vectors shows that this policy reads a schedule as Kubernetes does. */
+export function scheduleOf({ schedule, timeZone = "UTC" }: Partial<CronJob["spec"]>): Schedule {
+  const key = `${schedule} ${timeZone}`;
+  if (!schedules.has(key)) {
+    const parsed = parseSpec({ schedule: schedule!, timeZone, dstPolicy: "Kubernetes" }, "");
+    if (!parsed.ok) throw new Error(parsed.message);
+    schedules.set(key, parsed.schedule);
+  }
+  return schedules.get(key)!;
+}
+
+export function jobOf({ metadata, spec }: CronJob, name: string, annotations: object): Stored {
+  const { uid, namespace } = metadata;
+  const owner = {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    name: metadata.name,
+    uid,
+    controller: true,
+  };
+  const job = { metadata: { name, namespace, annotations, ownerReferences: [owner] } };
+  return { ...job, spec: spec.jobTemplate!.spec } as unknown as Stored;
+}
+
+const ownerOf = ({ metadata }: Job): string | undefined =>
+  metadata.ownerReferences?.find(({ kind }) => kind === "CronJob")?.name;
+const isFinished = ({ status }: Job): boolean => status?.conditions !== undefined;
+
+const countsFrom = ({ metadata, status }: CronJob): number =>
+  Date.parse(status?.lastScheduleTime ?? metadata.creationTimestamp);
+
+export function startCronController(stage: Stage, lagMs: number, hasPolicy: boolean) {
+  const { time, api, say, fault } = stage;
+  const cronJobs = new Map<string, CronJob>();
+  const jobs = new Map<string, Job>();
+  const queues = new Map<
+    string,
+    { isBusy?: boolean; isDirty?: boolean; failures: number; at: number }
+  >();
+  const takeovers = new Set<string>();
+  const state = { hasPolicy, deafUntil: 0, refusals: [] as number[] };
+  let heardAt = 0;
+
+  function hear(update: () => void): void {
+    heardAt = Math.max(heardAt, time.now + lagMs, state.deafUntil);
+    time.after(heardAt - time.now, update);
+  }
+
+  async function request<T>(serve: () => T): Promise<T> {
+    await new Promise<void>((resolve) => time.after(REQUEST_MS, resolve));
+    if (fault("apiAway") !== undefined) throw new Error("connection refused");
+    return serve();
+  }
+
+  function untilNext(cronJob: CronJob): number {
+    const schedule = scheduleOf(cronJob.spec);
+    const from = countsFrom(cronJob);
+    return schedule.next(schedule.lastFire(from, time.now) ?? from)! + AFTER_TIME_MS - time.now;
+  }
+
+  function admit(cronJob: CronJob, job: Stored): Stored {
+    if (state.hasPolicy && takeovers.has(cronJob.metadata.name)) {
+      say?.(`    the policy refuses Job ${job.metadata.name}`);
+      state.refusals.push(time.now);
+      throw new Error("denied");
+    }
+    return api.create(resources.jobs, job);
+  }
+
+  /** Changes `status`. @returns whether to look again at the next time */
+  async function start(cronJob: CronJob, status: Status): Promise<boolean> {
+    const { metadata, spec } = cronJob;
+    if (spec.suspend === true) return false;
+    const oldest = time.now - (spec.startingDeadlineSeconds ?? Infinity) * 1000;
+    const due = scheduleOf(spec).lastFire(Math.max(countsFrom(cronJob), oldest), time.now);
+    if (due === null) return true;
+    const place = { namespace: NAMESPACE, name: `${metadata.name}-${Math.floor(due / 60_000)}` };
+    const { active = [] } = status;
+    if (active.some(({ name }) => name === place.name)) return true;
+    if (spec.concurrencyPolicy === "Forbid" && active.length > 0) return true;
+    for (const { name } of spec.concurrencyPolicy === "Replace" ? active : []) {
+      await request(() => api.delete("jobs", { ...place, name }));
+      status.active = status.active!.filter((one) => one.name !== name);
+    }
+    const job = await request(() =>
+      admit(cronJob, jobOf(cronJob, place.name, { [SCHEDULED]: stamp(due) })),
+    ).catch((error: unknown) => {
+      if (!hasReason(error, "AlreadyExists")) throw error;
+      return request(() => api.get("jobs", place));
+    });
+    if (job.metadata.ownerReferences?.[0]?.uid !== metadata.uid) return false;
+    status.active = [...(status.active ?? []), { name: place.name, uid: job.metadata.uid }];
+    status.lastScheduleTime = stamp(due);
+    return true;
+  }
+
+  /** @returns when to look again, ms from now */
+  async function sync(name: string): Promise<number | undefined> {
+    const cronJob = cronJobs.get(name);
+    if (cronJob === undefined) return undefined;
+    const status: Status = { ...cronJob.status };
+    for (const one of status.active ?? []) {
+      const job = jobs.get(one.uid);
+      const place = { namespace: NAMESPACE, name: one.name };
+      const isOver = job ? isFinished(job) : !(await request(() => api.find("jobs", place)));
+      if (isOver) status.active = status.active!.filter((other) => other !== one);
+    }
+    try {
+      return (await start(cronJob, status)) ? untilNext({ ...cronJob, status }) : undefined;
+    } finally {
+      if (JSON.stringify(status) !== JSON.stringify(cronJob.status ?? {})) {
+        await request(() => api.update("cronjobs", { ...cronJob, status }));
+      }
+    }
+  }
+
+  function queueOf(name: string) {
+    if (!queues.has(name)) queues.set(name, { failures: 0, at: Infinity });
+    return queues.get(name)!;
+  }
+
+  /** Of two moments, the work queue keeps the earlier one. */
+  function addAfter(name: string, ms: number): void {
+    const queue = queueOf(name);
+    const at = time.now + ms;
+    if (at >= queue.at) return;
+    queue.at = at;
+    time.after(ms, () => {
+      if (queue.at !== at) return;
+      queue.at = Infinity;
+      void add(name);
+    });
+  }
+
+  async function add(name: string): Promise<void> {
+    const queue = queueOf(name);
+    queue.isDirty = true;
+    while (queue.isDirty && queue.isBusy !== true) {
+      Object.assign(queue, { isBusy: true, isDirty: false });
+      try {
+        const ms = await sync(name);
+        if (ms !== undefined) queue.failures = 0;
+        if (ms !== undefined) addAfter(name, ms);
+      } catch {
+        addAfter(name, Math.min(BACK_OFF.firstMs * 2 ** queue.failures++, BACK_OFF.lastMs));
+      }
+      queue.isBusy = false;
+    }
+  }
+
+  api.on<CronJob>("cronjobs", ({ before, after }) =>
+    hear(() => {
+      const { name } = (after ?? before)!.metadata;
+      if (after === undefined) return void cronJobs.delete(name);
+      cronJobs.set(name, after);
+      const isEdited = before !== undefined && before.spec.schedule !== after.spec.schedule;
+      return isEdited ? addAfter(name, untilNext(after)) : void add(name);
+    }),
+  );
+  api.on<Job>("jobs", ({ before, after }) => {
+    const job = (after ?? before)!;
+    const name = ownerOf(job);
+    if (name === undefined) return;
+    hear(() => {
+      if (after === undefined) jobs.delete(job.metadata.uid);
+      else jobs.set(job.metadata.uid, job);
+      void add(name);
+    });
+  });
+  api.on<Stored>("takeovers", ({ before, after }) => {
+    const { name } = (after ?? before)!.metadata;
+    time.after(POLICY_LAG_MS, () => void takeovers[after ? "add" : "delete"](name));
+  });
+
+  return {
+    state,
+    /** The control plane starts again after a restore. */
+    restart(): void {
+      const all = <T>(plural: string) => [...api.table(plural).objects.values()] as T[];
+      for (const cache of [cronJobs, jobs, takeovers]) cache.clear();
+      for (const { metadata } of all<Stored>("takeovers")) takeovers.add(metadata.name);
+      for (const job of all<Job>("jobs")) jobs.set(job.metadata.uid, job);
+      for (const one of all<CronJob>("cronjobs")) cronJobs.set(one.metadata.name, one);
+      for (const name of cronJobs.keys()) void add(name);
+    },
+  };
+}

@@ -1,0 +1,373 @@
+/** Knows only docs/cronjob-ref.md and ADR 52. */
+import type { CronJob } from "../../../src/api/cron-job.ts";
+import type { LockedCronJob } from "../../../src/api/types.ts";
+import {
+  afterClear,
+  blindOf,
+  covers,
+  excusesOf,
+  meets,
+  NOTICE_MS,
+  STEP_MS,
+} from "../judge/faults.ts";
+import type { Span } from "../judge/faults.ts";
+import { clock, type Violation } from "../judge/seen.ts";
+import { stamp } from "../world/time.ts";
+import { scheduleOf } from "./cron-controller.ts";
+import type { Act, Expected, TakeoverPlan } from "./plan.ts";
+import {
+  imageOf,
+  readyOf,
+  type Run,
+  type Scene,
+  type SiteSeen,
+  type TakeoverSeen,
+} from "./seen.ts";
+
+const LEAD_MS = 20_000;
+/** For a change of hands, and the wait after a late hold. */
+const PATIENCE_MS = 35_000;
+/** In the time of rest, for each run and for the rest. */
+const MOST_WRITES = 20;
+
+interface Case extends TakeoverSeen {
+  plan: TakeoverPlan;
+  /** When the operator may be late. */
+  excuses: Span[];
+  /** When it may act on an old object. */
+  blind: Span[];
+  acts: Act[];
+  uninstalledAt: number;
+}
+
+type Found = Iterable<Violation>;
+
+export function judgeTakeover(plan: TakeoverPlan, seen: TakeoverSeen): Violation[] {
+  const faults = seen.sites.flatMap((site) => site.faults);
+  const acts = seen.sites.flatMap((site) => site.acts);
+  const uninstalledAt = acts.find((act) => act.do === "uninstall")?.at ?? Infinity;
+  const excuses = excusesOf(
+    faults
+      .filter(({ from }) => from < uninstalledAt)
+      .map((one) => ({
+        ...one,
+        to: one.to > uninstalledAt && one.kind === "outage" ? uninstalledAt : one.to,
+      })),
+  );
+  const c = { ...seen, plan, excuses, blind: blindOf(faults), acts, uninstalledAt };
+  const rules = plan.expected ? [asExpected] : [lost, atRest];
+  return [
+    ...seen.errors.map((text) => ({ kind: "error", at: seen.end, text })),
+    ...[twice, wrongStart, overlap, ...rules].flatMap((rule) => [...rule(c)]),
+  ];
+}
+
+const scenesIn = ({ scenes }: SiteSeen, from: number, to: number): Scene[] =>
+  scenes.filter((scene, i) => scene.from <= to && (scenes[i + 1]?.from ?? Infinity) >= from);
+const cronJobIn = ({ cronJobs }: Scene, name: string): CronJob | undefined =>
+  cronJobs.find(({ metadata }) => metadata.name === name);
+const usersIn = ({ owners }: Scene, name: string): LockedCronJob[] =>
+  owners.filter(({ spec, metadata }) => (spec.cronJobRef?.name ?? metadata.name) === name);
+const isBack = ({ metadata }: LockedCronJob): boolean =>
+  Object.values(metadata.annotations ?? {}).includes("back");
+const did = ({ acts }: Case, from: number, to: number, ...kinds: Act["do"][]): boolean =>
+  acts.some(({ at, do: what }) => from <= at && at <= to && kinds.includes(what));
+const textOf = ({ of, time, by }: Run): string => `${of} ${clock(time)} by ${by}`;
+
+/** A reference has named the CronJob of this run for a while, and has not left. */
+const wasTaken = (c: Case, { site, of, createdAt }: Run): boolean =>
+  createdAt < c.uninstalledAt &&
+  !did(c, createdAt - PATIENCE_MS, createdAt, "delete", "giveBack", "refer") &&
+  scenesIn(c.sites[site]!, createdAt - PATIENCE_MS, createdAt).every((scene) => {
+    const users = usersIn(scene, of);
+    return users.length > 0 && !users.some(isBack);
+  });
+
+function* twice(c: Case): Found {
+  const runs = c.runs.filter(({ by, hadPod }) => by !== "hand" && hadPod);
+  for (const [i, run] of runs.entries()) {
+    const first = runs.slice(0, i).findLast(({ of, time }) => of === run.of && time === run.time);
+    if (first === undefined) continue;
+    // The CronJob controller repeats its own time when it cannot write the status.
+    if (first.by === "cronjob" && run.by === "cronjob") continue;
+    if (isForgotten(c, first, run) || isUnknownToFleet(c, first, run)) continue;
+    const kind = `twice: ${first.by}, then ${run.by}${first.site === run.site ? "" : " elsewhere"}`;
+    yield { kind, at: run.createdAt, text: textOf(run) };
+  }
+}
+
+/** Only the marks of the operator outlast a restore, and only that LockedCronJob reads them. */
+function isForgotten(c: Case, first: Run, run: Run): boolean {
+  const restore = c.sites[run.site]!.faults.find(({ kind }) => kind === "restore");
+  if (restore === undefined || first.createdAt > restore.to || run.createdAt < restore.to)
+    return false;
+  const isMoved = did(
+    c,
+    restore.backupAt! - PATIENCE_MS,
+    run.createdAt,
+    "refer",
+    "delete",
+    "giveBack",
+  );
+  return first.by === "cronjob" || run.by === "cronjob" || isMoved;
+}
+
+/** A CronJob that is not taken over knows nothing of the fleet, nor the fleet of it. */
+function isUnknownToFleet(c: Case, first: Run, run: Run): boolean {
+  if (first.site === run.site) return false;
+  const theirs = [first, run].find(({ by }) => by === "cronjob");
+  if (theirs === undefined) return false;
+  const since = (site: number): number =>
+    c.sites[site]!.acts.find((act) => act.do === "refer")?.at ?? Infinity;
+  if (theirs === run) return !wasTaken(c, run) || meets(c.excuses, since(run.site), run.createdAt);
+  return run.time > since(run.site) - NOTICE_MS;
+}
+
+/** The image of that moment, and no start in a suspension. */
+function* wrongStart(c: Case): Found {
+  for (const run of c.runs) {
+    const { by, of, sentAt, createdAt: at } = run;
+    if (run.time > at) yield { kind: "too early", at, text: textOf(run) };
+    if (by === "cronjob" && wasTaken(c, run) && !meets(c.excuses, run.time - 2 * PATIENCE_MS, at)) {
+      const isLateHold =
+        !c.plan.hasPolicy && did(c, at - PATIENCE_MS, at, "editSchedule", "deploy");
+      const isCopy = usersIn(scenesIn(c.sites[run.site]!, at, at)[0]!, of).some(
+        ({ spec }) => !spec.cronJobRef,
+      );
+      if (!isLateHold && !isCopy)
+        yield { kind: "the CronJob runs while it is taken over", at, text: textOf(run) };
+    }
+    if (by !== "operator" || !run.hadPod || meets([...c.blind, ...c.excuses], run.time, sentAt))
+      continue;
+    const scenes = scenesIn(c.sites[run.site]!, sentAt - NOTICE_MS, at);
+    const sources = scenes.flatMap((scene) =>
+      usersIn(scene, of).map(({ spec }) => ({
+        spec,
+        from: spec.cronJobRef ? cronJobIn(scene, of)?.spec : spec,
+      })),
+    );
+    if (!sources.some(({ from }) => from && imageOf(from.jobTemplate!.spec) === run.image)) {
+      yield { kind: "an old image", at, text: `${textOf(run)} has ${run.image}` };
+    }
+    const isClaimed = c.sites[run.site]!.faults.some(
+      (one) => run.time - STEP_MS < one.from && one.from < at,
+    );
+    if (
+      !isClaimed &&
+      sources.every(({ spec, from }) => spec.suspend === true || from?.suspend === true)
+    ) {
+      yield { kind: "starts while it is suspended", at, text: textOf(run) };
+    }
+  }
+}
+
+function* overlap(c: Case): Found {
+  const { plan } = c;
+  if (plan.cronJob.concurrencyPolicy !== "Forbid" && plan.own.concurrencyPolicy === undefined)
+    return;
+  for (const run of c.runs.filter(({ by, hadPod }) => by !== "hand" && hadPod)) {
+    const { sentAt, createdAt: at } = run;
+    const other = c.runs.find((one) => {
+      if (one.of !== run.of || one.createdAt > sentAt - NOTICE_MS || one.overAt <= at) return false;
+      if (one.site !== run.site) return one.by === "operator" && run.by === "operator";
+      if (run.by === "operator")
+        return !meets([...c.blind, ...c.excuses], one.createdAt, one.createdAt + NOTICE_MS);
+      // The runs of the CronJob controller obey only the CronJob. But a move back waits for the active run.
+      const isAlone =
+        !plan.hasPolicy || at > c.uninstalledAt || did(c, one.createdAt - NOTICE_MS, at, "refer");
+      return (
+        one.by === "operator" &&
+        (!isAlone ||
+          (did(c, one.createdAt, at, "giveBack") && at < c.uninstalledAt && c.excuses.length === 0))
+      );
+    });
+    if (other !== undefined) {
+      yield {
+        kind: `overlap: ${other.by}, then ${run.by}`,
+        at,
+        text: `${textOf(run)} beside ${textOf(other)}`,
+      };
+    }
+  }
+}
+
+/** When nothing may start for a reason that people have given. */
+function pausesOf(c: Case, name: string): Span[] {
+  const spans: Span[] = [];
+  const moments = c.sites
+    .flatMap(({ scenes }) => scenes.map(({ from }) => from))
+    .sort((a, b) => a - b);
+  for (const [i, from] of moments.entries()) {
+    const runs = c.sites.some(({ scenes }) => {
+      const scene = scenes.findLast((one) => one.from <= from)!;
+      const users = usersIn(scene, name);
+      const spec = users.find((one) => !one.spec.cronJobRef)?.spec ?? cronJobIn(scene, name)?.spec;
+      return (
+        spec &&
+        spec.suspend !== true &&
+        !users.some((one) => one.spec.suspend === true && !isBack(one))
+      );
+    });
+    if (!runs) spans.push({ from, to: moments[i + 1] ?? Infinity });
+  }
+  return spans;
+}
+
+function* lost(c: Case): Found {
+  const site = c.sites[0]!;
+  const { concurrencyPolicy, startingDeadlineSeconds = Infinity } = c.plan.cronJob;
+  for (const name of ["payout", "other"]) {
+    const runs = c.runs.filter(({ of }) => of === name);
+    const waits =
+      concurrencyPolicy === "Forbid" ||
+      c.plan.own.concurrencyPolicy !== undefined ||
+      did(c, 0, c.end, "giveBack");
+    // A run of another CronJob may be in the way, after a reference was pointed elsewhere.
+    const busy = waits
+      ? c.runs.map(({ createdAt, overAt }) => ({ from: createdAt, to: overAt + 2_000 }))
+      : [];
+    const spans = [...c.excuses, ...pausesOf(c, name), ...busy, ...backOffOf(c)].sort(
+      (a, b) => a.from - b.from,
+    );
+    for (let time = c.begin + 60_000; time < c.end - PATIENCE_MS; time += 60_000) {
+      const specs = c.sites
+        .flatMap((one) => scenesIn(one, time - NOTICE_MS, time + NOTICE_MS))
+        .flatMap((scene) => cronJobIn(scene, name)?.spec ?? []);
+      const exists = scenesIn(site, time - NOTICE_MS, time).every((scene) =>
+        cronJobIn(scene, name),
+      );
+      if (!exists || specs.some((spec) => scheduleOf(spec).next(time - 1) !== time)) continue;
+      const run = runs.find((one) => one.time === time);
+      const isCalm =
+        !meets(spans, time - PATIENCE_MS, time - 1) &&
+        !c.acts.some(({ at }) => time - PATIENCE_MS < at && at < time + STEP_MS);
+      const slackMs = c.plan.isFleet === true ? 3 * STEP_MS : STEP_MS;
+      const isHit = c.sites.some(({ faults }) =>
+        faults.some(({ from }) => Math.abs(from - time) < PATIENCE_MS),
+      );
+      const isQueued = runs.some((one) => one.time < time && one.createdAt >= time);
+      if (isCalm && !isHit && !isQueued && (run?.createdAt ?? Infinity) > time + slackMs) {
+        yield {
+          kind: run ? "late" : "lost in calm",
+          at: time + slackMs,
+          text: `${name} ${clock(time)}`,
+        };
+        continue;
+      }
+      const by = afterClear(spans, time, PATIENCE_MS);
+      const until = Math.min(
+        c.end,
+        scheduleOf(specs[0]!).next(time)!,
+        time + startingDeadlineSeconds * 1000,
+      );
+      if (run === undefined && by < until && !mayBeLost(c, time, by)) {
+        yield { kind: "lost", at: by, text: `${name} ${clock(time)}` };
+      }
+    }
+  }
+}
+
+/** A CronJob controller that was refused for long waits as long again. */
+const backOffOf = (c: Case): Span[] =>
+  c.sites.flatMap(({ refusals }) =>
+    refusals.flatMap((at, i) =>
+      i >= 10 && did(c, at - 2 * PATIENCE_MS, c.end, "uninstall", "delete", "giveBack", "refer")
+        ? [{ from: at, to: at + 5 * 2 ** Math.min(i, 17) }]
+        : [],
+    ),
+  );
+
+/** @param by when it should have started */
+function mayBeLost(c: Case, time: number, by: number): boolean {
+  const held = time - LEAD_MS - NOTICE_MS;
+  const isSlow = c.sites.some(({ faults }) =>
+    faults.some(({ from, to }) => from < time && to + LEAD_MS > held),
+  );
+  const isPointed = c.acts.some((act) => act.do === "refer" && act.to !== undefined);
+  const isRestored = c.sites.some(({ faults }) =>
+    faults.some((one) => one.kind === "restore" && one.to + PATIENCE_MS > time),
+  );
+  const edited =
+    covers(c.excuses, time) || isSlow || c.plan.isFleet === true ? 0 : time - 3 * STEP_MS;
+  return (
+    isRestored ||
+    did(c, held, by, "uninstall") ||
+    did(c, isSlow ? held : time - STEP_MS, by, "delete") ||
+    (isPointed && did(c, held, by, "refer")) ||
+    did(c, time - NOTICE_MS, by, "deleteCronJob") ||
+    did(c, edited, by, "editSchedule")
+  );
+}
+
+function* atRest(c: Case): Found {
+  const { restsAt, end } = c;
+  if (c.uninstalledAt < Infinity || meets(c.excuses, restsAt, end)) return;
+  for (const site of c.sites) {
+    const runs = c.runs.filter(({ overAt }) => overAt > restsAt).length;
+    const writes = site.writes.filter((at) => at > restsAt).length;
+    if (writes > MOST_WRITES * (runs + 1))
+      yield { kind: "writes at rest", at: end, text: `${writes} for ${runs} runs` };
+    const isCopy = site.scenes.at(-1)!.owners.some(({ spec }) => !spec.cronJobRef);
+    if (!isCopy && site.refusals.some((at) => at > restsAt)) {
+      yield { kind: "the policy refuses at rest", at: end, text: "" };
+    }
+    for (const scene of scenesIn(site, restsAt, end)) {
+      const text = ["payout", "other"].map((name) => wrongStatus(c, scene, name)).find(Boolean);
+      if (text === undefined) continue;
+      yield { kind: `status at rest: ${text}`, at: Math.max(restsAt, scene.from), text };
+      break;
+    }
+  }
+}
+
+function wrongStatus(c: Case, scene: Scene, name: string): string | undefined {
+  const cronJob = cronJobIn(scene, name);
+  const users = usersIn(scene, name);
+  const isBusy = c.runs.some(
+    ({ overAt }) => overAt > c.restsAt - STEP_MS && overAt > scene.from - PATIENCE_MS,
+  );
+  if (users.some(isBack)) return isBusy ? undefined : "not given back";
+  const told = users.map((owner) => {
+    const { status, reason = "nothing" } = readyOf(owner) ?? {};
+    if (status !== "True") return reason;
+    const isSuspended = owner.spec.suspend === true || cronJob?.spec.suspend === true;
+    const isOld =
+      owner.spec.cronJobRef && owner.status?.cronJob?.schedule !== cronJob?.spec.schedule;
+    return isOld || (owner.spec.cronJobRef && isSuspended !== (reason === "Suspended"))
+      ? `wrongly ${reason}`
+      : "Ready";
+  });
+  const wanted = users.map(({ spec }, i) => {
+    if (!spec.cronJobRef) return cronJob?.spec.suspend === false ? "CronJobActive" : "Ready";
+    if (cronJob === undefined) return "CronJobNotFound";
+    return i === 0 ? "Ready" : "CronJobInUse";
+  });
+  const [is, should] = [told, wanted].map((reasons) => reasons.toSorted().join());
+  const wasBack =
+    did(c, 0, c.end, "giveBack") &&
+    c.sites[0]!.scenes.some(
+      (one) => one.from > scene.from - PATIENCE_MS && one.owners.some(isBack),
+    );
+  return is === should || wasBack ? undefined : `${is}, not ${should}`;
+}
+
+function* asExpected({ plan, runs, end: at, sites }: Case): Found {
+  const { scenes, missed, requests } = sites[0]!;
+  const scheduled = runs.filter(({ by }) => by !== "hand");
+  const foreign = [...requests].filter(([what]) =>
+    /cronjobs|takeovers|!/.test(what.replace("lockedcronjobs", "")),
+  );
+  const seen: Record<keyof Expected, unknown> = {
+    runs: scheduled.map(({ time, by }) => `${stamp(time).slice(11, 19)} ${by}`).sort(),
+    missed,
+    ready: readyOf(scenes.at(-1)!.owners[0])?.reason,
+    needsNoWatch: foreign.every(([what, count]) => what === "get cronjobs" && count === 1),
+  };
+  for (const [field, wanted] of Object.entries({
+    ...plan.expected,
+    runs: plan.expected!.runs.toSorted(),
+  })) {
+    const text = JSON.stringify(seen[field as keyof Expected]);
+    if (text !== JSON.stringify(wanted)) yield { kind: `unexpected ${field}`, at, text };
+  }
+}

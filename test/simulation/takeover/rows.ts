@@ -1,0 +1,267 @@
+/** Fixed plans of CronJobs that are taken over, most of them with each Job that the docs lead one to expect. */
+import type { Expected, TakeoverPlan, TakeoverStep } from "./plan.ts";
+import rare from "./rare.json" with { type: "json" };
+
+const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000];
+
+function plan(
+  minutes: number,
+  steps: TakeoverStep[],
+  expected: Expected,
+  rest: Partial<TakeoverPlan> = {},
+): TakeoverPlan {
+  const isDeployed = steps.some((step) => step.do === "deploy");
+  return {
+    seed: 1,
+    replicas: 1,
+    hasPolicy: false,
+    lagMs: 3,
+    cronJob: { schedule: "* * * * *", concurrencyPolicy: "Forbid" },
+    own: {},
+    jobsVanish: true,
+    work: lasting(2),
+    steps: isDeployed ? steps : [{ do: "deploy", at: 500 }, ...steps],
+    lastsMs: minutes * MINUTE + 30 * SECOND,
+    expected,
+    ...rest,
+  };
+}
+
+const lasting = (...seconds: number[]) =>
+  seconds.map((s) => ({ lastsMs: s * SECOND, stopsMs: 100, fails: false }));
+const at = (minutes: number, seconds = 0) => ({ at: minutes * MINUTE + seconds * SECOND });
+/** "1c 2o": the CronJob starts 12:01, and the operator 12:02. */
+const runs = (text: string): string[] =>
+  text
+    .split(" ")
+    .map(
+      (run) =>
+        `12:${run.slice(0, -1).padStart(2, "0")}:00 ${run.endsWith("c") ? "cronjob" : "operator"}`,
+    );
+
+const REFER = { do: "refer", ...at(1, 20) } as const;
+const YESTERDAY: TakeoverStep[] = [
+  { do: "deploy", at: 500, ranAt: -22 * HOUR },
+  { do: "refer", at: 5_000 },
+];
+const NIGHTLY = {
+  schedule: "30 2 * * *",
+  timeZone: "Europe/Berlin",
+  concurrencyPolicy: "Forbid",
+} as const;
+/** 02:30 does not exist, or comes at 00:30 and at 01:30 UTC. */
+const SPRING = { cronJob: NIGHTLY, begin: "2027-03-28T00:55:00Z" };
+const AUTUMN = { cronJob: NIGHTLY, begin: "2027-10-31T00:28:00Z" };
+const EVERY = { cronJob: { schedule: "@every 90s", concurrencyPolicy: "Forbid" } } as const;
+const EXCLUDED = {
+  own: { excludes: [{ from: "2027-01-14T12:02:30Z", to: "2027-01-14T12:04:30Z" }] },
+};
+const BACKLOG = {
+  own: { concurrencyPolicy: "Queue" },
+  work: lasting(2, 150, 2, 2, 2, 2, 2, 2),
+} as const;
+const DEADLINE = {
+  cronJob: { schedule: "* * * * *", concurrencyPolicy: "Forbid", startingDeadlineSeconds: 15 },
+} as const;
+const RESTORE = {
+  do: "restore",
+  ...at(2, 10),
+  ageMs: 130 * SECOND,
+  downMs: 10 * SECOND,
+  bump: true,
+  restarts: true,
+  wipesRedis: false,
+  declared: false,
+} as const;
+const FLEET = { isFleet: true, hasPolicy: true };
+const US = { site: 1 };
+const NAMESAKE: TakeoverStep[] = [
+  { do: "namesake", at: 500 },
+  { do: "deploy", ...at(0, 20) },
+];
+const YEARLY = { cronJob: { schedule: "0 0 1 1 *" } };
+const TWIN = { runs: [], ready: "CronJobActive" };
+
+export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
+  "ref-spring": plan(40, YESTERDAY, { runs: ["01:00:00 operator"] }, SPRING),
+  "ref-autumn": plan(64, YESTERDAY, { runs: ["00:30:00 operator"], missed: 0 }, AUTUMN),
+  "ref-autumn-between": plan(
+    64,
+    [YESTERDAY[0]!, { do: "refer", ...at(10) }],
+    { runs: ["00:30:00 cronjob"], missed: 0 },
+    AUTUMN,
+  ),
+  "ref-autumn-back": plan(
+    65,
+    [...YESTERDAY, { do: "giveBack", ...at(64) }],
+    { runs: ["00:30:00 operator"] },
+    AUTUMN,
+  ),
+  "ref-every": plan(
+    7,
+    [
+      { do: "refer", ...at(2) },
+      { do: "giveBack", ...at(5) },
+    ],
+    { runs: ["12:01:30 cronjob", "12:03:00 operator", "12:04:30 operator", "12:06:00 cronjob"] },
+    { ...EVERY },
+  ),
+  "ref-every-deleted": plan(
+    7,
+    [
+      { do: "refer", ...at(2) },
+      { do: "delete", ...at(4, 20) },
+    ],
+    { runs: ["12:01:30 cronjob", "12:03:00 operator", "12:04:30 cronjob", "12:06:00 cronjob"] },
+    EVERY,
+  ),
+  "ref-jitter": plan(
+    4,
+    [
+      { do: "refer", ...at(1, 1) },
+      { do: "giveBack", ...at(3, 0.2) },
+    ],
+    { runs: runs("1c 2o 3c 4c") },
+    { own: { jitterSeconds: 50 } },
+  ),
+  "ref-excludes": plan(5, [REFER], { runs: runs("1c 2o 5o"), missed: 0 }, EXCLUDED),
+  "ref-excludes-back": plan(
+    5,
+    [REFER, { do: "giveBack", ...at(4, 20) }],
+    { runs: runs("1c 2o 5c") },
+    EXCLUDED,
+  ),
+  "ref-queue": plan(5, [REFER], { runs: runs("1c 2o 3o 4o 5o"), missed: 0 }, BACKLOG),
+  "ref-queue-behind-cronjob": plan(
+    5,
+    [{ do: "refer", ...at(4, 10) }],
+    { runs: runs("1c 2c 3o 4o 5o") },
+    BACKLOG,
+  ),
+  "ref-queue-replaced": plan(
+    5,
+    [REFER, { do: "replace", ...at(4, 10) }],
+    { runs: runs("1c 2o 3o 4o 5o") },
+    BACKLOG,
+  ),
+  "ref-queue-back": plan(
+    5,
+    [REFER, { do: "giveBack", ...at(4, 10) }],
+    { runs: runs("1c 2o 4c 5c") },
+    BACKLOG,
+  ),
+  "ref-queue-outage": plan(
+    6,
+    [REFER, { do: "outage", ...at(4, 10), forMs: MINUTE }],
+    { runs: runs("1c 2o 5c 6o"), missed: 2 },
+    BACKLOG,
+  ),
+  "ref-deadline": plan(
+    4,
+    [REFER, { do: "outage", ...at(2, 30), forMs: MINUTE }],
+    { runs: runs("1c 2o 4o"), missed: 1 },
+    { ...DEADLINE, hasPolicy: true },
+  ),
+  "ref-deadline-at-the-time": plan(
+    3,
+    [{ do: "refer", ...at(2) }],
+    { runs: runs("1c 2o 3o") },
+    DEADLINE,
+  ),
+  "ref-cronjob-deleted": plan(
+    5,
+    [
+      REFER,
+      { do: "deploy", at: 500 },
+      { do: "deleteCronJob", ...at(2, 30) },
+      { do: "deploy", ...at(4, 30) },
+    ],
+    { runs: runs("1c 2o 5o"), missed: 2 },
+  ),
+  "ref-before-cronjob": plan(
+    3,
+    [
+      { do: "refer", at: 500 },
+      { do: "delete", ...at(0, 10) },
+      { do: "deploy", ...at(0, 20) },
+      REFER,
+    ],
+    { runs: runs("1c 2o 3o") },
+  ),
+  "ref-old-export": plan(3, [REFER, { do: "applyExport", ...at(2, 50) }], {
+    runs: runs("1c 2o 3o"),
+  }),
+  "ref-restore": plan(
+    6,
+    [REFER, RESTORE],
+    { runs: runs("1c 2o 3o 4o 5o 6o"), ready: "Scheduled" },
+    { hasPolicy: true },
+  ),
+  "ref-name-of-another": plan(
+    0,
+    [
+      { do: "deploy", at: 500 },
+      { do: "deploy", at: 500, to: "other" },
+      { do: "refer", at: 900, to: "other" },
+    ],
+    TWIN,
+  ),
+  "ref-fleet-new-cluster": plan(
+    5,
+    [
+      { do: "deploy", at: 500 },
+      REFER,
+      { ...US, do: "deploy", ...at(3, 5) },
+      { ...US, do: "refer", ...at(3, 5) },
+    ],
+    { runs: runs("1c 2o 3o 4o 5o") },
+    FLEET,
+  ),
+  "ref-fleet-in-turn": plan(
+    4,
+    [
+      { do: "deploy", at: 500 },
+      { ...US, do: "deploy", at: 500 },
+      { do: "refer", ...at(0, 30) },
+      { ...US, do: "refer", ...at(1, 30) },
+    ],
+    { runs: runs("1o 1c 2o 3o 4o") },
+    FLEET,
+  ),
+  "ref-fleet-standby-first": plan(
+    3,
+    [
+      { do: "deploy", at: 500 },
+      { ...US, do: "deploy", at: 500, suspend: true, ranAt: -HOUR },
+      { ...US, do: "refer", ...at(1, 10) },
+      { ...US, do: "resumeCronJob", ...at(1, 12) },
+      { do: "refer", ...at(1, 40) },
+    ],
+    { runs: runs("1c 2o 3o") },
+    FLEET,
+  ),
+  "no-reference": plan(
+    3,
+    [
+      { do: "namesake", at: 500 },
+      { do: "deploy", at: 500, to: "other", suspend: true },
+    ],
+    { runs: runs("1o 2o 3o"), needsNoWatch: true },
+  ),
+  "twin-later": plan(5, NAMESAKE, TWIN, YEARLY),
+  "twin-restart": plan(
+    6,
+    [...NAMESAKE, { do: "outage", ...at(6), forMs: 25 * SECOND }],
+    TWIN,
+    YEARLY,
+  ),
+  "twin-while-down": plan(
+    1,
+    [...NAMESAKE, { do: "outage", ...at(0, 15), forMs: 20 * SECOND }],
+    TWIN,
+    YEARLY,
+  ),
+};
+
+/** Shrunk plans that each need one safeguard. */
+export const TAKEOVER_RARE = rare as Record<string, TakeoverPlan>;
