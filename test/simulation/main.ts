@@ -8,7 +8,7 @@ import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
 import { planOf } from "./plan.ts";
 import { RARE, ROWS } from "./rows.ts";
 import { takeoverPlanOf } from "./takeover/plan.ts";
-import { TAKEOVER_RARE, TAKEOVER_ROWS } from "./takeover/rows.ts";
+import { TAKEOVER_ROWS } from "./takeover/rows.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 
 interface Family {
@@ -18,7 +18,7 @@ interface Family {
 }
 
 const FAMILIES: Family[] = [
-  { flags: ["--takeover"], draw: takeoverPlanOf, fixed: { ...TAKEOVER_ROWS, ...TAKEOVER_RARE } },
+  { flags: ["--takeover"], draw: takeoverPlanOf, fixed: TAKEOVER_ROWS },
   { flags: ["--fleet"], draw: fleetPlanOf, fixed: { ...FLEET_ROWS, ...FLEET_RARE } },
   { flags: [], draw: planOf, fixed: RARE },
 ];

@@ -25,6 +25,7 @@ import {
 } from "./seen.ts";
 
 const LEAD_MS = 20_000;
+const SETTLE_MS = 10_000;
 /** For a change of hands, and the wait after a late hold. */
 const PATIENCE_MS = 35_000;
 /** In the time of rest, for each run and for the rest. */
@@ -58,7 +59,7 @@ export function judgeTakeover(plan: TakeoverPlan, seen: TakeoverSeen): Violation
   const rules = plan.expected ? [asExpected] : [lost, atRest];
   return [
     ...seen.errors.map((text) => ({ kind: "error", at: seen.end, text })),
-    ...[twice, wrongStart, overlap, ...rules].flatMap((rule) => [...rule(c)]),
+    ...[twice, wrongStart, overlap, cutShort, ...rules].flatMap((rule) => [...rule(c)]),
   ];
 }
 
@@ -91,9 +92,28 @@ function* twice(c: Case): Found {
     // The CronJob controller repeats its own time when it cannot write the status.
     if (first.by === "cronjob" && run.by === "cronjob") continue;
     if (isForgotten(c, first, run) || isUnknownToFleet(c, first, run)) continue;
+    if (isBeyondLimits(c, first, run)) continue;
     const kind = `twice: ${first.by}, then ${run.by}${first.site === run.site ? "" : " elsewhere"}`;
     yield { kind, at: run.createdAt, text: textOf(run) };
   }
+}
+
+/** While no policy refuses it, the CronJob controller must see the hold within 10 s. And the operator must see its Job. */
+function isBeyondLimits(c: Case, first: Run, run: Run): boolean {
+  const at = (first.by === "cronjob" ? first : run).createdAt;
+  const { faults } = c.sites[run.site]!;
+  const isBehind = faults.some(
+    ({ kind, from, to }) => kind === "waits" && from + SETTLE_MS < at && at <= to + STEP_MS,
+  );
+  const isRace = !c.plan.hasPolicy && !wasTaken(c, first) && first.by === "cronjob";
+  const isUnseen = c.plan.steps.some(
+    (step) =>
+      step.do === "oldWatches" &&
+      (step.only ?? "jobs") === "jobs" &&
+      c.begin + step.at <= at &&
+      at + SETTLE_MS - STEP_MS < c.begin + step.at + step.forMs,
+  );
+  return (isBehind && run.by === "cronjob" && !wasTaken(c, run)) || (isRace && isUnseen);
 }
 
 /** Only the marks of the operator outlast a restore, and only that LockedCronJob reads them. */
@@ -188,6 +208,14 @@ function* overlap(c: Case): Found {
         text: `${textOf(run)} beside ${textOf(other)}`,
       };
     }
+  }
+}
+
+function* cutShort(c: Case): Found {
+  if (c.plan.cronJob.concurrencyPolicy === "Replace") return;
+  for (const run of c.runs.filter(({ isCut, hadPod }) => isCut === true && hadPod)) {
+    if (did(c, 0, run.overAt, "delete", "deleteCronJob")) continue;
+    yield { kind: "a run is cut short", at: run.overAt, text: textOf(run) };
   }
 }
 
@@ -289,8 +317,13 @@ function mayBeLost(c: Case, time: number, by: number): boolean {
   );
   const edited =
     covers(c.excuses, time) || isSlow || c.plan.isFleet === true ? 0 : time - 3 * STEP_MS;
+  // A fleet catches up on nothing from before it began.
+  const joinedAt = c.acts.find((act) => act.do === "refer")?.at ?? Infinity;
+  const isBeforeFleet =
+    c.plan.isFleet === true && time <= afterClear(c.excuses, joinedAt, NOTICE_MS);
   return (
     isRestored ||
+    isBeforeFleet ||
     did(c, held, by, "uninstall") ||
     did(c, isSlow ? held : time - STEP_MS, by, "delete") ||
     (isPointed && did(c, held, by, "refer")) ||
@@ -365,7 +398,7 @@ function* asExpected({ plan, runs, end: at, sites }: Case): Found {
   };
   for (const [field, wanted] of Object.entries({
     ...plan.expected,
-    runs: plan.expected!.runs.toSorted(),
+    runs: plan.expected!.runs?.toSorted() ?? seen.runs,
   })) {
     const text = JSON.stringify(seen[field as keyof Expected]);
     if (text !== JSON.stringify(wanted)) yield { kind: `unexpected ${field}`, at, text };

@@ -29,7 +29,7 @@ export interface TakeoverPlan {
 /** Of a fixed plan. It takes the place of the rules for times that are lost or late. */
 export interface Expected {
   /** Each Job, as "hh:mm:ss cronjob" or "hh:mm:ss operator" with its scheduled time in UTC. */
-  runs: string[];
+  runs?: string[];
   /** So many times are recorded as missed. Default: any number. */
   missed?: number;
   /** The reason of Ready at the end. */

@@ -1,6 +1,5 @@
 /** Fixed plans of CronJobs that are taken over, most of them with each Job that the docs lead one to expect. */
 import type { Expected, TakeoverPlan, TakeoverStep } from "./plan.ts";
-import rare from "./rare.json" with { type: "json" };
 
 const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000];
 
@@ -39,6 +38,16 @@ const runs = (text: string): string[] =>
         `12:${run.slice(0, -1).padStart(2, "0")}:00 ${run.endsWith("c") ? "cronjob" : "operator"}`,
     );
 
+/** One plan for each of two replicas, because either may rank first. */
+function withOldReplica(
+  name: string,
+  planOf: (slot: number) => TakeoverPlan,
+): Record<string, TakeoverPlan> {
+  return Object.fromEntries(
+    [0, 1].map((slot) => [`${name}-old-replica-${slot}`, { ...planOf(slot), replicas: 2 }]),
+  );
+}
+
 const REFER = { do: "refer", ...at(1, 20) } as const;
 const YESTERDAY: TakeoverStep[] = [
   { do: "deploy", at: 500, ranAt: -22 * HOUR },
@@ -73,6 +82,16 @@ const RESTORE = {
   wipesRedis: false,
   declared: false,
 } as const;
+const AT_THE_TIME = { do: "refer", ...at(2), name: "pay" } as const;
+const LAGS = { lagMs: 400 };
+const LATE_HOLD = {
+  do: "lateRequests",
+  ...at(2, 35),
+  forMs: 25 * SECOND,
+  delayMs: 25 * SECOND,
+  only: "cronjobs",
+} as const;
+const OLD = { do: "oldWatches", ...at(2, 45), forMs: 30 * SECOND } as const;
 const FLEET = { isFleet: true, hasPolicy: true };
 const US = { site: 1 };
 const NAMESAKE: TakeoverStep[] = [
@@ -191,6 +210,112 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
   "ref-old-export": plan(3, [REFER, { do: "applyExport", ...at(2, 50) }], {
     runs: runs("1c 2o 3o"),
   }),
+  "ref-at-the-time": plan(3, [AT_THE_TIME], { runs: runs("1c 2c 3o") }, LAGS),
+  "ref-job-is-gone": plan(
+    3,
+    [
+      AT_THE_TIME,
+      { do: "oldWatches", at: AT_THE_TIME.at + 30, forMs: 20 * SECOND, only: "cronjobs" },
+    ],
+    { runs: runs("1c 2c 3o") },
+    LAGS,
+  ),
+  "ref-hold-too-late": plan(
+    4,
+    [REFER, LATE_HOLD, { do: "oldWatches", ...at(2, 50), forMs: 30 * SECOND }],
+    { runs: runs("1c 2o 3c 4o") },
+  ),
+  "ref-hold-arrives-late": plan(
+    4,
+    [REFER, LATE_HOLD, { do: "oldWatches", ...at(2, 50), forMs: MINUTE, only: "jobs" }],
+    { runs: runs("1c 2o 3c 4o") },
+  ),
+  "ref-back-waits": plan(
+    3,
+    [REFER, { do: "giveBack", ...at(2, 10) }],
+    { runs: runs("1c 2o 3c") },
+    { work: lasting(2, 70) },
+  ),
+  "ref-deleted": plan(3, [REFER, { do: "delete", ...at(2, 50) }], { runs: runs("1c 2o 3c") }),
+  "ref-second": plan(3, [REFER, { ...REFER, name: "second" }, { do: "delete", ...at(2, 50) }], {
+    runs: runs("1c 2o 3o"),
+  }),
+  "ref-by-hand": plan(
+    2,
+    [REFER, { do: "byHand", ...at(1, 55) }],
+    { runs: runs("1c 2o") },
+    { work: lasting(10) },
+  ),
+  "ref-uninstall": plan(
+    4,
+    [REFER, { do: "uninstall", ...at(2, 50) }],
+    { runs: runs("1c 2o 4c") },
+    { hasPolicy: true },
+  ),
+  "copy-resumed": plan(
+    3,
+    [
+      { do: "copy", ...at(1, 20) },
+      { do: "resumeCronJob", ...at(2, 20) },
+    ],
+    { runs: runs("1c 2o 3o"), ready: "CronJobActive" },
+    { hasPolicy: true },
+  ),
+  "ref-other-schedule": plan(
+    3,
+    [
+      REFER,
+      { do: "deploy", at: 500 },
+      { do: "editSchedule", ...at(1, 30), schedule: "0 * * * *" },
+      { do: "deleteCronJob", ...at(1, 35) },
+      { do: "outage", ...at(1, 45), forMs: 85 * SECOND },
+      { do: "deploy", ...at(2, 10) },
+    ],
+    { runs: runs("1c 3o") },
+    { hasPolicy: true },
+  ),
+  ...withOldReplica("ref-back", (slot) =>
+    plan(
+      3,
+      [
+        REFER,
+        { ...OLD, slot },
+        {
+          do: "lateRequests",
+          ...at(2, 45),
+          forMs: 20 * SECOND,
+          delayMs: 18 * SECOND,
+          only: "ledgers",
+          slot: 1 - slot,
+        },
+        { do: "giveBack", ...at(2, 46) },
+      ],
+      {},
+    ),
+  ),
+  ...withOldReplica("ref-elsewhere", (slot) =>
+    plan(
+      3,
+      [
+        REFER,
+        { do: "deploy", at: 500 },
+        { ...OLD, slot },
+        { do: "refer", ...at(2, 46), to: "missing" },
+      ],
+      { ready: "CronJobNotFound" },
+    ),
+  ),
+  ...withOldReplica("ref-new", (slot) =>
+    plan(
+      3,
+      [
+        { ...REFER, to: "missing", name: "first" },
+        { ...OLD, ...at(2, 5), forMs: 80 * SECOND, only: "lockedcronjobs", slot },
+        { do: "refer", ...at(2, 10) },
+      ],
+      { runs: runs("1c 2c 3o") },
+    ),
+  ),
   "ref-restore": plan(
     6,
     [REFER, RESTORE],
@@ -262,6 +387,3 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     YEARLY,
   ),
 };
-
-/** Shrunk plans that each need one safeguard. */
-export const TAKEOVER_RARE = rare as Record<string, TakeoverPlan>;

@@ -19,6 +19,8 @@ export interface Run {
   /** It has finished, or is deleted. */
   overAt: number;
   hadPod: boolean;
+  /** It was deleted before its end. */
+  isCut?: boolean;
 }
 
 /** The objects of one cluster, from a change until the next one. */
@@ -93,7 +95,9 @@ export function watchSite(stage: Stage, site: number, seen: SiteSeen, all: Run[]
     }
     const run = runs.get(uid);
     const isOver = !after || (metadata.deletionTimestamp ?? status?.conditions) !== undefined;
-    if (run !== undefined && isOver) run.overAt = Math.min(run.overAt, time.now);
+    if (run?.overAt !== Infinity || !isOver) return;
+    run.overAt = time.now;
+    run.isCut = status?.conditions === undefined;
   });
   api.on<StoredRecord>("ledgers", ({ after }) => {
     seen.missed = JSON.parse(after?.spec.contents ?? "{}").missed ?? seen.missed;
