@@ -9,6 +9,7 @@ import { isClockWrong } from "./clock.ts";
 import { handOver, isLeft, leavesLater, leftInstead } from "./hand-over.ts";
 import { catchUpOf, deadlineOf, dueAtOf, holdsBack, lastStartOf, ON_TIME_MS } from "./lateness.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
+import { startedByCronJob } from "./reference.ts";
 import { stopOf } from "./rescue.ts";
 import {
   abandon,
@@ -45,7 +46,7 @@ export function decideJobless(s: Look, run: Run): Decision | undefined {
   // A wrong clock cannot tell whether the run is too late.
   if (isClockWrong(s) || s.clusterPause !== undefined) return lookSoon(s);
   if (isHeldBack(s, run)) return suspended(s, run, closed);
-  const missed = tooLate(s, run) ?? replaced(s, run);
+  const missed = startedByCronJob(s, run) ?? tooLate(s, run) ?? replaced(s, run);
   if (missed === undefined) return createJob(s, run, fates);
   const left = closed && missed.reason === Reason.CreateRefused ? leftInstead(s, run) : undefined;
   return left ?? giveUp(s, run, missed, closed);

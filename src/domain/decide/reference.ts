@@ -2,12 +2,20 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { backlogOf } from "../backlog.ts";
 import { expiryOf, holdOf, SETTLE_MS } from "../hold.ts";
-import { ticksFrom } from "../ledger.ts";
+import { ticksFrom, type Run } from "../ledger.ts";
 import { jobInTheWay, referenceOf } from "../reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../text.ts";
 import { missedRuns } from "./missed.ts";
-import { isOurTurn, isTime, nothing, type Decision, type Known } from "./types.ts";
+import {
+  abandon,
+  isOurTurn,
+  isTime,
+  nothing,
+  type Decision,
+  type Known,
+  type Look,
+} from "./types.ts";
 
 const notHeld = (name: string): Decision =>
   nothing(Reason.CronJobNotHeld, `the controller of CronJob ${name} may still start a run`);
@@ -62,6 +70,13 @@ export function unlessHeld({ s, owner }: Known): Decision | undefined {
   const hold = holder === owner.metadata.name ? holdOf(owner, cronJob) : undefined;
   const isHeld = hold !== undefined && expiryOf(cronJob) > s.now && isTime(s, hold.settled);
   return isHeld ? undefined : notHeld(name);
+}
+
+/** A claimed run gets no Job when the CronJob has one for its time. */
+export function startedByCronJob({ owner }: Look, run: Run): Decision | undefined {
+  const { name, lastStarted } = referenceOf(owner) ?? {};
+  if (run.manual !== undefined || run.tick !== lastStarted) return undefined;
+  return abandon(run, Reason.Superseded, `CronJob ${name} has started a Job for the same time`);
 }
 
 /**
