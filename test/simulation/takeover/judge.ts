@@ -319,11 +319,22 @@ function mayBeLost(c: Case, time: number, by: number): boolean {
     covers(c.excuses, time) || isSlow || c.plan.isFleet === true ? 0 : time - 3 * STEP_MS;
   // A fleet catches up on nothing from before it began.
   const joinedAt = c.acts.find((act) => act.do === "refer")?.at ?? Infinity;
+  const isFirst = !c.runs.some((run) => run.by === "operator" && run.time < time);
   const isBeforeFleet =
-    c.plan.isFleet === true && time <= afterClear(c.excuses, joinedAt, NOTICE_MS);
+    c.plan.isFleet === true &&
+    (time <= afterClear(c.excuses, joinedAt, NOTICE_MS) ||
+      (isFirst && did(c, time - SETTLE_MS, time, "deploy")));
   return (
     isRestored ||
     isBeforeFleet ||
+    // No replica has seen the hold that the tool has removed.
+    c.acts.some(
+      (act) =>
+        /^(replace|applyExport)$/.test(act.do) &&
+        held < act.at &&
+        act.at < by &&
+        covers(c.excuses, act.at),
+    ) ||
     did(c, held, by, "uninstall") ||
     did(c, isSlow ? held : time - STEP_MS, by, "delete") ||
     (isPointed && did(c, held, by, "refer")) ||
@@ -341,7 +352,7 @@ function* atRest(c: Case): Found {
     if (writes > MOST_WRITES * (runs + 1))
       yield { kind: "writes at rest", at: end, text: `${writes} for ${runs} runs` };
     const isCopy = site.scenes.at(-1)!.owners.some(({ spec }) => !spec.cronJobRef);
-    if (!isCopy && site.refusals.some((at) => at > restsAt)) {
+    if (!isCopy && !did(c, 0, end, "giveBack") && site.refusals.some((at) => at > restsAt)) {
       yield { kind: "the policy refuses at rest", at: end, text: "" };
     }
     for (const scene of scenesIn(site, restsAt, end)) {
@@ -387,14 +398,12 @@ function wrongStatus(c: Case, scene: Scene, name: string): string | undefined {
 function* asExpected({ plan, runs, end: at, sites }: Case): Found {
   const { scenes, missed, requests } = sites[0]!;
   const scheduled = runs.filter(({ by }) => by !== "hand");
-  const foreign = [...requests].filter(([what]) =>
-    /cronjobs|takeovers|!/.test(what.replace("lockedcronjobs", "")),
-  );
+  const counted = Object.keys(plan.expected!.requests ?? {});
   const seen: Record<keyof Expected, unknown> = {
     runs: scheduled.map(({ time, by }) => `${stamp(time).slice(11, 19)} ${by}`).sort(),
     missed,
-    ready: readyOf(scenes.at(-1)!.owners[0])?.reason,
-    needsNoWatch: foreign.every(([what, count]) => what === "get cronjobs" && count === 1),
+    ready: readyOf(scenes.at(-1)!.owners.at(-1))?.reason,
+    requests: Object.fromEntries(counted.map((what) => [what, requests.get(what) ?? 0])),
   };
   for (const [field, wanted] of Object.entries({
     ...plan.expected,

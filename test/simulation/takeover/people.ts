@@ -54,7 +54,7 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
   function copy({ metadata, spec }: CronJob): void {
     const mark = (value: string) => ({ [DONE_UNTIL_ANNOTATION]: value });
     api.patch("cronjobs", metadata, { spec: { suspend: true } });
-    create(metadata.name, { ...spec, suspend: true }, mark("over"));
+    create(metadata.name, { ...spec, ...plan.own, suspend: true }, mark("over"));
     function finish(): void {
       const { status } = api.get("cronjobs", metadata) as {
         status: CronJob["status"] & { active?: [] };

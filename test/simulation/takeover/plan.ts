@@ -32,10 +32,10 @@ export interface Expected {
   runs?: string[];
   /** So many times are recorded as missed. Default: any number. */
   missed?: number;
-  /** The reason of Ready at the end. */
+  /** The reason of Ready at the end, in the newest LockedCronJob. */
   ready?: string;
-  /** The operator only lists CronJobs now and then. */
-  needsNoWatch?: true;
+  /** How often the operator sends these requests. */
+  requests?: Record<string, number>;
 }
 
 export type TakeoverStep = { site?: number } & (Act | Trouble | Crash | Disturbance | Restore);

@@ -83,6 +83,8 @@ const RESTORE = {
   declared: false,
 } as const;
 const AT_THE_TIME = { do: "refer", ...at(2), name: "pay" } as const;
+/** With another name than its CronJob, the names of Jobs protect nothing. */
+const PAY = { ...REFER, name: "pay" };
 const LAGS = { lagMs: 400 };
 const LATE_HOLD = {
   do: "lateRequests",
@@ -98,6 +100,12 @@ const NAMESAKE: TakeoverStep[] = [
   { do: "namesake", at: 500 },
   { do: "deploy", ...at(0, 20) },
 ];
+const NO_WATCH = {
+  "get cronjobs": 1,
+  "watch cronjobs": 0,
+  "watch takeovers": 0,
+  "watch jobs !lockedcron.io/name": 0,
+};
 const YEARLY = { cronJob: { schedule: "0 0 1 1 *" } };
 const TWIN = { runs: [], ready: "CronJobActive" };
 
@@ -240,6 +248,10 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
   "ref-second": plan(3, [REFER, { ...REFER, name: "second" }, { do: "delete", ...at(2, 50) }], {
     runs: runs("1c 2o 3o"),
   }),
+  "ref-in-use": plan(2, [REFER, { do: "refer", ...at(1, 30), name: "second" }], {
+    runs: runs("1c 2o"),
+    ready: "CronJobInUse",
+  }),
   "ref-by-hand": plan(
     2,
     [REFER, { do: "byHand", ...at(1, 55) }],
@@ -278,7 +290,7 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     plan(
       3,
       [
-        REFER,
+        PAY,
         { ...OLD, slot },
         {
           do: "lateRequests",
@@ -288,7 +300,7 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
           only: "ledgers",
           slot: 1 - slot,
         },
-        { do: "giveBack", ...at(2, 46) },
+        { do: "giveBack", ...at(2, 59.8), name: "pay" },
       ],
       {},
     ),
@@ -297,10 +309,10 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     plan(
       3,
       [
-        REFER,
+        PAY,
         { do: "deploy", at: 500 },
         { ...OLD, slot },
-        { do: "refer", ...at(2, 46), to: "missing" },
+        { do: "refer", ...at(2, 46), name: "pay", to: "missing" },
       ],
       { ready: "CronJobNotFound" },
     ),
@@ -313,8 +325,17 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
         { ...OLD, ...at(2, 5), forMs: 80 * SECOND, only: "lockedcronjobs", slot },
         { do: "refer", ...at(2, 10) },
       ],
-      { runs: runs("1c 2c 3o") },
+      { runs: runs("1c 2c 3o"), requests: { "delete takeovers": 0 } },
     ),
+  ),
+  "ref-claim-given-up": plan(
+    4,
+    [
+      PAY,
+      { do: "lag", ...at(2, 35), forMs: 30 * SECOND },
+      { do: "webhookRefuses", ...at(2, 59), forMs: 3 * SECOND },
+    ],
+    { runs: runs("1c 2o 3c 4o") },
   ),
   "ref-restore": plan(
     6,
@@ -371,7 +392,7 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
       { do: "namesake", at: 500 },
       { do: "deploy", at: 500, to: "other", suspend: true },
     ],
-    { runs: runs("1o 2o 3o"), needsNoWatch: true },
+    { runs: runs("1o 2o 3o"), requests: NO_WATCH },
   ),
   "twin-later": plan(5, NAMESAKE, TWIN, YEARLY),
   "twin-restart": plan(

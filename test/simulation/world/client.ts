@@ -138,7 +138,7 @@ export function createClient(
   function watch(type: ResourceType, request: WatchRequest<Stored>): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const { objects, changes, listeners } = api.table(type.plural);
-    count(`watch ${type.plural} ${request.labelSelector ?? ""}`);
+    count(`watch ${type.plural} ${request.labelSelector ?? ""}`.trim());
     const matches = matchOfWatch(request);
     let isOpen = true;
     let lastAt = 0;
