@@ -217,7 +217,24 @@ function fleetOf(f: Frame, at: number): TakeoverStep[] {
   const rolledOut = later(f, on.at);
   const edit = { do: "editSchedule", schedule: f.pick(...SCHEDULES) } as const;
   const edits = [0, 1].map((site) => ({ ...edit, site, at: later(f, rolledOut) }));
-  return [{ do: "deploy", at: 500 }, ...second, ...(f.chance(0.3) ? edits : [])];
+  const there = {
+    site: f.pick(0, 1),
+    at: Math.max(...second.map((step) => step.at)) + f.between(15_000, 90_000),
+  };
+  const both = (one: Act["do"], other: Act["do"]) =>
+    [
+      { ...there, do: one },
+      { ...there, do: other, at: later(f, there.at) },
+    ] as TakeoverStep[];
+  const errand = f.pick<TakeoverStep[]>(
+    [],
+    edits,
+    both("suspendCronJob", "resumeCronJob"),
+    both("deleteCronJob", "deploy"),
+    both("replace", "editImage"),
+    [{ ...there, do: "outage", forMs: f.between(5_000, 100_000) }],
+  );
+  return [{ do: "deploy", at: 500 }, ...second, ...errand];
 }
 
 export function* smallerTakeover(plan: TakeoverPlan): Iterable<TakeoverPlan> {
