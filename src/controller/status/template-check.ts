@@ -67,7 +67,11 @@ export function createTemplateCheck(o: {
 
   return {
     async verdict(key, owner) {
-      if (referenceTrouble(owner) !== undefined) return undefined;
+      if (referenceTrouble(owner) !== undefined) {
+        // Else the time of its next check would pass, and be due for ever.
+        known.delete(key);
+        return undefined;
+      }
       const version = versionOf(owner);
       const before = known.get(key);
       const isCurrent = before?.version === version;
