@@ -105,6 +105,9 @@ function isBeyondLimits(c: Case, first: Run, run: Run): boolean {
   const isBehind = faults.some(
     ({ kind, from, to }) => kind === "waits" && from + SETTLE_MS < at && at <= to + STEP_MS,
   );
+  // A copy is guarded from when the operator has seen it.
+  const copiedAt = c.acts.find((act) => act.do === "copy")?.at ?? Infinity;
+  if (first.by === "cronjob" && copiedAt < at && covers(c.excuses, at)) return true;
   const isRace = !c.plan.hasPolicy && !wasTaken(c, first) && first.by === "cronjob";
   const isUnseen = c.plan.steps.some(
     (step) =>
@@ -323,7 +326,7 @@ function mayBeLost(c: Case, time: number, by: number): boolean {
   const isBeforeFleet =
     c.plan.isFleet === true &&
     (time <= afterClear(c.excuses, joinedAt, NOTICE_MS) ||
-      (isFirst && did(c, time - SETTLE_MS, time, "deploy")));
+      (isFirst && did(c, time - SETTLE_MS, by, "deploy")));
   return (
     isRestored ||
     isBeforeFleet ||

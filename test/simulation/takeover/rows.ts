@@ -337,6 +337,15 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     ],
     { runs: runs("1c 2o 3c 4o") },
   ),
+  "ref-refused-then-deleted": plan(
+    8,
+    [
+      REFER,
+      { do: "webhookRefuses", ...at(1, 15), forMs: 15 * SECOND },
+      { do: "deleteCronJob", ...at(1, 25) },
+    ],
+    { runs: runs("1c"), ready: "CronJobNotFound" },
+  ),
   "ref-restore": plan(
     6,
     [REFER, RESTORE],
