@@ -26,6 +26,7 @@ import {
 
 const LEAD_MS = 20_000;
 const SETTLE_MS = 10_000;
+const IN_FLIGHT_MS = 240_000;
 /** For a change of hands, and the wait after a late hold. */
 const PATIENCE_MS = 35_000;
 /** In the time of rest, for each run and for the rest. */
@@ -108,6 +109,7 @@ function isBeyondLimits(c: Case, first: Run, run: Run): boolean {
   // A copy is guarded from when the operator has seen it.
   const copiedAt = c.acts.find((act) => act.do === "copy")?.at ?? Infinity;
   if (first.by === "cronjob" && copiedAt < at && covers(c.excuses, at)) return true;
+  if (first.by === "cronjob" && hasLeftNoTrace(c, first)) return true;
   const isRace = !c.plan.hasPolicy && !wasTaken(c, first) && first.by === "cronjob";
   const isUnseen = c.plan.steps.some(
     (step) =>
@@ -117,6 +119,19 @@ function isBeyondLimits(c: Case, first: Run, run: Run): boolean {
       at + SETTLE_MS - STEP_MS < c.begin + step.at + step.forMs,
   );
   return (isBehind && run.by === "cronjob" && !wasTaken(c, run)) || (isRace && isUnseen);
+}
+
+/** The CronJob controller could not write its status, and its Job was gone before a replica could see it. */
+function hasLeftNoTrace(c: Case, { site, of, time, createdAt, overAt }: Run): boolean {
+  const isNoted = scenesIn(c.sites[site]!, createdAt, overAt).some((scene) => {
+    const { metadata, status } = cronJobIn(scene, of) ?? {};
+    const isHeld = Object.values(metadata?.annotations ?? {}).some((text) =>
+      text.includes(`"until":"${stamp(time)}"`),
+    );
+    return status?.lastScheduleTime === stamp(time) && !isHeld;
+  });
+  const isWatched = did(c, 0, overAt, "refer") && !covers(c.excuses, overAt);
+  return c.plan.jobsVanish && !isNoted && !isWatched;
 }
 
 /** Only the marks of the operator outlast a restore, and only that LockedCronJob reads them. */
@@ -257,9 +272,13 @@ function* lost(c: Case): Found {
     const busy = waits
       ? c.runs.map(({ createdAt, overAt }) => ({ from: createdAt, to: overAt + 2_000 }))
       : [];
-    const spans = [...c.excuses, ...pausesOf(c, name), ...busy, ...backOffOf(c)].sort(
-      (a, b) => a.from - b.from,
-    );
+    const spans = [
+      ...c.excuses,
+      ...pausesOf(c, name),
+      ...busy,
+      ...backOffOf(c),
+      ...doubtsOf(c),
+    ].sort((a, b) => a.from - b.from);
     for (let time = c.begin + 60_000; time < c.end - PATIENCE_MS; time += 60_000) {
       const specs = c.sites
         .flatMap((one) => scenesIn(one, time - NOTICE_MS, time + NOTICE_MS))
@@ -297,6 +316,12 @@ function* lost(c: Case): Found {
     }
   }
 }
+
+/** A move back waits until a request for a Job that got no answer cannot arrive any more. */
+const doubtsOf = (c: Case): Span[] =>
+  c.sites[0]!.faults.filter(
+    ({ kind }) => kind === "createFails" && did(c, 0, c.end, "giveBack"),
+  ).map(({ from, to }) => ({ from, to: to + IN_FLIGHT_MS }));
 
 /** A CronJob controller that was refused for long waits as long again. */
 const backOffOf = (c: Case): Span[] =>

@@ -64,7 +64,7 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
         .table("jobs")
         .changes.map(({ after }) => after?.metadata.annotations?.[SCHEDULED]);
       const annotations = mark(
-        [metadata.creationTimestamp, ...jobs.filter((one) => one !== undefined)].at(-1)!,
+        [metadata.creationTimestamp, ...jobs.filter((one) => one !== undefined)].sort().at(-1)!,
       );
       api.patch("lockedcronjobs", metadata, {
         metadata: { annotations },

@@ -67,7 +67,7 @@ export function createClient(
   way = NEARBY,
 ) {
   const { time, api, fault, random } = stage;
-  const wayMs = (): number => way.distanceMs + 1 + random() * 6;
+  const randomWayMs = (): number => way.distanceMs + 1 + random() * 6;
 
   const count = (what: string): void =>
     void stage.requests.set(what, (stage.requests.get(what) ?? 0) + 1);
@@ -80,6 +80,8 @@ export function createClient(
   ): Promise<never> {
     const { promise, resolve, reject } = Promise.withResolvers<never>();
     count(`${verb} ${plural}`);
+    // The search for twins draws no random number. So each rare plan stays the history that it was kept for.
+    const wayMs = verb === "get" && plural === "cronjobs" ? () => WATCH_MS : randomWayMs;
     const timeoutMs = how.timeoutMs ?? way.timeoutMs;
     const timeOut = (): void => {
       const message = `no answer from the API server within ${timeoutMs} ms`;
@@ -202,7 +204,7 @@ export function createClient(
 
     watches.add(close);
     request.signal?.addEventListener("abort", onAbort);
-    host.after(wayMs(), open);
+    host.after(randomWayMs(), open);
     return promise;
   }
 
