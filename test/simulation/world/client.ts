@@ -67,7 +67,10 @@ export function createClient(
   way = NEARBY,
 ) {
   const { time, api, fault, random } = stage;
-  const wayMs = (): number => way.distanceMs + 1 + random() * 6;
+  const randomWayMs = (): number => way.distanceMs + 1 + random() * 6;
+
+  const count = (what: string): void =>
+    void stage.requests.set(what, (stage.requests.get(what) ?? 0) + 1);
 
   function call(
     verb: Verb,
@@ -76,6 +79,9 @@ export function createClient(
     serve: (sentAt: number) => unknown,
   ): Promise<never> {
     const { promise, resolve, reject } = Promise.withResolvers<never>();
+    count(`${verb} ${plural}`);
+    // The search for twins draws no random number. So each rare plan stays the history that it was kept for.
+    const wayMs = verb === "get" && plural === "cronjobs" ? () => WATCH_MS : randomWayMs;
     const timeoutMs = how.timeoutMs ?? way.timeoutMs;
     const timeOut = (): void => {
       const message = `no answer from the API server within ${timeoutMs} ms`;
@@ -134,6 +140,7 @@ export function createClient(
   function watch(type: ResourceType, request: WatchRequest<Stored>): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const { objects, changes, listeners } = api.table(type.plural);
+    count(`watch ${type.plural} ${request.labelSelector ?? ""}`.trim());
     const matches = matchOfWatch(request);
     let isOpen = true;
     let lastAt = 0;
@@ -197,7 +204,7 @@ export function createClient(
 
     watches.add(close);
     request.signal?.addEventListener("abort", onAbort);
-    host.after(wayMs(), open);
+    host.after(randomWayMs(), open);
     return promise;
   }
 

@@ -1,0 +1,419 @@
+/** Fixed plans of CronJobs that are taken over, most of them with each Job that the docs lead one to expect. */
+import type { Expected, TakeoverPlan, TakeoverStep } from "./plan.ts";
+
+const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000];
+
+function plan(
+  minutes: number,
+  steps: TakeoverStep[],
+  expected: Expected,
+  rest: Partial<TakeoverPlan> = {},
+): TakeoverPlan {
+  const isDeployed = steps.some((step) => step.do === "deploy");
+  return {
+    seed: 1,
+    replicas: 1,
+    hasPolicy: false,
+    lagMs: 3,
+    cronJob: { schedule: "* * * * *", concurrencyPolicy: "Forbid" },
+    own: {},
+    jobsVanish: true,
+    work: lasting(2),
+    steps: isDeployed ? steps : [{ do: "deploy", at: 500 }, ...steps],
+    lastsMs: minutes * MINUTE + 30 * SECOND,
+    expected,
+    ...rest,
+  };
+}
+
+const lasting = (...seconds: number[]) =>
+  seconds.map((s) => ({ lastsMs: s * SECOND, stopsMs: 100, fails: false }));
+const at = (minutes: number, seconds = 0) => ({ at: minutes * MINUTE + seconds * SECOND });
+/** "1c 2o": the CronJob starts 12:01, and the operator 12:02. */
+const runs = (text: string): string[] =>
+  text
+    .split(" ")
+    .map(
+      (run) =>
+        `12:${run.slice(0, -1).padStart(2, "0")}:00 ${run.endsWith("c") ? "cronjob" : "operator"}`,
+    );
+
+/** One plan for each of two replicas, because either may rank first. */
+function withOldReplica(
+  name: string,
+  planOf: (slot: number) => TakeoverPlan,
+): Record<string, TakeoverPlan> {
+  return Object.fromEntries(
+    [0, 1].map((slot) => [`${name}-old-replica-${slot}`, { ...planOf(slot), replicas: 2 }]),
+  );
+}
+
+const REFER = { do: "refer", ...at(1, 20) } as const;
+const YESTERDAY: TakeoverStep[] = [
+  { do: "deploy", at: 500, ranAt: -22 * HOUR },
+  { do: "refer", at: 5_000 },
+];
+const NIGHTLY = {
+  schedule: "30 2 * * *",
+  timeZone: "Europe/Berlin",
+  concurrencyPolicy: "Forbid",
+} as const;
+/** 02:30 does not exist, or comes at 00:30 and at 01:30 UTC. */
+const SPRING = { cronJob: NIGHTLY, begin: "2027-03-28T00:55:00Z" };
+const AUTUMN = { cronJob: NIGHTLY, begin: "2027-10-31T00:28:00Z" };
+const EVERY = { cronJob: { schedule: "@every 90s", concurrencyPolicy: "Forbid" } } as const;
+const EXCLUDED = {
+  own: { excludes: [{ from: "2027-01-14T12:02:30Z", to: "2027-01-14T12:04:30Z" }] },
+};
+const BACKLOG = {
+  own: { concurrencyPolicy: "Queue" },
+  work: lasting(2, 150, 2, 2, 2, 2, 2, 2),
+} as const;
+const DEADLINE = {
+  cronJob: { schedule: "* * * * *", concurrencyPolicy: "Forbid", startingDeadlineSeconds: 15 },
+} as const;
+const RESTORE = {
+  do: "restore",
+  ...at(2, 10),
+  ageMs: 130 * SECOND,
+  downMs: 10 * SECOND,
+  bump: true,
+  restarts: true,
+  wipesRedis: false,
+  declared: false,
+} as const;
+const AT_THE_TIME = { do: "refer", ...at(2), name: "pay" } as const;
+/** With another name than its CronJob, the names of Jobs protect nothing. */
+const PAY = { ...REFER, name: "pay" };
+const LAGS = { lagMs: 400 };
+const LATE_HOLD = {
+  do: "lateRequests",
+  ...at(2, 35),
+  forMs: 25 * SECOND,
+  delayMs: 25 * SECOND,
+  only: "cronjobs",
+} as const;
+const OLD = { do: "oldWatches", ...at(2, 45), forMs: 30 * SECOND } as const;
+const FLEET = { isFleet: true, hasPolicy: true };
+const US = { site: 1 };
+const NAMESAKE: TakeoverStep[] = [
+  { do: "namesake", at: 500 },
+  { do: "deploy", ...at(0, 20) },
+];
+const NO_WATCH = {
+  "get cronjobs": 1,
+  "watch cronjobs": 0,
+  "watch takeovers": 0,
+  "watch jobs !lockedcron.io/name": 0,
+};
+const YEARLY = { cronJob: { schedule: "0 0 1 1 *" } };
+const TWIN = { runs: [], ready: "CronJobActive" };
+
+export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
+  "ref-spring": plan(40, YESTERDAY, { runs: ["01:00:00 operator"] }, SPRING),
+  "ref-autumn": plan(64, YESTERDAY, { runs: ["00:30:00 operator"], missed: 0 }, AUTUMN),
+  "ref-autumn-between": plan(
+    64,
+    [YESTERDAY[0]!, { do: "refer", ...at(10) }],
+    { runs: ["00:30:00 cronjob"], missed: 0 },
+    AUTUMN,
+  ),
+  "ref-autumn-back": plan(
+    65,
+    [...YESTERDAY, { do: "giveBack", ...at(64) }],
+    { runs: ["00:30:00 operator"] },
+    AUTUMN,
+  ),
+  "ref-every": plan(
+    7,
+    [
+      { do: "refer", ...at(2) },
+      { do: "giveBack", ...at(5) },
+    ],
+    { runs: ["12:01:30 cronjob", "12:03:00 operator", "12:04:30 operator", "12:06:00 cronjob"] },
+    { ...EVERY },
+  ),
+  "ref-every-deleted": plan(
+    7,
+    [
+      { do: "refer", ...at(2) },
+      { do: "delete", ...at(4, 20) },
+    ],
+    { runs: ["12:01:30 cronjob", "12:03:00 operator", "12:04:30 cronjob", "12:06:00 cronjob"] },
+    EVERY,
+  ),
+  "ref-jitter": plan(
+    4,
+    [
+      { do: "refer", ...at(1, 1) },
+      { do: "giveBack", ...at(3, 0.2) },
+    ],
+    { runs: runs("1c 2o 3c 4c") },
+    { own: { jitterSeconds: 50 } },
+  ),
+  "ref-excludes": plan(5, [REFER], { runs: runs("1c 2o 5o"), missed: 0 }, EXCLUDED),
+  "ref-excludes-back": plan(
+    5,
+    [REFER, { do: "giveBack", ...at(4, 20) }],
+    { runs: runs("1c 2o 5c") },
+    EXCLUDED,
+  ),
+  "ref-queue": plan(5, [REFER], { runs: runs("1c 2o 3o 4o 5o"), missed: 0 }, BACKLOG),
+  "ref-queue-behind-cronjob": plan(
+    5,
+    [{ do: "refer", ...at(4, 10) }],
+    { runs: runs("1c 2c 3o 4o 5o") },
+    BACKLOG,
+  ),
+  "ref-queue-replaced": plan(
+    5,
+    [REFER, { do: "replace", ...at(4, 10) }],
+    { runs: runs("1c 2o 3o 4o 5o") },
+    BACKLOG,
+  ),
+  "ref-queue-back": plan(
+    5,
+    [REFER, { do: "giveBack", ...at(4, 10) }],
+    { runs: runs("1c 2o 4c 5c") },
+    BACKLOG,
+  ),
+  "ref-queue-outage": plan(
+    6,
+    [REFER, { do: "outage", ...at(4, 10), forMs: MINUTE }],
+    { runs: runs("1c 2o 5c 6o"), missed: 2 },
+    BACKLOG,
+  ),
+  "ref-deadline": plan(
+    4,
+    [REFER, { do: "outage", ...at(2, 30), forMs: MINUTE }],
+    { runs: runs("1c 2o 4o"), missed: 1 },
+    { ...DEADLINE, hasPolicy: true },
+  ),
+  "ref-deadline-at-the-time": plan(
+    3,
+    [{ do: "refer", ...at(2) }],
+    { runs: runs("1c 2o 3o") },
+    DEADLINE,
+  ),
+  "ref-cronjob-deleted": plan(
+    5,
+    [
+      REFER,
+      { do: "deploy", at: 500 },
+      { do: "deleteCronJob", ...at(2, 30) },
+      { do: "deploy", ...at(4, 30) },
+    ],
+    { runs: runs("1c 2o 5o"), missed: 2 },
+  ),
+  "ref-before-cronjob": plan(
+    3,
+    [
+      { do: "refer", at: 500 },
+      { do: "delete", ...at(0, 10) },
+      { do: "deploy", ...at(0, 20) },
+      REFER,
+    ],
+    { runs: runs("1c 2o 3o") },
+  ),
+  "ref-old-export": plan(3, [REFER, { do: "applyExport", ...at(2, 50) }], {
+    runs: runs("1c 2o 3o"),
+  }),
+  "ref-at-the-time": plan(3, [AT_THE_TIME], { runs: runs("1c 2c 3o") }, LAGS),
+  "ref-job-is-gone": plan(
+    3,
+    [
+      AT_THE_TIME,
+      { do: "oldWatches", at: AT_THE_TIME.at + 30, forMs: 20 * SECOND, only: "cronjobs" },
+    ],
+    { runs: runs("1c 2c 3o") },
+    LAGS,
+  ),
+  "ref-hold-too-late": plan(
+    4,
+    [REFER, LATE_HOLD, { do: "oldWatches", ...at(2, 50), forMs: 30 * SECOND }],
+    { runs: runs("1c 2o 3c 4o") },
+  ),
+  "ref-hold-arrives-late": plan(
+    4,
+    [REFER, LATE_HOLD, { do: "oldWatches", ...at(2, 50), forMs: MINUTE, only: "jobs" }],
+    { runs: runs("1c 2o 3c 4o") },
+  ),
+  "ref-back-waits": plan(
+    3,
+    [REFER, { do: "giveBack", ...at(2, 10) }],
+    { runs: runs("1c 2o 3c") },
+    { work: lasting(2, 70) },
+  ),
+  "ref-deleted": plan(3, [REFER, { do: "delete", ...at(2, 50) }], { runs: runs("1c 2o 3c") }),
+  "ref-second": plan(3, [REFER, { ...REFER, name: "second" }, { do: "delete", ...at(2, 50) }], {
+    runs: runs("1c 2o 3o"),
+  }),
+  "ref-in-use": plan(2, [REFER, { do: "refer", ...at(1, 30), name: "second" }], {
+    runs: runs("1c 2o"),
+    ready: "CronJobInUse",
+  }),
+  "ref-by-hand": plan(
+    2,
+    [REFER, { do: "byHand", ...at(1, 55) }],
+    { runs: runs("1c 2o") },
+    { work: lasting(10) },
+  ),
+  "ref-uninstall": plan(
+    4,
+    [REFER, { do: "uninstall", ...at(2, 50) }],
+    { runs: runs("1c 2o 4c") },
+    { hasPolicy: true },
+  ),
+  "copy-resumed": plan(
+    3,
+    [
+      { do: "copy", ...at(1, 20) },
+      { do: "resumeCronJob", ...at(2, 20) },
+    ],
+    { runs: runs("1c 2o 3o"), ready: "CronJobActive" },
+    { hasPolicy: true },
+  ),
+  "ref-other-schedule": plan(
+    3,
+    [
+      REFER,
+      { do: "deploy", at: 500 },
+      { do: "editSchedule", ...at(1, 30), schedule: "0 * * * *" },
+      { do: "deleteCronJob", ...at(1, 35) },
+      { do: "outage", ...at(1, 45), forMs: 85 * SECOND },
+      { do: "deploy", ...at(2, 10) },
+    ],
+    { runs: runs("1c 3o") },
+    { hasPolicy: true },
+  ),
+  ...withOldReplica("ref-back", (slot) =>
+    plan(
+      3,
+      [
+        PAY,
+        { ...OLD, slot },
+        {
+          do: "lateRequests",
+          ...at(2, 45),
+          forMs: 20 * SECOND,
+          delayMs: 18 * SECOND,
+          only: "ledgers",
+          slot: 1 - slot,
+        },
+        { do: "giveBack", ...at(2, 59.8), name: "pay" },
+      ],
+      {},
+    ),
+  ),
+  ...withOldReplica("ref-elsewhere", (slot) =>
+    plan(
+      3,
+      [
+        PAY,
+        { do: "deploy", at: 500 },
+        { ...OLD, slot },
+        { do: "refer", ...at(2, 46), name: "pay", to: "missing" },
+      ],
+      { ready: "CronJobNotFound" },
+    ),
+  ),
+  ...withOldReplica("ref-new", (slot) =>
+    plan(
+      3,
+      [
+        { ...REFER, to: "missing", name: "first" },
+        { ...OLD, ...at(2, 5), forMs: 80 * SECOND, only: "lockedcronjobs", slot },
+        { do: "refer", ...at(2, 10) },
+      ],
+      { runs: runs("1c 2c 3o"), requests: { "delete takeovers": 0 } },
+    ),
+  ),
+  "ref-claim-given-up": plan(
+    4,
+    [
+      PAY,
+      { do: "lag", ...at(2, 35), forMs: 30 * SECOND },
+      { do: "webhookRefuses", ...at(2, 59), forMs: 3 * SECOND },
+    ],
+    { runs: runs("1c 2o 3c 4o") },
+  ),
+  "ref-refused-then-deleted": plan(
+    8,
+    [
+      REFER,
+      { do: "webhookRefuses", ...at(1, 15), forMs: 15 * SECOND },
+      { do: "deleteCronJob", ...at(1, 25) },
+    ],
+    { runs: runs("1c"), ready: "CronJobNotFound" },
+  ),
+  "ref-restore": plan(
+    6,
+    [REFER, RESTORE],
+    { runs: runs("1c 2o 3o 4o 5o 6o"), ready: "Scheduled" },
+    { hasPolicy: true },
+  ),
+  "ref-name-of-another": plan(
+    0,
+    [
+      { do: "deploy", at: 500 },
+      { do: "deploy", at: 500, to: "other" },
+      { do: "refer", at: 900, to: "other" },
+    ],
+    TWIN,
+  ),
+  "ref-fleet-new-cluster": plan(
+    5,
+    [
+      { do: "deploy", at: 500 },
+      REFER,
+      { ...US, do: "deploy", ...at(3, 5) },
+      { ...US, do: "refer", ...at(3, 5) },
+    ],
+    { runs: runs("1c 2o 3o 4o 5o") },
+    FLEET,
+  ),
+  "ref-fleet-in-turn": plan(
+    4,
+    [
+      { do: "deploy", at: 500 },
+      { ...US, do: "deploy", at: 500 },
+      { do: "refer", ...at(0, 30) },
+      { ...US, do: "refer", ...at(1, 30) },
+    ],
+    { runs: runs("1o 1c 2o 3o 4o") },
+    FLEET,
+  ),
+  "ref-fleet-standby-first": plan(
+    3,
+    [
+      { do: "deploy", at: 500 },
+      { ...US, do: "deploy", at: 500, suspend: true, ranAt: -HOUR },
+      { ...US, do: "refer", ...at(1, 10) },
+      { ...US, do: "resumeCronJob", ...at(1, 12) },
+      { do: "refer", ...at(1, 40) },
+    ],
+    { runs: runs("1c 2o 3o") },
+    FLEET,
+  ),
+  "no-reference": plan(
+    3,
+    [
+      { do: "namesake", at: 500 },
+      { do: "deploy", at: 500, to: "other", suspend: true },
+    ],
+    { runs: runs("1o 2o 3o"), requests: NO_WATCH },
+  ),
+  "twin-later": plan(5, NAMESAKE, TWIN, YEARLY),
+  "twin-restart": plan(
+    6,
+    [...NAMESAKE, { do: "outage", ...at(6), forMs: 25 * SECOND }],
+    TWIN,
+    YEARLY,
+  ),
+  "twin-while-down": plan(
+    1,
+    [...NAMESAKE, { do: "outage", ...at(0, 15), forMs: 20 * SECOND }],
+    TWIN,
+    YEARLY,
+  ),
+};
