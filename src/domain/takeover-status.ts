@@ -42,7 +42,7 @@ export function twinVerdict(
   const isTaken = twin.holder === name;
   if (spec.suspend === true && !isTaken) return undefined;
   const risk = isTaken
-    ? "only the admission policy keeps it from starting runs"
+    ? "it starts runs as soon as the operator and its admission policy are away"
     : "a time can run twice";
   const message =
     `CronJob ${name} is not suspended, so ${risk}. To suspend it: lockedcron migrate ${name} -n ${namespace}. ` +

@@ -62,7 +62,7 @@ export function decideTakeover(f: TakeoverFacts): TakeoverStep {
   const owner = f.users.find(({ metadata }) => metadata.name === by);
   const isOwned = takeover.metadata.ownerReferences?.[0]?.uid === owner?.metadata.uid;
   if (owner === undefined || !isOwned || !keeps(f, owner)) return { do: "drop", by };
-  if (cronJob === undefined || !refers(f, owner)) return { do: "nothing", at: Infinity };
+  if (cronJob === undefined || !needsHold(f, owner)) return { do: "nothing", at: Infinity };
   const hold = nextHold(owner, cronJob, f.now);
   if (hold !== undefined) return { do: "hold", by, hold, isNew: !holdOf(owner, cronJob) };
   const time = owner.status?.lastSuccessfulTime ?? "";
@@ -77,14 +77,16 @@ function releaseOf(f: TakeoverFacts, cronJob: CronJob): TakeoverStep | undefined
   const { by, uid } = hold;
   const last = lastTimeOf(cronJob);
   const isIntact = last === hold.until;
-  const owner = f.users.find((one) => one.metadata.uid === uid && refers(f, one));
+  const owner = f.users.find(
+    (one) => one.metadata.uid === uid && (refers(f, one) || !one.spec.cronJobRef),
+  );
   if (owner === undefined || (f.takeover?.spec.holder ?? by) !== by) {
     // An old copy of a living LockedCronJob may still start the time that it holds.
     const isOpen = isIntact && !f.lives(by, uid) && last > f.now + NOT_BEGUN_MS;
     return { do: "release", by, until: isOpen ? openAfter(cronJob, f.now, last) : last };
   }
-  const ledger = atRest(f, owner);
-  if (ledger === undefined) return undefined;
+  const ledger = refers(f, owner) ? atRest(f, owner) : f.ledgerOf(owner);
+  if (ledger === undefined || (keeps(f, owner) && needsHold(f, owner))) return undefined;
   const done = Math.max(handOverAt(ledger), hold.after, isIntact ? 0 : last);
   // The CronJob has times that were never to run: excluded ones, and the second 02:30 when the clocks go back.
   const { namespace, name } = owner.metadata;
@@ -96,6 +98,10 @@ function releaseOf(f: TakeoverFacts, cronJob: CronJob): TakeoverStep | undefined
 
 const refers = ({ name }: TakeoverFacts, { spec }: LockedCronJob): boolean =>
   spec.cronJobRef?.name === name;
+
+/** A twin that a deploy has resumed needs it too. The admission policy is not in force just after an API server has started. */
+const needsHold = (f: TakeoverFacts, owner: LockedCronJob): boolean =>
+  refers(f, owner) || f.cronJob?.spec.suspend !== true;
 
 export const isGoingBack = (owner: LockedCronJob): boolean => markIn(owner) === "back";
 

@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { HOLD_ANNOTATION } from "../../src/api/names.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../until.ts";
-import { cronJob, reference, templateOf, twice, type Site } from "./site.ts";
+import { cronJob, everyStep, reference, templateOf, twice, type Site } from "./site.ts";
 
 /** Its Jobs never end. */
 const LASTING = { jobTemplate: templateOf("app:1", { suspend: true }) };
@@ -128,7 +128,7 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
     await site.kubectl("replace -f -", cronJob("whole", { jobTemplate: templateOf("app:2") }));
     await site.next("whole", time + 30_000);
     const times = ours(site, "whole").map((job) => job.time);
-    expect(times).toEqual(times.map((_, i) => (times[0] ?? 0) + i * 5_000));
+    expect(times).toEqual(everyStep(times, 5_000));
   },
 
   async "kubectl delete gives the CronJob back, with the time that was held"(site) {

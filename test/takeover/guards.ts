@@ -5,6 +5,7 @@ import { until } from "../until.ts";
 import {
   answerToController,
   cronJob,
+  everyStep,
   locked,
   reference,
   templateOf,
@@ -36,12 +37,16 @@ export async function resumedAfterCopy(site: Site): Promise<void> {
   await site.kubectl('patch cronjob copied -p {"spec":{"suspend":false}}');
   expect(await site.says("copied", "Ready", "CronJobActive")).toContain("admission policy");
   expect((await site.command("list")).out).toMatch(/copied .*CronJobActive/);
-  await until("its controller was refused", async () => {
-    const events = await site.kubectl("get events --field-selector=involvedObject.name=copied");
-    return /FailedCreate +cronjob\/copied .*LockedCronJob copied starts/.test(events);
+  // The time that it wanted to repeat is held, so it does not try for ever.
+  await until("it is held", async () => {
+    const held = await site.kubectl("get cronjob copied -o jsonpath={.status.lastScheduleTime}");
+    return Date.parse(held) >= time;
   });
   expect((await site.next("copied", time)).by).toBe("LockedCronJob");
-  expect(twice(site.jobsOf("copied"))).toEqual([]);
+  expect((await site.command("migrate", "copied", "--back")).code).toBe(0);
+  expect((await site.next("copied")).by).toBe("CronJob");
+  const times = site.jobsOf("copied").map((job) => job.time);
+  expect(times).toEqual(everyStep(times, 60_000));
 }
 
 /** Someone has applied the converted manifest beside the CronJob. */

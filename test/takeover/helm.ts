@@ -6,9 +6,7 @@ import { expect } from "vitest";
 import { stringify } from "yaml";
 import { openHelm, type HelmName } from "../chart/helm.ts";
 import { until } from "../until.ts";
-import { cronJob, reference, templateOf, type Site } from "./site.ts";
-
-const MINUTE = 60_000;
+import { cronJob, everyStep, templateOf, type Site } from "./site.ts";
 
 export async function lifeOfRelease(site: Site, helmName: HelmName): Promise<void> {
   const name = `of-${helmName}`;
@@ -26,18 +24,14 @@ export async function lifeOfRelease(site: Site, helmName: HelmName): Promise<voi
     await helm("install", name, chart, "--set=image=app:1");
     expect(await next()).toBe("CronJob app:1");
 
-    await site.create(reference(name));
-    await site.says(name, "CronJobTaken", "CronJobHeld");
+    expect(await site.command("migrate", name, "--by=reference")).toMatchObject({ code: 0 });
     await helm("upgrade", name, chart, "--set=image=app:2");
     expect(await next()).toBe("LockedCronJob app:2");
 
     await helm("rollback", name, "1");
     expect(await next()).toBe("LockedCronJob app:1");
 
-    await site.kubectl(`annotate lcj ${name} lockedcron.io/done-until=back`);
-    await site.kubectl(`patch lcj ${name} --type=merge -p {"spec":{"suspend":true}}`);
-    await site.says(name, "CronJobTaken", "CronJobGivenBack");
-    await site.kubectl(`delete lcj ${name}`);
+    expect(await site.command("migrate", name, "--back")).toMatchObject({ code: 0 });
     await helm("upgrade", name, chart, "--set=image=app:3");
     expect(await next()).toBe("CronJob app:3");
 
@@ -46,7 +40,7 @@ export async function lifeOfRelease(site: Site, helmName: HelmName): Promise<voi
     await rm(chart, { recursive: true });
   }
   const times = site.jobsOf(name).map(({ time }) => time);
-  expect(times).toEqual(times.map((_, i) => (times[0] ?? 0) + i * MINUTE));
+  expect(times).toEqual(everyStep(times, 60_000));
   await until("nothing is left", async () => {
     const left = await site.kubectl("get cronjobs,lockedcronjobs,takeovers,ledgers -o name");
     return !left.includes(`/${name}\n`);

@@ -154,3 +154,7 @@ export function answerToController(
   const job = { apiVersion: "batch/v1", kind: "Job", metadata, ...templateOf("app:1") };
   return kubectl("create --dry-run=server -f -", job).then(() => "", String);
 }
+
+/** What these times are if none is missing, and none comes twice. */
+export const everyStep = (times: readonly number[], stepMs: number) =>
+  times.map((_, i) => (times[0] ?? 0) + i * stepMs);

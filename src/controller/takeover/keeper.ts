@@ -138,7 +138,7 @@ async function isUpToDate({ references, ledgers }: Known, key: Key, step: Write)
   const owner = references.unresolved.cached(key);
   const version = ledgers.cached(key)?.resourceVersion;
   if (wishOf(owner) !== wishOf(await references.unresolved.read(key))) return false;
-  if (!isAlive(owner) || !isGoingBack(owner)) return true;
+  if (!isAlive(owner) || step.do !== "release") return true;
   return (await ledgers.read(key))?.resourceVersion === version;
 }
 
