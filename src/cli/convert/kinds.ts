@@ -2,11 +2,13 @@
 import {
   API_VERSION,
   BACKFILL_ANNOTATION,
+  BACKFILL_BY_ANNOTATION,
   DONE_UNTIL_ANNOTATION,
   HOLD_ANNOTATION,
   KIND,
   RESUME_ANNOTATION,
   TRIGGER_ANNOTATION,
+  TRIGGER_BY_ANNOTATION,
 } from "../../api/names.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { isRecord, valueAt } from "../../domain/is-record.ts";
@@ -55,7 +57,9 @@ const SERVER_ANNOTATIONS = [
   "kubectl.kubernetes.io/last-applied-configuration",
   // Requests that were made of this object. A new one must not carry them out again.
   TRIGGER_ANNOTATION,
+  TRIGGER_BY_ANNOTATION,
   BACKFILL_ANNOTATION,
+  BACKFILL_BY_ANNOTATION,
   RESUME_ANNOTATION,
   DONE_UNTIL_ANNOTATION,
   HOLD_ANNOTATION,
