@@ -122,22 +122,27 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
     expect(await site.kubectl("get jobs -o name")).not.toContain("replace-by-hand");
   },
 
-  async "kubectl replace removes the annotation, and loses no time"(site) {
+  async "a replaced CronJob loses the annotation, and no time"(site) {
     await taken(site, "whole", {}, { concurrencyPolicy: "Queue" });
     const { time } = await site.next("whole");
-    await site.kubectl("replace -f -", cronJob("whole", { jobTemplate: templateOf("app:2") }));
+    // Without a resourceVersion, it cannot meet a write of the operator.
+    const path = `/apis/batch/v1/namespaces/${site.namespace}/cronjobs/whole`;
+    await site.client.raw({ method: "PUT", path, body: cronJob("whole") });
     await site.next("whole", time + 30_000);
     const times = ours(site, "whole").map((job) => job.time);
     expect(times).toEqual(everyStep(times, 5_000));
   },
 
-  async "kubectl delete gives the CronJob back, with the time that was held"(site) {
+  async "a deletion gives the CronJob back, with the time that was held"(site) {
     await taken(site, "deleted", { schedule: "* * * * *" });
     const held = await until("the next time is held", async () => {
       const time = Date.parse((await cronJobOf(site, "deleted")).status?.lastScheduleTime ?? "");
-      return time > Date.now() + 12_000 && time;
+      return time > Date.now() + 15_000 && time;
     });
-    await site.kubectl("delete lcj deleted");
+    await site.client.delete(resources.lockedCronJobs, {
+      namespace: site.namespace,
+      name: "deleted",
+    });
     expect(await site.next("deleted", held - 1)).toMatchObject({ by: "CronJob", time: held });
     const { metadata } = await cronJobOf(site, "deleted");
     expect(metadata.annotations?.[HOLD_ANNOTATION]).toBeUndefined();
