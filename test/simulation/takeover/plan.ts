@@ -124,7 +124,7 @@ export function takeoverPlanOf(seed: number): TakeoverPlan {
 
 const endOfStep = (step: TakeoverStep): number =>
   step.do === "restore" || "backMs" in step
-    ? endOf(step as Crash)
+    ? endOf(step)
     : step.at + ("forMs" in step ? step.forMs : 0);
 
 type Setting = Frame & { hasPolicy: boolean };

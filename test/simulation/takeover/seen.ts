@@ -1,5 +1,5 @@
 /** What anyone with kubectl could see of a CronJob that is taken over. */
-import type { CronJob } from "../../../src/api/cron-job.ts";
+import type { CronJob, Takeover } from "../../../src/api/cron-job.ts";
 import { PLACEHOLDER_ANNOTATION, TICK_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
 import type { Fault } from "../judge/seen.ts";
@@ -118,23 +118,20 @@ export const readyOf = (owner: LockedCronJob | undefined) =>
   owner?.status?.conditions?.find(({ type }) => type === "Ready");
 
 function tell({ api }: Stage, say: (line: string) => void): void {
-  const changes = <T extends { metadata: { name: string } }>(
-    plural: string,
-    textOf: (one: T) => unknown,
-  ): void =>
-    api.on<T>(plural, ({ before, after }) => {
+  const changes = (plural: string, textOf: (one: never) => unknown): void =>
+    api.on<Job>(plural, ({ before, after }) => {
       const [old, text] = [before, after].map((one) =>
-        one ? JSON.stringify(textOf(one)) : "gone",
+        one ? JSON.stringify(textOf(one as never)) : "gone",
       );
       if (old === text) return;
       say(
         `${plural} ${(after ?? before)!.metadata.name}: ${text?.replaceAll(/\d{4}-\d\d-\d\dT|"|\\/g, "")}`,
       );
     });
-  changes<CronJob>("cronjobs", ({ metadata, status }) => [
+  changes("cronjobs", ({ metadata, status }: CronJob) => [
     status?.lastScheduleTime,
     ...Object.values(metadata.annotations ?? {}),
   ]);
-  changes<Job>("takeovers", ({ spec }) => spec);
-  changes<LockedCronJob>("lockedcronjobs", (owner) => readyOf(owner)?.reason);
+  changes("takeovers", ({ spec }: Takeover) => spec);
+  changes("lockedcronjobs", (owner: LockedCronJob) => readyOf(owner)?.reason);
 }
