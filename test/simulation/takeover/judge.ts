@@ -379,8 +379,7 @@ function* atRest(c: Case): Found {
     const writes = site.writes.filter((at) => at > restsAt).length;
     if (writes > MOST_WRITES * (runs + 1))
       yield { kind: "writes at rest", at: end, text: `${writes} for ${runs} runs` };
-    const isCopy = site.scenes.at(-1)!.owners.some(({ spec }) => !spec.cronJobRef);
-    if (!isCopy && !did(c, 0, end, "giveBack") && site.refusals.some((at) => at > restsAt)) {
+    if (!did(c, 0, end, "giveBack") && site.refusals.some((at) => at > restsAt)) {
       yield { kind: "the policy refuses at rest", at: end, text: "" };
     }
     for (const scene of scenesIn(site, restsAt, end)) {
