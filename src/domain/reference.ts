@@ -88,6 +88,9 @@ export function versionOf(owner: Resolved | undefined): string {
   return objects.map((one) => `${one?.metadata.uid} ${one?.metadata.generation}`).join();
 }
 
+export const lastError = ({ error }: Reference): string =>
+  error === undefined ? "" : `. Last error: ${error}`;
+
 type Trouble = Extract<ParseScheduleResult, { ok: false }>;
 
 /** Why it has no schedule and no template. */
@@ -104,7 +107,7 @@ export function referenceTrouble(owner: Resolved): Trouble | undefined {
     return { ok: false, reason: Reason.CronJobNotFound, message };
   }
   if (holder === owner.metadata.name) return undefined;
-  const message = `no run starts: LockedCronJob ${holder} has taken over CronJob ${name}. Delete one of the two LockedCronJobs`;
+  const message = `no run starts: LockedCronJob ${holder} has taken over CronJob ${name}. Delete one of the two LockedCronJobs${lastError(reference)}`;
   return { ok: false, reason: Reason.CronJobInUse, message };
 }
 

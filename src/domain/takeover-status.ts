@@ -2,7 +2,13 @@
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { expiryOf, holdOf } from "./hold.ts";
-import { referenceOf, referenceTrouble, type Reference, type Resolved } from "./reference.ts";
+import {
+  lastError,
+  referenceOf,
+  referenceTrouble,
+  type Reference,
+  type Resolved,
+} from "./reference.ts";
 import { isGoingBack } from "./takeover.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -10,7 +16,7 @@ import type { Verdict } from "./verdict.ts";
 export function takenVerdict(owner: Resolved, now: number): Verdict | undefined {
   const reference = referenceOf(owner);
   if (reference === undefined) return undefined;
-  const { name, cronJob, holder, error, unreadable } = reference;
+  const { name, cronJob, holder, unreadable } = reference;
   const isHolder = holder === owner.metadata.name;
   const hold = cronJob && holdOf(owner, cronJob);
   if (isGoingBack(owner) && !isHolder && hold === undefined && unreadable === undefined) {
@@ -23,8 +29,7 @@ export function takenVerdict(owner: Resolved, now: number): Verdict | undefined 
     const message = `the schedule and the template come from CronJob ${name}, whose controller starts no runs`;
     return { ok: true, reason: Reason.CronJobHeld, message };
   }
-  const why = error === undefined ? "" : `. Last error: ${error}`;
-  const message = `no scheduled run starts until the operator has written the status of CronJob ${name}${why}`;
+  const message = `no scheduled run starts until the operator has written the status of CronJob ${name}${lastError(reference)}`;
   return { ok: false, reason: Reason.CronJobNotHeld, message };
 }
 

@@ -73,9 +73,9 @@ function rightsIn(where: Right["where"], role: string): Right[] {
   return rightsOf(where, rules);
 }
 
-/** The operator deletes none of its own kinds within an hour. Admission asks for this right when one of them gets another owner. */
-const changesOwner = ({ group, verb }: Right): boolean =>
-  group === "lockedcron.io" && verb === "delete";
+/** The operator deletes no Ledger or History within an hour. Admission asks for this right when one of them gets another owner. */
+const changesOwner = ({ group, resource, verb }: Right): boolean =>
+  group === "lockedcron.io" && verb === "delete" && resource !== "takeovers";
 
 /** Without the first, the status says less about a pod that does not start. test/restore has replicas without the others. */
 const isOptional = ({ resource, verb }: Right): boolean =>
