@@ -3091,6 +3091,7 @@ spec:
            concurrencyPolicy: {description: As in the CronJob., type: string}
            startingDeadlineSeconds: {description: As in the CronJob., type: integer}
            suspend: {description: As in the CronJob., type: boolean}
+           images: {description: "Of its containers, separated by commas.", type: string}
          decisions:
           description: The last ten decisions about runs, newest last. They say why a run started, waits or was missed.
           type: array

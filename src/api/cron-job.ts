@@ -12,7 +12,11 @@ export interface CronJob extends KubeObject {
     failedJobsHistoryLimit?: number;
     jobTemplate?: JobTemplate;
   };
-  status?: { lastScheduleTime?: string; lastSuccessfulTime?: string; active?: unknown[] };
+  status?: {
+    lastScheduleTime?: string;
+    lastSuccessfulTime?: string;
+    active?: { name: string; uid: string }[];
+  };
 }
 
 /** It has the name of a CronJob. While it exists, the admission policy refuses the Jobs of the CronJob controller. */

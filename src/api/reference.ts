@@ -8,4 +8,6 @@ export interface ReferenceStatus {
   concurrencyPolicy?: "Allow" | "Forbid" | "Replace";
   startingDeadlineSeconds?: number;
   suspend?: boolean;
+  /** Separated by commas. */
+  images?: string;
 }

@@ -63,6 +63,7 @@ export interface EnvVar {
 
 export interface Container {
   name: string;
+  image?: string;
   env?: EnvVar[];
   [field: string]: unknown;
 }

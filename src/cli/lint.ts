@@ -149,7 +149,12 @@ function judge(manifest: Manifest, now: number): Finding[] {
   checkRepeated(manifest.node, [], reporter("warning"));
   // The rules rely on the types of the fields.
   if (isSound) {
-    const subject = { name, namespace, spec: withoutNulls(value.spec) as LockedCronJobSpec };
+    const subject = {
+      name,
+      namespace,
+      spec: withoutNulls(value.spec) as LockedCronJobSpec,
+      isStored: "uid" in metadata,
+    };
     checkRules(subject, error);
     if (subject.spec.jobTemplate !== undefined) checkJob(subject.spec.jobTemplate, error);
     checkDoubts(subject, now, reporter("warning"));

@@ -3,14 +3,13 @@ import { GROUP, keyOf, KIND } from "../api/names.ts";
 import { Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { conditionOf } from "../domain/condition-of.ts";
-import { valueAt } from "../domain/is-record.ts";
 import { isPaused } from "../domain/pause.ts";
 import { blocksOf } from "../domain/view/pods.ts";
 import { problemOf } from "../domain/view/problem.ts";
 import { suspensionOf, untilAndWhy } from "../domain/suspension.ts";
 import { ago, messageOf } from "../domain/text.ts";
 import { activeIn, goesOnElsewhere, standsBack, withoutUs } from "../domain/view/fleet.ts";
-import { withReference } from "../domain/reference.ts";
+import { imagesOf, withReference } from "../domain/reference.ts";
 import { hasReason } from "../kube/index.ts";
 import { clusterCommand, lockedCronJobs, scheduleText, table } from "./cluster.ts";
 import { quote, type Call } from "./command.ts";
@@ -124,18 +123,12 @@ function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: numb
     ["PROBLEM", true, ({ problem = "-" }) => problem],
     ["POLICY", isWide, ({ item }) => item.spec.concurrencyPolicy ?? "Forbid"],
     ["SUCCEEDED", isWide, ({ item }) => ago(item.status?.lastSuccessfulTime, now)],
-    ["IMAGES", isWide, ({ item }) => imagesOf(item)],
+    ["IMAGES", isWide, ({ item }) => imagesOf(item) || "-"],
     ["NOTE", hasNotes, ({ item }) => noteOf(item, now)],
   ];
   const shown = columns.filter(([, isShown]) => isShown);
   const rows = listed.map((one) => shown.map(([, , cellOf]) => cellOf(one)));
   return table([shown.map(([head]) => head), ...rows]);
-}
-
-function imagesOf({ spec }: LockedCronJob): string {
-  const containers = valueAt(spec, "jobTemplate.spec.template.spec.containers");
-  const images = Array.isArray(containers) ? containers.map((one) => valueAt(one, "image")) : [];
-  return images.filter((image) => typeof image === "string").join(",") || "-";
 }
 
 /** One long schedule would make all rows too wide. `lockedcron status` shows all of it. */

@@ -6,7 +6,7 @@ import { conditionOf } from "../domain/condition-of.ts";
 import { viewOf } from "../domain/job.ts";
 import { triggeredJob, waitingTrigger } from "../domain/manual.ts";
 import { isPaused } from "../domain/pause.ts";
-import { withReference } from "../domain/reference.ts";
+import { imagesOf, withReference } from "../domain/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../domain/view/pods.ts";
 import type { Presence } from "../domain/view/presence.ts";
 import { isRun, openBackfill } from "../domain/view/runs.ts";
@@ -82,6 +82,7 @@ export function describe(
     ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
     ["Start deadline:", secondsOf(spec.startingDeadlineSeconds)],
     ...templateRows(spec),
+    ["Images:", imagesOf(object) || "-"],
     ["Last scheduled:", timeAndAge(s.lastScheduleTime, now)],
     ["Last success:", timeAndAge(s.lastSuccessfulTime, now)],
     ["Last failure:", timeAndAge(s.lastFailureTime, now)],
@@ -136,7 +137,9 @@ function lockText(object: LockedCronJob): string {
 
 function suspendedText(object: LockedCronJob, now: number): string {
   const suspension = suspensionOf(object, now);
-  const where = goesOnElsewhere(object) ? ", in this cluster" : "";
+  const { name, suspend } = object.status?.cronJob ?? {};
+  const by = suspend === true ? `, by CronJob ${name}` : "";
+  const where = `${by}${goesOnElsewhere(object) ? ", in this cluster" : ""}`;
   if (suspension !== undefined) return `yes${untilAndWhy(suspension)}${where}`;
   return isPaused(object.spec, object.status) ? "yes, after failures" : "no";
 }

@@ -20,7 +20,9 @@ import type {
 import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../domain/hold.ts";
 import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS, MAX_TEMPLATE } from "../domain/job.ts";
 import { present } from "../domain/present.ts";
+import { imagesOf } from "../domain/reference.ts";
 import { requestManagers } from "../domain/requested.ts";
+import { cut } from "../domain/text.ts";
 import { KubeError } from "../kube/errors.ts";
 
 /**
@@ -54,6 +56,7 @@ export function keptOfCronJob(
     metadata: keptMetadata(metadata),
     spec: before && before.metadata.generation === metadata.generation ? before.spec : packed(spec),
     status: present({ lastScheduleTime, lastSuccessfulTime }),
+    images: cut(imagesOf({ spec })),
   };
   const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);
   const lostHold = before && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);

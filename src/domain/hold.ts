@@ -30,8 +30,13 @@ export interface Hold {
   settled: number;
 }
 
-/** `lostHold`: a tool has removed the annotation, or has put an old one back. */
-export type HeldCronJob = CronJob & { lostHold?: Hold };
+/** As a replica keeps it. */
+export interface HeldCronJob extends CronJob {
+  /** A tool has removed the annotation, or has put an old one back. */
+  lostHold?: Hold;
+  /** Of its containers, separated by commas. */
+  images?: string;
+}
 
 /** People may write the annotation, and so disturb only their own runs. */
 export function holdIn({ metadata }: CronJob): Hold | undefined {
@@ -103,6 +108,13 @@ export const expiryOf = (cronJob: CronJob): number =>
 export function openAfter(cronJob: CronJob, now: number, beat: number): number {
   const stepMs = (scheduleOf(cronJob)?.intervalSeconds ?? 1) * 1000;
   return beat + Math.floor((now - beat) / stepMs) * stepMs;
+}
+
+/** The lastScheduleTime that opens the same times as `time`, and is a scheduled time itself; 0 if there was none. */
+export function timeUpTo(cronJob: CronJob, time: number): number {
+  const schedule = scheduleOf(cronJob);
+  if (schedule?.intervalSeconds !== null) return time;
+  return schedule.lastFire(parseTime(cronJob.metadata.creationTimestamp), time) ?? 0;
 }
 
 /** The hold to write now; undefined while the one that exists will do. */

@@ -3,6 +3,7 @@ import type { CronJob } from "../api/cron-job.ts";
 import { Reason } from "../api/reasons.ts";
 import type { ReferenceStatus } from "../api/reference.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../api/types.ts";
+import type { HeldCronJob } from "./hold.ts";
 import type { JobView } from "./job.ts";
 import { present } from "./present.ts";
 import type { ParseScheduleResult } from "./schedule/index.ts";
@@ -11,7 +12,7 @@ import type { ParseScheduleResult } from "./schedule/index.ts";
 export interface Reference {
   name: string;
   /** undefined: there is none, or it is being deleted. */
-  cronJob?: CronJob | undefined;
+  cronJob?: HeldCronJob | undefined;
   /** The LockedCronJob that its Takeover names. */
   holder?: string | undefined;
   /** The Jobs that it owns. */
@@ -70,6 +71,12 @@ type Shown = LockedCronJob & { written?: LockedCronJobSpec };
 export const asWritten = ({ written, ...object }: Shown): LockedCronJob =>
   written === undefined ? object : { ...object, spec: written };
 
+/** The images of its containers, separated by commas. */
+export function imagesOf({ spec, status }: Pick<LockedCronJob, "spec" | "status">): string {
+  const { containers } = spec.jobTemplate?.spec.template.spec ?? {};
+  return containers?.flatMap(({ image }) => image ?? []).join() ?? status?.cronJob?.images ?? "";
+}
+
 export function referenceStatus(owner: Resolved): ReferenceStatus | undefined {
   const { name, cronJob } = referenceOf(owner) ?? {};
   if (name === undefined || cronJob === undefined) return undefined;
@@ -78,7 +85,7 @@ export function referenceStatus(owner: Resolved): ReferenceStatus | undefined {
   return {
     name,
     ...present({ generation, schedule, timeZone, concurrencyPolicy }),
-    ...present({ startingDeadlineSeconds, suspend }),
+    ...present({ startingDeadlineSeconds, suspend, images: cronJob.images }),
   };
 }
 
@@ -103,11 +110,11 @@ export function referenceTrouble(owner: Resolved): Trouble | undefined {
     return { ok: false, reason: Reason.CronJobNotHeld, message };
   }
   if (cronJob === undefined) {
-    const message = `no run starts: spec.cronJobRef names CronJob ${name}, which does not exist in namespace ${owner.metadata.namespace}. Create it, or delete this LockedCronJob`;
+    const message = `spec.cronJobRef names CronJob ${name}, which does not exist in namespace ${owner.metadata.namespace}. Create it, or delete this LockedCronJob`;
     return { ok: false, reason: Reason.CronJobNotFound, message };
   }
   if (holder === owner.metadata.name) return undefined;
-  const message = `no run starts: LockedCronJob ${holder} has taken over CronJob ${name}. Delete one of the two LockedCronJobs${lastError(reference)}`;
+  const message = `LockedCronJob ${holder} has taken over CronJob ${name}, so this one starts no runs. Delete one of the two LockedCronJobs${lastError(reference)}`;
   return { ok: false, reason: Reason.CronJobInUse, message };
 }
 

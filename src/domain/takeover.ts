@@ -11,6 +11,7 @@ import {
   LEAD_MS,
   nextHold,
   openAfter,
+  timeUpTo,
   type Hold,
 } from "./hold.ts";
 import { activeRuns, type Ledger } from "./ledger.ts";
@@ -93,7 +94,8 @@ function releaseOf(f: TakeoverFacts, cronJob: CronJob): TakeoverStep | undefined
   const own = parseSpec(specWith(owner.spec, cronJob.spec), keyOf(namespace, name), f.calendarOf);
   const backlog = own.ok ? backlogOf(ledger, own.schedule) : undefined;
   const isIdle = done < f.now && backlog?.schedule.lastFire(backlog.from, f.now) === null;
-  return { do: "release", by, until: isIdle ? openAfter(cronJob, f.now, done) : done };
+  const until = timeUpTo(cronJob, isIdle ? openAfter(cronJob, f.now, done) : done);
+  return { do: "release", by, until };
 }
 
 const refers = ({ name }: TakeoverFacts, { spec }: LockedCronJob): boolean =>

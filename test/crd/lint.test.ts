@@ -1,6 +1,7 @@
 /** `lockedcron lint` beside the API server, which gets the LockedCronJob and then a Job of its template. */
 import { expect, test } from "vitest";
 import { resourceType } from "../../src/kube/index.ts";
+import { call } from "../cli/call.ts";
 import { CHANGES, errorsOf } from "../cli/job-mistakes.ts";
 import { lockedCronJobs, refusals, type Manifest } from "./fixture.ts";
 import { useCrd } from "./suite.ts";
@@ -57,4 +58,13 @@ test.each([
   for (const said of [await answer.then(() => "", String), (await errorsOf(object)).join()]) {
     expect(said).toMatch(field === undefined ? /^$/ : `${field}: `);
   }
+});
+
+test("lint warns that Forbid has no effect in a reference, unless the API server wrote it", async () => {
+  const spec = { cronJobRef: { name: "report" }, concurrencyPolicy: "Forbid" };
+  const metadata = { name: "report", namespace: "default" };
+  const object = { apiVersion: "lockedcron.io/v1alpha1", kind: "LockedCronJob", metadata, spec };
+  const lint = async (one: object) => (await call(["lint", "-"], JSON.stringify(one))).out;
+  expect(await lint(object)).toContain("warning: spec.concurrencyPolicy: has no effect");
+  expect(await lint(await client().create(lockedCronJobs, object, HOW))).not.toContain("warning:");
 });

@@ -8,6 +8,7 @@ import { resources } from "../../src/kube/kinds.ts";
 import { call } from "../cli/call.ts";
 import { openCluster } from "../cluster/cluster.ts";
 import { WAITING } from "../conformance/ticks.ts";
+import { until } from "../until.ts";
 import { cronJobs, lockedCronJobs, manifest, objectOf } from "./fixture.ts";
 import { operatorIn } from "./operated.ts";
 
@@ -149,6 +150,23 @@ describe.concurrent("migrate", () => {
     });
     expect((await site.admin.get(cronJobs, keyOf("paused"))).spec.suspend).toBe(true);
     expect(await locked("paused")).toBeUndefined();
+  });
+
+  test("--back of a second reference leaves the CronJob to the first one", async () => {
+    await create("shared", {});
+    await migrate("shared", "--by=reference");
+    const spec = { cronJobRef: { name: "shared" }, suspend: true };
+    await site.admin.create(lockedCronJobs, { metadata: keyOf("shared-too"), spec });
+    await until("it is seen", async () =>
+      JSON.stringify((await locked("shared-too"))?.status).includes("CronJobInUse"),
+    );
+    expect((await migrate("shared-too", "--back")).out).toContain("Another LockedCronJob keeps");
+    expect(await locked("shared-too")).toBeUndefined();
+    expect((await site.admin.get(cronJobs, keyOf("shared"))).spec.suspend).toBe(false);
+
+    // It has never run, and its status says so again.
+    await migrate("shared", "--back");
+    expect((await site.admin.get(cronJobs, keyOf("shared"))).status).toEqual({});
   });
 
   test("--back ends what was interrupted, also under another name, or without the CronJob", async () => {

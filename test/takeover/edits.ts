@@ -45,7 +45,7 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
       async () => (await site.get("image")).status?.cronJob?.generation === 2,
     );
     expect(await site.next("image")).toMatchObject({ by: "LockedCronJob", image: "app:2" });
-    expect((await site.command("list")).out).toMatch(/image .*@every 5s/);
+    expect((await site.command("list", "-o", "wide")).out).toMatch(/^image .*@every 5s.* app:2/m);
     const { out } = await site.command("status", "image");
     expect(out).toMatch(/Schedule: +@every 5s[^]*Policy: +Allow[^]*Template: +of CronJob image/);
   },
@@ -57,6 +57,7 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
     expect(await site.says("pause", "Suspended", "Suspended")).toContain("in CronJob pause");
     const since = Date.now();
     expect((await site.command("resume", "pause")).out).toContain("because CronJob pause is");
+    expect((await site.command("status", "pause")).out).toContain("yes, by CronJob pause");
     await until("two times have passed", () => Date.now() > since + 11_000);
     expect(site.jobsOf("pause").filter(({ time }) => time > since)).toEqual([]);
     await patch(site, "pause", { suspend: false });

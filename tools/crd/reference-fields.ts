@@ -54,4 +54,5 @@ export const cronJobStatusField = (): Field =>
     concurrencyPolicy: asThere("string"),
     startingDeadlineSeconds: asThere("integer"),
     suspend: asThere("boolean"),
+    images: { description: "Of its containers, separated by commas.", type: "string" },
   });

@@ -41,7 +41,9 @@ const ONLY_HERE: Record<OwnField, { harmless?: unknown; why: string }> = {
   pauseAfterFailures: { why: "a CronJob goes on, however many runs fail" },
   pendingTimeoutSeconds: { why: "a CronJob waits for ever for pods that do not start" },
   manualRuns: { why: "kubectl create job --from uses the template as it is" },
-  lock: { why: "a CronJob has no locks. Runs can overlap after a restart of its controller" },
+  lock: {
+    why: "a CronJob has no locks. Jobs that share a mutex run together, and runs can overlap after a restart of its controller",
+  },
   fleet: { why: "a CronJob knows no other clusters. Each cluster that has it starts each run" },
 };
 
@@ -65,6 +67,6 @@ export const isNativePolicy = (policy: ConcurrencyPolicy): boolean =>
 /** What ends when the CronJob of a reference runs by itself again. */
 export function lostByReference(spec: LockedCronJobSpec): string[] {
   const { concurrencyPolicy = "Forbid" } = spec;
-  const policy = `spec.concurrencyPolicy: a CronJob has no ${concurrencyPolicy}. Its own policy counts again`;
+  const policy = `spec.concurrencyPolicy: a CronJob has no ${concurrencyPolicy}. Its own policy counts again, and of the runs that wait only the newest starts`;
   return [...(isNativePolicy(concurrencyPolicy) ? [] : [policy]), ...lostFields(spec)];
 }

@@ -17,6 +17,8 @@ export interface Subject {
   name: string;
   namespace: string;
   spec: LockedCronJobSpec;
+  /** It comes from a cluster, which has filled in the defaults. */
+  isStored?: boolean;
 }
 
 interface Rule {
@@ -186,8 +188,12 @@ export const schedulePath = (index: number | undefined): Path =>
   index === undefined ? ["spec", "schedule"] : ["spec", "schedules", index, "schedule"];
 
 /** What is allowed, but may surprise; `now` in ms. */
-export function checkDoubts({ name, namespace, spec }: Subject, now: number, warn: Report): void {
-  if (spec.cronJobRef !== undefined && spec.concurrencyPolicy === "Forbid") {
+export function checkDoubts(
+  { name, namespace, spec, isStored }: Subject,
+  now: number,
+  warn: Report,
+): void {
+  if (!isStored && spec.cronJobRef !== undefined && spec.concurrencyPolicy === "Forbid") {
     const message =
       "has no effect: the policy comes from the CronJob. Set Forbid there, or Queue or Skip here";
     warn(["spec", "concurrencyPolicy"], message);

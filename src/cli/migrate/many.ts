@@ -7,6 +7,7 @@ import { explain, type ExitCode, type Io } from "../command.ts";
 import { workingReplicas } from "../presence.ts";
 import { ownerOf } from "./owner.ts";
 import { checkAll, planOf, wayOf, type Wish } from "./plan.ts";
+import { REMOVE_FROM_GIT } from "./reference.ts";
 import { risksOf } from "./risks.ts";
 import { readAgain, type Found, type Subject } from "./select.ts";
 import type { Step } from "./state.ts";
@@ -39,6 +40,7 @@ export async function moveMany(
   const { client } = cluster;
   const working = await workingReplicas(cluster);
   let ended = 0;
+  let hasRemoved = false;
   const counter = (): string => `[${++ended}/${subjects.length}]`;
   await io.out(
     `Moving ${subjects.length}. If this command stops, repeat it: a job that is half moved may start no runs.\n`,
@@ -60,7 +62,9 @@ export async function moveMany(
       await checkAll(steps);
       for (const { act } of steps) await act();
       const how = wish.isBack ? "back" : `by ${wayOf(subject, wish)}`;
-      const notes = steps.flatMap(({ notes = [] }) => notes).map((note) => `   ${note}\n`);
+      const all = steps.flatMap(({ notes = [] }) => notes);
+      hasRemoved ||= all.includes(REMOVE_FROM_GIT);
+      const notes = all.filter((note) => note !== REMOVE_FROM_GIT).map((note) => `   ${note}\n`);
       await io.out(`${counter()} ${key}: moved ${how}\n${notes.join("")}`);
       return "moved";
     } catch (error) {
@@ -68,6 +72,7 @@ export async function moveMany(
       return "failed";
     }
   });
+  if (hasRemoved) await io.out(`${REMOVE_FROM_GIT}\n`);
   const count = (outcome: Outcome): number => outcomes.filter((one) => one === outcome).length;
   const next = count("failed") > 0 ? " Remove the causes, and repeat this command." : "";
   await io.out(

@@ -14,6 +14,9 @@ import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
 import { activeRunsOf, answerTo, haveEnded, isTrue, may, type Move, type Step } from "./state.ts";
 
+export const REMOVE_FROM_GIT =
+  "If a reference is in git or in a chart, remove it there. Otherwise it takes the CronJob over again.";
+
 const TAKEN = ConditionType.CronJobTaken;
 
 /** The name of the CronJob that it refers to. */
@@ -77,6 +80,9 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
   const { name, uid } = locked.metadata;
   const move = { ...given, name };
   const lost = lostByReference(locked.spec);
+  // The CronJob belongs to another LockedCronJob, whose runs must go on.
+  const isSecond = conditionOf(locked, TAKEN)?.reason === Reason.CronJobInUse;
+  if (isSecond) return [remove(move, uid, "Another LockedCronJob keeps the CronJob.")];
   const isPaused = suspensionOf(locked, move.io.now()) !== undefined && !isUnderWay(locked);
   return [
     ...(isPaused && cronJob !== undefined && cronJob.spec.suspend !== true
@@ -89,24 +95,24 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
           : `Suspend LockedCronJob ${name}, and wait until its last run has ended. Then CronJob ${cronJob.metadata.name} continues after it.`,
       notes: lost,
       lost,
-      check: () => may(move, ["patch", "delete"], lockedCronJobs),
+      check: () => may(move, ["patch"], lockedCronJobs),
       async act() {
         const metadata = { annotations: markOf("back") };
         await edit(move, lockedCronJobs, { metadata, spec: { suspend: true } });
         await isGivenBack(move);
       },
     },
-    {
-      text: `Delete LockedCronJob ${name}, with its Jobs and its history.`,
-      effect: "delete the LockedCronJob",
-      notes: [
-        "If it is in git or in a chart, remove it there. Otherwise it takes the CronJob over again.",
-      ],
-      act: () =>
-        undefinedIfGone(move.client.delete(lockedCronJobs, move, { preconditions: { uid } })),
-    },
+    remove(move, uid),
   ];
 }
+
+const remove = (move: Move, uid: string, ...notes: string[]): Step => ({
+  text: `Delete LockedCronJob ${move.name}, with its Jobs.`,
+  effect: "delete the LockedCronJob",
+  notes: [...notes, REMOVE_FROM_GIT],
+  check: () => may(move, ["delete"], lockedCronJobs),
+  act: () => undefinedIfGone(move.client.delete(lockedCronJobs, move, { preconditions: { uid } })),
+});
 
 /** A run may have started just before the suspension. The operator answers only after its end. */
 async function isGivenBack(move: Move): Promise<void> {
@@ -116,6 +122,7 @@ async function isGivenBack(move: Move): Promise<void> {
     isAnswer: ({ reason }: Condition, object: LockedCronJob) =>
       reason === Reason.CronJobGivenBack || hasRuns(object),
     what: "give the CronJob back",
+    otherWay: `kubectl delete lcj ${move.name} -n ${move.namespace} needs no operator, but ends an active run`,
   };
   while (hasRuns(await answerTo(move, question))) await haveEnded(move, () => activeRunsOf(move));
 }
@@ -123,7 +130,7 @@ async function isGivenBack(move: Move): Promise<void> {
 const keepPaused = (move: Move): Step => ({
   text: `Suspend CronJob ${move.name}, because the LockedCronJob is suspended.`,
   effect: "suspend the CronJob",
-  notes: ["A deploy that sets suspend: false resumes it."],
+  notes: ["The CronJob stays suspended, until you or a deploy set suspend: false."],
   check: () => may(move, ["patch"], cronJobs),
   act: () => edit(move, cronJobs, { spec: { suspend: true } }),
 });

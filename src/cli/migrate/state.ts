@@ -54,12 +54,14 @@ interface Question {
   what: string;
   /** The condition that explains a failure. */
   why?: ConditionType;
+  /** What works without an operator. */
+  otherWay?: string;
 }
 
 /** Waits until the operator has seen the LockedCronJob as it is, and says what is wanted. */
 export async function answerTo(
   { client, namespace, name, io }: Move,
-  { type, isAnswer, what, why = type }: Question,
+  { type, isAnswer, what, why = type, otherWay }: Question,
 ): Promise<LockedCronJob> {
   const until = io.now() + ANSWER_MS;
   for (;;) {
@@ -74,7 +76,7 @@ export async function answerTo(
     if (io.now() > until) {
       throw new Error(
         `no replica of the operator has seen LockedCronJob ${name} for a minute. Does one run, and watch namespace ${namespace}? ` +
-          "Start the operator, and repeat this command",
+          `Start the operator, and repeat this command${otherWay === undefined ? "" : `. ${otherWay}`}`,
       );
     }
     await sleep(LOOK_MS);

@@ -55,6 +55,7 @@ const FIELDS = {
     concurrencyPolicy: true,
     startingDeadlineSeconds: true,
     suspend: true,
+    images: true,
   },
   decisions: true,
   tzdata: true,

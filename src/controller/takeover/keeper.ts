@@ -158,7 +158,7 @@ async function write(client: KubeClient, key: Key, f: TakeoverFacts, step: Write
       await patch({ lastScheduleTime: timeOrNone(step.hold.until) }, holdText(step.hold));
       return;
     case "release":
-      await patch({ lastScheduleTime: timeOrNone(step.until) }, null);
+      await patch({ lastScheduleTime: timeOrNone(step.until) ?? null }, null);
       return;
     case "noteSuccess":
       await patch({ lastSuccessfulTime: step.time });

@@ -1,7 +1,9 @@
 /** Whether a run may still start after its scheduled time. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
+import { holdIn, SETTLE_MS } from "../hold.ts";
 import type { Run } from "../ledger.ts";
+import { referenceOf } from "../reference.ts";
 import type { Look, Snapshot } from "./types.ts";
 
 type Spec = Pick<Snapshot, "owner" | "schedule">;
@@ -16,8 +18,16 @@ export function catchUpOf({ concurrencyPolicy, catchUp }: LockedCronJobSpec): Ca
 export function deadlineOf(s: Spec, tick: number): number {
   const seconds = s.owner?.spec.startingDeadlineSeconds;
   if (seconds === undefined) return Infinity;
-  return dueAtOf(s, tick) + seconds * 1000;
+  const deadline = dueAtOf(s, tick) + seconds * 1000;
+  const { cronJob } = referenceOf(s.owner) ?? {};
+  const { settled = 0 } = (cronJob && holdIn(cronJob)) ?? {};
+  // The operator was in time. Its wait for the CronJob controller must not cost the run.
+  const waits = settled - SETTLE_MS <= deadline && tick < settled;
+  return waits ? Math.max(deadline, settled + AFTER_SETTLING_MS) : deadline;
 }
+
+/** Enough for another replica to start the run, ms. */
+const AFTER_SETTLING_MS = 3_000;
 
 export const dueAtOf = ({ schedule }: Spec, tick: number): number =>
   schedule?.ok === true ? schedule.schedule.dueAt(tick) : tick;

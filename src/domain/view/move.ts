@@ -21,5 +21,5 @@ export const isUnderWay = (object: Marked | undefined): boolean => markIn(object
 /** What to say of such an object. */
 export function underWay({ metadata }: Marked): string {
   const back = markIn({ metadata }) === "back" ? " --back" : "";
-  return `a move has begun and not ended, so no run starts. Repeat: lockedcron migrate ${metadata.name}${back} -n ${metadata.namespace}`;
+  return `a move has begun and not ended, so the operator starts no run. Repeat: lockedcron migrate ${metadata.name}${back} -n ${metadata.namespace}`;
 }

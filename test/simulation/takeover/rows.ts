@@ -195,6 +195,15 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 3o") },
     DEADLINE,
   ),
+  "ref-short-deadline": plan(
+    4,
+    [
+      { do: "refer", ...at(1, 57) },
+      { do: "outage", ...at(2, 36), forMs: 23 * SECOND },
+    ],
+    { runs: runs("1c 2o 3o 4o") },
+    { cronJob: { ...DEADLINE.cronJob, startingDeadlineSeconds: 5 }, hasPolicy: true },
+  ),
   "ref-cronjob-deleted": plan(
     5,
     [
