@@ -287,7 +287,6 @@ export const COLUMNS: PrinterColumn[] = [
     ...column("Cluster", "string", ".status.lastCluster", "Where the newest run started"),
     priority: 1,
   },
-  { ...column("CronJob", "string", ".spec.cronJobRef.name", "What it takes over"), priority: 1 },
 ];
 
 function column(
