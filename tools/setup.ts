@@ -1,16 +1,17 @@
 /**
  * `make setup`, second half (the npm packages are there by now): downloads, builds and installs what the demo or the tests need of
  * this machine, so that nothing of it happens in the middle of a test. `node tools/setup.ts demo` leaves out what only tests need.
- * It says how long builds will take. Quick when all is there.
+ * It says how long builds will take, and which versions run. Quick when all is there.
  */
 import { messageOf } from "./cluster/errors.ts";
 import { ensurePackages, PROGRAMS } from "./cluster/packages.ts";
 import {
   CONTROL_PLANE_TOOLS,
   downloadTools,
-  ensureTools,
+  installTools,
   NODE_TOOLS,
   toolStatus,
+  versionsOf,
 } from "./cluster/tools.ts";
 import type { Tool } from "./cluster/tools.ts";
 import { inWords, showProgress, type Part } from "./ci/progress.ts";
@@ -28,7 +29,7 @@ const tools: Tool[] = [
   ...CONTROL_PLANE_TOOLS,
   ...(isRoot ? NODE_TOOLS : []),
   ...(isRoot && !isForDemo ? (["coredns"] as const) : []),
-  ...(isForDemo ? [] : (["kwok", "helm", "helm3", "glua"] as const)),
+  ...(isForDemo ? [] : (["helm", "helm3", "glua"] as const)),
 ];
 
 function sayFailed(name: string, error: unknown): void {
@@ -36,17 +37,18 @@ function sayFailed(name: string, error: unknown): void {
   console.error("Set-up goes on. What needs this part will fail and name it.");
 }
 
-// Meanwhile the binaries are downloaded or built.
+// Meanwhile the binaries are downloaded, installed or built.
 const installing = ensurePackages(programs, console.log).catch((error: unknown) =>
   sayFailed("Debian packages", error),
 );
 await downloadTools(tools, console.log);
+await installTools(tools, console.log);
 const parts: Part[] = (await toolStatus(tools))
   .filter(({ file }) => file === undefined)
-  .map(({ tool, version, buildSeconds }) => ({
+  .map(({ tool, version, buildSeconds, make }) => ({
     name: `${tool} ${version}`,
     seconds: buildSeconds,
-    make: () => ensureTools([tool], () => {}),
+    make,
   }));
 if (parts.length > 0) {
   const total = parts.reduce((sum, { seconds }) => sum + seconds, 0);
@@ -54,3 +56,4 @@ if (parts.length > 0) {
 }
 for await (const { part, error } of showProgress(parts)) sayFailed(part.name, error);
 await installing;
+console.log(`versions: ${versionsOf(await toolStatus(tools))}`);

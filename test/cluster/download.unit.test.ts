@@ -104,7 +104,7 @@ test.each<[string, RequestListener, RegExp]>([
   [
     "is refused",
     (_, response) => void response.writeHead(403).end(),
-    /kubectl.sha256 answers 403\); to build instead: kubectl$/,
+    /kubectl.sha256 answers 403\): kubectl$/,
   ],
   ["has a wrong checksum", (_, response) => void response.end("corrupt"), /wrong checksum\)/],
   [

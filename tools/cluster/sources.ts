@@ -1,4 +1,4 @@
-/** The programs of the test cluster, and the Go packages that they are built from. */
+/** The programs of the test cluster: the Go packages that they are built from, and conda-forge's packages that have them. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "./errors.ts";
@@ -12,7 +12,14 @@ export interface Source {
   /** Seconds on two cores with a cold build cache, to tell people what they wait for. */
   readonly coldSeconds: number;
   readonly ldflags?: (version: string) => string;
+  /** The package of conda-forge that spares the build. `program` is its name there, if that differs. */
+  readonly conda?: { readonly name: string; readonly version: string; readonly program?: string };
 }
+
+export const familyDir = (family: string): string => join(import.meta.dirname, "tools", family);
+
+export const ldflagsOf = (from: Source, version: string): string =>
+  ["-s -w", from.ldflags?.(version)].filter(Boolean).join(" ");
 
 /** The real version, as `kubectl version` and /version report it; without it they say v0.0.0-master. */
 function kubernetesVersionFlags(version: string): string {
@@ -45,13 +52,24 @@ function kubernetesFamily(env: NodeJS.ProcessEnv = process.env): string {
   return prefix + wanted;
 }
 
-const kubernetes = (command: string, coldSeconds: number): Source => ({
-  family: kubernetesFamily(),
-  package: `k8s.io/kubernetes/cmd/${command}`,
-  module: "k8s.io/kubernetes",
-  coldSeconds,
-  ldflags: kubernetesVersionFlags,
-});
+/** By family. The newest Kubernetes has none, so that it is always tested in the version that it names. */
+const PACKAGED_KUBERNETES: Readonly<Record<string, string>> = {
+  kubernetes: "1.34.3",
+  "kubernetes-1.30": "1.30.3",
+};
+
+function kubernetes(command: string, part: string, coldSeconds: number): Source {
+  const family = kubernetesFamily();
+  const version = PACKAGED_KUBERNETES[family];
+  return {
+    family,
+    package: `k8s.io/kubernetes/cmd/${command}`,
+    module: "k8s.io/kubernetes",
+    coldSeconds,
+    ldflags: kubernetesVersionFlags,
+    ...(version !== undefined && { conda: { name: `kubernetes-${part}`, version } }),
+  };
+}
 
 const source = (family: string, module: string, path: string, coldSeconds: number): Source => ({
   family,
@@ -61,24 +79,30 @@ const source = (family: string, module: string, path: string, coldSeconds: numbe
 });
 
 export const SOURCES = {
+  // No package: those of Debian and conda-forge have etcd 3.4, which lacks etcdutl and is too old for watches that send all objects.
   etcd: source("etcd", "go.etcd.io/etcd/server/v3", "", 30),
   // In the family of etcd: built after it, it finds most of its packages compiled.
   etcdutl: source("etcd", "go.etcd.io/etcd/etcdutl/v3", "", 3),
-  "kube-apiserver": kubernetes("kube-apiserver", 190),
-  "kube-controller-manager": kubernetes("kube-controller-manager", 50),
-  "kube-scheduler": kubernetes("kube-scheduler", 5),
-  kubectl: kubernetes("kubectl", 20),
-  kubelet: kubernetes("kubelet", 20),
-  "kube-proxy": kubernetes("kube-proxy", 10),
-  coredns: source("coredns", "github.com/coredns/coredns", "", 85),
+  "kube-apiserver": kubernetes("kube-apiserver", "server", 190),
+  "kube-controller-manager": kubernetes("kube-controller-manager", "server", 50),
+  "kube-scheduler": kubernetes("kube-scheduler", "server", 5),
+  kubectl: kubernetes("kubectl", "client", 20),
+  kubelet: kubernetes("kubelet", "node", 20),
+  "kube-proxy": kubernetes("kube-proxy", "node", 10),
+  coredns: {
+    ...source("coredns", "github.com/coredns/coredns", "", 85),
+    conda: { name: "coredns", version: "1.8.4" },
+  },
   kwok: source("kwok", "sigs.k8s.io/kwok", "/cmd/kwok", 75),
   helm: {
     ...source("helm", "helm.sh/helm/v4", "/cmd/helm", 105),
+    conda: { name: "kubernetes-helm", version: "4.2.0" },
     // Built from a module, it would know v4.3 only.
     ldflags: (version) => `-X helm.sh/helm/v4/internal/version.version=${version}`,
   },
   helm3: {
     ...source("helm3", "helm.sh/helm/v3", "/cmd/helm", 60),
+    conda: { name: "kubernetes-helm", version: "3.19.0", program: "helm" },
     // Without a cluster it takes this for the version of Kubernetes, as its releases do that of their client.
     ldflags: (version) =>
       [
@@ -93,3 +117,5 @@ export const SOURCES = {
   glua: source("lua", "github.com/yuin/gopher-lua", "/cmd/glua", 6),
   kind: source("kind", "sigs.k8s.io/kind", "", 30),
 } satisfies Record<string, Source>;
+
+export type Tool = keyof typeof SOURCES;

@@ -1,0 +1,70 @@
+/** The cache of the test cluster's programs: which versions of a program there are, and where each one lies. */
+import { createHash } from "node:crypto";
+import { existsSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { ClusterError } from "./errors.ts";
+import { withFileLock } from "./flock.ts";
+import { cacheDir } from "./paths.ts";
+import { familyDir, ldflagsOf, SOURCES, type Source, type Tool } from "./sources.ts";
+
+/** One version of a program. */
+export interface Binary {
+  readonly tool: Tool;
+  readonly version: string;
+  /** Absolute path in the cache, whether it is there yet or not. */
+  readonly file: string;
+}
+
+export const isCached = ({ file }: Binary): boolean => existsSync(file);
+
+const binaryOf = (tool: Tool, version: string, variant: string): Binary => ({
+  tool,
+  version,
+  file: join(cacheDir(), "bin", `${tool}-${version}-${variant}`, tool),
+});
+
+/** Version of `module` as pinned in the family's go.mod. */
+async function pinnedVersion({ family, module }: Source): Promise<string> {
+  const goMod = await readFile(join(familyDir(family), "go.mod"), "utf8");
+  const line = goMod
+    .split("\n")
+    .find((text) => text.trim().split(/\s+/).includes(module) && / v\d/.test(text));
+  const version = line?.match(/\sv\S+/)?.[0].trim();
+  if (!version) throw new ClusterError(`${familyDir(family)}/go.mod does not pin ${module}`);
+  return version;
+}
+
+/** The version of go.mod, downloaded or built. Its folder changes with the version, the flags and every pinned dependency. */
+export async function pinnedBinary(tool: Tool): Promise<Binary> {
+  const from: Source = SOURCES[tool];
+  const version = await pinnedVersion(from);
+  const hash = createHash("sha256");
+  hash.update(`${process.platform} ${process.arch} ${ldflagsOf(from, version)}\n`);
+  for (const pin of ["go.mod", "go.sum"]) {
+    hash.update(await readFile(join(familyDir(from.family), pin)));
+  }
+  return binaryOf(tool, version, hash.digest("hex").slice(0, 12));
+}
+
+/** The version that conda-forge has, if it has one. */
+export function packagedBinary(tool: Tool): Binary | undefined {
+  const { conda }: Source = SOURCES[tool];
+  return conda && binaryOf(tool, `v${conda.version}`, `conda-${process.platform}-${process.arch}`);
+}
+
+/** Runs `make` under the lock `name`, unless another run has made all `binaries` meanwhile. */
+export function makeOnce(
+  name: string,
+  binaries: readonly Binary[],
+  log: (line: string) => void,
+  make: () => Promise<void>,
+): Promise<void> {
+  return withFileLock(
+    join(cacheDir(), "locks", `${name}.lock`),
+    async () => {
+      if (!binaries.every(isCached)) await make();
+    },
+    () => log(`waiting for another run that makes ${name}`),
+  );
+}
