@@ -1,10 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
+/** Set by `make test` and vitest.config.ts. Soak runs and benchmarks, which wait for thousands of objects, keep the default. */
+export const PATIENCE_VARIABLE = "TEST_PATIENCE_MS";
+
 /**
  * How long a test waits for a fact. It ends only what would hang: no fact takes this long, not even on a machine that is busy
  * with much else. A test that passes because of a shorter limit depends on the speed of the machine.
  */
-export const PATIENCE_MS = 900_000;
+export const PATIENCE_MS = Number(process.env[PATIENCE_VARIABLE] ?? 900_000);
 
 /**
  * Looks again and again until the fact is there, and returns it.

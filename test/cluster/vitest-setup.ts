@@ -1,5 +1,6 @@
 import type { TestProject } from "vitest/node";
 import { installCrd, RBAC } from "../../tools/lab/fixture.ts";
+import { keepLogsOfProject } from "../../tools/lab/logs.ts";
 import { startCluster } from "../../tools/cluster/cluster.ts";
 
 /** What the suites of a project read by `inject("cluster")`. `openCluster(inject("cluster").name)` gives the rest. */
@@ -21,6 +22,7 @@ declare module "vitest" {
  * one that stops or changes servers starts a cluster of its own instead.
  */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
+  keepLogsOfProject(project.name);
   const cluster = await startCluster({
     mode: "control-plane",
     log: (line) => console.error(`[cluster] ${line}`),

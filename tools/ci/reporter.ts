@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Reporter, SerializedError, TestCase, TestModule, TestSuite } from "vitest/node";
-import { logFolder } from "../lab/logs.ts";
+import { logFolder, projectLogFolder } from "../lab/logs.ts";
 import { ROOT } from "./command.ts";
 
 /** Where a program that starts vitest wants the counts, as JSON. */
@@ -50,6 +50,7 @@ function failureOf(
   const folders = [
     ...(test === undefined ? [] : [logFolder(module.moduleId, title.join(" > "))]),
     logFolder(module.moduleId),
+    projectLogFolder(project),
   ];
   return {
     name: [file, ...title].join(" > "),
@@ -83,7 +84,12 @@ function removeLogs(module: TestModule): void {
 }
 
 function* lastLines(folder: string): Generator<string> {
-  for (const name of readdirSync(path.join(ROOT, folder))) {
+  for (const entry of readdirSync(path.join(ROOT, folder), { withFileTypes: true })) {
+    const { name } = entry;
+    if (entry.isDirectory()) {
+      yield `      ${folder}/${name}/ has the logs of its servers`;
+      continue;
+    }
     const text = readFileSync(path.join(ROOT, folder, name), "utf8").trimEnd();
     yield `      ${folder}/${name}`;
     yield* text
@@ -116,6 +122,11 @@ export default class WhereToLook implements Reporter {
       })),
     );
     for (const module of modules) removeLogs(module);
+    if (failures.length === 0) {
+      for (const name of new Set(modules.map(({ project }) => project.name))) {
+        rmSync(projectLogFolder(name), { recursive: true, force: true });
+      }
+    }
     const file = process.env[REPORT_VARIABLE];
     if (file === undefined) {
       for (const failure of failures) console.error(`\n${whereToLook(failure)}`);

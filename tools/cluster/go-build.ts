@@ -42,10 +42,13 @@ export async function build({ tool, version, file }: Binary): Promise<void> {
   const half = `${file}.part`;
   await rm(dirname(file), { recursive: true, force: true }); // what an interrupted build left
   await mkdir(dirname(file), { recursive: true });
-  const flags = ["-trimpath", "-buildvcs=false", "-ldflags", ldflagsOf(from, version)];
+  // The linker leaves the debugging information out, so the compiler need not write it.
+  const flags = ["-trimpath", "-buildvcs=false", "-gcflags=all=-dwarf=false"];
+  flags.push("-ldflags", ldflagsOf(from, version));
   await run("go", ["build", ...flags, "-o", half, from.package], {
     cwd: familyDir(from.family),
-    env: { CGO_ENABLED: "0", GOWORK: "off" },
+    // GOGC: the compiler uses more memory, and less time.
+    env: { CGO_ENABLED: "0", GOWORK: "off", GOGC: "400" },
   }).catch((error: unknown) => {
     throw new ClusterError(`building ${tool} ${version} failed:\n${lastLines(error, 15)}`);
   });

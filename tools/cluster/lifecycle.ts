@@ -4,6 +4,7 @@ import { basename, join } from "node:path";
 import type { ControlPlane, ControlPlanePlace } from "./control-plane.ts";
 import { hireGuardian } from "./guardian.ts";
 import { writeKubeconfig } from "./kubeconfig.ts";
+import { clusterLogFolder } from "../lab/logs.ts";
 import { PATIENCE_MS } from "../until.ts";
 import { clusterDir } from "./paths.ts";
 import { run, RunError } from "./run.ts";
@@ -40,6 +41,9 @@ export async function launch<T extends Cluster>(
   };
   try {
     await saveRecord(watched);
+    // In a test the logs lie outside of the cluster's folder from the start, so they stay however the test ends.
+    const logs = clusterLogFolder(record.name);
+    if (logs !== undefined) await symlink(logs, join(clusterDir(record.name), "logs"));
     const cluster = await body(watched, stop);
     await saveRecord({ ...watched, owner: keep ? null : record.owner, ready: true });
     if (keep) await guardian.dismiss();

@@ -35,6 +35,23 @@ export function keepLogsOfTest<T>(testFile: string, test: string, run: () => T):
   return ofTest.run(cleared(logFolder(testFile, test)), run);
 }
 
+/** Of the cluster that all files of a vitest project share. */
+export const projectLogFolder = (project: string): string =>
+  join(ROOT, "test-results", `project-${project}`);
+
+/** For what the global set-up of a project starts. */
+export function keepLogsOfProject(project: string): void {
+  ofFile = cleared(projectLogFolder(project));
+}
+
+/** A new folder for the servers of a cluster, which several tests of the file may use; undefined outside of tests. */
+export function clusterLogFolder(cluster: string): string | undefined {
+  if (ofFile === undefined) return undefined;
+  const folder = join(ofFile, `cluster-${cluster}`);
+  mkdirSync(folder, { recursive: true });
+  return folder;
+}
+
 /** A log for the test that runs now; undefined outside of tests. */
 export function openLog(name: string): Writable | undefined {
   const folder = ofTest.getStore() ?? ofFile;
