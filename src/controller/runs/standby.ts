@@ -1,6 +1,7 @@
 /**
  * Which replica does the next step of a run. The process that made the last attempt goes first. The others stand by: they
- * follow when it had enough time, or at once when it is known to be dead.
+ * follow when it had enough time, or at once when it is known to be dead. It gets that time once for each attempt: a replica
+ * that has stepped in does not wait again before the next step.
  */
 import type { Attempt, Run } from "../../domain/ledger/ledger.ts";
 import type { CorrectedClock } from "../clocks.ts";
@@ -28,9 +29,19 @@ interface Seen {
   at: number;
 }
 
+interface SeenRun extends Seen {
+  /** The attempt whose process has let its time pass. */
+  overdue?: string;
+}
+
 /** A run that waits for its mutexes has none yet. */
 export const lastAttempt = (run: Run): Pick<Attempt, "by" | "n"> =>
   run.attempts.at(-1) ?? { by: run.waiting?.by ?? "", n: 0 };
+
+function attemptOf(run: Run): string {
+  const { by, n } = lastAttempt(run);
+  return `${by} ${n}`;
+}
 
 export function createStandBy(o: {
   process: string;
@@ -40,45 +51,42 @@ export function createStandBy(o: {
   /** More patience while many runs are due at once, ms: a replica that has to start a thousand of them is not late. */
   burstMs?: () => number;
 }): StandBy {
-  const runs = new Map<string, Map<string, Seen>>();
+  const runs = new Map<string, Map<string, SeenRun>>();
   const requests = new Map<string, Map<string, Seen>>();
 
-  /** When this state was first seen, monotonic, ms. */
-  function firstSeen(of: typeof runs, key: string, id: string, state: string): number {
-    const known = of.get(key) ?? new Map<string, Seen>();
+  /** The entry of this id, with the moment at which this state was first seen. */
+  function firstSeen(of: typeof runs, key: string, id: string, state: string): SeenRun {
+    const known = of.get(key) ?? new Map<string, SeenRun>();
     of.set(key, known);
     const old = known.get(id);
-    const seen = old?.state === state ? old : { state, at: o.correctedClock.monotonic() };
+    const seen = old?.state === state ? old : { ...old, state, at: o.correctedClock.monotonic() };
     known.set(id, seen);
-    return seen.at;
+    return seen;
   }
 
-  function seenAt(key: string, run: Run): number {
-    const { by, n } = lastAttempt(run);
-    return firstSeen(runs, key, run.runId, `${by} ${n} ${run.jobUID ?? ""}`);
-  }
+  const see = (key: string, run: Run): SeenRun =>
+    firstSeen(runs, key, run.runId, `${attemptOf(run)} ${run.jobUID ?? ""}`);
 
   return {
-    saw: (key, open) => open.forEach((run) => seenAt(key, run)),
+    saw: (key, open) => open.forEach((run) => see(key, run)),
     oursAt(key, run, standByMs, pauseMs = 0) {
       const { by } = lastAttempt(run);
       const isOwn = by === o.process;
       if (isOwn && pauseMs === 0) return 0;
-      const since = seenAt(key, run);
+      const seen = see(key, run);
+      // Its Job may have been recorded by this replica, so that is no sign of life.
+      if (seen.overdue === attemptOf(run) && pauseMs === 0) return 0;
       const dead = ["dead", "past"].includes(o.members.stateOf(by));
       const patienceMs = standByMs + (dead ? 0 : o.takeOverAfterMs + (o.burstMs?.() ?? 0));
-      return (
-        o.correctedClock.now() +
-        since +
-        pauseMs +
-        (isOwn ? 0 : patienceMs) -
-        o.correctedClock.monotonic()
-      );
+      const now = o.correctedClock.now();
+      const leftMs = seen.at + pauseMs + (isOwn ? 0 : patienceMs) - o.correctedClock.monotonic();
+      if (leftMs <= 0) seen.overdue = attemptOf(run);
+      return now + leftMs;
     },
     askedForMs(key, request) {
       const kind = request.slice(0, request.indexOf(" "));
       // ORDER: before the clock is read. Else a new request would lie in the future.
-      const since = firstSeen(requests, key, kind, request);
+      const since = firstSeen(requests, key, kind, request).at;
       return o.correctedClock.monotonic() - since;
     },
     forget(key) {

@@ -122,6 +122,8 @@ function decideEnd(
     const message = `the run of Job ${run.jobName} has ended, and no POST of it can arrive any more`;
     return { do: "close", run, reason: Reason.AttemptSettled, message };
   }
+  // Our finalizer keeps its pods running. The head start of the other replicas passes while the deletion settles.
+  if (job?.deleting === true && job.hasLaunchFinalizer) s.oursAt(run);
   if (!isOver(s, job)) return undefined;
   if (run.lockedAt !== undefined && isClockWrong(s)) return lookSoon(s);
   if (!isOurs(s, run, job)) return undefined;

@@ -80,7 +80,8 @@ export interface Snapshot {
   fateOf(run: Run, attempt: Attempt): AttemptFate;
   /**
    * From when this replica may take the next step of this run, wall clock, ms. In the past when this process made the last
-   * attempt, or when the process that did is dead. Else that process has some time first. `pauseMs` comes on top, for all.
+   * attempt, or when the process that did is dead. Else that process has some time first, once for each attempt. The first
+   * call starts that time. `pauseMs` comes on top, for all.
    */
   oursAt(run: Run, pauseMs?: number): number;
   /** The mutexes that the LockedCronJob names, or what is wrong with them; absent: none. */

@@ -102,6 +102,41 @@ describe("the next step of a run", () => {
     expect(standBy.oursAt(KEY, { ...theirs, ...change }, 0)).toBe(500 + TAKE_OVER_MS);
   });
 
+  describe("after the other process has let its time pass", () => {
+    const recorded = { ...theirs, jobUID: "job-1" };
+
+    async function stepIn() {
+      const { time, standBy } = setUp();
+      standBy.oursAt(KEY, theirs, 0);
+      await time.pass(TAKE_OVER_MS);
+      standBy.oursAt(KEY, theirs, 0);
+      return { standBy, now: time.clock.now() };
+    }
+
+    it("is ours at once, also when the Job has been recorded", async () => {
+      const { standBy, now } = await stepIn();
+      expect(standBy.oursAt(KEY, recorded, 0)).toBeLessThanOrEqual(now);
+    });
+
+    it("waits anew for another attempt", async () => {
+      const { standBy, now } = await stepIn();
+      const attempts = [...theirs.attempts, anAttempt({ n: 2, by: "other/1" })];
+      expect(standBy.oursAt(KEY, { ...theirs, attempts }, 0)).toBe(now + TAKE_OVER_MS);
+    });
+
+    it("still waits in full when it is told to pause", async () => {
+      const { standBy, now } = await stepIn();
+      expect(standBy.oursAt(KEY, recorded, 0, 500)).toBe(now + TAKE_OVER_MS + 500);
+    });
+  });
+
+  it("waits anew when the Job is recorded late, but before this replica has stepped in", async () => {
+    const { time, standBy } = setUp();
+    standBy.saw(KEY, [theirs]);
+    await time.pass(2 * TAKE_OVER_MS);
+    expect(standBy.oursAt(KEY, { ...theirs, jobUID: "job-1" }, 0)).toBe(3 * TAKE_OVER_MS);
+  });
+
   it("waits longer in a burst", () => {
     expect(setUp("alive", () => 3_000).standBy.oursAt(KEY, theirs, 0)).toBe(TAKE_OVER_MS + 3_000);
     expect(setUp("dead", () => 3_000).standBy.oursAt(KEY, theirs, 0)).toBe(0);
