@@ -15,8 +15,12 @@ help: ## this list
 	  /^[a-z][a-z0-9-]*:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: test
-test: setup ## everything CI runs: checks, all tests, the short demos; ends with the count
+test: setup ## what CI runs: checks, tests, the short demo; ends with the count (ten minutes)
 	@node tools/test.ts
+
+.PHONY: test-all
+test-all: setup-all ## the same with all variants, make e2e, and the oldest and newest Kubernetes (two hours)
+	@node tools/test.ts --all
 
 .PHONY: demo
 demo: deps ## a cluster, five Redis, three replicas, a Sentinel failover and other faults: [DEMO_FLAGS=--help] [OFFLINE=1]
@@ -141,7 +145,7 @@ mutate: deps ## random faults in the ledger and decision code, and which of them
 
 ##@ Upkeep
 .PHONY: setup
-setup: deps ## install what is missing: packages, Redis, cluster binaries (once, up to 10 min)
+setup: deps ## install what is missing: packages, Redis, cluster binaries (once)
 	@NODE_USE_ENV_PROXY=1 node tools/setup.ts
 
 # The packages alone. npm runs on the machine's own Node: the one in node_modules is being replaced.

@@ -1,8 +1,17 @@
 import { defineConfig } from "vitest/config";
+import { IS_QUICK, LONG_FILES } from "./tools/ci/scope.ts";
 import WaitingFirst from "./tools/ci/sequencer.ts";
+import { PATIENCE_VARIABLE, TEST_PATIENCE_MS } from "./tools/until.ts";
 
 /** They end only what hangs. A test waits for several facts, each with the patience of tools/until.ts, which tells more. */
-const PATIENT = { testTimeout: 1_800_000, hookTimeout: 1_800_000 };
+const PATIENT = {
+  env: { [PATIENCE_VARIABLE]: String(TEST_PATIENCE_MS) },
+  testTimeout: TEST_PATIENCE_MS * 1.5,
+  hookTimeout: TEST_PATIENCE_MS * 1.5,
+};
+
+const LEFT_OUT = IS_QUICK ? Object.keys(LONG_FILES) : [];
+const NO_UNIT = ["**/*.unit.test.ts", ...LEFT_OUT];
 
 /** What the product writes is kept for each test. */
 const LOGS = ["test/harness/vitest-setup.ts"];
@@ -17,7 +26,7 @@ const BUNDLE = "tools/lab/bundle.ts";
  *   nodes    real pods (root)
  *   soak     what is random or needs load, many rounds of it (hours; not part of make test)
  *   fuzz     hostile texts, many of them (an hour; not part of make test)
- *   e2e      the chart on real nodes, whatever breaks (root; an hour; not part of make test)
+ *   e2e      the chart on real nodes, whatever breaks (root; part of make test-all)
  */
 export default defineConfig({
   test: {
@@ -32,6 +41,7 @@ export default defineConfig({
             "test/{api,domain,telemetry,calendars,cli,house}/**/*.test.ts",
             "test/**/*.unit.test.ts",
           ],
+          exclude: LEFT_OUT,
           // No file changes what others import: half of the CPU time is saved.
           isolate: false,
           // The model of the launch protocol makes millions of small objects: a tenth less time goes into clearing them away.
@@ -44,7 +54,7 @@ export default defineConfig({
           name: "redis",
           ...PATIENT,
           include: ["test/lock/**/*.test.ts"],
-          exclude: ["**/*.unit.test.ts"],
+          exclude: NO_UNIT,
           isolate: false,
           // They wait for facts, mostly: each file has servers of its own.
           maxWorkers: 4,
@@ -60,7 +70,7 @@ export default defineConfig({
           include: [
             "test/{kube,controller,chaos,crd,chart,conformance,ui,fleet,upgrade,compat,restore,takeover}/**/*.test.ts",
           ],
-          exclude: ["**/*.unit.test.ts"],
+          exclude: NO_UNIT,
           isolate: false,
           // They wait for the next tick, mostly.
           maxWorkers: 3,
@@ -69,7 +79,8 @@ export default defineConfig({
       {
         test: {
           name: "e2e",
-          ...PATIENT,
+          testTimeout: 1_800_000,
+          hookTimeout: 1_800_000,
           setupFiles: LOGS,
           include: ["test/e2e/**/*.e2e.ts"],
           fileParallelism: false,
@@ -100,7 +111,7 @@ export default defineConfig({
           setupFiles: LOGS,
           globalSetup: [BUNDLE],
           include: ["test/{cluster,e2e,run-locks}/**/*.test.ts"],
-          exclude: ["**/*.unit.test.ts"],
+          exclude: NO_UNIT,
           isolate: false,
           // Each file has a cluster of its own.
           maxWorkers: 2,

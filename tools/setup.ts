@@ -1,6 +1,7 @@
 /**
  * `make setup`, second half (the npm packages are there by now): downloads, builds and installs what the demo or the tests need of
- * this machine, so that nothing of it happens in the middle of a test. `node tools/setup.ts demo` leaves out what only tests need.
+ * this machine, so that nothing of it happens in the middle of a test. `node tools/setup.ts demo` leaves out what only tests need,
+ * and `all` adds what only `make test-all` needs.
  * It says how long builds will take, and which versions run. Quick when all is there.
  */
 import { messageOf } from "./cluster/errors.ts";
@@ -30,6 +31,7 @@ const tools: Tool[] = [
   ...(isRoot ? NODE_TOOLS : []),
   ...(isRoot && !isForDemo ? (["coredns"] as const) : []),
   ...(isForDemo ? [] : (["helm", "helm3", "glua"] as const)),
+  ...(process.argv[2] === "all" ? (["kwok"] as const) : []),
 ];
 
 function sayFailed(name: string, error: unknown): void {

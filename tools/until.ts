@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
-/** Set by `make test` and vitest.config.ts. Soak runs and benchmarks, which wait for thousands of objects, keep the default. */
 export const PATIENCE_VARIABLE = "TEST_PATIENCE_MS";
+/** What tests and their demos set it to. Soak runs, benchmarks and `make e2e` wait for longer things, and keep the default. */
+export const TEST_PATIENCE_MS = 240_000;
 
 /**
  * How long a test waits for a fact. It ends only what would hang: no fact takes this long, not even on a machine that is busy

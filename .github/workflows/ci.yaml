@@ -1,27 +1,28 @@
-# What .ci/run does on any machine, and the same end-to-end suite on kind with the oldest and the newest Kubernetes.
+# What .ci/run does on any machine, once a week make test-all, and the same end-to-end suite on kind with the oldest and the newest Kubernetes.
 name: ci
 on:
   push: { branches: [main] }
   pull_request:
-  # Vulnerabilities become known without a commit of ours.
+  # For make test-all, and because vulnerabilities become known without a commit of ours.
   schedule: [{ cron: "17 4 * * 1" }]
 permissions:
   contents: read
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: ${{ github.event_name == 'schedule' && 300 || 45 }}
     # The tests install packages of Debian, and start real pods. So they need root, the cgroups of the machine, and a /tmp that is no overlay.
     container:
       image: node:24-bookworm
       options: --privileged --init --cgroupns=host --volume /tmp
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with: { persist-credentials: false }
+        # The upgrade tests of make test-all build earlier releases.
+        with: { persist-credentials: false, fetch-depth: 0 }
       # The folder belongs to the user of the runner.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
@@ -32,6 +33,8 @@ jobs:
           path: ~/.cache/lockedcron/bin
           key: cluster-${{ runner.os }}-${{ hashFiles('tools/cluster/tools/**') }}
       - run: .ci/run
+      - run: make test-all
+        if: github.event_name == 'schedule'
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with: { name: test-results, path: test-results }

@@ -1,4 +1,5 @@
 import { describe, expect, it, test } from "vitest";
+import { PATIENCE_MS } from "../../tools/until.ts";
 import { readInWorker } from "../../src/calendars/in-worker.ts";
 import { readCalendar } from "../../src/calendars/read.ts";
 import { formatInstant } from "../../src/domain/schedule/index.ts";
@@ -243,13 +244,13 @@ it.each([
 describe("apart", () => {
   it("reads the same", async () => {
     const files = { "a.ics": ics([["DTSTART;VALUE=DATE:20271003"]]), dates: "2027-01-01" };
-    expect(await readInWorker(files, NOW)).toEqual(readCalendar(files, NOW));
+    expect(await readInWorker(files, NOW, PATIENCE_MS / 1000)).toEqual(readCalendar(files, NOW));
   });
 
   it("refuses a rule that would otherwise be ignored", async () => {
     const wrong = ics([["DTSTART;VALUE=DATE:20271003", "RRULE:FREQ=SOMETIMES"]]);
     const right = ics([["DTSTART;VALUE=DATE:20271003"]]);
-    const read = await readInWorker({ "0.ics": right, "a.ics": wrong }, NOW);
+    const read = await readInWorker({ "0.ics": right, "a.ics": wrong }, NOW, PATIENCE_MS / 1000);
     expect(read).toMatchObject({ ok: false, message: expect.stringMatching(/^a.ics .* line 6/) });
   });
 

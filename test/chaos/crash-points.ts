@@ -1,5 +1,6 @@
 /** A replica is killed after each step of the protocol, or an answer is lost: the tick runs once, whichever replica goes on. */
 import { describe, expect, it } from "vitest";
+import { variants } from "../../tools/ci/scope.ts";
 import { LEAP_SIGNAL, type CallFault, type StepFault } from "../../tools/lab/faults.ts";
 import { useStages } from "./stages.ts";
 
@@ -24,10 +25,8 @@ const LOST = CALLS.flatMap((call) => LOSSES.map((loss) => ({ ...call, do: loss }
 /** None is pruned: also a POST that is still on its way when its replica is killed meets the Job. */
 const spec = { successfulJobsHistoryLimit: 1_000 };
 
-const stage = useStages(STEPS.length + LOST.length + 1);
-
-describe.concurrent("a replica is killed after", () => {
-  const kills = [
+const KILLS = variants(
+  [
     ...STEPS.map((after) => ({
       title: after,
       // The first status is written before there is any tick.
@@ -37,9 +36,14 @@ describe.concurrent("a replica is killed after", () => {
       title: `${fault.call}, ${fault.do}`,
       faults: { calls: [{ ...fault, name: "job", thenKill: true }] },
     })),
-  ];
+  ],
+  ({ title }) => ["claimed", "create jobs, loseAnswer"].includes(title),
+);
 
-  it.each(kills)("$title: another one goes on", async ({ faults }) => {
+const stage = useStages(KILLS.length + 1);
+
+describe.concurrent("a replica is killed after", () => {
+  it.each(KILLS)("$title: another one goes on", async ({ faults }) => {
     await using own = stage();
     const { lab, victim } = own;
     const name = own.name();

@@ -4,4 +4,3 @@
  */
 import "./crash-points.ts";
 import "./paused.ts";
-import "./fenced.ts";

@@ -1,5 +1,6 @@
 /** Mutexes on a real API server, real Redis nodes and real processes: what shares one never runs at the same time. */
 import { describe, expect, it } from "vitest";
+import { variants } from "../../tools/ci/scope.ts";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
 import type { StoredRecord } from "../../src/api/types.ts";
 import { runCli } from "../../src/cli/framework/run.ts";
@@ -13,7 +14,8 @@ import { conditionOf, NEVER_FINISHES, useCommonLab, useWorld, type Lab } from ".
 
 const world = useWorld();
 const common = useCommonLab();
-const stage = useStages(3);
+const STEPS = variants(["mutexesTaken", "granted", "ended"] as const, (step) => step === "granted");
+const stage = useStages(STEPS.length);
 
 async function fence(lab: Lab, name: string): Promise<StoredRecord | undefined> {
   try {
@@ -204,7 +206,7 @@ describe.concurrent("runs that share a mutex", () => {
 });
 
 describe.concurrent("a replica is killed with a mutex in hand", () => {
-  it.each(["mutexesTaken", "granted", "ended"] as const)("after it is %s", async (after) => {
+  it.each(STEPS)("after it is %s", async (after) => {
     await using own = stage();
     const { lab, victim } = own;
     const name = own.name("one");

@@ -4,18 +4,17 @@
  * the one that a late POST has to meet.
  */
 import { describe, expect, it } from "vitest";
+import { variants } from "../../tools/ci/scope.ts";
 import type { Faults, StepFault } from "../../tools/lab/faults.ts";
 import { keptBack, standsStill, useStages } from "./stages.ts";
 import { FINISHES_AT_ONCE, nameFor, useWorld, type Lab } from "./world.ts";
 
 const job = { ...FINISHES_AT_ONCE, ttlSecondsAfterFinished: 0 };
 
-const STEPS = [
-  "elected",
-  "created",
-  "started",
-  "finalizerDropped",
-] as const satisfies StepFault["after"][];
+const STEPS = variants<StepFault["after"]>(
+  ["elected", "created", "started", "finalizerDropped"],
+  (step) => step === "created",
+);
 /** Between its last look at its own Lease and the POST itself: it will send it, however late. */
 const BEFORE_POST: Faults = { calls: [{ call: "create jobs", do: "stop" }] };
 

@@ -32,8 +32,11 @@ async function stage(lab: Lab, proxy: WatchProxy): Promise<Record<"stale" | "oth
   return { stale, other };
 }
 
+/** A step on an old cache is stopped by the compare-and-set, or before that by the mark in Redis and a read of the ledger. */
+const STOPPED = new Set(["another replica was first", "the ledger has changed"]);
+
 const conflicts = (replica: Replica): number =>
-  replica.lines.filter(({ outcome }) => outcome === "another replica was first").length;
+  replica.lines.filter(({ outcome = "" }) => STOPPED.has(outcome)).length;
 
 it.concurrent("an old cache makes no replica launch what was launched, deleted or made anew", async () => {
   await using lab = await world().lab();

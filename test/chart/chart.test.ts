@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, inject, it } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { variants } from "../../tools/ci/scope.ts";
 import { namespaces } from "../../src/kube/index.ts";
 import { flagOf, variableOf } from "../../src/config/option-kinds.ts";
 import type { Field } from "../../src/config/options.ts";
@@ -88,7 +89,7 @@ function manifests(text: string): Manifest[] {
     .filter((manifest) => manifest !== null);
 }
 
-describe.each(HELMS)("%s", (name) => {
+describe.each(variants(HELMS, (name) => name === "helm"))("%s", (name) => {
   it("finds nothing to complain about", async () => {
     const said = await helms[name](["lint", "--strict", CHART]);
     expect(said).toContain("1 chart(s) linted, 0 chart(s) failed");
@@ -104,7 +105,9 @@ describe.each(HELMS)("%s", (name) => {
   });
 });
 
-describe.each(Object.keys(MATRIX))("with values for: %s", (what) => {
+const SETS = variants(Object.keys(MATRIX), (what) => /^defaults|Sentinel,|^everything/.test(what));
+
+describe.each(SETS)("with values for: %s", (what) => {
   // The CRD is by far the largest object, and the same with all values.
   const values = what === "defaults" ? {} : { crds: { install: false }, ...MATRIX[what] };
 

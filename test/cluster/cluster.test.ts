@@ -11,6 +11,7 @@ import { until } from "../../tools/until.ts";
 import { RunError } from "../../tools/cluster/run.ts";
 import { FAIL, RUN_FOR } from "../../tools/cluster/simulation.ts";
 import { listRecords } from "../../tools/cluster/state.ts";
+import { CONTROL_PLANE_TOOLS, toolStatus } from "../../tools/cluster/tools.ts";
 import { mustIdentify, say, startElsewhere, useOwnRunDir } from "./testing.ts";
 
 useOwnRunDir();
@@ -60,8 +61,10 @@ test("status names its servers and how long it stays", async () => {
 });
 
 test("reports the real version", async () => {
+  const tools = await toolStatus(CONTROL_PLANE_TOOLS);
+  const gitVersion = tools.find(({ tool }) => tool === "kube-apiserver")?.version;
   expect(JSON.parse(await cluster.kubectl(["version", "-o", "json"]))).toMatchObject({
-    serverVersion: { gitVersion: "v1.36.3", major: "1", minor: "36" },
+    serverVersion: { gitVersion, major: "1", minor: gitVersion?.split(".")[1] },
   });
 });
 

@@ -10,7 +10,7 @@ import {
   refusalsOf,
   type Manifest,
 } from "../../tools/lab/fixture.ts";
-import { containerOf, jobOf, podOf, useCrd } from "./suite.ts";
+import { containerOf, inNewerWording, jobOf, podOf, useCrd } from "./suite.ts";
 
 const client = useCrd();
 
@@ -319,7 +319,8 @@ describe("an invalid manifest is refused, naming the field and what is wrong", (
       `${POD}.containers[0].env[0].value: Invalid value: "integer": ${POD}.containers[0].env[0].value in body must be of type string: "integer"`,
     ],
   ])("%s", async (_, change, ...refusals) => {
-    expect(await refusalsOf(client(), lockedCronJobs, manifest(change))).toEqual(refusals);
+    const said = await refusalsOf(client(), lockedCronJobs, manifest(change));
+    expect(inNewerWording(said, refusals)).toEqual(refusals);
     const fields = refusals.map((refusal) => refusal.split(": ", 1)[0]);
     expect(await fieldsThatLintRefuses(manifest(change))).toEqual(new Set(fields));
   });

@@ -10,7 +10,7 @@ import {
   refusalsOf,
   type Manifest,
 } from "../../tools/lab/fixture.ts";
-import { useCrd } from "./suite.ts";
+import { inNewerWording, useCrd } from "./suite.ts";
 
 const client = useCrd();
 
@@ -176,7 +176,8 @@ const SAME_FIELD: Row[] = [
 describe("what is refused as a CronJob is refused as a LockedCronJob, for the same field", () => {
   test.each(SAME_FIELD)("%s", async (_, change, native, ours = native) => {
     expect(await refusalsOf(client(), cronJobs, manifest(change))).toEqual(native);
-    expect(await refusalsOf(client(), lockedCronJobs, manifest(change))).toEqual(ours);
+    const said = await refusalsOf(client(), lockedCronJobs, manifest(change));
+    expect(inNewerWording(said, ours)).toEqual(ours);
     const fieldsOf = (refusals: string[]) =>
       new Set(refusals.map((text) => text.split(": ", 1)[0]));
     expect(fieldsOf(ours)).toEqual(fieldsOf(native));

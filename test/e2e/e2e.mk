@@ -5,7 +5,7 @@ e2e: setup ## the chart installed, broken in every way, removed; ticks are count
 
 .PHONY: e2e-core
 e2e-core: setup ## only install, run, kill, upgrade, remove, install again
-	@vitest run --project nodes test/e2e
+	@vitest run --project nodes test/e2e/core
 
 .PHONY: e2e-rights
 e2e-rights: setup ## a replica without each of its rights, one by one: what it is refused, and what it says (no root)
@@ -17,10 +17,14 @@ e2e-upgrade: setup ## from each release and back, by Helm and kubectl; and two v
 
 KUBERNETES_VERSIONS := 1.30 1.37
 .PHONY: e2e-versions
-e2e-versions: setup ## e2e-core on the oldest and the newest Kubernetes (each builds its own: 10 min the first time)
+e2e-versions: setup-all ## e2e-core on the oldest and the newest Kubernetes; part of make test-all
+	@node tools/test.ts --all $(addprefix k8s-,$(KUBERNETES_VERSIONS))
+
+.PHONY: setup-all
+setup-all: deps
+	@NODE_USE_ENV_PROXY=1 node tools/setup.ts all
 	@for version in $(KUBERNETES_VERSIONS); do \
-	  echo "== Kubernetes $$version"; \
-	  LOCKEDCRON_KUBERNETES=$$version vitest run --project nodes test/e2e; done
+	  LOCKEDCRON_KUBERNETES=$$version NODE_USE_ENV_PROXY=1 node tools/setup.ts demo; done
 
 .PHONY: kind-e2e
 kind-e2e: deps ## e2e-core on kind, for machines with Docker: [KIND_IMAGE=kindest/node:...]

@@ -1,14 +1,21 @@
 import { describe, expect, it } from "vitest";
+import { IS_QUICK } from "../../tools/ci/scope.ts";
 import { mulberry32 } from "../builders/random.ts";
 import { explore, walk } from "./explore.ts";
 import { add, createWorld, type Fate, type Tamper } from "./votes.ts";
 
 const WALKS = 2_000;
+/** For what must hold in each walk. */
+const SOUND_WALKS = IS_QUICK ? 300 : WALKS;
 
 /** The first seed whose walk shows two answers that contradict each other. */
-async function firstWrong(votes: number, tamper: Tamper = {}): Promise<number | undefined> {
+async function firstWrong(
+  votes: number,
+  tamper: Tamper = {},
+  walks = WALKS,
+): Promise<number | undefined> {
   const processes = ["a", "b", "c"];
-  for (let seed = 0; seed < WALKS; seed++) {
+  for (let seed = 0; seed < walks; seed++) {
     const wrong = await walk({ votes, processes }, mulberry32(seed), tamper);
     if (wrong !== undefined) return seed;
   }
@@ -27,11 +34,11 @@ describe("no change of a register is lost", () => {
   });
 
   it.each([3, 5])("in random orders, with lost and late requests, over %i votes", async (votes) => {
-    expect(await firstWrong(votes)).toBeUndefined();
+    expect(await firstWrong(votes, {}, SOUND_WALKS)).toBeUndefined();
   });
 
   it.each([3, 5])("with watches that are behind, over %i votes", async (votes) => {
-    expect(await firstWrong(votes, { watches: mulberry32(1) })).toBeUndefined();
+    expect(await firstWrong(votes, { watches: mulberry32(1) }, SOUND_WALKS)).toBeUndefined();
   });
 });
 

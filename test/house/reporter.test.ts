@@ -1,9 +1,10 @@
 /** A real run of vitest, with tests that fail in each way: what it tells the person who has to go on from there. */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ROOT, runCommand } from "../../tools/ci/command.ts";
-import { REPORT_VARIABLE, whereToLook, type Report } from "../../tools/ci/reporter.ts";
+import { ROOT } from "../../tools/ci/command.ts";
+import { whereToLook, type Report } from "../../tools/ci/reporter.ts";
+import { openSamples } from "./samples.ts";
 
 const SAMPLE = `
 import { openLog } from "${ROOT}/tools/lab/logs.ts";
@@ -22,39 +23,14 @@ beforeAll(() => { throw new Error("no set-up"); });
 test("never begins", () => {});
 `;
 
-// Within the project, so that the samples find vitest.
-const results = path.join(ROOT, "test-results");
-mkdirSync(results, { recursive: true });
-const folder = mkdtempSync(path.join(results, "reporter-"));
-const config = path.join(folder, "vitest.config.js");
+const samples = openSamples({ "sample.test.js": SAMPLE, "broken.test.js": BROKEN });
 let report: Report;
 
-async function runSamples(...flags: string[]): Promise<Report> {
-  const file = path.join(folder, "report.json");
-  await runCommand(["vitest", "run", "--config", config, ...flags], {
-    quiet: true,
-    env: { [REPORT_VARIABLE]: file },
-  });
-  return JSON.parse(readFileSync(file, "utf8")) as Report;
-}
-
 beforeAll(async () => {
-  mkdirSync(path.join(folder, "test"));
-  writeFileSync(path.join(folder, "test/sample.test.js"), SAMPLE);
-  writeFileSync(path.join(folder, "test/broken.test.js"), BROKEN);
-  const test = {
-    name: "sample",
-    root: folder,
-    exclude: [],
-    include: ["test/*.test.js"],
-    setupFiles: [path.join(ROOT, "test/harness/vitest-setup.ts")],
-    reporters: [path.join(ROOT, "tools/ci/reporter.ts")],
-  };
-  writeFileSync(config, `export default ${JSON.stringify({ test })};`);
-  report = await runSamples();
+  report = await samples.run();
 });
 afterAll(() => {
-  rmSync(folder, { recursive: true });
+  samples[Symbol.dispose]();
   const ofFile = path.join(ROOT, failureOf("that fails").logs[0] ?? "", "..");
   rmSync(ofFile, { recursive: true });
 });
@@ -86,7 +62,7 @@ describe("the report of a run", () => {
     const { command } = failureOf("that fails");
     const name = /-t '(.*)'$/.exec(command)?.[1]?.replaceAll(String.raw`'\''`, "'") ?? "";
     expect(command).toContain("npx vitest run --project sample test/sample.test.js -t ");
-    const again = await runSamples("test/sample", "-t", name);
+    const again = await samples.run("test/sample", "-t", name);
     expect(again).toMatchObject({ passed: 0, skipped: 1, failures: [{ command }] });
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Report } from "../../tools/ci/reporter.ts";
-import { countOne, skipStage, summarize, tallyVitest } from "../../tools/ci/tally.ts";
+import { countOne, rowOf, skipStage, summarize, tallyVitest } from "../../tools/ci/tally.ts";
 
 const good = { code: 0, seconds: 1, timedOut: false };
 const bad = { ...good, code: 1 };
@@ -28,7 +28,7 @@ describe("a run of vitest", () => {
       {
         name: "unit",
         message: expect.stringContaining(message) as string,
-        command: "node tools/test.ts unit",
+        command: "node tools/test.ts --all unit",
         logs: [],
       },
     ]);
@@ -44,10 +44,11 @@ describe("the summary", () => {
     expect(passed).toBe(true);
   });
 
-  it("counts what was skipped, with the reason in the table", () => {
-    const { text, good: passed } = summarize([unit, skipStage("nodes", "needs root")]);
+  it("counts what was skipped, with the reason in the line of its stage", () => {
+    const nodes = skipStage("nodes", "needs root");
+    const { text, good: passed } = summarize([unit, nodes]);
     expect(text.split("\n").at(-1)).toBe("10 passed, 0 failed, 1 skipped");
-    expect(text).toMatch(/^nodes .* needs root$/m);
+    expect(rowOf(nodes)).toMatch(/^nodes .* needs root$/);
     expect(passed).toBe(true);
   });
 
@@ -55,7 +56,7 @@ describe("the summary", () => {
     const { text, good: passed } = summarize([unit, countOne("demo", false, 2, "exit code 1")]);
     expect(text.split("\n").at(-1)).toBe("10 passed, 1 failed");
     expect(text).toContain(
-      "  demo\n      exit code 1\n    run it alone: node tools/test.ts demo\n",
+      "  demo\n      exit code 1\n    run it alone: node tools/test.ts --all demo\n",
     );
     expect(passed).toBe(false);
   });

@@ -7,10 +7,11 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { findOrBuild } from "../../tools/cluster/mode-given.ts";
 import { openCertificates, type KeyPair } from "../../tools/cluster/certs.ts";
 import { run } from "../../tools/cluster/run.ts";
+import { commandLineProgram } from "../../tools/lab/replica.ts";
 import { openServers, type Visit } from "./kubeconfig-servers.ts";
 import { newCertificates } from "./tls-pair.ts";
 
-const MAIN = join(import.meta.dirname, "../../src/cli/main.ts");
+const MAIN = commandLineProgram();
 const NAME = "api.invalid";
 const EXEC_VERSION = "client.authentication.k8s.io/v1";
 

@@ -1,5 +1,6 @@
 /** LockedCronJobs are lost, and come back from a backup as Velero brings them: with new uids, and without status and owners. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { variants } from "../../tools/ci/scope.ts";
 import {
   LAUNCH_FINALIZER,
   NAME_LABEL,
@@ -168,11 +169,13 @@ test.concurrent("Redis alone remembers the runs after the backup, and a pause wi
   await place.remove("billing");
 });
 
-test.concurrent.each([
+const PARTS_FIRST = [
   ["before its Jobs", "jobless", ["histories", "ledgers", "lockedCronJobs"], () => elsewhere],
   ["before its Ledger", "early", ["histories", "lockedCronJobs"], () => home],
   ["after all else", "late", ["mutexes", "ledgers", "jobs", "histories"], () => elsewhere],
-] as const)(
+] as const;
+
+test.concurrent.each(variants(PARTS_FIRST, ([, name]) => name === "late"))(
   "a LockedCronJob that comes long %s repeats nothing",
   async (_, name, first, target) => {
     const to = target();

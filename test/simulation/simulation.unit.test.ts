@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { IS_QUICK } from "../../tools/ci/scope.ts";
 import { ROWS } from "./rows.ts";
 
 /** In a process of its own, because the simulation replaces parts of Node. */
@@ -12,6 +13,12 @@ const simulate = (...args: string[]): Promise<{ ok: boolean; output: string }> =
       resolve({ ok: error === null, output: stdout + stderr }),
     );
   });
+
+async function expectNoViolation(histories: number, ...flags: string[]): Promise<void> {
+  const { ok, output } = await simulate(...flags, "--seeds", `1..${histories}`);
+  expect(ok ? "" : output).toBe("");
+  expect(output).toContain(`${histories} histories, 0 with a violation`);
+}
 
 describe("the controller on virtual time, with the constants of production", () => {
   it.each(Object.keys(ROWS))("does what the docs say in the plan %s", async (row) => {
@@ -24,10 +31,8 @@ describe("the controller on virtual time, with the constants of production", () 
     expect(ok ? "" : output).toBe("");
   });
 
-  it("does what the docs say in 1,000 random histories", async () => {
-    const { ok, output } = await simulate("--seeds", "1..1000");
-    expect(ok ? "" : output).toBe("");
-    expect(output).toContain("1000 histories, 0 with a violation");
+  it("does what the docs say in random histories", async () => {
+    await expectNoViolation(IS_QUICK ? 100 : 1000);
   });
 
   it("plays the same history for the same seed", async () => {
@@ -67,10 +72,8 @@ describe("what runs cost with three replicas", () => {
     expect(await costsOf("burst-crash")).toMatchObject({ runs: 300 });
   });
 
-  it("bursts do what the docs say in 12 random histories", async () => {
-    const { ok, output } = await simulate("--burst", "--seeds", "1..12");
-    expect(ok ? "" : output).toBe("");
-    expect(output).toContain("12 histories, 0 with a violation");
+  it("bursts do what the docs say in random histories", async () => {
+    await expectNoViolation(IS_QUICK ? 2 : 12, "--burst");
   });
 });
 
@@ -94,10 +97,8 @@ describe("a fleet on virtual time", () => {
     expect((await simulate("--row", row)).output).toMatch(/ us +Job .* is Complete/);
   });
 
-  it("behaves like one cluster in 25 random histories", async () => {
-    const { ok, output } = await simulate("--fleet", "--seeds", "1..25");
-    expect(ok ? "" : output).toBe("");
-    expect(output).toContain("25 histories, 0 with a violation");
+  it("behaves like one cluster in random histories", async () => {
+    await expectNoViolation(IS_QUICK ? 8 : 25, "--fleet");
   });
 
   it("plays the same history for the same plan, also through `lockedcron fleet join`", async () => {
@@ -113,9 +114,7 @@ describe("a CronJob that is taken over, on virtual time", () => {
     expect(ok ? "" : output).toBe("");
   });
 
-  it("does what the docs say in 40 random histories", async () => {
-    const { ok, output } = await simulate("--takeover", "--seeds", "1..40");
-    expect(ok ? "" : output).toBe("");
-    expect(output).toContain("40 histories, 0 with a violation");
+  it("does what the docs say in random histories", async () => {
+    await expectNoViolation(IS_QUICK ? 12 : 40, "--takeover");
   });
 });

@@ -1,5 +1,6 @@
 /** spec.cronJobRef beside the real CronJob controller. All cases wait for the clock, so they run at the same time. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { IS_QUICK, variants } from "../../tools/ci/scope.ts";
 import { HELMS } from "../../tools/chart/helm.ts";
 import { EDITS } from "./edits.ts";
 import * as guards from "./guards.ts";
@@ -17,7 +18,7 @@ const VALUES = {
 type Sites = Record<keyof typeof VALUES, Site>;
 const sites = {} as Sites;
 
-const CASES: Record<string, (on: Sites) => Promise<unknown>> = {
+const ALL_CASES: Record<string, (on: Sites) => Promise<unknown>> = {
   ...Object.fromEntries(
     HELMS.flatMap((helm) => [
       [`${helm}: a release with the policy`, (on: Sites) => lifeOfRelease(on.guarded, helm)],
@@ -32,16 +33,18 @@ const CASES: Record<string, (on: Sites) => Promise<unknown>> = {
   "an outage without the policy repeats no time": (on) => guards.outageWithoutPolicy(on.outage),
   "missing rights show, and stop only the reference": (on) => guards.withoutRights(on.rightless),
 };
+/** `make test` has only the site `guarded`. */
+const CASES = variants(Object.entries(ALL_CASES), ([name]) => name.includes("after a copy"));
 const results = new Map<string, Promise<unknown>>();
 
 beforeAll(async () => {
-  for (const [name, values] of Object.entries(VALUES)) {
+  for (const [name, values] of variants(Object.entries(VALUES), ([one]) => one === "guarded")) {
     sites[name as keyof Sites] = await openSite(`takeover-${name}`, values);
   }
   const { guarded, bare, neighbour } = sites;
-  await Promise.all([guarded.replica("a"), guarded.replica("b"), bare.replica("a")]);
-  await neighbour.replica("a");
-  for (const [name, play] of Object.entries(CASES)) results.set(name, play(sites));
+  await Promise.all([guarded.replica("a"), guarded.replica("b")]);
+  if (!IS_QUICK) await Promise.all([bare.replica("a"), neighbour.replica("a")]);
+  for (const [name, play] of CASES) results.set(name, play(sites));
   for (const [name, play] of Object.entries(EDITS)) results.set(name, play(guarded));
   // Each test awaits its result. Until then, a failure must not end the process.
   void Promise.allSettled(results.values());
@@ -51,6 +54,6 @@ afterAll(async () => {
   await Promise.all(Object.values(sites).map((site) => site.close()));
 });
 
-test.each([...Object.keys(EDITS), ...Object.keys(CASES)])("%s", async (name) => {
+test.each([...Object.keys(EDITS), ...CASES.map(([name]) => name)])("%s", async (name) => {
   await expect(results.get(name)).resolves.toBeUndefined();
 });

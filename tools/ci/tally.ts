@@ -12,7 +12,8 @@ export interface Tally {
   failures: Failure[];
 }
 
-const alone = (stage: string): string => `node tools/test.ts ${stage}`;
+/** `--all`, because it has every stage. */
+const alone = (stage: string): string => `node tools/test.ts --all ${stage}`;
 
 function broken(stage: string, message: string, command = alone(stage)): Failure {
   return { name: stage, message, command, logs: [] };
@@ -38,7 +39,7 @@ export function countOne(
   stage: string,
   good: boolean,
   seconds: number,
-  message = "its output is above",
+  message = "it has failed",
   command?: string,
 ): Tally {
   const failures = good ? [] : [broken(stage, message, command)];
@@ -51,25 +52,26 @@ export function skipStage(stage: string, note: string): Tally {
 
 const inOneLine = (message: string): string => message.replaceAll(/\s+/g, " ").slice(0, 400);
 
-/** Table, failed tests and the closing line, which stands alone as the last one. */
+const lineOf = (stage: string, cells: readonly string[]): string =>
+  stage.padEnd(11) + cells.map((cell) => cell.padStart(9)).join("");
+
+export const HEADER = lineOf("stage", ["passed", "failed", "skipped", "seconds"]);
+
+/** The line of a stage, below HEADER. */
+export function rowOf({ stage, passed, failures, skipped, seconds, note }: Tally): string {
+  const cells = [...[passed, failures.length, skipped].map(String), seconds.toFixed(1)];
+  return lineOf(stage, cells) + (note === undefined ? "" : `  ${note}`);
+}
+
+/** The failed tests and the closing line, which stands alone as the last one. */
 export function summarize(tallies: readonly Tally[]): { text: string; good: boolean } {
   const sum = (pick: (tally: Tally) => number): number =>
     tallies.reduce((total, tally) => total + pick(tally), 0);
   const passed = sum((tally) => tally.passed);
   const failed = sum((tally) => tally.failures.length);
   const skipped = sum((tally) => tally.skipped);
-  const width = Math.max(6, ...tallies.map(({ stage }) => stage.length)) + 1;
-  const columns = (cells: readonly string[]): string => cells.map((c) => c.padStart(9)).join("");
-  const row = (tally: Tally): string => {
-    const cells = [tally.passed, tally.failures.length, tally.skipped].map(String);
-    const note = tally.note === undefined ? "" : `  ${tally.note}`;
-    return tally.stage.padEnd(width) + columns([...cells, tally.seconds.toFixed(1)]) + note;
-  };
   const failures = tallies.flatMap((tally) => tally.failures);
   const lines = [
-    "",
-    "stage".padEnd(width) + columns(["passed", "failed", "skipped", "seconds"]),
-    ...tallies.map(row),
     ...(failures.length > 0 ? ["", "failed:"] : []),
     ...failures.flatMap((failure) => [whereToLook(failure), ""]),
     // Some CI services show only the end of a log.

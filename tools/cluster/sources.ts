@@ -34,6 +34,14 @@ function kubernetesVersionFlags(version: string): string {
     .join(" ");
 }
 
+const OTHER = "kubernetes-";
+
+/** The oldest and the newest minor version that is supported, in this order: each has a pinned module beside the default one. */
+export const OTHER_KUBERNETES: readonly string[] = readdirSync(familyDir(""))
+  .filter((name) => name.startsWith(OTHER))
+  .map((name) => name.slice(OTHER.length))
+  .toSorted();
+
 /**
  * The pinned module of another minor version: LOCKEDCRON_KUBERNETES=1.30 takes `tools/kubernetes-1.30`.
  * @throws UsageError with what there is
@@ -41,15 +49,11 @@ function kubernetesVersionFlags(version: string): string {
 function kubernetesFamily(env: NodeJS.ProcessEnv = process.env): string {
   const wanted = env["LOCKEDCRON_KUBERNETES"];
   if (!wanted) return "kubernetes";
-  const prefix = "kubernetes-";
-  const there = readdirSync(join(import.meta.dirname, "tools")).filter((name) =>
-    name.startsWith(prefix),
-  );
-  if (!there.includes(prefix + wanted)) {
-    const known = there.map((name) => name.slice(prefix.length)).join(", ");
+  if (!OTHER_KUBERNETES.includes(wanted)) {
+    const known = OTHER_KUBERNETES.join(", ");
     throw new UsageError(`LOCKEDCRON_KUBERNETES=${wanted}: write one of ${known}, or nothing`);
   }
-  return prefix + wanted;
+  return OTHER + wanted;
 }
 
 /** By family. The newest Kubernetes has none, so that it is always tested in the version that it names. */
@@ -80,9 +84,9 @@ const source = (family: string, module: string, path: string, coldSeconds: numbe
 
 export const SOURCES = {
   // No package: those of Debian and conda-forge have etcd 3.4, which lacks etcdutl and is too old for watches that send all objects.
-  etcd: source("etcd", "go.etcd.io/etcd/server/v3", "", 30),
+  etcd: source("etcd", "go.etcd.io/etcd/server/v3", "", 60),
   // In the family of etcd: built after it, it finds most of its packages compiled.
-  etcdutl: source("etcd", "go.etcd.io/etcd/etcdutl/v3", "", 3),
+  etcdutl: source("etcd", "go.etcd.io/etcd/etcdutl/v3", "", 5),
   "kube-apiserver": kubernetes("kube-apiserver", "server", 190),
   "kube-controller-manager": kubernetes("kube-controller-manager", "server", 50),
   "kube-scheduler": kubernetes("kube-scheduler", "server", 5),

@@ -1,16 +1,12 @@
 /** Chromium, and `lockedcron ui` for it to look at. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
 import { chromium, type Browser } from "playwright-core";
 import { findProgram } from "../cluster/packages.ts";
 import { blocksOf } from "../docs/blocks.ts";
-import { BUNDLE_VARIABLE } from "./replica.ts";
-
-const SOURCE = fileURLToPath(new URL("../../src/cli/main.ts", import.meta.url));
+import { commandLineProgram } from "./replica.ts";
 
 /** As docs/ui.md has it, without the name of the program. */
 const COMMAND = blocksOf("docs/ui.md")[0]?.text.trim().split(" ").slice(1) ?? [];
@@ -37,9 +33,7 @@ export interface Ui extends AsyncDisposable {
  * @throws Error with what it says when it does not start
  */
 export async function startUi(flags: readonly string[]): Promise<Ui> {
-  const bundle = process.env[BUNDLE_VARIABLE];
-  const program = bundle === undefined ? SOURCE : join(bundle, "cli.js");
-  const child = spawn(process.execPath, [program, ...COMMAND, ...flags], {
+  const child = spawn(process.execPath, [commandLineProgram(), ...COMMAND, ...flags], {
     stdio: ["ignore", "pipe", "pipe"],
   });
   const ended = once(child, "exit") as Promise<[code: number | null, signal: string | null]>;

@@ -75,6 +75,13 @@ const KEPT_LINES = 20_000;
 /** The folder of bundled programs (bundle.ts). Without it replicas run from their sources. */
 export const BUNDLE_VARIABLE = "TEST_BUNDLE";
 
+/** The main file of the command line. */
+export function commandLineProgram(): string {
+  const bundled = process.env[BUNDLE_VARIABLE];
+  if (bundled !== undefined) return join(bundled, "cli.js");
+  return fileURLToPath(new URL("../../src/cli/main.ts", import.meta.url));
+}
+
 function programOf({ faults, program }: ReplicaOptions): string {
   if (program !== undefined) return program;
   const bundled = process.env[BUNDLE_VARIABLE];

@@ -2,4 +2,11 @@
 import { testExplorations } from "./explorations.ts";
 import { ofOne } from "./scenarios.ts";
 
-testExplorations(ofOne);
+testExplorations(ofOne, [
+  "nextTickAllowed",
+  "overtakenAlone",
+  "replacedAlone",
+  "aheadAlone",
+  "aheadDeletedAlone",
+  "namesakeAlone",
+]);

@@ -2,4 +2,4 @@
 import { testExplorations } from "./explorations.ts";
 import { ofTwo } from "./scenarios.ts";
 
-testExplorations(ofTwo);
+testExplorations(ofTwo, ["withoutLedger", "nextTick", "replaced", "ledgerDeleted", "mutex"]);

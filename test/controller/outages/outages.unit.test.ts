@@ -3,6 +3,7 @@
  * faults, but only minutes of simple schedules.
  */
 import { describe, expect, it } from "vitest";
+import { variants } from "../../../tools/ci/scope.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { ticksFrom } from "../../../src/domain/ledger/ledger.ts";
 import { parseSchedule, type Schedule } from "../../../src/domain/schedule/index.ts";
@@ -102,7 +103,10 @@ describe("after a month of outages every due tick is launched or recorded, once"
     ["Forbid, None", { catchUp: { policy: "None" } }, noOverlap, onTime],
     ["Queue", { concurrencyPolicy: "Queue", queueLimit: 1_000 }, noOverlap, noneMissed],
   ])("%s", async (_, spec, ...checks) => {
-    for (const [seed, [name]] of SCHEDULES.entries()) {
+    for (const [seed, [name]] of variants(
+      [...SCHEDULES.entries()],
+      ([, [, zone]]) => zone === "Europe/Berlin",
+    )) {
       const m = await month(seed, spec);
       expect(disorder(m.runs), `${name}: once, and in order`).toEqual([]);
       expect(m.runs.length + m.missed, `${name}: every tick is accounted for`).toBe(

@@ -1,0 +1,36 @@
+/** `make test` runs a part of the tests, and `make test-all` and a plain `vitest run` all (docs/design/development.md#two-scopes). */
+
+/** Set by `make test`. */
+export const QUICK_VARIABLE = "TEST_QUICK";
+
+export const IS_QUICK = process.env[QUICK_VARIABLE] === "1";
+
+/** The variants of one rule: in `make test` only those that `isQuick` picks. */
+export function variants<T>(all: readonly T[], isQuick: (one: T, index: number) => boolean): T[] {
+  const quick = all.filter(isQuick);
+  if (quick.length === 0) throw new Error("make test would run none of these variants: pick one");
+  return IS_QUICK ? quick : [...all];
+}
+
+/** The files that `make test` leaves out, each with the file or stage that covers its subject there. */
+export const LONG_FILES: Readonly<Record<string, string>> = {
+  "test/chaos/alerts.test.ts": "test/chart/alerts.test.ts",
+  "test/chaos/control-plane.test.ts": "test/kube/reflector-faults.test.ts",
+  "test/chaos/endurance.test.ts": "tools/demo/main.ts",
+  "test/chaos/goes-on.test.ts": "test/simulation/simulation.unit.test.ts",
+  "test/chaos/surroundings.test.ts": "tools/demo/main.ts",
+  "test/chart/upgrade.test.ts": "test/e2e/core.test.ts",
+  "test/cluster/cluster.test.ts": "test/cluster/cli.test.ts",
+  "test/cluster/nodes.test.ts": "test/cluster/hang.test.ts",
+  "test/controller/model/safeguards.unit.test.ts": "test/controller/model/explore-two.unit.test.ts",
+  "test/controller/model/walks.unit.test.ts": "test/controller/model/explore-two.unit.test.ts",
+  "test/crd/migrate-deploys.test.ts": "test/crd/migrate.test.ts",
+  "test/e2e/docs.test.ts": "test/docs/pages.unit.test.ts",
+  "test/fleet/join.test.ts": "test/chaos/fleet-metrics.test.ts",
+  "test/restore/etcd.test.ts": "tools/demo/main.ts",
+  "test/run-locks/pods.test.ts": "test/e2e/core.test.ts",
+  "test/ui/grid.test.ts": "test/ui/views.test.ts",
+  "test/ui/headlamp.test.ts": "test/ui/views.test.ts",
+  "test/ui/no-operator.test.ts": "test/ui/trouble.test.ts",
+  "test/ui/whole-texts.test.ts": "test/ui/views.test.ts",
+};
