@@ -83,7 +83,8 @@ export default defineConfig({
           hookTimeout: 1_800_000,
           setupFiles: LOGS,
           include: ["test/e2e/**/*.e2e.ts"],
-          fileParallelism: false,
+          // Each file has a cluster of its own, and mostly waits.
+          maxWorkers: 2,
         },
       },
       {

@@ -117,5 +117,5 @@ export function groupsOf({ isAll, scratch }: Run): Stage[][][] {
     [asRoot(vitest("nodes")), demo("demo"), ...(isAll ? [demo("demo-fleet", "--fleet")] : [])],
     [...checks, vitest("unit"), vitest("redis"), vitest("cluster")],
   ];
-  return isAll ? [lanes, [[asRoot(vitest("e2e"))], versions]] : [lanes];
+  return isAll ? [lanes, [[asRoot(vitest("e2e")), ...versions]]] : [lanes];
 }
