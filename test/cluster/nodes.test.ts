@@ -1,6 +1,9 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { expect, test } from "vitest";
-import { openCluster } from "../../tools/cluster/cluster.ts";
+import { openCluster, startCluster } from "../../tools/cluster/cluster.ts";
+import { openComponent } from "../../tools/cluster/component.ts";
+import { kubectlOf } from "../../tools/cluster/lifecycle.ts";
+import { clusterDir } from "../../tools/cluster/paths.ts";
 import { processesOf, signal } from "../../tools/cluster/proc.ts";
 import { until } from "../../tools/until.ts";
 import { loadRecord } from "../../tools/cluster/state.ts";
@@ -59,4 +62,22 @@ test("killing the owner of a cluster gives back all that it held of the host", a
   // The kernel takes links apart some time after their namespace was deleted.
   await until("its link is gone", () => !held.after().link);
   expect(held.after()).toEqual(NOTHING);
+});
+
+test("kube-proxy starts when its Node is ready, and a server that ends fails the start with its log", async () => {
+  const name = "server-ends";
+  const dir = clusterDir(name);
+  const server = (part: string) => openComponent(dir, part, async () => true);
+  const [kubelet, proxy] = [server("node-1-kubelet"), server("node-1-kube-proxy")];
+  const starting = startCluster({ mode: "nodes", name }).then(() => "it has started", String);
+  await until("the kubelet runs", () => kubelet.pid);
+  // CoreDNS gets no node. So the start cannot end before the test has acted.
+  server("kube-scheduler").pause();
+  await until("kube-proxy runs", () => proxy.pid);
+  const nodes = await kubectlOf(dir, `${dir}/admin.kubeconfig`)(["get", "nodes"]);
+  expect(nodes).toMatch(/^node-1 +Ready /m);
+
+  await server("kube-scheduler").kill();
+  expect(await starting).toMatch(/kube-scheduler has ended; the end of its log:\n./);
+  expect(existsSync(dir)).toBe(false);
 });

@@ -69,6 +69,22 @@ async function readLog(dir: string, name: string): Promise<string> {
   return readFile(logFile(dir, name), "utf8").catch(() => "");
 }
 
+/** A start that fails takes its folder away. So its error says what the log would have told. */
+async function withLog(what: string, file: string): Promise<ClusterError> {
+  const log = await readFile(file, "utf8").catch(() => "");
+  const end = log.trimEnd().split("\n").slice(-15).join("\n");
+  return new ClusterError(`${what}; the end of its log:\n${end}`);
+}
+
+/**
+ * For each look of a wait that depends on these servers. Nothing starts one again that has ended after it was ready.
+ * @throws ClusterError with the log of the first one that does not run
+ */
+export async function checkRunning(servers: readonly Component[]): Promise<void> {
+  const ended = servers.find(({ pid }) => pid === undefined);
+  if (ended) throw await withLog(`${ended.name} has ended`, ended.logFile);
+}
+
 async function launch(dir: string, spec: ComponentSpec): Promise<ProcessId> {
   await mkdir(join(dir, "logs"), { recursive: true });
   const log = await open(logFile(dir, spec.name), "a");
@@ -97,9 +113,15 @@ async function launch(dir: string, spec: ComponentSpec): Promise<ProcessId> {
 /**
  * A server of the cluster in `dir`, controlled through the files there: whoever holds the cluster's folder, the process that
  * started it or another one, sees the same state.
- * @param ready resolves to true once the server answers; asked again until then
+ * @param ready resolves to true once the server is past all that can make it give up; asked again until then
+ * @param needs the servers without which it never gets ready
  */
-export function openComponent(dir: string, name: string, ready: () => Promise<boolean>): Component {
+export function openComponent(
+  dir: string,
+  name: string,
+  ready: () => Promise<boolean>,
+  needs: readonly Component[] = [],
+): Component {
   const current = (): ProcessId | undefined => {
     const id = loadSync(dir, name)?.process;
     return id && isAlive(id) ? id : undefined;
@@ -124,6 +146,7 @@ export function openComponent(dir: string, name: string, ready: () => Promise<bo
     let id = await run();
     try {
       await until(`${name} ready`, async () => {
+        if (needs.some(({ pid }) => pid === undefined)) return true;
         if (isAlive(id)) return ready();
         if (!GAVE_UP.test((await readLog(dir, name)).slice(before)))
           throw new ClusterError(`${name} ended while starting`);
@@ -131,10 +154,9 @@ export function openComponent(dir: string, name: string, ready: () => Promise<bo
         return false;
       });
     } catch (error) {
-      // A start that fails takes its folder away: say here what the log would have told.
-      const log = (await readLog(dir, name)).trimEnd().split("\n").slice(-15).join("\n");
-      throw new ClusterError(`${messageOf(error)}; the end of its log:\n${log}`);
+      throw await withLog(messageOf(error), logFile(dir, name));
     }
+    await checkRunning(needs);
   };
   const end = async (how: NodeJS.Signals): Promise<void> => {
     const id = current();

@@ -1,5 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { until } from "../until.ts";
+import { checkRunning } from "./component.ts";
 import {
   CONTROL_PLANE_PORTS,
   defineControlPlane,
@@ -8,10 +10,9 @@ import {
 } from "./control-plane.ts";
 import type { ControlPlane } from "./control-plane.ts";
 import { dnsManifest, ensureDnsImage } from "./dns.ts";
-import { ClusterError, UsageError } from "./errors.ts";
+import { ClusterError, messageOf, UsageError } from "./errors.ts";
 import { ensureNodeImages } from "./images.ts";
 import {
-  KUBECTL_PATIENCE,
   launch,
   leaveRunning,
   linkBinaries,
@@ -21,14 +22,14 @@ import {
 } from "./lifecycle.ts";
 import type { Stop } from "./lifecycle.ts";
 import { buildNetwork, hostAddress, MAX_NODES, nodeNumbers, reserveSubnet } from "./network.ts";
-import { defineNode, openNode } from "./node.ts";
+import { defineNode, hasCondition, openNode } from "./node.ts";
 import { ensureNodePrograms } from "./packages.ts";
 import { clusterDir } from "./paths.ts";
 import { weighContainers } from "./release.ts";
 import type { Reservations } from "./reservations.ts";
 import type { ClusterRecord } from "./state.ts";
 import { CONTROL_PLANE_TOOLS, ensureTools, NODE_TOOLS } from "./tools.ts";
-import type { ClusterNode, NodesCluster, NodesOptions } from "./types.ts";
+import type { ClusterNode, Component, NodesCluster, NodesOptions } from "./types.ts";
 
 function checkHost(nodes: number): void {
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
@@ -105,21 +106,47 @@ export async function startNodesMode(options: NodesOptions): Promise<NodesCluste
       ...nodes.map((node) => startRuntime(node, images)),
     ]);
     const cluster = await toNodesCluster(record, plane, nodes, stop);
+    await Promise.all(nodes.map(startNode));
     await cluster.kubectl(["apply", "-f", "-"], { stdin: dnsManifest() });
-    await Promise.all(nodes.flatMap((node) => [node.kubelet.start(), node.kubeProxy.start()]));
-    if (!lateDns) await dnsReady(cluster);
+    if (!lateDns) await dnsReady(cluster, plane);
     await weighContainers();
-    await cluster.kubectl(["wait", "--for=condition=Ready", "node", "--all", KUBECTL_PATIENCE]);
+    await checkRunning(serversOf(cluster));
     return cluster;
   });
 }
 
+/**
+ * ORDER: kube-proxy after its Node has an address. It waits 30 seconds for one, goes on without, and ends when the address comes.
+ * Then no Service works on that node, and CoreDNS never reaches the API server.
+ */
+async function startNode({ kubelet, kubeProxy }: ClusterNode): Promise<void> {
+  await kubelet.start();
+  await kubeProxy.start();
+}
+
+const serversOf = (cluster: NodesCluster): Component[] => [
+  cluster.etcd,
+  cluster.apiServer,
+  cluster.controllerManager,
+  cluster.scheduler,
+  ...cluster.nodes.flatMap((node) => [node.containerd, node.kubelet, node.kubeProxy]),
+];
+
+const COREDNS = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
+
 /** A cluster that does not start is removed with its logs, so the error has what they say. */
-async function dnsReady({ kubectl }: NodesCluster): Promise<void> {
-  const ask = (...args: string[]): Promise<string> => kubectl([...args, "-n", "kube-system"]);
+async function dnsReady(cluster: NodesCluster, plane: ControlPlane): Promise<void> {
+  const ask = (...args: string[]): Promise<string> =>
+    cluster.kubectl([...args, "-n", "kube-system"]);
   try {
-    await ask("rollout", "status", "deployment/coredns", KUBECTL_PATIENCE);
+    await until("its Deployment is available", async () => {
+      await checkRunning(serversOf(cluster));
+      // Its pod may be the first container of the machine.
+      await weighContainers();
+      return hasCondition(plane, COREDNS, "Available");
+    });
   } catch (cause) {
+    if (cause instanceof ClusterError) throw cause;
     const seen = await Promise.all(
       [
         ask("get", "nodes,pods", "-o", "wide"),
@@ -127,7 +154,7 @@ async function dnsReady({ kubectl }: NodesCluster): Promise<void> {
         ask("logs", "deployment/coredns", "--tail=20"),
       ].map((answer) => answer.catch(String)),
     );
-    throw new ClusterError(`CoreDNS did not start: ${String(cause)}\n${seen.join("\n")}`);
+    throw new ClusterError(`CoreDNS did not start: ${messageOf(cause)}\n${seen.join("\n")}`);
   }
 }
 

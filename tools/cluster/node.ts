@@ -1,6 +1,8 @@
+import { get } from "node:https";
 import { createConnection } from "node:net";
 import { mkdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { json } from "node:stream/consumers";
 import { stringify } from "yaml";
 import { defineComponent, openComponent } from "./component.ts";
 import type { ControlPlane } from "./control-plane.ts";
@@ -230,6 +232,24 @@ async function listens(socket: string): Promise<boolean> {
   });
 }
 
+/** Ends only what hangs. */
+const ANSWER_MS = 60_000;
+
+/** Whether the object at this path of the API has the condition. Without an answer it has not. Much cheaper than kubectl. */
+export async function hasCondition(
+  { server, certificates, admin }: ControlPlane,
+  path: string,
+  condition: string,
+): Promise<boolean> {
+  const tls = { ca: certificates.ca, cert: admin.cert, key: admin.key };
+  const options = { ...tls, agent: false, signal: AbortSignal.timeout(ANSWER_MS) };
+  const object = (await new Promise((resolve, reject) => {
+    get(`${server}${path}`, options, (response) => resolve(json(response))).on("error", reject);
+  }).catch(() => ({}))) as { status?: { conditions?: { type: string; status: string }[] } };
+  const { conditions = [] } = object.status ?? {};
+  return conditions.some(({ type, status }) => type === condition && status === "True");
+}
+
 /** Takes up a node that was defined, running or not. */
 export function openNode(place: NodePlace, plane: ControlPlane): ClusterNode {
   const name = nodeName(place.number);
@@ -237,17 +257,20 @@ export function openNode(place: NodePlace, plane: ControlPlane): ClusterNode {
   const netns = nodeNetns(place.subnet, place.number);
   const tls = { ca: plane.certificates.ca, cert: plane.admin.cert, key: plane.admin.key };
   const { dir } = place;
+  const api = [plane.etcd, plane.apiServer];
+  const containerd = openComponent(dir, `${name}-containerd`, () => listens(socketOf(place)));
+  // A kubelet answers before it opens the socket that all kubelets share, and may still give up. Its Node is Ready after that.
+  const isKubeletReady = async (): Promise<boolean> =>
+    (await answersOk(`https://${address}:10250/healthz`, tls)) &&
+    hasCondition(plane, `/api/v1/nodes/${name}`, "Ready");
+  const isProxyReady = (): Promise<boolean> => answersPlainly(`http://${address}:10256/livez`);
   return {
     name,
     address,
     netns,
-    containerd: openComponent(dir, `${name}-containerd`, () => listens(socketOf(place))),
-    kubelet: openComponent(dir, `${name}-kubelet`, () =>
-      answersOk(`https://${address}:10250/healthz`, tls),
-    ),
-    kubeProxy: openComponent(dir, `${name}-kube-proxy`, () =>
-      answersPlainly(`http://${address}:10256/livez`),
-    ),
+    containerd,
+    kubelet: openComponent(dir, `${name}-kubelet`, isKubeletReady, [...api, containerd]),
+    kubeProxy: openComponent(dir, `${name}-kube-proxy`, isProxyReady, api),
     cutOff: () => setCable(place.subnet, place.number, "down"),
     heal: () => setCable(place.subnet, place.number, "up"),
     loadImage: async (archive) => void (await ctr(place, "images", "import", archive)),
