@@ -4,13 +4,15 @@
  */
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { join as joinSpec } from "../../src/cli/commands/fleet/index.ts";
 import { joinFleet } from "../../src/cli/commands/fleet/join.ts";
 import { readCall } from "../../src/cli/framework/call.ts";
 import type { Io } from "../../src/cli/framework/command.ts";
 import { turnTaken } from "../../src/domain/fleet/turns.ts";
+import { SILENT_MS } from "../../src/fleet/membership/roster.ts";
+import { clusterNamed, signPrefix } from "../../src/fleet/names.ts";
 import { connectFleet, type FleetConnection } from "../../src/operator/fleet.ts";
 import { createMetrics } from "../../src/telemetry/index.ts";
 import { call } from "../../tools/lab/call.ts";
@@ -39,6 +41,7 @@ const members: FleetConnection[] = [];
 const replicas: Replica[] = [];
 /** Of a reader whose current context is eu-1. */
 let shell: Shell;
+let hasFailed = false;
 
 beforeAll(async () => {
   clusters = await Promise.all(NAMES.map(() => startCluster({ mode: "control-plane" })));
@@ -52,6 +55,11 @@ beforeAll(async () => {
   await Promise.all(
     NAMES.slice(0, 2).map((name) => shell(`export HELM_KUBECONTEXT=${name}\n${install}`)),
   );
+});
+// Each test goes on from the one before. After a failure the next ones would wait in vain, and look like a hang.
+beforeEach(({ skip, onTestFailed }) => {
+  skip(hasFailed, "an earlier test has failed");
+  onTestFailed(() => void (hasFailed = true));
 });
 afterAll(async () => {
   await Promise.all(replicas.map((replica) => replica.kill()));
@@ -126,6 +134,18 @@ async function startMember(
     allChanged: nothing,
   });
   return member;
+}
+
+/** As if the cluster had been silent for long enough. ORDER: while no member runs, which would take this for a restore. */
+async function ageSigns(cluster: string): Promise<void> {
+  const aging = clusters.map(async ({ kubectl }, i) => {
+    const signs = Object.entries((await votesOf(i)).data)
+      .filter(([field]) => field.startsWith(signPrefix(cluster)))
+      .map(([field, sign]) => [field, `${Number(sign) - SILENT_MS}`]);
+    const patch = JSON.stringify({ data: Object.fromEntries(signs) });
+    await kubectl(["patch", "-n", "lockedcron-fleet", "configmap/members", "--patch", patch]);
+  });
+  await Promise.all(aging);
 }
 
 /** These clusters have no nodes. So a process stands for the pod, with the name that its Deployment gives to the cluster. */
@@ -255,6 +275,7 @@ it("a vote that has lost everything gets the registers again", async () => {
   expect((await votesOf(2)).data["votes"]).toBe("eu-1,us-1,witness");
   // The credentials for the vote are new.
   for (const member of members.splice(0)) await member[Symbol.asyncDispose]();
+  await ageSigns(clusterNamed("eu-1", "1"));
   await Promise.all([0, 1].map(startOperator));
   await until("all is well", async () => (await fleet("status")).code === 0);
 });
@@ -267,7 +288,14 @@ it("the commands of the page show where a job ran", async () => {
     await cluster.kubectl(["apply", "--filename", "-"], { stdin });
   }
   const [get = "", status = ""] = linesIn(FLEET, "kubectl get lcj");
-  await until("a cluster is named", async () => /^report .* (eu|us)-1$/m.test(await shell(get)));
+  // Either may get the run. It never ends here, and until its end only its own cluster knows where it is.
+  await until("a cluster names itself", async () => {
+    for (const name of NAMES.slice(0, 2)) {
+      const table = await shell(`${get} --context ${name}`);
+      if (new RegExp(`^report .* ${name}$`, "m").test(table)) return true;
+    }
+    return false;
+  });
   const printed = await until("all is well", () => shell(status).catch(() => ""));
   expect(printed).toMatch(/^eu-1 +live .*^us-1 +live /ms);
 });
@@ -313,6 +341,7 @@ describe("after eu-1 has returned", () => {
   let sites: Sites;
 
   beforeAll(async () => {
+    if (hasFailed) return;
     const [eu, us, witness] = clusters as [ControlPlaneCluster, ...ControlPlaneCluster[]];
     await Promise.all([
       startCluster({ mode: "control-plane" }).then((green) => clusters.push(green)),

@@ -52,15 +52,18 @@ export async function podQuota(sites: Sites): Promise<string[]> {
   await eu.kubectl("create quota no-pods -n full --hard=pods=0");
   await until("the quota counts", () => eu.kubectl("get quota -n full -o jsonpath={..used}"));
 
-  async function moves(
-    name: string,
-    job: Record<string, unknown>,
-    deadline: number,
-  ): Promise<void> {
-    const manifest = runs.manifest(name, { job });
+  async function begins(manifest: LockedCronJob): Promise<void> {
     await eu.apply(manifest);
-    const { tick } = await until("eu-1 has a Job", () => runs.jobs(name)[0]);
+    await until("eu-1 has a Job", () => runs.jobs(manifest.metadata.name)[0]);
     await us.apply(manifest);
+    await until("eu-1 knows that us-1 may run it", async () =>
+      (await read(eu, manifest)).status?.fleet?.active?.includes("us-1"),
+    );
+  }
+
+  async function moves(manifest: LockedCronJob, deadline: number): Promise<void> {
+    const { name } = manifest.metadata;
+    const { tick } = runs.jobs(name)[0]!;
     await runs.next(name, "us-1", tick + PERIOD_MS);
     expect(runs.of(name)[0]).toMatchObject({ cluster: "us-1", tick });
     const { object } = await until("the Job in eu-1 is deleted", () => {
@@ -74,7 +77,16 @@ export async function podQuota(sites: Sites): Promise<string[]> {
     await Promise.all([eu, us].map((site) => site.kubectl(`delete lcj ${name} -n full`)));
   }
 
-  await Promise.all([moves("patient", {}, 1), moves("hasty", { activeDeadlineSeconds: 5 }, 5)]);
+  const patient = runs.manifest("patient");
+  const hasty = runs.manifest("hasty", { job: { activeDeadlineSeconds: 5 } });
+  // A deadline counts from when the Job controller sees the Job. It must not pass before the run has a cluster to move to.
+  eu.cluster.controllerManager.pause();
+  try {
+    await Promise.all([patient, hasty].map(begins));
+  } finally {
+    eu.cluster.controllerManager.resume();
+  }
+  await Promise.all([moves(patient, 1), moves(hasty, 5)]);
   return ["patient", "hasty"].flatMap((name) => brokenIn(runs.of(name)));
 }
 

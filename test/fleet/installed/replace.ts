@@ -43,13 +43,15 @@ export async function replaceCluster(sites: Sites, o: { leaps: boolean }): Promi
     Promise.all(NAMES.map((name) => runs.next(name, cluster, after)));
   const list = JSON.stringify({ apiVersion: "v1", kind: "List", items: jobsFor("eu-1") });
   await shell(`mkdir my-jobs; echo '${list}' >my-jobs/all.json`);
-  await Promise.all([blue, us].map((one) => one.apply(...jobsFor("eu-1"))));
+  await blue.apply(...jobsFor("eu-1"));
 
   await type(next("helm install"));
   await crdServed(green.cluster);
   await type(next("kubectl apply"));
   expect(green.operator).toBeUndefined();
   await runIn(blue, 0);
+  // ORDER: only now. A cluster that once got a run keeps them all while it is behind the schedule.
+  await us.apply(...jobsFor("eu-1"));
 
   await type(next("fleet drain"));
   await hasHeard(blue, [blue, us, site("witness")]);
@@ -69,10 +71,11 @@ export async function replaceCluster(sites: Sites, o: { leaps: boolean }): Promi
   const known = us.operator!.lines.length;
   await Promise.all([
     type(o.leaps ? `${leaping} ${joining}` : joining),
-    until("us-1 knows that the votes have stopped", () => {
+    // Not eu-1: join goes on without a vote that leaves, if that one is slow to answer.
+    until("us-1 knows that the votes that stay have stopped", () => {
       const lines = us.operator!.lines.slice(known);
       const stopped = lines.filter(({ reason }) => reason?.includes("has not joined the fleet"));
-      return new Set(stopped.map((line) => line["vote"])).size === 3;
+      return ["us-1", "witness"].every((vote) => stopped.some((line) => line["vote"] === vote));
     }).then(() => writeFile(leap, "")),
   ]);
   await type(next("rollout restart"));

@@ -80,7 +80,7 @@ export async function watchRuns(sites: readonly Site[], namespace: string): Prom
     ]);
   }
 
-  const streams = (await Promise.all(sites.map(watch))).flat();
+  const streams = await Promise.all(sites.map(watch));
   const of = (name: string): Run[] => runs.filter((run) => run.name === name);
   const jobsOf = (name: string): SeenJob[] => [...jobs.values()].filter((job) => job.name === name);
   return {
@@ -116,8 +116,13 @@ export async function watchRuns(sites: readonly Site[], namespace: string): Prom
     release: (name) => void holds.delete(name),
     async [Symbol.asyncDispose]() {
       holds.clear();
-      await Promise.all(streams.map((stream) => stream.close()));
-      await Promise.all(playing);
+      await Promise.all(streams.map(([, ofPods]) => ofPods.close()));
+      try {
+        await Promise.all(playing);
+      } finally {
+        // ORDER: last. A pod may be seen before its Job, and waits for it.
+        await Promise.all(streams.map(([ofJobs]) => ofJobs.close()));
+      }
     },
   };
 }
