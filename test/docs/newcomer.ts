@@ -9,7 +9,7 @@ import { run } from "../../tools/cluster/run.ts";
 import { shellIn, type Shell } from "./shell.ts";
 
 /** A repository with the files of this one, also those that are not committed yet. It shares the installed packages. */
-async function cloneInto(dir: string): Promise<void> {
+export async function cloneInto(dir: string): Promise<void> {
   const list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
   for (const file of (await run("git", list, { cwd: ROOT })).split("\0")) {
     if (file !== "" && existsSync(join(ROOT, file))) await cp(join(ROOT, file), join(dir, file));

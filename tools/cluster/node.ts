@@ -59,6 +59,9 @@ sandbox_image = ${text(PAUSE_IMAGE)}
 # Containers may lack the capability to lower their own score; without this every sandbox fails there.
 restrict_oom_score_adj = true
 netns_mounts_under_state_dir = true
+[${cri}.registry]
+# A test that starts a registry describes it there, in HOST:PORT/hosts.toml.
+config_path = ${text(join(place.dir, "registries"))}
 [${cri}.cni]
 bin_dir = ${text(cniDir)}
 conf_dir = ${text(join(dir, "cni"))}

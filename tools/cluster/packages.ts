@@ -39,7 +39,11 @@ export const PROGRAMS = {
     { command: "ptp", package: "containernetworking-plugins", also: CNI_DIRS },
   ],
   /** What single tests of real pods use on top. */
-  nodeTests: [same("buildah"), { command: "pg_ctlcluster", package: "postgresql" }],
+  nodeTests: [
+    same("buildah"),
+    same("docker-registry"),
+    { command: "pg_ctlcluster", package: "postgresql" },
+  ],
 } satisfies Record<string, readonly Program[]>;
 
 /** Absolute path of a program of this machine; undefined when it has none. */

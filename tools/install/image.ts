@@ -1,0 +1,148 @@
+/** Builds the image and pushes it, by the person's own builder, with its logins and its settings. */
+import { mkdtempDisposable, readFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ClusterError, codeOf } from "../cluster/errors.ts";
+import { reasonOf, run } from "../cluster/run.ts";
+import { partsOf } from "../release/name.ts";
+import { BUILDERS, type BuilderName } from "./settings.ts";
+import { failWith, quoted, UNCHANGED, type Say } from "./texts.ts";
+
+/** Why this builder cannot be used; undefined if it can. */
+async function faultOf(builder: BuilderName): Promise<string | undefined> {
+  try {
+    // A `docker` that is podman answers as buildah, and lacks the flags of buildx.
+    if (builder === "docker" && !(await run(builder, ["buildx", "version"])).includes("buildx")) {
+      return "docker has no buildx.";
+    }
+    await run(builder, ["info"]);
+    return undefined;
+  } catch (error) {
+    if (codeOf(error) === "ENOENT") return `${builder} is not in your PATH.`;
+    return `${builder} does not work:\n${quoted(reasonOf(error), 4)}`;
+  }
+}
+
+/** The one that is named, or else the first that works. */
+export async function findBuilder(named: BuilderName | undefined): Promise<BuilderName> {
+  const faults: string[] = [];
+  for (const builder of named === undefined ? BUILDERS : [named]) {
+    const fault = await faultOf(builder);
+    if (fault === undefined) return builder;
+    faults.push(fault);
+  }
+  const [what, advice] =
+    named === undefined
+      ? [
+          "No program can build the image.",
+          "Install and start docker with buildx, podman or buildah.",
+        ]
+      : [`BUILDER=${named} cannot build the image.`, "Install and start it, or leave BUILDER out."];
+  throw new ClusterError([what, ...faults, advice].join("\n"));
+}
+
+export interface ImageOrder {
+  readonly builder: BuilderName;
+  /** The full name, with a tag that no image has yet. */
+  readonly name: string;
+  readonly version: string;
+  readonly platforms: readonly string[];
+  /** The clone. */
+  readonly root: string;
+}
+
+interface Steps {
+  build(): Promise<unknown>;
+  push(): Promise<unknown>;
+  digest(): Promise<string>;
+  tidy?(): Promise<unknown>;
+}
+
+/** Docker's classic image store holds one platform under a name. So each is pushed alone, and the registry gets a list of them. */
+function byDocker({ name, platforms, root }: ImageOrder, flags: string[]): Steps {
+  const buildx = (...args: string[]): Promise<string> => run("docker", ["buildx", ...args]);
+  const isMixed = platforms.length > 1;
+  const nameOf = (platform: string): string =>
+    isMixed ? `${name}-${platform.replace("linux/", "")}` : name;
+  async function buildEach(...more: string[]): Promise<void> {
+    for (const platform of platforms) {
+      // A provenance has the time in it, so the same sources would get another digest.
+      const what = [`--platform=${platform}`, `--tag=${nameOf(platform)}`, "--provenance=false"];
+      await buildx("build", ...flags, ...what, ...more, root);
+    }
+  }
+  return {
+    build: () => buildEach(),
+    async push() {
+      // From the cache. Unlike `docker push`, this works with each driver of buildx.
+      await buildEach("--push");
+      if (isMixed) await buildx("imagetools", "create", `--tag=${name}`, ...platforms.map(nameOf));
+    },
+    async digest() {
+      const text = await buildx("imagetools", "inspect", "--format={{json .Manifest}}", name);
+      return (JSON.parse(text) as { digest?: string }).digest ?? "";
+    },
+  };
+}
+
+/** podman takes the same words. */
+function byBuildah(order: ImageOrder, flags: string[], work: string): Steps {
+  const { builder, name, platforms, root } = order;
+  const call = (...args: string[]): Promise<string> => run(builder, args);
+  const file = join(work, "digest");
+  // A cache would save nothing here, and older versions do not check the platform of a cached layer.
+  const what = [`--platform=${platforms.join(",")}`, `--manifest=${name}`, "--layers=false"];
+  return {
+    build: () => call("build", ...flags, ...what, root),
+    push: () => call("manifest", "push", "--all", `--digestfile=${file}`, name, `docker://${name}`),
+    digest: () => readFile(file, "utf8"),
+    tidy: () => call("manifest", "rm", name),
+  };
+}
+
+/**
+ * Takes the place of the Dockerfile's first stage, as in a release. After that stage, older versions of buildah and podman take
+ * the base of the last one for the builder's own processor, too.
+ */
+async function makeBundle(root: string, dir: string): Promise<void> {
+  await run("node", [join(root, "tools/image/bundle.ts"), join(dir, "app")]);
+  // The operator is not the owner of its files.
+  await run("chmod", ["-R", "a+rX", dir]);
+}
+
+/** @returns the digest in the registry; empty if the builder does not tell it, and then the new tag is enough */
+export async function buildAndPush(order: ImageOrder, say: Say): Promise<string> {
+  const { builder, name } = order;
+  await using work = await mkdtempDisposable(join(tmpdir(), "lockedcron-install-"));
+  const bundle = join(work.path, "bundle");
+  const flags = [`--build-arg=VERSION=${order.version}`, `--build-context=bundle=${bundle}`];
+  const steps = builder === "docker" ? byDocker(order, flags) : byBuildah(order, flags, work.path);
+  try {
+    say(`Building for ${order.platforms.join(" and ")}`);
+    await makeBundle(order.root, bundle).catch(
+      failWith("The sources do not build:", `Correct them, or take a clean clone.\n${UNCHANGED}`),
+    );
+    await steps
+      .build()
+      .catch(
+        failWith(
+          `${builder} could not build the image:`,
+          `Check that it can pull RUNTIME_IMAGE of the Dockerfile, or name another BUILDER=.\n${UNCHANGED}`,
+        ),
+      );
+    say(`Pushing ${name}`);
+    await steps
+      .push()
+      .catch(
+        failWith(
+          `${builder} could not push ${name}:`,
+          `Log in with: ${builder} login ${partsOf(name).registry}\nAlso check that REGISTRY is right, and that the repository exists if your registry needs that.\n${UNCHANGED}`,
+        ),
+      );
+    const digest = (await steps.digest().catch(() => "")).trim();
+    return /^sha256:[\da-f]{64}$/.test(digest) ? digest : "";
+  } finally {
+    // After a failed build there is nothing to remove.
+    await steps.tidy?.().catch(() => {});
+  }
+}

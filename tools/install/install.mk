@@ -1,0 +1,10 @@
+##@ Your own cluster (docs/install.md)
+# What people write stays text. It reaches the program in the environment, so no shell reads it.
+# make would expand a variable that it exports, so each goes under another name, by `value`.
+INSTALL_SETTINGS := REGISTRY CONTEXT NAMESPACE VALUES PLATFORMS BUILDER TIMEOUT
+unexport $(INSTALL_SETTINGS)
+$(foreach name,$(INSTALL_SETTINGS),$(eval export LOCKEDCRON_INSTALL_$(name) := $$(value $(name))))
+
+.PHONY: install
+install: deps ## build, push, install or upgrade, and check it in your cluster: REGISTRY=registry.example.com/team [CONTEXT=] [NAMESPACE=] [VALUES=file]
+	@node tools/install/main.ts
