@@ -167,6 +167,11 @@ describe("one error, and the cluster is unchanged", () => {
       /bad: redis:\/\/a:\*\*\*@b.*VALUES/s,
     ],
     ["broken sources", { node: { bundle: refuse("bad token") } }, /sources do not build.*bad/s],
+    [
+      "a refused push that buildah hides",
+      { ...none, buildah: { "--digestfile": ":", "manifest push": refuse("denied") } },
+      /buildah could not push.*denied/s,
+    ],
     ["a failed build", { docker: { "buildx build": refuse("no space") } }, /not build.*no space/s],
     [
       "a refused push",

@@ -90,12 +90,19 @@ function byBuildah(order: ImageOrder, flags: string[], work: string): Steps {
   const { builder, name, platforms, root } = order;
   const call = (...args: string[]): Promise<string> => run(builder, args);
   const file = join(work, "digest");
+  const digest = (): Promise<string> => readFile(file, "utf8").catch(() => "");
+  const push = (...more: string[]): Promise<string> =>
+    call("manifest", "push", "--all", ...more, name, `docker://${name}`);
   // A cache would save nothing here, and older versions do not check the platform of a cached layer.
   const what = [`--platform=${platforms.join(",")}`, `--manifest=${name}`, "--layers=false"];
   return {
     build: () => call("build", ...flags, ...what, root),
-    push: () => call("manifest", "push", "--all", `--digestfile=${file}`, name, `docker://${name}`),
-    digest: () => readFile(file, "utf8"),
+    async push() {
+      await push(`--digestfile=${file}`);
+      // With --digestfile, buildah hides a failed push: it leaves the file empty, and exits with 0.
+      if ((await digest()) === "") await push();
+    },
+    digest,
     tidy: () => call("manifest", "rm", name),
   };
 }
