@@ -7,7 +7,6 @@ import { defineComponent, openComponent } from "./component.ts";
 import type { ComponentSpec } from "./component.ts";
 import { answersOk, answersPlainly } from "./http.ts";
 import { writeKubeconfig } from "./kubeconfig.ts";
-import { until } from "../until.ts";
 import type { Component, ComponentFlags, Flags } from "./types.ts";
 
 /** The first address of the Service range is the API server's. */
@@ -248,7 +247,14 @@ export async function openControlPlane(place: ControlPlanePlace): Promise<Contro
     adminKubeconfig: join(dir, "admin.kubeconfig"),
     etcd: openComponent(dir, "etcd", () => answersPlainly(`${ends.etcd}/health`)),
     apiServer: open("kube-apiserver", `${ends.api}/readyz`),
-    controllerManager: open("kube-controller-manager", `${ends.manager}/healthz`),
+    // It answers before it has reached the API server, and gives up if that takes ten seconds. This account is its work.
+    controllerManager: openComponent(
+      dir,
+      "kube-controller-manager",
+      async () =>
+        (await answersOk(`${ends.manager}/healthz`, tls)) &&
+        answersOk(`${ends.api}/api/v1/namespaces/default/serviceaccounts/default`, tls),
+    ),
     scheduler: open("kube-scheduler", `${ends.scheduler}/healthz`),
   };
 }
@@ -258,9 +264,4 @@ export async function startControlPlane(plane: ControlPlane): Promise<void> {
   await plane.etcd.start();
   await plane.apiServer.start();
   await Promise.all([plane.controllerManager.start(), plane.scheduler.start()]);
-  const { admin, certificates, server } = plane;
-  const url = `${server}/api/v1/namespaces/default/serviceaccounts/default`;
-  await until("service account of the default namespace", () =>
-    answersOk(url, { ca: certificates.ca, cert: admin.cert, key: admin.key }),
-  );
 }
