@@ -27,6 +27,8 @@ demo: deps ## a cluster, five Redis, three replicas, a Sentinel failover and oth
 	@NODE_USE_ENV_PROXY=1 node tools/setup.ts demo
 	@node tools/demo/main.ts $(DEMO_FLAGS)
 
+install: ## build, push, install and check it in your cluster: REGISTRY=registry.example.com/team [CONTEXT=] [NAMESPACE=] [VALUES=file]
+
 .PHONY: demo-fleet
 demo-fleet: deps ## three clusters run one LockedCronJob together, and whole clusters break: [DEMO_FLAGS=--short] [OFFLINE=1]
 	@NODE_USE_ENV_PROXY=1 node tools/setup.ts demo

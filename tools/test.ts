@@ -10,7 +10,6 @@ import { uncommitted } from "./ci/checks.ts";
 import { wasInterrupted } from "./ci/command.ts";
 import { groupsOf, type Stage } from "./ci/stages.ts";
 import { countOne, HEADER, rowOf, summarize, type Tally } from "./ci/tally.ts";
-import { inTurn } from "./ci/turns.ts";
 
 function shown(tally: Tally): Tally {
   console.log(rowOf(tally));
@@ -40,8 +39,8 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
   const tallies: Tally[] = [];
   console.log(HEADER);
   for (const group of groups) {
-    const lanes = group.map((lane) => lane.filter(isMeant)).filter((lane) => lane.length > 0);
-    tallies.push(...(await inTurn(lanes.map((lane) => () => runLane(lane)))).flat());
+    const lanes = group.map((lane) => runLane(lane.filter(isMeant)));
+    tallies.push(...(await Promise.all(lanes)).flat());
   }
   if (wasInterrupted()) {
     console.log("\ninterrupted");

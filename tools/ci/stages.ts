@@ -65,8 +65,8 @@ const asRoot = (stage: Stage): Stage =>
     : { ...stage, run: () => Promise.resolve(skipStage(stage.name, "needs root for real pods")) };
 
 /**
- * Groups run one after the other. The lanes of a group run at the same time when the machine has room for them: some stages
- * compute, the others mostly wait for the next scheduled time. The stages of a lane run in turn.
+ * Groups run one after the other, the lanes of a group at the same time, and the stages of a lane in turn. Two lanes are what two
+ * cores carry: the first mostly waits for scheduled times, while the second computes.
  */
 export function groupsOf({ isAll, scratch }: Run): Stage[][][] {
   const start = (argv: readonly string[], env: Env): Promise<Ended> =>
@@ -114,8 +114,13 @@ export function groupsOf({ isAll, scratch }: Run): Stage[][][] {
   });
 
   const lanes = [
-    [asRoot(vitest("nodes")), demo("demo"), ...(isAll ? [demo("demo-fleet", "--fleet")] : [])],
-    [...checks, vitest("unit"), vitest("redis"), vitest("cluster")],
+    [
+      asRoot(vitest("nodes")),
+      demo("demo"),
+      vitest("redis"),
+      ...(isAll ? [demo("demo-fleet", "--fleet")] : []),
+    ],
+    [...checks, vitest("unit"), vitest("cluster")],
   ];
   return isAll ? [lanes, [[asRoot(vitest("e2e")), ...versions]]] : [lanes];
 }

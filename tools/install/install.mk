@@ -1,4 +1,4 @@
-##@ Your own cluster (docs/install.md)
+# `make install` (docs/install.md). The Makefile lists it among its first targets.
 # What people write stays text. It reaches the program in the environment, so no shell reads it.
 # make would expand a variable that it exports, so each goes under another name, by `value`.
 INSTALL_SETTINGS := REGISTRY CONTEXT NAMESPACE VALUES PLATFORMS BUILDER TIMEOUT
@@ -6,5 +6,5 @@ unexport $(INSTALL_SETTINGS)
 $(foreach name,$(INSTALL_SETTINGS),$(eval export LOCKEDCRON_INSTALL_$(name) := $$(value $(name))))
 
 .PHONY: install
-install: deps ## build, push, install or upgrade, and check it in your cluster: REGISTRY=registry.example.com/team [CONTEXT=] [NAMESPACE=] [VALUES=file]
+install: deps
 	@node tools/install/main.ts
