@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { uncommitted } from "./ci/checks.ts";
 import { wasInterrupted } from "./ci/command.ts";
-import { groupsOf, type Stage } from "./ci/stages.ts";
+import { lanesOf, type Stage } from "./ci/stages.ts";
 import { countOne, HEADER, rowOf, summarize, type Tally } from "./ci/tally.ts";
 
 function shown(tally: Tally): Tally {
@@ -27,8 +27,8 @@ async function runLane(lane: readonly Stage[]): Promise<Tally[]> {
 
 async function main(words: readonly string[], scratch: string): Promise<number> {
   const names = words.filter((word) => word !== "--all");
-  const groups = groupsOf({ isAll: words.includes("--all"), scratch });
-  const known = groups.flat(2).map((stage) => stage.name);
+  const lanes = lanesOf({ isAll: words.includes("--all"), scratch });
+  const known = lanes.flat().map((stage) => stage.name);
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length > 0) {
     console.error(`no such stage: ${unknown.join(", ")}; there is ${known.join(", ")}`);
@@ -36,12 +36,8 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
   }
   const wasClean = (await uncommitted()) === "";
   const isMeant = ({ name }: Stage): boolean => names.length === 0 || names.includes(name);
-  const tallies: Tally[] = [];
   console.log(HEADER);
-  for (const group of groups) {
-    const lanes = group.map((lane) => runLane(lane.filter(isMeant)));
-    tallies.push(...(await Promise.all(lanes)).flat());
-  }
+  const tallies = (await Promise.all(lanes.map((lane) => runLane(lane.filter(isMeant))))).flat();
   if (wasInterrupted()) {
     console.log("\ninterrupted");
     return 130;

@@ -3,7 +3,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { ROOT } from "../../tools/ci/command.ts";
 import { LONG_FILES, variants } from "../../tools/ci/scope.ts";
-import { groupsOf } from "../../tools/ci/stages.ts";
+import { lanesOf } from "../../tools/ci/stages.ts";
 
 it("each file that make test leaves out exists, and so does one that stays for its subject", () => {
   const named = Object.entries(LONG_FILES).flat();
@@ -22,8 +22,8 @@ it("a choice of variants that leaves none is refused", () => {
 
 it("make test-all has each stage of make test, and more", () => {
   const namesOf = (isAll: boolean) =>
-    groupsOf({ isAll, scratch: "" })
-      .flat(2)
+    lanesOf({ isAll, scratch: "" })
+      .flat()
       .map(({ name }) => name);
   expect(namesOf(true)).toEqual(expect.arrayContaining([...namesOf(false), "e2e", "demo-fleet"]));
 });

@@ -22,7 +22,7 @@ const FAMILIES: Family[] = [
   { flags: ["--takeover"], draw: takeoverPlanOf, fixed: TAKEOVER_ROWS },
   { flags: ["--fleet"], draw: fleetPlanOf, fixed: { ...FLEET_ROWS, ...FLEET_RARE } },
   { flags: ["--burst"], draw: burstPlanOf, fixed: {} },
-  { flags: [], draw: planOf, fixed: RARE },
+  { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE } },
 ];
 const { flags, draw, fixed } = FAMILIES.find((one) =>
   one.flags.every((flag) => process.argv.includes(flag)),
@@ -45,7 +45,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --kind TEXT        with --seed: the violation to keep (default: the first)
   --plan             with --seed: print the shrunk plan, for rare.json
   --whole            with --seed: do not shrink
-  --rare             play the plans of rare.json; with --fleet or --takeover, all their fixed plans
+  --rare             play the fixed plans, with those of rare.json
   --row NAME         print the timeline of a fixed plan: ${Object.keys(ALL_ROWS).join(", ")}`;
 
 interface Tally {

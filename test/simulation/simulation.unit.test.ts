@@ -3,7 +3,6 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { IS_QUICK } from "../../tools/ci/scope.ts";
-import { ROWS } from "./rows.ts";
 
 /** In a process of its own, because the simulation replaces parts of Node. */
 const simulate = (...args: string[]): Promise<{ ok: boolean; output: string }> =>
@@ -14,25 +13,22 @@ const simulate = (...args: string[]): Promise<{ ok: boolean; output: string }> =
     );
   });
 
-async function expectNoViolation(histories: number, ...flags: string[]): Promise<void> {
+/** @returns what it prints, unless all of these histories were played without a violation */
+async function faultsIn(histories: number, ...flags: string[]): Promise<string> {
   const { ok, output } = await simulate(...flags, "--seeds", `1..${histories}`);
-  expect(ok ? "" : output).toBe("");
-  expect(output).toContain(`${histories} histories, 0 with a violation`);
+  return ok && output.includes(`${histories} histories, 0 with a violation`)
+    ? ""
+    : `it printed: ${output}`;
 }
 
 describe("the controller on virtual time, with the constants of production", () => {
-  it.each(Object.keys(ROWS))("does what the docs say in the plan %s", async (row) => {
-    const { ok, output } = await simulate("--row", row);
-    expect(ok ? "" : output).toBe("");
-  });
-
-  it("does what the docs say in rare histories", async () => {
+  it("does what the docs say in the fixed plans and in rare histories", async () => {
     const { ok, output } = await simulate("--rare");
     expect(ok ? "" : output).toBe("");
   });
 
   it("does what the docs say in random histories", async () => {
-    await expectNoViolation(IS_QUICK ? 100 : 1000);
+    expect(await faultsIn(IS_QUICK ? 100 : 1000)).toBe("");
   });
 
   it("plays the same history for the same seed", async () => {
@@ -68,12 +64,15 @@ describe("what runs cost with three replicas", () => {
     });
   });
 
+  // Each history of a burst takes seconds.
+  if (IS_QUICK) return;
+
   it("the others start the runs of a replica that dies in a burst", async () => {
     expect(await costsOf("burst-crash")).toMatchObject({ runs: 300 });
   });
 
   it("bursts do what the docs say in random histories", async () => {
-    await expectNoViolation(IS_QUICK ? 2 : 12, "--burst");
+    expect(await faultsIn(12, "--burst")).toBe("");
   });
 });
 
@@ -98,7 +97,7 @@ describe("a fleet on virtual time", () => {
   });
 
   it("behaves like one cluster in random histories", async () => {
-    await expectNoViolation(IS_QUICK ? 8 : 25, "--fleet");
+    expect(await faultsIn(IS_QUICK ? 8 : 25, "--fleet")).toBe("");
   });
 
   it("plays the same history for the same plan, also through `lockedcron fleet join`", async () => {
@@ -115,6 +114,6 @@ describe("a CronJob that is taken over, on virtual time", () => {
   });
 
   it("does what the docs say in random histories", async () => {
-    await expectNoViolation(IS_QUICK ? 12 : 40, "--takeover");
+    expect(await faultsIn(IS_QUICK ? 12 : 40, "--takeover")).toBe("");
   });
 });

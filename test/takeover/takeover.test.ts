@@ -33,8 +33,8 @@ const ALL_CASES: Record<string, (on: Sites) => Promise<unknown>> = {
   "an outage without the policy repeats no time": (on) => guards.outageWithoutPolicy(on.outage),
   "missing rights show, and stop only the reference": (on) => guards.withoutRights(on.rightless),
 };
-/** `make test` has only the site `guarded`. */
-const CASES = variants(Object.entries(ALL_CASES), ([name]) => name.includes("after a copy"));
+/** They wait for whole minutes, or need further sites. `make test` has the edits, and the policy in test/e2e/core.test.ts. */
+const CASES = IS_QUICK ? [] : Object.entries(ALL_CASES);
 const results = new Map<string, Promise<unknown>>();
 
 beforeAll(async () => {

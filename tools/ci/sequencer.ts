@@ -1,7 +1,16 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** These wait longest. Vitest begins with the largest files until it knows how long each took: in a fresh clone it never does. */
-const FIRST = ["takeover/", "conformance/", "chaos/", "e2e/", "run-locks/", "kube/reflector"];
+const FIRST = [
+  "takeover/",
+  "conformance/",
+  "chaos/",
+  "e2e/docs",
+  "e2e/upgrade-releases",
+  "e2e/",
+  "run-locks/",
+  "kube/reflector",
+];
 
 export default class WaitingFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

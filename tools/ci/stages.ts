@@ -65,10 +65,10 @@ const asRoot = (stage: Stage): Stage =>
     : { ...stage, run: () => Promise.resolve(skipStage(stage.name, "needs root for real pods")) };
 
 /**
- * Groups run one after the other, the lanes of a group at the same time, and the stages of a lane in turn. Two lanes are what two
- * cores carry: the first mostly waits for scheduled times, while the second computes.
+ * The lanes run at the same time, and the stages of a lane in turn. Two lanes are what two cores carry: the first mostly waits for
+ * scheduled times, while the second computes.
  */
-export function groupsOf({ isAll, scratch }: Run): Stage[][][] {
+export function lanesOf({ isAll, scratch }: Run): Stage[][] {
   const start = (argv: readonly string[], env: Env): Promise<Ended> =>
     runCommand(argv, {
       quiet: true,
@@ -113,14 +113,11 @@ export function groupsOf({ isAll, scratch }: Run): Stage[][][] {
     return asRoot(vitest(`k8s-${version}`, args, { LOCKEDCRON_KUBERNETES: version }));
   });
 
-  const lanes = [
-    [
-      asRoot(vitest("nodes")),
-      demo("demo"),
-      vitest("redis"),
-      ...(isAll ? [demo("demo-fleet", "--fleet")] : []),
-    ],
-    [...checks, vitest("unit"), vitest("cluster")],
+  const waiting = [vitest("cluster"), demo("demo")];
+  const computing = [...checks, vitest("unit"), vitest("redis"), asRoot(vitest("nodes"))];
+  if (!isAll) return [waiting, computing];
+  return [
+    [asRoot(vitest("e2e")), ...versions],
+    [...computing, ...waiting, demo("demo-fleet", "--fleet")],
   ];
-  return isAll ? [lanes, [[asRoot(vitest("e2e")), ...versions]]] : [lanes];
 }

@@ -247,7 +247,7 @@ export async function openControlPlane(place: ControlPlanePlace): Promise<Contro
     adminKubeconfig: join(dir, "admin.kubeconfig"),
     etcd: openComponent(dir, "etcd", () => answersPlainly(`${ends.etcd}/health`)),
     apiServer: open("kube-apiserver", `${ends.api}/readyz`),
-    // It answers before it has reached the API server, and gives up if that takes ten seconds. This account is its work.
+    // It answers before it has reached the API server, and may still give up. This account is its work.
     controllerManager: openComponent(
       dir,
       "kube-controller-manager",
