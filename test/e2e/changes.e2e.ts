@@ -97,7 +97,7 @@ test("the ledger alone elects, with every Redis gone", async () => {
     Promise.resolve(
       ticking.witness
         .owner("often")
-        ?.status?.conditions?.some(({ message }) => message.includes("the ledger alone elects")),
+        ?.status?.conditions?.some(({ message }) => message.includes("the ledger alone decides")),
     ),
   );
   expect(await ticking.faults()).toEqual([]);
