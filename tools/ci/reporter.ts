@@ -84,6 +84,8 @@ function removeLogs(module: TestModule): void {
 }
 
 function* lastLines(folder: string): Generator<string> {
+  // A later stage may have run the same file, and passed.
+  if (!existsSync(path.join(ROOT, folder))) return;
   for (const entry of readdirSync(path.join(ROOT, folder), { withFileTypes: true })) {
     const { name } = entry;
     if (entry.isDirectory()) {

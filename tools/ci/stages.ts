@@ -116,8 +116,7 @@ export function lanesOf({ isAll, scratch }: Run): Stage[][] {
   const waiting = [vitest("cluster"), demo("demo")];
   const computing = [...checks, vitest("unit"), vitest("redis"), asRoot(vitest("nodes"))];
   if (!isAll) return [waiting, computing];
-  return [
-    [asRoot(vitest("e2e")), ...versions],
-    [...computing, ...waiting, demo("demo-fleet", "--fleet")],
-  ];
+  // With all variants, each stage fills two cores by itself.
+  const more = [demo("demo-fleet", "--fleet"), asRoot(vitest("e2e")), ...versions];
+  return [[...computing, ...waiting, ...more]];
 }
