@@ -107,10 +107,12 @@ export function lanesOf({ isAll, scratch }: Run): Stage[][] {
     },
   });
 
-  const versions = OTHER_KUBERNETES.map((version, index, { length }) => {
-    const more = index === length - 1 ? ["--project=cluster", ...OF_NEWEST] : [];
-    const args = ["--project=nodes", "test/e2e/core", ...more];
-    return asRoot(vitest(`k8s-${version}`, args, { LOCKEDCRON_KUBERNETES: version }));
+  const versions = OTHER_KUBERNETES.flatMap((version, index, { length }) => {
+    const [name, env] = [`k8s-${version}`, { LOCKEDCRON_KUBERNETES: version }];
+    const core = asRoot(vitest(name, ["--project=nodes", "test/e2e/core"], env));
+    // A stage of its own: vitest refuses two projects with different numbers of workers in one run.
+    const api = vitest(`api-${version}`, ["--project=cluster", ...OF_NEWEST], env);
+    return index === length - 1 ? [core, api] : [core];
   });
 
   const waiting = [vitest("cluster"), demo("demo")];
