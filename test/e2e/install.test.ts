@@ -2,10 +2,11 @@
  * `make install` in a clone, in order, as a person gets to a running operator: with buildah, a registry that wants a login, and a
  * node that pulls from it. The base image is a stand-in in that registry, where the person's registries.conf sends buildah.
  */
-import { mkdir, readFile, statfs, writeFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startCluster, type NodesCluster } from "../../tools/cluster/cluster.ts";
+import { isOnOverlay } from "../../tools/cluster/node.ts";
 import { ensureProgram } from "../../tools/cluster/packages.ts";
 import { run, RunError } from "../../tools/cluster/run.ts";
 import { baseNames } from "../../tools/release/bases.ts";
@@ -18,7 +19,6 @@ import { ON_KIND } from "./site.ts";
 
 const NAMESPACE = "cron";
 const [OWN, OTHER] = process.arch === "arm64" ? ["arm64", "amd64"] : ["amd64", "arm64"];
-const OVERLAYFS_MAGIC = 0x794c7630;
 
 interface Manifest {
   readonly manifests: readonly { digest: string; platform: { architecture: string } }[];
@@ -47,8 +47,7 @@ describe.skipIf(ON_KIND)("make install", () => {
     const { helm } = await ensureTools(["helm"], console.error);
     const kubeconfig = JSON.parse(await cluster.kubectl(["config", "view", "--raw", "-o=json"]));
     context = kubeconfig["current-context"];
-    // An overlay cannot be stacked on an overlay.
-    const driver = (await statfs(at())).type === OVERLAYFS_MAGIC ? "vfs" : "overlay";
+    const driver = (await isOnOverlay(at())) ? "vfs" : "overlay";
     const { host } = registry;
     const [prefix] = (await baseNames()).runtime.split("/");
     const files = {

@@ -1,12 +1,10 @@
-import { get } from "node:https";
 import { createConnection } from "node:net";
 import { mkdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { json } from "node:stream/consumers";
 import { stringify } from "yaml";
 import { defineComponent, openComponent } from "./component.ts";
 import type { ControlPlane } from "./control-plane.ts";
-import { answersOk, answersPlainly } from "./http.ts";
+import { answersOk, answersPlainly, bodyOf } from "./http.ts";
 import { PAUSE_IMAGE } from "./images.ts";
 import { writeKubeconfig } from "./kubeconfig.ts";
 import { clusterRange, nodeAddress, nodeNetns, podRange, setCable } from "./network.ts";
@@ -39,9 +37,8 @@ const socketOf = (place: NodePlace): string => join(nodeDir(place), "containerd.
 const OVERLAYFS_MAGIC = 0x794c7630;
 
 /** Overlays cannot be stacked on an overlay, as /tmp is inside a container; then layers are copied. */
-async function snapshotter(dir: string): Promise<string> {
-  return (await statfs(dir)).type === OVERLAYFS_MAGIC ? "native" : "overlayfs";
-}
+export const isOnOverlay = async (dir: string): Promise<boolean> =>
+  (await statfs(dir)).type === OVERLAYFS_MAGIC;
 
 /** containerd's own configuration is TOML; JSON text is valid for the strings and lists in it. */
 async function containerdConfig(place: NodePlace, cniDir: string): Promise<string> {
@@ -68,7 +65,7 @@ config_path = ${text(join(place.dir, "registries"))}
 bin_dir = ${text(cniDir)}
 conf_dir = ${text(join(dir, "cni"))}
 [${cri}.containerd]
-snapshotter = ${text(await snapshotter(dir))}
+snapshotter = ${text((await isOnOverlay(dir)) ? "native" : "overlayfs")}
 [${cri}.containerd.runtimes.runc]
 runtime_type = "io.containerd.runc.v2"
 [${cri}.containerd.runtimes.runc.options]
@@ -235,9 +232,6 @@ async function listens(socket: string): Promise<boolean> {
   });
 }
 
-/** Ends only what hangs. */
-const ANSWER_MS = 60_000;
-
 /** Whether the object at this path of the API has the condition. Without an answer it has not. Much cheaper than kubectl. */
 export async function hasCondition(
   { server, certificates, admin }: ControlPlane,
@@ -245,10 +239,10 @@ export async function hasCondition(
   condition: string,
 ): Promise<boolean> {
   const tls = { ca: certificates.ca, cert: admin.cert, key: admin.key };
-  const options = { ...tls, agent: false, signal: AbortSignal.timeout(ANSWER_MS) };
-  const object = (await new Promise((resolve, reject) => {
-    get(`${server}${path}`, options, (response) => resolve(json(response))).on("error", reject);
-  }).catch(() => ({}))) as { status?: { conditions?: { type: string; status: string }[] } };
+  const body = (await bodyOf(`${server}${path}`, tls)) ?? "{}";
+  const object = JSON.parse(body) as {
+    status?: { conditions?: { type: string; status: string }[] };
+  };
   const { conditions = [] } = object.status ?? {};
   return conditions.some(({ type, status }) => type === condition && status === "True");
 }
