@@ -17,8 +17,8 @@ e2e-upgrade: setup ## from each release and back, by Helm and kubectl; and two v
 
 KUBERNETES_VERSIONS := 1.30 1.37
 .PHONY: e2e-versions
-e2e-versions: setup-all ## e2e-core on the oldest and the newest Kubernetes; part of make test-all
-	@node tools/test.ts --all $(addprefix k8s-,$(KUBERNETES_VERSIONS))
+e2e-versions: setup-all ## e2e-core on the oldest and the newest Kubernetes, and the tests of the CRD on the newest; part of make test-all
+	@node tools/test.ts --all $(addprefix k8s-,$(KUBERNETES_VERSIONS)) api-$(lastword $(KUBERNETES_VERSIONS))
 
 .PHONY: setup-all
 setup-all: deps

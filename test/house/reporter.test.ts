@@ -1,9 +1,10 @@
 /** A real run of vitest, with tests that fail in each way: what it tells the person who has to go on from there. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ROOT } from "../../tools/ci/command.ts";
 import { whereToLook, type Report } from "../../tools/ci/reporter.ts";
+import { STAGE_VARIABLE } from "../../tools/lab/logs.ts";
 import { openSamples } from "./samples.ts";
 
 const SAMPLE = `
@@ -64,5 +65,12 @@ describe("the report of a run", () => {
     expect(command).toContain("npx vitest run --project sample test/sample.test.js -t ");
     const again = await samples.run("test/sample", "-t", name);
     expect(again).toMatchObject({ passed: 0, skipped: 1, failures: [{ command }] });
+  });
+
+  it("keeps those logs when the same file passes in another stage", async () => {
+    vi.stubEnv(STAGE_VARIABLE, "another");
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(await samples.run("test/sample", "-t", "that works")).toMatchObject({ passed: 1 });
+    expect(whereToLook(failureOf("that fails"))).toContain("the reason");
   });
 });

@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Reporter, SerializedError, TestCase, TestModule, TestSuite } from "vitest/node";
+import { shellWord } from "../../src/base/text.ts";
 import { logFolder, projectLogFolder } from "../lab/logs.ts";
 import { ROOT } from "./command.ts";
 
@@ -30,7 +31,6 @@ export interface Report {
 const LAST_LINES = 10;
 const LONGEST_LINE = 400;
 
-const quoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
 const pattern = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
 
 /** The names of the suites around a test and its own, as `-t` matches them. */
@@ -46,7 +46,7 @@ function failureOf(
   const { name: project } = module.project;
   const file = module.relativeModuleId;
   const title = test === undefined ? [] : words(test);
-  const alone = test === undefined ? "" : ` -t ${quoted(`^${pattern(title.join(" > "))}$`)}`;
+  const alone = test === undefined ? "" : ` -t ${shellWord(`^${pattern(title.join(" > "))}$`)}`;
   const folders = [
     ...(test === undefined ? [] : [logFolder(module.moduleId, title.join(" > "))]),
     logFolder(module.moduleId),
@@ -84,8 +84,6 @@ function removeLogs(module: TestModule): void {
 }
 
 function* lastLines(folder: string): Generator<string> {
-  // A later stage may have run the same file, and passed.
-  if (!existsSync(path.join(ROOT, folder))) return;
   for (const entry of readdirSync(path.join(ROOT, folder), { withFileTypes: true })) {
     const { name } = entry;
     if (entry.isDirectory()) {

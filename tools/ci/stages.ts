@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { OTHER_KUBERNETES } from "../cluster/sources.ts";
+import { STAGE_VARIABLE } from "../lab/logs.ts";
 import { PATIENCE_VARIABLE, TEST_PATIENCE_MS } from "../until.ts";
 import { CHECKS, runCheck } from "./checks.ts";
 import { ROOT, runCommand, type Ended } from "./command.ts";
@@ -86,7 +87,11 @@ export function lanesOf({ isAll, scratch }: Run): Stage[][] {
     name,
     async run() {
       const file = path.join(scratch, `${name}.json`);
-      const ended = await start(["vitest", "run", ...args], { ...env, [REPORT_VARIABLE]: file });
+      const ended = await start(["vitest", "run", ...args], {
+        ...env,
+        [REPORT_VARIABLE]: file,
+        [STAGE_VARIABLE]: name,
+      });
       const tally = tallyVitest(name, readReport(file), ended);
       const before = Object.entries(env).map((pair) => `${pair.join("=")} `);
       const failures = tally.failures.map((one) => ({

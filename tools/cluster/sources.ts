@@ -84,7 +84,7 @@ const source = (family: string, module: string, path: string, coldSeconds: numbe
 
 export const SOURCES = {
   // No package: those of Debian and conda-forge have etcd 3.4, which lacks etcdutl and is too old for watches that send all objects.
-  etcd: source("etcd", "go.etcd.io/etcd/server/v3", "", 60),
+  etcd: source("etcd", "go.etcd.io/etcd/server/v3", "", 95),
   // In the family of etcd: built after it, it finds most of its packages compiled.
   etcdutl: source("etcd", "go.etcd.io/etcd/etcdutl/v3", "", 5),
   "kube-apiserver": kubernetes("kube-apiserver", "server", 190),

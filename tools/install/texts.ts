@@ -1,4 +1,5 @@
 /** How `make install` shows what other programs said, and commands for the person to run. */
+import { shellWord } from "../../src/base/text.ts";
 import { createRedactor } from "../../src/telemetry/redact.ts";
 import { ClusterError } from "../cluster/errors.ts";
 import { reasonOf } from "../cluster/run.ts";
@@ -24,7 +25,4 @@ export function failWith(what: string, advice: string): (error: unknown) => neve
 }
 
 /** A command that can be pasted into a shell. */
-export function commandOf(...words: string[]): string {
-  const quote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
-  return words.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : quote(word))).join(" ");
-}
+export const commandOf = (...words: string[]): string => words.map(shellWord).join(" ");

@@ -9,12 +9,17 @@ import type { Writable } from "node:stream";
 
 const ROOT = join(import.meta.dirname, "../..");
 
+/** Names the stage of `make test`. Several stages run the same file, so each has a folder of its own. */
+export const STAGE_VARIABLE = "TEST_STAGE";
+
+const RESULTS = join(ROOT, "test-results", process.env[STAGE_VARIABLE] ?? "");
+
 /** As long as a name of a file may nearly be: tests whose names begin alike must not share a folder. */
 const slug = (text: string): string => text.replaceAll(/[^\w.]+/g, "-").slice(0, 200);
 
 /** Of one test, or of what all tests of a file share. */
 export function logFolder(testFile: string, test = "shared"): string {
-  return join(ROOT, "test-results", slug(relative(ROOT, testFile)), slug(test));
+  return join(RESULTS, slug(relative(ROOT, testFile)), slug(test));
 }
 
 const ofTest = new AsyncLocalStorage<string>();
@@ -36,8 +41,7 @@ export function keepLogsOfTest<T>(testFile: string, test: string, run: () => T):
 }
 
 /** Of the cluster that all files of a vitest project share. */
-export const projectLogFolder = (project: string): string =>
-  join(ROOT, "test-results", `project-${project}`);
+export const projectLogFolder = (project: string): string => join(RESULTS, `project-${project}`);
 
 /** For what the global set-up of a project starts. */
 export function keepLogsOfProject(project: string): void {
