@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { uncommitted } from "./ci/checks.ts";
 import { wasInterrupted } from "./ci/command.ts";
-import { lanesOf, type Stage } from "./ci/stages.ts";
+import { stagesAtOnce, stagesOf, type Stage } from "./ci/stages.ts";
 import { countOne, HEADER, rowOf, summarize, type Tally } from "./ci/tally.ts";
 
 function shown(tally: Tally): Tally {
@@ -16,19 +16,25 @@ function shown(tally: Tally): Tally {
   return tally;
 }
 
-async function runLane(lane: readonly Stage[]): Promise<Tally[]> {
+/** Runs the stages in their order. Each begins as soon as fewer than `atOnce` are running. */
+async function runStages(stages: readonly Stage[], atOnce: number): Promise<Tally[]> {
   const tallies: Tally[] = [];
-  for (const { run } of lane) {
-    if (wasInterrupted()) break;
-    tallies.push(shown(await run()));
-  }
+  const queue = stages.values();
+  const work = async (): Promise<void> => {
+    for (const { run } of queue) {
+      if (wasInterrupted()) return;
+      tallies.push(shown(await run()));
+    }
+  };
+  await Promise.all(Array.from({ length: atOnce }, work));
   return tallies;
 }
 
 async function main(words: readonly string[], scratch: string): Promise<number> {
   const names = words.filter((word) => word !== "--all");
-  const lanes = lanesOf({ isAll: words.includes("--all"), scratch });
-  const known = lanes.flat().map((stage) => stage.name);
+  const run = { isAll: words.includes("--all"), scratch };
+  const stages = stagesOf(run);
+  const known = stages.map((stage) => stage.name);
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length > 0) {
     console.error(`no such stage: ${unknown.join(", ")}; there is ${known.join(", ")}`);
@@ -37,7 +43,7 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
   const wasClean = (await uncommitted()) === "";
   const isMeant = ({ name }: Stage): boolean => names.length === 0 || names.includes(name);
   console.log(HEADER);
-  const tallies = (await Promise.all(lanes.map((lane) => runLane(lane.filter(isMeant))))).flat();
+  const tallies = await runStages(stages.filter(isMeant), stagesAtOnce(run));
   if (wasInterrupted()) {
     console.log("\ninterrupted");
     return 130;

@@ -3,7 +3,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { ROOT } from "../../tools/ci/command.ts";
 import { LONG_FILES, variants } from "../../tools/ci/scope.ts";
-import { lanesOf } from "../../tools/ci/stages.ts";
+import { stagesOf } from "../../tools/ci/stages.ts";
 
 it("each file that make test leaves out exists, and so does one that stays for its subject", () => {
   const named = Object.entries(LONG_FILES).flat();
@@ -21,9 +21,6 @@ it("a choice of variants that leaves none is refused", () => {
 });
 
 it("make test-all has each stage of make test, and more", () => {
-  const namesOf = (isAll: boolean) =>
-    lanesOf({ isAll, scratch: "" })
-      .flat()
-      .map(({ name }) => name);
+  const namesOf = (isAll: boolean) => stagesOf({ isAll, scratch: "" }).map(({ name }) => name);
   expect(namesOf(true)).toEqual(expect.arrayContaining([...namesOf(false), "e2e", "demo-fleet"]));
 });

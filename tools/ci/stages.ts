@@ -65,11 +65,8 @@ const asRoot = (stage: Stage): Stage =>
     ? stage
     : { ...stage, run: () => Promise.resolve(skipStage(stage.name, "needs root for real pods")) };
 
-/**
- * The lanes run at the same time, and the stages of a lane in turn. Two lanes are what two cores carry: the first mostly waits for
- * scheduled times, while the second computes.
- */
-export function lanesOf({ isAll, scratch }: Run): Stage[][] {
+/** The stages in the order in which they begin. */
+export function stagesOf({ isAll, scratch }: Run): Stage[] {
   const start = (argv: readonly string[], env: Env): Promise<Ended> =>
     runCommand(argv, {
       quiet: true,
@@ -120,10 +117,11 @@ export function lanesOf({ isAll, scratch }: Run): Stage[][] {
     return index === length - 1 ? [core, api] : [core];
   });
 
-  const waiting = [vitest("cluster"), demo("demo")];
-  const computing = [...checks, vitest("unit"), vitest("redis"), asRoot(vitest("nodes"))];
-  if (!isAll) return [waiting, computing];
-  // With all variants, each stage fills two cores by itself.
+  // The stages that wait for scheduled times come first, so that no core is idle at the end.
+  const waiting = [vitest("cluster"), asRoot(vitest("nodes")), demo("demo"), vitest("redis")];
   const more = [demo("demo-fleet", "--fleet"), asRoot(vitest("e2e")), ...versions];
-  return [[...computing, ...waiting, ...more]];
+  return [...waiting, vitest("unit"), ...checks, ...(isAll ? more : [])];
 }
+
+/** How many stages two cores carry at a time. With all variants, one stage fills them. */
+export const stagesAtOnce = ({ isAll }: Run): number => (isAll ? 1 : 2);
