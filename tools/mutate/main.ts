@@ -5,7 +5,7 @@
  *   --seed N       default: a random one
  *   --count N      how many mutants are drawn; default 100
  *   --only 3,17    only these of them, by their number in the output
- *   --stages a,b   which tests run: see STAGES; default domain,controller
+ *   --stages a,b   which tests run: see stages.ts; default domain,controller
  *
  * A survivor is a gap in the tests, or changes no behavior. The tool cannot tell which, so survivors do not make it fail.
  */
@@ -16,21 +16,13 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT, runCommand, wasInterrupted, type Ended } from "../ci/command.ts";
 import { mutantsOf, mutated, type Mutant } from "./mutants.ts";
+import { filesOf, STAGES } from "./stages.ts";
 
 const SOURCES = [
   "src/domain/decide/*.ts",
   "src/domain/ledger/{ledger,end,locks,rebuild,json,claim,backlog,ahead}.ts",
   "src/domain/{status/overdue,job/pending}.ts",
 ];
-
-/** Arguments of vitest, the cheapest stage first. A stage only gets the survivors of those before it. */
-const STAGES: Readonly<Record<string, readonly string[]>> = {
-  domain: ["test/domain/", "--exclude=**/schedule/**"],
-  controller: ["test/controller/", "--exclude=**/{model/**,outages/**,fleet.unit.test.ts}"],
-  slow: ["test/controller/fleet/fleet.unit", "test/controller/outages/"],
-  simulation: ["test/simulation/"],
-  model: ["test/controller/model/"],
-};
 
 /** A mutant hangs when a stage takes ten times as long as without it, and two minutes more. */
 const hangMs = (seconds: number): number => Math.ceil(seconds * 10_000) + 120_000;
@@ -87,7 +79,7 @@ function shuffledMutants(copy: string, seed: number): Mutant[] {
 
 function runStage(copy: string, stage: string, limit?: AbortSignal): Promise<Ended> {
   const flags = ["--project=unit", "--bail=1", "--maxWorkers=1", "--no-cache", "--reporter=dot"];
-  return runCommand(["vitest", "run", `--root=${copy}`, ...flags, ...(STAGES[stage] ?? [])], {
+  return runCommand(["vitest", "run", `--root=${copy}`, ...flags, ...filesOf(stage, copy)], {
     quiet: true,
     env: { NO_COLOR: "1", NODE_COMPILE_CACHE: path.join(copy, "compiled") },
     ...(limit && { limit }),
