@@ -1,5 +1,6 @@
 /** concurrencyPolicy Replace, Skip and Queue, catchUp and onResume, with the real Job controller. */
 import { describe, expect, it } from "vitest";
+import { describeInAll, itInAll } from "../harness/long.ts";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { NEVER_FINISHES, useCommonLab, useWorld } from "./world.ts";
@@ -27,22 +28,25 @@ describe.concurrent("concurrencyPolicy", () => {
     expect(await lab.violationsAtEnd("replace")).toEqual([]);
   });
 
-  it("Skip drops the ticks that come due while a run is active, at once and for good", async () => {
-    const lab = common();
-    await lab.create("skip", { concurrencyPolicy: "Skip", job: NEVER_FINISHES });
-    const [first] = await lab.seen.created("skip", 1);
-    const missed = lab.seen.missed("skip");
-    await lab.seen.until("three are skipped", () => lab.seen.missed("skip") >= missed + 3);
-    await lab.seen.until(
-      "an event",
-      () => lab.seen.events(EventReason.JobAlreadyActive, "skip")[0],
-    );
-    const { lastTick = 0 } = lab.seen.ledger("skip") ?? {};
-    await remove(first!.name);
-    const [, second] = await lab.seen.created("skip", 2);
-    expect(second!.tick).toBeGreaterThan(lastTick);
-    expect(await lab.violationsAtEnd("skip")).toEqual([]);
-  });
+  itInAll(
+    "Skip drops the ticks that come due while a run is active, at once and for good",
+    async () => {
+      const lab = common();
+      await lab.create("skip", { concurrencyPolicy: "Skip", job: NEVER_FINISHES });
+      const [first] = await lab.seen.created("skip", 1);
+      const missed = lab.seen.missed("skip");
+      await lab.seen.until("three are skipped", () => lab.seen.missed("skip") >= missed + 3);
+      await lab.seen.until(
+        "an event",
+        () => lab.seen.events(EventReason.JobAlreadyActive, "skip")[0],
+      );
+      const { lastTick = 0 } = lab.seen.ledger("skip") ?? {};
+      await remove(first!.name);
+      const [, second] = await lab.seen.created("skip", 2);
+      expect(second!.tick).toBeGreaterThan(lastTick);
+      expect(await lab.violationsAtEnd("skip")).toEqual([]);
+    },
+  );
 
   it("Queue launches every tick that has waited, in order", async () => {
     const lab = common();
@@ -65,7 +69,7 @@ describe.concurrent("concurrencyPolicy", () => {
     expect(lab.seen.missed("queue")).toBe(0);
   });
 
-  it("Queue gives up the oldest ticks beyond queueLimit", async () => {
+  itInAll("Queue gives up the oldest ticks beyond queueLimit", async () => {
     const lab = common();
     await lab.create("full", { concurrencyPolicy: "Queue", queueLimit: 2, job: NEVER_FINISHES });
     await lab.seen.created("full", 1);
@@ -77,7 +81,7 @@ describe.concurrent("concurrencyPolicy", () => {
   });
 });
 
-describe.concurrent("after a suspension", () => {
+describeInAll("after a suspension", () => {
   it("with onResume FromNow none of its ticks runs, and all are recorded", async () => {
     const lab = common();
     await lab.create("from-now", { onResume: "FromNow" });

@@ -1,5 +1,6 @@
 /** Runs that people ask for, with the real Job controller. */
 import { describe, expect, it } from "vitest";
+import { itInAll } from "../harness/long.ts";
 import {
   BACKFILL_ANNOTATION,
   INSTANTIATE_ANNOTATION,
@@ -60,7 +61,7 @@ describe.concurrent("a trigger", () => {
     expect(lab.seen.jobs("asked")).toHaveLength(2);
   });
 
-  it("waits for the run that is active, or overrides the policy", async () => {
+  itInAll("waits for the run that is active, or overrides the policy", async () => {
     const lab = common();
     await lab.create("busy", { schedule: NEVER, job: NEVER_FINISHES });
     await annotate("busy", { [TRIGGER_ANNOTATION]: "one" });

@@ -1,5 +1,6 @@
 /** Mutexes on a real API server, real Redis nodes and real processes: what shares one never runs at the same time. */
 import { describe, expect, it } from "vitest";
+import { itInAll } from "../harness/long.ts";
 import { variants } from "../../tools/ci/scope.ts";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
 import type { StoredRecord } from "../../src/api/types.ts";
@@ -102,7 +103,7 @@ describe.concurrent("runs that share a mutex", () => {
     });
   });
 
-  it("take turns without any Redis, too", async () => {
+  itInAll("take turns without any Redis, too", async () => {
     const nowhere = await Promise.all([freePort(), freePort(), freePort()]);
     await using lab = await world().lab();
     const choices = { redis: nowhere.map((port) => `redis://127.0.0.1:${port}`) };
@@ -113,7 +114,7 @@ describe.concurrent("runs that share a mutex", () => {
     expect(inTurn(lab, "one", "two").overlaps).toEqual([]);
   });
 
-  it("wait, say so, and give up when waitSeconds are over", async () => {
+  itInAll("wait, say so, and give up when waitSeconds are over", async () => {
     await using lab = await world().lab();
     const replica = await lab.replica("a", { flags: ["--log-level=debug"] });
     await lab.create("holder", { lock, job: NEVER_FINISHES });
@@ -165,7 +166,7 @@ describe.concurrent("runs that share a mutex", () => {
     );
   });
 
-  it("wait for a quorum when onQuorumLoss says so, though the fence is free", async () => {
+  itInAll("wait for a quorum when onQuorumLoss says so, though the fence is free", async () => {
     const redis = await startRedisNodes(3);
     await using stack = new AsyncDisposableStack();
     stack.defer(async () => void (await Promise.all(redis.map((server) => server.stop()))));
@@ -190,7 +191,7 @@ describe.concurrent("runs that share a mutex", () => {
     await lab.seen.created("waiter", 1);
   });
 
-  it("get it from a run whose Job was deleted by hand", async () => {
+  itInAll("get it from a run whose Job was deleted by hand", async () => {
     const lab = common();
     const own = lockOf("deleted");
     await lab.create("holder", { lock: own, job: NEVER_FINISHES });

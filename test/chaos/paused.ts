@@ -4,6 +4,7 @@
  * the one that a late POST has to meet.
  */
 import { describe, expect, it } from "vitest";
+import { itInAll } from "../harness/long.ts";
 import { variants } from "../../tools/ci/scope.ts";
 import type { Faults, StepFault } from "../../tools/lab/faults.ts";
 import { keptBack, standsStill, useStages } from "./stages.ts";
@@ -49,7 +50,7 @@ describe.concurrent("a replica stands still after its claim", () => {
     expect(await victim.stop()).toBe(0);
   });
 
-  it("and so does the one that took over: the third one's Job is met by both", async () => {
+  itInAll("and so does the one that took over: the third one's Job is met by both", async () => {
     await using lab = await world().lab();
     const [first, second] = await Promise.all([
       lab.replica("first", { faults: BEFORE_POST }),

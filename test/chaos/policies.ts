@@ -1,5 +1,6 @@
 /** What the spec promises of ticks, with the real Job controller; and a replica that is asked to go. */
 import { describe, expect, it } from "vitest";
+import { itInAll } from "../harness/long.ts";
 import { NAME_LABEL } from "../../src/api/names.ts";
 import { ConditionType, EventReason, Reason } from "../../src/api/reasons.ts";
 import { resources } from "../../src/kube/kinds.ts";
@@ -86,7 +87,7 @@ describe.concurrent("a LockedCronJob", () => {
     expect(await lab.violationsAtEnd("forbid")).toEqual([]);
   });
 
-  it("records ticks that cannot start within startingDeadlineSeconds", async () => {
+  itInAll("records ticks that cannot start within startingDeadlineSeconds", async () => {
     const lab = common();
     const [long, short] = [600, 1].map((seconds) => ({ startingDeadlineSeconds: seconds }));
     await lab.create("deadline", { ...long, schedule: "@every 2s", job: NEVER_FINISHES });
@@ -107,31 +108,35 @@ describe.concurrent("a LockedCronJob", () => {
     expect(await lab.violationsAtEnd("deadline")).toEqual([]);
   });
 
-  it("that is suspended launches nothing, and the latest tick when it is resumed", async () => {
-    const lab = common();
-    await lab.create("paused");
-    await lab.seen.created("paused", 1);
-    expect(await lab.violationsAtEnd("paused")).toEqual([]);
-    await lab.seen.until(
-      "the status says so",
-      () => conditionOf(lab.seen.owner("paused"), ConditionType.Ready)?.reason === Reason.Suspended,
-    );
-    const before = lab.seen.jobs("paused");
-    const missed = lab.seen.missed("paused");
-    // Another one with the same schedule shows that ticks go by.
-    await lab.create("clock");
-    await lab.seen.created("clock", 3);
-    await lab.patch("paused", { suspend: false });
-    const [last, resumed] = (await lab.seen.created("paused", before.length + 1)).slice(
-      before.length - 1,
-    );
-    const between = (resumed!.tick - last!.tick) / 1000 - 1;
-    expect(between).toBeGreaterThanOrEqual(2);
-    expect(lab.seen.missed("paused") - missed).toBeGreaterThanOrEqual(between);
-    expect(await lab.violationsAtEnd("paused", "clock")).toEqual([]);
-  });
+  itInAll(
+    "that is suspended launches nothing, and the latest tick when it is resumed",
+    async () => {
+      const lab = common();
+      await lab.create("paused");
+      await lab.seen.created("paused", 1);
+      expect(await lab.violationsAtEnd("paused")).toEqual([]);
+      await lab.seen.until(
+        "the status says so",
+        () =>
+          conditionOf(lab.seen.owner("paused"), ConditionType.Ready)?.reason === Reason.Suspended,
+      );
+      const before = lab.seen.jobs("paused");
+      const missed = lab.seen.missed("paused");
+      // Another one with the same schedule shows that ticks go by.
+      await lab.create("clock");
+      await lab.seen.created("clock", 3);
+      await lab.patch("paused", { suspend: false });
+      const [last, resumed] = (await lab.seen.created("paused", before.length + 1)).slice(
+        before.length - 1,
+      );
+      const between = (resumed!.tick - last!.tick) / 1000 - 1;
+      expect(between).toBeGreaterThanOrEqual(2);
+      expect(lab.seen.missed("paused") - missed).toBeGreaterThanOrEqual(between);
+      expect(await lab.violationsAtEnd("paused", "clock")).toEqual([]);
+    },
+  );
 
-  it("counts ticks anew when its schedule is edited", async () => {
+  itInAll("counts ticks anew when its schedule is edited", async () => {
     const lab = common();
     await lab.create("edited");
     await lab.seen.created("edited", 1);

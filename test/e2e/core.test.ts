@@ -1,5 +1,6 @@
 /** The life of an installation on a real node, in order: installed, running, killed, upgraded, removed, back again. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { itInAll } from "../harness/long.ts";
 import { call } from "../../tools/lab/call.ts";
 import { answerToController, cronJob, reference } from "../takeover/site.ts";
 import { until } from "../../tools/until.ts";
@@ -124,48 +125,51 @@ test("a replica says what Redis knows of the locks", async () => {
   expect(said).not.toContain("not asked");
 });
 
-test("Redis refuses plain text, and a run keeps its lock while the certificate is renewed", async () => {
-  const kubectl = (...args: string[]) => site.cluster.kubectl(["--namespace", SYSTEM, ...args]);
-  const plain = kubectl("exec", "lockedcron-redis-0", "--", "valkey-cli", "PING");
-  await expect(plain).rejects.toThrow(/reset|closed/);
+itInAll(
+  "Redis refuses plain text, and a run keeps its lock while the certificate is renewed",
+  async () => {
+    const kubectl = (...args: string[]) => site.cluster.kubectl(["--namespace", SYSTEM, ...args]);
+    const plain = kubectl("exec", "lockedcron-redis-0", "--", "valkey-cli", "PING");
+    await expect(plain).rejects.toThrow(/reset|closed/);
 
-  const asleep = workload("asleep", "@every 5s").replace(/"echo","[^"]+"/, '"sleep","1d"');
-  await site.cluster.kubectl(["apply", "--filename=-"], { stdin: asleep });
-  const holder = () =>
-    until("Redis has the lock of the run", async () => {
-      const said = await kubectl(
-        "exec",
-        "deployment/lockedcron",
-        "--",
-        "node",
-        "lockedcron",
-        "locks",
+    const asleep = workload("asleep", "@every 5s").replace(/"echo","[^"]+"/, '"sleep","1d"');
+    await site.cluster.kubectl(["apply", "--filename=-"], { stdin: asleep });
+    const holder = () =>
+      until("Redis has the lock of the run", async () => {
+        const said = await kubectl(
+          "exec",
+          "deployment/lockedcron",
+          "--",
+          "node",
+          "lockedcron",
+          "locks",
+        );
+        return /\/asleep +(\S+) +held /.exec(said)?.[1];
+      });
+    const run = await holder();
+
+    const argv = [
+      `--kubeconfig=${site.cluster.kubeconfigPath}`,
+      `--namespace=${SYSTEM}`,
+      "--secret=lockedcron-redis-tls",
+      "--host=*.lockedcron-redis.lockedcron-system.svc",
+    ];
+    const inTenWeeks = () => Date.now() + 70 * 86_400_000;
+    const { out } = await call(["redis-certificate", ...argv], [], inTenWeeks);
+    expect(out).toMatch(/^new certificate/);
+    for (const node of ["lockedcron-redis-0", "lockedcron-redis-1", "lockedcron-redis-2"]) {
+      await until(`${node} uses the new certificate`, async () =>
+        (await kubectl("logs", node)).includes("certificate: read again"),
       );
-      return /\/asleep +(\S+) +held /.exec(said)?.[1];
-    });
-  const run = await holder();
-
-  const argv = [
-    `--kubeconfig=${site.cluster.kubeconfigPath}`,
-    `--namespace=${SYSTEM}`,
-    "--secret=lockedcron-redis-tls",
-    "--host=*.lockedcron-redis.lockedcron-system.svc",
-  ];
-  const inTenWeeks = () => Date.now() + 70 * 86_400_000;
-  const { out } = await call(["redis-certificate", ...argv], [], inTenWeeks);
-  expect(out).toMatch(/^new certificate/);
-  for (const node of ["lockedcron-redis-0", "lockedcron-redis-1", "lockedcron-redis-2"]) {
-    await until(`${node} uses the new certificate`, async () =>
-      (await kubectl("logs", node)).includes("certificate: read again"),
+    }
+    await until("new connections are accepted by all nodes", async () =>
+      (await site.helmTest()).includes("3 of 3 Redis nodes up"),
     );
-  }
-  await until("new connections are accepted by all nodes", async () =>
-    (await site.helmTest()).includes("3 of 3 Redis nodes up"),
-  );
-  expect(await holder()).toBe(run);
-  expect(ticking.witness.events("LockLost")).toEqual([]);
-  await site.cluster.kubectl(["--namespace", WORK, "delete", "lockedcronjob", "asleep"]);
-});
+    expect(await holder()).toBe(run);
+    expect(ticking.witness.events("LockLost")).toEqual([]);
+    await site.cluster.kubectl(["--namespace", WORK, "delete", "lockedcronjob", "asleep"]);
+  },
+);
 
 test("a replica that is killed is not missed, and comes back", async () => {
   const [victim] = await site.pods("operator");

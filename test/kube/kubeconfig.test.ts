@@ -4,6 +4,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { variants } from "../../tools/ci/scope.ts";
 import { findOrBuild } from "../../tools/cluster/mode-given.ts";
 import { openCertificates, type KeyPair } from "../../tools/cluster/certs.ts";
 import { run } from "../../tools/cluster/run.ts";
@@ -101,7 +102,7 @@ const PLAIN = bearer("plain");
 const remote = { server: `https://${NAME}` };
 const proxy = (): string => `http://127.0.0.1:${servers.ports.http}`;
 
-it.each<[string, () => Form, Visit]>([
+const ACCEPTED: [string, () => Form, Visit][] = [
   ["an intermediate CA", () => ({ cluster: { "certificate-authority": "middle/ca.crt" } }), PLAIN],
   [
     "a CA of the system",
@@ -206,9 +207,14 @@ it.each<[string, () => Form, Visit]>([
     () => ({ user: { token: "plain" }, plugin: { status: "{}" } }),
     PLAIN,
   ],
-])("%s", async (_, form, seen) => {
-  expect(await visitsOf(form())).toEqual([seen, seen]);
-});
+];
+
+it.each(variants(ACCEPTED, ([name]) => /intermediate CA|impersonation|SOCKS|a login/.test(name)))(
+  "%s",
+  async (_, form, seen) => {
+    expect(await visitsOf(form())).toEqual([seen, seen]);
+  },
+);
 
 it.each<[string, () => Promise<Form> | Form, RegExp]>([
   [

@@ -54,6 +54,9 @@ describe("what runs cost with three replicas", () => {
     expect(await costsOf(row)).toMatchObject({ runs: 6, "update lockedcronjobs": writes });
   });
 
+  // Each history of a burst takes seconds.
+  if (IS_QUICK) return;
+
   it("in a slow burst, no replica repeats a step of another one", async () => {
     // A new job has one write of its ledger, and one dry run.
     expect(await costsOf("burst")).toMatchObject({
@@ -63,9 +66,6 @@ describe("what runs cost with three replicas", () => {
       "update jobs": 300,
     });
   });
-
-  // Each history of a burst takes seconds.
-  if (IS_QUICK) return;
 
   it("the others start the runs of a replica that dies in a burst", async () => {
     expect(await costsOf("burst-crash")).toMatchObject({ runs: 300 });
