@@ -117,10 +117,16 @@ export function stagesOf({ isAll, scratch }: Run): Stage[] {
     return index === length - 1 ? [core, api] : [core];
   });
 
-  // The stages that wait for scheduled times come first, so that no core is idle at the end.
-  const waiting = [vitest("cluster"), asRoot(vitest("nodes")), demo("demo"), vitest("redis")];
+  // The stage cluster fills most of two cores, so the light stages run beside it. Unit comes last, so that no core is idle at the end.
+  const light = [demo("demo"), vitest("redis"), ...checks];
   const more = [demo("demo-fleet", "--fleet"), asRoot(vitest("e2e")), ...versions];
-  return [...waiting, vitest("unit"), ...checks, ...(isAll ? more : [])];
+  return [
+    vitest("cluster"),
+    ...light,
+    asRoot(vitest("nodes")),
+    vitest("unit"),
+    ...(isAll ? more : []),
+  ];
 }
 
 /** How many stages two cores carry at a time. With all variants, one stage fills them. */
