@@ -168,6 +168,7 @@ describe.skipIf(ON_KIND)("make install", () => {
     const { out, error } = await makeInstall(`VALUES=${values}`);
     expect(error).toBeUndefined();
     expect(out).toContain(`LockedCronJob runs in ${context}`);
+    expect(out).toContain("--namespace=default apply -f examples/every-minute.yaml");
     const phase = await kubectl("get", "pod/lockedcron-check", "-o=jsonpath={.status.phase}");
     expect(phase).toBe("Succeeded");
     expect(await processorsOf(await installed())).toEqual([OWN]);

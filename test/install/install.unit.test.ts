@@ -42,7 +42,10 @@ const HEALTHY: Programs = {
     "get deployments": print({ items: [READY] }),
     "get pods": print({ items: [] }),
   },
-  helm: { "version --short": "echo v3.14.0+gc309b6f" },
+  helm: {
+    "version --short": "echo v3.14.0+gc309b6f",
+    "get values": print({ watchNamespaces: [] }),
+  },
   docker: {
     "buildx version": "echo github.com/docker/buildx v0.20.0",
     "imagetools inspect": print({ digest: DIGEST }),
@@ -222,6 +225,23 @@ it("a failed helm test shows the log of its pod", async () => {
   expect(error).toMatch(/^helm test failed:.*pod check failed.*no Redis.*make install again/s);
 });
 
+it("a failed upgrade names the way back, and a failed first installation does not", async () => {
+  const helm = { "test lockedcron": refuse("failed") };
+  const old = { "component!=check --output": print({ items: [READY] }) };
+  expect((await attempt(STAGE, { helm, kubectl: old })).error).toMatch(
+    /To go back: helm --kube-context=stage .*rollback lockedcron$/,
+  );
+  expect((await attempt(STAGE, { helm })).error).not.toContain("rollback");
+});
+
+it.each([
+  [[], "default"],
+  [["apps", "more"], "apps"],
+])("with watchNamespaces %j, the first job goes into %s", async (watchNamespaces, wanted) => {
+  const { said } = await attempt(STAGE, { helm: { "get values": print({ watchNamespaces }) } });
+  expect(said).toContain(`kubectl --context=stage --namespace=${wanted} apply -f examples/`);
+});
+
 describe("the variables", () => {
   it.each([
     ["REGISTRY", "", /^REGISTRY is missing/],
@@ -247,6 +267,15 @@ describe("the variables", () => {
       expect(settingsOf(envOf({ REGISTRY })).registry).toBe(REGISTRY.replace(/\/$/, ""));
     },
   );
+
+  it("are not taken from the environment of make", async () => {
+    const env = { REGISTRY: "https://exported.invalid" };
+    await expect(
+      run("make", ["--old-file=deps", "install"], { cwd: ROOT, env }),
+    ).rejects.toMatchObject({
+      stderr: expect.stringContaining("error: REGISTRY is missing"),
+    });
+  });
 
   it("stay text for make and for the shell", async () => {
     const touch = `touch ${dir}/ran`;

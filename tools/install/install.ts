@@ -5,7 +5,7 @@
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import { ClusterError, UsageError } from "../cluster/errors.ts";
+import { ClusterError, messageOf, UsageError } from "../cluster/errors.ts";
 import { partsOf } from "../release/name.ts";
 import { buildAndPush, findBuilder } from "./image.ts";
 import { check, podsOf, RELEASE, waitUntilReady } from "./rollout.ts";
@@ -57,6 +57,27 @@ function upgradeArgs({ values }: Settings, name: string, digest: string): string
   ];
 }
 
+/** How to try the release, in a namespace that it watches. */
+async function firstJob(target: Target): Promise<string> {
+  const values = await target
+    .helm("get", "values", RELEASE, "--all", "--output=json")
+    .catch(
+      failWith("Helm cannot read the values of the release:", "The installation is complete."),
+    );
+  const [watched] = (JSON.parse(values) as { watchNamespaces?: string[] }).watchNamespaces ?? [];
+  const where = [`--context=${target.context}`, `--namespace=${watched ?? "default"}`];
+  const example = ["-f", "examples/every-minute.yaml"];
+  const steps = [
+    ["apply", ...example],
+    ["get", "jobs", "--watch"],
+    ["delete", ...example],
+  ];
+  return [
+    "To try it, create a job that runs each minute, wait for its first Job, and delete it:",
+    ...steps.map((words) => `  ${commandOf("kubectl", ...where, ...words)}`),
+  ].join("\n");
+}
+
 /** @throws UsageError or ClusterError, with a message for the person */
 export async function install(settings: Settings, terminal: Terminal): Promise<void> {
   const { say } = terminal;
@@ -66,6 +87,7 @@ export async function install(settings: Settings, terminal: Terminal): Promise<v
   say(`Context:   ${target.context} (${target.server})`);
   say(`Namespace: ${target.namespace}`);
   say(`Image:     ${settings.registry}/lockedcron`);
+  say(`Values:    ${settings.values ?? "no file"}`);
   const builder = await findBuilder(settings.builder);
   say(`Builder:   ${builder}`);
   if (settings.context === undefined) await confirm(target, terminal);
@@ -100,11 +122,18 @@ export async function install(settings: Settings, terminal: Terminal): Promise<v
         `It may have changed some objects. Remove the cause, and run make install again. More: ${target.command("helm", "history", RELEASE)}`,
       ),
     );
-  say("Waiting for the pods. New Redis nodes take about 40 seconds.");
-  await waitUntilReady(target, { timeoutSeconds, oldPods, say });
-  say("Running helm test");
-  say(await check(target, timeoutSeconds));
-  const first = ["apply", "-f", "examples/every-minute.yaml"];
-  say(`LockedCronJob runs in ${target.context}. Create a first job:`);
-  say(`  ${commandOf("kubectl", `--context=${target.context}`, ...first)}`);
+  const isUpgrade = oldPods.size > 0;
+  say(`Waiting for the pods.${isUpgrade ? "" : " New Redis nodes take about 40 seconds."}`);
+  try {
+    await waitUntilReady(target, { timeoutSeconds, oldPods, say });
+    say("Running helm test");
+    say(await check(target, timeoutSeconds));
+  } catch (error) {
+    if (!isUpgrade) throw error;
+    throw new ClusterError(
+      `${messageOf(error)}\nAn old replica of the operator runs until a new one is ready. To go back: ${target.command("helm", "rollback", RELEASE)}`,
+    );
+  }
+  say(`LockedCronJob runs in ${target.context}.`);
+  say(await firstJob(target));
 }
