@@ -2,12 +2,12 @@
 import { describe, it, type TestFunction } from "vitest";
 import { IS_QUICK } from "../../tools/ci/scope.ts";
 
+const leaveOut = (): void => {};
+
 /** A further variant of a rule that a test beside it, or the simulation, proves in `make test`. */
-export function itInAll(name: string, body: TestFunction): void {
-  if (!IS_QUICK) it(name, body);
-}
+export const itInAll: (name: string, body: TestFunction) => void = IS_QUICK ? leaveOut : it;
 
 /** A concurrent suite of such tests. */
-export function describeInAll(name: string, body: () => void): void {
-  if (!IS_QUICK) describe.concurrent(name, body);
-}
+export const describeInAll: (name: string, body: () => void) => void = IS_QUICK
+  ? leaveOut
+  : describe.concurrent;
