@@ -19,7 +19,7 @@ test: setup ## what CI runs: checks, tests, the short demo; ends with the count 
 	@node tools/test.ts
 
 .PHONY: test-all
-test-all: setup-all ## the same with all variants, make e2e, and the oldest and newest Kubernetes (two hours)
+test-all: setup-all ## the same with all variants, make e2e, and the oldest and newest Kubernetes (over an hour)
 	@node tools/test.ts --all
 
 .PHONY: demo
@@ -142,7 +142,7 @@ fuzz: deps ## texts that people can write, put to everything that reads them (an
 	@vitest run --project fuzz
 
 .PHONY: mutate
-mutate: deps ## random faults in the ledger and decision code, and which of them no test catches (5 min): [SEED=n] [COUNT=100]
+mutate: deps ## random faults in the ledger and decision code, and which of them no test catches (ten minutes): [SEED=n] [COUNT=100]
 	@node tools/mutate/main.ts $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT))
 
 ##@ Upkeep
