@@ -95,9 +95,12 @@ describe.each(variants(HELMS, (name) => name === "helm"))("%s", (name) => {
     expect(said).toContain("1 chart(s) linted, 0 chart(s) failed");
   });
 
-  it.each(REFUSED)("refuses %s and says what to write", async (_, values, says) => {
-    await expect(render(helms[name], values)).rejects.toThrow(says);
-  });
+  it.each(variants(REFUSED, (_, index) => index % 4 === 0))(
+    "refuses %s and says what to write",
+    async (_, values, says) => {
+      await expect(render(helms[name], values)).rejects.toThrow(says);
+    },
+  );
 
   it("passes on what is global, whatever it is", async () => {
     const text = await render(helms[name], { global: { storageClass: "x", other: { y: 1 } } });

@@ -283,7 +283,7 @@ itInAll(
   },
 );
 
-it("an old server: every watch gets its own connection, and follows a list", async () => {
+itInAll("an old server: every watch gets its own connection, and follows a list", async () => {
   const { put, inStep } = await newPlace();
   const lists: string[] = [];
   await using plain = clientOf(cluster.kubeconfigPath, { onCall: ({ verb }) => lists.push(verb) });

@@ -192,36 +192,41 @@ test.concurrent.each(variants(PARTS_FIRST, ([, name]) => name === "late"))(
   },
 );
 
-test.concurrent.each([
+const WITHOUT_LEDGER = [
   ["lacks the Ledger", "partial", "was not restored", undefined],
   ["has a corrupt Ledger", "corrupt", "cannot be read", '{"version":'],
-])("a backup that %s repeats nothing, and a condition names it", async (_, name, why, contents) => {
-  await startBilling(home, name);
-  const { backup } = await lose(home, [name]);
-  // A backup that is taken during a launch has the finalizer.
-  const damaged = backup.ledgers.map(({ metadata, spec }) => ({
-    metadata: { ...metadata, finalizers: [LAUNCH_FINALIZER] },
-    spec: { ...spec, contents },
-  }));
-  await bringBack(elsewhere, { ...backup, ledgers: contents === undefined ? [] : damaged });
+] as const;
 
-  const { Restored } = ConditionType;
-  const { message } = await conditionWith(elsewhere, name, Restored, Reason.BackupIncomplete);
-  expect(message).toContain(`Ledger ${elsewhere.namespace}/${name}`);
-  expect(message).toContain(why);
-  expect(message).toContain("lockedcron backfill");
-  await nextRun(elsewhere, name);
-  const [before, after] = [jobsOf(name, home), jobsOf(name, elsewhere)];
-  expect(after.filter(({ manual }) => manual !== undefined)).toEqual([]);
-  for (const field of ["tick", "token"] as const) {
-    const values = (jobs: typeof before): number[] => jobs.map((job) => job[field]);
-    expect(Math.min(...values(after))).toBeGreaterThan(Math.max(...values(before)));
-  }
-  const { client, namespace } = elsewhere;
-  const { metadata } = await client.get(resources.ledgers, { namespace, name });
-  expect(metadata.annotations?.[ORIGINAL_ANNOTATION]).toBe(contents);
-  await elsewhere.remove(name);
-});
+test.concurrent.each(variants(WITHOUT_LEDGER, ([, name]) => name === "partial"))(
+  "a backup that %s repeats nothing, and a condition names it",
+  async (_, name, why, contents) => {
+    await startBilling(home, name);
+    const { backup } = await lose(home, [name]);
+    // A backup that is taken during a launch has the finalizer.
+    const damaged = backup.ledgers.map(({ metadata, spec }) => ({
+      metadata: { ...metadata, finalizers: [LAUNCH_FINALIZER] },
+      spec: { ...spec, contents },
+    }));
+    await bringBack(elsewhere, { ...backup, ledgers: contents === undefined ? [] : damaged });
+
+    const { Restored } = ConditionType;
+    const { message } = await conditionWith(elsewhere, name, Restored, Reason.BackupIncomplete);
+    expect(message).toContain(`Ledger ${elsewhere.namespace}/${name}`);
+    expect(message).toContain(why);
+    expect(message).toContain("lockedcron backfill");
+    await nextRun(elsewhere, name);
+    const [before, after] = [jobsOf(name, home), jobsOf(name, elsewhere)];
+    expect(after.filter(({ manual }) => manual !== undefined)).toEqual([]);
+    for (const field of ["tick", "token"] as const) {
+      const values = (jobs: typeof before): number[] => jobs.map((job) => job[field]);
+      expect(Math.min(...values(after))).toBeGreaterThan(Math.max(...values(before)));
+    }
+    const { client, namespace } = elsewhere;
+    const { metadata } = await client.get(resources.ledgers, { namespace, name });
+    expect(metadata.annotations?.[ORIGINAL_ANNOTATION]).toBe(contents);
+    await elsewhere.remove(name);
+  },
+);
 
 test.concurrent("a corrupt History is kept, and a condition names it", async () => {
   const { client, namespace } = home;

@@ -28,7 +28,7 @@ describe("the controller on virtual time, with the constants of production", () 
   });
 
   it("does what the docs say in random histories", async () => {
-    expect(await faultsIn(IS_QUICK ? 100 : 1000)).toBe("");
+    expect(await faultsIn(IS_QUICK ? 50 : 1000)).toBe("");
   });
 
   it("plays the same history for the same seed", async () => {

@@ -25,6 +25,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/controller/model/safeguards.unit.test.ts": "test/controller/model/explore-two.unit.test.ts",
   "test/controller/model/walks.unit.test.ts": "test/controller/model/explore-two.unit.test.ts",
   "test/crd/migrate-deploys.test.ts": "test/crd/migrate.test.ts",
+  "test/crd/migrate-many.test.ts": "test/crd/migrate.test.ts",
   "test/e2e/docs.test.ts": "test/docs/pages.unit.test.ts",
   "test/e2e/install.test.ts": "test/install/install.unit.test.ts",
   "test/fleet/join.test.ts": "test/chaos/fleet-metrics.test.ts",

@@ -1,6 +1,6 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** These wait longest. Vitest begins with the largest files until it knows how long each took: in a fresh clone it never does. */
+/** These take longest. Vitest begins with the largest files until it knows how long each took: in a fresh clone it never does. */
 const FIRST = [
   "takeover/",
   "conformance/",
@@ -10,6 +10,8 @@ const FIRST = [
   "e2e/",
   "run-locks/",
   "kube/reflector",
+  "simulation/",
+  "controller/model/",
 ];
 
 export default class WaitingFirst extends BaseSequencer {

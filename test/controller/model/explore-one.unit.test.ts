@@ -9,4 +9,8 @@ testExplorations(ofOne, [
   "aheadAlone",
   "aheadDeletedAlone",
   "namesakeAlone",
+  "foreignJobAlone",
+  "mutexTwiceAlone",
+  "givenUpAlone",
+  "putBackAlone",
 ]);

@@ -2,4 +2,12 @@
 import { testExplorations } from "./explorations.ts";
 import { ofTwo } from "./scenarios.ts";
 
-testExplorations(ofTwo, ["withoutLedger", "nextTick", "replaced", "ledgerDeleted", "mutex"]);
+testExplorations(ofTwo, [
+  "withoutLedger",
+  "nextTick",
+  "replaced",
+  "ledgerDeleted",
+  "mutex",
+  "refused",
+  "tooLate",
+]);
