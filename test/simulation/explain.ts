@@ -1,19 +1,39 @@
 /** Makes a plan that fails as small as it can be, and tells its story. */
 import type { FleetPlan } from "./fleet/plan.ts";
-import { clock, type Rules } from "./judge/seen.ts";
+import { clock } from "./judge/seen.ts";
 import type { Plan } from "./plan.ts";
 import { smallerTakeover } from "./takeover/plan.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 
-const OPTIONAL = ["limit", "deadlineSeconds", "pendingSeconds", "ttlSeconds", "mutex"] as const;
+/** The rules that each job has. */
+const REQUIRED = new Set(["policy", "catchUp", "onResume"]);
+const OPTIONAL = [
+  "isInterval",
+  "isList",
+  "notBeforeMs",
+  "notAfterMs",
+  "excludesMs",
+  "spec",
+] as const;
 /** The timeline goes on for so long after the violation. */
 const AFTER_MS = 15_000;
+
+function without<T extends object>(object: T, field: string): T {
+  return Object.fromEntries(Object.entries(object).filter(([name]) => name !== field)) as T;
+}
 
 function* smallerCluster(plan: Plan): Iterable<Plan> {
   const { steps, jobs, replicas } = plan;
   for (const i of steps.keys()) yield { ...plan, steps: steps.toSpliced(i, 1) };
-  if (jobs.length > 1 && !steps.some((step) => "job" in step && step.job > 0)) {
-    yield { ...plan, jobs: jobs.slice(0, 1) };
+  if (plan.lingersMs !== undefined) yield without(plan, "lingersMs");
+  for (const count of new Set([1, jobs.length - 1])) {
+    const isNamed = steps.some((step) => "job" in step && step.job >= count);
+    if (count > 0 && count < jobs.length && !isNamed) yield { ...plan, jobs: jobs.slice(0, count) };
+  }
+  for (const [i, job] of jobs.entries()) {
+    for (const field of OPTIONAL.filter((name) => name in job)) {
+      yield { ...plan, jobs: jobs.with(i, without(job, field)) };
+    }
   }
   if (replicas > 1 && !steps.some((step) => "slot" in step && step.slot === replicas - 1)) {
     yield { ...plan, replicas: replicas - 1 };
@@ -43,10 +63,8 @@ function* simplerThan(plan: AnyPlan): Iterable<AnyPlan> {
   yield* "sites" in plan ? smallerFleet(plan) : smallerCluster(plan);
   const { jobs } = plan;
   for (const [i, job] of jobs.entries()) {
-    for (const field of OPTIONAL.filter((name) => name in job.rules)) {
-      const rules: Rules = { ...job.rules };
-      delete rules[field];
-      yield { ...plan, jobs: jobs.with(i, { ...job, rules }) };
+    for (const field of Object.keys(job.rules).filter((name) => !REQUIRED.has(name))) {
+      yield { ...plan, jobs: jobs.with(i, { ...job, rules: without(job.rules, field) }) };
     }
   }
 }
@@ -86,8 +104,8 @@ function settingOf(plan: AnyPlan): string[] {
       ? `replicas: ${plan.sites.map(({ name, replicas }) => `${name} ${replicas}`).join(", ")}`
       : `replicas: ${plan.replicas}`,
     ...plan.jobs.map(
-      ({ name, every, rules, fleet, isInterval }) =>
-        `${name}: ${isInterval === true ? "@" : ""}every ${every} s ${JSON.stringify({ ...rules, fleet })}`,
+      ({ name, every, rules, isInterval, work: _, ...rest }) =>
+        `${name}: ${isInterval === true ? "@" : ""}every ${every} s ${JSON.stringify({ ...rules, ...rest })}`,
     ),
   ];
 }

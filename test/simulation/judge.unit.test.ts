@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { judge } from "./judge/judge.ts";
-import type { Entry, Run, Seen, Subject } from "./judge/seen.ts";
+import { nothingSeen, type Entry, type Run, type Seen, type Subject } from "./judge/seen.ts";
 
 const S = 1_000;
 
@@ -30,17 +30,14 @@ const SPEC = { from: S, every: 100, suspended: false };
 function aSubject(change: Partial<Subject> = {}, misses: Entry[] = []): Subject {
   const { runs = [FIRST, SECOND, THIRD] } = change;
   return {
+    ...nothingSeen(),
     name: "report",
     uid: "1",
     rules: RULES,
     specs: [SPEC],
-    deletedAt: Infinity,
-    requests: [],
-    stops: [],
     runs,
     entries: [...runs.map(resultOf), ...misses],
     statuses: [READY],
-    warnings: [],
     ...change,
   };
 }
@@ -89,7 +86,7 @@ describe("the judge", () => {
   });
 
   it("finds runs of two jobs that hold one mutex together", () => {
-    const rules = { ...RULES, mutex: "books" };
+    const rules = { ...RULES, mutexes: ["books"] };
     const subjects = [aSubject({ rules }), aSubject({ rules, name: "export", uid: "2" })];
     expect(kindsIn(aSubject(), { subjects })).toContain("overlap in a mutex");
   });

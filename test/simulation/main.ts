@@ -3,10 +3,11 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { COST_ROWS } from "./costs.ts";
+import { burstPlanOf, planOf } from "./draw.ts";
 import { shrink, timelineOf } from "./explain.ts";
 import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
-import { burstPlanOf, planOf } from "./plan.ts";
+import { EXEMPTIONS, objectionTo, type Exemption } from "./judge/exemptions.ts";
 import { RARE, ROWS } from "./rows.ts";
 import { takeoverPlanOf } from "./takeover/plan.ts";
 import { TAKEOVER_ROWS } from "./takeover/rows.ts";
@@ -51,19 +52,22 @@ const USAGE = `node test/simulation/main.ts [options]
 interface Tally {
   /** By the kind of violation. */
   seeds: Record<string, number[]>;
+  /** In how many histories each one was needed. */
+  exemptions: Partial<Record<Exemption, number>>;
   runs: number;
   virtualMs: number;
   cpuMs: number;
 }
 
 async function playAll(from: number, to: number): Promise<Tally> {
-  const tally: Tally = { seeds: {}, runs: 0, virtualMs: 0, cpuMs: 0 };
+  const tally: Tally = { seeds: {}, exemptions: {}, runs: 0, virtualMs: 0, cpuMs: 0 };
   const before = process.cpuUsage();
   for (let seed = from; seed <= to; seed++) {
-    const { violations, runs, virtualMs } = await tryPlan(draw(seed));
+    const { violations, exemptions, runs, virtualMs } = await tryPlan(draw(seed));
     for (const kind of new Set(violations.map((one) => one.kind))) {
       (tally.seeds[kind] ??= []).push(seed);
     }
+    for (const name of exemptions) tally.exemptions[name] = (tally.exemptions[name] ?? 0) + 1;
     tally.runs += runs;
     tally.virtualMs += virtualMs;
   }
@@ -106,6 +110,25 @@ async function printPlan(seed: number, wanted = ""): Promise<boolean> {
   return true;
 }
 
+/** The limits are those of the plans for one cluster. */
+function printExemptions(tallies: readonly Tally[], histories: number): boolean {
+  const percent = (share: number): string => `${(100 * share).toFixed(2)} %`.padStart(8);
+  let isWell = true;
+  console.log("\nhistories   share    limit  exemption");
+  for (const name of Object.keys(EXEMPTIONS) as Exemption[]) {
+    const { limit, page } = EXEMPTIONS[name];
+    const count = tallies.reduce((sum, { exemptions }) => sum + (exemptions[name] ?? 0), 0);
+    const objection = draw === planOf ? objectionTo(name, count, histories) : undefined;
+    isWell &&= objection === undefined;
+    const figures = `${String(count).padStart(8)} ${percent(count / histories)} ${percent(limit)}`;
+    console.log(
+      `${figures}  ${name} (docs/${page})${objection === undefined ? "" : `: FAILS, ${objection}`}`,
+    );
+  }
+  console.log();
+  return isWell;
+}
+
 async function playMany(from: number, to: number, processes: number, brief: boolean) {
   const count = to - from + 1;
   const edge = (i: number): number => from + Math.floor((count * i) / processes);
@@ -117,7 +140,7 @@ async function playMany(from: number, to: number, processes: number, brief: bool
   const kinds = [...new Set(tallies.flatMap(({ seeds }) => Object.keys(seeds)))].sort();
   const seedsOf = (kind: string): number[] => tallies.flatMap(({ seeds }) => seeds[kind] ?? []);
   if (!brief) for (const kind of kinds) await explain(seedsOf(kind)[0]!, kind);
-  console.log();
+  const areInLimits = printExemptions(tallies, count);
   for (const kind of kinds) {
     const seeds = seedsOf(kind);
     console.log(`${String(seeds.length).padStart(6)}  ${kind}: ${seeds.slice(0, 8).join(" ")}`);
@@ -127,7 +150,7 @@ async function playMany(from: number, to: number, processes: number, brief: bool
       `${sum("runs")} runs in ${Math.round(sum("virtualMs") / 3_600_000)} virtual hours. ` +
       `${(sum("cpuMs") / count).toFixed(1)} ms of CPU for each history.`,
   );
-  return kinds.length === 0;
+  return kinds.length === 0 && areInLimits;
 }
 
 async function playRare(): Promise<boolean> {

@@ -1,5 +1,5 @@
 /** A plan is plain data: which jobs exist, what breaks, and what people do. Times are ms since the history began. */
-import type { FleetSpec } from "../../src/api/types.ts";
+import type { FleetSpec, LockedCronJobSpec } from "../../src/api/types.ts";
 import { mulberry32 } from "../builders/random.ts";
 import type { Rules } from "./judge/seen.ts";
 
@@ -9,8 +9,10 @@ export interface Plan {
   replicas: number;
   jobs: JobPlan[];
   steps: Step[];
-  /** At least. The history goes on until the operator has had its time to recover. */
+  /** Then the faults are healed. The time to recover follows, and three more scheduled times. */
   lastsMs: number;
+  /** After the healing, the history goes on for at least so long. */
+  lingersMs?: number;
 }
 
 export interface JobPlan {
@@ -22,6 +24,13 @@ export interface JobPlan {
   work: Work[];
   /** Its schedule is `@every`. */
   isInterval?: boolean;
+  /** Its times are written as two overlapping `schedules`. */
+  isList?: boolean;
+  notBeforeMs?: number;
+  notAfterMs?: number;
+  excludesMs?: [from: number, to: number];
+  /** Fields that must change nothing of what the judge expects. */
+  spec?: LockedCronJobSpec;
   fleet?: FleetSpec;
 }
 
@@ -72,6 +81,7 @@ export interface Disturbance {
     | "webhookDown"
     | "webhookHangs"
     | "webhookRefuses"
+    | "manualRefused"
     | "jobQuota"
     | "podQuota"
     | "jobUpdatesFail"
@@ -83,6 +93,8 @@ export interface Disturbance {
   slot?: number | undefined;
   /** Default: all resources. */
   only?: string | undefined;
+  /** Its replica is never healed, and the others have to do without it. */
+  forGood?: boolean;
   /** Of late requests. */
   delayMs?: number;
   /** Old watches end with 410, and Redis comes back empty. */
@@ -91,8 +103,21 @@ export interface Disturbance {
 
 export type Act = { at: number; job: number } & (
   | { do: "editSchedule"; every: number }
-  | { do: "editNoTime" | "suspend" | "resume" | "stopRuns" | "breakImage" | "fixImage" }
-  | { do: "trigger" | "backfill"; beside: boolean; id?: string }
+  | { do: "editNoTime" | "stopRuns" | "breakImage" | "fixImage" | "suspendJobs" | "resumeJobs" }
+  | { do: "retry" | "deleteLedger" | "resumeCluster" }
+  /** With `forMs`, the pause ends by itself. */
+  | { do: "suspend" | "resume" | "pauseCluster"; forMs?: number }
+  | {
+      do: "trigger" | "backfill";
+      beside: boolean;
+      id?: string;
+      /** command: as `lockedcron` does. kubectl: only the annotations that the request needs. Default: all of its annotations. */
+      by?: "command" | "kubectl";
+      /** The trigger sets a variable. */
+      env?: boolean;
+      /** The backfill has the latest so many times. Default: two times before the history. */
+      latest?: number;
+    }
   | { do: "create"; suspended?: boolean; isOutside?: boolean }
   /** `joinFleet` ends a suspension, too. */
   | { do: "delete" | "joinFleet" | "leaveFleet" }
@@ -137,53 +162,10 @@ export interface Frame extends Dice {
   moment(): number;
 }
 
-export function planOf(seed: number): Plan {
-  const dice = diceOf(seed);
-  const { pick, chance, between } = dice;
-  // A few go past the bound for requests in flight, and fewer past the fencing of a silent replica.
-  const size = chance(0.96) ? "short" : chance(0.88) ? "long" : "longest";
-  const intervals = { short: [10, 15, 20, 20, 30, 30], long: [30, 60, 120], longest: [120, 300] };
-  const every = pick(...intervals[size]);
-  const spanMs = every * 1000 * (size === "short" ? between(2, 3) : 2) + 5_000;
-  const mutex = chance(0.15) ? "books" : undefined;
-  const jobs = [jobOf(dice, "report", every, mutex)];
-  if (mutex !== undefined) jobs.push(jobOf(dice, "export", pick(...intervals[size]), mutex));
-  const isOneCrash = chance(0.3);
-  const replicas = isOneCrash ? pick(2, 2, 3) : pick(1, 2, 2, 2, 3);
-
-  /** Things go wrong around scheduled times, and around each other. */
-  const focus = every * 1000 * between(1, Math.floor(spanMs / every / 1000));
-  function moment(): number {
-    const near = focus + pick(between(-9_000, 0), between(-60, 60), between(0, 12_000));
-    return Math.max(2_000, chance(0.6) ? near : between(2_000, spanMs));
-  }
-  const frame = { ...dice, replicas, jobs, spanMs, intervals: intervals[size], moment };
-  const some = (count: number, draw: () => Step[]) => Array.from({ length: count }, draw).flat();
-  const faults = isOneCrash
-    ? [crashOf(frame)]
-    : some(pick(0, 1, 1, 2, 2, 3, 4), () => [chance(0.35) ? crashOf(frame) : disturbanceOf(frame)]);
-  const acts = some(isOneCrash ? pick(0, 0, 1, 1, 2) : pick(0, 1, 1, 2, 3), () => actsOf(frame));
-  const restores = chance(0.12) ? [restoreOf(frame, faults)] : [];
-  const steps = [...faults, ...acts, ...restores].sort((a, b) => a.at - b.at);
-  const last = Math.max(spanMs, ...steps.map(endOf));
-  const lastsMs = last + { short: 0, long: 270_000, longest: 1_200_000 }[size];
-  return { seed, replicas, jobs, steps, lastsMs };
-}
-
-/** The same, with so many more jobs of the first one's schedule that the replicas treat them as a burst. */
-export function burstPlanOf(seed: number): Plan {
-  const plan = planOf(seed);
-  const dice = diceOf(-seed);
-  const { every } = plan.jobs[0]!;
-  const burst = Array.from({ length: dice.pick(18, 24, 40) }, (_, i) =>
-    jobOf(dice, `burst-${i}`, every, undefined),
-  );
-  return { ...plan, replicas: Math.max(2, plan.replicas), jobs: [...plan.jobs, ...burst] };
-}
-
 export function endOf(step: Step): number {
   if (step.do === "restore") return step.at + step.ageMs + step.downMs;
-  if ("job" in step) return step.at + ("afterMs" in step ? step.afterMs : 0);
+  if ("job" in step)
+    return step.at + ("afterMs" in step ? step.afterMs : "forMs" in step ? step.forMs : 0);
   return step.at + ("forMs" in step ? step.forMs + (step.delayMs ?? 0) : (step.backMs ?? 0));
 }
 
@@ -201,7 +183,7 @@ export function jobOf(dice: Dice, name: string, every: number, mutex: string | u
     ...(chance(0.25) && { deadlineSeconds: pick(10, 10, 25, 90) }),
     ...(chance(0.2) && { ttlSeconds: pick(0, 0, 2, 30) }),
     ...(chance(0.4) && { pendingSeconds: pick(30, 60) }),
-    ...(mutex !== undefined && { mutex }),
+    ...(mutex !== undefined && { mutexes: [mutex] }),
   };
   const ms = every * 1000;
   const work = Array.from({ length: 4 }, () => ({
@@ -287,29 +269,4 @@ export function restoreOf(
     wipesRedis,
     declared: (replicasForget && (wipesRedis || has("redisAway"))) || chance(0.05),
   };
-}
-
-function actsOf({ pick, chance, between, moment, jobs, intervals, spanMs }: Frame): Act[] {
-  const on = { at: moment(), job: between(0, jobs.length - 1) };
-  const later = { ...on, at: on.at + pick(between(200, 8_000), between(8_000, spanMs)) };
-  const pause: Act[] = [
-    { ...on, do: "suspend" },
-    { ...later, do: "resume" },
-  ];
-  return pick<Act[]>(
-    [{ ...on, do: "editSchedule", every: pick(...intervals) }],
-    [{ ...on, do: "editNoTime" }],
-    pause,
-    pause,
-    [{ ...on, do: "trigger", beside: chance(0.3) }],
-    [{ ...on, do: "backfill", beside: chance(0.3) }],
-    [{ ...on, do: "deleteJob", foreground: chance(0.3) }],
-    [{ ...on, do: "deleteJobAtEnd", afterMs: pick(1, 20, between(20, 2_000)) }],
-    [{ ...on, do: "createAgain", afterMs: pick(5, between(100, 15_000)) }],
-    [{ ...on, do: "stopRuns" }],
-    [
-      { ...on, do: "breakImage" },
-      { ...later, do: "fixImage" },
-    ],
-  );
 }

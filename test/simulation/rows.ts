@@ -57,7 +57,7 @@ export const ROWS: Record<string, Plan> = {
     RESTORE,
   ]),
   "restore-bumped": plan(QUEUE, 2_000, [{ ...RESTORE, bump: true, wipesRedis: true }]),
-  "restore-redis-lives": plan({ ...QUEUE, mutex: "books" }, 2_000, [
+  "restore-redis-lives": plan({ ...QUEUE, mutexes: ["books"] }, 2_000, [
     { ...RESTORE, restarts: true },
     { do: "trigger", at: 24_990, job: 0, beside: false },
   ]),

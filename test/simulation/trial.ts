@@ -2,8 +2,9 @@
 import "./world/stand-ins.ts";
 import type { FleetPlan } from "./fleet/plan.ts";
 import { playFleet } from "./fleet/world.ts";
+import type { Exemption } from "./judge/exemptions.ts";
 import { judgeFleet } from "./judge/fleet/judge.ts";
-import { judge } from "./judge/judge.ts";
+import { findingsIn, isViolation } from "./judge/judge.ts";
 import type { Seen, Violation } from "./judge/seen.ts";
 import type { Plan } from "./plan.ts";
 import { judgeTakeover } from "./takeover/judge.ts";
@@ -17,6 +18,8 @@ export type AnyPlan = Plan | FleetPlan | TakeoverPlan;
 
 export interface Verdict {
   violations: Violation[];
+  /** Those that were needed. */
+  exemptions: Exemption[];
   runs: number;
   virtualMs: number;
 }
@@ -25,15 +28,24 @@ export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
   if ("cronJob" in plan) {
     const seen = await playTakeover(plan, tell);
     const virtualMs = seen.end - seen.begin;
-    return { violations: judgeTakeover(plan, seen), runs: seen.runs.length, virtualMs };
+    return { ...verdictOf(judgeTakeover(plan, seen)), runs: seen.runs.length, virtualMs };
   }
   if ("sites" in plan) {
     const seen = await playFleet(plan, tell);
-    return { violations: judgeFleet(seen), runs: runsIn(seen.sites), virtualMs: seen.end - BEGIN };
+    return {
+      ...verdictOf(judgeFleet(seen)),
+      runs: runsIn(seen.sites),
+      virtualMs: seen.end - BEGIN,
+    };
   }
   const seen = await play(plan, tell);
-  return { violations: judge(seen), runs: runsIn([seen]), virtualMs: seen.end - BEGIN };
+  return { ...verdictOf(findingsIn(seen)), runs: runsIn([seen]), virtualMs: seen.end - BEGIN };
 }
+
+const verdictOf = (found: Violation[]): Pick<Verdict, "violations" | "exemptions"> => ({
+  violations: found.filter(isViolation),
+  exemptions: [...new Set(found.flatMap(({ exemption }) => exemption ?? []))],
+});
 
 const runsIn = (clusters: readonly Seen[]): number =>
   clusters.flatMap(({ subjects }) => subjects.flatMap(({ runs }) => runs)).length;

@@ -4,7 +4,13 @@ import type { KubeClient, KubeObject, ResourceType } from "../../../src/kube/ind
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Outage } from "../../../tools/cluster/snapshot.ts";
 import { judge } from "../../simulation/judge/judge.ts";
-import type { Fault, Rules, Seen, Violation } from "../../simulation/judge/seen.ts";
+import {
+  nothingSeen,
+  type Fault,
+  type Rules,
+  type Seen,
+  type Violation,
+} from "../../simulation/judge/seen.ts";
 import { startWitness } from "../../simulation/world/witness.ts";
 import { openStream, type Stream } from "../../../tools/lab/stream.ts";
 
@@ -79,9 +85,8 @@ export async function openTrial(client: KubeClient, namespace: string): Promise<
       // The judge knows no wait for Redis, and no `@every`.
       if (spec.lock?.onQuorumLoss === "Wait" || spec.schedule?.startsWith("@") === true) return;
       const from = Date.parse(creationTimestamp);
-      const lists = { requests: [], stops: [], runs: [], entries: [], statuses: [], warnings: [] };
       const specs = [{ from, every, suspended: false }];
-      seen.subjects.push({ name, uid, rules: rulesOf(spec), specs, deletedAt: Infinity, ...lists });
+      seen.subjects.push({ ...nothingSeen(), name, uid, rules: rulesOf(spec), specs });
     },
     async during(what, over) {
       const kind = KINDS.find(([pattern]) => pattern.test(what))![1];

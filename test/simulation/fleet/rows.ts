@@ -35,7 +35,7 @@ function plan(job: Job, steps: FleetStep[], lastsMs = 70_000): FleetPlan {
 }
 
 const QUEUE = { policy: "Queue", catchUp: "All" } as const;
-const MUTEX = { rules: { mutex: "books" }, podMs: 8_000 };
+const MUTEX = { rules: { mutexes: ["books"] }, podMs: 8_000 };
 const SLOW = { every: 120, podMs: 30_000 };
 const TAKES_OVER = { prefer: ["eu"], takeOverAfterSeconds: 600 };
 const trigger = (on: typeof EU, at: number, id: string): FleetStep => ({

@@ -2,14 +2,13 @@
 import { lendTime } from "../world/stand-ins.ts";
 import { clusterNamed } from "../../../src/fleet/names.ts";
 import { createFleet } from "../../../src/fleet/member.ts";
-import { calmAt } from "../judge/faults.ts";
 import type { FleetSeen, SiteSeen } from "../judge/fleet/seen.ts";
 import type { Fault } from "../judge/seen.ts";
 import { createCluster } from "../world/cluster.ts";
 import type { Connect } from "../world/replicas.ts";
 import { createStage, type Ongoing, type Tell } from "../world/stage.ts";
 import { BEGIN, createTime, runningClock, type Time } from "../world/time.ts";
-import { noteErrors, TAIL_MS } from "../world/world.ts";
+import { endOfHistory, noteErrors } from "../world/world.ts";
 import type { FleetPlan, FleetStep, Loss } from "./plan.ts";
 import { createVotes, type Server } from "./votes.ts";
 
@@ -62,8 +61,8 @@ export async function playFleet(plan: FleetPlan, tell?: Tell): Promise<FleetSeen
   await noteErrors(errors, async () => {
     await time.runUntil(BEGIN + plan.lastsMs);
     for (const { replicas } of sites) replicas.disarm();
-    const calm = sites.map((site) => calmAt(site.seen.faults));
-    await time.runUntil(Math.max(time.now, ...calm) + TAIL_MS);
+    const ends = sites.map((site) => endOfHistory(time.now, site.seen.faults, plan.jobs[0]!));
+    await time.runUntil(Math.max(...ends));
   });
   giveBack();
   return { ...seen(), ...(beforeRestore && { beforeRestore }) };

@@ -3,18 +3,34 @@
  *
  * A run MUST start when it is due, and neither its policy nor a fault holds it back (progress.ts). It MUST NOT start twice, early,
  * too late, or against an edit that the operator has had time to notice (starts.ts). In between it MAY. A time that does not start
- * needs a reason that is true (records.ts). faults.ts has the times that the operator gets.
+ * needs a reason that is true (records.ts). The same holds for manual runs (requests.ts), and each wait is published with its
+ * true reason (waiting.ts). faults.ts has the two phases, and exemptions.ts all that is allowed beyond these rules.
  */
 import { modelOf } from "./model.ts";
+import { mutexOrder } from "./mutexes.ts";
 import { noStandstill, piecesOf, trueStatus, warnsOfFinalizers } from "./progress.ts";
-import { allAccountedFor, assignMisses, resultsKept, rightStops, trueReasons } from "./records.ts";
+import {
+  allAccountedFor,
+  assignMisses,
+  resultsKept,
+  rightStops,
+  trueFailures,
+  trueReasons,
+} from "./records.ts";
+import { keepsRequests } from "./requests.ts";
 import { afterRestore, risingTokens } from "./restores.ts";
 import type { Seen, Violation } from "./seen.ts";
 import { neverTwice, noOverlap, onlyAllowedStarts } from "./starts.ts";
 import { withSuccessors } from "./successors.ts";
+import { publishedWaits, trueWaits } from "./waiting.ts";
+
+export const isViolation = ({ exemption }: Violation): boolean => exemption === undefined;
 
 /** The earliest one first. */
-export function judge(all: Seen): Violation[] {
+export const judge = (seen: Seen): Violation[] => findingsIn(seen).filter(isViolation);
+
+/** With those that a user page allows. */
+export function findingsIn(all: Seen): Violation[] {
   const seen = { ...all, subjects: withSuccessors(all) };
   const restore = seen.faults.find(({ kind }) => kind === "restore");
   const found = [
@@ -22,7 +38,7 @@ export function judge(all: Seen): Violation[] {
     ...neverTwice(seen),
     ...risingTokens(seen),
     ...(restore === undefined ? allRules(seen) : afterRestore(seen, restore)),
-    ...(all.beforeRestore === undefined ? [] : judge(all.beforeRestore)),
+    ...(all.beforeRestore === undefined ? [] : findingsIn(all.beforeRestore)),
   ];
   return found.sort((a, b) => a.at - b.at);
 }
@@ -40,7 +56,12 @@ function allRules(seen: Seen): Violation[] {
       ...trueReasons(m),
       ...allAccountedFor(m),
       ...resultsKept(m),
+      ...trueFailures(m),
       ...rightStops(m),
+      ...keepsRequests(m),
+      ...mutexOrder(m),
+      ...trueWaits(m),
+      ...publishedWaits(m),
       ...noStandstill(m, pieces),
       ...trueStatus(m, pieces),
       ...warnsOfFinalizers(m),

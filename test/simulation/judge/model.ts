@@ -5,18 +5,30 @@ import {
   blindOf,
   covers,
   excusesOf,
-  meets,
+  joined,
   NOTICE_MS,
+  phasesOfKinds,
   type Span,
 } from "./faults.ts";
-import type { Entry, Fault, Run, Seen, Spec, Subject } from "./seen.ts";
+import type { Exemption } from "./exemptions.ts";
+import { isMutexTaken, sharesMutex } from "./mutexes.ts";
+import {
+  activeSpan,
+  type Entry,
+  type Request,
+  type Run,
+  type Seen,
+  type Spec,
+  type Subject,
+} from "./seen.ts";
 
 /** With catchUp None a run may start so late. */
 const ON_TIME_MS = 60_000;
 
 export interface Due {
   time: number;
-  /** false: it fell between an edit and the moment at which the operator had to notice. It may start, or be unknown. */
+  /** The operator need not know this time. It may start, be recorded, or be unknown. */
+  doubt?: Exemption | undefined;
   isSure: boolean;
   /** From then on it need not start: its deadline is over, or a person has taken it away. */
   wantedUntil: number;
@@ -24,77 +36,85 @@ export interface Due {
   miss?: Entry;
 }
 
+/** One run that a person has asked for. */
+export interface Asked {
+  request: Request;
+  /** NaN for a trigger. */
+  time: number;
+  /** When it got its Job, or a line in the history. */
+  decidedAt: number;
+  /** From then on it need not start: a person has taken it away. */
+  wantedUntil: number;
+  run: Run | undefined;
+  miss: Entry | undefined;
+}
+
 export interface Model extends Subject {
   seen: Seen;
   /** When the judge stops looking. */
   end: number;
   versions: (Spec & Span)[];
+  /** When it is suspended, or paused after failures. */
   pauses: Span[];
+  /** When not even a manual run starts: the cluster is paused, or onQuorumLoss says to wait. */
+  holds: Span[];
   times: Due[];
+  asked: Asked[];
+  /** The first phase (faults.ts), and the time between a deletion and a successor. */
   excuses: Span[];
   blind: Span[];
-  /** The other LockedCronJobs with its mutex. */
+  /** The other LockedCronJobs with one of its mutexes. */
   rivals: Subject[];
-  /** When runs of other LockedCronJobs have its mutex. */
-  mutexTaken: Span[];
   /** How late a run may start, ms. */
   mostLateMs: number;
 }
 
-export const has = ({ every, offsetMs = 0 }: Spec, time: number): boolean =>
-  (time - offsetMs) % (every * 1000) === 0;
+export const has = (
+  { every, offsetMs = 0, except = [] }: Omit<Spec, "from" | "suspended">,
+  time: number,
+): boolean => (time - offsetMs) % (every * 1000) === 0 && !covers(except, time);
 
-/** "A run is active until its Job has ended and none of its pods is running." */
-export function activeSpan({ createdAt, endedAt, deletedAt, podAt, podOverAt }: Run): Span {
-  const to = Math.max(Math.min(endedAt, deletedAt), podAt === Infinity ? 0 : podOverAt);
-  return { from: createdAt, to };
-}
+export const isMiss = ({ outcome }: Entry): boolean =>
+  outcome === "Missed" || outcome === "Skipped";
+
+/** "The Jobs of backfill and retry are called report-b…, and those of trigger are called report-m…." */
+export const isManual = ({ job }: { job: string }): boolean => /-[mb][0-9a-z]{9}$/.test(job);
+
+export const failurePausesOf = ({ failures, rules }: Subject): Span[] =>
+  failures.flatMap(({ at, count }, i) =>
+    count >= (rules.pauseAfter ?? Infinity)
+      ? [{ from: at, to: failures[i + 1]?.at ?? Infinity }]
+      : [],
+  );
 
 export function modelOf(seen: Seen, subject: Subject): Model {
-  const { specs, rules } = subject;
-  const end = Math.min(seen.end, subject.deletedAt);
+  const { specs, rules, gaps = [] } = subject;
   const versions = specs.map((spec, i) => ({ ...spec, to: specs[i + 1]?.from ?? Infinity }));
-  const pauses: Span[] = [];
-  for (const { from, to, suspended } of versions) {
-    if (suspended && pauses.at(-1)?.to === from) pauses.at(-1)!.to = to;
-    else if (suspended) pauses.push({ from, to });
-  }
-  const rivals = seen.subjects.filter(
-    (other) => other !== subject && rules.mutex !== undefined && other.rules.mutex === rules.mutex,
+  const withoutRedis = seen.faults.filter(
+    ({ kind }) => kind === "redisAway" && rules.waitsForRedis,
   );
   const model: Model = {
     ...subject,
     seen,
-    end,
+    end: Math.min(seen.end, subject.deletedAt),
     versions,
-    pauses,
+    pauses: joined([...versions.filter(({ suspended }) => suspended), ...failurePausesOf(subject)]),
+    holds: [...(seen.clusterPauses ?? []), ...withoutRedis],
     times: [],
-    excuses: [...excusesOf([...seen.faults, ...absencesOf(subject)]), ...oldLocks(seen, subject)],
+    asked: [],
+    excuses: joined([...excusesOf(seen.faults), ...gaps]),
     blind: blindOf(seen.faults),
-    rivals,
-    mutexTaken: rivals.flatMap(({ runs }) => runs.map(activeSpan)),
+    rivals: seen.subjects.filter(
+      ({ name, ...other }) => name !== subject.name && sharesMutex(other, subject),
+    ),
     mostLateMs: Math.min(
       (rules.deadlineSeconds ?? Infinity) * 1000,
       rules.catchUp === "None" ? ON_TIME_MS : Infinity,
     ),
   };
   model.times = timesOf(model);
+  model.asked = model.requests.flatMap((request) => askedBy(model, request));
   return model;
-}
-
-/** The lease of a lock, by default. */
-const LEASE_MS = 30_000;
-
-/** While it does not exist nothing starts, as in an outage. */
-export const absencesOf = ({ gaps = [] }: Subject): Fault[] =>
-  gaps.map(({ from, to }) => ({ kind: "outage", from, to }));
-
-/** "If no replica saw the deletion, it waits until the old lock expires." */
-function oldLocks({ faults }: Seen, { gaps = [] }: Subject): Span[] {
-  const outages = faults.filter(({ kind }) => kind === "outage");
-  return gaps
-    .filter(({ from }) => meets(outages, from, from + NOTICE_MS))
-    .map(({ from, to }) => ({ from: to, to: from + LEASE_MS }));
 }
 
 /** By when the operator has noticed what happened at `at`. */
@@ -106,14 +126,17 @@ export const believedAt = (m: Model, at: number): number => beforeClear(m.blind,
 function timesOf(m: Model): Due[] {
   const created = m.specs[0]!.from;
   const candidates = new Set<number>();
-  for (const { from: edited, to, every, offsetMs = 0 } of m.versions) {
+  for (const version of m.versions) {
+    const { from: edited, to, every, offsetMs = 0 } = version;
     // "If the operator had no records of the job yet, it counts from the creation."
     const gap = m.gaps?.findLast(({ to }) => to <= edited && edited <= noticedAt(m, to));
-    const from = edited <= noticedAt(m, created) ? created : (gap?.from ?? edited);
+    const isFromCreation = edited <= noticedAt(m, created) || m.rules.catchesUpEdits === true;
+    const from = isFromCreation ? created : (gap?.from ?? edited);
     const until = Math.min(m.seen.end, noticedAt(m, Math.min(to, m.end)));
     const step = every * 1000;
     const first = from - ((from - offsetMs) % step) + step;
-    for (let time = first; time <= until; time += step) candidates.add(time);
+    for (let time = first; time <= until; time += step)
+      if (has(version, time)) candidates.add(time);
   }
   const isEditedBy = (time: number, at: number): boolean =>
     m.versions.some((v) => time <= v.from && v.from < at && !has(v, time));
@@ -138,45 +161,71 @@ function timesOf(m: Model): Due[] {
       const isForgotten = (m.gaps ?? []).some(
         ({ to, isEdited, isTroubled }) => time <= to && (isEdited || isTroubled),
       );
-      const isKnown = time > created && time <= m.end && !isUnseen && !isForgotten;
-      const isSure = isKnown && possible.every((v) => has(v, time));
-      return { time, isSure, wantedUntil, ...(run && { run }) };
+      const isEdited = isUnseen || possible.some((v) => !has(v, time));
+      const doubt = isForgotten ? "unseenDeletion" : isEdited ? "unseenEdit" : undefined;
+      const isSure = time > created && time <= m.end && doubt === undefined;
+      return { time, doubt, isSure, wantedUntil, ...(run && { run }) };
     });
+}
+
+function askedBy(m: Model, request: Request): Asked[] {
+  const { id, kind, at, until = Infinity, replacedAt = Infinity } = request;
+  return request.runs.map(({ time, job }) => {
+    const isTrigger = kind === "trigger";
+    const run = m.runs.find((one) => one.request === id && (isTrigger || one.time === time));
+    const miss = m.entries.find((one) => isMiss(one) && one.job === job);
+    // A time that was undecided at the request runs once, so the run of the schedule counts for the backfill.
+    const scheduledAt = m.times.find((due) => due.time === time)?.run?.createdAt ?? Infinity;
+    const ends = [run?.createdAt, miss?.at, scheduledAt > at ? scheduledAt : undefined];
+    // A backfill has the times of the schedule, so an edit changes them.
+    const edits = m.versions.filter((v) => !isTrigger && noticedAt(m, v.to) > at && !has(v, time));
+    return {
+      request,
+      time,
+      run,
+      miss,
+      decidedAt: Math.min(...ends.map((end) => end ?? Infinity)),
+      wantedUntil: Math.min(until, replacedAt, ...edits.map(({ from }) => from)),
+    };
+  });
 }
 
 /** When it got its Job, or was recorded as missed. */
 export const decidedAt = ({ run, miss }: Due): number =>
   Math.min(run?.createdAt ?? Infinity, miss?.at ?? Infinity);
 
+/** The scheduled times that have to start, and have no Job yet. */
+export const dueAt = (m: Model, at: number): Due[] =>
+  m.times.filter(
+    (due) => due.isSure && due.time <= at && at < Math.min(due.wantedUntil, decidedAt(due)),
+  );
+
+/** The same of manual runs. */
+export const askedAt = (m: Model, at: number): Asked[] =>
+  m.asked.filter((one) => one.request.at <= at && at < Math.min(one.wantedUntil, one.decidedAt));
+
 /** A run that the operator could start now, or for which it could stop another one. undefined: there is none. */
-export function startableAt(m: Model, at: number): string | number | undefined {
-  if (covers(m.mutexTaken, at)) return undefined;
-  const { policy, mutex } = m.rules;
+export function startableAt(m: Model, at: number): Due | Asked | undefined {
+  const { policy, mutexes } = m.rules;
   const active = m.runs.filter((run) => run.createdAt <= at && at < activeSpan(run).to);
   const isAlone = active.length === 0;
-  const mayOverlap = isAlone || mutex === undefined;
+  const mayOverlap = isAlone || mutexes === undefined;
   const isFree =
     isAlone ||
     (policy === "Allow" && mayOverlap) ||
-    (policy === "Replace" && active.some((run) => at < Math.min(run.stoppingAt, run.podOverAt)));
+    (policy === "Replace" &&
+      active.some(
+        (run) => at < Math.min(run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt),
+      ));
+  const mayStart = ({ request: { kind, beside }, time }: Asked): boolean =>
+    (beside ? mayOverlap : kind === "trigger" ? isFree : isAlone) &&
+    // A backfill does not pass a time that the schedule has still to decide.
+    !m.times.some((due) => due.time <= time && at < decidedAt(due));
 
-  if (isFree && !covers(m.pauses, at)) {
-    const due = m.times.find(
-      (one) => one.isSure && one.time <= at && at < Math.min(one.wantedUntil, decidedAt(one)),
-    );
-    if (due !== undefined) return due.time;
-  }
-  // "If you ask again while a request waits, only the latest request counts."
-  const asked = m.requests.filter((one) => one.at <= at);
-  for (const request of asked) {
-    const { kind, site, until = Infinity } = request;
-    const latest = asked.findLast((one) => one.kind === kind && one.site === site);
-    if (request !== latest || at >= until) continue;
-    const started = m.runs.filter((run) => run.request === request.id && run.createdAt <= at);
-    // A backfill has the times of the schedule, so an edit changes their number.
-    const isEdited = kind === "backfill" && m.specs.some((s) => s.every !== m.specs[0]!.every);
-    if (started.length >= (isEdited ? 1 : request.runs)) continue;
-    if (request.beside ? mayOverlap : kind === "trigger" ? isFree : isAlone) return request.id;
-  }
-  return undefined;
+  const [due] = isFree && !covers(m.pauses, at) ? dueAt(m, at) : [];
+  const isRefused = covers(phasesOfKinds(m.seen.faults, "manualRefused"), at);
+  const next = due ?? (isRefused ? undefined : askedAt(m, at).find(mayStart));
+  return next === undefined || covers(m.holds, at) || isMutexTaken(m.seen, m, at)
+    ? undefined
+    : next;
 }

@@ -1,30 +1,49 @@
 /** No job stands still, and none says Ready while it does. */
-import { afterClear, covers, isCrash, meets, patienceFor, STEP_MS, type Span } from "./faults.ts";
-import { absencesOf, activeSpan, decidedAt, startableAt, type Model } from "./model.ts";
-import { clock, type Subject, type Violation } from "./seen.ts";
+import {
+  afterClear,
+  covers,
+  isCrash,
+  meets,
+  phasesOfKinds,
+  ranksMs,
+  STATUS_MS,
+  STEP_MS,
+  type Span,
+} from "./faults.ts";
+import {
+  decidedAt,
+  failurePausesOf,
+  startableAt,
+  type Asked,
+  type Due,
+  type Model,
+} from "./model.ts";
+import { activeSpan, clock, type Subject, type Violation } from "./seen.ts";
 
 /** After so long without a Job, or without a pod that runs, the status has to say so. */
 const OVERDUE_MS = 30_000;
-/** To write a status: two seconds, five for each replica that ranks before the writer, and the time for a step. */
-const STATUS_MS = 17_000;
 /** A template that was refused is tried again after so long. */
 const RECHECK_MS = 60_000;
 
 /** A stretch in which nothing changes. */
 interface Piece extends Span {
-  startable: string | number | undefined;
+  startable: Due | Asked | undefined;
   /** A Job was created when it began. */
   isFresh: boolean;
 }
 
 export function piecesOf(m: Model): Piece[] {
-  const spans = [...m.versions, ...m.excuses, ...m.mutexTaken, ...m.runs.map(activeSpan)];
+  const locks = (m.rules.mutexes === undefined ? [m] : [m, ...m.seen.subjects]).flatMap(
+    ({ runs, claims }) => [...runs.map(activeSpan), ...claims],
+  );
+  const refusals = phasesOfKinds(m.seen.faults, "manualRefused");
+  const spans = [...m.pauses, ...m.holds, ...m.excuses, ...locks, ...refusals];
   const moments = new Set([
     m.end,
     ...spans.flatMap(({ from, to }) => [from, to]),
     ...m.times.flatMap((due) => [due.time, due.wantedUntil, decidedAt(due)]),
-    ...m.runs.flatMap(({ stoppingAt, podOverAt }) => [stoppingAt, podOverAt]),
-    ...m.requests.flatMap(({ at, until = Infinity }) => [at, until]),
+    ...m.runs.flatMap((run) => [run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt]),
+    ...m.asked.flatMap((one) => [one.request.at, one.wantedUntil, one.decidedAt]),
   ]);
   const sorted = [...moments]
     .filter((at) => at >= m.specs[0]!.from && at <= m.end)
@@ -49,26 +68,38 @@ function standstillsOf(pieces: readonly Piece[], counts: (piece: Piece) => boole
   return found;
 }
 
-const nameOf = ({ startable }: Piece): string =>
-  typeof startable === "number" ? clock(startable) : String(startable);
+const nameOf = ({ startable: run }: Piece): string =>
+  "request" in run! ? run.request.id : clock(run!.time);
 
 export function* noStandstill(m: Model, pieces: readonly Piece[]): Iterable<Violation> {
-  for (const still of standstillsOf(pieces, ({ from }) => !covers(m.excuses, from))) {
-    const { from, to } = still;
-    if (to - from <= patienceFor(m.seen.faults, still)) continue;
-    const before = m.seen.faults.filter(
-      (f) => f.from <= to && f.to > m.seen.subjects[0]!.specs[0]!.from,
-    );
-    const after =
-      before.length === 0
-        ? "without a fault"
-        : before.length === 1 && isCrash(before[0]!)
-          ? "after one crash"
-          : "after faults";
-    const text = `${nameOf(still)} could start from ${clock(from)}, and nothing did for ${(to - from) / 1000} s`;
-    yield { kind: `stands still ${after}`, at: from + STEP_MS, text };
+  const { faults } = m.seen;
+  for (const isExcused of [false, true]) {
+    for (const still of standstillsOf(
+      pieces,
+      ({ from }) => covers(m.excuses, from) === isExcused,
+    )) {
+      const { from, to, startable: run } = still;
+      if (to - from <= STEP_MS + ranksMs(faults, from, to)) continue;
+      const before = faults.filter((fault) => fault.from <= to);
+      const isOneCrash = before.length === 1 && isCrash(before[0]!);
+      const after =
+        before.length === 0 ? "without a fault" : isOneCrash ? "after one crash" : "after faults";
+      const isLost = "request" in run! && run.decidedAt === Infinity;
+      yield {
+        kind: isLost ? "request lost" : `stands still ${after}`,
+        at: from + STEP_MS,
+        text: `${nameOf(still)} could start from ${clock(from)}, and nothing did for ${(to - from) / 1000} s`,
+        exemption: isExcused ? "recovery" : undefined,
+      };
+    }
   }
 }
+
+/** No status can be written, or the writer does not know what is going on. */
+export const muteOf = ({ seen, gaps = [] }: Model): Span[] => [
+  ...phasesOfKinds(seen.faults, "outage", "apiAway", "unreliable", "oldWatches"),
+  ...gaps,
+];
 
 /** @param moreMs how much longer the status may take to tell of a standstill */
 export function* trueStatus(
@@ -82,10 +113,7 @@ export function* trueStatus(
     from: one.at,
     to: m.statuses[i + 1]?.at ?? m.end,
   }));
-  // No status can be written, or the writer does not know what is going on.
-  const mute = [...faults, ...absencesOf(m)]
-    .filter(({ kind }) => ["outage", "apiAway", "unreliable", "oldWatches"].includes(kind))
-    .map(({ from, to }) => ({ from, to: to + Math.min(60_000, 2 * (to - from)) + 10_000 }));
+  const mute = muteOf(m);
   const crashes = faults.filter(isCrash).map(({ from }) => ({ from, to: from + 1 }));
   const unwritable = faults.filter(({ kind }) => kind === "ledgerFails");
   const pending = m.runs.map((run) => ({
@@ -111,18 +139,22 @@ export function* trueStatus(
       const at = afterClear(mute, Math.max(overdueAt, status.from), STATUS_MS);
       if (at >= Math.min(trouble.to, status.to, m.end)) continue;
       // A run without a Job can hold the mutex. Then this one waits as its spec says, and the other status has the cause.
-      if ("startable" in trouble && m.rivals.some((rival) => isUnreadyAt(rival, at))) continue;
+      const isBehind = "startable" in trouble && m.rivals.some((rival) => isUnreadyAt(rival, at));
+      const exemption = isBehind ? "causeInOtherStatus" : undefined;
       const text = `${trouble.what} since ${clock(trouble.from)}, and the status says: ${status.message}`;
       const kind = "startable" in trouble ? "a run is overdue" : "pods are pending";
-      if (status.ready) yield { kind: `Ready while ${kind}`, at, text };
+      if (status.ready) yield { kind: `Ready while ${kind}`, at, text, exemption };
       else if (only?.cause !== undefined && at < only.to && !status.message.includes(only.cause)) {
-        yield { kind: "status without the cause", at, text };
+        yield { kind: "status without the cause", at, text, exemption };
       }
     }
   }
 
   const troubles = [
     ...m.excuses,
+    ...m.holds,
+    ...failurePausesOf(m),
+    ...phasesOfKinds(faults, "manualRefused"),
     ...stills.filter(isLong),
     ...pending.filter(isLong).map(untilOver),
   ];

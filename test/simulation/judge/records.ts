@@ -1,26 +1,25 @@
 /** The history: each time is accounted for, each reason is true, and each result is kept. */
-import { afterClear, beforeClear, isCrash, meets, NOTICE_MS, STEP_MS } from "./faults.ts";
+import { afterClear, beforeClear, covers, isCrash, meets, NOTICE_MS, STEP_MS } from "./faults.ts";
 import {
-  activeSpan,
   believedAt,
   decidedAt,
   has,
+  isManual,
+  isMiss,
   noticedAt,
   type Due,
   type Model,
 } from "./model.ts";
-import { clock, type Entry, type Run, type Violation } from "./seen.ts";
+import { wasMutexBusy } from "./mutexes.ts";
+import { activeSpan, clock, overAt, type Entry, type Run, type Violation } from "./seen.ts";
 
 const DEFAULT_LIMIT = 100;
-
-export const isMiss = ({ outcome }: Entry): boolean =>
-  outcome === "Missed" || outcome === "Skipped";
 
 /** Finds the times that each line means, and notes it there. */
 export function* assignMisses(m: Model): Iterable<Violation> {
   // A line for one time names it. A line for several names only the last one.
   for (const entry of m.entries
-    .filter(isMiss)
+    .filter((one) => isMiss(one) && !isManual(one))
     .sort((a, b) => Math.sign(a.count - 1) - Math.sign(b.count - 1))) {
     const { at, time, count, reason } = entry;
     const text = `${count} up to ${clock(time)} (${reason})`;
@@ -69,10 +68,10 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
       return (
         wasRefused(m, time, at) &&
         newer > 0 &&
-        (catchUp !== "All" || policy === "Skip" || m.rules.mutex !== undefined)
+        (catchUp !== "All" || policy === "Skip" || m.rules.mutexes !== undefined)
       );
     case "Suspended": {
-      const isGivenUp = wasRefused(m, time, at) || m.rules.mutex !== undefined;
+      const isGivenUp = wasRefused(m, time, at) || m.rules.mutexes !== undefined;
       return m.pauses.some(
         ({ from, to }) =>
           from <= at && time <= noticedAt(m, to) && (onResume === "FromNow" || isGivenUp),
@@ -81,12 +80,11 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
     case "ScheduleChanged":
       return m.versions.some((v) => v.from <= at && noticedAt(m, v.to) > time && !has(v, time));
     case "MutexBusy": {
-      // A run has the mutex before it has its Job. A fault can make that long.
-      const held = [...m.mutexTaken, ...m.runs.map(activeSpan), ...m.excuses];
-      // lock.waitSeconds are a day. Only a deadline ends the wait sooner.
-      const isOver = at > time + deadlineSeconds * 1000;
-      return m.rules.mutex !== undefined && isOver && meets(held, time, at);
+      const waitMs = Math.min(m.mostLateMs, (m.rules.waitSeconds ?? Infinity) * 1000);
+      return at >= time + waitMs && wasMutexBusy(m, { from: time, to: at });
     }
+    case "Backfill":
+      return m.asked.some((one) => one.time === time && one.request.at <= at);
     case "StopRequested":
       return m.stops.some((stop) => stop.time === time && stop.at <= at);
     case "Deleted":
@@ -110,24 +108,11 @@ const wasRefused = ({ seen }: Model, from: number, to: number): boolean =>
     to,
   );
 
-/** Another run was active, or was chosen and still waited for its Job. */
+/** A scheduled run was active, or was chosen and still waited for its Job. A manual run costs no scheduled time. */
 function wasBusy(m: Model, { time }: Due, at: number): boolean {
   const since = believedAt(m, time);
-  const askedAt = (run: Run): number =>
-    m.requests.find(({ id }) => id === run.request)?.at ?? run.time;
-  return (
-    m.runs.some(
-      (run) =>
-        askedAt(run) <= at &&
-        (run.request !== undefined || run.time < time) &&
-        activeSpan(run).to > since,
-    ) ||
-    m.times.some((due) => due.time < time && !due.run && decidedAt(due) > at) ||
-    (m.requests.some(
-      ({ id, at: asked, runs }) =>
-        asked <= at && m.runs.filter((run) => run.request === id).length < runs,
-    ) &&
-      meets([...m.excuses, ...m.mutexTaken], since, at))
+  return m.times.some(
+    (due) => due.time < time && (due.run ? activeSpan(due.run).to > since : decidedAt(due) > at),
   );
 }
 
@@ -135,38 +120,42 @@ function wasBusy(m: Model, { time }: Due, at: number): boolean {
 export function* allAccountedFor(m: Model): Iterable<Violation> {
   const lastStarted = m.times.findLast(({ run }) => run !== undefined);
   for (const due of m.times) {
-    if (!due.isSure || decidedAt(due) < Infinity) continue;
+    if ((!due.isSure && due.doubt === undefined) || decidedAt(due) < Infinity) continue;
     const isPassed =
-      m.rules.mutex === undefined && lastStarted !== undefined && lastStarted.time > due.time;
+      m.rules.mutexes === undefined && lastStarted !== undefined && lastStarted.time > due.time;
     if (!isPassed) continue;
-    if (afterClear([...m.excuses, ...m.pauses], decidedAt(lastStarted), 2 * STEP_MS) > m.end)
+    if (
+      afterClear([...m.excuses, ...m.pauses, ...m.holds], decidedAt(lastStarted), 2 * STEP_MS) >
+      m.end
+    )
       continue;
     const text = `${clock(due.time)} has neither a Job nor a line in the history`;
-    yield { kind: "unrecorded time", at: due.time, text };
+    yield { kind: "unrecorded time", at: due.time, text, exemption: due.doubt };
   }
 }
 
 export function* resultsKept(m: Model): Iterable<Violation> {
   for (const run of m.runs) {
-    const { to: overAt } = activeSpan(run);
-    // Its Job goes with its LockedCronJob, and its result may go with the ledger.
-    const recordedAt = m.entries.find((one) => one.job === run.job)?.at ?? Infinity;
-    if (m.gaps?.some(({ from }) => believedAt(m, run.sentAt) <= from && from <= recordedAt))
-      continue;
+    const { to: endsAt } = activeSpan(run);
     const [entry, second] = m.entries.filter((one) => one.job === run.job && !isMiss(one));
-    const text = `${run.job} was ${run.outcome ?? "stopped"}, the history says ${entry?.outcome} ${entry?.reason}`;
-    if (second !== undefined) yield { kind: "result twice", at: second.at, text };
+    const { at = afterClear(m.excuses, endsAt, 2 * STEP_MS) } = entry ?? {};
+    const isDeleted = m.gaps?.some(
+      ({ from }) => believedAt(m, run.sentAt) <= from && from <= (entry?.at ?? Infinity),
+    );
+    const found = {
+      at,
+      text: `${run.job} was ${run.outcome ?? "stopped"}, the history says ${entry?.outcome} ${entry?.reason}`,
+      exemption: isDeleted ? ("resultOfPredecessor" as const) : undefined,
+    };
+    if (second !== undefined) yield { ...found, kind: "result twice" };
     if (entry === undefined) {
-      const at = afterClear(m.excuses, overAt, 2 * STEP_MS);
-      if (at < m.end) yield { kind: "no result", at, text };
-    } else if (entry.at < overAt && entry.at < run.podOverAt && run.podAt < Infinity) {
-      yield { kind: "result before the end", at: entry.at, text };
-    } else if (entry.at < m.deletedAt && !isResultTrue(m, run, entry)) {
-      yield {
-        kind: run.outcome === undefined ? "false result" : "result lost",
-        at: entry.at,
-        text,
-      };
+      if (at < m.end) yield { ...found, kind: "no result" };
+    } else if (at < overAt(run) && at < run.podOverAt && run.podAt < Infinity) {
+      yield { ...found, kind: "result before the end" };
+    } else if (at < m.deletedAt && !isResultTrue(m, run, entry)) {
+      const isUnseen = entry.reason === "JobGone" && run.deletedAt <= at && mayBeUnseen(m, run, at);
+      const kind = run.outcome === undefined ? "false result" : "result lost";
+      yield { ...found, kind, ...(isUnseen && { exemption: "unseenResult" }) };
     }
   }
 }
@@ -174,15 +163,41 @@ export function* resultsKept(m: Model): Iterable<Violation> {
 function isResultTrue(m: Model, run: Run, { at, outcome, reason }: Entry): boolean {
   if (outcome === run.outcome && reason !== "NeverStarted") return true;
   if (reason === "JobGone") {
-    if (outcome !== "Stopped" || run.deletedAt > at) return false;
-    if (run.deletedAt < run.endedAt)
-      return run.deletedByOperator !== true || mayBeUnseen(m, run, at);
-    return mayBeUnseen(m, run, at);
+    return (
+      outcome === "Stopped" &&
+      run.deletedAt <= at &&
+      run.deletedAt < run.endedAt &&
+      run.deletedByOperator !== true
+    );
   }
   // The operator was stopping it, and it ended by itself in that moment.
   const isOvertaken = run.endedAt >= believedAt(m, beforeClear(m.excuses, at, STEP_MS));
-  const wanted = reason === "NeverStarted" ? "Failed" : "Stopped";
+  const wanted = reason === "NeverStarted" || reason === "DeadlineExceeded" ? "Failed" : "Stopped";
   return outcome === wanted && isOvertaken && causesToStop(m, run, at).includes(reason);
+}
+
+/** pauseAfterFailures acts on this count. A success and a resume set it back. */
+export function* trueFailures(m: Model): Iterable<Violation> {
+  if (m.rules.pauseAfter === undefined) return;
+  const failedIn = (from: number, to: number): number =>
+    m.entries
+      .filter(({ at }) => from <= at && at <= to)
+      .reduce(
+        (count, { outcome }) =>
+          outcome === "Succeeded" ? 0 : count + Number(outcome === "Failed"),
+        0,
+      );
+  const resumes = (m.resumes ?? []).map((from) => ({
+    from,
+    to: afterClear([...m.excuses, ...m.holds], from, STEP_MS),
+  }));
+  for (const at of [...m.entries.map((entry) => entry.at), ...resumes.map(({ to }) => to)]) {
+    if (at >= m.end || covers(resumes, at) || covers(m.excuses, at)) continue;
+    const { from = 0, to = 0 } = resumes.findLast((one) => one.to <= at) ?? {};
+    const count = m.failures.findLast((one) => one.at <= at)?.count ?? 0;
+    if (failedIn(to, at) <= count && count <= failedIn(from, at)) continue;
+    yield { kind: "false count of failures", at, text: `${count} and not ${failedIn(from, at)}` };
+  }
 }
 
 /** A person deleted the Job, and each replica that could have seen its end was away or died. */
@@ -199,7 +214,7 @@ function mayBeUnseen({ seen, rules }: Model, run: Run, at: number): boolean {
 
 /** The reasons for which the operator may have stopped this run by then. */
 function causesToStop(m: Model, run: Run, at: number): string[] {
-  const { policy, pendingSeconds = Infinity } = m.rules;
+  const { policy, pendingSeconds = Infinity, atMostSeconds = Infinity } = m.rules;
   const isAwaited =
     m.times.some((due) => due.run !== run && due.time <= at && decidedAt(due) > run.sentAt) ||
     m.requests.some(
@@ -210,6 +225,9 @@ function causesToStop(m: Model, run: Run, at: number): string[] {
     ...(policy === "Replace" && isAwaited ? ["Replaced"] : []),
     ...(m.stops.some((stop) => stop.job === run.job && stop.at <= at) ? ["StopRequested"] : []),
     ...(limit <= at && run.runningAt > limit ? ["NeverStarted"] : []),
+    ...(run.createdAt + atMostSeconds * 1000 - NOTICE_MS <= at
+      ? ["DeadlineExceeded", "NeverStarted"]
+      : []),
   ];
 }
 
@@ -222,7 +240,7 @@ export function* rightStops(m: Model): Iterable<Violation> {
     if (isCutShort && causesToStop(m, run, deletedAt).length === 0) {
       yield { kind: "stopped without a cause", at: deletedAt, text };
     }
-    const goesOnUntil = Math.min(m.end, run.stoppingAt, activeSpan(run).to);
+    const goesOnUntil = Math.min(m.end, run.stoppingAt, overAt(run));
     const asked = m.stops.find(({ job }) => job === run.job)?.at ?? Infinity;
     const at = afterClear(m.excuses, Math.max(asked, createdAt), STEP_MS);
     if (at < goesOnUntil) yield { kind: "stop ignored", at, text };
@@ -233,5 +251,11 @@ export function* rightStops(m: Model): Iterable<Violation> {
     const late = afterClear(m.excuses, limit, 2 * STEP_MS);
     if (late < Math.min(goesOnUntil, run.runningAt))
       yield { kind: "pending for ever", at: late, text };
+    const tooLong = afterClear(
+      m.excuses,
+      createdAt + (m.rules.atMostSeconds ?? Infinity) * 1000,
+      2 * STEP_MS,
+    );
+    if (tooLong < goesOnUntil) yield { kind: "active after atMostSeconds", at: tooLong, text };
   }
 }

@@ -1,6 +1,7 @@
 /** A restore loses records, and undoes what people did. So fewer rules hold across it. */
 import { afterClear, excusesOf, NOTICE_MS, STEP_MS } from "./faults.ts";
-import { modelOf } from "./model.ts";
+import { has, modelOf } from "./model.ts";
+import { sharesMutex } from "./mutexes.ts";
 import { noStandstill, piecesOf } from "./progress.ts";
 import { assignMisses } from "./records.ts";
 import { clock, type Fault, type Run, type Seen, type Subject, type Violation } from "./seen.ts";
@@ -15,8 +16,7 @@ export function* risingTokens({ subjects }: Seen): Iterable<Violation> {
   );
   for (const a of all) {
     for (const b of all) {
-      const { mutex } = a.rules;
-      const isShared = mutex !== undefined && mutex === b.rules.mutex;
+      const isShared = sharesMutex(a, b);
       // Without a mutex, an earlier claim may get its Job later.
       const since = isShared ? b.run.sentAt : a.name === b.name ? b.run.time : 0;
       if (a === b || since <= a.run.createdAt || !(b.run.token! <= a.run.token!)) continue;
@@ -28,6 +28,12 @@ export function* risingTokens({ subjects }: Seen): Iterable<Violation> {
 
 export function* afterRestore(seen: Seen, restore: Fault): Iterable<Violation> {
   const calm = restore.to + GOES_ON_MS;
+  yield {
+    kind: "fewer rules hold",
+    at: restore.from,
+    text: "after a restore",
+    exemption: "restore",
+  };
   for (const subject of seen.subjects.filter(({ deletedAt }) => deletedAt === Infinity)) {
     // Another fault may hide an edit for longer.
     const edits = subject.specs.slice(1).filter(({ from }) => from <= calm);
@@ -55,20 +61,31 @@ function since(subject: Subject, from: number): Subject {
 /** Each time since the backup has a Job, or a line in the history. */
 function* recorded(seen: Seen, subject: Subject, { backupAt = 0 }: Fault): Iterable<Violation> {
   const { specs, runs, entries, gaps = [], rules } = subject;
-  const { every } = specs[0]!;
+  const { every, offsetMs = 0 } = specs[0]!;
   const isPlain =
     gaps.length === 0 && specs.every((spec) => spec.every === every && !spec.suspended);
-  if (!isPlain || rules.mutex !== undefined || specs[0]!.from > backupAt) return;
+  if (
+    !isPlain ||
+    rules.mutexes !== undefined ||
+    rules.pauseAfter !== undefined ||
+    specs[0]!.from > backupAt
+  )
+    return;
   const isScheduled = ({ request }: Run): boolean => request === undefined;
   const excuses = excusesOf(seen.faults);
   const last = runs.findLast(
     (run) => isScheduled(run) && afterClear(excuses, run.createdAt, 2 * STEP_MS) < seen.end,
   );
   const step = every * 1000;
-  for (let time = Math.ceil(backupAt / step) * step; time < (last?.time ?? 0); time += step) {
+  for (
+    let time = Math.ceil((backupAt - offsetMs) / step) * step + offsetMs;
+    time < (last?.time ?? 0);
+    time += step
+  ) {
     const hasJob = runs.some((run) => isScheduled(run) && run.time === time);
     // A line for several times may have others between them.
     const hasLine = entries.some((one) => one.time === time || (one.count > 1 && one.time > time));
-    if (!hasJob && !hasLine) yield { kind: "unrecorded time", at: time, text: clock(time) };
+    if (has(specs[0]!, time) && !hasJob && !hasLine)
+      yield { kind: "unrecorded time", at: time, text: clock(time) };
   }
 }

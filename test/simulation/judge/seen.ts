@@ -2,14 +2,23 @@
  * What was seen of a cluster from outside. It is all that the judge gets, so real processes can be judged like simulated ones.
  * Times are ms since the epoch. Infinity means that it never happened.
  */
+import type { Exemption } from "./exemptions.ts";
+
 export interface Seen {
   end: number;
   subjects: Subject[];
   faults: Fault[];
   /** Exceptions that the operator did not expect. */
   errors: string[];
+  /** When an administrator had paused all runs. */
+  clusterPauses?: Span[];
   /** What had been seen when etcd went down for a restore. */
   beforeRestore?: Seen;
+}
+
+export interface Span {
+  from: number;
+  to: number;
 }
 
 export interface Fault {
@@ -17,6 +26,7 @@ export interface Fault {
    * crash       one process ends, with or without warning
    * outage      no replica is ready and awake
    * unreliable  writes arrive late, or their answers are lost
+   * manualRefused Kubernetes refuses only the Jobs of manual runs
    * awaitsRedis "A replica that starts without Redis waits up to 20 s for it, before it starts a run that is late already."
    *
    * Of one cluster in a fleet:
@@ -36,6 +46,7 @@ export interface Fault {
     | "unreliable"
     | "oldWatches"
     | "createFails"
+    | "manualRefused"
     | "ledgerFails"
     | "jobUpdatesFail"
     | "redisAway"
@@ -74,10 +85,47 @@ export interface Subject {
   entries: Entry[];
   statuses: { at: number; ready: boolean; reason: string; message: string }[];
   warnings: { at: number; reason: string }[];
+  claims: Claim[];
+  /** Each version of `status.waiting`. */
+  waits: { at: number; entries: Wait[] }[];
+  /** Each value of `consecutiveFailures`. */
+  failures: { at: number; count: number }[];
   /** When a person ended a pause after failures. */
   resumes?: number[];
   /** Only in a fleet. `sync` is the reason of the condition FleetInSync. */
   reports?: { at: number; sync: string; failures: number }[];
+}
+
+/** What a new subject has. */
+export const nothingSeen = () => ({
+  deletedAt: Infinity,
+  requests: [],
+  stops: [],
+  runs: [],
+  entries: [],
+  statuses: [],
+  warnings: [],
+  claims: [],
+  waits: [],
+  failures: [],
+});
+
+/** A run that the operator has chosen, until it has its Job or is given up. */
+export interface Claim extends Span {
+  job: string;
+  isManual: boolean;
+}
+
+/** An entry of `status.waiting`. */
+export interface Wait {
+  source: string;
+  scheduledTime?: string;
+  request?: string;
+  job?: string;
+  reason: string;
+  on: { kind: string; name: string };
+  until?: string;
+  endsWhen: string;
 }
 
 /** The part of the spec that is never edited. */
@@ -90,7 +138,14 @@ export interface Rules {
   deadlineSeconds?: number;
   pendingSeconds?: number;
   ttlSeconds?: number;
-  mutex?: string;
+  mutexes?: string[];
+  waitSeconds?: number;
+  atLeastSeconds?: number;
+  atMostSeconds?: number;
+  /** onQuorumLoss is Wait. */
+  waitsForRedis?: boolean;
+  /** onScheduleChange is CatchUp. */
+  catchesUpEdits?: boolean;
   pauseAfter?: number;
 }
 
@@ -100,6 +155,8 @@ export interface Spec {
   every: number;
   /** With `@every` they are so much later. */
   offsetMs?: number;
+  /** The schedule has no times in these spans. */
+  except?: Span[];
   suspended: boolean;
   /** It has no spec.fleet, in a cluster of a fleet. */
   isOutside?: boolean;
@@ -109,9 +166,16 @@ export interface Request {
   at: number;
   kind: "trigger" | "backfill";
   id: string;
-  runs: number;
+  /** One for a trigger, whose `time` is NaN. One for each scheduled time of a backfill. */
+  runs: { time: number; job: string }[];
   /** When its LockedCronJob was deleted. */
   until?: number;
+  /** When a person wrote another request into its annotation. */
+  replacedAt?: number;
+  /** The value of the variable that it sets. */
+  env?: string | undefined;
+  /** The id of an earlier request whose annotation `trigger-policy` was still there. */
+  policyOf?: string | undefined;
   /** Its runs may overlap with others. */
   beside: boolean;
   /** In a fleet: the cluster that was asked. */
@@ -129,6 +193,10 @@ export interface Run {
   apartFrom?: number;
   /** The id of the trigger or the backfill. */
   request?: string | undefined;
+  /** The value of the variable that a trigger may set. */
+  env?: string | undefined;
+  /** Until then lock.atLeastSeconds keeps its locks. */
+  keptUntil?: number;
   /** When its POST left. Where that is not known: when the Job was created. */
   sentAt: number;
   createdAt: number;
@@ -145,6 +213,16 @@ export interface Run {
   deletedAt: number;
   deletedByOperator?: boolean;
 }
+
+/** "A run is active until its Job has ended and none of its pods is running." */
+export const overAt = ({ endedAt, deletedAt, podAt, podOverAt }: Run): number =>
+  Math.max(Math.min(endedAt, deletedAt), podAt === Infinity ? 0 : podOverAt);
+
+/** While the run has its locks. */
+export const activeSpan = (run: Run): Span => ({
+  from: run.createdAt,
+  to: Math.max(overAt(run), run.keptUntil ?? 0),
+});
 
 /** A line of the history, and when it appeared. */
 export interface Entry {
@@ -171,6 +249,8 @@ export interface Violation {
   kind: string;
   at: number;
   text: string;
+  /** A user page allows it. */
+  exemption?: Exemption | undefined;
 }
 
 /** Minutes and seconds. */

@@ -1,20 +1,41 @@
 /** What must not start, and what must not run together. */
-import { afterClear, beforeClear, isCrash, NOTICE_MS, STEP_MS, type Span } from "./faults.ts";
-import { activeSpan, believedAt, has, type Model } from "./model.ts";
-import { clock, type Fault, type Run, type Seen, type Subject, type Violation } from "./seen.ts";
+import {
+  afterClear,
+  beforeClear,
+  isCrash,
+  joined,
+  meets,
+  NOTICE_MS,
+  STEP_MS,
+  type Span,
+} from "./faults.ts";
+import { believedAt, has, type Model } from "./model.ts";
+import { sharesMutex } from "./mutexes.ts";
+import {
+  activeSpan,
+  clock,
+  type Fault,
+  type Run,
+  type Seen,
+  type Subject,
+  type Violation,
+} from "./seen.ts";
 
 /** No answer of the simulated API server takes longer. */
 const ANSWER_MS = 20;
 
 export function* neverTwice({ subjects, faults }: Seen): Iterable<Violation> {
-  const started = new Set<string>();
+  const started = new Map<string, Run>();
   for (const { name, runs, requests } of subjects) {
     for (const run of runs) {
       const { job, time, request, createdAt } = run;
       const isTrigger = requests.some(({ id, kind }) => id === request && kind === "trigger");
       const what = `${name} ${request} ${isTrigger ? "" : time}`;
-      if (started.has(what)) yield { kind: "twice", at: createdAt, text: `${job} starts again` };
-      if (!isUntraceable(run, faults)) started.add(what);
+      const first = started.get(what);
+      started.set(what, run);
+      if (first === undefined) continue;
+      const exemption = isUntraceable(first, faults) ? "launchAcrossRestore" : undefined;
+      yield { kind: "twice", at: createdAt, text: `${job} starts again`, exemption };
     }
   }
 }
@@ -47,10 +68,10 @@ export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
       if (a === b || at === Infinity || at < a.run.podAt || at >= a.run.podOverAt) continue;
 
       if (a.run.site !== b.run.site && apartFrom(a.run, b.run) <= at) continue;
-      const { policy, mutex } = a.subject.rules;
+      const { policy } = a.subject.rules;
       const isOwn = a.subject === b.subject;
       const text = `${b.run.job} runs beside ${a.run.job}`;
-      if (mutex !== undefined && mutex === b.subject.rules.mutex) {
+      if (sharesMutex(a.subject, b.subject)) {
         yield { kind: "overlap in a mutex", at, text };
       } else if (isOwn && policy !== "Allow" && !isBeside(a) && !isBeside(b)) {
         yield { kind: "overlap", at, text };
@@ -68,39 +89,65 @@ const isBeside = ({ subject, run }: { subject: Subject; run: Run }): boolean =>
 
 export function* onlyAllowedStarts(m: Model): Iterable<Violation> {
   for (const run of m.runs) {
-    const why = run.request === undefined ? whyNot(m, run) : whyNotOnRequest(m, run);
+    const why =
+      whyNoRun(m, run) ?? (run.request === undefined ? whyNot(m, run) : whyNotOnRequest(m, run));
     if (why === undefined) continue;
     const text = `${run.job} for ${clock(run.time)} was sent at ${clock(run.sentAt)}`;
-    yield { kind: `starts ${why}`, at: run.createdAt, text };
+    const isLate = why === "out of order" && isLateForGone(m, run);
+    yield {
+      kind: `starts ${why}`,
+      at: run.createdAt,
+      text,
+      exemption: isLate ? "lateJobOfPredecessor" : undefined,
+    };
   }
 }
 
-function whyNotOnRequest(m: Model, run: Run): string | undefined {
-  return m.requests.some(({ id, at }) => id === run.request && at <= run.sentAt)
-    ? undefined
-    : "without a request";
+/** What holds back scheduled and manual runs alike. */
+function whyNoRun(m: Model, run: Run): string | undefined {
+  const { sentAt } = run;
+  const since = believedAt(m, beforeClear(m.excuses, sentAt, STEP_MS));
+  if (m.seen.clusterPauses?.some(({ from, to }) => from < since && sentAt < to))
+    return "while the cluster is paused";
+  const mayOverlap = m.rules.policy === "Allow" || isBeside({ subject: m, run });
+  const isKept = ({ createdAt, keptUntil = 0 }: Run): boolean =>
+    createdAt < sentAt &&
+    sentAt + STEP_MS < keptUntil &&
+    !meets([...m.excuses, ...m.holds], createdAt - STEP_MS, sentAt);
+  const holders = [...(mayOverlap && m.rules.mutexes === undefined ? [] : [m]), ...m.rivals];
+  return holders.some(({ runs }) => runs.some(isKept))
+    ? "before atLeastSeconds are over"
+    : undefined;
 }
 
-/** When a run that was chosen to start may have to wait: for the end of a fault, or for its mutex. */
+function whyNotOnRequest(m: Model, run: Run): string | undefined {
+  const requests = m.requests.filter(({ id, at }) => id === run.request && at <= run.sentAt);
+  if (requests.length === 0) return "without a request";
+  return requests.some(({ env }) => env === run.env)
+    ? undefined
+    : "with the variables of another request";
+}
+
+/** When a run that was chosen to start may have to wait: for the end of a fault, or for its mutexes. */
 export function delaysOf(m: Model): Span[] {
-  const own = m.rules.mutex === undefined ? [] : m.runs.map(activeSpan);
-  return [...m.excuses, ...m.mutexTaken, ...own];
+  const holders = m.rules.mutexes === undefined ? [] : [m, ...m.rivals];
+  const locks = holders.flatMap(({ runs, claims }) => [...runs.map(activeSpan), ...claims]);
+  return joined([...m.excuses, ...m.holds, ...locks]);
 }
 
 function whyNot(m: Model, run: Run): string | undefined {
   const { time, sentAt } = run;
-  const { policy, catchUp, onResume, deadlineSeconds = Infinity, mutex } = m.rules;
+  const { policy, catchUp, onResume, deadlineSeconds = Infinity } = m.rules;
   if (sentAt < time) return "early";
   if (!m.times.some((due) => due.time === time)) return "at no time of its schedule";
   if (sentAt > time + deadlineSeconds * 1000 + NOTICE_MS) return "after its deadline";
-  // A run waits for its mutex as long as lock.waitSeconds says.
-  if (mutex === undefined && sentAt > time + m.mostLateMs + NOTICE_MS) return "late with None";
+  if (run.env !== undefined) return "with the variables of a request";
+  if (sentAt > time + m.mostLateMs + NOTICE_MS) return "late with None";
 
   // The operator chose it at some moment since then. What came later need not stop it.
   const since = believedAt(m, Math.max(time, beforeClear(delaysOf(m), sentAt, STEP_MS)));
-  const specs = m.versions.filter(({ from, to }) => from <= sentAt && to > since);
   if (m.deletedAt <= since) return "after the deletion";
-  if (specs.every(({ suspended }) => suspended)) return "while suspended";
+  if (m.pauses.some(({ from, to }) => from <= since && sentAt < to)) return "while suspended";
   const isEditSeen = (from: number): boolean => afterClear(m.excuses, from, NOTICE_MS) < since;
   if (m.versions.some((v) => v.to > time && !has(v, time) && isEditSeen(v.from) && v.to > since)) {
     return "a time of the old schedule";
@@ -124,12 +171,14 @@ function whyNot(m: Model, run: Run): string | undefined {
   const isOvertaken = others.some(
     (other) => other.request === undefined && other.time > time && other.createdAt < run.createdAt,
   );
-  if (policy !== "Allow" && isOvertaken && !isLateForGone(m, run)) return "out of order";
+  if (policy !== "Allow" && isOvertaken) return "out of order";
   const hasWaited = others
+    .filter((other) => other.request === undefined)
     .filter((other) => other.site === run.site || sentAt < apartFrom(run, other))
     .map(activeSpan)
     .some(
-      ({ from, to }) => from < time && afterClear([...m.excuses, ...m.pauses], time, STEP_MS) < to,
+      ({ from, to }) =>
+        from < time && afterClear([...m.excuses, ...m.pauses, ...m.holds], time, STEP_MS) < to,
     );
   return policy === "Skip" && hasWaited ? "late with Skip" : undefined;
 }

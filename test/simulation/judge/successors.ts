@@ -27,6 +27,10 @@ export function withSuccessors({ subjects, faults }: Seen): Subject[] {
       entries: [...old.entries, ...next.entries],
       statuses: [...old.statuses, gone, ...next.statuses],
       warnings: [...old.warnings, ...next.warnings],
+      claims: [...old.claims, ...next.claims],
+      waits: [...old.waits, { at: from, entries: [] }, ...next.waits],
+      failures: [...old.failures, ...next.failures],
+      resumes: [...(old.resumes ?? []), ...(next.resumes ?? [])],
     });
   }
   return [...joined.values()];

@@ -4,6 +4,7 @@ import { errorOfStatus, noAnswer } from "../../../src/kube/errors.ts";
 import type { ResourceType } from "../../../src/kube/resources.ts";
 import { waitMs } from "../../../src/kube/watch/batches.ts";
 import type { CallOptions, KubeClient, WatchRequest } from "../../../src/kube/verbs.ts";
+import { isManual } from "../judge/model.ts";
 import type { Change, Stored } from "./api-server.ts";
 import type { Host } from "./host.ts";
 import { matchOf, matchOfWatch } from "./selectors.ts";
@@ -37,7 +38,12 @@ const connectionLost = () =>
   noAnswer("ConnectionLost", "no answer from the API server: socket hang up", "unknown");
 
 /** Why the API server does not store this write now. */
-function refusalOf({ fault }: Stage, verb: Verb, plural: string): Error | undefined {
+function refusalOf(
+  { fault }: Stage,
+  verb: Verb,
+  plural: string,
+  object?: Stored,
+): Error | undefined {
   if (plural === "ledgers" && fault("ledgerFull") !== undefined) {
     return errorOfStatus({ code: 500, message: LEDGER_REFUSAL });
   }
@@ -49,6 +55,9 @@ function refusalOf({ fault }: Stage, verb: Verb, plural: string): Error | undefi
   if (verb !== "create") return undefined;
   if (fault("jobQuota") !== undefined) {
     return errorOfStatus({ code: 403, reason: "Forbidden", message: QUOTA_REFUSAL });
+  }
+  if (fault("manualRefused") !== undefined && isManual({ job: object?.metadata.name ?? "" })) {
+    return denied("no Jobs with such a name");
   }
   if (fault("webhookDown") !== undefined) return webhookFailed("connect: connection refused");
   return fault("webhookRefuses") === undefined ? undefined : denied("no Jobs now");
@@ -78,6 +87,7 @@ export function createClient(
     { plural }: ResourceType,
     how: CallOptions,
     serve: (sentAt: number) => unknown,
+    object?: Stored,
   ): Promise<never> {
     const { promise, resolve, reject } = Promise.withResolvers<never>();
     count(`${verb} ${plural}`);
@@ -92,7 +102,7 @@ export function createClient(
 
     function arrive(sentAt: number, isAnswered: boolean): void {
       try {
-        const refusal = verb === "get" ? undefined : refusalOf(stage, verb, plural);
+        const refusal = verb === "get" ? undefined : refusalOf(stage, verb, plural, object);
         if (refusal !== undefined) throw refusal;
         const answer = serve(sentAt) as never;
         if (isAnswered) host.after(wayMs(), () => resolve(answer));
@@ -225,11 +235,16 @@ export function createClient(
         resourceVersion: String(api.version()),
       })),
     create: (type, object, how = {}) =>
-      call("create", type, how, (sentAt) =>
-        shaped(
-          stage.asOperator(sentAt, () => api.create(type, object as Stored, how.dryRun)),
-          how,
-        ),
+      call(
+        "create",
+        type,
+        how,
+        (sentAt) =>
+          shaped(
+            stage.asOperator(sentAt, () => api.create(type, object as Stored, how.dryRun)),
+            how,
+          ),
+        object as Stored,
       ),
     update: (type, object, how = {}) =>
       call("update", type, how, () => shaped(api.update(type.plural, object as Stored), how)),

@@ -18,6 +18,7 @@ const AS_FAULT: Record<Disturbance["do"], Pick<Fault, "kind" | "cause">> = {
   oldWatches: { kind: "oldWatches" },
   webhookDown: { kind: "createFails", cause: WEBHOOK },
   webhookRefuses: { kind: "createFails", cause: WEBHOOK },
+  manualRefused: { kind: "manualRefused" },
   jobQuota: { kind: "createFails", cause: QUOTA },
   podQuota: { kind: "noPods" },
   webhookHangs: { kind: "createFails" },
@@ -45,7 +46,7 @@ export function createCluster(stage: Stage, jobs: readonly JobPlan[], connect?: 
     const one = { ...step, until: time.now + step.forMs };
     const { at: _, do: what, ...details } = step;
     say?.(`FAULT ${what} ${JSON.stringify(details)}`);
-    const end = stage.disturb(one);
+    const end = stage.disturb(step.forGood === true ? { ...one, until: Infinity } : one);
     // The fleet knows what it means when a vote is in trouble.
     const fault = {
       ...AS_FAULT[what],
@@ -56,6 +57,7 @@ export function createCluster(stage: Stage, jobs: readonly JobPlan[], connect?: 
     if (step.only !== "configmaps") seen.faults.push(fault);
     if (what === "apiAway") replicas.cutOff(step.slot);
     if (what === "redisAway") replicas.redisChanged(false);
+    if (step.forGood === true) return replicas.breakForGood(step.slot!);
     time.after(step.forMs, () => {
       say?.(`${what} is over`);
       end();

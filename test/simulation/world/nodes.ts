@@ -141,6 +141,8 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
   function exceedDeadline(patched: Job): void {
     const job = current("jobs", patched);
     if (job === undefined || job.status?.conditions !== undefined) return;
+    // The deadline does not run while the Job is suspended.
+    if ((job.spec as unknown as JobSpec).suspend === true) return;
     const pods = [...api.table("pods").objects.values()].filter(
       ({ metadata }) => metadata.ownerReferences?.[0]?.uid === job.metadata.uid,
     );

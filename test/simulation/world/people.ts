@@ -1,63 +1,35 @@
-/** What people do with kubectl. */
+/** What people do with kubectl. requests.ts has how they ask for manual runs. */
 import {
-  BACKFILL_ANNOTATION,
+  COMPONENT_LABEL,
   NAME_LABEL,
+  PAUSE_COMPONENT,
+  PAUSE_LEASE,
   RESUME_ANNOTATION,
   STOP_ANNOTATION,
-  TRIGGER_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
+  SUSPEND_UNTIL_ANNOTATION,
 } from "../../../src/api/names.ts";
-import type { Job, LockedCronJob, LockedCronJobSpec } from "../../../src/api/types.ts";
+import type { Job, LockedCronJob } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
-import type { Seen, Subject } from "../judge/seen.ts";
+import { nothingSeen, type Seen, type Subject } from "../judge/seen.ts";
 import type { Act, JobPlan } from "../plan.ts";
 import type { Stored } from "./api-server.ts";
 import { MISSING_IMAGE } from "./nodes.ts";
+import { NAMESPACE } from "./replicas.ts";
+import { createRequests } from "./requests.ts";
+import { exceptOf, podSpecWith, scheduleOf, specOf } from "./spec.ts";
 import type { Stage } from "./stage.ts";
 import { BEGIN, stamp } from "./time.ts";
 
 const namespace = "team";
+const PAUSE = { namespace: NAMESPACE, name: PAUSE_LEASE };
 
-const cronOf = (seconds: number): string =>
-  seconds < 60 ? `*/${seconds} * * * * *` : `*/${seconds / 60} * * * *`;
+/** Kubernetes has whole seconds. */
+const wholeSecond = (ms: number): number => ms - (ms % 1000);
 
-const podSpecWith = (image: string) => ({
-  restartPolicy: "Never",
-  containers: [{ name: "main", image }],
-});
-
-function specOf({ every, rules, isInterval, fleet }: JobPlan, suspend: boolean): LockedCronJobSpec {
-  const { policy, catchUp, limit, deadlineSeconds, pendingSeconds, ttlSeconds, mutex } = rules;
-  const spec = {
-    schedule: isInterval === true ? `@every ${every}s` : cronOf(every),
-    fleet,
-    pauseAfterFailures: rules.pauseAfter,
-    concurrencyPolicy: policy,
-    ...(policy === "Queue" ? { queueLimit: limit } : { catchUp: { policy: catchUp, limit } }),
-    onResume: rules.onResume,
-    startingDeadlineSeconds: deadlineSeconds,
-    pendingTimeoutSeconds: pendingSeconds,
-    suspend,
-    successfulJobsHistoryLimit: 3,
-    failedJobsHistoryLimit: 1,
-    lock: { leaseSeconds: 30, mutexes: mutex === undefined ? undefined : [mutex] },
-    jobTemplate: {
-      spec: {
-        backoffLimit: 0,
-        ttlSecondsAfterFinished: ttlSeconds,
-        template: { spec: podSpecWith("report:1") },
-      },
-    },
-  };
-  return JSON.parse(JSON.stringify(spec));
-}
-
-export function createPeople(
-  { time, api, say, fault }: Stage,
-  seen: Seen,
-  plans: readonly JobPlan[],
-) {
-  let requests = 0;
+export function createPeople(stage: Stage, seen: Seen, plans: readonly JobPlan[]) {
+  const { time, api, say, fault } = stage;
+  const ask = createRequests(stage);
+  let acts = 0;
   /** For each LockedCronJob: its next Job that ends is deleted so long after. */
   const deleteAfterEnd = new Map<string, number>();
   /** And it is resumed so long after its status says that failures have paused it. */
@@ -72,19 +44,14 @@ export function createPeople(
     const object = { metadata: { name, namespace }, spec };
     const { uid } = api.create(resources.lockedCronJobs, object as Stored).metadata;
     say?.(`PERSON creates ${name}${suspended ? ", suspended" : ""}${isOutside ? ", outside" : ""}`);
-    seen.subjects.push({
-      name,
-      uid,
-      rules,
-      deletedAt: Infinity,
-      specs: [{ from: time.now, every, suspended, isOutside }],
-      requests: [],
-      stops: [],
-      runs: [],
-      entries: [],
-      statuses: [],
-      warnings: [],
-    });
+    // `@every` counts from the second of the creation, and a successor continues its predecessor.
+    const before = seen.subjects.findLast((one) => one.name === name)?.specs.at(-1);
+    const offsetMs =
+      plan.isInterval === true ? (before?.offsetMs ?? wholeSecond(time.now) % (every * 1000)) : 0;
+    const specs = [
+      { from: time.now, every, offsetMs, except: exceptOf(plan), suspended, isOutside },
+    ];
+    seen.subjects.push({ ...nothingSeen(), name, uid, rules, specs });
   }
 
   const jobsOf = (name: string): Job[] =>
@@ -122,10 +89,8 @@ export function createPeople(
 
   /** The runs that the status shows, as `lockedcron stop` names them. */
   function stop(subject: Subject, { metadata, status }: LockedCronJob): object {
-    for (const { name: job, uid } of status?.active ?? []) {
+    for (const { name: job } of status?.active ?? []) {
       const number = Number(job.slice(subject.name.length + 1));
-      // The history does not say which request a missed manual run belongs to.
-      if (Number.isNaN(number) && uid === undefined) continue;
       const scheduled = number * (number * 1000 < BEGIN / 2 ? 60_000 : 1000);
       subject.stops.push({ at: time.now, job, time: scheduled });
     }
@@ -133,7 +98,35 @@ export function createPeople(
     return names === "" ? { ...metadata.annotations } : { [STOP_ANNOTATION]: names };
   }
 
+  function pauseCluster(forMs = Infinity): void {
+    resumeCluster();
+    const to = forMs === Infinity ? forMs : wholeSecond(time.now + forMs);
+    const annotations = forMs === Infinity ? {} : { [SUSPEND_UNTIL_ANNOTATION]: stamp(to) };
+    const metadata = { ...PAUSE, labels: { [COMPONENT_LABEL]: PAUSE_COMPONENT }, annotations };
+    api.create(resources.leases, { metadata } as unknown as Stored);
+    (seen.clusterPauses ??= []).push({ from: time.now, to });
+  }
+
+  function resumeCluster(): void {
+    if (api.find("leases", PAUSE) !== undefined) api.delete("leases", PAUSE);
+    for (const pause of seen.clusterPauses ?? []) pause.to = Math.min(pause.to, time.now);
+  }
+
+  /** Whatever has brought this suspendUntil into the spec, also a restore. */
+  function noteEndOfSuspension(name: string): void {
+    const object = api.find("lockedcronjobs", { namespace, name }) as LockedCronJob | undefined;
+    const { specs } = seen.subjects.find(({ uid }) => uid === object?.metadata.uid) ?? {};
+    const { suspend, suspendUntil = "" } = object?.spec ?? {};
+    if (suspend === true || !(Date.parse(suspendUntil) <= time.now) || !specs?.at(-1)!.suspended)
+      return;
+    specs.push({ ...specs.at(-1)!, from: time.now, suspended: false });
+  }
+
   function act(step: Act): void {
+    if (step.do === "pauseCluster" || step.do === "resumeCluster") {
+      say?.(`PERSON ${step.do}`);
+      return step.do === "pauseCluster" ? pauseCluster(step.forMs) : resumeCluster();
+    }
     const plan = plans[step.job]!;
     if (step.do === "create") return create(plan, step);
     const place = { namespace, name: plan.name };
@@ -145,36 +138,45 @@ export function createPeople(
     const edit = (spec: object): void => void api.patch("lockedcronjobs", place, { spec });
     const annotate = (annotations: object): void =>
       void api.patch("lockedcronjobs", place, { metadata: { annotations } });
-    requests++;
-    const id = ("id" in step ? step.id : undefined) ?? `request-${requests}`;
+    acts++;
     switch (step.do) {
       case "editSchedule":
-        subject.specs.push({ ...now, from: time.now, every: step.every });
-        return edit({ schedule: cronOf(step.every) });
+        subject.specs.push({ ...now, from: time.now, every: step.every, offsetMs: 0 });
+        return edit(scheduleOf({ ...plan, every: step.every, isInterval: false }));
       case "editNoTime":
-        return edit({ notAfter: `${2099 + requests}-01-01T00:00:00Z` });
+        return edit(
+          plan.notAfterMs === undefined
+            ? { notAfter: `${2099 + acts}-01-01T00:00:00Z` }
+            : { hashSeed: `${acts}` },
+        );
       case "suspend":
-      case "resume":
+      case "resume": {
         subject.specs.push({ ...now, from: time.now, suspended: step.do === "suspend" });
-        return edit({ suspend: step.do === "suspend" });
+        if (step.forMs === undefined)
+          return edit({ suspend: step.do === "suspend", suspendUntil: null });
+        const until = wholeSecond(time.now + step.forMs);
+        time.after(until - time.now, () => noteEndOfSuspension(plan.name));
+        return edit({ suspend: false, suspendUntil: stamp(until) });
+      }
+      case "suspendJobs":
+      case "resumeJobs":
+        return edit({ jobTemplate: { spec: { suspend: step.do === "suspendJobs" } } });
+      case "deleteLedger":
+        return api.find("ledgers", place) && api.delete("ledgers", place);
       case "breakImage":
       case "fixImage": {
         const spec = podSpecWith(step.do === "fixImage" ? "report:2" : MISSING_IMAGE);
         return edit({ jobTemplate: { spec: { template: { spec } } } });
       }
       case "trigger":
-        subject.requests.push({ at: time.now, kind: "trigger", id, runs: 1, beside: step.beside });
-        return annotate({
-          [TRIGGER_ANNOTATION]: id,
-          [TRIGGER_POLICY_ANNOTATION]: step.beside ? "Override" : null,
-        });
-      case "backfill": {
-        const { beside } = step;
-        subject.requests.push({ at: time.now, kind: "backfill", id, runs: 2, beside });
-        const range = { from: stamp(BEGIN - now.every * 1000), to: stamp(BEGIN) };
-        const request = { id, ...range, policy: beside ? "Allow" : "Forbid" };
-        return annotate({ [BACKFILL_ANNOTATION]: JSON.stringify(request) });
-      }
+      case "backfill":
+      case "retry":
+        return ask(
+          subject,
+          api.get("lockedcronjobs", place) as LockedCronJob,
+          step,
+          `request-${acts}`,
+        );
       case "stopRuns":
         return annotate(stop(subject, api.get("lockedcronjobs", place) as LockedCronJob));
       case "deleteJob": {
@@ -208,7 +210,10 @@ export function createPeople(
       const spec = subject.specs.findLast(({ from }) => from <= backupAt);
       if (isThere && spec !== subject.specs.at(-1))
         subject.specs.push({ ...spec!, from: time.now });
+      noteEndOfSuspension(subject.name);
     }
+    // The snapshot may have brought a pause of the cluster back.
+    resumeCluster();
     seen.subjects.sort((a, b) => Math.sign(a.deletedAt - b.deletedAt) || 0);
   }
 

@@ -8,6 +8,7 @@ import type { Controller, ControllerOptions } from "../../../src/controller/opti
 import { messageOf } from "../../../src/base/text.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { ignoring } from "../../builders/ignored.ts";
+import { NOTICE_MS } from "../judge/faults.ts";
 import type { Fault, Seen } from "../judge/seen.ts";
 import type { Crash } from "../plan.ts";
 import type { Stored } from "./api-server.ts";
@@ -63,16 +64,25 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
   const slots: Replica[] = [];
   /** Crashes that wait for their step of the protocol. */
   const armed = new Set<Crash>();
+  /** The slots whose fault never ends. */
+  const broken = new Set<number>();
   let lastWriter = 0;
   let processes = 0;
   /** No process can start. */
   let isDown = false;
+  let hasWorked = false;
   let outage: Fault | undefined;
 
   function noteOutage(): void {
-    const works = slots.some(({ host, isReady }) => isReady && host.state === "awake");
+    const works = slots.some(
+      ({ host, isReady }) => isReady && host.state === "awake" && !broken.has(host.slot),
+    );
     if (works && outage !== undefined) {
       outage.to = time.now;
+      // To start for the first time is no fault.
+      if (!hasWorked && outage.to - outage.from < NOTICE_MS)
+        seen.faults.splice(seen.faults.indexOf(outage), 1);
+      hasWorked = true;
       outage = undefined;
     } else if (!works && outage === undefined) {
       outage = { kind: "outage", from: time.now, to: Infinity };
@@ -241,6 +251,18 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
     },
     /** Crashes whose step has not come do not happen any more. */
     disarm: (): void => armed.clear(),
+    /** One replica has to work again. The others stay as they are, so that no lucky restart hides a standstill. */
+    heal(): void {
+      if (outage === undefined) return;
+      const { host, pod } = slots.find((one) => !broken.has(one.host.slot))!;
+      say?.(`HEALING: a new process takes the place of ${host.name}`);
+      host.state = "dead";
+      start(host.slot, api.find("pods", pod.metadata) ?? newPod());
+    },
+    breakForGood(slot: number): void {
+      broken.add(slot);
+      noteOutage();
+    },
     cutOff(slot: number | undefined): void {
       for (const one of slots) if ((slot ?? one.host.slot) === one.host.slot) one.breakWatches();
     },

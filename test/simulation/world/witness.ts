@@ -1,4 +1,5 @@
 /** Writes down what anyone with kubectl could see. */
+import { isDeepStrictEqual } from "node:util";
 import {
   MANUAL_ANNOTATION,
   PLACEHOLDER_ANNOTATION,
@@ -6,8 +7,14 @@ import {
   TOKEN_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
-import { entryOfLine, type Run, type Seen } from "../judge/seen.ts";
+import type { JobTemplate } from "../../../src/api/spec/job.ts";
+import type { Ledger, Run as LedgerRun } from "../../../src/domain/ledger/ledger.ts";
+import { isManual } from "../judge/model.ts";
+import { entryOfLine, type Run, type Seen, type Subject, type Wait } from "../judge/seen.ts";
 import type { Stage } from "./stage.ts";
+
+/** The variable that a trigger may set. */
+export const VARIABLE = "MONTH";
 
 /** Of a simulated cluster, or of a real one. */
 interface Scene extends Partial<Pick<Stage, "say" | "sentAt">> {
@@ -28,16 +35,21 @@ export function startWitness(stage: Scene, seen: Seen) {
   /** The lines that each name has had. A successor takes over some of them. */
   const lines = new Set<string>();
 
-  function noteCreated({ metadata }: Job): void {
+  function noteCreated({ metadata, spec }: Job): void {
     const { name, uid, annotations = {}, ownerReferences } = metadata;
     const placeholder = annotations[PLACEHOLDER_ANNOTATION];
     say?.(`Job ${name} is created${placeholder === undefined ? "" : `: placeholder`}`);
     if (placeholder !== undefined) return;
+    const subject = subjectOf(ownerReferences?.[0]?.uid);
+    const { atLeastSeconds } = subject?.rules ?? {};
+    const { containers } = (spec as JobTemplate["spec"]).template.spec;
     const run: Run = {
       job: name,
       time: Date.parse(annotations[TICK_ANNOTATION] ?? ""),
       token: Number(annotations[TOKEN_ANNOTATION]),
       request: annotations[MANUAL_ANNOTATION]?.split("/")[1],
+      env: containers[0]?.env?.find((one) => one.name === VARIABLE)?.value,
+      ...(atLeastSeconds !== undefined && { keptUntil: time.now + atLeastSeconds * 1000 }),
       sentAt: stage.sentAt ?? time.now,
       createdAt: time.now,
       podAt: Infinity,
@@ -48,7 +60,24 @@ export function startWitness(stage: Scene, seen: Seen) {
       deletedAt: Infinity,
     };
     runs.set(uid, run);
-    subjectOf(ownerReferences?.[0]?.uid)?.runs.push(run);
+    subject?.runs.push(run);
+    for (const claim of subject?.claims ?? [])
+      if (claim.job === name) claim.to = Math.min(claim.to, time.now);
+  }
+
+  /** `status.active` shows them, too, but later. */
+  function noteClaims(subject: Subject, open: readonly LedgerRun[]): void {
+    const jobs = open
+      .filter((run) => run.jobUID === undefined && run.formerOwner === undefined)
+      .map(({ jobName }) => jobName);
+    for (const claim of subject.claims)
+      if (!jobs.includes(claim.job)) claim.to = Math.min(claim.to, time.now);
+    for (const job of jobs) {
+      const isKnown = subject.claims.some((claim) => claim.job === job && claim.to === Infinity);
+      if (isKnown || subject.runs.some((run) => run.job === job)) continue;
+      say?.(`    ${job} is claimed`);
+      subject.claims.push({ job, isManual: isManual({ job }), from: time.now, to: Infinity });
+    }
   }
 
   api.on<Job>("jobs", ({ before, after }) => {
@@ -89,9 +118,21 @@ export function startWitness(stage: Scene, seen: Seen) {
   // `lockedcron history` reads the newest lines here, too.
   api.on<StoredRecord>("ledgers", ({ before, after }) => {
     if (after?.spec.contents === undefined) return;
-    const { owner, runs: open, past = { count: 0, lines: [] } } = JSON.parse(after.spec.contents);
+    const ledger = JSON.parse(after.spec.contents) as Ledger;
+    const {
+      owner,
+      runs: open,
+      past = { count: 0, lines: [] },
+      consecutiveFailures: count = 0,
+    } = ledger;
+    for (const subject of seen.subjects) {
+      if (subject.name === after.metadata.name)
+        noteClaims(subject, subject.uid === owner ? open : []);
+    }
+    const { failures } = subjectOf(owner) ?? {};
+    if (failures?.at(-1)?.count !== count) failures?.push({ at: time.now, count });
     for (const { jobUID } of open) {
-      const run = runs.get(jobUID);
+      const run = runs.get(jobUID ?? "");
       if (run !== undefined) run.recordedAt ??= time.now;
     }
     const isFirst = before?.spec.contents === undefined;
@@ -125,6 +166,19 @@ export function startWitness(stage: Scene, seen: Seen) {
     if (last?.reason === reason && last.message === message) return;
     say?.(`STATUS of ${subject.name}: Ready=${status} ${reason}: ${message.slice(0, 140)}`);
     subject.statuses.push({ at: time.now, ready: status === "True", reason, message });
+  });
+
+  api.on<LockedCronJob>("lockedcronjobs", ({ after }) => {
+    const { waiting: entries = [] } = (after?.status ?? {}) as { waiting?: Wait[] };
+    const subject = subjectOf(after?.metadata.uid);
+    if (subject === undefined || isDeepStrictEqual(subject.waits.at(-1)?.entries ?? [], entries))
+      return;
+    const told = entries.map(
+      (one) =>
+        `${one.source} ${one.request ?? ""} ${one.scheduledTime?.slice(14) ?? ""} ${one.reason} on ${one.on.name}`,
+    );
+    say?.(`WAITING of ${subject.name}: ${told.join("; ") || "nothing"}`);
+    subject.waits.push({ at: time.now, entries });
   });
 
   return {

@@ -1,15 +1,26 @@
 /** Plays one plan, and returns what was seen. */
-import "./stand-ins.ts";
-import { calmAt } from "../judge/faults.ts";
-import type { Seen } from "../judge/seen.ts";
-import type { Plan } from "../plan.ts";
+import { lendTime } from "./stand-ins.ts";
+import { mulberry32 } from "../../builders/random.ts";
+import { calmAt, NOTICE_MS, STEP_MS } from "../judge/faults.ts";
+import type { Fault, Seen } from "../judge/seen.ts";
+import type { JobPlan, Plan } from "../plan.ts";
 import { createCluster } from "./cluster.ts";
 import { createStage, type Tell } from "./stage.ts";
 import { BEGIN } from "./time.ts";
 
 export const CREATED_MS = 1_500;
-/** The history goes on for so long after the operator should have recovered. */
-export const TAIL_MS = 25_000;
+/** After the recovery, so many scheduled times have to show that all is well. */
+const LATER_TIMES = 3;
+
+/** The second phase lasts until the first job has had its later times, and a step for the last one. */
+export function endOfHistory(now: number, faults: readonly Fault[], { every }: JobPlan): number {
+  const stepMs = every * 1000;
+  return (
+    (Math.floor(Math.max(now, calmAt(faults)) / stepMs) + LATER_TIMES) * stepMs +
+    STEP_MS +
+    NOTICE_MS
+  );
+}
 
 export async function play(plan: Plan, tell?: Tell): Promise<Seen> {
   const stage = createStage(plan.seed, tell);
@@ -20,13 +31,17 @@ export async function play(plan: Plan, tell?: Tell): Promise<Seen> {
   for (const job of plan.jobs) time.after(CREATED_MS, () => people.create(job));
   for (const step of plan.steps) time.after(step.at, () => take(step));
 
+  const giveBack = lendTime(time, mulberry32(plan.seed));
   await noteErrors(seen.errors, async () => {
     await time.runUntil(BEGIN + plan.lastsMs);
     replicas.disarm();
-    // After a restore, two more times have to show that the schedule goes on.
-    const moreMs = seen.beforeRestore === undefined ? 0 : 2_000 * plan.jobs[0]!.every;
-    await time.runUntil(Math.max(time.now, calmAt(seen.faults)) + TAIL_MS + moreMs);
+    replicas.heal();
+    // A replica that was healed is ready by then.
+    await time.runUntil(time.now + NOTICE_MS);
+    const end = endOfHistory(time.now, seen.faults, plan.jobs[0]!);
+    await time.runUntil(Math.max(end, time.now + (plan.lingersMs ?? 0)));
   });
+  giveBack();
   seen.end = time.now;
   stage.say?.(`REQUESTS ${JSON.stringify(Object.fromEntries(stage.requests))}`);
   return seen;

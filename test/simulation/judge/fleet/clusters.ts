@@ -4,30 +4,23 @@ import {
   beforeClear,
   covers,
   excusesOf,
+  joined,
   isCrash,
   meets,
   NOTICE_MS,
   STEP_MS,
   type Span,
 } from "../faults.ts";
-import { activeSpan, believedAt, type Model } from "../model.ts";
+import { believedAt, type Model } from "../model.ts";
 import { piecesOf, trueStatus } from "../progress.ts";
 import { resultsKept, rightStops } from "../records.ts";
-import type { Fault, Run, Subject, Violation } from "../seen.ts";
+import { activeSpan, type Fault, type Run, type Subject, type Violation } from "../seen.ts";
 import { delaysOf } from "../starts.ts";
 import { withSuccessors } from "../successors.ts";
 import { RANK_MS, type Merged } from "./delays.ts";
 import { hasNeverBegun, isVoid } from "./merge.ts";
 import { failuresOf, type Phase } from "./phases.ts";
-import {
-  copiesOf,
-  drainsOf,
-  isSilence,
-  joined,
-  ORDER_MS,
-  troublesOf,
-  type FleetSeen,
-} from "./seen.ts";
+import { copiesOf, drainsOf, isSilence, ORDER_MS, troublesOf, type FleetSeen } from "./seen.ts";
 
 /** "After 60 s of silence", and the next look at the votes. Its signs may go on until its Lease is over. */
 const TELL_SILENT_MS = 60_000;
@@ -177,7 +170,7 @@ function trueReady(
     .map(activeSpan);
   const pieces = piecesOf({
     ...all,
-    requests: all.requests.filter(({ site }) => site === i),
+    asked: all.asked.filter(({ request }) => request.site === i),
   }).filter(({ from }) => !covers(taken, from));
   // The holder tells the others when its first try has failed.
   const refusals = sites.flatMap((site) =>

@@ -3,21 +3,21 @@ import {
   afterClear,
   covers,
   excusesOf,
+  joined,
   isCrash,
   meets,
   NOTICE_MS,
   STEP_MS,
   type Span,
 } from "../faults.ts";
-import { activeSpan, decidedAt, has, modelOf, type Model } from "../model.ts";
+import { decidedAt, has, modelOf, type Model } from "../model.ts";
 import { assignMisses } from "../records.ts";
-import type { Fault, Subject } from "../seen.ts";
+import { activeSpan, type Fault, type Subject } from "../seen.ts";
 import { isVoid } from "./merge.ts";
 import type { Phase } from "./phases.ts";
 import {
   edgesOf,
   isSilence,
-  joined,
   ORDER_MS,
   stretchesOf,
   troublesOf,
@@ -171,7 +171,7 @@ function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Mod
   if (recent.every(({ specs }) => specs[i] === undefined) && !m.runs.some((run) => run.site === i))
     return false;
   if (recent.some(({ specs }) => specs[i]?.isOutside === true && !specs[i].suspended)) return true;
-  const excludes = m.rules.policy !== "Allow" || m.rules.mutex !== undefined;
+  const excludes = m.rules.policy !== "Allow" || m.rules.mutexes !== undefined;
   const turns = m.runs.map((run) => ({
     site: run.site,
     from: run.sentAt,
@@ -179,7 +179,7 @@ function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Mod
   }));
   if (turns.some((turn) => turn.site === i && covers([turn], at))) return true;
   if (turns.some(({ from, to }) => from < at - NOTICE_MS && at + NOTICE_MS < to)) {
-    if (m.rules.mutex === undefined) return false;
+    if (m.rules.mutexes === undefined) return false;
   }
   const earlier = site.faults.filter(({ from }) => site.builtAt < from && from < at);
   const crashes = earlier.filter(isCrash).map(({ from }) => ({ from, to: from + 2 * STEP_MS }));
@@ -187,7 +187,7 @@ function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Mod
     ({ id, site: asked, at: since, runs }) =>
       asked === i &&
       since <= at &&
-      m.runs.filter((run) => run.request === id && run.createdAt < at).length < runs,
+      m.runs.filter((run) => run.request === id && run.createdAt < at).length < runs.length,
   );
   return (
     isAsked ||

@@ -15,7 +15,7 @@ import { isSplit, mergedOf } from "./merge.ts";
 import { phasesOf } from "./phases.ts";
 import { specAt, type FleetSeen } from "./seen.ts";
 
-/** The earliest one first. */
+/** The earliest one first, with those that a user page allows. */
 export function judgeFleet(fleet: FleetSeen): Violation[] {
   const all = fleet.jobs.flatMap((job): Merged[] => {
     const phases = phasesOf(fleet, job);

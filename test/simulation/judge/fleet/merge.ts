@@ -4,20 +4,27 @@ import {
   beforeClear,
   covers,
   excusesOf,
+  joined,
   meets,
   NOTICE_MS,
   STEP_MS,
   type Span,
 } from "../faults.ts";
-import { activeSpan } from "../model.ts";
-import { isMiss } from "../records.ts";
-import type { Entry, Request, Run, Spec, Subject } from "../seen.ts";
+import { isMiss } from "../model.ts";
+import {
+  activeSpan,
+  nothingSeen,
+  type Entry,
+  type Request,
+  type Run,
+  type Spec,
+  type Subject,
+} from "../seen.ts";
 import type { Phase } from "./phases.ts";
 import {
   copiesOf,
   drainsOf,
   isSilence,
-  joined,
   specAt,
   troublesOf,
   type FleetJob,
@@ -66,10 +73,11 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     if (!hasNeverBegun(run) && !isDecidedAgain(run, { runs, entries, requests }, phases)) continue;
     run.request = `${VOID} ${i}`;
     const at = run.sentAt;
-    requests.unshift({ at, until: at, kind: "trigger", id: run.request, runs: 1, beside: false });
+    requests.unshift({ at, until: at, kind: "trigger", id: run.request, runs: [], beside: false });
   }
   const absences = joined(phases.filter(({ specs }) => specs.every((spec) => spec === undefined)));
   return {
+    ...nothingSeen(),
     name,
     uid: name,
     rules,
@@ -85,9 +93,7 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     requests,
     runs,
     entries: entries.filter((entry) => !isUnheard(entry)),
-    stops: [],
-    statuses: [],
-    warnings: [],
+    claims: ofAll(({ claims }) => claims),
   };
 }
 

@@ -52,17 +52,6 @@ export const isSilence = ({ kind, isPartial }: Fault): boolean =>
 /** When its own faults excuse this cluster. */
 export const troublesOf = ({ faults }: SiteSeen): Span[] => excusesOf(faults);
 
-/** Those that touch each other become one. In order. */
-export function joined(spans: readonly Span[]): Span[] {
-  const all: Span[] = [];
-  for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
-    const last = all.at(-1);
-    if (last !== undefined && from <= last.to) last.to = Math.max(last.to, to);
-    else all.push({ from, to });
-  }
-  return all;
-}
-
 /** From each of these moments to the next one. */
 export function stretchesOf(moments: readonly number[]): Span[] {
   const sorted = [...new Set(moments)].filter(Number.isFinite).sort((a, b) => a - b);

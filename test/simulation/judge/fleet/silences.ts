@@ -1,13 +1,6 @@
 /** A cluster that is silent: whether the others have to wait for it, and until when. */
-import { afterClear, covers, excusesOf, isCrash, NOTICE_MS, type Span } from "../faults.ts";
-import {
-  isSilence,
-  joined,
-  ORDER_MS,
-  type FleetJob,
-  type FleetSeen,
-  type SiteSeen,
-} from "./seen.ts";
+import { afterClear, covers, excusesOf, joined, isCrash, NOTICE_MS, type Span } from "../faults.ts";
+import { isSilence, ORDER_MS, type FleetJob, type FleetSeen, type SiteSeen } from "./seen.ts";
 
 /** "They wait until 5 minutes after its last sign of life." */
 const LOST_MS = 300_000;

@@ -1,0 +1,83 @@
+/** All that the judge of one cluster allows beyond its rules. A sweep counts the histories in which each one has changed a verdict. */
+interface Allowance {
+  what: string;
+  /** The user page that says so, in docs/. */
+  page: string;
+  /** The largest share of the histories of a sweep that may need it: about one and a half times the measured share. */
+  limit: number;
+}
+
+export const EXEMPTIONS = {
+  recovery: {
+    what: "a run is late during a fault, or in the fixed time after it",
+    page: "overlap-and-late-runs.md#after-an-outage",
+    limit: 0.5,
+  },
+  restore: {
+    what: "after a restore, results and edits since the backup are unknown",
+    page: "backup-and-restore.md#what-cannot-be-known",
+    limit: 0.15,
+  },
+  launchAcrossRestore: {
+    what: "a Job that was being created at the backup is created again",
+    page: "backup-and-restore.md#what-cannot-be-known",
+    limit: 0.0002,
+  },
+  unseenEdit: {
+    what: "a time between an edit and its notice has no record",
+    page: "schedules.md#after-you-edit-a-schedule",
+    limit: 0.1,
+  },
+  unseenDeletion: {
+    what: "a time between a deletion during a fault and the successor has no record",
+    page: "backup-and-restore.md#delete-and-create",
+    limit: 0.1,
+  },
+  resultOfPredecessor: {
+    what: "the result of a run is deleted with its LockedCronJob",
+    page: "backup-and-restore.md#delete-and-create",
+    limit: 0.1,
+  },
+  lateJobOfPredecessor: {
+    what: "a POST of a deleted LockedCronJob arrives after a run of its successor",
+    page: "backup-and-restore.md#delete-and-create",
+    limit: 0.0002,
+  },
+  unseenResult: {
+    what: "a person deletes a finished Job before a replica has seen its result",
+    page: "reference/reasons.md",
+    limit: 0.01,
+  },
+  unseenRequest: {
+    what: "a request is replaced in its annotation before a replica could record it",
+    page: "daily-use.md#run-it-now",
+    limit: 0.1,
+  },
+  claimBeforeBackfill: {
+    what: "a backfill repeats a time that the schedule had claimed before it saw the request",
+    page: "daily-use.md#run-any-past-time-again",
+    limit: 0.1,
+  },
+  stuckWaiter: {
+    what: "a run passes an older waiter that does not take its mutexes",
+    page: "never-twice.md#two-jobs-that-never-run-together",
+    limit: 0.1,
+  },
+  causeInOtherStatus: {
+    what: "a job is Ready while it waits for the mutex of a job that is not",
+    page: "never-twice.md#two-jobs-that-never-run-together",
+    limit: 0.1,
+  },
+} as const satisfies Record<string, Allowance>;
+
+export type Exemption = keyof typeof EXEMPTIONS;
+
+/** A share says nothing until the limit stands for so many histories. */
+const ENOUGH = 30;
+
+/** Why this count of histories fails a sweep. An exemption that never applies has to go. */
+export function objectionTo(name: Exemption, count: number, histories: number): string | undefined {
+  const most = EXEMPTIONS[name].limit * histories;
+  if (count > Math.max(most, ENOUGH)) return "above its limit";
+  return count === 0 && most >= ENOUGH ? "never needed" : undefined;
+}

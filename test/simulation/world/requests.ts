@@ -1,0 +1,133 @@
+/** People ask for manual runs: with the code of the commands, or with `kubectl annotate`. */
+import {
+  BACKFILL_ANNOTATION,
+  TRIGGER_ANNOTATION,
+  TRIGGER_POLICY_ANNOTATION,
+} from "../../../src/api/names.ts";
+import type { LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
+import { backfillRequested, runRequested } from "../../../src/client/requests/manual-runs.ts";
+import { retryRequested } from "../../../src/client/requests/retry.ts";
+import { runOfLine } from "../../../src/domain/history/past-run.ts";
+import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { Refusal } from "../../../src/domain/manual/change.ts";
+import { manualJobName } from "../../../src/domain/manual/manual.ts";
+import { has } from "../judge/model.ts";
+import type { Request, Subject } from "../judge/seen.ts";
+import type { Act } from "../plan.ts";
+import type { Stage } from "./stage.ts";
+import { BEGIN, stamp } from "./time.ts";
+import { VARIABLE } from "./witness.ts";
+
+type Asking = Extract<Act, { beside: boolean }>;
+
+/** What is written, and what the person expects of it. */
+interface Written extends Pick<Request, "kind" | "beside" | "env" | "policyOf"> {
+  annotations: Record<string, string | null>;
+  times: number[];
+  /** No later request may take its place, wherever it is written. */
+  isKept?: boolean;
+}
+
+export function createRequests({ time, api, say }: Stage) {
+  /** The request that each annotation of each LockedCronJob had last. */
+  const holders = new Map<string, Request>();
+  const keyOf = ({ metadata }: LockedCronJob, annotation: string): string =>
+    `${metadata.uid} ${annotation}`;
+
+  function trigger(
+    object: LockedCronJob,
+    { beside, by, env: hasEnv }: Asking,
+    id: string,
+  ): Written {
+    const env = hasEnv === true ? id : undefined;
+    const changes = env === undefined ? {} : { env: { [VARIABLE]: env } };
+    const asked = { kind: "trigger" as const, times: [NaN], beside, env };
+    if (by === "command")
+      return {
+        ...asked,
+        isKept: true,
+        ...runRequested(object, { id, override: beside, changes }).body,
+      };
+    const annotations: Written["annotations"] = {
+      [TRIGGER_ANNOTATION]: env === undefined ? id : JSON.stringify({ id, ...changes }),
+    };
+    if (beside || by === undefined)
+      annotations[TRIGGER_POLICY_ANNOTATION] = beside ? "Override" : null;
+    if (
+      TRIGGER_POLICY_ANNOTATION in annotations ||
+      object.metadata.annotations?.[TRIGGER_POLICY_ANNOTATION] === undefined
+    ) {
+      return { ...asked, annotations };
+    }
+    return {
+      ...asked,
+      annotations,
+      beside: true,
+      policyOf: holders.get(keyOf(object, TRIGGER_POLICY_ANNOTATION))?.id,
+    };
+  }
+
+  function backfill(subject: Subject, object: LockedCronJob, step: Asking, id: string): Written {
+    const spec = subject.specs.at(-1)!;
+    const { every, offsetMs = 0 } = spec;
+    const { beside, by, latest } = step;
+    const stepMs = every * 1000;
+    const end = latest === undefined ? BEGIN : time.now;
+    const to = end - ((end - offsetMs) % stepMs);
+    const all = Array.from({ length: latest ?? 2 }, (_, i) => to - i * stepMs).reverse();
+    const [from = to] = all;
+    const policy = beside ? "Allow" : "Forbid";
+    // Only the command knows where an `@every` has to begin.
+    const annotations =
+      by === "command" || offsetMs !== 0
+        ? backfillRequested(object, { id, from, to, policy }, time.now).body.annotations
+        : {
+            [BACKFILL_ANNOTATION]: JSON.stringify({ id, from: stamp(from), to: stamp(to), policy }),
+          };
+    return { kind: "backfill", beside, annotations, times: all.filter((one) => has(spec, one)) };
+  }
+
+  function retry(object: LockedCronJob, id: string): Written {
+    const { contents } =
+      (api.find("ledgers", object.metadata) as StoredRecord | undefined)?.spec ?? {};
+    if (contents === undefined) throw new Refusal("the operator has no record of its runs");
+    const ledger = JSON.parse(contents) as Ledger;
+    const past = (ledger.past?.lines ?? []).flatMap((line) => runOfLine(line) ?? []);
+    const { body, tick, text } = retryRequested({ object, ledger, past }, { id }, time.now);
+    if (body === undefined) throw new Refusal(text);
+    const beside = JSON.parse(body.annotations[BACKFILL_ANNOTATION] ?? "{}").policy === "Allow";
+    return { kind: "backfill", beside, annotations: body.annotations, times: [tick] };
+  }
+
+  function write(subject: Subject, object: LockedCronJob, id: string, written: Written): void {
+    const { annotations, times, isKept, ...asked } = written;
+    const runs = times.map((tick) => ({
+      time: tick,
+      job: manualJobName(subject.name, { id, kind: asked.kind }, tick),
+    }));
+    const request: Request = { ...asked, at: time.now, id, runs };
+    subject.requests.push(request);
+    for (const annotation of Object.keys(annotations)) {
+      const before = holders.get(keyOf(object, annotation));
+      holders.set(keyOf(object, annotation), request);
+      if (annotation === TRIGGER_POLICY_ANNOTATION) continue;
+      if (before !== undefined) before.replacedAt = time.now;
+      if (isKept === true) holders.delete(keyOf(object, annotation));
+    }
+    say?.(`       ${id} asks for ${runs.map(({ job }) => job).join(", ")}`);
+    api.patch("lockedcronjobs", object.metadata, { metadata: { annotations } });
+  }
+
+  return (subject: Subject, object: LockedCronJob, step: Act, fallbackId: string): void => {
+    const id = ("id" in step ? step.id : undefined) ?? fallbackId;
+    try {
+      if (!("beside" in step)) return write(subject, object, id, retry(object, id));
+      if (step.do === "backfill")
+        return write(subject, object, id, backfill(subject, object, step, id));
+      write(subject, object, id, trigger(object, step, id));
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      say?.(`       it is refused: ${error.message.slice(0, 100)}`);
+    }
+  };
+}
