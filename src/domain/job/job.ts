@@ -50,6 +50,8 @@ export interface JobView {
   shortLived?: true;
   /** It should have a pod that is ready, and has none. */
   unready?: true;
+  /** The Job has not ended, and has `spec.suspend: true`. A queue such as Kueue, a person or the operator has set it. */
+  suspended?: true;
   /** It has had no pod so far, as the Job controller reports. If it has failed, it never gets one. */
   podless?: true;
   /** The operator has ended it, because it got no pod. */
@@ -155,6 +157,7 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
     cascades: flag(metadata.finalizers?.some((name) => CASCADE_FINALIZERS.includes(name))),
     shortLived: flag((spec?.ttlSecondsAfterFinished ?? Infinity) < SHORT_TTL),
     unready: flag(!isOver && !isSuspended && ready === 0),
+    suspended: flag(!isOver && spec?.["suspend"] === true),
     podless: flag(isPodless(job)),
     expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
