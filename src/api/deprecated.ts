@@ -1,7 +1,7 @@
 /** Deprecated names of the API, and how to read an object that has them. */
 import type { DecisionRecord, LockedCronJobStatus } from "./types.ts";
 
-/** @deprecated The operator does not give these reasons. A stored status or event may have one. */
+/** @deprecated Of these, the operator gives only LockHeld, which is in `Reason`. A stored status or event may have one. */
 export const DeprecatedReason = {
   LockHeld: "LockHeld",
   MutexClash: "MutexClash",

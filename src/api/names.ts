@@ -54,6 +54,8 @@ export const LOCK_TERMS_ANNOTATION = `${GROUP}/lock`;
 /** On a LockedCronJob, set by people: start one run now, once for each id; `Override`: beside any active run. */
 export const TRIGGER_ANNOTATION = `${GROUP}/trigger`;
 export const TRIGGER_POLICY_ANNOTATION = `${GROUP}/trigger-policy`;
+/** The same with any ending, for requests that wait side by side. The operator removes each one when it has taken it. */
+export const QUEUED_TRIGGER_PREFIX = `${TRIGGER_ANNOTATION}.`;
 /** On a LockedCronJob, set by people: run a past range again, once for each id. JSON. */
 export const BACKFILL_ANNOTATION = `${GROUP}/backfill`;
 /** On a LockedCronJob, set by the commands and the page: the id of the request, and the name of its user. JSON. */

@@ -21,6 +21,10 @@ export const LATE: Rows = {
     "Find out why the active run takes so long, or run less often.",
   ],
   LaunchInProgress: ["The Job of the last run is being created. This run waits.", "Nothing."],
+  LockHeld: [
+    "Another program has the lock of this job in Redis. The run waits until it is free.",
+    "The message names the holder. If it is another cluster, give each cluster its own `clusterId`.",
+  ],
   MissSchedule: [
     "A run will never start. This is the event for all missed runs.",
     "The message says why.",
@@ -41,9 +45,17 @@ export const LATE: Rows = {
     "More runs waited than `queueLimit` allows. The oldest do not start.",
     "Run less often, or raise `queueLimit`.",
   ],
+  RunWaiting: [
+    "A run has begun to wait. `status.waiting` has the same reason.",
+    "The message says why.",
+  ],
+  ScheduleGoesFirst: [
+    "The schedule has still to start or to skip the next time of a backfill. The backfill waits.",
+    "Nothing.",
+  ],
   ScheduleChanged: ["The schedule was edited, and does not have this time any more.", "Nothing."],
   Superseded: [
-    "Several runs were late. Only the latest starts.",
+    "Several runs were late, and only the latest starts. Or another request replaced it in the annotation.",
     "To start each of them, set `catchUp.policy: All`.",
   ],
   Suspended: ["The job was suspended.", "To start runs again: `lockedcron resume NAME`."],
@@ -54,10 +66,12 @@ export const LATE: Rows = {
 };
 
 export const WELL: Rows = {
-  AtLeastKept: ["The run is over. `lock.atLeastSeconds` kept its lock until now."],
+  AtLeastKept: [
+    "The run is over. `lock.atLeastSeconds` keeps its lock, and later runs wait for that.",
+  ],
   AtMostExceeded: ["It ran longer than `lock.atMostSeconds`, and was stopped."],
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],
-  Backfill: ["You asked for this run with a backfill."],
+  Backfill: ["You asked for this time with a backfill, which starts it."],
   CaughtUp: ["A missed run starts now."],
   CronJobHeld: ["The operator starts the runs of the CronJob in `cronJobRef`."],
   DaysAhead: ["No calendar in `excludes` ends within 30 days."],
@@ -105,7 +119,6 @@ export const WELL: Rows = {
 
 /** The operator does not give these. */
 export const DEPRECATED: Rows = {
-  LockHeld: ["Another replica is elected. It starts the run."],
   MutexClash: [
     "A Lease of another program had the name of a mutex. Mutexes have their own kind, so this cannot happen.",
   ],

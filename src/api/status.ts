@@ -77,3 +77,28 @@ export interface FleetStatus {
   /** The trigger of this cluster was passed to the one that has the turn, and runs there. */
   passedOn?: { trigger: string; cluster: string };
 }
+
+/** What asks for a run. A retry is a backfill of one time. */
+export const RUN_SOURCES = ["Schedule", "Trigger", "Backfill"] as const;
+export type RunSource = (typeof RUN_SOURCES)[number];
+
+/** One entry of status.waiting: a run that has no Job yet, and why. Times are RFC 3339. */
+export interface WaitingStatus {
+  source: RunSource;
+  /** Absent for a trigger that is not claimed yet. */
+  scheduledTime?: string;
+  /** The id of the trigger or the backfill. */
+  request?: string;
+  /** The name that its Job will have. */
+  job?: string;
+  reason: string;
+  /** Stands behind "the run waits:". */
+  message: string;
+  on: {
+    kind: "Job" | "Mutex" | "LockedCronJob" | "CronJob" | "Lease" | "Cluster" | "Redis";
+    name: string;
+  };
+  /** The latest end of this wait. Absent: there is no limit. */
+  until?: string;
+  endsWhen: "JobEnds" | "MutexIsFree" | "TimePasses" | "BackendAnswers" | "UserActs";
+}

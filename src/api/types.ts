@@ -10,6 +10,7 @@ import type {
   LockStatus,
   ReferenceStatus,
   RestoreStatus,
+  WaitingStatus,
 } from "./status.ts";
 import type { LockedCronJobSpec } from "./spec/index.ts";
 
@@ -65,6 +66,7 @@ export interface LockedCronJobStatus {
   conditions?: Condition[];
   active?: ActiveJobReference[];
   activeCount?: number;
+  waiting?: WaitingStatus[];
   lastScheduleTime?: string;
   /** Only in a fleet: where the newest run started. */
   lastCluster?: string;

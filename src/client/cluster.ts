@@ -30,9 +30,9 @@ export async function writeChange(
 /** If the annotations of a patch ask for a manual run, they also get the name of the user. */
 export async function withUser(client: KubeClient, patch: Annotations): Promise<Annotations> {
   const set = Object.entries(patch).filter((entry): entry is [string, string] => entry[1] !== null);
-  const requests = requestsOf({ metadata: { annotations: Object.fromEntries(set) } });
-  if (requests.length === 0) return patch;
-  return { ...patch, ...userAnnotations(requests, await userOf(client)) };
+  const asked = { metadata: { annotations: Object.fromEntries(set) } };
+  if (requestsOf(asked).length === 0) return patch;
+  return { ...patch, ...userAnnotations(asked, await userOf(client)) };
 }
 
 const MAX_TRIES = 5;

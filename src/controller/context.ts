@@ -4,6 +4,8 @@ import type { EventReason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import type { AttemptFate, Decision } from "../domain/decide/index.ts";
 import type { Attempt, Ledger, Run } from "../domain/ledger/ledger.ts";
+import type { Wait } from "../domain/gates/types.ts";
+import type { MutexQueues } from "../domain/ledger/mutex-queue.ts";
 import type { Mark } from "../domain/restore/mark.ts";
 import type { Schedule } from "../domain/schedule/index.ts";
 import type { Suspension } from "../domain/suspend/suspension.ts";
@@ -122,8 +124,8 @@ export interface Elections {
 /** Who holds a mutex, and when it may be taken away; see mutexes/holders.ts. */
 export interface MutexBook {
   readonly records: MutexRecords;
-  /** The mutex that a waiting run cannot have yet, by the caches alone. */
-  busyOn(key: Key, ledger: Ledger, run: Run): string | undefined;
+  /** By the caches alone; undefined when no run of this ledger waits for mutexes. */
+  queuesFor(ledger: Ledger | undefined): MutexQueues | undefined;
   /** The caches know the holder's run, and not that it is over. */
   livesByCache(holder: string): boolean;
   /** Linearizable. ORDER: after the mutex that names the holder was read. */
@@ -183,7 +185,8 @@ export type StepResult =
   | { next: "decide"; outcome: string; error?: unknown }
   /** Only this step on a Job waits, for `ms` or for a back-off after `error`. All other steps go on. */
   | { next: "pause"; outcome: string; ms?: number; error?: unknown }
-  | { next: "again"; at: number; outcome: string; lostElection?: true }
+  /** `wait`: why Redis elects no replica. */
+  | { next: "again"; at: number; outcome: string; lostElection?: true; wait?: Wait | undefined }
   /** The Job exists. The rest of the launch can wait, so other scheduled times go first. */
   | { next: "followUp"; outcome: string }
   | { next: "retry"; error: unknown; outcome: string };

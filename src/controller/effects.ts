@@ -16,6 +16,7 @@ import {
   resume,
 } from "./ledger/change.ts";
 import { initLedger } from "./ledger/make.ts";
+import { dropRequest } from "./ledger/requests.ts";
 import { inheritJob, mayBeRestored, passRequest, restore } from "./ledger/restore.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
@@ -82,6 +83,8 @@ export async function carryOut(
       return inheritJob(c, s, d);
     case "passRequest":
       return passRequest(c, s, d);
+    case "dropRequest":
+      return dropRequest(c, s, d);
     case "launch":
     case "send":
     case "takeOver":

@@ -208,7 +208,7 @@ function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): R
     ...(owner?.spec.lock?.mutexes === undefined
       ? {}
       : { mutexes: mutexesOf(owner, c.sharedMutexNamespaces) }),
-    busyOn: (run: Run) => present && c.mutexes.busyOn(key, present, run),
+    mutexQueues: c.mutexes.queuesFor(present),
   };
   return { key, owner, record, snapshot };
 }

@@ -106,7 +106,11 @@ export function aContext(
     owners: calls("owners", parts.owners),
     elections: { ...electionsOver(locks), ...parts.elections },
     locks,
-    mutexes: calls("mutexes", { freeAllOf: () => Promise.resolve(), ...parts.mutexes }),
+    mutexes: calls("mutexes", {
+      freeAllOf: () => Promise.resolve(),
+      queuesFor: () => undefined,
+      ...parts.mutexes,
+    }),
     members: calls("members", { confirm: () => Promise.resolve(true), ...parts.members }),
     calendars: calls("calendars", parts.calendars),
     attempts: calls("attempts", parts.attempts),

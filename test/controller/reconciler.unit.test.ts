@@ -57,7 +57,6 @@ function aReconciler(
     },
     locks: { tryAcquire: async () => ({ outcome: "won" as const, isValid: () => true }) },
     attempts: { sending: () => undefined, answered: () => undefined, fateOf: () => "past" },
-    mutexes: { busyOn: () => undefined },
     events: { event: (_, _type, reason) => void told.push(reason) },
   });
   const { reconcile } = createReconciler({

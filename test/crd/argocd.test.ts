@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { TRIGGER_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { isRecord } from "../../src/base/is-record.ts";
-import { waitingTrigger } from "../../src/domain/manual/manual.ts";
+import { waitingTriggers } from "../../src/client/view/waiting.ts";
 import { resumeOf } from "../../src/domain/suspend/pause.ts";
 import { aLedger, aLockedCronJob, aRun, at, NOON } from "../../tools/samples/objects.ts";
 import { statusOf } from "../builders/status.ts";
@@ -134,7 +134,7 @@ describe("the actions", () => {
     ];
     for (const owner of owners) {
       const changed = (await after("trigger", owner)) as LockedCronJob;
-      const id = waitingTrigger(changed);
+      const id = waitingTriggers({ object: changed })[0]?.id;
       expect(Date.parse(id ?? "")).toBeGreaterThan(NOON);
       const annotations = { ...(owner.metadata.annotations && others), [TRIGGER_ANNOTATION]: id };
       expect(changed).toEqual({ ...owner, metadata: { ...owner.metadata, annotations } });

@@ -47,6 +47,7 @@ export function statusFields(document: OpenApiDocument): Fields {
       "x-kubernetes-list-type": "atomic",
     },
     activeCount: count("How many Jobs are active.", "int32"),
+    waiting: waitingField(),
     ...historyFields(),
     ...calendarFields(),
     token: count("The newest fencing token. It rises with each run.", "int64"),
@@ -111,6 +112,33 @@ function calendarFields(): Fields {
       "x-kubernetes-list-type": "atomic",
     },
     tzdata: text("Release of the time zone data that the operator uses, such as 2026f."),
+  };
+}
+
+function waitingField(): Field {
+  return {
+    description:
+      "The runs that have no Job yet, and why. Of each source it has the first claimed run, and the next one. Absent when no run waits.",
+    type: "array",
+    items: object("One run that waits.", {
+      source: { ...text("Schedule, Trigger or Backfill. A retry is a backfill."), mandatory: true },
+      scheduledTime: time(
+        "Its scheduled time. During a suspension, the oldest one. Absent for a trigger that is not claimed.",
+      ),
+      request: text("The id of the trigger or the backfill."),
+      job: text(
+        "The name that its Job will have. Absent for a scheduled time that is not claimed.",
+      ),
+      reason: { ...text("Why, in one word."), mandatory: true },
+      message: text("Why, in a sentence."),
+      on: object("What it waits for.", {
+        kind: text("Job, Mutex, LockedCronJob, CronJob, Lease, Cluster or Redis."),
+        name: text("Its name. A mutex has namespace/name, and a lock in Redis its key."),
+      }),
+      until: time("The latest end of this wait. Absent when there is no limit."),
+      endsWhen: text("JobEnds, MutexIsFree, TimePasses, BackendAnswers or UserActs."),
+    }),
+    "x-kubernetes-list-type": "atomic",
   };
 }
 

@@ -63,30 +63,33 @@ const LOOK_MS = 200;
  * After a request: warns if no operator carries it out. People who may not list the Leases wait for the answer instead.
  * @param isUrgent also wait when a replica is active
  * @param isOpen whether the request has no answer yet
+ * @returns whether it has warned
  */
 export async function warnIfUnheard(
   cluster: Cluster,
   objects: readonly LockedCronJob[],
   io: Io,
   { isUrgent = false, isOpen = awaitsAnswer }: Patience = {},
-): Promise<void> {
-  if (objects.length === 0) return;
+): Promise<boolean> {
+  if (objects.length === 0) return false;
+  const warn = (text: string): boolean => (io.error(text), true);
   const end = io.now() + ANSWER_MS;
   const then = "The request is stored, and waits.";
   const working = await workingReplicas(cluster);
   const alone = objects.filter((object) => presenceOf({ object }, working, 0) === "absent");
-  if (alone.length > 0) return io.error(absenceText("absent", then, alone));
+  if (alone.length > 0) return warn(absenceText("absent", then, alone));
   const [first] = objects;
-  if (first === undefined || (working !== undefined && !isUrgent)) return;
+  if (first === undefined || (working !== undefined && !isUrgent)) return false;
   try {
     while (isOpen(await readSeen(cluster.client, first.metadata))) {
-      if (io.now() >= end) return io.error(absenceText("unanswered", then));
+      if (io.now() >= end) return warn(absenceText("unanswered", then));
       await sleep(LOOK_MS);
     }
   } catch (error) {
     // The request is written. A script that saw a failure would send it again.
     if (!isKubeError(error)) throw error;
   }
+  return false;
 }
 
 interface Patience {

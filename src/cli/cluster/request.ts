@@ -1,11 +1,21 @@
 /** Asks the operator for runs, by an annotation on the LockedCronJob. */
 import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Change } from "../../domain/manual/change.ts";
 import type { Annotations } from "../../client/requests/manual-runs.ts";
+import { openBackfill } from "../../client/view/runs.ts";
+import { waitingTriggers, waitOf } from "../../client/view/waiting.ts";
+import { triggeredJob, type Manual } from "../../domain/manual/manual.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
-import { hasReason } from "../../kube/errors.ts";
-import { readCurrent, withUser, writeChange } from "../../client/cluster.ts";
+import { hasReason, isKubeError } from "../../kube/errors.ts";
+import {
+  readCurrent,
+  readSeen,
+  retryConflicts,
+  withUser,
+  writeChange,
+} from "../../client/cluster.ts";
 import { change, FIELD_MANAGER, lockedCronJobs, type Cluster } from "./cluster.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 import { warnIfUnheard } from "./presence.ts";
@@ -27,7 +37,7 @@ export async function request(
   cluster: Cluster,
   call: Call,
   io: Io,
-  unchecked: { id: string; annotations: Annotations } | undefined,
+  { asked, unchecked }: { asked: Manual; unchecked: Annotations | undefined },
   changeOf: (object: LockedCronJob) => Required<Change>,
 ): Promise<void> {
   const { namespace } = cluster;
@@ -37,14 +47,51 @@ export async function request(
     object = await read(cluster, call);
   } catch (error) {
     if (unchecked === undefined || !hasReason(error, "Forbidden")) throw error;
-    const annotations = await withUser(cluster.client, unchecked.annotations);
+    const annotations = await withUser(cluster.client, unchecked);
     await change({ ...cluster, name }, lockedCronJobs, { metadata: { annotations } });
-    await io.out(`${namespace}/${name}: requested (id ${unchecked.id})\n`);
+    await io.out(`${namespace}/${name}: requested (id ${asked.id})\n`);
     io.error("The request is not checked, because you may not get this LockedCronJob.\n");
     return;
   }
-  const { text, body } = changeOf(await readCurrent(cluster.client, object, io.now()));
-  await writeChange(cluster.client, object, body, FIELD_MANAGER);
-  await io.out(`${namespace}/${name}: ${text}\n`);
-  await warnIfUnheard(cluster, [object], io);
+  let isFirst = true;
+  const said = await retryConflicts(async () => {
+    if (!isFirst) object = await read(cluster, call);
+    isFirst = false;
+    const { text, body } = changeOf(await readCurrent(cluster.client, object, io.now()));
+    await writeChange(cluster.client, object, body, FIELD_MANAGER);
+    return text;
+  });
+  await io.out(`${namespace}/${name}: ${said}\n`);
+  await tellAnswer(cluster, object, asked, io);
+}
+
+/** The status follows a request within this time, ms. */
+const STATUS_MS = 3_000;
+const LOOK_MS = 200;
+
+/** After a request: says why it waits, or that no operator takes it. */
+export async function tellAnswer(
+  cluster: Cluster,
+  object: LockedCronJob,
+  { kind, id }: Manual,
+  io: Io,
+): Promise<void> {
+  if (await warnIfUnheard(cluster, [object], io)) return;
+  const end = io.now() + STATUS_MS;
+  try {
+    for (;;) {
+      const seen = await readSeen(cluster.client, object.metadata);
+      const backfill = kind === "backfill" ? openBackfill(seen) : undefined;
+      const job = backfill?.job ?? triggeredJob(object.metadata.name, id);
+      const hasBegun = (seen.ledger ?? seen.object.status)?.backfill?.id === id;
+      const isOpen = backfill ? !hasBegun : waitingTriggers(seen).some((one) => one.id === id);
+      const wait = isOpen ? waitOf(seen.object, job) : undefined;
+      if (wait !== undefined) await io.out(`It waits: ${wait.message}\n`);
+      if (wait !== undefined || !isOpen || io.now() >= end) return;
+      await sleep(LOOK_MS);
+    }
+  } catch (error) {
+    // The request is written. A script that saw a failure would send it again.
+    if (!isKubeError(error)) throw error;
+  }
 }

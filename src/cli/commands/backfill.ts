@@ -11,7 +11,7 @@ export const backfill: CommandSpec = {
   example:
     "lockedcron backfill report --namespace team --from 2026-01-01T00:00:00Z --to 2026-01-31T23:59:59Z",
   details:
-    "Starts one run for each scheduled time from --from to --to, the oldest first. It does so whether or not these times ran before.",
+    "Starts one run for each scheduled time from --from to --to, the oldest first. It does so whether or not these times ran before. A time that the schedule has still to start runs once.",
   operand: NAME,
   flags: [
     {
@@ -55,8 +55,11 @@ export const backfill: CommandSpec = {
     if (last > now) io.error(`--to: ${quote(to)} is in the future. Only past times run again.\n`);
     const range = { from: parseInstant(from) ?? NaN, to: Math.min(last, now) };
     const wanted = { id: idOf(call), ...range, policy: policy as Backfill["policy"] };
-    const unchecked = { id: wanted.id, annotations: backfillAnnotations(wanted) };
-    await request(cluster, call, io, unchecked, (object) => backfillRequested(object, wanted, now));
+    const asked = { kind: "backfill", id: wanted.id } as const;
+    const unchecked = backfillAnnotations(wanted);
+    await request(cluster, call, io, { asked, unchecked }, (object) =>
+      backfillRequested(object, wanted, now),
+    );
     return 0;
   }),
 };

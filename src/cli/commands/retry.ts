@@ -8,7 +8,7 @@ import { commandFor } from "../../domain/manual/change.ts";
 import { retryRequested, type Retried } from "../../client/requests/retry.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
-import { whyWaiting } from "../../client/view/problem.ts";
+import { whyWaiting } from "../../client/view/waiting.ts";
 import { openBackfill, openRuns } from "../../client/view/runs.ts";
 import { hasReason } from "../../kube/errors.ts";
 import { readSeen, retryConflicts, writeChange } from "../../client/cluster.ts";
@@ -16,6 +16,7 @@ import { withCluster, FIELD_MANAGER, type Cluster, type Named } from "../cluster
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { historyOf } from "./history.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
+import { tellAnswer } from "../cluster/request.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 
 export const retry: CommandSpec = {
@@ -48,7 +49,7 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     return change;
   });
   await io.out(`${namespace}/${name}: ${retried.text}\n`);
-  await warnIfUnheard(cluster, [before.object], io);
+  await tellAnswer(cluster, before.object, { kind: "backfill", id: wanted.id }, io);
   return call.switches.has("wait") ? endOf(named, retried, io) : 0;
 }
 
@@ -93,7 +94,7 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
       io.error(`Job ${job} ${how}: ${isCancelled ? "the request was cancelled" : reason}.\n`);
       return 1;
     }
-    const why = whyWaiting(object);
+    const why = whyWaiting(object, job)?.message;
     if (why !== undefined && why !== told) io.error(`Waiting for Job ${job}: ${why}\n`);
     told = why;
     await sleep(LOOK_MS);

@@ -4,14 +4,14 @@ import { keyOf, NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { viewOf } from "../../domain/job/job.ts";
-import { triggeredJob, waitingTrigger } from "../../domain/manual/manual.ts";
+import { triggeredJob } from "../../domain/manual/manual.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
 import { isRun, openBackfill } from "../../client/view/runs.ts";
 import { commandFor } from "../../domain/manual/change.ts";
-import { whyWaiting } from "../../client/view/problem.ts";
+import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn, parseSpec } from "../../domain/schedule/index.ts";
 import { inWords } from "../../client/view/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
@@ -179,26 +179,35 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
   const withoutJob = (status?.active ?? []).filter(
     ({ name }) => !found.jobs.some(({ metadata }) => metadata.name === name),
   );
-  const waits = whyWaiting(object);
-  const asked = waitingTrigger(object);
-  const there = passedTo(object, asked);
+  const waits = (job?: string): string | undefined => whyWaiting(object, job)?.message;
+  const waiting = (job: string, what: string): string[] => [
+    job,
+    "Waiting",
+    "-",
+    [what, waits(job)].filter(Boolean).join("; "),
+  ];
+  const due = status?.waiting?.find(({ job }) => job === undefined);
   const again = openBackfill({ object });
   return [
-    ...(again === undefined
+    ...(again === undefined ? [] : [waiting(again.job, `runs ${rfc3339(again.next)} again`)]),
+    ...waitingTriggers({ object })
+      .toReversed()
+      .map(({ id }) => {
+        const [job, there] = [triggeredJob(object.metadata.name, id), passedTo(object, id)];
+        return there === undefined
+          ? waiting(job, "requested by lockedcron trigger")
+          : [
+              job,
+              "Passed on",
+              "-",
+              `requested by lockedcron trigger; it started in cluster ${there}`,
+            ];
+      }),
+    ...(due === undefined
       ? []
-      : [[again.job, "Waiting", "-", `runs ${rfc3339(again.next)} again`]]),
-    ...(asked === undefined
-      ? []
-      : [
-          [
-            triggeredJob(object.metadata.name, asked),
-            there === undefined ? "Waiting" : "Passed on",
-            "-",
-            `requested by lockedcron trigger${there === undefined ? "" : `; it started in cluster ${there}`}`,
-          ],
-        ]),
+      : [["-", "Waiting", "-", `run ${due.scheduledTime}; ${due.message}`]]),
     ...withoutJob.map(({ name, uid }) => {
-      const why = podTrouble(found, name, now) ?? (uid === undefined ? waits : undefined);
+      const why = podTrouble(found, name, now) ?? (uid === undefined ? waits(name) : undefined);
       return [name, uid === undefined ? "Waiting" : "Job deleted", "-", why ?? ""];
     }),
     ...found.jobs

@@ -5,12 +5,12 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { viewOf } from "../../domain/job/job.ts";
-import { triggeredJob, waitingTrigger } from "../../domain/manual/manual.ts";
+import { triggeredJob } from "../../domain/manual/manual.ts";
 import { present } from "../../base/present.ts";
 import { commandFor } from "../../domain/manual/change.ts";
 import { runRequested, triggerAnnotations } from "../../client/requests/manual-runs.ts";
 import { ANSWER_MS } from "../../client/view/presence.ts";
-import { whyWaiting } from "../../client/view/problem.ts";
+import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { isRun } from "../../client/view/runs.ts";
 import { isInFleet, noFleet, passedTo } from "../../client/view/fleet.ts";
 import { withCluster, find, jobs, type Cluster } from "../cluster/cluster.ts";
@@ -35,9 +35,10 @@ async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   });
   const override = call.switches.has("override");
   const needsObject = Object.keys(changes).length > 0 || call.switches.has("wait");
-  const unchecked = needsObject ? undefined : { id, annotations: triggerAnnotations(id, override) };
-  await request(cluster, call, io, unchecked, (object) =>
-    runRequested(object, { id, override, changes }),
+  const wanted = { id, override, changes };
+  const unchecked = needsObject ? undefined : triggerAnnotations(wanted, io.now());
+  await request(cluster, call, io, { asked: { kind: "trigger", id }, unchecked }, (object) =>
+    runRequested(object, wanted, io.now()),
   );
   const job = triggeredJob(call.operands[0] ?? "", id);
   return call.switches.has("wait") ? endOf(cluster, call, { job, id }, io) : 0;
@@ -48,7 +49,7 @@ const VARIABLE = /^([^=]+)=([^]*)$/;
 export const trigger: CommandSpec = {
   example: "lockedcron trigger report --namespace team",
   details:
-    "Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run. With Allow, both run.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it may start in that cluster instead. Then --wait names the cluster, and ends with exit code 1.",
+    "Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run. With Allow, both run. Each request gets its own run, and a scheduled run that is due goes first.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it may start in that cluster instead. Then --wait names the cluster, and ends with exit code 1.",
   operand: NAME,
   flags: [
     { name: "override", help: "Start the run at once, beside any run that is active." },
@@ -106,7 +107,8 @@ async function endOf(
     await io.out(await news(job));
     if (io.now() > warnAt) {
       warnAt = io.now() + ANSWER_MS;
-      const why = whyWaiting(await read(cluster, call));
+      const why =
+        job === undefined ? whyWaiting(await read(cluster, call), name)?.message : undefined;
       if (why !== undefined && why !== told) io.error(`${why}\n`);
       told = why;
     }
@@ -119,11 +121,16 @@ async function ended(cluster: Cluster, call: Call, job: string, id: string) {
   const object = await read(cluster, call);
   refuseToWait(object, job, id);
   const { status = {} } = object;
-  if (waitingTrigger(object) === id || status.active?.some(({ name }) => name === job)) {
+  const isWaiting = waitingTriggers({ object }).some((one) => one.id === id);
+  if (isWaiting || status.active?.some(({ name }) => name === job)) {
     return undefined;
   }
   const end = decisionsOf(status).findLast((told) => told.job === job);
-  if (end?.reason === Reason.StopRequested || end?.reason === Reason.NeverStarted) {
+  if (
+    end?.decision === "Missed" ||
+    end?.reason === Reason.StopRequested ||
+    end?.reason === Reason.NeverStarted
+  ) {
     throw new Error(`${end.reason}: ${end.message}`);
   }
   if (end?.outcome === "Succeeded") return "Complete";
@@ -132,9 +139,7 @@ async function ended(cluster: Cluster, call: Call, job: string, id: string) {
     ? "is in another cluster of the fleet, or was deleted"
     : "was deleted";
   throw new Error(
-    status.lastTrigger === id
-      ? `Job ${job} ${gone}, and its result is not known`
-      : `another request has replaced ${id}, whose run had not started`,
+    `Job ${job} ${gone}, and its result is not known. See ${commandFor(object, "history")}`,
   );
 }
 

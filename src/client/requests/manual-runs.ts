@@ -3,6 +3,7 @@ import { shellWord } from "../../base/text.ts";
 import {
   BACKFILL_ANNOTATION,
   keyOf,
+  QUEUED_TRIGGER_PREFIX,
   TRIGGER_ANNOTATION,
   TRIGGER_POLICY_ANNOTATION,
 } from "../../api/names.ts";
@@ -13,14 +14,17 @@ import { conditionOf } from "../../domain/status/condition-of.ts";
 import {
   backfillOf,
   triggeredJob,
-  triggerOf,
-  waitingTrigger,
+  MAX_QUEUED,
+  parseTrigger,
+  queuedTriggers,
   type Backfill,
 } from "../../domain/manual/manual.ts";
 import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
 import { hasCalendar } from "../view/runs.ts";
 import { formatInstant, parseSpec, type Schedule } from "../../domain/schedule/index.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { hash32 } from "../../base/hash.ts";
+import { waitingTriggers } from "../view/waiting.ts";
+import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
 import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
 
 export interface RunNow {
@@ -31,21 +35,47 @@ export interface RunNow {
 }
 
 /** @throws Refusal when the operator would not start it */
-export function runRequested(object: LockedCronJob, wanted: RunNow): Required<Change> {
-  const { id, override, changes } = wanted;
+export function runRequested(object: LockedCronJob, wanted: RunNow, now: number): Required<Change> {
+  const { metadata, spec } = object;
+  const { id, changes } = wanted;
   refuseStuck(object);
-  const annotations = triggerAnnotations(requestOf(object, id, changes), override);
-  const job = triggeredJob(object.metadata.name, id);
-  const text = [`run requested. Its Job is ${job} (id ${id})`, ...besides(object, wanted)];
+  const parsed = parseTrigger(TRIGGER_ANNOTATION, requestText(wanted));
+  const refusal = parsed.ok ? refusalOf(spec, changes) : parsed.message;
+  if (refusal !== undefined) throw new Refusal(`${metadata.name}: ${refusal}`);
+  const queued = queuedTriggers(object).map(({ trigger }) => trigger.ok && trigger.value.id);
+  if (queued.length >= MAX_QUEUED) {
+    throw new Refusal(
+      `${metadata.name}: ${MAX_QUEUED} triggers wait already. To see why: ${commandFor(object, "status")}`,
+    );
+  }
+  const isOccupied = waitingTriggers({ object }).some((one) => !queued.includes(one.id));
+  const annotations = isOccupied ? queuedAnnotation(wanted, now) : triggerAnnotations(wanted, now);
+  const job = triggeredJob(metadata.name, id);
+  const text = [`run requested. Its Job is ${job} (id ${id})`, ...triggerWarnings(object, wanted)];
   return { text: text.join("\n"), body: { annotations } };
 }
 
 export type Annotations = Record<string, string | null>;
 
-export const triggerAnnotations = (request: string, override: boolean): Annotations => ({
-  [TRIGGER_ANNOTATION]: request,
-  [TRIGGER_POLICY_ANNOTATION]: override ? "Override" : null,
+const requestText = ({ id, override, changes }: RunNow): string =>
+  JSON.stringify({ id, ...(override && { policy: "Override" }), ...changes });
+
+/** No other request has its name, so none replaces it. The names are in the order of their times. */
+const queuedAnnotation = (wanted: RunNow, now: number): Annotations => ({
+  [`${QUEUED_TRIGGER_PREFIX}${Math.floor(now)}-${hash32(wanted.id).toString(36)}`]:
+    requestText(wanted),
 });
+
+/** With the annotation `trigger`, which is all that an older operator reads. */
+export function triggerAnnotations(wanted: RunNow, now: number): Annotations {
+  const { id, changes } = wanted;
+  return {
+    ...queuedAnnotation(wanted, now),
+    [TRIGGER_ANNOTATION]:
+      Object.keys(changes).length === 0 ? id : JSON.stringify({ id, ...changes }),
+    [TRIGGER_POLICY_ANNOTATION]: null,
+  };
+}
 
 export function backfillAnnotations({ id, from, to, policy }: Backfill): Annotations {
   const range = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
@@ -53,27 +83,15 @@ export function backfillAnnotations({ id, from, to, policy }: Backfill): Annotat
 }
 
 /** What a new run means for others. */
-export function besides(object: LockedCronJob, wanted: RunNow): string[] {
-  const { id, override } = wanted;
-  const { spec, status } = object;
-  const before = waitingTrigger(object);
-  const [active] = status?.active ?? [];
-  const { concurrencyPolicy: policy } = spec;
-  const isAlone = active === undefined || override || policy === "Allow";
-  return [
-    ...(before === undefined || before === id
-      ? []
-      : [`This replaces the request ${before}, whose run had not started.`]),
-    ...(isAlone
-      ? []
-      : [
-          policy === "Replace"
-            ? `It stops Job ${active.name} first.`
-            : `It starts when Job ${active.name} has ended.`,
-        ]),
-    ...inFleet(object, wanted),
-  ];
+export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[] {
+  const { concurrencyPolicy: policy } = object.spec;
+  const [active] = object.status?.active ?? [];
+  const isAlone = active === undefined || wanted.override || policy === "Allow";
+  const first = policy === "Replace" ? `It stops Job ${active?.name} first.` : AFTER_OTHERS;
+  return [...(isAlone ? [] : [first]), ...inFleet(object, wanted)];
 }
+
+export const AFTER_OTHERS = "It starts after the runs before it.";
 
 /** The living cluster whose run is in the way. With Allow, none is. */
 const inTheWay = (object: LockedCronJob): string | undefined =>
@@ -100,16 +118,6 @@ function inFleet(object: LockedCronJob, { id, override, changes }: RunNow): stri
   ];
 }
 
-/** The text of the annotation. */
-function requestOf({ metadata, spec }: LockedCronJob, id: string, changes: Changes): string {
-  const text = Object.keys(changes).length === 0 ? id : JSON.stringify({ id, ...changes });
-  const annotations = { [TRIGGER_ANNOTATION]: text };
-  const asked = triggerOf({ metadata: { ...metadata, annotations } });
-  const refusal = asked?.ok === false ? asked.message : refusalOf(spec, asked?.value.changes);
-  if (refusal !== undefined) throw new Refusal(`${metadata.name}: ${refusal}`);
-  return text;
-}
-
 /** @throws Refusal when it has no run to start, or would cancel another one */
 export function backfillRequested(
   object: LockedCronJob,
@@ -122,7 +130,8 @@ export function backfillRequested(
   refuseToCancel(object, id, now);
   const annotations = backfillAnnotations({ ...wanted, from: beginFor(scheduleOf(object), from) });
   const text = `backfill requested for the runs ${onwards(object, first)} (id ${id})`;
-  return { text: [text, waitsForTurn(object)].filter(Boolean).join("\n"), body: { annotations } };
+  const body = { annotations, isExact: true } as const;
+  return { text: [text, waitsForTurn(object)].filter(Boolean).join("\n"), body };
 }
 
 /** During a move, without its fleet, or when the schedule cannot be used, the request would wait until a person repairs it, maybe for days. */
@@ -149,7 +158,10 @@ function firstIn(object: LockedCronJob, from: number, to: number, now: number): 
 /** While an earlier backfill has runs to start, as far as we know. Another annotation would cancel them. */
 function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
   const earlier = backfillOf(object);
-  if (earlier?.ok !== true || earlier.value.id === id || hasCalendar(object)) return;
+  if (earlier?.ok !== true || earlier.value.id === id) return;
+  // Only the operator knows which times a calendar excludes.
+  const isWaiting = object.status?.waiting?.some(({ request }) => request === earlier.value.id);
+  if (hasCalendar(object) && isWaiting !== true) return;
   const { from, to, id: other } = earlier.value;
   const { id: newest, cursor = "" } = object.status?.backfill ?? {};
   const next = scheduleOf(object).next(newest === other ? Date.parse(cursor) : from - 1);

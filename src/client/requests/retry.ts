@@ -2,8 +2,7 @@
 import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
-import { manualJobName, manualKindOf } from "../../domain/manual/manual.ts";
+import { jobsToStop, manualJobName, manualKindOf } from "../../domain/manual/manual.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
@@ -11,9 +10,10 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
-import { hasCalendar, jobsToStop, openBackfill, openRuns } from "../view/runs.ts";
+import { hasCalendar, openBackfill, openRuns } from "../view/runs.ts";
 import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
 import {
+  AFTER_OTHERS,
   backfillAnnotations,
   beginFor,
   cancelBackfill,
@@ -83,7 +83,7 @@ export function retryRequested(records: Records, { id, run: wanted }: Retry, now
   const job = jobOf(id);
   const text = [
     `retry requested for the run of ${rfc3339(tick)}, which ${ENDS[run.outcome]}. Its Job is ${job}`,
-    ...(isBeside ? [] : inTheWay(runs)),
+    ...(isBeside || openRuns(records).length === 0 ? [] : [AFTER_OTHERS]),
     ...notesOn(object, run, now),
   ].join("\n");
   const annotations = backfillAnnotations({ id, from, to: tick, policy });
@@ -238,21 +238,12 @@ const lostText = (tick: number, command: string): string =>
 const backfillOfTime = (object: LockedCronJob, tick: number): string =>
   commandFor(object, "backfill", `--from ${rfc3339(tick)} --to ${rfc3339(tick)}`);
 
-function inTheWay(runs: readonly Run[]): string[] {
-  const open = runs.filter(({ outcome }) => outcome === "Active" || outcome === "Ending");
-  if (open.length === 0) return [];
-  const others = open.length === 1 ? "has" : "and the other active runs have";
-  return [`It starts when Job ${open[0]?.job} ${others} ended. Scheduled runs go first.`];
-}
-
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {
-  const ready = conditionOf(object, "Ready");
   const notes: [isTrue: boolean, text: string][] = [
     [count > 1, `${count} runs up to this one were missed. For the others, use backfill.`],
     [hasCalendar(object), "It does not start if a calendar excludes this time now."],
     [suspensionOf(object, now) !== undefined, `The scheduled runs stay suspended${here(object)}.`],
     [isPaused(object.spec, object.status), "If it succeeds, the scheduled runs start again."],
-    [ready?.reason === Reason.ClusterPaused, `It waits: ${ready?.message}.`],
     [waitsForTurn(object) !== undefined, `${waitsForTurn(object)}`],
     [isInFleet(object), "Only the runs of this cluster were checked."],
   ];

@@ -1,26 +1,18 @@
 /** Asks the operator to end runs that are active. */
-import { decisionsOf } from "../../api/deprecated.ts";
 import { STOP_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
-import { triggeredJob } from "../../domain/manual/manual.ts";
+import { jobsToStop, triggeredJob } from "../../domain/manual/manual.ts";
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { rfc3339 } from "../../base/text.ts";
-import {
-  jobsToStop,
-  openBackfill,
-  openRuns,
-  openTrigger,
-  writtenTimes,
-  type OpenRun,
-  type Seen,
-} from "../view/runs.ts";
+import { openBackfill, openRuns, writtenTimes, type OpenRun, type Seen } from "../view/runs.ts";
 import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
+import { waitingTriggers, waitOf } from "../view/waiting.ts";
 import { cancelBackfill } from "./manual-runs.ts";
 import {
   activeIn,
@@ -41,14 +33,18 @@ export interface Stop {
 
 /** @throws Refusal when it is not clear which run is meant */
 export function stopRequested(seen: Seen, wanted: Stop, now: number): Change & { jobs: string[] } {
-  const open = openRuns(seen);
-  const jobs = choose(seen.object, open, wanted).map(({ job }) => job);
   const before = jobsToStop(seen.object);
+  // A trigger that waits is stopped only by its name.
+  const queued = waitingTriggers(seen)
+    .map(({ id }) => ({ job: triggeredJob(seen.object.metadata.name, id) }))
+    .filter(({ job }) => job === wanted.run || before.includes(job));
+  const open = [...openRuns(seen), ...queued];
+  const jobs = choose(seen.object, open, wanted).map(({ job }) => job);
   const names = open
     .map(({ job }) => job)
     .filter((job) => before.includes(job) || jobs.includes(job));
   const which = `${jobs.length === 1 ? "Job" : "Jobs"} ${few(jobs)}`;
-  const next = names.length < open.length ? [] : [whatStartsNext(seen, now)];
+  const next = names.length < open.length ? [] : [whatStartsNext(seen, names, now)];
   if (wanted.all === true && mayRunBeside(seen.object)) {
     next.push("Runs in other clusters of the fleet go on. To stop them, add --context.");
   }
@@ -100,27 +96,24 @@ function few(names: readonly string[]): string {
 
 /** Whether a scheduled time has come, and is not decided. */
 function isDue({ object, ledger }: Seen, now: number): boolean {
-  const isDueAfter = (tick: number) => typeof writtenTimes(object)?.lastDue(tick, now) === "number";
-  if (ledger !== undefined) return isDueAfter(ticksFrom(ledger));
-  if (conditionOf(object, "Ready")?.reason !== Reason.JobAlreadyActive) return false;
-  // Ready also has this reason after a run was missed.
-  const last = decisionsOf(object.status).at(-1);
-  return last?.decision !== "Missed" || isDueAfter(Date.parse(last.scheduledTime));
+  if (ledger === undefined) return waitOf(object) !== undefined;
+  return typeof writtenTimes(object)?.lastDue(ticksFrom(ledger), now) === "number";
 }
 
 /** When no run is active any more. In the order of the operator. */
-function whatStartsNext(seen: Seen, now: number): string {
+function whatStartsNext(seen: Seen, stopped: readonly string[], now: number): string {
   const { object, ledger } = seen;
   const ready = conditionOf(object, "Ready");
   if (ready?.reason === Reason.ClusterPaused) return `After it, ${ready.message}.`;
-  const trigger = openTrigger(seen);
-  if (trigger !== undefined) {
-    return `Then Job ${triggeredJob(object.metadata.name, trigger)} starts at once. It was requested by trigger.`;
-  }
   const isIdle = isStopped(object, ledger, now);
   if (isDue(seen, now) && !isIdle) {
     return "A scheduled run waits. It starts at once when this one has ended.";
   }
+  const trigger = waitingTriggers(seen)
+    .map(({ id }) => triggeredJob(object.metadata.name, id))
+    .find((job) => !stopped.includes(job));
+  if (trigger !== undefined)
+    return `Then Job ${trigger} starts at once. It was requested by trigger.`;
   const backfill = openBackfill(seen);
   if (backfill !== undefined) {
     return `Then a backfill starts the run of ${rfc3339(backfill.next)} at once. To cancel it: ${cancelBackfill(object)}`;

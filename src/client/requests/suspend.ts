@@ -1,7 +1,7 @@
 /** Stops the scheduled runs of a LockedCronJob, and starts them again. */
 import { RESUME_ANNOTATION, SUSPEND_NOTE_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
-import { catchUpOf } from "../../domain/decide/lateness.ts";
+import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
 import { isPaused, pausedText } from "../../domain/suspend/pause.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";

@@ -1,6 +1,6 @@
 /** What happens to several runs that are due at once. */
 import type { LockedCronJobSpec } from "../../api/types.ts";
-import { catchUpOf } from "../../domain/decide/lateness.ts";
+import { catchUpOf } from "../../domain/gates/lateness.ts";
 
 /** How many of them wait, and a sentence about the others. */
 export function backlogText(

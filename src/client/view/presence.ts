@@ -2,11 +2,9 @@
  * Whether an operator works for a LockedCronJob. Without one, the status stays as it was, and looks healthy
  * (docs/design/observability.md#when-no-operator-runs).
  */
-import { Reason } from "../../api/reasons.ts";
 import type { Lease } from "../../api/types.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
-import { triggerOf } from "../../domain/manual/manual.ts";
+import { jobsToStop } from "../../domain/manual/manual.ts";
 import {
   healthIn,
   isFence,
@@ -15,8 +13,9 @@ import {
   processOf,
   runsIn,
 } from "../../domain/replicas/replica.ts";
-import { hasCalendar, jobsToStop, openBackfill, openRuns, openTrigger, type Seen } from "./runs.ts";
+import { hasCalendar, openBackfill, openRuns, type Seen } from "./runs.ts";
 import { isInFleet } from "./fleet.ts";
+import { waitingTriggers, whyWaiting } from "./waiting.ts";
 
 /** `active` and `absent`: by the Leases of all namespaces. The others are for people who may not list them. */
 export type Presence = "active" | "absent" | "unanswered" | "unknown";
@@ -66,16 +65,12 @@ export const awaitsStop = (seen: Seen): boolean =>
 
 function awaitsStart(seen: Seen): boolean {
   const { object, ledger } = seen;
-  const ready = conditionOf(object, "Ready");
-  const isHeld = ready?.status === "False" || ready?.reason === Reason.ClusterPaused;
+  const isHeld = whyWaiting(object) !== undefined || object.status?.waiting !== undefined;
   // In a fleet, a run of another cluster may be in the way.
   if (isHeld || isInFleet(object)) return false;
-  const isFree = (ledger === undefined ? openRuns(seen) : activeRuns(ledger)).length === 0;
-  const trigger = triggerOf(object);
-  const isBeside =
-    object.spec.concurrencyPolicy === "Allow" ||
-    (trigger?.ok === true && trigger.value.policy === "Override");
-  if (openTrigger(seen) !== undefined && (isFree || isBeside)) return true;
-  const backfill = hasCalendar(object) ? undefined : openBackfill(seen);
-  return backfill !== undefined && (isFree || backfill.policy === "Allow");
+  // An older operator tells of no wait for an active run.
+  if ((ledger === undefined ? openRuns(seen) : activeRuns(ledger)).length > 0) return false;
+  return (
+    waitingTriggers(seen).length > 0 || (!hasCalendar(object) && openBackfill(seen) !== undefined)
+  );
 }

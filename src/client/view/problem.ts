@@ -6,7 +6,7 @@ import { endsElsewhere, missedAt } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import type { Presence } from "./presence.ts";
-import { disagreement, waitsForTurn } from "./fleet.ts";
+import { disagreement } from "./fleet.ts";
 
 /** Even a replica that takes over from a dead one is faster, ms. */
 const OVERDUE_AFTER_MS = 60_000;
@@ -52,12 +52,4 @@ export function problemOf(
   if ((object.status?.consecutiveFailures ?? 0) > 0 && !endsElsewhere(object)) return "Failed";
   if (ready.reason === Reason.JobAlreadyActive) return ready.reason;
   return missedAt(object) === undefined ? disagreement(object)?.reason : "Missed";
-}
-
-/** Why a run that was requested or claimed has no Job yet, as far as the status tells. */
-export function whyWaiting(object: LockedCronJob): string | undefined {
-  const said = ["MutexesAvailable", "Ready"]
-    .map((type) => conditionOf(object, type))
-    .find((one) => one?.status === "False" || one?.reason === Reason.ClusterPaused);
-  return said?.message ?? waitsForTurn(object);
 }

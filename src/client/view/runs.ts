@@ -1,14 +1,9 @@
 /** The runs that are active, and the requests that wait. The status tells of them seconds later than the ledger. */
-import { keyOf, PLACEHOLDER_ANNOTATION, STOP_ANNOTATION } from "../../api/names.ts";
+import { keyOf, PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { cursorOf } from "../../domain/ledger/requests-done.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
-import {
-  backfillOf,
-  manualJobName,
-  waitingTrigger,
-  type Backfill,
-} from "../../domain/manual/manual.ts";
+import { backfillOf, manualJobName, type Backfill } from "../../domain/manual/manual.ts";
 import { parseSpec, type Schedule } from "../../domain/schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
 
@@ -37,19 +32,6 @@ export function openRuns({ object, ledger }: Seen): OpenRun[] {
 /** A placeholder only holds the name of a run that was given up. */
 export const isRun = ({ metadata }: Job): boolean =>
   metadata.annotations?.[PLACEHOLDER_ANNOTATION] === undefined;
-
-/** The Jobs that people have asked to stop. Some may be over. */
-export const jobsToStop = ({ metadata }: LockedCronJob): string[] =>
-  (metadata.annotations?.[STOP_ANNOTATION] ?? "")
-    .split(",")
-    .map((name) => name.trim())
-    .filter(Boolean);
-
-/** The id of a trigger whose run has not begun. */
-export function openTrigger({ object, ledger }: Seen): string | undefined {
-  const id = waitingTrigger(object);
-  return id === undefined || ledger?.triggers?.includes(id) === true ? undefined : id;
-}
 
 export interface OpenBackfill extends Backfill {
   /** The scheduled time that it starts next, ms, and the Job of that run. */

@@ -26,6 +26,7 @@ import {
 } from "../../domain/job/job.ts";
 import { present } from "../../base/present.ts";
 import { imagesOf } from "../../domain/takeover/reference.ts";
+import { withReplaced } from "../../domain/manual/replaced.ts";
 import { requestManagers } from "../../domain/manual/requested.ts";
 import { cut } from "../../base/text.ts";
 import { KubeError } from "../../kube/errors.ts";
@@ -41,11 +42,8 @@ export function keptOfLockedCronJob(
 ): LockedCronJob {
   const { uid, generation } = rest.metadata;
   const isSame = known?.metadata.uid === uid && known.metadata.generation === generation;
-  return {
-    ...rest,
-    metadata: { ...keptMetadata(rest.metadata), ...requestManagers(rest.metadata) },
-    spec: isSame ? known.spec : packed(spec),
-  };
+  const metadata = { ...keptMetadata(rest.metadata), ...requestManagers(rest.metadata) };
+  return withReplaced({ ...rest, metadata, spec: isSame ? known.spec : packed(spec) }, known);
 }
 
 /** @param known the version before */

@@ -3,6 +3,7 @@ import type { Key } from "../../api/names.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { stepId, type Decision } from "../../domain/decide/index.ts";
+import type { Wait } from "../../domain/gates/types.ts";
 import type { Setback } from "../../domain/status/overdue.ts";
 import { messageOf } from "../../base/text.ts";
 import { isKubeError } from "../../kube/errors.ts";
@@ -15,6 +16,8 @@ export interface Setbacks {
   /** See Snapshot. */
   pausedUntil(key: Key): ((step: string) => number) | undefined;
   of(key: Key): Setback | undefined;
+  /** Why Redis has refused the last election, if that was a moment ago. */
+  electionWait(key: Key): Wait | undefined;
   forget(key: Key): void;
 }
 
@@ -23,6 +26,7 @@ interface Failure extends Setback {
   at: number;
   /** The step that failed, if it has a pause. */
   paused?: string | undefined;
+  election?: { wait: Wait; at: number } | undefined;
 }
 
 interface Pause {
@@ -34,6 +38,8 @@ interface Pause {
 const BACKOFF = { baseMs: 500, maxMs: 60_000 };
 /** An older error explains nothing, and a pause that has been over for so long is not needed, ms. */
 const FORGET_MS = 300_000;
+/** A replica that still waits for Redis has asked again within this time, ms. */
+const ELECTION_MS = 5_000;
 /** No run waits for these. */
 const CLEANING: readonly Decision["do"][] = [
   "prune",
@@ -70,8 +76,9 @@ export function createSetbacks(clock: CorrectedClock): Setbacks {
         last.delete(key);
       } else if (result.next === "again" && STARTING.includes(step.do)) {
         // Replicas that fail alike take turns in the election. To lose it must not hide the error.
-        if (result.lostElection === true && before !== undefined) return;
-        last.set(key, { at, message: result.outcome });
+        const known = result.lostElection === true ? before : undefined;
+        const election = result.wait && { wait: result.wait, at };
+        last.set(key, { at, message: result.outcome, ...known, election });
       }
     },
     rested(key) {
@@ -82,6 +89,10 @@ export function createSetbacks(clock: CorrectedClock): Setbacks {
     },
     pausedUntil: pauses.until,
     of: current,
+    electionWait(key) {
+      const { wait, at = -Infinity } = current(key)?.election ?? {};
+      return clock.monotonic() - at < ELECTION_MS ? wait : undefined;
+    },
     forget(key) {
       last.delete(key);
       pauses.forget(key);

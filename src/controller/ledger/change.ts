@@ -197,7 +197,7 @@ async function writeMissed(
   const entry = entryOf(c, tick, "Missed", { reason, message });
   const { lost } = await writeLedger(c, s, miss(ledger, decided, count, entry));
   if (lost !== undefined) return lost;
-  c.observe.missed({ key: s.key, reason, count });
+  if (reason !== Reason.Backfill) c.observe.missed({ key: s.key, reason, count });
   if (event === undefined) recordEvent(c, s, "Warning", EventReason.MissSchedule, message);
   else recordEvent(c, s, event.type, event.reason, event.message);
   return undefined;

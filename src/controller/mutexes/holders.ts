@@ -16,6 +16,7 @@ import {
   type Holder,
 } from "../../domain/ledger/lock-terms.ts";
 import { isOver as runIsOver, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
+import { waitersIn, type MutexQueues, type MutexState } from "../../domain/ledger/mutex-queue.ts";
 import type { MutexBook } from "../context.ts";
 import type {
   Jobs,
@@ -28,7 +29,7 @@ import type {
 
 export function createMutexBook(o: {
   records: MutexRecords;
-  ledgers: Pick<Ledgers, "cached" | "read">;
+  ledgers: Pick<Ledgers, "cached" | "read"> & { inUse(): Iterable<[Key, Ledger]> };
   jobs: Pick<Jobs, "read" | "hasLivePodsNamed">;
   locks: Pick<Locks, "release">;
   lockPrefix: string;
@@ -36,10 +37,21 @@ export function createMutexBook(o: {
   const { records } = o;
   const lockKey = (mutex: string): string => mutexLockKey(o.lockPrefix, mutex);
 
-  function livesByCache(holder: string): boolean {
+  function liveRun(holder = ""): Run | undefined {
     const parsed = parseHolder(holder);
     const run = parsed && runIn(o.ledgers.cached(parsed.key), parsed);
-    return run !== undefined && !runIsOver(run);
+    return run === undefined || runIsOver(run) ? undefined : run;
+  }
+
+  function queuesFor(ledger: Ledger | undefined): MutexQueues | undefined {
+    if (ledger?.runs.some(({ waiting }) => waiting) !== true) return undefined;
+    const waiters = waitersIn(o.ledgers.inUse());
+    const states = new Map<string, MutexState>();
+    for (const mutex of new Set(waiters.flatMap(({ mutexes }) => mutexes))) {
+      const { holder, token = 0 } = records.cached(mutex) ?? {};
+      states.set(mutex, { holder, token, run: liveRun(holder) });
+    }
+    return { waiters, states };
   }
 
   async function isOver(holder: string): Promise<boolean> {
@@ -68,10 +80,10 @@ export function createMutexBook(o: {
 
   return {
     records,
-    livesByCache,
+    livesByCache: (holder) => liveRun(holder) !== undefined,
     isOver,
     lockKey,
-    busyOn: (key, ledger, run) => busyOn(records, livesByCache, key, ledger, run),
+    queuesFor,
     async free(record) {
       // The replica that ended the run died before it freed the mutex, so the lock in Redis is left as well.
       // ORDER: first. Afterwards nothing knows its value any more.
@@ -102,28 +114,4 @@ function runIn(record: LedgerRecord | undefined, { lockValue }: Holder): Run | u
   const contents = record?.contents;
   if (contents?.state !== "present") return undefined;
   return contents.ledger.runs.find((r) => r.lockValue === lockValue);
-}
-
-function busyOn(
-  records: Pick<MutexRecords, "cached">,
-  livesByCache: (holder: string) => boolean,
-  key: Key,
-  ledger: Ledger,
-  run: Run,
-): string | undefined {
-  const wanted = run.lock?.mutexes ?? [];
-  const own = holderOf(key, run.lockValue);
-  for (const mutex of wanted) {
-    const { holder } = records.cached(mutex) ?? {};
-    if (holder === undefined || holder === own) continue;
-    if (livesByCache(holder)) return mutex;
-  }
-  // Earlier runs of the same LockedCronJob go first.
-  for (const earlier of ledger.runs) {
-    if (earlier === run) break;
-    if (earlier.waiting === undefined) continue;
-    const mutex = earlier.lock?.mutexes?.find((one) => wanted.includes(one));
-    if (mutex !== undefined) return mutex;
-  }
-  return undefined;
 }

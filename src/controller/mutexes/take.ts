@@ -8,16 +8,10 @@
  * mutex names the run, not the replica.
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { deadlineOf } from "../../domain/decide/lateness.ts";
+import { deadlineOf, lastStartOf } from "../../domain/gates/lateness.ts";
 import { findRun, grant, keepWaiting, type Run } from "../../domain/ledger/ledger.ts";
-import {
-  holderOf,
-  holderText,
-  type Busy,
-  leaseMsOf,
-  parseHolder,
-  type Waiting,
-} from "../../domain/ledger/lock-terms.ts";
+import { holderOf, type Busy, leaseMsOf, type Waiting } from "../../domain/ledger/lock-terms.ts";
+import { heldBy } from "../../domain/ledger/mutex-queue.ts";
 import { leap } from "../../domain/restore/mark.ts";
 import {
   againIn,
@@ -41,13 +35,15 @@ const MAX_HOLDER = 100;
 export async function lockMutexes(
   c: Context,
   s: LaunchInput,
-  { run }: DecisionTo<"lockMutexes">,
+  { run, queue }: DecisionTo<"lockMutexes">,
 ): Promise<StepResult> {
   const { waiting } = run;
   if (waiting === undefined) return decideAgain("it waits no more");
-  const here = await busyInCluster(c, s, run);
+  const here = (await busyInCluster(c, s, run)) ?? queue;
   const others = here === undefined ? await takeFleetMutexes(c, s, run) : undefined;
-  const busy = here ?? others?.busy ?? (await lockInRedis(c, s, run));
+  const external =
+    here === undefined ? (others?.busy ?? (await lockInRedis(c, s, run))) : undefined;
+  const busy = external === undefined ? here : { ...external, isExternal: true as const };
   if (busy !== undefined) return keptWaiting(c, s, run, waiting, busy);
 
   let token: number;
@@ -89,13 +85,6 @@ async function busyInCluster(c: Context, s: LaunchInput, run: Run): Promise<Busy
     }
   }
   return undefined;
-}
-
-function heldBy(mutex: string, holder: string): Busy {
-  const message = `mutex ${mutex} is held by ${holderText(holder)}`;
-  if (parseHolder(holder) !== undefined) return { mutex, reason: Reason.MutexBusy, message };
-  const wayOut = `That is no run. If nothing uses the mutex, remove spec.holder from Mutex ${mutex}`;
-  return { mutex, reason: Reason.MutexHolderUnknown, message: `${message}. ${wayOut}` };
 }
 
 /** All or none. In Redis the mutexes also exclude other programs that use them, such as scripts and other clusters. */
@@ -199,15 +188,24 @@ async function keptWaiting(
   if (now >= waiting.until) {
     const waitedMs = now - waiting.since;
     c.observe.mutexWait({ key: s.key, outcome: "gaveUp", ms: waitedMs, reason });
-    const isLate =
-      now >= deadlineOf({ ...s, schedule: { ok: true, schedule: s.schedule } }, run.tick);
-    const field =
-      isLate && run.manual === undefined ? "startingDeadlineSeconds" : "lock.waitSeconds";
+    const spec = { owner: s.owner, schedule: { ok: true, schedule: s.schedule } } as const;
+    const limit =
+      now >= deadlineOf(spec, run.tick) ? "startingDeadlineSeconds" : "catchUp.policy None";
+    const field = now >= lastStartOf(spec, run) ? limit : "lock.waitSeconds";
     const message = `${busy.message}; gave up after ${Math.round(waitedMs / 1000)} s, as ${field} says`;
     // A manual run belongs to no scheduled time, so none is missed.
     return abandon(c, s, { do: "abandon", run, missed: run.manual === undefined, reason, message });
   }
-  if (waiting.on?.mutex !== mutex || waiting.on.reason !== reason) {
+  const { on } = waiting;
+  // The caches tell who has a mutex of this cluster. Of any other holder, only the ledger does.
+  const isOtherHolder =
+    (busy.isExternal ?? on?.isExternal) === true && on?.message !== busy.message;
+  if (
+    on?.mutex !== mutex ||
+    on.reason !== reason ||
+    isOtherHolder ||
+    on.isExternal !== busy.isExternal
+  ) {
     const entry = entryOf(c, run.tick, "Waiting", busy);
     const { lost } = await writeLedger(c, s, keepWaiting(s.ledger, run.runId, busy, entry));
     if (lost !== undefined) return lost;

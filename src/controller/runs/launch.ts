@@ -7,7 +7,8 @@ import { backoffMs, pauseWhenLateMs } from "../../base/backoff.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { buildJob, occasionOf } from "../../domain/job/build.ts";
 import { claim } from "../../domain/ledger/claim.ts";
-import { lastStartOf } from "../../domain/decide/lateness.ts";
+import { lastStartOf } from "../../domain/gates/lateness.ts";
+import type { Wait } from "../../domain/gates/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import {
   addAttempt,
@@ -100,8 +101,9 @@ export async function launch(
       count: due.superseded.count,
     },
     manual: due.manual,
+    backfill: due.backfill,
     locks: locksOf(s.owner, mutexes.mutexes, {
-      dueAt: due.manual === undefined ? s.schedule.dueAt(due.tick) : undefined,
+      lastStart: lastStartOf({ owner: s.owner, schedule: { ok: true, schedule: s.schedule } }, due),
       now: c.correctedClock.now(),
       by: c.process,
     }),
@@ -136,8 +138,13 @@ async function elect(
   return election;
 }
 
-function lostElection({ correctedClock }: Context, pauseMs: number, outcome: string): StepResult {
-  return { next: "again", at: correctedClock.now() + pauseMs, outcome, lostElection: true };
+function lostElection(
+  { correctedClock }: Context,
+  pauseMs: number,
+  outcome: string,
+  wait?: Wait,
+): StepResult {
+  return { next: "again", at: correctedClock.now() + pauseMs, outcome, lostElection: true, wait };
 }
 
 /** The lock value of a run ends with the uid of its LockedCronJob, and a nonce. */
@@ -167,25 +174,31 @@ function checkElection(
   { tick }: DecisionTo<"launch">,
 ): StepResult | undefined {
   if (outcome === "won") return undefined;
+  const redis = { on: { kind: "Redis", name: lockKey }, endsWhen: "BackendAnswers" } as const;
   if (outcome === "held" && stuck !== true) {
     // The winner's claim wakes this replica. Without news of it we ask less and less often.
     const lateMs = c.correctedClock.now() - s.schedule.dueAt(tick);
-    const isOurs = holder === undefined || isOfSameOwner(holder, runId);
-    if (lateMs > HELD_LONG_MS && !isOurs) {
-      const message = `run ${rfc3339(tick)} waits for the lock ${lockKey}, which ${holder} holds in Redis. That is no run of this LockedCronJob. If several clusters use this Redis, give each its own clusterId`;
-      recordEvent(c, s, "Warning", EventReason.LockStuck, message);
+    const pauseMs = pauseWhenLateMs(lateMs, HELD_RETRY_MS, HELD_PAUSE_MS) * (0.5 + c.random());
+    if (holder === undefined || isOfSameOwner(holder, runId)) {
+      return lostElection(c, pauseMs, "another replica is elected");
     }
-    const pauseMs = pauseWhenLateMs(lateMs, HELD_RETRY_MS, HELD_PAUSE_MS);
-    return lostElection(c, pauseMs * (0.5 + c.random()), "another replica is elected");
+    const message = `the lock ${lockKey} is held in Redis by ${holder}. That is no run of this LockedCronJob. If several clusters use this Redis, give each its own clusterId`;
+    if (lateMs > HELD_LONG_MS) {
+      recordEvent(c, s, "Warning", EventReason.LockStuck, `run ${rfc3339(tick)} waits: ${message}`);
+    }
+    return lostElection(c, pauseMs, message, { ...redis, reason: Reason.LockHeld, message });
   }
   if (stuck === true) {
     const message = `Redis keys without an expiry time hold the lock ${lockKey}. The operator did not write them. Delete the key on each Redis node (DEL)`;
     recordEvent(c, s, "Warning", EventReason.LockStuck, message);
   }
-  return s.owner.spec.lock?.onQuorumLoss === "Wait"
-    ? againIn(c, QUORUM_RETRY_MS, "no quorum: waiting, as lock.onQuorumLoss says")
-    : undefined;
+  if (s.owner.spec.lock?.onQuorumLoss !== "Wait") return undefined;
+  const message = "no quorum: waiting, as lock.onQuorumLoss says";
+  const wait = { ...redis, reason: Reason.NoQuorum, message: NO_QUORUM };
+  return { next: "again", at: c.correctedClock.now() + QUORUM_RETRY_MS, outcome: message, wait };
 }
+
+const NO_QUORUM = "no majority of Redis nodes answers, and lock.onQuorumLoss is Wait";
 
 const supersededIn = (c: Context, { tick, message }: { tick: number; message: string }): Entry =>
   entryOf(c, tick, "Missed", { reason: Reason.Superseded, message });

@@ -35,7 +35,7 @@ export function createStatusReports(
   context: Context,
   more: {
     schedules: ScheduleCache;
-    setbacks: Pick<Setbacks, "of">;
+    setbacks: Pick<Setbacks, "of" | "electionWait">;
     takeovers?: Takeovers;
     /** Runs are due and have to start first. */
     busy(): boolean;
@@ -54,6 +54,7 @@ export function createStatusReports(
     owners: context.owners,
     ledgers: context.ledgers,
     jobs: context.jobs,
+    mutexes: context.mutexes,
     members: context.members,
     clusterPause: context.clusterPause,
     hasPods: context.hasPods,

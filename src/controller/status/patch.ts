@@ -25,6 +25,7 @@ const FIELDS = {
   conditions: true,
   active: true,
   activeCount: true,
+  waiting: true,
   lastScheduleTime: true,
   lastSuccessfulTime: true,
   lastFailureTime: true,

@@ -2,12 +2,11 @@
  * Writes the status. It is a report, so it has low priority, and is written only when something changed. The replica that ranks
  * first for a key writes it. The others do it when that replica does not.
  */
-import { splitKey, TAKEN_ANNOTATION, type Key } from "../../api/names.ts";
+import { splitKey, type Key } from "../../api/names.ts";
 import { ConditionType, EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { nextTaken } from "../../domain/ledger/requests-done.ts";
 import { rankOf } from "../../domain/replicas/election.ts";
 import { calendarHealth } from "../../domain/status/calendar-health.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
@@ -19,6 +18,7 @@ import {
 import { jobOf, type JobView } from "../../domain/job/job.ts";
 import { isBriefTurn, standingOf } from "../../domain/fleet/standing.ts";
 import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import { firstWaitAt } from "../../domain/status/waiting.ts";
 import { buildStatus } from "../../domain/status/status.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -41,6 +41,7 @@ import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../health/setbacks.ts";
 import type { Takeovers } from "../takeover/index.ts";
 import { difference } from "./patch.ts";
+import { createRequestAges, noteTaken } from "./requests.ts";
 import { verdictInStatus, type TemplateCheck } from "./template-check.ts";
 import { newsDueAt, RUN_MS } from "./timing.ts";
 import { again, done, type Outcome } from "../queue/workqueue.ts";
@@ -61,7 +62,8 @@ export interface StatusWriterOptions {
   whyBlocked?: SharedOptions["whyBlocked"];
   templates: TemplateCheck;
   events: EventSink;
-  setbacks: Pick<Setbacks, "of">;
+  setbacks: Pick<Setbacks, "of" | "electionWait">;
+  mutexes: Pick<Context["mutexes"], "queuesFor">;
   hasPods(key: Key): boolean;
   takeovers?: Pick<Takeovers, "twinOf" | "isLoading"> | undefined;
   /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
@@ -91,6 +93,7 @@ export interface StatusWriter {
 export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   /** When a replica that does not rank first checks whether the others have written. */
   const lookAt = new Map<Key, number>();
+  const requestAges = createRequestAges();
   const reportStuck = createStuckReports(o);
 
   async function reconcile(key: Key): Promise<Outcome> {
@@ -99,6 +102,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       lookAt.delete(key);
       o.templates.forget(key);
       o.alarms.delete(key);
+      requestAges.forget(key);
       return againAt(await reportStuck(key, Reason.Deleted));
     }
     const now = o.correctedClock.now();
@@ -124,12 +128,12 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
     const ledgerTrouble = blockOf(o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
-    const facts = factsOf(o, key, known, rank);
+    const facts = requestAges.addTo(key, factsOf(o, key, known, rank));
     const stillAt = standsStillAt(facts);
     if (stillAt > now && isBriefTurn(owner, ledger, now)) return again(now + STARTING_MS);
     const calendars = calendarHealth(facts.schedule, now);
     const alarmAt = stillAt > now ? stillAt : now + STILL_MS;
-    o.alarms.set(key, Math.min(alarmAt, calendars?.changesAt ?? Infinity));
+    o.alarms.set(key, Math.min(alarmAt, firstWaitAt(facts), calendars?.changesAt ?? Infinity));
     const status = buildStatus(facts);
     // ORDER: before the write, which may be what fails.
     const reportAt = await reportStuck(key, whyNotReady(status));
@@ -145,9 +149,10 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
       await write(o, owner, patch);
       warnOfDoubts(o, owner, status);
+      tellOfWaits(o, owner, status);
       await o.onStep("statusWritten", key);
     }
-    await noteTaken(o.client, owner, ledger);
+    await noteTaken(o.client, owner, ledger, patch !== undefined);
     return againAt(Math.min(recheckAt ?? Infinity, reportAt));
   }
 
@@ -189,6 +194,25 @@ function warnOfDoubts(
   }
 }
 
+/** Once for each request and reason. Some waits of scheduled and claimed runs have an event of their own. */
+function tellOfWaits(
+  { events }: StatusWriterOptions,
+  owner: LockedCronJob,
+  { waiting = [], active = [] }: LockedCronJobStatus,
+): void {
+  for (const { source, request, reason, message, job } of waiting) {
+    const isClaimed = active.some(({ name }) => name === job);
+    if (reason === Reason.LaunchInProgress || reason === Reason.CreateRefused) continue;
+    if ((source === "Schedule" || isClaimed) && reason in EventReason) continue;
+    const isTold = owner.status?.waiting?.some(
+      (told) => told.source === source && told.request === request && told.reason === reason,
+    );
+    const run = job === undefined ? "A scheduled run" : `Job ${job}`;
+    if (isTold !== true)
+      events.event(owner, "Normal", EventReason.RunWaiting, `${run} waits: ${message}`);
+  }
+}
+
 function whyNotReady({ conditions }: LockedCronJobStatus): Reason | undefined {
   const ready = conditions?.find(({ type }) => type === ConditionType.Ready);
   return ready?.status === "False" ? (ready.reason as Reason) : undefined;
@@ -212,6 +236,8 @@ function factsOf(
     lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? o.lockBackend(),
     hasPods: o.hasPods(key),
     setback: o.setbacks.of(key),
+    mutexQueues: o.mutexes.queuesFor(known.ledger),
+    electionWait: (rank > 0 ? electionInStatus(owner) : undefined) ?? o.setbacks.electionWait(key),
     twin: o.takeovers?.twinOf(key),
     follows: rank > 0,
   };
@@ -273,23 +299,8 @@ function lockInStatus(owner: LockedCronJob): LockBackend | undefined {
   return told === undefined ? undefined : { quorum: told.status === "True", message: told.message };
 }
 
-/** Without the right, or against a policy, only the ledger and its mark know of them. */
-const FINAL = ["NotFound", "Conflict", "Forbidden", "Invalid", "BadRequest"] as const;
-
-/** Notes on the LockedCronJob which of its requests the ledger has taken: see domain/ledger/requests-done.ts. */
-async function noteTaken(
-  client: KubeClient,
-  owner: LockedCronJob,
-  ledger: Ledger | undefined,
-): Promise<void> {
-  const taken = ledger && nextTaken(owner, ledger);
-  if (taken === undefined) return;
-  const { namespace, name, uid } = owner.metadata;
-  const body = { metadata: { uid, annotations: { [TAKEN_ANNOTATION]: taken } } };
-  const how = { priority: "low", metadataOnly: true } as const;
-  try {
-    await client.patch(resources.lockedCronJobs, { namespace, name }, { type: "merge", body }, how);
-  } catch (error) {
-    if (!hasReason(error, ...FINAL)) throw error;
-  }
+/** As lockInStatus, for the answer to an election. */
+function electionInStatus({ status }: LockedCronJob): StatusFacts["electionWait"] {
+  const told = status?.waiting?.find(({ on }) => on.kind === "Redis");
+  return told && { ...told, reason: told.reason as Reason, until: undefined };
 }

@@ -4,7 +4,7 @@ import { hasTime } from "../ledger/backlog.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { dueAtOf } from "./lateness.ts";
+import { dueAtOf } from "../gates/lateness.ts";
 import { isTime, ledgerOf, nothing, type Decision, type DecisionInput } from "./types.ts";
 
 /**

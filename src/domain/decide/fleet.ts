@@ -20,7 +20,7 @@ import { activeRuns, type Ledger } from "../ledger/ledger.ts";
 import { specText } from "../schedule/index.ts";
 import { isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 import { awaitsPod, goesLast } from "./hand-over.ts";
-import { dueAtOf } from "./lateness.ts";
+import { dueAtOf } from "../gates/lateness.ts";
 import {
   isOurTurn,
   isTime,
@@ -33,7 +33,9 @@ import {
   type DecisionInput,
 } from "./types.ts";
 import { isPaused } from "../suspend/pause.ts";
-import { decideDue } from "./due.ts";
+import { scheduledRun } from "../gates/candidates.ts";
+import { POLICY_GATES } from "../gates/chain.ts";
+import { decideCandidate } from "./next-run.ts";
 
 /** In a cluster that waits, each replica leaves the step to the replicas before it for so long, ms. */
 const REPLICA_HEAD_START_MS = 3_000;
@@ -167,7 +169,7 @@ function afterOthers(known: PolicyInput, sight: Sight, step: Decision): Decision
 }
 
 /** Mostly a person has asked only this cluster for them. It does them even while it is drained. */
-const EDITS: readonly Decision["do"][] = ["rebase", "resetFailures", "takeSchedule"];
+const EDITS: readonly Decision["do"][] = ["rebase", "resetFailures", "takeSchedule", "dropRequest"];
 
 /** How long this replica leaves the step to the clusters before this one, and to the replicas before it, ms. */
 function headStartMs({ s, owner, ledger }: PolicyInput, sight: Sight, step: Decision): number {
@@ -286,11 +288,11 @@ function forOthers(known: PolicyInput, sight: Sight): Decision | undefined {
   if (!isActive || !counts || isClockWrong(s)) return undefined;
   const isWanted = ableIn(sight).length > 0;
   const since = isWanted ? 0 : resumedIn(sight);
+  const run = scheduledRun(known, s.now);
   const { from, schedule } = backlogOf(ledger, known.schedule);
-  const latest = schedule.lastDue(from, s.now);
-  const next = schedule.next(latest ?? from);
+  const next = schedule.next(run?.due?.latest ?? from);
   if (since < Infinity && next !== null) s.wait(schedule.dueAt(next));
-  if (latest === null || latest < since) return undefined;
-  const step = decideDue({ ...known, schedule, due: { from, latest } });
+  if (run?.due === undefined || run.due.latest < since) return undefined;
+  const step = decideCandidate(known, run, POLICY_GATES);
   return step.do === "stop" || (step.do === "miss" && isWanted) ? step : undefined;
 }

@@ -4,22 +4,19 @@
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { backlogOf } from "../ledger/backlog.ts";
 import { decideAhead } from "./ahead.ts";
-import { decideDue, mutexTrouble } from "./due.ts";
 import { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
-import { decideBackfill, decideTrigger } from "./manual.ts";
+import { decideNextRun } from "./next-run.ts";
 import { inTurn, giveUpTurn, overtaken } from "./fleet.ts";
 import { decidePause } from "./pause.ts";
 import { decideFollow } from "./reference.ts";
 import { decideInherit, decideRestore } from "./restore.ts";
 import { decideRun } from "./runs.ts";
-import { decideStrays, unexpectedJob } from "./strays.ts";
+import { decideStrays } from "./strays.ts";
 import { isFromVelero } from "../ledger/first.ts";
 import { isMarked } from "../suspend/pause.ts";
 import { specText } from "../schedule/index.ts";
-import { clusterPausedMessage, suspensionOf } from "../suspend/suspension.ts";
-import { rfc3339 } from "../../base/text.ts";
+import { suspensionOf } from "../suspend/suspension.ts";
 import {
   isGone,
   isOurTurn,
@@ -189,43 +186,10 @@ function decideTick(known: PolicyInput): Decision {
     const message = `the schedule was edited: ${then}`;
     return { do: "rebase", schedule, reason: Reason.ScheduleChanged, message };
   }
-  const scheduled = (): Decision =>
-    decidePause(known) ?? decideSuspension(known) ?? known.standsBack ?? decideCalendar(known);
-  if (s.clusterPause !== undefined) return scheduled();
-  const trigger = decideTrigger(known);
-  if (trigger !== undefined && trigger.do !== "nothing") return trigger;
-  // ORDER: before the calendar. Then the head start of other replicas passes, also while a scheduled run goes first.
-  const backfill = decideBackfill(known);
-  const byCalendar = scheduled();
-  if (byCalendar.do !== "nothing") return byCalendar;
-  if (backfill !== undefined && backfill.do !== "nothing") return backfill;
-  const event =
-    byCalendar.event ??
-    mutexTrouble(known)?.event ??
-    trigger?.event ??
-    backfill?.event ??
-    unexpectedJob(s, ledger.runs);
-  return event === undefined ? byCalendar : { ...byCalendar, event };
-}
-
-function decideCalendar(known: PolicyInput): Decision {
-  const { s } = known;
-  const { from, schedule } = backlogOf(known.ledger, known.schedule);
-  const tick = schedule.lastDue(from, s.now);
-  const next = schedule.next(tick ?? from);
-  const nextRunAt = next === null ? Infinity : schedule.dueAt(next);
-  s.wait(nextRunAt);
-  if (tick !== null) {
-    const decision =
-      s.clusterPause === undefined
-        ? decideDue({ ...known, schedule, due: { from, latest: tick } })
-        : nothing(Reason.ClusterPaused, clusterPausedMessage(s.clusterPause));
-    return { ...decision, nextRunAt };
-  }
-  if (next === null) {
-    return nothing(Reason.NeverFires, "the schedule has no run in the next five years");
-  }
-  return { ...nothing(Reason.NotDue, `next run at ${rfc3339(nextRunAt)}`), nextRunAt };
+  const mark = decidePause(known) ?? decideSuspension(known);
+  if (mark !== undefined && mark.do !== "nothing") return mark;
+  const next = decideNextRun(known);
+  return next.do === "nothing" ? { ...next, ...mark } : next;
 }
 
 /** No run starts while it is suspended. The ledger gets a mark, so that onResume can be obeyed later. */

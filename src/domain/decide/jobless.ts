@@ -1,18 +1,16 @@
 /** A run that is claimed, and has no Job: it gets another attempt, or is given up. */
 import { Reason } from "../../api/reasons.ts";
-import { backlogOf, hasTime } from "../ledger/backlog.ts";
 import { backoffMs } from "../../base/backoff.ts";
-import type { Ledger, Run } from "../ledger/ledger.ts";
-import { isStopped } from "../suspend/pause.ts";
-import { specText, type Schedule } from "../schedule/index.ts";
+import type { Run } from "../ledger/ledger.ts";
 import { isClockWrong } from "./clock.ts";
 import { handOver, isLeft, leavesLater, leftInstead } from "./hand-over.ts";
-import { catchUpOf, deadlineOf, dueAtOf, holdsBack, lastStartOf, ON_TIME_MS } from "./lateness.ts";
+import { holdsBack, lastStartOf, nextDue } from "../gates/lateness.ts";
+import { whyJobless } from "../gates/texts.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
-import { startedByCronJob } from "./reference.ts";
 import { stopOf } from "./rescue.ts";
 import {
   abandon,
+  checkClaim,
   isTime,
   ledgerOf,
   lookSoon,
@@ -44,10 +42,13 @@ export function decideJobless(s: DecisionInput, run: Run): Decision | undefined 
   const handedOver = closed ? handOver(s, run) : undefined;
   if (handedOver !== undefined) return handedOver;
   // A wrong clock cannot tell whether the run is too late.
-  if (isClockWrong(s) || s.clusterPause !== undefined) return lookSoon(s);
-  if (isHeldBack(s, run)) return suspended(s, run, closed);
-  const missed = startedByCronJob(s, run) ?? tooLate(s, run) ?? replaced(s, run);
-  if (missed === undefined) return createJob(s, run, fates);
+  if (isClockWrong(s)) return lookSoon(s);
+  const answer = checkClaim(s, run);
+  if (answer.is === "wait" && answer.isRetried !== true) {
+    return SUSPENSIONS.includes(answer.reason) ? suspended(s, run, closed) : lookSoon(s);
+  }
+  if (answer.is !== "skip") return createJob(s, run, fates);
+  const missed = abandon(run, answer.reason, answer.message);
   const left = closed && missed.reason === Reason.CreateRefused ? leftInstead(s, run) : undefined;
   return left ?? giveUp(s, run, missed, closed);
 }
@@ -69,78 +70,15 @@ function giveUp(s: DecisionInput, run: Run, end: Decision, closed: boolean): Dec
 /** Other LockedCronJobs may wait for them. */
 const hasMutexes = ({ lock }: Run): boolean => lock?.mutexes !== undefined;
 
-/** No crash and no lost answer delays a run so much. */
-const staleAt = (s: DecisionInput, { tick }: Run): number => dueAtOf(s, tick) + ON_TIME_MS;
-
-/** A run that was claimed a moment before a suspension still starts, as it would without a crash. No other one does. */
-function isHeldBack(s: DecisionInput, run: Run): boolean {
-  if (run.manual !== undefined || s.owner === undefined) return false;
-  const hasFailed = run.refusal !== undefined || s.now > staleAt(s, run);
-  return hasFailed && isStopped(s.owner, ledgerOf(s), s.now);
-}
+const SUSPENSIONS: readonly Reason[] = [Reason.Suspended, Reason.PausedAfterFailures];
 
 function suspended(s: DecisionInput, run: Run, closed: boolean): Decision | undefined {
   // ORDER: after the ledger has the mark. Our copy of the LockedCronJob may be old.
   if (ledgerOf(s)?.suspended !== true) return undefined;
-  const end = whileSuspended(s, run, `${whatOf(run)}, and the LockedCronJob was suspended`);
+  const end = whileSuspended(s, run, `${whyJobless(run)}, and the LockedCronJob was suspended`);
   // A placeholder would take its name for good, and the run is still wanted.
   const isKept = "later" in end && !closed && !hasMutexes(run);
   return isKept ? lookSoon(s) : giveUp(s, run, end, closed);
-}
-
-const whatOf = ({ refusal }: Run): string =>
-  refusal === undefined
-    ? "no Job was created"
-    : `the Job could not be created (${refusal.reason}: ${refusal.message})`;
-
-function tooLate(s: DecisionInput, run: Run): Decision | undefined {
-  if (!isTime(s, lastStartOf(s, run) + 1)) return undefined;
-  return s.now > deadlineOf(s, run.tick)
-    ? abandon(run, Reason.TooLate, `${whatOf(run)}, and startingDeadlineSeconds are over`)
-    : abandon(run, Reason.NotCaughtUp, `${whatOf(run)} in time, and catchUp.policy is None`);
-}
-
-/** A newer run replaces one that was refused or is long overdue, unless every run is to start. A manual run waits for ever. */
-function replaced(s: DecisionInput, run: Run): Decision | undefined {
-  if (run.manual !== undefined || s.owner === undefined) return undefined;
-  const message = `${whatOf(run)}, and a newer run is due`;
-  if (run.refusal !== undefined) {
-    if (isEditedAway(s, run)) {
-      return abandon(run, Reason.ScheduleChanged, `${whatOf(run)}, and the schedule was edited`);
-    }
-    const isReplaced = !holdsBack(s, run) && isTime(s, nextDue(s, run.tick));
-    return isReplaced ? abandon(run, Reason.CreateRefused, message) : undefined;
-  }
-  if (catchUpOf(s.owner.spec) === "All") return undefined;
-  const at = Math.max(nextDue(s, run.tick), staleAt(s, run));
-  return isTime(s, at) ? abandon(run, Reason.Superseded, message) : undefined;
-}
-
-/** The ledger, and the schedule that it belongs to; undefined right after an edit. */
-function current({
-  owner,
-  schedule,
-  ...s
-}: DecisionInput): { ledger: Ledger; schedule: Schedule } | undefined {
-  const ledger = ledgerOf(s);
-  if (owner === undefined || schedule?.ok !== true) return undefined;
-  return ledger?.schedule === specText(owner.spec)
-    ? { ledger, schedule: schedule.schedule }
-    : undefined;
-}
-
-function isEditedAway(s: DecisionInput, { tick }: Run): boolean {
-  const known = current(s);
-  return known !== undefined && tick <= known.ledger.anchor && !hasTime(known.schedule, tick);
-}
-
-/** When the next run after `tick` is due; Infinity when there is none. */
-function nextDue(s: DecisionInput, tick: number): number {
-  const known = current(s);
-  if (known === undefined) return Infinity;
-  const { from, schedule } = backlogOf({ ...known.ledger, lastTick: tick }, known.schedule);
-  const next = schedule.next(from);
-  return next === null ? Infinity : schedule.dueAt(next);
 }
 
 /** Each attempt without a known result waits longer than the one before: the API server may fail for every one, ms. */
@@ -193,7 +131,10 @@ function retry(
   closed: boolean,
 ): Decision | undefined {
   const givesWay = run.manual === undefined && !holdsBack(s, run);
-  const endsAt = Math.min(lastStartOf(s, run), givesWay ? nextDue(s, run.tick) : Infinity);
+  const endsAt = Math.min(
+    lastStartOf(s, run),
+    givesWay ? nextDue({ ...s, ledger: ledgerOf(s) }, run.tick) : Infinity,
+  );
   const lastTry = endsAt - LAST_TRY_MS;
   const at = refusedAt < lastTry ? Math.min(retryAt, lastTry) : retryAt;
   if (!isTime(s, Math.max(at + s.standByMs, closed ? 0 : s.oursAt(run, attemptPauseMs(run))))) {

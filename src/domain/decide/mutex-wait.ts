@@ -1,12 +1,14 @@
+import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Run } from "../ledger/ledger.ts";
 import type { Waiting } from "../ledger/lock-terms.ts";
+import { blockerOf } from "../ledger/mutex-queue.ts";
 import { isClockWrong } from "./clock.ts";
 import { handOver, leavesLater, mayPutBack, overruled, runsElsewhere } from "./hand-over.ts";
-import { deadlineOf } from "./lateness.ts";
 import { stopOf } from "./rescue.ts";
 import {
   abandon,
+  checkClaim,
   isGone,
   isTime,
   ledgerOf,
@@ -14,6 +16,11 @@ import {
   type Decision,
   type DecisionInput,
 } from "./types.ts";
+
+/** An older waiter that could take its mutexes, and has not for so long, holds up no other run, ms. */
+const IDLE_MS = 15_000;
+/** Between two looks at the queue of a mutex that is free, ms. */
+const QUEUE_MS = 1_000;
 
 /** How a run ends that gets no Job any more; undefined when it may get one. */
 export function endWithoutJob(s: DecisionInput, run: Run): Decision | undefined {
@@ -67,18 +74,26 @@ export function decideWaiting(
   const stop = stopOf(s, run);
   if (stop !== undefined) return abandon(run, stop.reason, stop.message);
   // A wrong clock cannot tell whether lock.waitSeconds are over.
-  if (isClockWrong(s) || s.clusterPause !== undefined) return lookSoon(s);
-  if (ledgerOf(s)?.suspended === true && run.manual === undefined) {
+  if (isClockWrong(s)) return lookSoon(s);
+  if (ledgerOf(s)?.suspended === true && run.manual === undefined && s.clusterPause === undefined) {
     return whileSuspended(
       s,
       run,
       "the LockedCronJob was suspended while its run waited for mutexes",
     );
   }
-  const busy = s.busyOn?.(run);
-  // A live run holds the mutex. The watch reports when that run is over, so there is nothing to ask now.
-  const known = busy !== undefined && busy === on?.mutex && s.now <= until;
-  if (!isTime(s, Math.max(s.oursAt(run), known ? until + 1 : 0))) return undefined;
+  const answer = checkClaim(s, run);
+  if (answer.is === "wait" && answer.isRetried !== true) return lookSoon(s);
+  const { namespace = "", name = "" } = s.owner?.metadata ?? {};
+  const busy = blockerOf(keyOf(namespace, name), run, s.mutexQueues, s.now);
+  const isPassing = busy?.idle !== undefined && s.askedForMs(`queue ${busy.idle}`) >= IDLE_MS;
+  const queue = isPassing ? undefined : busy?.queue;
+  // The ledger has the wait, and the caches show when it is over. So there is nothing to ask now.
+  const isQuiet = (busy?.isHeld === true || (queue && queue.mutex === busy?.mutex)) === true;
+  const isKnown = isQuiet && busy?.mutex === on?.mutex && s.now <= until;
+  // No watch of the mutex reports that an older waiter has given up.
+  if (isKnown && busy?.isHeld === false) s.wait(s.now + QUEUE_MS);
+  if (!isTime(s, Math.max(s.oursAt(run), isKnown ? until + 1 : 0))) return undefined;
   if (s.schedule?.ok !== true) {
     // No Job can be built. The run still gives up in time, so that others get its mutexes.
     if (!isTime(s, until + 1)) return lookSoon(s);
@@ -86,13 +101,12 @@ export function decideWaiting(
       "the schedule became invalid while it waited for mutexes, and lock.waitSeconds are over";
     return abandon(run, Reason.TooLate, message);
   }
-  if (busy === undefined && run.manual === undefined && s.now > deadlineOf(s, run.tick)) {
-    const message = "startingDeadlineSeconds passed while it waited for mutexes";
-    return abandon(run, Reason.TooLate, message);
-  }
+  // If the mutex is the cause, the next step says so.
+  const isMutexLate = busy !== undefined && s.now >= until;
+  if (answer.is === "skip" && !isMutexLate) return abandon(run, answer.reason, answer.message);
   const [reason, message] =
     busy === undefined
       ? [Reason.Due, `Job ${run.jobName} needs ${run.lock?.mutexes?.join(", ")}`]
-      : [Reason.MutexBusy, `Job ${run.jobName} finds mutex ${busy} busy`];
-  return { do: "lockMutexes", run, reason, message };
+      : [Reason.MutexBusy, `Job ${run.jobName} finds mutex ${busy.mutex} busy`];
+  return { do: "lockMutexes", run, ...(queue && { queue }), reason, message };
 }

@@ -2,26 +2,18 @@
  * With spec.cronJobRef, each scheduled time belongs to the CronJob controller or to the operator, never to both
  * (docs/design/cronjobs.md#a-reference).
  */
-import { EventReason, Reason } from "../../api/reasons.ts";
+import { Reason } from "../../api/reasons.ts";
+import { notHeldText } from "../gates/pauses.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { expiryOf, holdOf, SETTLE_MS } from "../takeover/hold.ts";
-import { ticksFrom, type Run } from "../ledger/ledger.ts";
+import { holdOf, SETTLE_MS } from "../takeover/hold.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
 import { jobInTheWay, referenceOf } from "../takeover/reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { missedRuns } from "./missed.ts";
-import {
-  abandon,
-  isOurTurn,
-  isTime,
-  nothing,
-  type Decision,
-  type PolicyInput,
-  type DecisionInput,
-} from "./types.ts";
+import { isOurTurn, nothing, type Decision, type PolicyInput } from "./types.ts";
 
-const notHeld = (name: string): Decision =>
-  nothing(Reason.CronJobNotHeld, `the controller of CronJob ${name} may still start a run`);
+const notHeld = (name: string): Decision => nothing(Reason.CronJobNotHeld, notHeldText(name));
 
 /** The ledger continues after the last time of the CronJob controller. */
 export function decideFollow(known: PolicyInput): Decision | undefined {
@@ -64,41 +56,4 @@ function hasStoodBy({ owner, ledger, schedule }: PolicyInput, last: number): boo
   if (jobInTheWay(owner) !== undefined) return false;
   const open = schedule.next(last) ?? Infinity;
   return open < parseTime(owner.metadata.creationTimestamp) - SETTLE_MS;
-}
-
-/** No time is decided while the CronJob controller may start it. */
-export function unlessHeld({ s, owner }: PolicyInput): Decision | undefined {
-  const { cronJob, holder, name = "" } = referenceOf(owner) ?? {};
-  if (cronJob === undefined) return undefined;
-  const hold = holder === owner.metadata.name ? holdOf(owner, cronJob) : undefined;
-  const isHeld = hold !== undefined && expiryOf(cronJob) > s.now && isTime(s, hold.settled);
-  return isHeld ? undefined : notHeld(name);
-}
-
-/** A claimed run gets no Job when the CronJob has one for its time. */
-export function startedByCronJob({ owner }: DecisionInput, run: Run): Decision | undefined {
-  const { name, lastStarted } = referenceOf(owner) ?? {};
-  if (run.manual !== undefined || run.tick !== lastStarted) return undefined;
-  return abandon(run, Reason.Superseded, `CronJob ${name} has started a Job for the same time`);
-}
-
-/**
- * A Job that the CronJob owns is active like a run.
- * @param what the run that wants to start
- */
-export function behindCronJob(
-  { s, owner }: Pick<PolicyInput, "s" | "owner">,
-  what: string,
-): Decision | undefined {
-  const job = jobInTheWay(owner);
-  if (job === undefined) return undefined;
-  const message = `${what} waits: Job ${job.name} of the CronJob is still active`;
-  if (owner.spec.concurrencyPolicy !== "Replace" || job.deleting) {
-    const event = { reason: EventReason.JobAlreadyActive, type: "Normal" as const, message };
-    const told = s.rank === 0 && { event: { ...event, once: what } };
-    return { ...nothing(Reason.JobAlreadyActive, message), ...told };
-  }
-  if (!isOurTurn(s, `replace ${job.uid}`)) return nothing(Reason.StandBy, message);
-  const why = `Job ${job.name} is replaced by ${what}`;
-  return { do: "replaceJob", job, reason: Reason.Replaced, message: why };
 }

@@ -1,9 +1,13 @@
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Sight } from "../fleet/sight.ts";
+import { claimedRun } from "../gates/candidates.ts";
+import { checkGates } from "../gates/chain.ts";
+import { OPEN, type Answer, type GateInput } from "../gates/types.ts";
 import type { JobView } from "../job/job.ts";
 import type { Attempt, Ledger, Run } from "../ledger/ledger.ts";
-import type { Mutexes } from "../ledger/lock-terms.ts";
+import type { Busy, Mutexes } from "../ledger/lock-terms.ts";
+import type { MutexQueues } from "../ledger/mutex-queue.ts";
 import type { Manual, Trigger } from "../manual/manual.ts";
 import type { Loss, Mark } from "../restore/mark.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
@@ -86,8 +90,8 @@ export interface Snapshot {
   oursAt(run: Run, pauseMs?: number): number;
   /** The mutexes that the LockedCronJob names, or what is wrong with them; absent: none. */
   mutexes?: Mutexes;
-  /** The mutex that this waiting run cannot have yet, by what the caches know; undefined when all may be free. */
-  busyOn?(run: Run): string | undefined;
+  /** Only while a run of it waits for mutexes. */
+  mutexQueues?: MutexQueues | undefined;
   /** Only if this cluster is in a fleet. */
   fleet?: Sight | undefined;
 }
@@ -117,6 +121,8 @@ export type Action =
   | { do: "inherit"; job: JobView }
   /** The request was carried out before. */
   | { do: "passRequest"; request: Manual; cursor: number }
+  /** `count` runs of the request, up to `tick`, never start. `jobName`: the name that the next one would have had. */
+  | { do: "dropRequest"; request: Manual; jobName: string; tick: number; count: number }
   | { do: "rebase"; schedule: string }
   /** The times up to `tick` were those of the CronJob controller. */
   | { do: "follow"; tick: number }
@@ -136,6 +142,8 @@ export type Action =
       superseded?: { tick: number; count: number; message: string };
       manual?: Manual;
       beside?: boolean;
+      /** The id of a backfill whose next time this is. */
+      backfill?: string;
     }
   /** A claim ahead of time becomes this run. */
   | { do: "adopt"; run: Run }
@@ -145,8 +153,8 @@ export type Action =
   | { do: "send"; run: Run; n: number }
   /** `probes`: only if a dry run shows that the API server takes the Job now. */
   | { do: "takeOver"; run: Run; probes?: true }
-  /** Take all mutexes of a waiting run, then send its first attempt. */
-  | { do: "lockMutexes"; run: Run }
+  /** Take all mutexes of a waiting run, then send its first attempt. `queue`: it is not its turn, so it takes none. */
+  | { do: "lockMutexes"; run: Run; queue?: Busy }
   | { do: "recordStarted"; run: Run; jobUID: string; n: number; names: readonly string[] }
   | { do: "settle"; run: Run; ns: number[] }
   | { do: "dropFinalizer"; job: JobView; stray: boolean }
@@ -204,6 +212,21 @@ export interface PolicyInput {
   trigger?: Trigger | undefined;
   /** It takes the place of each step by the calendar. */
   standsBack?: Decision;
+}
+
+/** A run that was passed over has a pod left, or its Job exists after all. */
+export function gateInput({ s, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
+  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues, passOver: lingering } = s;
+  return { now, owner, schedule, ledger, jobs, clusterPause, mutexes, mutexQueues, lingering };
+}
+
+/** What the gates say of a run that is claimed, and has no Job. */
+export function checkClaim(s: DecisionInput, run: Run): Answer {
+  const [{ owner }, ledger] = [s, ledgerOf(s)];
+  if (owner === undefined || ledger === undefined) return OPEN;
+  const answer = checkGates(claimedRun(run), gateInput({ s, owner, ledger }));
+  if (answer.is !== "skip" && (answer.until ?? 0) > s.now) s.wait(answer.until ?? Infinity);
+  return answer;
 }
 
 export function nothing(reason: Reason, message: string): Decision {

@@ -1,11 +1,10 @@
 /** What this cluster has to say of itself, and whether its schedule counts. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
-import { triggerOf } from "../manual/manual.ts";
 import { shortUid } from "../restore/mark.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
-import { hasRequest, wasDoneBefore } from "../ledger/requests-done.ts";
+import { hasRequest, nextTrigger, wasDoneBefore } from "../ledger/requests-done.ts";
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
@@ -72,13 +71,11 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
 
 /** In one cluster it would not wait for an active run. Its changes may be secret, so one with changes stays here. */
 function urgentTrigger({ owner, ledger, clusterPause }: Here): Part["asks"] {
-  const trigger = triggerOf(owner);
-  if (trigger?.ok !== true || clusterPause !== undefined) return undefined;
-  const { id, policy, changes } = trigger.value;
+  const trigger = nextTrigger(owner, ledger);
+  if (trigger === undefined || clusterPause !== undefined) return undefined;
+  const { id, policy, changes } = trigger;
   const isUrgent = policy === "Override" || owner.spec.concurrencyPolicy === "Replace";
-  return isUrgent && changes === undefined && !isDone(owner, ledger, id)
-    ? { id, policy }
-    : undefined;
+  return isUrgent && changes === undefined ? { id, policy } : undefined;
 }
 
 function isDone(owner: LockedCronJob, ledger: Ledger, id: string): boolean {

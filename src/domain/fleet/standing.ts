@@ -4,7 +4,7 @@ import { NAME_LABEL } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-import { triggerOf } from "../manual/manual.ts";
+import { triggersOf } from "../manual/manual.ts";
 import { orNone, present } from "../../base/present.ts";
 import { specText } from "../schedule/index.ts";
 import { keepersOf, type Here } from "./own-part.ts";
@@ -127,8 +127,8 @@ function statusOf(
   able: readonly Part[],
 ): FleetStatus {
   const holder = otherHolder(sight);
-  const asked = triggerOf(owner);
-  const trigger = asked?.ok === true ? asked.value.id : "";
+  const asked = triggersOf(owner).flatMap((one) => (one.ok ? [one.value.id] : []));
+  const trigger = asked.findLast((id) => others.some(({ took }) => took?.includes(id))) ?? "";
   const taker = others.find(({ took }) => took?.includes(trigger));
   return present({
     cluster: nameOf(sight.clusters.cluster),

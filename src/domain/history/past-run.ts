@@ -43,17 +43,21 @@ export interface Requested {
 }
 
 /**
- * Stopped: by the operator, or because its Job was deleted. Skipped: concurrencyPolicy wants no run beside the one that was active.
+ * Stopped: by the operator, or because its Job was deleted. Skipped: see `isSkipped`.
  */
 export const OUTCOMES = ["Succeeded", "Failed", "Stopped", "Missed", "Skipped"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
+
+/** The policy wants no run beside an active one, or a backfill starts the time. */
+export const isSkipped = (reason: string): boolean =>
+  reason === Reason.JobAlreadyActive || reason === Reason.Backfill;
 
 /** What the history has of scheduled times that did not run. */
 export function missedRun(
   { tick, reason, replica }: Pick<PastRun, "tick" | "reason" | "replica">,
   count: number,
 ): PastRun {
-  const outcome = reason === Reason.JobAlreadyActive ? "Skipped" : "Missed";
+  const outcome = isSkipped(reason) ? "Skipped" : "Missed";
   return { tick, outcome, reason, replica, ...(count > 1 ? { count } : {}) };
 }
 

@@ -92,7 +92,14 @@ const WAITING = openObject<Waiting>()({
   since: number,
   until: number,
   retryMs: number,
-  on: v.optional(openObject<Waiting["on"]>()({ mutex: text, reason: text, message: text })),
+  on: v.optional(
+    openObject<Waiting["on"]>()({
+      mutex: text,
+      reason: text,
+      message: text,
+      isExternal: v.optional(flag),
+    }),
+  ),
 });
 
 const REQUESTED = openObject<Requested>()({

@@ -26,7 +26,7 @@ export interface Waiting {
   until: number;
   retryMs: number;
   /** The mutex that it waits for; absent before the first look. */
-  on?: { mutex: string; reason: string; message: string };
+  on?: { mutex: string; reason: string; message: string; isExternal?: true };
 }
 
 /** Why a run cannot have its mutexes now. */
@@ -34,6 +34,8 @@ export interface Busy {
   mutex: string;
   reason: Reason;
   message: string;
+  /** Redis or another cluster says so. No cache shows when that ends. */
+  isExternal?: true;
 }
 
 export const DEFAULT_LEASE_SECONDS = 30;
@@ -48,12 +50,12 @@ const DEFAULT_WAIT_SECONDS = 86_400;
  *
  * @param mutexes as mutexesOf() names them
  * @param by the process that claims
- * @param dueAt when the run was due, ms; undefined for a manual run, which is never too late
+ * @param lastStart the last moment at which the run may start, ms
  */
 export function locksOf(
   owner: LockedCronJob,
   mutexes: string[],
-  { dueAt, now, by }: Claiming,
+  { lastStart, now, by }: Claiming,
 ): { lock?: LockTerms; waiting?: Waiting; lockedAt?: number } {
   const { leaseSeconds, atLeastSeconds, atMostSeconds, onLost } = owner.spec.lock ?? {};
   const lock: LockTerms = present({
@@ -66,22 +68,20 @@ export function locksOf(
   return present({
     lock: Object.keys(lock).length === 0 ? undefined : lock,
     lockedAt: lock.atLeastSeconds === undefined ? undefined : now,
-    waiting: mutexes.length === 0 ? undefined : waitingOf(owner, { dueAt, now, by }),
+    waiting: mutexes.length === 0 ? undefined : waitingOf(owner, { lastStart, now, by }),
   });
 }
 
 interface Claiming {
-  dueAt: number | undefined;
+  lastStart: number;
   now: number;
   by: string;
 }
 
-function waitingOf({ spec }: LockedCronJob, { dueAt, now, by }: Claiming): Waiting {
+function waitingOf({ spec }: LockedCronJob, { lastStart, now, by }: Claiming): Waiting {
   const { waitSeconds = DEFAULT_WAIT_SECONDS, retryIntervalSeconds = DEFAULT_RETRY_SECONDS } =
     spec.lock ?? {};
-  const late = spec.startingDeadlineSeconds;
-  const deadline = late === undefined || dueAt === undefined ? Infinity : dueAt + late * 1000;
-  const until = Math.min(now + waitSeconds * 1000, deadline);
+  const until = Math.min(now + waitSeconds * 1000, lastStart);
   return { by, since: now, until, retryMs: retryIntervalSeconds * 1000 };
 }
 

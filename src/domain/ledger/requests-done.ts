@@ -2,11 +2,26 @@
  * Which triggers and backfills were carried out. The ledger has the newest ids, and digests of the others. The LockedCronJob has
  * the digests of its present requests, so that they stay with each copy of it. Pure.
  */
-import { TAKEN_ANNOTATION } from "../../api/names.ts";
+import {
+  TAKEN_ANNOTATION,
+  TRIGGER_BY_ANNOTATION,
+  TRIGGER_POLICY_ANNOTATION,
+} from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { MAX_REQUESTS, type Ledger } from "./ledger.ts";
-import { backfillOf, triggerOf, type Annotated, type Manual } from "../manual/manual.ts";
+import {
+  backfillOf,
+  fieldsOf,
+  queuedTriggers,
+  triggerOf,
+  triggersOf,
+  type Annotated,
+  type Backfill,
+  type Manual,
+  type Trigger,
+} from "../manual/manual.ts";
+import type { Schedule } from "../schedule/index.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_DONE = 500;
@@ -56,13 +71,25 @@ export function withRequest(ledger: Ledger, { kind, id }: Manual, cursor: number
   return withDone({ ...next, backfills: all.slice(-MAX_REQUESTS) }, leaving(all.map((b) => b.id)));
 }
 
-/** What its annotations ask for. */
-export function requestsOf(owner: Annotated): Manual[] {
+/** What the annotations `trigger` and `backfill` ask for. */
+function singleRequests(owner: Annotated): Manual[] {
   const asked = { trigger: triggerOf(owner), backfill: backfillOf(owner) };
   return (["trigger", "backfill"] as const).flatMap((kind) => {
     const request = asked[kind];
     return request?.ok === true ? [{ kind, id: request.value.id }] : [];
   });
+}
+
+/** What all its annotations ask for. */
+export function requestsOf(owner: Annotated): Manual[] {
+  const single = singleRequests(owner);
+  const queued = queuedTriggers(owner).flatMap(({ trigger }): Manual[] =>
+    trigger.ok ? [{ kind: "trigger", id: trigger.value.id }] : [],
+  );
+  return [
+    ...single,
+    ...queued.filter(({ id }) => !single.some((one) => one.kind === "trigger" && one.id === id)),
+  ];
 }
 
 const takenIn = ({ metadata }: LockedCronJob): string[] =>
@@ -74,10 +101,64 @@ export function wasDoneBefore(owner: LockedCronJob, ledger: Ledger, request: Man
   return ledger.done?.includes(digest) === true || takenIn(owner).includes(digest);
 }
 
-/** The next value of the annotation; undefined when it names each present request that the ledger has taken. */
-export function nextTaken(owner: LockedCronJob, ledger: Ledger): string | undefined {
-  const digests = requestsOf(owner)
-    .filter((request) => hasRequest(ledger, request) || wasDoneBefore(owner, ledger, request))
-    .map(digestOf);
-  return digests.every((digest) => takenIn(owner).includes(digest)) ? undefined : digests.join();
+const isTaken = (owner: LockedCronJob, ledger: Ledger, request: Manual): boolean =>
+  hasRequest(ledger, request) || wasDoneBefore(owner, ledger, request);
+
+const dropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}` });
+
+/** The request is recorded as missed. */
+export const withDropped = (ledger: Ledger, request: Manual): Ledger =>
+  withDone(ledger, [request, dropped(request)].map(digestOf));
+
+export const isDropped = ({ done }: Ledger, request: Manual): boolean =>
+  done?.includes(digestOf(dropped(request))) === true;
+
+/** The triggers that have still to start their run, in their order. */
+export const openTriggers = (owner: LockedCronJob, ledger: Ledger): Trigger[] =>
+  triggersOf(owner).flatMap((one) =>
+    one.ok && !isTaken(owner, ledger, { kind: "trigger", id: one.value.id }) ? [one.value] : [],
+  );
+
+/** A trigger that may run beside others passes those that wait. */
+export function nextTrigger(owner: LockedCronJob, ledger: Ledger): Trigger | undefined {
+  const open = openTriggers(owner, ledger);
+  return open.find(({ policy }) => policy === "Override") ?? open[0];
+}
+
+/** The backfill of the annotation, and the time that it starts next; undefined when it has none left. */
+export function nextBackfill(
+  owner: LockedCronJob,
+  ledger: Ledger,
+  schedule: Schedule,
+): (Backfill & { next: number }) | undefined {
+  const backfill = backfillOf(owner);
+  if (backfill?.ok !== true) return undefined;
+  const { id, from, to } = backfill.value;
+  const cursor = cursorOf(ledger, id);
+  if (cursor === undefined && wasDoneBefore(owner, ledger, { kind: "backfill", id }))
+    return undefined;
+  const next = schedule.next(cursor ?? from - 1);
+  return next === null || next > to ? undefined : { ...backfill.value, next };
+}
+
+/**
+ * The changes of the annotations after the ledger has taken requests. `taken` names each present request that stays. A queued
+ * trigger is removed, and so is the option of a trigger, which must not apply to the next one.
+ */
+export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string, string | null> {
+  const taken = singleRequests(owner).filter((request) => isTaken(owner, ledger, request));
+  const news = taken.filter((request) => !takenIn(owner).includes(digestOf(request)));
+  const changes: Record<string, string | null> = {};
+  if (news.length > 0) changes[TAKEN_ANNOTATION] = taken.map(digestOf).join();
+  for (const { annotation, trigger } of queuedTriggers(owner)) {
+    if (trigger.ok && isTaken(owner, ledger, { kind: "trigger", id: trigger.value.id }))
+      changes[annotation] = null;
+  }
+  const { [TRIGGER_POLICY_ANNOTATION]: policy, [TRIGGER_BY_ANNOTATION]: by = "{}" } =
+    owner.metadata.annotations ?? {};
+  // The command of release 3fed74e7 has left the option beside the name of its user.
+  const isSpent = (request: Manual): boolean =>
+    request.kind === "trigger" && (news.includes(request) || fieldsOf(by)?.id === request.id);
+  if (policy !== undefined && taken.some(isSpent)) changes[TRIGGER_POLICY_ANNOTATION] = null;
+  return changes;
 }

@@ -1,6 +1,8 @@
 /** Manual runs: one now (a trigger), or those of a past range again (a backfill). */
 import {
   BACKFILL_ANNOTATION,
+  QUEUED_TRIGGER_PREFIX,
+  STOP_ANNOTATION,
   TRIGGER_ANNOTATION,
   TRIGGER_POLICY_ANNOTATION,
 } from "../../api/names.ts";
@@ -55,38 +57,78 @@ const MAX_ID = 253;
 const MAX_JSON = 2_000;
 /** A word in braces, such as a GUID, is an id. */
 const LIKE_JSON = /^\s*\{(?![\w-]+\})/;
-const TRIGGER_FORM = `an id, or {"id": …, "env": {"NAME": "value"}, "args": ["value"]} with at most ${MAX_JSON} characters`;
+const TRIGGER_FORM = `an id, or {"id": …, "policy": "Override", "env": {"NAME": "value"}, "args": ["value"]} with at most ${MAX_JSON} characters`;
 
+/** The trigger of the annotation that holds one at a time. */
 export function triggerOf({ metadata }: Annotated): Parsed<Trigger> | undefined {
-  const text = metadata.annotations?.[TRIGGER_ANNOTATION];
+  const { [TRIGGER_ANNOTATION]: text, [TRIGGER_POLICY_ANNOTATION]: policy = "Obey" } =
+    metadata.annotations ?? {};
   if (text === undefined || text === "") return undefined;
-  const { id, ...changes } = LIKE_JSON.test(text) ? (fieldsOf(text) ?? {}) : { id: text };
+  return isPolicy(policy)
+    ? parseTrigger(TRIGGER_ANNOTATION, text, policy)
+    : wrong(TRIGGER_POLICY_ANNOTATION, policy, "Obey or Override");
+}
+
+const isPolicy = (value: unknown): value is Trigger["policy"] =>
+  value === "Obey" || value === "Override";
+
+export function parseTrigger(
+  annotation: string,
+  text: string,
+  fallback: Trigger["policy"] = "Obey",
+): Parsed<Trigger> {
+  const fields = LIKE_JSON.test(text) ? (fieldsOf(text) ?? {}) : { id: text };
+  const { id, policy = fallback, user: _, ...changes } = fields;
   // The values may be secret.
-  if (typeof id !== "string" || id === "" || !areChanges(changes)) {
-    return wrong(TRIGGER_ANNOTATION, "{…}", TRIGGER_FORM);
+  if (typeof id !== "string" || id === "" || !isPolicy(policy) || !areChanges(changes)) {
+    return wrong(annotation, "{…}", TRIGGER_FORM);
   }
   if (id.length > MAX_ID) {
-    return wrong(
-      TRIGGER_ANNOTATION,
-      id.slice(0, 20) + "…",
-      `an id of at most ${MAX_ID} characters`,
-    );
-  }
-  const policy = metadata.annotations?.[TRIGGER_POLICY_ANNOTATION] ?? "Obey";
-  if (policy !== "Obey" && policy !== "Override") {
-    return wrong(TRIGGER_POLICY_ANNOTATION, policy, "Obey or Override");
+    return wrong(annotation, id.slice(0, 20) + "…", `an id of at most ${MAX_ID} characters`);
   }
   const hasChanges = Object.keys(changes).length > 0;
   return { ok: true, value: { id, policy, ...(hasChanges ? { changes } : {}) } };
 }
 
-/** The id of a trigger whose run has not started yet. */
-export function waitingTrigger(owner: LockedCronJob): string | undefined {
-  const trigger = triggerOf(owner);
-  if (trigger?.ok !== true || trigger.value.id === owner.status?.lastTrigger) return undefined;
-  const { id, changes } = trigger.value;
-  return refusalOf(owner.spec, changes) === undefined ? id : undefined;
+/** So many queued triggers are read at once. The others follow when these are removed. */
+export const MAX_QUEUED = 100;
+
+/** The triggers that have an annotation of their own, in the order of its name. */
+export function queuedTriggers({
+  metadata,
+}: Annotated): { annotation: string; trigger: Parsed<Trigger> }[] {
+  const { annotations = {} } = metadata;
+  return Object.keys(annotations)
+    .filter((name) => name.startsWith(QUEUED_TRIGGER_PREFIX))
+    .toSorted()
+    .slice(0, MAX_QUEUED)
+    .map((name) => ({ annotation: name, trigger: parseTrigger(name, annotations[name] ?? "") }));
 }
+
+/** All triggers, each once. One whose changes the spec does not allow is not valid. */
+export function triggersOf(owner: LockedCronJob): Parsed<Trigger>[] {
+  const [single, queued] = [triggerOf(owner), queuedTriggers(owner)];
+  const isQueued =
+    single?.ok === true &&
+    queued.some(({ trigger }) => trigger.ok && trigger.value.id === single.value.id);
+  const all =
+    single === undefined || isQueued
+      ? queued
+      : [{ annotation: TRIGGER_ANNOTATION, trigger: single }, ...queued];
+  return all.map(({ annotation, trigger }) => {
+    const refusal = trigger.ok ? refusalOf(owner.spec, trigger.value.changes) : undefined;
+    return refusal === undefined
+      ? trigger
+      : { ok: false, message: `annotation ${annotation}: ${refusal}` };
+  });
+}
+
+/** The Jobs that people have asked to stop. Some may be over. */
+export const jobsToStop = ({ metadata }: Annotated): string[] =>
+  (metadata.annotations?.[STOP_ANNOTATION] ?? "")
+    .split(",")
+    .map((name) => name.trim())
+    .filter(Boolean);
 
 const BACKFILL_FORM =
   '{"id": …, "from": RFC 3339, "to": RFC 3339, "policy": "Forbid" (default) or "Allow"}';

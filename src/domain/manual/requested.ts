@@ -7,7 +7,7 @@ import {
 } from "../../api/names.ts";
 import type { ObjectMeta } from "../../api/types.ts";
 import { isRecord, valueAt } from "../../base/is-record.ts";
-import { fieldsOf, type Annotated, type Manual } from "./manual.ts";
+import { fieldsOf, parseTrigger, queuedTriggers, type Annotated, type Manual } from "./manual.ts";
 import type { Requested } from "../history/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
 import { requestsOf } from "../ledger/requests-done.ts";
@@ -26,23 +26,36 @@ const short = (name: unknown): string | undefined =>
     ? undefined
     : (name.length > MAX_NAME ? `${name.slice(0, MAX_NAME - 1)}…` : name).toWellFormed();
 
-/** The annotations that name the user of these requests. With the id, a later request of kubectl does not get the name. */
+/** The annotations that name the user of the requests in a patch. With the id, a later request of kubectl does not get the name. */
 export function userAnnotations(
-  requests: readonly Manual[],
+  patch: Annotated,
   user: string | undefined,
 ): Record<string, string | null> {
-  return Object.fromEntries(
-    requests.map(({ kind, id }) => [
-      ANNOTATIONS[kind].by,
-      user === undefined ? null : JSON.stringify({ id, user: short(user) }),
-    ]),
-  );
+  const named: Record<string, string | null> = {};
+  for (const { kind, id } of requestsOf(patch)) {
+    if (patch.metadata.annotations?.[ANNOTATIONS[kind].request] === undefined) continue;
+    named[ANNOTATIONS[kind].by] =
+      user === undefined ? null : JSON.stringify({ id, user: short(user) });
+  }
+  for (const { annotation } of queuedTriggers(patch)) {
+    const text = JSON.stringify({
+      ...fieldsOf(patch.metadata.annotations?.[annotation] ?? ""),
+      user: short(user),
+    });
+    // A request that the name would make too long goes without it.
+    if (parseTrigger(annotation, text).ok) named[annotation] = text;
+  }
+  return named;
 }
 
 /** undefined when nothing is known. */
 export function requestedOf(owner: Annotated, manual: Manual): Requested | undefined {
   const { kind, id, changes } = manual;
-  const { request, by } = ANNOTATIONS[kind];
+  const { annotation: own } =
+    (kind === "trigger" &&
+      queuedTriggers(owner).find(({ trigger }) => trigger.ok && trigger.value.id === id)) ||
+    {};
+  const { request, by } = own === undefined ? ANNOTATIONS[kind] : { request: own, by: own };
   // In a fleet, a trigger may come from another cluster.
   const isHere = requestsOf(owner).some((one) => one.kind === kind && one.id === id);
   const said = fieldsOf(owner.metadata.annotations?.[by] ?? "{}");
@@ -67,7 +80,8 @@ function managerOf(metadata: Annotated["metadata"], annotation: string): unknown
 
 /** The part of `managedFields` that `requestedOf` needs. Most LockedCronJobs have no request, and keep nothing. */
 export function requestManagers(metadata: ObjectMeta): { managedFields?: object[] } {
-  const entries = Object.values(ANNOTATIONS).flatMap(({ request }) => {
+  const queued = queuedTriggers({ metadata }).map(({ annotation }) => annotation);
+  const entries = [TRIGGER_ANNOTATION, BACKFILL_ANNOTATION, ...queued].flatMap((request) => {
     const manager = metadata.annotations?.[request] && managerOf(metadata, request);
     const fieldsV1 = { "f:metadata": { "f:annotations": { [`f:${request}`]: {} } } };
     return manager ? [{ manager, fieldsV1 }] : [];

@@ -7,12 +7,12 @@ import type { Condition } from "../../api/types.ts";
 import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf } from "./condition-of.ts";
 import { NO_FLEET_TEXT } from "../fleet/standing.ts";
-import { MAX_RUNS, type Ledger, type Run } from "../ledger/ledger.ts";
+import { MAX_RUNS, type Run } from "../ledger/ledger.ts";
 import type { Mutexes } from "../ledger/lock-terms.ts";
 import { resumedAt } from "./last-runs.ts";
-import { awaitedRun, OVERDUE_MS, type RunFacts, type Setback } from "./overdue.ts";
+import { awaitedRun, OVERDUE_MS, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "../suspend/pause.ts";
-import { jobInTheWay, referenceOf, type Reference } from "../takeover/reference.ts";
+import { referenceOf, type Reference } from "../takeover/reference.ts";
 import type { RedisNode } from "../replicas/replica.ts";
 import { describeClockChange, doubtsIn, type Schedule } from "../schedule/index.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
@@ -20,7 +20,11 @@ import { takenVerdict, twinVerdict } from "../takeover/status.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { no, yes, type Verdict } from "./verdict.ts";
 import { isLostInRestore, restoreStatus, reviewOf } from "../restore/review.ts";
-import { backlogOf } from "../ledger/backlog.ts";
+import { waitFor } from "../gates/active-runs.ts";
+import { scheduledRun } from "../gates/candidates.ts";
+import type { Wait } from "../gates/types.ts";
+import { runText } from "../gates/texts.ts";
+import { gateInputOf, type WaitFacts, type WaitingRun } from "./waiting.ts";
 
 /** Whether Redis can elect a replica. */
 export interface LockBackend {
@@ -37,7 +41,7 @@ export interface TemplateVerdict {
 }
 
 /** What the status is built from. */
-export interface StatusFacts extends RunFacts {
+export interface StatusFacts extends WaitFacts {
   /** Why the ledger cannot be used. */
   ledgerTrouble?: { reason: Reason; message: string } | undefined;
   lock: LockBackend;
@@ -47,8 +51,6 @@ export interface StatusFacts extends RunFacts {
   tzdata?: string | undefined;
   /** The live replicas that run it. */
   replicas?: readonly string[];
-  /** Absent: the spec has none. */
-  mutexes?: Mutexes;
   setback?: Setback | undefined;
   /** The CronJob with the same name. */
   twin?: Reference | undefined;
@@ -56,7 +58,11 @@ export interface StatusFacts extends RunFacts {
   follows?: boolean;
 }
 
-export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
+export function conditions(
+  o: StatusFacts,
+  runs: readonly Run[],
+  waits: readonly WaitingRun[],
+): Condition[] {
   const schedule: Verdict = o.schedule.ok
     ? valid(o.schedule.schedule, o)
     : no(o.schedule.reason, o.schedule.message);
@@ -65,7 +71,7 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
     : no(Reason.QuorumLost, o.lock.message);
   const template = templateOf(o);
   const refusal = refusalOf(runs);
-  const mutexes = mutexVerdict(o.mutexes, runs);
+  const mutexes = mutexVerdict(o.mutexes, waits);
   // A run can wait for a busy mutex. A mutex that it can never get needs a fix.
   const hopeless =
     mutexes?.reason === Reason.MutexNotAllowed || mutexes?.reason === Reason.MutexHolderUnknown
@@ -78,7 +84,8 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
   const known =
     trouble ?? refusal ?? stalled ?? untaken ?? waiting(o, lock, runs) ?? podsPending(o, runs);
   const stuck = known === undefined ? standsStill(o) : undefined;
-  const ready = known ?? stuck ?? twinVerdict(o.owner, o.twin) ?? asScheduled(o, runs, schedule);
+  const ready =
+    known ?? stuck ?? twinVerdict(o.owner, o.twin) ?? asScheduled(o, runs, waits, schedule);
   const calendars = calendarHealth(o.schedule, o.now);
   const retried = refusal ?? stuck;
   const review = reviewOf(
@@ -148,10 +155,13 @@ function templateOf({ template }: StatusFacts): Verdict | undefined {
 }
 
 /** The mutex that the oldest waiting run waits for; undefined without mutexes. */
-function mutexVerdict(mutexes: Mutexes | undefined, runs: readonly Run[]): Verdict | undefined {
-  const on = runs.find((run) => run.waiting?.on !== undefined)?.waiting?.on;
+function mutexVerdict(
+  mutexes: Mutexes | undefined,
+  waits: readonly WaitingRun[],
+): Verdict | undefined {
+  const { wait } = waits.find(({ wait: { on } }) => on.kind === "Mutex") ?? {};
   if (mutexes?.ok === false) return mutexes;
-  if (on !== undefined) return no(on.reason as Reason, on.message);
+  if (wait !== undefined) return no(wait.reason, wait.message);
   if (mutexes === undefined || mutexes.mutexes.length === 0) return undefined;
   return yes(Reason.MutexesFree, "no run waits for a mutex");
 }
@@ -209,7 +219,8 @@ function podsPending({ owner, jobs }: StatusFacts, runs: readonly Run[]): Verdic
 
 /** From when it stands still, unless something happens until then, ms. */
 export function standsStillAt(o: StatusFacts): number {
-  return Math.min(overdueAt(o), (o.setback?.since ?? Infinity) + OVERDUE_MS);
+  const since = Math.min(o.setback?.since ?? Infinity, o.request?.since ?? Infinity);
+  return Math.min(overdueAt(o), since + OVERDUE_MS);
 }
 
 /** Runs that were due during a suspension get their time after it. */
@@ -232,16 +243,23 @@ function standsStill(o: StatusFacts): Verdict | undefined {
   }
   if (!isStill) return undefined;
   const error = setback === undefined ? "" : `. Last error: ${setback.message}`;
-  const run = overdueAt(o) <= now ? awaitedRun(o) : undefined;
+  const { tick } = (overdueAt(o) <= now && awaitedRun(o)) || {};
+  const request = (o.request?.since ?? Infinity) + OVERDUE_MS <= now ? o.request?.name : undefined;
+  const run = tick === undefined ? request : `run ${rfc3339(tick)}`;
   const where = o.fleet?.overdue ?? "has no Job";
   return run === undefined
     ? no(Reason.ReconcileFailed, `the operator cannot go on, and tries again${error}`)
-    : no(Reason.RunOverdue, `run ${rfc3339(run.tick)} is due, and ${where}${error}`);
+    : no(Reason.RunOverdue, `${run} is due, and ${where}${error}`);
 }
 
 /** What the condition Ready says when nothing is wrong. */
-function asScheduled(o: RunFacts, runs: readonly Run[], { reason }: Verdict): Verdict {
-  const { owner, schedule, ledger, now, clusterPause, fleet } = o;
+function asScheduled(
+  o: WaitFacts,
+  runs: readonly Run[],
+  waits: readonly WaitingRun[],
+  { reason }: Verdict,
+): Verdict {
+  const { owner, ledger, now, clusterPause } = o;
   const suspension = suspensionOf(owner, now);
   if (suspension !== undefined) {
     return yes(Reason.Suspended, `suspended${untilAndWhy(suspension)}: no scheduled run starts`);
@@ -250,50 +268,44 @@ function asScheduled(o: RunFacts, runs: readonly Run[], { reason }: Verdict): Ve
   if (clusterPause !== undefined) {
     return yes(Reason.ClusterPaused, clusterPausedMessage(clusterPause));
   }
-  const [active] = runs;
-  const other = jobInTheWay(owner);
-  const mayWait = (active ?? other) !== undefined && owner.spec.concurrencyPolicy !== "Allow";
-  const due =
-    schedule.ok && ledger !== undefined && (mayWait || owner.spec.fleet !== undefined)
-      ? lastDue(ledger, schedule.schedule, now)
-      : null;
-  const elsewhere = due === null ? undefined : fleet?.elsewhere;
-  if (elsewhere !== undefined) return elsewhere;
-  if (active === undefined && other !== undefined && mayWait && due !== null) {
-    const message = `run ${rfc3339(due)} waits until Job ${other.name} of the CronJob has ended`;
-    return yes(Reason.JobAlreadyActive, message);
-  }
-  if (ledger !== undefined && active !== undefined && mayWait) {
-    // Without its mutexes, a run has no Job.
-    const first = active.waiting ? `run ${rfc3339(active.tick)}` : whatRuns(o, active);
-    if (due !== null)
-      return yes(Reason.JobAlreadyActive, `run ${rfc3339(due)} waits until ${first} has ended`);
-    const last = ledger.decisions.at(-1);
-    // Runs up to the anchor were missed for another reason, for example while it was suspended.
-    const isMissed =
-      last?.decision === "Missed" &&
-      !isLostInRestore(last.reason) &&
-      last.tick > Math.max(active.tick, ledger.anchor);
-    if (isMissed && active.manual === undefined && owner.spec.concurrencyPolicy !== "Replace") {
-      const message = `${first} is still active, and a later run was missed`;
-      return yes(Reason.JobAlreadyActive, message);
-    }
-  }
+  const behind = leftToOthers(o) ?? behindActive(o, runs, waits);
+  if (behind !== undefined) return behind;
   return reason === Reason.NeverFires
     ? yes(Reason.NeverFires, "never runs: the schedule has no time in the next five years")
     : yes(Reason.Scheduled, "runs start as scheduled");
 }
 
-function lastDue(ledger: Ledger, schedule: Schedule, now: number): number | null {
-  const backlog = backlogOf(ledger, schedule);
-  return backlog.schedule.lastDue(backlog.from, now);
+/** A time is due, and this cluster does not start it. */
+function leftToOthers({ owner, ledger, schedule, fleet, now }: WaitFacts): Verdict | undefined {
+  if (fleet?.elsewhere === undefined || ledger === undefined || !schedule.ok) return undefined;
+  return scheduledRun({ owner, ledger, schedule: schedule.schedule }, now) && fleet.elsewhere;
 }
 
-/** Without its Job, nothing else leads people to the pod that they wait for. */
-function whatRuns({ jobs, hasPods }: RunFacts, { jobName, jobUID }: Run): string {
-  const isDeleted =
-    jobUID !== undefined && !jobs.some((job) => job.uid === jobUID && !job.deleting);
-  return isDeleted && hasPods === true
-    ? `the last pod of the deleted Job ${jobName}`
-    : `Job ${jobName}`;
+/** A scheduled run waits, or was missed while the active run went on. */
+function behindActive(
+  o: WaitFacts,
+  [active]: readonly Run[],
+  waits: readonly WaitingRun[],
+): Verdict | undefined {
+  // Alerts and people know a wait for an earlier run as JobAlreadyActive, whatever that run does.
+  const told = ({ reason, on }: Wait, message: string): Verdict =>
+    yes(
+      on.kind === "Job" && reason !== Reason.AtLeastKept ? Reason.JobAlreadyActive : reason,
+      message,
+    );
+  const { run, wait } = waits.find((one) => one.run.due !== undefined) ?? {};
+  if (run !== undefined && wait !== undefined)
+    return told(wait, `${runText(run)} waits: ${wait.message}`);
+  const input = gateInputOf(o);
+  const last = input?.ledger.decisions.at(-1);
+  if (input === undefined || active === undefined || active.manual !== undefined) return undefined;
+  if (["Allow", "Replace"].includes(o.owner.spec.concurrencyPolicy ?? "")) return undefined;
+  // Runs up to the anchor were missed for another reason, for example while it was suspended.
+  const isMissed =
+    last?.decision === "Missed" &&
+    last.job === undefined &&
+    !isLostInRestore(last.reason) &&
+    last.tick > Math.max(active.tick, input.ledger.anchor);
+  const blocker = waitFor(active, input);
+  return isMissed ? told(blocker, `${blocker.message}, and a later run was missed`) : undefined;
 }

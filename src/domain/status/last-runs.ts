@@ -35,6 +35,7 @@ export function endsElsewhere({ spec, status = {} }: LockedCronJob): boolean {
 /** People wanted these runs to be skipped. */
 const WANTED: readonly string[] = [
   Reason.JobAlreadyActive,
+  Reason.Backfill,
   Reason.ScheduleChanged,
   Reason.StopRequested,
 ];

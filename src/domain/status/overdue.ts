@@ -1,15 +1,20 @@
-/** The rule for all causes that nothing else names: a run that is due, and that no policy holds back, has its Job within 30 s. Pure. */
+/**
+ * The rule for all causes that nothing else names: a run that is due, and that no policy holds back, has its Job within 30 s.
+ * It judges by Jobs, pods and Mutexes, and never asks the gates. So a gate that waits without a cause raises the alarm. Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import type { Standing } from "../fleet/standing.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { activeRuns, MAX_RUNS, type Ledger, type Run } from "../ledger/ledger.ts";
+import type { MutexQueues } from "../ledger/mutex-queue.ts";
+import { nextBackfill, nextTrigger } from "../ledger/requests-done.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { jobInTheWay } from "../takeover/reference.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
-import { parseTime } from "../../base/text.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
 
 export const OVERDUE_MS = 30_000;
 
@@ -32,6 +37,9 @@ export interface RunFacts {
   clusterPause?: Suspension | undefined;
   /** Absent: this cluster is in no fleet. */
   fleet?: Standing | undefined;
+  /** What `awaitedRequest` names, and since when it does, ms. */
+  request?: { name: string; since: number } | undefined;
+  mutexQueues?: MutexQueues | undefined;
   now: number;
 }
 
@@ -46,6 +54,35 @@ export interface Awaited {
 export function awaitedRun(o: RunFacts): Awaited | undefined {
   const [here, left] = [awaitedHere(o), leftInFleet(o)];
   return (left?.at ?? Infinity) < (here?.at ?? Infinity) ? left : here;
+}
+
+/** Names a run that has to get a Job, and of which nothing stored shows since when: a request, or a run whose mutexes are free. */
+export function awaitedRequest(o: RunFacts): string | undefined {
+  const { owner, ledger, schedule, fleet } = o;
+  if (ledger === undefined || !schedule.ok || o.clusterPause !== undefined) return undefined;
+  if (fleet?.elsewhere !== undefined || fleet?.status.drained === true) return undefined;
+  const active = activeRuns(ledger);
+  const unblocked = active.find((run) => waitsForNothing(o, run));
+  if (unblocked !== undefined) return `the run of Job ${unblocked.jobName}`;
+  const trigger = nextTrigger(owner, ledger);
+  const policy = trigger?.policy === "Override" ? "Allow" : owner.spec.concurrencyPolicy;
+  if (trigger !== undefined && !isHeldBack(o, active, policy))
+    return `the run of trigger ${trigger.id}`;
+  const backfill = nextBackfill(owner, ledger, schedule.schedule);
+  if (backfill === undefined || isHeldBack(o, active, backfill.policy)) return undefined;
+  const isDecided = backfill.next <= backlogOf(ledger, schedule.schedule).from;
+  return isDecided ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
+}
+
+/** It is the first waiter of its mutexes, and all of them are free. */
+function waitsForNothing({ mutexQueues }: RunFacts, { waiting, lock, lockValue }: Run): boolean {
+  if (waiting?.on === undefined || waiting.on.isExternal === true || mutexQueues === undefined)
+    return false;
+  const { waiters, states } = mutexQueues;
+  const isFree = (mutex: string): boolean =>
+    states.get(mutex)?.holder === undefined &&
+    waiters.find(({ mutexes }) => mutexes.includes(mutex))?.holder.endsWith(lockValue) === true;
+  return (lock?.mutexes ?? []).every(isFree);
 }
 
 /** A cluster could not start it. It is awaited in all of them, whichever has the turn. */
@@ -70,7 +107,10 @@ function awaitedHere(o: RunFacts): Awaited | undefined {
   const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
   const active = ledger === undefined ? [] : activeRuns(ledger);
   const claimed = active.find((run) => isJobless(o, run) && (!isOff || isAwaitedInSuspension(run)));
-  const mayStart = !isOff && !isHeldBack(o, active) && o.fleet?.elsewhere === undefined;
+  const mayStart =
+    !isOff &&
+    !isHeldBack(o, active, owner.spec.concurrencyPolicy) &&
+    o.fleet?.elsewhere === undefined;
   const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
   if (tick === null) return undefined;
   // It may have waited for long behind the run before it.
@@ -95,8 +135,10 @@ function wantedSince(ledger: Ledger | undefined, schedule: Schedule, tick: numbe
 const isAwaitedInSuspension = ({ manual, lock }: Run): boolean =>
   (manual ?? lock?.mutexes) !== undefined;
 
-const isJobless = ({ jobs }: RunFacts, { runId, jobUID, waiting }: Run): boolean =>
-  jobUID === undefined && waiting?.on === undefined && jobOf(jobs, runId) === undefined;
+const isJobless = ({ jobs, now }: RunFacts, { runId, jobUID, waiting }: Run): boolean =>
+  jobUID === undefined &&
+  (waiting?.on === undefined || now > waiting.until + OVERDUE_MS) &&
+  jobOf(jobs, runId) === undefined;
 
 function firstOpen({ owner, ledger, fleet }: RunFacts, schedule: Schedule): number | null {
   if (ledger === undefined) {
@@ -110,8 +152,11 @@ function firstOpen({ owner, ledger, fleet }: RunFacts, schedule: Schedule): numb
 }
 
 /** By what Kubernetes says. A run that is over, and only stands in the ledger, is no reason. */
-function isHeldBack({ owner, jobs, hasPods, now }: RunFacts, active: readonly Run[]): boolean {
-  const { concurrencyPolicy: policy } = owner.spec;
+function isHeldBack(
+  { owner, jobs, hasPods, now }: RunFacts,
+  active: readonly Run[],
+  policy: ConcurrencyPolicy | undefined,
+): boolean {
   if (policy === "Allow") return active.length >= MAX_RUNS;
   if (jobInTheWay(owner) !== undefined && policy !== "Replace") return true;
   return active.some(({ runId, waiting, keptUntil }) => {

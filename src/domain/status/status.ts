@@ -12,12 +12,13 @@ import { lastSuccessOf } from "./last-runs.ts";
 import { activeRuns, ticksFrom, type Ledger, type Run } from "../ledger/ledger.ts";
 import { triggerOf } from "../manual/manual.ts";
 import { isPaused } from "../suspend/pause.ts";
-import { present } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
 import { referenceStatus } from "../takeover/reference.ts";
 import { tzdataVersion, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { restoreStatus } from "../restore/review.ts";
+import { waitingRuns, waitingStatus } from "./waiting.ts";
 
 const NEXT_TIMES = 5;
 /** The fields that only the ledger knows. */
@@ -42,11 +43,13 @@ const OF_LEDGER = [
 export function buildStatus(o: StatusFacts): LockedCronJobStatus {
   const { owner, ledger, schedule } = o;
   const runs = ledger === undefined ? [] : activeRuns(ledger);
+  const waits = waitingRuns(o);
   const lastSuccess = lastSuccessOf(o);
   const next = schedule.ok ? nextTimes(owner, schedule.schedule, ledger, o.now) : [];
   return present({
     observedGeneration: owner.metadata.generation ?? 0,
-    conditions: conditions(o, runs),
+    conditions: conditions(o, runs, waits),
+    waiting: orNone(waits.map((one) => waitingStatus(one, o))),
     ...(ledger === undefined ? keptFrom(owner) : factsOf(o, ledger, runs)),
     lastSuccessfulTime: lastSuccess === 0 ? undefined : rfc3339(lastSuccess),
     nextScheduleTime: next[0],

@@ -3,7 +3,7 @@ import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { present } from "../../base/present.ts";
-import { besides, runRequested } from "../../client/requests/manual-runs.ts";
+import { triggerWarnings, runRequested } from "../../client/requests/manual-runs.ts";
 import { activeIn } from "../../client/view/fleet.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Check } from "./fields.tsx";
@@ -25,8 +25,8 @@ export function RunNow({ object }: { object: LockedCronJob }) {
     args: lines.length === 0 ? undefined : lines,
   });
   const changeOf = (newest: LockedCronJob) => {
-    const { body } = runRequested(newest, { id, override, changes });
-    const others = besides(newest, { id, override, changes });
+    const { body } = runRequested(newest, { id, override, changes }, Date.now());
+    const others = triggerWarnings(newest, { id, override, changes });
     const text = `run requested: Job ${triggeredJob(metadata.name, id)}`;
     return { body, text: [text, ...others].join(". ") };
   };
@@ -41,7 +41,7 @@ export function RunNow({ object }: { object: LockedCronJob }) {
       refusal={tryOut(() => changeOf(object)).refusal}
     >
       <p>One run starts now. The scheduled times do not change.</p>
-      {besides(object, { id, override, changes }).map((text) => (
+      {triggerWarnings(object, { id, override, changes }).map((text) => (
         <p key={text}>{text}</p>
       ))}
       {hasActive && spec.concurrencyPolicy !== "Allow" && (

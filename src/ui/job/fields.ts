@@ -1,6 +1,6 @@
 /** The fields of a spec that decide what happens, with the defaults that apply. */
 import type { FieldPath, LockedCronJobSpec } from "../../api/types.ts";
-import { catchUpOf } from "../../domain/decide/lateness.ts";
+import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { isRecord, valueAt } from "../../base/is-record.ts";
 import { duration } from "../../base/text.ts";
 import groups from "./fields.json" with { type: "json" };

@@ -103,7 +103,12 @@ export const oldestWait = (party: Party): number =>
   );
 
 /** The next run is due, and the one before it still runs. */
-const AFTER_ANOTHER: string = Reason.JobAlreadyActive;
+const AFTER_ANOTHER: readonly string[] = [
+  Reason.JobAlreadyActive,
+  Reason.AtLeastKept,
+  Reason.LaunchInProgress,
+  Reason.Replaced,
+];
 
 function runsIn({ object, ledger }: Active, now: number): [id: string, party: Party][] {
   const { namespace, name } = object.metadata;
@@ -128,7 +133,9 @@ function runsIn({ object, ledger }: Active, now: number): [id: string, party: Pa
       ...(wait !== undefined && { wait }),
     };
   });
-  const next = runs.find(({ state, reason }) => state === "Waiting" && reason === AFTER_ANOTHER);
+  const next = runs.find(
+    ({ state, reason }) => state === "Waiting" && AFTER_ANOTHER.includes(reason),
+  );
   if (next !== undefined && parties.length > 0) {
     const wait = { since: next.tick, message: next.message ?? "" };
     parties.push({ ...shared, id: `${key} next`, run: next, holds: [], behind: [], wait });

@@ -1,6 +1,6 @@
 /** When the runs of one LockedCronJob would take place. All times are in ms. */
 import type { LockedCronJobSpec } from "../../api/types.ts";
-import { catchUpOf } from "../../domain/decide/lateness.ts";
+import { catchUpOf } from "../../domain/gates/lateness.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
 
 export interface Period {

@@ -1,6 +1,6 @@
 /** What one LockedCronJob does in the next 24 hours. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { catchUpOf } from "../../domain/decide/lateness.ts";
+import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
 import type { ClockChange, Schedule } from "../../domain/schedule/index.ts";
 import type { Row } from "../grid/rows.ts";

@@ -6,20 +6,15 @@ import { backlogOf } from "../../domain/ledger/backlog.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { addRuns, type History } from "../../domain/history/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
-import {
-  manualKindOf,
-  triggeredJob,
-  triggerOf,
-  waitingTrigger,
-} from "../../domain/manual/manual.ts";
+import { manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
 import { runOfLine, type PastRun } from "../../domain/history/past-run.ts";
 import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { present } from "../../base/present.ts";
 import { requestedOf } from "../../domain/manual/requested.ts";
-import { whyWaiting } from "../../client/view/problem.ts";
+import { waitingTriggers, waitOf, whyWaiting } from "../../client/view/waiting.ts";
 import { hasCalendar, openBackfill } from "../../client/view/runs.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { activeIn, lastIn, passedTo, standsBack } from "../../client/view/fleet.ts";
+import { lastIn, passedTo, standsBack } from "../../client/view/fleet.ts";
 import { runsOfStatus } from "./from-status.ts";
 import type { Run } from "./run.ts";
 import { scheduleOf } from "./schedule.ts";
@@ -51,7 +46,7 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
   const active = (ledger === undefined ? [] : activeRuns(ledger))
     .filter(({ ended }) => ended !== true)
     .map((run) => activeRun(object, run));
-  const requested = [...requestedRun(object, active, now), ...repeatedRun(object, ledger, active)];
+  const requested = [...requestedRuns(object, ledger, now), ...repeatedRun(object, ledger)];
   const coming = comingRuns(object, ledger, now);
   const here = [...known, ...active];
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
@@ -115,57 +110,38 @@ function activeRun(object: LockedCronJob, run: LedgerRun): Run {
       }),
     };
   }
+  // The ledger is seconds ahead of the status.
+  const { reason = run.why, message } = whyWaiting(object, job) ?? refusal ?? waiting?.on ?? {};
   return {
     ...shared,
     state: "Waiting",
-    reason: refusal?.reason ?? waiting?.on?.reason ?? run.why,
+    reason,
     replica: "",
-    ...present({
-      message: refusal?.message ?? waiting?.on?.message ?? whyWaiting(object),
-      waitsUntil: waiting?.until,
-    }),
+    ...present({ message, waitsUntil: waiting?.until }),
   };
 }
 
-/** A person has asked for a run, and the operator has not begun with it. */
-function requestedRun(object: LockedCronJob, active: readonly Run[], now: number): Run[] {
-  const id = waitingTrigger(object);
-  const trigger = triggerOf(object);
-  if (id === undefined || trigger?.ok !== true) return [];
-  const job = triggeredJob(object.metadata.name, id);
-  if (active.some((run) => run.job === job)) return [];
-  const requested = requestedOf(object, { ...trigger.value, kind: "trigger" });
-  const [there, other] = [passedTo(object, id), activeIn(object)];
-  const asked = { tick: now, job, manual: "trigger", ...present({ requested }) } as const;
-  if (there !== undefined)
-    return [{ ...elsewhere(now, `it started in cluster ${there}`), ...asked }];
-  const why = other !== undefined && { message: `cluster ${other} has an active run` };
-  return [{ ...asked, state: "Waiting", ...why, ...waitsFor(object) }];
+/** People have asked for these runs, and the operator has not begun with them. */
+function requestedRuns(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {
+  return waitingTriggers({ object, ledger }).map((trigger) => {
+    const job = triggeredJob(object.metadata.name, trigger.id);
+    const requested = requestedOf(object, { ...trigger, kind: "trigger" });
+    const there = passedTo(object, trigger.id);
+    const asked = { tick: now, job, manual: "trigger", ...present({ requested }) } as const;
+    return there === undefined
+      ? { ...asked, state: "Waiting", ...waitsFor(object, job) }
+      : { ...elsewhere(now, `it started in cluster ${there}`), ...asked };
+  });
 }
 
 /** The next run of a retry or a backfill. */
-function repeatedRun(
-  object: LockedCronJob,
-  ledger: Ledger | undefined,
-  active: readonly Run[],
-): Run[] {
+function repeatedRun(object: LockedCronJob, ledger: Ledger | undefined): Run[] {
   const open = hasCalendar(object) ? undefined : openBackfill({ object, ledger });
   if (open === undefined) return [];
-  const [first] = open.policy === "Forbid" ? active : [];
-  const why = first && {
-    reason: Reason.JobAlreadyActive,
-    message: `Job ${first.job} has not ended`,
-  };
+  const { next: tick, job, id } = open;
+  const requested = present({ requested: requestedOf(object, { id, kind: "backfill" }) });
   return [
-    {
-      tick: open.next,
-      job: open.job,
-      state: "Waiting",
-      manual: "backfill",
-      ...present({ requested: requestedOf(object, { id: open.id, kind: "backfill" }) }),
-      ...waitsFor(object),
-      ...why,
-    },
+    { tick, job, state: "Waiting", manual: "backfill", ...requested, ...waitsFor(object, job) },
   ];
 }
 
@@ -211,13 +187,14 @@ function dueRun(object: LockedCronJob, tick: number): Run {
   return { tick, state: why.reason === Reason.OtherCluster ? "Skipped" : "Waiting", ...why };
 }
 
-/** Why a run that is due has not begun, as the status tells. */
-function waitsFor(object: LockedCronJob): Pick<Run, "reason" | "message" | "replica"> {
-  const ready = conditionOf(object, "Ready");
-  const isSaid = ready !== undefined && ready.reason !== Reason.Scheduled;
-  return {
-    reason: "",
-    replica: "",
-    ...(isSaid && { reason: ready.reason, message: ready.message }),
-  };
+/** Why a run has not begun. An older operator says that only in the condition Ready. */
+function waitsFor(
+  object: LockedCronJob,
+  job?: string,
+): Pick<Run, "reason" | "message" | "replica"> {
+  const { reason = Reason.Scheduled, message = "" } =
+    waitOf(object, job) ?? conditionOf(object, "Ready") ?? {};
+  return reason === Reason.Scheduled
+    ? { reason: "", replica: "" }
+    : { reason, message, replica: "" };
 }

@@ -2,7 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { textOf } from "../../api/reason-texts.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
-import { whyIn } from "../../domain/decide/due.ts";
+import { whyIn } from "../../domain/gates/texts.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { backlogText } from "../../client/view/backlog.ts";
 import { isUnderWay, underWay } from "../../domain/takeover/move.ts";

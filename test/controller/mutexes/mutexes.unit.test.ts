@@ -36,6 +36,7 @@ function aBook(o: {
   ledger?: Ledger | "newer";
   job?: Parameters<typeof aJobView>[0];
   livePods?: boolean;
+  waiting?: Ledger;
   fences?: MutexRecord[];
 }) {
   const writes: { mutex: string; version: string | undefined; holder: string | undefined }[] = [];
@@ -57,7 +58,11 @@ function aBook(o: {
         return aFence({ mutex, holder, token });
       },
     },
-    ledgers: { cached: () => record, read: async () => record },
+    ledgers: {
+      cached: () => record,
+      read: async () => record,
+      inUse: () => (o.waiting ? [["team/other", o.waiting]] : []),
+    },
     jobs: {
       read: async () => (o.job === undefined ? undefined : aJobView(o.job)),
       hasLivePodsNamed: async () => o.livePods ?? false,
@@ -102,24 +107,22 @@ describe("the holder of a mutex", () => {
   });
 });
 
-describe("a mutex is busy by the caches", () => {
+describe("the queues of the mutexes", () => {
   const lock = { mutexes: ["team/db"] };
-  const other = aRun({ lockValue: "report-30.owner-1#x", attempts: [], lock, tick: 2 });
+  const other = aLedger({
+    runs: [aRun({ lockValue: "report-30.owner-1#x", attempts: [], lock, waiting })],
+  });
+  const bookOf = (ended: boolean) =>
+    aBook({ ledger: aLedger({ runs: [run({ ended })] }), fences: [aFence()], waiting: other }).book;
 
-  it("when its holder lives, and not when it is over", () => {
-    const of = (ended: boolean) =>
-      aBook({ ledger: aLedger({ runs: [run({ ended })] }), fences: [aFence()] }).book;
-    expect(of(false).busyOn("team/other", aLedger({ runs: [other] }), other)).toBe("team/db");
-    expect(of(true).busyOn("team/other", aLedger({ runs: [other] }), other)).toBeUndefined();
+  it("have the run of a holder only while it lives", () => {
+    const holderOf = (ended: boolean) => bookOf(ended).queuesFor(other)?.states.get("team/db");
+    expect(holderOf(false)).toMatchObject({ holder: HOLDER, run: { ended: false } });
+    expect(holderOf(true)).toMatchObject({ holder: HOLDER, run: undefined });
   });
 
-  it("when an elder run of the same LockedCronJob waits for it", () => {
-    const elder = { ...other, runId: "elder", waiting };
-    const younger = { ...other, waiting };
-    const ledger = aLedger({ runs: [elder, younger] });
-    const { book } = aBook({});
-    expect(book.busyOn(KEY, ledger, younger)).toBe("team/db");
-    expect(book.busyOn(KEY, ledger, elder)).toBeUndefined();
+  it("cost nothing for a ledger without a run that waits", () => {
+    expect(bookOf(false).queuesFor(aLedger({ runs: [run()] }))).toBeUndefined();
   });
 });
 

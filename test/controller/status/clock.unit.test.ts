@@ -25,7 +25,7 @@ it.each([0, 10_000, 60_000])(
     };
     const reports = createStatusReports(context as unknown as ControllerOptions, context, {
       schedules: createScheduleCache(),
-      setbacks: { of: () => undefined },
+      setbacks: { electionWait: () => undefined, of: () => undefined },
       busy: () => false,
     });
     reports.ran("team/report");

@@ -24,7 +24,7 @@ it("looks at no LockedCronJob while runs are due, however many wait for their re
   let busy = true;
   const reports = createStatusReports(context as unknown as ControllerOptions, context, {
     schedules: createScheduleCache(),
-    setbacks: { of: () => undefined },
+    setbacks: { electionWait: () => undefined, of: () => undefined },
     busy: () => busy,
   });
   const keys = Array.from({ length: 100 }, (_, i) => `team/${i}`);

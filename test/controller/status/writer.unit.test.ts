@@ -56,7 +56,10 @@ function setUp(
     recheckAt: undefined as number | undefined,
     alarm: undefined as number | undefined,
     live: undefined as ReturnType<typeof aRecord> | undefined,
-    setbacks: {} as Record<string, { message: string; since?: number }>,
+    setbacks: {} as Record<
+      string,
+      { message: string; since?: number }
+    >,
   };
   const writes: Write[] = [];
   const steps: string[] = [];
@@ -81,7 +84,7 @@ function setUp(
         cached: () => o.ledger && aRecord(o.ledger),
         read: async () => world.live ?? (o.ledger && aRecord(o.ledger)),
       },
-      setbacks: { of: () => world.setbacks[replica] },
+      setbacks: { electionWait: () => undefined, of: () => world.setbacks[replica] },
       hasPods: () => false,
       alarms: {
         set: (_, when) => void (world.alarm = when),

@@ -1,5 +1,6 @@
 /** When a run without a Job is tried again, and when it is given up. */
 import { describe, expect, it } from "vitest";
+import { heldByOther } from "../../builders/mutex-queues.ts";
 import { STOP_ANNOTATION } from "../../../src/api/names.ts";
 import { decide } from "../../../src/domain/decide/index.ts";
 import type { Run } from "../../../src/domain/ledger/ledger.ts";
@@ -279,7 +280,7 @@ describe("a run that waits for a mutex", () => {
   const terms = { by: "me/1", since: NOON, until, retryMs: 1_000 };
   const first = aRun({ ...mutexes, attempts: [], waiting: terms });
   const known = aRun({ ...first, waiting: { ...terms, on } });
-  const busy = (mutex = "team/db") => ({ busyOn: () => mutex });
+  const busy = heldByOther;
   const lock = (reason: string): Want => ({ do: "lockMutexes", reason, message: saying("team/") });
   checkWhole([
     ["takes it when it is free again", { run: known }, lock("Due")],

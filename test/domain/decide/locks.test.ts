@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { heldByOther } from "../../builders/mutex-queues.ts";
 import { decide } from "../../../src/domain/decide/index.ts";
 import {
   aJobView,
@@ -13,7 +14,7 @@ import { aSnapshot, present } from "../../builders/snapshot.ts";
 const waiting = { by: "me/1", since: NOON, until: NOON + 60_000, retryMs: 1_000 };
 const run = aRun({ attempts: [], waiting, lock: { mutexes: ["team/db"] } });
 const ledger = present(aLedger({ runs: [run], lastTick: NOON }));
-const busy = { busyOn: () => "team/db" };
+const busy = heldByOther();
 const said = {
   ...run,
   waiting: { ...waiting, on: { mutex: "team/db", reason: "MutexBusy", message: "busy" } },

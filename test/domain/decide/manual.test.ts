@@ -7,7 +7,8 @@ import {
 } from "../../../src/api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../../src/api/types.ts";
 import { decide, type Decision } from "../../../src/domain/decide/index.ts";
-import { manualJobName, waitingTrigger } from "../../../src/domain/manual/manual.ts";
+import { waitingTriggers } from "../../../src/client/view/waiting.ts";
+import { manualJobName } from "../../../src/domain/manual/manual.ts";
 import {
   aJobView,
   aLedger,
@@ -37,6 +38,8 @@ const active: Snapshot = {
 };
 
 const ALL = { env: ["MONTH", "DRY_RUN"], args: true };
+
+const waitingTrigger = (object: LockedCronJob) => waitingTriggers({ object })[0]?.id;
 
 describe("a trigger with changes", () => {
   const changes = { env: { MONTH: "secret" }, args: ["-v"] };

@@ -27,7 +27,7 @@ import {
   NOON,
 } from "../../../tools/samples/objects.ts";
 
-const BY = { dueAt: NOON, now: NOON + 1_000, by: "me/1" };
+const BY = { lastStart: Infinity, now: NOON + 1_000, by: "me/1" };
 const withLock = (lock: LockSpec, more = {}) => aLockedCronJob({ lock, ...more });
 
 describe("mutexes", () => {
@@ -103,29 +103,14 @@ describe("the locks of a run", () => {
     ["not at all with waitSeconds 0", { waitSeconds: 0 }, {}, BY.now],
     ["for waitSeconds", { waitSeconds: 60 }, {}, BY.now + 60_000],
     [
-      "for startingDeadlineSeconds at most",
+      "until the last start at most",
       { waitSeconds: 60 },
-      { startingDeadlineSeconds: 20 },
+      { lastStart: NOON + 20_000 },
       NOON + 20_000,
     ],
   ])("wait for mutexes %s", (_, lock, more, until) => {
-    const { waiting } = locksOf(withLock(lock, more), ["team/db"], BY);
+    const { waiting } = locksOf(withLock(lock), ["team/db"], { ...BY, ...more });
     expect(waiting).toEqual({ by: "me/1", since: BY.now, until, retryMs: 1_000 });
-  });
-});
-
-describe("the time to wait for mutexes", () => {
-  const spec = { waitSeconds: 60 };
-  const more = { startingDeadlineSeconds: 20 };
-
-  it("of a tick put off by jitter ends so long after it was due", () => {
-    const { waiting } = locksOf(withLock(spec, more), ["team/db"], { ...BY, dueAt: BY.now });
-    expect(waiting?.until).toBe(BY.now + 20_000);
-  });
-
-  it("of a run that somebody asked for, which may be of a past tick, ends by waitSeconds alone", () => {
-    const { waiting } = locksOf(withLock(spec, more), ["team/db"], { ...BY, dueAt: undefined });
-    expect(waiting?.until).toBe(BY.now + 60_000);
   });
 });
 

@@ -13,7 +13,7 @@ import {
 import {
   digestOf,
   MAX_DONE,
-  nextTaken,
+  afterTaken,
   wasDoneBefore,
   withRequest,
 } from "../../../src/domain/ledger/requests-done.ts";
@@ -165,10 +165,10 @@ describe("a request", () => {
   it("is noted on the LockedCronJob once the ledger has it, and so is done for a copy", () => {
     const annotations = { [TRIGGER_ANNOTATION]: "t1" };
     const asked = aLockedCronJob({}, { annotations });
-    expect(nextTaken(asked, aLedger())).toBeUndefined();
-    const taken = nextTaken(asked, aLedger({ triggers: ["t1"] }))!;
+    expect(afterTaken(asked, aLedger())).toEqual({});
+    const taken = afterTaken(asked, aLedger({ triggers: ["t1"] }))[TAKEN_ANNOTATION]!;
     const copy = aLockedCronJob({}, { annotations: { ...annotations, [TAKEN_ANNOTATION]: taken } });
-    expect(nextTaken(copy, aLedger({ triggers: ["t1"] }))).toBeUndefined();
+    expect(afterTaken(copy, aLedger({ triggers: ["t1"] }))).toEqual({});
     expect(["t1", "t2"].map((id) => wasDoneBefore(copy, aLedger(), trigger(id)))).toEqual([
       true,
       false,

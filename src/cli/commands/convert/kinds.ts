@@ -6,6 +6,7 @@ import {
   DONE_UNTIL_ANNOTATION,
   HOLD_ANNOTATION,
   KIND,
+  QUEUED_TRIGGER_PREFIX,
   RESUME_ANNOTATION,
   TRIGGER_ANNOTATION,
   TRIGGER_BY_ANNOTATION,
@@ -204,7 +205,10 @@ export function withoutServerFields(source: Fields): Fields {
   const { metadata, ...object } = without(source, ["status"]);
   if (!isRecord(metadata)) return object;
   const { annotations, ...rest } = without(metadata, SERVER_FIELDS);
-  const own = isRecord(annotations) ? without(annotations, SERVER_ANNOTATIONS) : {};
+  const queued = Object.keys(annotations ?? {}).filter((name) =>
+    name.startsWith(QUEUED_TRIGGER_PREFIX),
+  );
+  const own = isRecord(annotations) ? without(annotations, [...SERVER_ANNOTATIONS, ...queued]) : {};
   const hasOwn = Object.keys(own).length > 0;
   return { ...object, metadata: hasOwn ? { ...rest, annotations: own } : rest };
 }

@@ -5,9 +5,9 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts";
 import type { FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
-import { triggeredJob, waitingTrigger } from "../../../domain/manual/manual.ts";
+import { triggeredJob } from "../../../domain/manual/manual.ts";
 import { runOfLine, type PastRun } from "../../../domain/history/past-run.ts";
-import { whyWaiting } from "../../../client/view/problem.ts";
+import { waitingTriggers, whyWaiting } from "../../../client/view/waiting.ts";
 import { isRun } from "../../../client/view/runs.ts";
 import { formatInstant, parseInstant } from "../../../domain/schedule/index.ts";
 import { ago, parseTime } from "../../../base/text.ts";
@@ -118,9 +118,9 @@ async function look(cluster: Cluster, call: Call, io: Io): Promise<Known> {
   let told = "";
   for (;;) {
     const known = await read(cluster, call);
-    if (!waits || !isStarting(known)) return known;
+    if (!waits || startingJob(known) === undefined) return known;
     refuseToWait(known.object);
-    const why = whyWaiting(known.object);
+    const why = whyWaiting(known.object, startingJob(known))?.message;
     const text = `Waiting for the next run to start${why === undefined ? "." : `: ${why}`}\n`;
     if (text !== told) io.error(text);
     told = text;
@@ -130,7 +130,7 @@ async function look(cluster: Cluster, call: Call, io: Io): Promise<Known> {
 
 /** @throws when the requested run never gets a Job in this cluster */
 function refuseToWait(object: LockedCronJob): void {
-  const there = passedTo(object, waitingTrigger(object));
+  const there = passedTo(object, waitingTriggers({ object })[0]?.id);
   const why = there && `the requested run starts in cluster ${there}. ${askThere(there)}`;
   const never = why ?? noFleet(object);
   if (never !== undefined) throw new Error(never);
@@ -156,14 +156,14 @@ async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<
   return { object, past, logs, runs: [...runs.values()].toSorted((a, b) => a.token - b.token) };
 }
 
-/** No run is active, and one has been requested or claimed. */
-function isStarting({ object, runs }: Known): boolean {
-  if (runs.some(({ outcome }) => outcome === undefined)) return false;
-  const asked = waitingTrigger(object);
+/** If no run is active: the Job of one that has been requested or claimed. */
+function startingJob({ object, runs }: Known): string | undefined {
+  if (runs.some(({ outcome }) => outcome === undefined)) return undefined;
+  const asked = waitingTriggers({ object })[0]?.id;
   const claimed = object.status?.active?.filter(({ uid }) => uid === undefined) ?? [];
   const awaited = claimed.map(({ name }) => name);
   if (asked !== undefined) awaited.push(triggeredJob(object.metadata.name, asked));
-  return awaited.some((name) => !runs.some(({ job }) => job === name));
+  return awaited.find((name) => !runs.some(({ job }) => job === name));
 }
 
 function choose({ object, runs, past }: Known, { values, switches }: Call): Run {

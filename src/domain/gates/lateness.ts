@@ -1,12 +1,16 @@
 /** Whether a run may still start after its scheduled time. */
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJobSpec } from "../../api/types.ts";
+import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { holdIn, SETTLE_MS } from "../takeover/hold.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { Ledger, Run } from "../ledger/ledger.ts";
 import { referenceOf } from "../takeover/reference.ts";
-import type { DecisionInput, Snapshot } from "./types.ts";
+import { backlogOf } from "../ledger/backlog.ts";
+import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
 
-type Spec = Pick<Snapshot, "owner" | "schedule">;
+interface Spec {
+  owner: LockedCronJob | undefined;
+  schedule: ParseScheduleResult | undefined;
+}
 
 type CatchUp = "None" | "Latest" | "All";
 
@@ -35,16 +39,16 @@ export const dueAtOf = ({ schedule }: Spec, tick: number): number =>
 /** With catchUp None a run may start so late, ms: long enough for another replica to take over. */
 export const ON_TIME_MS = 60_000;
 
-/** The last moment at which a claimed run may start. With catchUp None, it may still wait long for its mutexes. */
-export function lastStartOf(s: Spec, { tick, manual, lock }: Run): number {
+/** The last moment at which a claimed run may start. */
+export function lastStartOf(s: Spec, { tick, manual }: Pick<Run, "tick" | "manual">): number {
   if (manual !== undefined) return Infinity;
   const isNone = s.owner !== undefined && catchUpOf(s.owner.spec) === "None";
-  const onTime = isNone && lock?.mutexes === undefined ? dueAtOf(s, tick) + ON_TIME_MS : Infinity;
+  const onTime = isNone ? dueAtOf(s, tick) + ON_TIME_MS : Infinity;
   return Math.min(deadlineOf(s, tick), onTime);
 }
 
 /** Whether the later runs wait for a run whose Job was refused, because every run is to start. Otherwise the next one replaces it. */
-export function holdsBack(s: DecisionInput, { refusal, manual, lock }: Run): boolean {
+export function holdsBack(s: Spec, { refusal, manual, lock }: Run): boolean {
   if (refusal === undefined || manual !== undefined || s.owner === undefined) return false;
   const { spec } = s.owner;
   // Another program has its name, and may do its work.
@@ -52,4 +56,24 @@ export function holdsBack(s: DecisionInput, { refusal, manual, lock }: Run): boo
   // Other LockedCronJobs wait for the mutexes that it has.
   if ((lock?.mutexes ?? []).length > 0) return false;
   return catchUpOf(spec) === "All";
+}
+
+/** A claim is stale after a minute. Recovery from a crash is faster. */
+export const staleAt = (s: Spec, { tick }: Run): number => dueAtOf(s, tick) + ON_TIME_MS;
+
+type WithLedger = Spec & { ledger: Ledger | undefined };
+
+/** The schedule that the ledger belongs to; undefined right after an edit. */
+export function currentOf({ owner, schedule, ledger }: WithLedger): Schedule | undefined {
+  const isCurrent = owner !== undefined && ledger?.schedule === specText(owner.spec);
+  return isCurrent && schedule?.ok === true ? schedule.schedule : undefined;
+}
+
+/** When the next run after `tick` is due; Infinity when there is none. */
+export function nextDue(s: WithLedger, tick: number): number {
+  const current = currentOf(s);
+  if (current === undefined || s.ledger === undefined) return Infinity;
+  const { from, schedule } = backlogOf({ ...s.ledger, lastTick: tick }, current);
+  const next = schedule.next(from);
+  return next === null ? Infinity : schedule.dueAt(next);
 }

@@ -1,0 +1,57 @@
+/** Which runs wait, and why. The operator says why in status.waiting. */
+import { decisionsOf } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { RunSource, WaitingStatus } from "../../api/status.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { openTriggers } from "../../domain/ledger/requests-done.ts";
+import {
+  manualKindOf,
+  triggeredJob,
+  triggersOf,
+  type Trigger,
+} from "../../domain/manual/manual.ts";
+import { conditionOf } from "../../domain/status/condition-of.ts";
+import type { Seen } from "./runs.ts";
+
+/** The triggers whose runs have not begun, in their order. */
+export function waitingTriggers({ object, ledger }: Seen): Trigger[] {
+  const { metadata, status } = object;
+  const told = [
+    ...(status?.active ?? []).map(({ name }) => name),
+    ...decisionsOf(status).map(({ job }) => job),
+  ];
+  const asked = ledger
+    ? openTriggers(object, ledger)
+    : triggersOf(object).flatMap((one) => (one.ok ? [one.value] : []));
+  return asked.filter(
+    ({ id }) => id !== status?.lastTrigger && !told.includes(triggeredJob(metadata.name, id)),
+  );
+}
+
+const SOURCES = { trigger: "Trigger", backfill: "Backfill" } as const;
+
+/**
+ * The wait of a run. Runs of one source stand in line, so one that is not listed has the wait of the run before it.
+ * @param job the name of its Job. Default: the scheduled time that is due
+ */
+export function waitOf(
+  { metadata, status }: LockedCronJob,
+  job?: string,
+): WaitingStatus | undefined {
+  const kind = manualKindOf(metadata.name, job ?? "");
+  const source: RunSource = kind === undefined ? "Schedule" : SOURCES[kind];
+  const waits = status?.waiting?.filter((one) => one.source === source) ?? [];
+  return waits.find((one) => one.job === job) ?? waits.at(-1);
+}
+
+/** As waitOf. What stops all runs is in the conditions, and an older operator has nothing else. */
+export function whyWaiting(
+  object: LockedCronJob,
+  job?: string,
+): Pick<WaitingStatus, "reason" | "message"> | undefined {
+  const conditions = ["MutexesAvailable", "Ready"].map((type) => conditionOf(object, type));
+  return (
+    waitOf(object, job) ??
+    conditions.find((one) => one?.status === "False" || one?.reason === Reason.ClusterPaused)
+  );
+}

@@ -1,0 +1,56 @@
+/** What the status writer does for triggers and backfills. */
+import type { Key } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { afterTaken } from "../../domain/ledger/requests-done.ts";
+import { awaitedRequest, type RunFacts } from "../../domain/status/overdue.ts";
+import { hasReason, type KubeClient } from "../../kube/index.ts";
+import { resources } from "../../kube/kinds.ts";
+
+export interface RequestAges {
+  /** The facts, and since when this replica has seen that nothing holds the next request back. */
+  addTo<F extends RunFacts>(key: Key, facts: F): F;
+  forget(key: Key): void;
+}
+
+/** An annotation has no time, so the overdue alarm counts from the first look. */
+export function createRequestAges(): RequestAges {
+  const seen = new Map<Key, { name: string; since: number }>();
+  return {
+    addTo(key, facts) {
+      const name = awaitedRequest(facts);
+      if (name === undefined) seen.delete(key);
+      else if (seen.get(key)?.name !== name) seen.set(key, { name, since: facts.now });
+      return name === undefined ? facts : { ...facts, request: seen.get(key) };
+    },
+    forget: (key) => void seen.delete(key),
+  };
+}
+
+/** Without the right, or against a policy, only the ledger and its mark know of them. */
+const FINAL = ["NotFound", "Conflict", "Forbidden", "Invalid", "BadRequest"] as const;
+
+/**
+ * Notes on the LockedCronJob which of its requests the ledger has taken: see domain/ledger/requests-done.ts.
+ * @param isChanged the status was just written, so the watch is about to bring a newer version
+ */
+export async function noteTaken(
+  client: KubeClient,
+  owner: LockedCronJob,
+  ledger: Ledger | undefined,
+  isChanged: boolean,
+): Promise<void> {
+  const annotations = ledger === undefined ? {} : afterTaken(owner, ledger);
+  const values = Object.values(annotations);
+  // ORDER: an annotation is removed only from the version that was judged. A newer one may have another request in it.
+  const removes = values.includes(null);
+  if (values.length === 0 || (removes && isChanged)) return;
+  const { namespace, name, uid, resourceVersion } = owner.metadata;
+  const body = { metadata: { uid, ...(removes && { resourceVersion }), annotations } };
+  const how = { priority: "low", metadataOnly: true } as const;
+  try {
+    await client.patch(resources.lockedCronJobs, { namespace, name }, { type: "merge", body }, how);
+  } catch (error) {
+    if (!hasReason(error, ...FINAL)) throw error;
+  }
+}

@@ -1,0 +1,179 @@
+/** Turns the answers of the gates into the next step: start a run, skip it, or make room for it. */
+import { EventReason, Reason } from "../../api/reasons.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { ONLY_LATEST } from "../gates/backfill.ts";
+import { backfilledRun, scheduledRun, triggeredRun } from "../gates/candidates.ts";
+import { checkGates } from "../gates/chain.ts";
+import { runText } from "../gates/texts.ts";
+import type { Answer, Candidate, Due, Gate } from "../gates/types.ts";
+import { isSkipped, runOfLine } from "../history/past-run.ts";
+import { backlogOf } from "../ledger/backlog.ts";
+import { nextBackfill } from "../ledger/requests-done.ts";
+import { manualJobName, manualKindOf } from "../manual/manual.ts";
+import { withRequested } from "../manual/requested.ts";
+import { isStopped } from "../suspend/pause.ts";
+import { missedRuns } from "./missed.ts";
+import { decideRequests } from "./requests.ts";
+import { unexpectedJob } from "./strays.ts";
+import {
+  gateInput,
+  isOurTurn,
+  nothing,
+  standBy,
+  warning,
+  type Decision,
+  type PolicyInput,
+} from "./types.ts";
+
+/** A run that starts later than this is reported as CaughtUp, ms. */
+const LATE_MS = 10_000;
+
+export function decideNextRun(known: PolicyInput): Decision {
+  const { s, owner, ledger, standsBack } = known;
+  const manual = [triggeredRun(known, s.now, known.trigger), backfilledRun(known)];
+  // ORDER: all of them, so that the head start of other replicas passes while another run goes first.
+  const [trigger, backfill] = manual.map((run) => run && decideCandidate(known, run));
+  const idle = isStopped(owner, ledger, s.now)
+    ? nothing(Reason.Suspended, "it is suspended")
+    : standsBack;
+  const due = idle === undefined ? scheduledRun(known, s.now) : undefined;
+  const scheduled = idle ?? byCalendar(known, due);
+  const requests = decideRequests(known);
+  const inOrder = [requests, isPassedOver(known, due) ? trigger : undefined, scheduled];
+  // While another replica starts the scheduled run, this one must not start a manual one in its place.
+  if (scheduled.reason !== Reason.StandBy) inOrder.push(trigger, backfill);
+  const next = inOrder.find((one) => one !== undefined && one.do !== "nothing");
+  if (next !== undefined) return next;
+  const event =
+    [scheduled, requests, trigger, backfill].find((one) => one?.event)?.event ??
+    (s.mutexes?.ok === false ? notAllowed(known, s.mutexes.message).event : undefined) ??
+    unexpectedJob(s, ledger.runs);
+  return event === undefined ? scheduled : { ...scheduled, event };
+}
+
+/** The schedule goes first. If its own runs leave no gap, it would do so for ever. Then every other run is a trigger's. */
+function isPassedOver({ owner, ledger }: PolicyInput, { due }: Partial<Candidate> = {}): boolean {
+  if (due === undefined || due.schedule.next(due.from) === due.latest) return false;
+  const last = ledger.past?.lines.map(runOfLine).findLast((run) => run?.job !== undefined);
+  return last?.job !== undefined && manualKindOf(owner.metadata.name, last.job) === undefined;
+}
+
+function byCalendar(known: PolicyInput, run: Candidate | undefined): Decision {
+  const { from, schedule } = run?.due ?? backlogOf(known.ledger, known.schedule);
+  const next = schedule.next(run?.due?.latest ?? from);
+  const nextRunAt = next === null ? Infinity : schedule.dueAt(next);
+  known.s.wait(nextRunAt);
+  if (run !== undefined) return { ...decideCandidate(known, run), nextRunAt };
+  return next === null
+    ? nothing(Reason.NeverFires, "the schedule has no run in the next five years")
+    : { ...nothing(Reason.NotDue, `next run at ${rfc3339(nextRunAt)}`), nextRunAt };
+}
+
+/** The step for a run that is not claimed, once the replicas that rank before this one have had their time for it. */
+export function decideCandidate(
+  known: PolicyInput,
+  run: Candidate,
+  gates?: readonly Gate[],
+): Decision {
+  const { s } = known;
+  const { due, request } = run;
+  const answer = checkGates(run, gateInput(known), gates);
+  if (answer.is !== "skip" && (answer.until ?? 0) > s.now) s.wait(answer.until ?? Infinity);
+  const step = stepFor(known, run, answer);
+  const asked = `${request?.kind} ${request?.id} ${request?.kind === "backfill" ? run.tick : ""}`;
+  // Of a request, only this replica knows when it was first seen.
+  if (due === undefined) s.askedForMs(asked);
+  if (step.do === "nothing") return step;
+  if (due === undefined) return isOurTurn(s, asked) ? step : nothing(Reason.StandBy, step.message);
+  const dueAt = due.schedule.dueAt(step.do === "launch" ? run.tick : due.latest);
+  const since = (answer.is === "skip" ? answer.since : undefined) ?? dueAt;
+  return standBy(s, since, `decides ${runText(run)}`) ?? step;
+}
+
+function stepFor(known: PolicyInput, run: Candidate, answer: Answer): Decision {
+  if (answer.is === "open") return launch(known, run);
+  const { reason, message } = answer;
+  if (answer.is === "skip") {
+    if (run.due !== undefined) return miss(run, run.due, answer);
+    const request = run.request ?? { id: "", kind: "trigger" };
+    const job = manualJobName(known.owner.metadata.name, request, run.tick);
+    return { do: "dropRequest", request, jobName: job, tick: run.tick, count: 1, reason, message };
+  }
+  const { job, run: replaced } = answer.replaces ?? {};
+  if (job !== undefined) {
+    const why = { job, reason, message: `Job ${job.name} is replaced by ${runText(run)}` };
+    return replaced === undefined
+      ? { do: "replaceJob", ...why }
+      : { do: "stop", run: replaced, ...why };
+  }
+  const waits = nothing(reason, `${runText(run)} waits: ${message}`);
+  const isTold = reason === Reason.JobAlreadyActive && known.s.rank === 0 && run.due !== undefined;
+  return isTold ? { ...waits, event: alreadyActive(run) } : waits;
+}
+
+const notAllowed = ({ s, owner }: PolicyInput, message: string): Decision =>
+  warning(
+    s,
+    Reason.MutexNotAllowed,
+    EventReason.MutexNotAllowed,
+    message,
+    `mutexes of generation ${owner.metadata.generation ?? 0}`,
+  );
+
+/** In the words of CronJob. */
+function alreadyActive({ policy, due }: Candidate): NonNullable<Decision["event"]> {
+  return {
+    reason: EventReason.JobAlreadyActive,
+    type: "Normal",
+    message: `Not starting job because prior execution is running and concurrency policy is ${policy}`,
+    once: rfc3339(due?.latest ?? 0),
+  };
+}
+
+function miss(run: Candidate, due: Due, answer: Extract<Answer, { is: "skip" }>): Decision {
+  const { reason, tick = due.latest, behind } = answer;
+  const { count, text } = missedRuns(due.schedule, due.from, tick);
+  const message = `${text} missed: ${answer.message}`;
+  const missed = { do: "miss", tick, count, reason, message, ...(behind && { behind }) } as const;
+  if (!isSkipped(reason)) return missed;
+  // People want these times to be skipped, so the event is no warning.
+  const isActive = reason === Reason.JobAlreadyActive;
+  const event = { ...alreadyActive(run), ...(behind === undefined && { message }) };
+  return { ...missed, event: isActive ? event : { ...event, reason: EventReason.MissSchedule } };
+}
+
+function launch({ s, owner, ledger, schedule }: PolicyInput, run: Candidate): Decision {
+  const { tick, request, due, policy } = run;
+  if (due === undefined) {
+    const manual = request && withRequested(owner, request);
+    const reason = run.source === "Trigger" ? Reason.Triggered : Reason.Backfill;
+    const message = `${runText(run)} starts`;
+    return {
+      do: "launch",
+      tick,
+      ...(manual && { manual }),
+      beside: policy === "Allow",
+      reason,
+      message,
+    };
+  }
+  const isLate = s.now - due.schedule.dueAt(tick) > LATE_MS;
+  const before = due.schedule.lastFire(due.from, tick - 1);
+  const backfill = nextBackfill(owner, ledger, schedule);
+  return {
+    do: "launch",
+    tick,
+    ...(before !== null && { superseded: supersededBy(due, before) }),
+    ...(backfill?.next === tick && { backfill: backfill.id }),
+    reason: isLate ? Reason.CaughtUp : Reason.Due,
+    message: `run ${rfc3339(tick)} ${isLate ? "starts late" : "is due"}`,
+  };
+}
+
+function supersededBy(
+  { schedule, from }: Due,
+  tick: number,
+): { tick: number; count: number; message: string } {
+  const { count, text } = missedRuns(schedule, from, tick);
+  return { tick, count, message: `${text} missed: ${ONLY_LATEST}` };
+}

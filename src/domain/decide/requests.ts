@@ -1,0 +1,108 @@
+/** Triggers and backfills that start no run: they were replaced, stopped or taken before, or they are not valid. */
+import { EventReason, Reason } from "../../api/reasons.ts";
+import { MAX_COUNTED } from "../ledger/backlog.ts";
+import {
+  cursorOf,
+  hasRequest,
+  isDropped,
+  openTriggers,
+  wasDoneBefore,
+} from "../ledger/requests-done.ts";
+import {
+  backfillOf,
+  jobsToStop,
+  manualJobName,
+  triggeredJob,
+  triggerOf,
+  triggersOf,
+  type Manual,
+} from "../manual/manual.ts";
+import { replacedIn, type Replaced } from "../manual/replaced.ts";
+import { isOurTurn, warning, type Decision, type PolicyInput } from "./types.ts";
+
+export function decideRequests(known: PolicyInput): Decision | undefined {
+  const { s, owner } = known;
+  // ORDER: no time is recorded as missed while the cluster is paused.
+  if (s.clusterPause !== undefined) return undefined;
+  const step = dropReplaced(known) ?? dropStopped(known) ?? passOver(known);
+  if (step !== undefined) return isOurTurn(s, `request ${step.message}`) ? step : undefined;
+  const invalid = [...triggersOf(owner), backfillOf(owner)].find((one) => one?.ok === false);
+  return (
+    invalid && warning(s, Reason.InvalidAnnotation, EventReason.InvalidAnnotation, invalid.message)
+  );
+}
+
+function dropReplaced(known: PolicyInput): Decision | undefined {
+  for (const replaced of replacedIn(known.owner)) {
+    const { request } = replaced;
+    const lost = isDropped(known.ledger, request) ? undefined : lostRuns(known, replaced);
+    if (lost === undefined) continue;
+    const job = manualJobName(known.owner.metadata.name, request, lost.first);
+    const runs = lost.count === 1 ? "its run" : `${lost.count} of its runs`;
+    const message = `another request replaced ${request.kind} ${request.id} in the annotation before ${runs} started. lockedcron ${request.kind} never replaces a request`;
+    return {
+      do: "dropRequest",
+      request,
+      jobName: job,
+      tick: lost.last,
+      count: lost.count,
+      reason: Reason.Superseded,
+      message,
+    };
+  }
+  return undefined;
+}
+
+/** The runs that a replaced request had still to start. */
+function lostRuns(
+  { s, owner, ledger, schedule }: PolicyInput,
+  { request, range }: Replaced,
+): { first: number; last: number; count: number } | undefined {
+  const cursor = cursorOf(ledger, request.id);
+  const hasBegun = hasRequest(ledger, request);
+  if (!hasBegun && wasDoneBefore(owner, ledger, request)) return undefined;
+  if (range === undefined) return hasBegun ? undefined : { first: s.now, last: s.now, count: 1 };
+  const from = cursor ?? range.from - 1;
+  const last = schedule.lastFire(from, Math.min(range.to, s.now));
+  if (last === null) return undefined;
+  return {
+    first: schedule.next(from) ?? last,
+    last,
+    count: schedule.countFires(from, last, MAX_COUNTED),
+  };
+}
+
+function dropStopped({ s, owner, ledger }: PolicyInput): Decision | undefined {
+  const stopped = jobsToStop(owner);
+  for (const { id } of stopped.length === 0 ? [] : openTriggers(owner, ledger)) {
+    const job = triggeredJob(owner.metadata.name, id);
+    if (!stopped.includes(job)) continue;
+    const why = { reason: Reason.StopRequested, message: `a person stopped Job ${job}` };
+    return {
+      do: "dropRequest",
+      request: { kind: "trigger", id },
+      jobName: job,
+      tick: s.now,
+      count: 1,
+      ...why,
+    };
+  }
+  return undefined;
+}
+
+/** The annotation of a request was copied or restored, or has come back after many others. */
+function passOver({ owner, ledger }: PolicyInput): Decision | undefined {
+  for (const [kind, asked] of [
+    ["trigger", triggerOf(owner)],
+    ["backfill", backfillOf(owner)],
+  ] as const) {
+    if (asked?.ok !== true) continue;
+    const request: Manual = { id: asked.value.id, kind };
+    if (hasRequest(ledger, request) || isDropped(ledger, request)) continue;
+    if (!wasDoneBefore(owner, ledger, request)) continue;
+    const cursor = "to" in asked.value ? asked.value.to : 0;
+    const message = `${kind} ${request.id} was taken before, and does not start again. For a new run, use lockedcron ${kind}`;
+    return { do: "passRequest", request, cursor, reason: Reason.RequestDone, message };
+  }
+  return undefined;
+}

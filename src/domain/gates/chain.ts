@@ -1,0 +1,39 @@
+/**
+ * Whether a run may get its Job now (docs/design/launch.md#gates). Scheduled times, triggers and backfills pass the same gates:
+ * before the claim, and again before each attempt. `decide` acts on the answer, and the status publishes it. Pure.
+ */
+import { activeRuns } from "./active-runs.ts";
+import { backfillAfterSchedule, scheduleAfterBackfill } from "./backfill.ts";
+import { mutexesAllowed, mutexesFree, refusedJob } from "./claims.ts";
+import { backlogLimit, deadline, newerRun } from "./limits.ts";
+import { clusterPause, cronJobHold, suspension } from "./pauses.ts";
+import type { Answer, Candidate, Gate, GateInput } from "./types.ts";
+
+/** ORDER: limits come before waits for other runs, so that a run can expire while it waits. Waits that are retried come last. */
+export const POLICY_GATES: readonly Gate[] = [
+  cronJobHold,
+  deadline,
+  backlogLimit,
+  newerRun,
+  scheduleAfterBackfill,
+  backfillAfterSchedule,
+  activeRuns,
+  mutexesAllowed,
+  mutexesFree,
+  refusedJob,
+];
+
+/** ORDER: pauses come first, because no run is recorded as missed during them. */
+export const GATES: readonly Gate[] = [clusterPause, suspension, ...POLICY_GATES];
+
+/** The first answer that is not `open` counts. Its `until` is the earliest one of the gates up to there. */
+export function checkGates(run: Candidate, input: GateInput, gates = GATES): Answer {
+  let until = Infinity;
+  for (const gate of gates) {
+    const answer = gate(run, input);
+    if (answer.is === "skip") return answer;
+    until = Math.min(until, answer.until ?? Infinity);
+    if (answer.is === "wait") return { ...answer, until };
+  }
+  return { is: "open", until };
+}

@@ -1,0 +1,50 @@
+/** Gates for what a run needs after its claim: its mutexes, and a Job that the API server accepts. */
+import { keyOf } from "../../api/names.ts";
+import { Reason } from "../../api/reasons.ts";
+import { blockerOf } from "../ledger/mutex-queue.ts";
+import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+
+/** No run is claimed while spec.lock.mutexes names a mutex that this namespace may not use. */
+export function mutexesAllowed({ claim }: Candidate, { owner, mutexes }: GateInput): Answer {
+  if (claim !== undefined || mutexes?.ok !== false) return OPEN;
+  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
+  return { is: "wait", reason: mutexes.reason, message: mutexes.message, on, endsWhen: "UserActs" };
+}
+
+export function mutexesFree({ claim }: Candidate, { owner, mutexQueues, now }: GateInput): Answer {
+  if (claim?.waiting === undefined) return OPEN;
+  const { until, on: found } = claim.waiting;
+  const key = keyOf(owner.metadata.namespace, owner.metadata.name);
+  const busy = blockerOf(key, claim, mutexQueues, now) ?? (found?.isExternal && found);
+  if (busy === undefined) return OPEN;
+  const { mutex: name, message } = busy;
+  const reason = busy.reason as Reason;
+  const endsWhen = ENDS[reason] ?? "MutexIsFree";
+  return {
+    is: "wait",
+    reason,
+    message,
+    on: { kind: "Mutex", name },
+    until,
+    endsWhen,
+    isRetried: true,
+  };
+}
+
+const ENDS: Partial<Record<Reason, "UserActs" | "BackendAnswers">> = {
+  MutexHolderUnknown: "UserActs",
+  NoQuorum: "BackendAnswers",
+};
+
+export function refusedJob({ claim }: Candidate): Answer {
+  if (claim?.refusal === undefined) return OPEN;
+  const { reason, message } = claim.refusal;
+  return {
+    is: "wait",
+    reason: reason === Reason.ForeignJob ? Reason.ForeignJob : Reason.CreateRefused,
+    message,
+    on: { kind: "Job", name: claim.jobName },
+    endsWhen: "UserActs",
+    isRetried: true,
+  };
+}

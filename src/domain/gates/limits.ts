@@ -1,0 +1,80 @@
+/** Gates that skip a run because it is too late, whatever it has waited for. */
+import { Reason } from "../../api/reasons.ts";
+import { backlogOf, hasTime } from "../ledger/backlog.ts";
+import { isStopped } from "../suspend/pause.ts";
+import { activeText } from "./active-runs.ts";
+import {
+  catchUpOf,
+  currentOf,
+  deadlineOf,
+  dueAtOf,
+  holdsBack,
+  nextDue,
+  ON_TIME_MS,
+  staleAt,
+} from "./lateness.ts";
+import { whyJobless } from "./texts.ts";
+import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+
+/** How many runs wait in a queue or start late, by default; the same as in the CRD. */
+const DEFAULT_LIMIT = 100;
+
+/** startingDeadlineSeconds and catchUp None. A manual run is never too late. */
+export function deadline(run: Candidate, input: GateInput): Answer {
+  const { source, tick, due, claim } = run;
+  const { owner, now } = input;
+  if (source !== "Schedule") return OPEN;
+  const last = deadlineOf(input, tick);
+  const onTime = catchUpOf(owner.spec) === "None" ? dueAtOf(input, tick) + ON_TIME_MS : Infinity;
+  if (now <= Math.min(last, onTime)) return { is: "open", until: Math.min(last, onTime) + 1 };
+  const cause = claim === undefined ? activeText(run, input) : whyJobless(claim);
+  const and = cause === undefined ? "" : `, and ${cause}`;
+  if (now <= last) {
+    const message = `catchUp.policy is None, so a run starts within a minute or not at all${and}`;
+    return { is: "skip", reason: Reason.NotCaughtUp, message, since: onTime };
+  }
+  const seconds = owner.spec.startingDeadlineSeconds ?? 0;
+  const message = `startingDeadlineSeconds (${seconds}) had passed${and}`;
+  const expired = due?.schedule.lastDue(due.from, now - seconds * 1000 - 1) ?? due?.latest;
+  return { is: "skip", reason: Reason.TooLate, message, since: last, tick: expired ?? tick };
+}
+
+/** Every run is to start, but only so many wait. The oldest ones are missed. */
+export function backlogLimit({ due }: Candidate, { owner: { spec } }: GateInput): Answer {
+  if (due === undefined || catchUpOf(spec) !== "All") return OPEN;
+  const isQueue = spec.concurrencyPolicy === "Queue";
+  const limit = (isQueue ? spec.queueLimit : spec.catchUp?.limit) ?? DEFAULT_LIMIT;
+  if (due.schedule.countFires(due.from, due.latest, limit + 1) <= limit) return OPEN;
+  const tick = due.schedule.lastFire(due.from, due.latest, limit);
+  if (tick === null) return OPEN;
+  const field = isQueue ? "queueLimit" : "catchUp.limit";
+  const message = `more than ${limit} runs were due. Raise ${field} to keep more`;
+  return { is: "skip", reason: isQueue ? Reason.QueueFull : Reason.CatchUpLimit, message, tick };
+}
+
+/** A claim that was refused or is long overdue makes room for the next scheduled run, unless every run is to start. */
+export function newerRun({ claim }: Candidate, input: GateInput): Answer {
+  if (claim === undefined || claim.waiting !== undefined) return OPEN;
+  const { owner, ledger, now } = input;
+  const { tick, manual, refusal, lock } = claim;
+  const schedule = currentOf(input);
+  const skipAt = (at: number, reason: Reason, why = "a newer run is due"): Answer =>
+    now < at
+      ? { is: "open", until: at }
+      : { is: "skip", reason, message: `${whyJobless(claim)}, and ${why}` };
+  if (schedule === undefined) return OPEN;
+  if (manual !== undefined) {
+    const blocks = owner.spec.concurrencyPolicy !== "Allow" || lock?.mutexes !== undefined;
+    if (refusal === undefined || !blocks || isStopped(owner, ledger, now)) return OPEN;
+    const at = nextDue(input, backlogOf(ledger, schedule).from);
+    return skipAt(at, Reason.CreateRefused, "a scheduled run is due");
+  }
+  if (refusal === undefined) {
+    if (catchUpOf(owner.spec) === "All") return OPEN;
+    return skipAt(Math.max(nextDue(input, tick), staleAt(input, claim)), Reason.Superseded);
+  }
+  if (tick <= ledger.anchor && !hasTime(schedule, tick)) {
+    return skipAt(0, Reason.ScheduleChanged, "the schedule was edited");
+  }
+  return holdsBack(input, claim) ? OPEN : skipAt(nextDue(input, tick), Reason.CreateRefused);
+}

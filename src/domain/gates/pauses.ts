@@ -1,0 +1,62 @@
+/** Gates that hold runs back without losing them. */
+import { PAUSE_LEASE } from "../../api/names.ts";
+import { Reason } from "../../api/reasons.ts";
+import { isPaused, pausedText, stoppedUntil } from "../suspend/pause.ts";
+import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
+import { expiryOf, holdOf } from "../takeover/hold.ts";
+import { referenceOf } from "../takeover/reference.ts";
+import { staleAt } from "./lateness.ts";
+import { OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
+
+const endOf = (until: number): Pick<Wait, "until" | "endsWhen"> => ({
+  until,
+  endsWhen: until === Infinity ? "UserActs" : "TimePasses",
+});
+
+export function clusterPause(_: Candidate, { clusterPause: pause }: GateInput): Answer {
+  if (pause === undefined) return OPEN;
+  const on = { kind: "Lease", name: PAUSE_LEASE } as const;
+  const message = clusterPausedMessage(pause);
+  return { is: "wait", reason: Reason.ClusterPaused, message, on, ...endOf(pause.until) };
+}
+
+/** Manual runs pass. So does a run that was claimed a moment before the suspension, as it would without a crash. */
+export function suspension({ source, claim }: Candidate, input: GateInput): Answer {
+  if (source !== "Schedule") return OPEN;
+  const isStarting =
+    claim !== undefined &&
+    (claim.waiting ?? claim.refusal) === undefined &&
+    input.now <= staleAt(input, claim);
+  return isStarting ? OPEN : whileStopped(input);
+}
+
+/** The wait for the end of a suspension, or of a pause after failures. */
+export function whileStopped({ owner, ledger, now }: GateInput): Answer {
+  const until = stoppedUntil(owner, ledger, now);
+  if (until === undefined) return OPEN;
+  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
+  const [reason, message] = isPaused(owner.spec, ledger)
+    ? [Reason.PausedAfterFailures, pausedText(owner)]
+    : [Reason.Suspended, `it is suspended${untilAndWhy(suspensionOf(owner, now) ?? { until })}`];
+  return { is: "wait", reason, message, on, ...endOf(until) };
+}
+
+/** No time is decided while the CronJob controller may start it, and a time that it has started gets no Job. */
+export function cronJobHold({ source, claim }: Candidate, { owner, now }: GateInput): Answer {
+  const { cronJob, holder, name = "", lastStarted } = referenceOf(owner) ?? {};
+  if (source !== "Schedule") return OPEN;
+  if (claim !== undefined) {
+    const message = `CronJob ${name} has started a Job for the same time`;
+    return claim.tick === lastStarted ? { is: "skip", reason: Reason.Superseded, message } : OPEN;
+  }
+  if (cronJob === undefined) return OPEN;
+  const hold = holder === owner.metadata.name ? holdOf(owner, cronJob) : undefined;
+  const settled = hold !== undefined && expiryOf(cronJob) > now ? hold.settled : Infinity;
+  if (now >= settled) return OPEN;
+  const on = { kind: "CronJob", name } as const;
+  const message = notHeldText(name);
+  return { is: "wait", reason: Reason.CronJobNotHeld, message, on, ...endOf(settled) };
+}
+
+export const notHeldText = (cronJob: string): string =>
+  `the controller of CronJob ${cronJob} may still start a run`;

@@ -1,0 +1,19 @@
+import { rfc3339 } from "../../base/text.ts";
+import type { Run } from "../ledger/ledger.ts";
+import type { Candidate } from "./types.ts";
+
+/** Names a run in a message. */
+export function runText({ source, tick, request }: Candidate): string {
+  if (request === undefined) return `run ${rfc3339(tick)}`;
+  const time = source === "Trigger" ? "the run" : `run ${rfc3339(tick)}`;
+  return `${time} of ${request.kind} ${request.id}`;
+}
+
+export const whyJobless = ({ refusal }: Run): string =>
+  refusal === undefined
+    ? "no Job was created"
+    : `the Job could not be created (${refusal.reason}: ${refusal.message})`;
+
+/** What a message says behind the runs that were missed or wait. */
+export const whyIn = (message: string): string =>
+  message.replace(/^(?:.*? (?:was|were) missed|run \S+ waits): /, "");

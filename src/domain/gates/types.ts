@@ -1,0 +1,76 @@
+import type { Reason } from "../../api/reasons.ts";
+import type { RunSource, WaitingStatus } from "../../api/status.ts";
+import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
+import type { JobView } from "../job/job.ts";
+import type { Ledger, Run } from "../ledger/ledger.ts";
+import type { Mutexes } from "../ledger/lock-terms.ts";
+import type { MutexQueues } from "../ledger/mutex-queue.ts";
+import type { Manual } from "../manual/manual.ts";
+import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
+import type { Suspension } from "../suspend/suspension.ts";
+
+/** The scheduled times that are due and not decided: after `from`, up to and including `latest`. */
+export interface Due {
+  schedule: Schedule;
+  from: number;
+  latest: number;
+}
+
+/** A run that wants a Job. */
+export interface Candidate {
+  source: RunSource;
+  /** The scheduled time; of a trigger, the time of its claim, ms. */
+  tick: number;
+  /** What the run does about active runs. A claimed run has passed them. */
+  policy: ConcurrencyPolicy;
+  request?: Manual | undefined;
+  /** Only for a scheduled run that is not claimed. */
+  due?: Due;
+  claim?: Run;
+}
+
+/** Plain data. No gate knows the rank of the replica, or starts a timer. */
+export interface GateInput {
+  now: number;
+  owner: LockedCronJob;
+  schedule: ParseScheduleResult | undefined;
+  ledger: Ledger;
+  jobs: readonly JobView[];
+  clusterPause?: Suspension | undefined;
+  mutexes?: Mutexes | undefined;
+  mutexQueues?: MutexQueues | undefined;
+  /** The runs whose Job has ended or is deleted, and that are known to have a pod left. */
+  lingering?: ReadonlySet<string> | undefined;
+}
+
+export interface Wait extends Pick<WaitingStatus, "message" | "on" | "endsWhen"> {
+  reason: Reason;
+  /** When the wait ends by itself, ms. */
+  until?: number | undefined;
+}
+
+export type Answer =
+  /** `until`: the gate skips the run from this moment on, ms. */
+  | { is: "open"; until?: number }
+  | (Wait & {
+      is: "wait";
+      /** Only another try shows whether the wait is over. */
+      isRetried?: true;
+      /** Replace makes room by stopping this Job. A Job of the CronJob has no run. */
+      replaces?: { job: JobView; run?: Run | undefined };
+    })
+  | {
+      is: "skip";
+      reason: Reason;
+      message: string;
+      /** Since when the run is to be skipped, ms. */
+      since?: number;
+      /** The last of the due times that are skipped. Default: the latest one. */
+      tick?: number;
+      /** The Job that the times are skipped for, which runs by the cache. */
+      behind?: JobView | undefined;
+    };
+
+export type Gate = (run: Candidate, input: GateInput) => Answer;
+
+export const OPEN: Answer = { is: "open" };

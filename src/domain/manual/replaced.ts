@@ -1,0 +1,45 @@
+/**
+ * The annotations `trigger` and `backfill` hold one request each. Only a replica that has seen two versions of the LockedCronJob
+ * knows that a request was replaced, so its copy of the object keeps these requests until they are recorded. Pure.
+ */
+import type { LockedCronJob } from "../../api/types.ts";
+import { requestsOf } from "../ledger/requests-done.ts";
+import { specText } from "../schedule/index.ts";
+import { backfillOf, triggerOf, type Backfill, type Manual } from "./manual.ts";
+
+export interface Replaced {
+  request: Manual;
+  /** Only of a backfill. */
+  range?: Pick<Backfill, "from" | "to">;
+}
+
+type Remembering = LockedCronJob & { replaced?: readonly Replaced[] };
+
+/** The ledger remembers several times as many requests, so none is recorded twice. */
+const MAX_REPLACED = 100;
+
+export const replacedIn = ({ replaced = [] }: Remembering): readonly Replaced[] => replaced;
+
+/** @param known the version before */
+export function withReplaced(object: LockedCronJob, known: LockedCronJob | undefined): Remembering {
+  if (known?.metadata.uid !== object.metadata.uid) return object;
+  const [trigger, backfill] = [triggerOf(known), backfillOf(known)];
+  // After an edit of the schedule, a backfill that was complete would seem to have times left.
+  const before = replacedIn(known).filter(
+    ({ range }) => !range || specText(known.spec) === specText(object.spec),
+  );
+  // To remove the annotation cancels a request, and a person who does so needs no record.
+  if (trigger?.ok === true && triggerOf(object) && trigger.value.id !== known.status?.lastTrigger) {
+    before.push({ request: { kind: "trigger", id: trigger.value.id } });
+  }
+  if (backfill?.ok === true && backfillOf(object)) {
+    const { id, from, to } = backfill.value;
+    before.push({ request: { kind: "backfill", id }, range: { from, to } });
+  }
+  if (before.length === 0) return object;
+  const asked = requestsOf(object);
+  const replaced = before.filter(
+    ({ request }) => !asked.some(({ kind, id }) => kind === request.kind && id === request.id),
+  );
+  return replaced.length === 0 ? object : { ...object, replaced: replaced.slice(-MAX_REPLACED) };
+}

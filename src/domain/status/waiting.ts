@@ -1,0 +1,114 @@
+/** status.waiting: the answers of the gates, for the next run of each source. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { RUN_SOURCES, type WaitingStatus } from "../../api/status.ts";
+import { present } from "../../base/present.ts";
+import { cut, rfc3339 } from "../../base/text.ts";
+import { backfilledRun, claimedRun, scheduledRun, triggeredRun } from "../gates/candidates.ts";
+import { checkGates } from "../gates/chain.ts";
+import { currentOf, nextDue } from "../gates/lateness.ts";
+import type { Candidate, GateInput, Wait } from "../gates/types.ts";
+import { jobOf } from "../job/job.ts";
+import { activeRuns, ticksFrom } from "../ledger/ledger.ts";
+import { manualJobName } from "../manual/manual.ts";
+import { isStopped } from "../suspend/pause.ts";
+import type { RunFacts } from "./overdue.ts";
+
+export interface WaitFacts extends RunFacts, Pick<GateInput, "mutexes"> {
+  /** Why Redis has just refused to elect this replica. */
+  electionWait?: Wait | undefined;
+}
+
+export interface WaitingRun {
+  run: Candidate;
+  wait: Wait;
+}
+
+export function gateInputOf(facts: WaitFacts): GateInput | undefined {
+  const { ledger, hasPods } = facts;
+  const lingering = new Set(hasPods === true ? ledger?.runs.map(({ runId }) => runId) : []);
+  return ledger && { ...facts, ledger, lingering };
+}
+
+/** Of each source: the first claimed run that waits, and the next one that is not claimed. */
+export function waitingRuns(facts: WaitFacts): WaitingRun[] {
+  const input = gateInputOf(facts);
+  if (input === undefined) return [];
+  const { owner, ledger, jobs, now } = input;
+  const waitOf = (run: Candidate | undefined): WaitingRun[] => {
+    if (run === undefined) return [];
+    const answer = checkGates(run, input);
+    const wait = answer.is === "open" ? waitOutside(run, facts) : answer.is === "wait" && answer;
+    return wait ? [{ run, wait }] : [];
+  };
+  const claims = activeRuns(ledger)
+    .filter(({ jobUID, runId }) => jobUID === undefined && jobOf(jobs, runId) === undefined)
+    .map(claimedRun);
+  const claimed = RUN_SOURCES.flatMap((source) =>
+    waitOf(claims.find((run) => run.source === source)),
+  );
+  const schedule = currentOf(input);
+  if (schedule === undefined) return claimed;
+  const sources = { owner, ledger, schedule };
+  const next = [scheduledRun(sources, now), triggeredRun(sources, now), backfilledRun(sources)];
+  return [...claimed, ...next.flatMap(waitOf)];
+}
+
+/** The turn of a fleet wraps the gates, and the election follows them. */
+function waitOutside(
+  { source, claim, request }: Candidate,
+  { fleet, electionWait }: WaitFacts,
+): Wait | undefined {
+  if (claim !== undefined) return undefined;
+  if (fleet === undefined) return electionWait;
+  const { elsewhere, status } = fleet;
+  const on = { kind: "Cluster", name: status.turn ?? status.cluster } as const;
+  // Another cluster may have started the scheduled time already.
+  if (source === "Schedule" && (elsewhere?.ok ?? status.drained) === true) return undefined;
+  if (source === "Trigger" && status.passedOn?.trigger === request?.id) return undefined;
+  if (status.drained === true) {
+    const message = `this cluster is drained. To end that: lockedcron fleet undrain ${status.cluster}`;
+    return {
+      reason: Reason.OtherCluster,
+      message,
+      on: { ...on, name: status.cluster },
+      endsWhen: "UserActs",
+    };
+  }
+  if (
+    elsewhere === undefined ||
+    (elsewhere.reason === Reason.ScheduleDiffers && source !== "Schedule")
+  )
+    return electionWait;
+  const { reason, message } = elsewhere;
+  return { reason, message, on, endsWhen: reason === Reason.OtherCluster ? "JobEnds" : "UserActs" };
+}
+
+export function waitingStatus(
+  { run, wait }: WaitingRun,
+  { owner, ledger, now }: RunFacts,
+): WaitingStatus {
+  const { source, request, claim, due } = run;
+  const { reason, message, on, endsWhen, until = Infinity } = wait;
+  // During a suspension the oldest time stands for all, so that the status does not change with each one.
+  const isSuspended = due !== undefined && isStopped(owner, ledger, now);
+  const tick = isSuspended ? (due.schedule.next(due.from) ?? run.tick) : run.tick;
+  return present({
+    source,
+    scheduledTime: source === "Trigger" && claim === undefined ? undefined : rfc3339(tick),
+    request: request?.id,
+    job: claim?.jobName ?? (request && manualJobName(owner.metadata.name, request, tick)),
+    reason,
+    message: cut(message),
+    on,
+    until: until === Infinity ? undefined : rfc3339(until),
+    endsWhen,
+  });
+}
+
+/** No step follows when the first time of a suspension comes. So the status needs a look of its own then, ms. */
+export function firstWaitAt(facts: WaitFacts): number {
+  const { owner, ledger, now } = facts;
+  if (ledger === undefined || !isStopped(owner, ledger, now)) return Infinity;
+  const at = nextDue({ ...facts, ledger }, ticksFrom(ledger));
+  return at > now ? at : Infinity;
+}
