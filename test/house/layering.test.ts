@@ -13,6 +13,17 @@ describe("the project", () => {
     expect(layeringViolations(files)).toEqual([]);
   });
 
+  it("has an overdue alarm that knows no gate, so that it can catch a wrong one", () => {
+    const byPath = new Map(files.map(({ path, text }) => [path, text]));
+    const reached = new Set(["src/domain/status/overdue.ts"]);
+    for (const path of reached) {
+      const text = (byPath.get(path) ?? "").replaceAll(/^import type [^;]*;/gm, "");
+      for (const specifier of importsOf(text)) reached.add(resolve(path, specifier));
+    }
+    expect(reached).toContain("src/domain/ledger/backlog.ts");
+    expect([...reached].filter((path) => /\/(gates|decide)\//.test(path))).toEqual([]);
+  });
+
   it("imports nothing of test/ outside of it", () => {
     const outside = committedFiles().filter(({ path }) => /^(?!test\/).*\.tsx?$/.test(path));
     const imports = outside.flatMap(({ path, text }) =>

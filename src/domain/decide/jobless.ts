@@ -4,7 +4,6 @@ import { backoffMs } from "../../base/backoff.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { isClockWrong } from "./clock.ts";
 import { handOver, isLeft, leavesLater, leftInstead } from "./hand-over.ts";
-import { holdsBack, lastStartOf, nextDue } from "../gates/lateness.ts";
 import { whyJobless } from "../gates/texts.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
@@ -47,7 +46,7 @@ export function decideJobless(s: DecisionInput, run: Run): Decision | undefined 
   if (answer.is === "wait" && answer.isRetried !== true) {
     return SUSPENSIONS.includes(answer.reason) ? suspended(s, run, closed) : lookSoon(s);
   }
-  if (answer.is !== "skip") return createJob(s, run, fates);
+  if (answer.is !== "skip") return createJob(s, run, fates, answer.until);
   const missed = abandon(run, answer.reason, answer.message);
   const left = closed && missed.reason === Reason.CreateRefused ? leftInstead(s, run) : undefined;
   return left ?? giveUp(s, run, missed, closed);
@@ -93,11 +92,15 @@ function attemptPauseMs({ attempts }: Run): number {
   return failed < 1 ? 0 : backoffMs(failed, ATTEMPT_PAUSE.baseMs, ATTEMPT_PAUSE.maxMs);
 }
 
-/** The next POST of a claimed run, when there may be one. */
+/**
+ * The next POST of a claimed run, when there may be one.
+ * @param endsAt when the gates give the run up, ms
+ */
 function createJob(
   s: DecisionInput,
   run: Run,
   fates: readonly AttemptFate[],
+  endsAt = Infinity,
 ): Decision | undefined {
   // Without a valid schedule no Job can be built. The condition ScheduleValid says what is wrong.
   if (s.schedule?.ok !== true) return lookSoon(s);
@@ -108,7 +111,7 @@ function createJob(
   }
   // A ledger that is being deleted takes no new attempt.
   if (s.ledger.state === "present" && s.ledger.leaving !== undefined) return lookSoon(s);
-  if (run.refusal !== undefined) return retry(s, run, run.refusal, !fates.some(mayArrive));
+  if (run.refusal !== undefined) return retry(s, run, run.refusal, !fates.some(mayArrive), endsAt);
   // Its last attempts are in doubt. When none of them can arrive any more, another cluster starts the run.
   const probes = isLeft(s, run);
   const { n = 0, by } = run.attempts.at(-1) ?? {};
@@ -129,12 +132,8 @@ function retry(
   run: Run,
   { retryAt, reason, at: refusedAt = Infinity }: NonNullable<Run["refusal"]>,
   closed: boolean,
+  endsAt: number,
 ): Decision | undefined {
-  const givesWay = run.manual === undefined && !holdsBack(s, run);
-  const endsAt = Math.min(
-    lastStartOf(s, run),
-    givesWay ? nextDue({ ...s, ledger: ledgerOf(s) }, run.tick) : Infinity,
-  );
   const lastTry = endsAt - LAST_TRY_MS;
   const at = refusedAt < lastTry ? Math.min(retryAt, lastTry) : retryAt;
   if (!isTime(s, Math.max(at + s.standByMs, closed ? 0 : s.oursAt(run, attemptPauseMs(run))))) {

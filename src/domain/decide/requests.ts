@@ -2,6 +2,7 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { MAX_COUNTED } from "../ledger/backlog.ts";
 import {
+  askedTriggers,
   cursorOf,
   hasRequest,
   isDropped,
@@ -14,19 +15,18 @@ import {
   manualJobName,
   triggeredJob,
   triggerOf,
-  triggersOf,
   type Manual,
 } from "../manual/manual.ts";
 import { replacedIn, type Replaced } from "../manual/replaced.ts";
 import { isOurTurn, warning, type Decision, type PolicyInput } from "./types.ts";
 
 export function decideRequests(known: PolicyInput): Decision | undefined {
-  const { s, owner } = known;
+  const { s, owner, ledger } = known;
   // ORDER: no time is recorded as missed while the cluster is paused.
   if (s.clusterPause !== undefined) return undefined;
   const step = dropReplaced(known) ?? dropStopped(known) ?? passOver(known);
   if (step !== undefined) return isOurTurn(s, `request ${step.message}`) ? step : undefined;
-  const invalid = [...triggersOf(owner), backfillOf(owner)].find((one) => one?.ok === false);
+  const invalid = [...askedTriggers(owner, ledger), backfillOf(owner)].find((one) => one?.ok === false);
   return (
     invalid && warning(s, Reason.InvalidAnnotation, EventReason.InvalidAnnotation, invalid.message)
   );

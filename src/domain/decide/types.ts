@@ -214,10 +214,21 @@ export interface PolicyInput {
   standsBack?: Decision;
 }
 
-/** A run that was passed over has a pod left, or its Job exists after all. */
 export function gateInput({ s, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
-  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues, passOver: lingering } = s;
+  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues } = s;
+  const skips = owner.spec.concurrencyPolicy === "Skip";
+  const lingering = skips ? new Set(ledger.runs.filter((run) => hasPodLeft(s, run)).map(({ runId }) => runId)) : undefined;
   return { now, owner, schedule, ledger, jobs, clusterPause, mutexes, mutexQueues, lingering };
+}
+
+/** Each rank records the end of a Job in this time after the one before, unless its pods still run, ms. */
+const RECORD_MS = 5_000;
+
+/** Policy Skip must not drop a run because of a Job that has just ended. */
+function hasPodLeft(s: DecisionInput, { runId, jobName, ended }: Run): boolean {
+  const { outcome, finishedAt = 0 } = s.jobsByName.get(jobName) ?? {};
+  if (outcome === undefined || ended === true) return s.passOver?.has(runId) === true;
+  return isTime(s, finishedAt + RECORD_MS * (s.rank + 1) + s.standByMs);
 }
 
 /** What the gates say of a run that is claimed, and has no Job. */

@@ -97,7 +97,7 @@ function behindCronJob({ policy }: Candidate, { owner }: GateInput): Answer {
   const job = jobInTheWay(owner);
   if (job === undefined) return OPEN;
   const wait = onJob(job.name, Reason.JobAlreadyActive, "of the CronJob is still active");
-  if (policy === "Skip") return { is: "skip", reason: wait.reason, message: wait.message };
+  if (policy === "Skip") return { is: "skip", reason: wait.reason, message: wait.message, behind: job };
   return {
     is: "wait",
     ...wait,

@@ -24,8 +24,7 @@ export function mutexesFree({ claim }: Candidate, { owner, mutexQueues, now }: G
     is: "wait",
     reason,
     message,
-    on: { kind: "Mutex", name },
-    until,
+    on: { kind: "Mutex", name }, until: until + 1,
     endsWhen,
     isRetried: true,
   };

@@ -19,6 +19,7 @@ import {
   type Annotated,
   type Backfill,
   type Manual,
+  type Parsed,
   type Trigger,
 } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
@@ -113,11 +114,12 @@ export const withDropped = (ledger: Ledger, request: Manual): Ledger =>
 export const isDropped = ({ done }: Ledger, request: Manual): boolean =>
   done?.includes(digestOf(dropped(request))) === true;
 
-/** The triggers that have still to start their run, in their order. */
+/** The triggers that the ledger has not taken, in their order. */
+export const askedTriggers = (owner: LockedCronJob, ledger: Ledger): Parsed<Trigger>[] =>
+  triggersOf(owner, (id) => !isTaken(owner, ledger, { kind: "trigger", id }));
+
 export const openTriggers = (owner: LockedCronJob, ledger: Ledger): Trigger[] =>
-  triggersOf(owner).flatMap((one) =>
-    one.ok && !isTaken(owner, ledger, { kind: "trigger", id: one.value.id }) ? [one.value] : [],
-  );
+  askedTriggers(owner, ledger).flatMap((one) => (one.ok ? [one.value] : []));
 
 /** A trigger that may run beside others passes those that wait. */
 export function nextTrigger(owner: LockedCronJob, ledger: Ledger): Trigger | undefined {

@@ -106,7 +106,7 @@ export function queuedTriggers({
 }
 
 /** All triggers, each once. One whose changes the spec does not allow is not valid. */
-export function triggersOf(owner: LockedCronJob): Parsed<Trigger>[] {
+export function triggersOf(owner: LockedCronJob, isOpen = (_id: string): boolean => true): Parsed<Trigger>[] {
   const [single, queued] = [triggerOf(owner), queuedTriggers(owner)];
   const isQueued =
     single?.ok === true &&
@@ -115,7 +115,8 @@ export function triggersOf(owner: LockedCronJob): Parsed<Trigger>[] {
     single === undefined || isQueued
       ? queued
       : [{ annotation: TRIGGER_ANNOTATION, trigger: single }, ...queued];
-  return all.map(({ annotation, trigger }) => {
+  const open = all.filter(({ trigger }) => !trigger.ok || isOpen(trigger.value.id));
+  return open.map(({ annotation, trigger }) => {
     const refusal = trigger.ok ? refusalOf(owner.spec, trigger.value.changes) : undefined;
     return refusal === undefined
       ? trigger

@@ -71,14 +71,14 @@ describe("a claim without a Job", () => {
       { do: "abandon", reason: "NotCaughtUp" },
     ],
     [
-      "that has waited for a mutex starts late, also with catchUp None",
+      "that has waited for a mutex is missed with catchUp None, like any other",
       aRun({ lock: { mutexes: ["team/db"] } }),
       {
         fate: "unsent",
         owner: aLockedCronJob({ catchUp: { policy: "None" } }),
         now: LATE,
       },
-      { do: "send" },
+      { do: "abandon", reason: "NotCaughtUp" },
     ],
     ["whose POST is in doubt is looked for, too", aRun(), { fate: "inDoubt" }, { do: "takeOver" }],
     [

@@ -225,7 +225,7 @@ describe("concurrencyPolicy Replace", () => {
     [
       "ends none whose Job has ended",
       { ...active(), ...replace, jobs: endedAt(NOON), rank: 1 },
-      { do: "nothing", reason: "Replaced" },
+      { do: "nothing", reason: "LaunchInProgress" },
     ],
     [
       "waits while one is being created",

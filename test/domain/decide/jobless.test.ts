@@ -288,7 +288,7 @@ describe("a run that waits for a mutex", () => {
     ["asks again when its time is over", { run: known, ...busy() }, lock("MutexBusy"), until + 1],
     [
       "asks at once when another mutex is busy",
-      { run: known, ...busy("team/b") },
+      { run: { ...known, lock: { mutexes: ["team/b", "team/db"] } }, ...busy("team/b") },
       lock("MutexBusy"),
     ],
     ["may take it at its deadline", { run: first, ...deadline, now: NOON + 10_000 }, lock("Due")],

@@ -124,7 +124,7 @@ describe("a trigger", () => {
     ],
     [
       "works while it is suspended",
-      { ...idle, owner: asked({ [TRIGGER_ANNOTATION]: "t1" }, { suspend: true }) },
+      { ...idle, owner: asked({ [TRIGGER_ANNOTATION]: "t1" }, { suspend: true }), ledger: present(aLedger({ lastTick: NOON, suspended: true })) },
       launched,
     ],
     ["waits while a run is active", { ...active, owner }, { do: "nothing", reason: "NotDue" }],
@@ -147,9 +147,9 @@ describe("a trigger", () => {
       { do: "stop", reason: "Replaced" },
     ],
     [
-      "goes before a tick that is due",
+      "goes after a tick that is due",
       { owner },
-      { do: "launch", manual: { id: "t1", kind: "trigger" } },
+      { do: "launch", reason: "Due" },
     ],
     [
       "with a policy that there is not is named, and keeps no tick from running",

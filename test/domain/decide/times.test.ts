@@ -244,13 +244,14 @@ describe("behind an active run, the next one", () => {
     waiting: { by: "me/1", since: 0, until: ONE_PM, retryMs: 1 },
   };
   const skipped = miss("JobAlreadyActive", NOON, 1, { event: alreadyActive("Skip") });
-  const replacing = waits("Replaced", `Job ${earlier.jobName} is being replaced`);
+  const recording = waits("LaunchInProgress", "its end is being recorded");
+  const skippedFor = (text: string) => ({ ...skipped, event: { ...alreadyActive("Skip"), message: expect.stringContaining(text) } });
   const replace = { ...active, ...policy("Replace"), passOver };
   checkWhole([
     [
       "waits with an event",
       active,
-      { ...waits("JobAlreadyActive", "Forbid"), event: alreadyActive("Forbid") },
+      { ...waits("JobAlreadyActive", "is still active"), event: alreadyActive("Forbid") },
     ],
     [
       "has its event before that of a wrong annotation",
@@ -276,12 +277,12 @@ describe("behind an active run, the next one", () => {
     [
       "is skipped for a run that waits for a mutex",
       { run: waiting, passOver, ...policy("Skip") },
-      skipped,
+      skippedFor("waits for a mutex"),
     ],
     [
       "is skipped when the end is not recorded in five seconds a rank",
       { ...ended, ...policy("Skip"), rank: 1, standByMs: 75 },
-      skipped,
+      skippedFor("its last pod is still active"),
       NOON + 10_075,
     ],
     [
@@ -302,13 +303,13 @@ describe("behind an active run, the next one", () => {
         jobs: [aJobView({ uid: "job-2", hasLaunchFinalizer: false })],
         standByMs: 5_000,
       },
-      replacing,
+      recording,
     ],
-    ["replaces no Job that has ended", { ...replace, ...ended }, replacing],
+    ["replaces no Job that has ended", { ...replace, ...ended }, recording],
     [
       "replaces no run that only keeps its lock",
       { ...replace, run: { ...earlier, ended: true, keptUntil: ONE_PM } },
-      replacing,
+      waits("AtLeastKept", "lock.atLeastSeconds keeps its lock"),
     ],
   ]);
 });

@@ -164,7 +164,7 @@ it("a run that the clusters leave to each other is overdue, whichever has the tu
 
 it("a run that waits for the pod of a deleted Job says so", () => {
   const { message } = conditionOf({ ledger: { runs: [earlier] }, hasPods: true }) ?? {};
-  expect(message).toContain(`until the last pod of the deleted Job ${earlier.jobName} has ended`);
+  expect(message).toContain(`Job ${earlier.jobName} is deleted, and its last pod is still active`);
 });
 
 it("the status is looked at again when the next run would be overdue", () => {

@@ -54,12 +54,12 @@ describe("the schedule", () => {
     const ledger = aLedger({ lastTick: NOON, runs: [aStartedRun()] });
     const ready = (spec = {}) =>
       conditionOf(
-        statusOf({ owner: report({ schedule: "0 * * * *", ...spec }), ledger, now: NOON + HOUR }),
+        statusOf({ owner: report({ schedule: "0 * * * *", ...spec }), ledger, jobs: [aJobView()], now: NOON + HOUR }),
         "Ready",
       );
     expect(ready()).toMatchObject({
       status: "True",
-      message: `run ${at(NOON + HOUR)} waits until Job ${ledger.runs[0]?.jobName} has ended`,
+      message: `run ${at(NOON + HOUR)} waits: Job ${ledger.runs[0]?.jobName} is still active`,
     });
     expect(ready({ concurrencyPolicy: "Allow" })?.message).toBe("runs start as scheduled");
   });
@@ -68,7 +68,7 @@ describe("the schedule", () => {
     const missed = aDecision({ tick: NOON + HOUR, decision: "Missed", reason: "JobAlreadyActive" });
     const fields = { lastTick: NOON + HOUR, runs: [aStartedRun()], decisions: [missed] };
     const ready = (changed = {}) =>
-      conditionOf(statusOf({ ledger: aLedger({ ...fields, ...changed }) }), "Ready");
+      conditionOf(statusOf({ ledger: aLedger({ ...fields, ...changed }), jobs: [aJobView()] }), "Ready");
     expect(ready()).toMatchObject({
       status: "True",
       reason: "JobAlreadyActive",
