@@ -733,28 +733,21 @@ spec:
                       x-kubernetes-list-type: atomic
                     type: object
                    podAntiAffinity:
-                    description: Describes pod anti-affinity scheduling rules (e.g. avoid putting this pod in the same node, zone, etc. as some other pod(s)).
+                    description: Describes pod anti-affinity scheduling rules (e.g. avoid putting this pod in the same node, zone, etc. as some other pod(s)). Its fields are explained at podAffinity.
                     properties:
                      preferredDuringSchedulingIgnoredDuringExecution:
-                      description: The scheduler will prefer to schedule pods to nodes that satisfy the anti-affinity expressions specified by this field, but it may choose a node that violates one or more of the expressions.
                       items:
-                       description: The weights of all of the matched WeightedPodAffinityTerm fields are added per-node to find the most preferred node(s)
                        properties:
                         podAffinityTerm:
-                         description: Required.
                          properties:
                           labelSelector:
-                           description: A label query over a set of resources, in this case pods.
                            properties:
                             matchExpressions:
-                             description: matchExpressions is a list of label selector requirements.
                              items:
-                              description: A label selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
                               properties:
-                               key: {description: key is the label key that the selector applies to., type: string}
-                               operator: {description: operator represents a key's relationship to a set of values., type: string}
+                               key: {type: string}
+                               operator: {type: string}
                                values:
-                                description: values is an array of string values.
                                 items: {type: string}
                                 type: array
                                 x-kubernetes-list-type: atomic
@@ -764,32 +757,25 @@ spec:
                              x-kubernetes-list-type: atomic
                             matchLabels:
                              additionalProperties: {type: string}
-                             description: matchLabels is a map of {key,value} pairs.
                              type: object
                            type: object
                            x-kubernetes-map-type: atomic
                           matchLabelKeys:
-                           description: MatchLabelKeys is a set of pod label keys to select which pods will be taken into consideration.
                            items: {type: string}
                            type: array
                            x-kubernetes-list-type: atomic
                           mismatchLabelKeys:
-                           description: MismatchLabelKeys is a set of pod label keys to select which pods will be taken into consideration.
                            items: {type: string}
                            type: array
                            x-kubernetes-list-type: atomic
                           namespaceSelector:
-                           description: A label query over the set of namespaces that the term applies to.
                            properties:
                             matchExpressions:
-                             description: matchExpressions is a list of label selector requirements.
                              items:
-                              description: A label selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
                               properties:
-                               key: {description: key is the label key that the selector applies to., type: string}
-                               operator: {description: operator represents a key's relationship to a set of values., type: string}
+                               key: {type: string}
+                               operator: {type: string}
                                values:
-                                description: values is an array of string values.
                                 items: {type: string}
                                 type: array
                                 x-kubernetes-list-type: atomic
@@ -799,40 +785,32 @@ spec:
                              x-kubernetes-list-type: atomic
                             matchLabels:
                              additionalProperties: {type: string}
-                             description: matchLabels is a map of {key,value} pairs.
                              type: object
                            type: object
                            x-kubernetes-map-type: atomic
                           namespaces:
-                           description: namespaces specifies a static list of namespace names that the term applies to.
                            items: {type: string}
                            type: array
                            x-kubernetes-list-type: atomic
-                          topologyKey: {description: "This pod should be co-located (affinity) or not co-located (anti-affinity) with the pods matching the labelSelector in the specified namespaces, where co-located is defined as running on a node whose value of the label with key topologyKey matches that of any node on which any of the selected pods is running.", type: string}
+                          topologyKey: {type: string}
                          required: [topologyKey]
                          type: object
-                        weight: {description: "weight associated with matching the corresponding podAffinityTerm, in the range 1-100.", format: int32, type: integer}
+                        weight: {format: int32, type: integer}
                        required: [podAffinityTerm, weight]
                        type: object
                       type: array
                       x-kubernetes-list-type: atomic
                      requiredDuringSchedulingIgnoredDuringExecution:
-                      description: If the anti-affinity requirements specified by this field are not met at scheduling time, the pod will not be scheduled onto the node.
                       items:
-                       description: Defines a set of pods (namely those matching the labelSelector relative to the given namespace(s)) that this pod should be co-located (affinity) or not co-located (anti-affinity) with, where co-located is defined as running on a node whose value of the label with key <topologyKey> matches that of any node on which a pod of the set of pods is running
                        properties:
                         labelSelector:
-                         description: A label query over a set of resources, in this case pods.
                          properties:
                           matchExpressions:
-                           description: matchExpressions is a list of label selector requirements.
                            items:
-                            description: A label selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
                             properties:
-                             key: {description: key is the label key that the selector applies to., type: string}
-                             operator: {description: operator represents a key's relationship to a set of values., type: string}
+                             key: {type: string}
+                             operator: {type: string}
                              values:
-                              description: values is an array of string values.
                               items: {type: string}
                               type: array
                               x-kubernetes-list-type: atomic
@@ -842,32 +820,25 @@ spec:
                            x-kubernetes-list-type: atomic
                           matchLabels:
                            additionalProperties: {type: string}
-                           description: matchLabels is a map of {key,value} pairs.
                            type: object
                          type: object
                          x-kubernetes-map-type: atomic
                         matchLabelKeys:
-                         description: MatchLabelKeys is a set of pod label keys to select which pods will be taken into consideration.
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                         mismatchLabelKeys:
-                         description: MismatchLabelKeys is a set of pod label keys to select which pods will be taken into consideration.
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                         namespaceSelector:
-                         description: A label query over the set of namespaces that the term applies to.
                          properties:
                           matchExpressions:
-                           description: matchExpressions is a list of label selector requirements.
                            items:
-                            description: A label selector requirement is a selector that contains values, a key, and an operator that relates the key and values.
                             properties:
-                             key: {description: key is the label key that the selector applies to., type: string}
-                             operator: {description: operator represents a key's relationship to a set of values., type: string}
+                             key: {type: string}
+                             operator: {type: string}
                              values:
-                              description: values is an array of string values.
                               items: {type: string}
                               type: array
                               x-kubernetes-list-type: atomic
@@ -877,16 +848,14 @@ spec:
                            x-kubernetes-list-type: atomic
                           matchLabels:
                            additionalProperties: {type: string}
-                           description: matchLabels is a map of {key,value} pairs.
                            type: object
                          type: object
                          x-kubernetes-map-type: atomic
                         namespaces:
-                         description: namespaces specifies a static list of namespace names that the term applies to.
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
-                        topologyKey: {description: "This pod should be co-located (affinity) or not co-located (anti-affinity) with the pods matching the labelSelector in the specified namespaces, where co-located is defined as running on a node whose value of the label with key topologyKey matches that of any node on which any of the selected pods is running.", type: string}
+                        topologyKey: {type: string}
                        required: [topologyKey]
                        type: object
                       type: array
@@ -1004,47 +973,40 @@ spec:
                      description: Actions that the management system should take in response to container lifecycle events.
                      properties:
                       postStart:
-                       description: PostStart is called immediately after a container is created.
+                       description: PostStart is called immediately after a container is created. Its fields are explained at preStop.
                        properties:
                         exec:
-                         description: Exec specifies a command to execute in the container.
                          properties:
                           command:
-                           description: Command is the command line to execute inside the container, the working directory for the command is root ('/') in the container's filesystem.
                            items: {type: string}
                            type: array
                            x-kubernetes-list-type: atomic
                          type: object
                         httpGet:
-                         description: HTTPGet specifies an HTTP GET request to perform.
                          properties:
-                          host: {description: "Host name to connect to, defaults to the pod IP.", type: string}
+                          host: {type: string}
                           httpHeaders:
-                           description: Custom headers to set in the request.
                            items:
-                            description: HTTPHeader describes a custom header to be used in HTTP probes
                             properties:
-                             name: {description: The header field name., type: string}
-                             value: {description: The header field value, type: string}
+                             name: {type: string}
+                             value: {type: string}
                             required: [name]
                             type: object
                            type: array
                            x-kubernetes-list-type: atomic
-                          path: {description: Path to access on the HTTP server., type: string}
-                          port: {x-kubernetes-int-or-string: true, description: Name or number of the port to access on the container.}
-                          scheme: {description: Scheme to use for connecting to the host., type: string}
+                          path: {type: string}
+                          port: {x-kubernetes-int-or-string: true}
+                          scheme: {type: string}
                          required: [port]
                          type: object
                         sleep:
-                         description: Sleep represents a duration that the container should sleep.
                          properties:
-                          seconds: {description: Seconds is the number of seconds to sleep., format: int64, type: integer}
+                          seconds: {format: int64, type: integer}
                          type: object
                         tcpSocket:
-                         description: Deprecated.
                          properties:
-                          host: {description: "Optional: Host name to connect to, defaults to the pod IP.", type: string}
-                          port: {x-kubernetes-int-or-string: true, description: Number or name of the port to access on the container.}
+                          host: {type: string}
+                          port: {x-kubernetes-int-or-string: true}
                          required: [port]
                          type: object
                        type: object
@@ -1164,57 +1126,50 @@ spec:
                      type: array
                      x-kubernetes-list-type: atomic
                     readinessProbe:
-                     description: Periodic probe of container service readiness.
+                     description: Periodic probe of container service readiness. Its fields are explained at livenessProbe.
                      properties:
                       exec:
-                       description: Exec specifies a command to execute in the container.
                        properties:
                         command:
-                         description: Command is the command line to execute inside the container, the working directory for the command is root ('/') in the container's filesystem.
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                        type: object
-                      failureThreshold: {description: Minimum consecutive failures for the probe to be considered failed after having succeeded., format: int32, type: integer}
+                      failureThreshold: {format: int32, type: integer}
                       grpc:
-                       description: GRPC specifies a GRPC HealthCheckRequest.
                        properties:
-                        port: {description: Port number of the gRPC service., format: int32, type: integer}
-                        service: {description: Service is the name of the service to place in the gRPC HealthCheckRequest (see https://github.com/grpc/grpc/blob/master/doc/health-checking.md)., type: string}
+                        port: {format: int32, type: integer}
+                        service: {type: string}
                        required: [port]
                        type: object
                       httpGet:
-                       description: HTTPGet specifies an HTTP GET request to perform.
                        properties:
-                        host: {description: "Host name to connect to, defaults to the pod IP.", type: string}
+                        host: {type: string}
                         httpHeaders:
-                         description: Custom headers to set in the request.
                          items:
-                          description: HTTPHeader describes a custom header to be used in HTTP probes
                           properties:
-                           name: {description: The header field name., type: string}
-                           value: {description: The header field value, type: string}
+                           name: {type: string}
+                           value: {type: string}
                           required: [name]
                           type: object
                          type: array
                          x-kubernetes-list-type: atomic
-                        path: {description: Path to access on the HTTP server., type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Name or number of the port to access on the container.}
-                        scheme: {description: Scheme to use for connecting to the host., type: string}
+                        path: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
+                        scheme: {type: string}
                        required: [port]
                        type: object
-                      initialDelaySeconds: {description: Number of seconds after the container has started before liveness probes are initiated., format: int32, type: integer}
-                      periodSeconds: {description: How often (in seconds) to perform the probe., format: int32, type: integer}
-                      successThreshold: {description: Minimum consecutive successes for the probe to be considered successful after having failed., format: int32, type: integer}
+                      initialDelaySeconds: {format: int32, type: integer}
+                      periodSeconds: {format: int32, type: integer}
+                      successThreshold: {format: int32, type: integer}
                       tcpSocket:
-                       description: TCPSocket specifies a connection to a TCP port.
                        properties:
-                        host: {description: "Optional: Host name to connect to, defaults to the pod IP.", type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Number or name of the port to access on the container.}
+                        host: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
                        required: [port]
                        type: object
-                      terminationGracePeriodSeconds: {description: Optional duration in seconds the pod needs to terminate gracefully upon probe failure., format: int64, type: integer}
-                      timeoutSeconds: {description: Number of seconds after which the probe times out., format: int32, type: integer}
+                      terminationGracePeriodSeconds: {format: int64, type: integer}
+                      timeoutSeconds: {format: int32, type: integer}
                      type: object
                     resizePolicy:
                      description: Resources resize policy for the container.
@@ -1335,57 +1290,50 @@ spec:
                        type: object
                      type: object
                     startupProbe:
-                     description: StartupProbe indicates that the Pod has successfully initialized.
+                     description: StartupProbe indicates that the Pod has successfully initialized. Its fields are explained at livenessProbe.
                      properties:
                       exec:
-                       description: Exec specifies a command to execute in the container.
                        properties:
                         command:
-                         description: Command is the command line to execute inside the container, the working directory for the command is root ('/') in the container's filesystem.
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                        type: object
-                      failureThreshold: {description: Minimum consecutive failures for the probe to be considered failed after having succeeded., format: int32, type: integer}
+                      failureThreshold: {format: int32, type: integer}
                       grpc:
-                       description: GRPC specifies a GRPC HealthCheckRequest.
                        properties:
-                        port: {description: Port number of the gRPC service., format: int32, type: integer}
-                        service: {description: Service is the name of the service to place in the gRPC HealthCheckRequest (see https://github.com/grpc/grpc/blob/master/doc/health-checking.md)., type: string}
+                        port: {format: int32, type: integer}
+                        service: {type: string}
                        required: [port]
                        type: object
                       httpGet:
-                       description: HTTPGet specifies an HTTP GET request to perform.
                        properties:
-                        host: {description: "Host name to connect to, defaults to the pod IP.", type: string}
+                        host: {type: string}
                         httpHeaders:
-                         description: Custom headers to set in the request.
                          items:
-                          description: HTTPHeader describes a custom header to be used in HTTP probes
                           properties:
-                           name: {description: The header field name., type: string}
-                           value: {description: The header field value, type: string}
+                           name: {type: string}
+                           value: {type: string}
                           required: [name]
                           type: object
                          type: array
                          x-kubernetes-list-type: atomic
-                        path: {description: Path to access on the HTTP server., type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Name or number of the port to access on the container.}
-                        scheme: {description: Scheme to use for connecting to the host., type: string}
+                        path: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
+                        scheme: {type: string}
                        required: [port]
                        type: object
-                      initialDelaySeconds: {description: Number of seconds after the container has started before liveness probes are initiated., format: int32, type: integer}
-                      periodSeconds: {description: How often (in seconds) to perform the probe., format: int32, type: integer}
-                      successThreshold: {description: Minimum consecutive successes for the probe to be considered successful after having failed., format: int32, type: integer}
+                      initialDelaySeconds: {format: int32, type: integer}
+                      periodSeconds: {format: int32, type: integer}
+                      successThreshold: {format: int32, type: integer}
                       tcpSocket:
-                       description: TCPSocket specifies a connection to a TCP port.
                        properties:
-                        host: {description: "Optional: Host name to connect to, defaults to the pod IP.", type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Number or name of the port to access on the container.}
+                        host: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
                        required: [port]
                        type: object
-                      terminationGracePeriodSeconds: {description: Optional duration in seconds the pod needs to terminate gracefully upon probe failure., format: int64, type: integer}
-                      timeoutSeconds: {description: Number of seconds after which the probe times out., format: int32, type: integer}
+                      terminationGracePeriodSeconds: {format: int64, type: integer}
+                      timeoutSeconds: {format: int32, type: integer}
                      type: object
                     stdin: {description: Whether this container should allocate a buffer for stdin in the container runtime., type: boolean}
                     stdinOnce: {description: Whether the container runtime should close the stdin channel after it has been opened by a single attach., type: boolean}
@@ -1486,61 +1434,51 @@ spec:
                   type: array
                   x-kubernetes-list-type: atomic
                  initContainers:
-                  description: List of initialization containers belonging to the pod.
+                  description: List of initialization containers belonging to the pod. Its fields are explained at containers.
                   items:
-                   description: A single application container that you want to run within a pod.
                    properties:
                     args:
-                     description: Arguments to the entrypoint.
                      items: {type: string}
                      type: array
                      x-kubernetes-list-type: atomic
                     command:
-                     description: Entrypoint array.
                      items: {type: string}
                      type: array
                      x-kubernetes-list-type: atomic
                     env:
-                     description: List of environment variables to set in the container.
                      items:
-                      description: EnvVar represents an environment variable present in a Container.
                       properties:
-                       name: {description: Name of the environment variable., type: string}
-                       value: {description: Variable references $(VAR_NAME) are expanded using the previously defined environment variables in the container and any service environment variables., type: string}
+                       name: {type: string}
+                       value: {type: string}
                        valueFrom:
-                        description: Source for the environment variable's value.
                         properties:
                          configMapKeyRef:
-                          description: Selects a key of a ConfigMap.
                           properties:
-                           key: {description: The key to select., type: string}
-                           name: {description: Name of the referent., type: string}
-                           optional: {description: Specify whether the ConfigMap or its key must be defined, type: boolean}
+                           key: {type: string}
+                           name: {type: string}
+                           optional: {type: boolean}
                           required: [key]
                           type: object
                           x-kubernetes-map-type: atomic
                          fieldRef:
-                          description: "Selects a field of the pod: supports metadata.name, metadata.namespace, `metadata.labels['<KEY>']`, `metadata.annotations['<KEY>']`, spec.nodeName, spec.serviceAccountName, status.hostIP, status.podIP, status.podIPs."
                           properties:
-                           apiVersion: {description: 'Version of the schema the FieldPath is written in terms of, defaults to "v1".', type: string}
-                           fieldPath: {description: Path of the field to select in the specified API version., type: string}
+                           apiVersion: {type: string}
+                           fieldPath: {type: string}
                           required: [fieldPath]
                           type: object
                           x-kubernetes-map-type: atomic
                          fileKeyRef:
-                          description: FileKeyRef selects a key of the env file.
                           properties:
-                           key: {description: The key within the env file., type: string}
-                           optional: {description: Specify whether the file or its key must be defined., type: boolean}
-                           path: {description: The path within the volume from which to select the file., type: string}
-                           volumeName: {description: The name of the volume mount containing the env file., type: string}
+                           key: {type: string}
+                           optional: {type: boolean}
+                           path: {type: string}
+                           volumeName: {type: string}
                           required: [key, path, volumeName]
                           type: object
                           x-kubernetes-map-type: atomic
                          resourceFieldRef:
-                          description: "Selects a resource of the container: only resources limits and requests (limits.cpu, limits.memory, limits.ephemeral-storage, requests.cpu, requests.memory and requests.ephemeral-storage) are currently supported."
                           properties:
-                           containerName: {description: "Container name: required for volumes, optional for env vars", type: string}
+                           containerName: {type: string}
                            divisor:
                             x-kubernetes-preserve-unknown-fields: true
                             not:
@@ -1549,17 +1487,15 @@ spec:
                             maxProperties: 0
                             minLength: 1
                             pattern: ^ *[+-]?[0-9]*\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)? *$
-                            description: Specifies the output format of the exposed resources, defaults to "1"
-                           resource: {description: "Required: resource to select", type: string}
+                           resource: {type: string}
                           required: [resource]
                           type: object
                           x-kubernetes-map-type: atomic
                          secretKeyRef:
-                          description: Selects a key of a secret in the pod's namespace
                           properties:
-                           key: {description: The key of the secret to select from., type: string}
-                           name: {description: Name of the referent., type: string}
-                           optional: {description: Specify whether the Secret or its key must be defined, type: boolean}
+                           key: {type: string}
+                           name: {type: string}
+                           optional: {type: boolean}
                           required: [key]
                           type: object
                           x-kubernetes-map-type: atomic
@@ -1569,265 +1505,221 @@ spec:
                      type: array
                      x-kubernetes-list-type: atomic
                     envFrom:
-                     description: List of sources to populate environment variables in the container.
                      items:
-                      description: EnvFromSource represents the source of a set of ConfigMaps or Secrets
                       properties:
                        configMapRef:
-                        description: The ConfigMap to select from
                         properties:
-                         name: {description: Name of the referent., type: string}
-                         optional: {description: Specify whether the ConfigMap must be defined, type: boolean}
+                         name: {type: string}
+                         optional: {type: boolean}
                         type: object
-                       prefix: {description: Optional text to prepend to the name of each environment variable., type: string}
+                       prefix: {type: string}
                        secretRef:
-                        description: The Secret to select from
                         properties:
-                         name: {description: Name of the referent., type: string}
-                         optional: {description: Specify whether the Secret must be defined, type: boolean}
+                         name: {type: string}
+                         optional: {type: boolean}
                         type: object
                       type: object
                      type: array
                      x-kubernetes-list-type: atomic
-                    image: {description: Container image name., type: string}
-                    imagePullPolicy: {description: Image pull policy., type: string}
+                    image: {type: string}
+                    imagePullPolicy: {type: string}
                     lifecycle:
-                     description: Actions that the management system should take in response to container lifecycle events.
                      properties:
                       postStart:
-                       description: PostStart is called immediately after a container is created.
                        properties:
                         exec:
-                         description: Exec specifies a command to execute in the container.
                          properties:
                           command:
-                           description: Command is the command line to execute inside the container, the working directory for the command is root ('/') in the container's filesystem.
                            items: {type: string}
                            type: array
                            x-kubernetes-list-type: atomic
                          type: object
                         httpGet:
-                         description: HTTPGet specifies an HTTP GET request to perform.
                          properties:
-                          host: {description: "Host name to connect to, defaults to the pod IP.", type: string}
+                          host: {type: string}
                           httpHeaders:
-                           description: Custom headers to set in the request.
                            items:
-                            description: HTTPHeader describes a custom header to be used in HTTP probes
                             properties:
-                             name: {description: The header field name., type: string}
-                             value: {description: The header field value, type: string}
+                             name: {type: string}
+                             value: {type: string}
                             required: [name]
                             type: object
                            type: array
                            x-kubernetes-list-type: atomic
-                          path: {description: Path to access on the HTTP server., type: string}
-                          port: {x-kubernetes-int-or-string: true, description: Name or number of the port to access on the container.}
-                          scheme: {description: Scheme to use for connecting to the host., type: string}
+                          path: {type: string}
+                          port: {x-kubernetes-int-or-string: true}
+                          scheme: {type: string}
                          required: [port]
                          type: object
                         sleep:
-                         description: Sleep represents a duration that the container should sleep.
                          properties:
-                          seconds: {description: Seconds is the number of seconds to sleep., format: int64, type: integer}
+                          seconds: {format: int64, type: integer}
                          type: object
                         tcpSocket:
-                         description: Deprecated.
                          properties:
-                          host: {description: "Optional: Host name to connect to, defaults to the pod IP.", type: string}
-                          port: {x-kubernetes-int-or-string: true, description: Number or name of the port to access on the container.}
+                          host: {type: string}
+                          port: {x-kubernetes-int-or-string: true}
                          required: [port]
                          type: object
                        type: object
                       preStop:
-                       description: PreStop is called immediately before a container is terminated due to an API request or management event such as liveness/startup probe failure, preemption, resource contention, etc. The handler is not called if the container crashes or exits.
                        properties:
                         exec:
-                         description: Exec specifies a command to execute in the container.
                          properties:
                           command:
-                           description: Command is the command line to execute inside the container, the working directory for the command is root ('/') in the container's filesystem.
                            items: {type: string}
                            type: array
                            x-kubernetes-list-type: atomic
                          type: object
                         httpGet:
-                         description: HTTPGet specifies an HTTP GET request to perform.
                          properties:
-                          host: {description: "Host name to connect to, defaults to the pod IP.", type: string}
+                          host: {type: string}
                           httpHeaders:
-                           description: Custom headers to set in the request.
                            items:
-                            description: HTTPHeader describes a custom header to be used in HTTP probes
                             properties:
-                             name: {description: The header field name., type: string}
-                             value: {description: The header field value, type: string}
+                             name: {type: string}
+                             value: {type: string}
                             required: [name]
                             type: object
                            type: array
                            x-kubernetes-list-type: atomic
-                          path: {description: Path to access on the HTTP server., type: string}
-                          port: {x-kubernetes-int-or-string: true, description: Name or number of the port to access on the container.}
-                          scheme: {description: Scheme to use for connecting to the host., type: string}
+                          path: {type: string}
+                          port: {x-kubernetes-int-or-string: true}
+                          scheme: {type: string}
                          required: [port]
                          type: object
                         sleep:
-                         description: Sleep represents a duration that the container should sleep.
                          properties:
-                          seconds: {description: Seconds is the number of seconds to sleep., format: int64, type: integer}
+                          seconds: {format: int64, type: integer}
                          type: object
                         tcpSocket:
-                         description: Deprecated.
                          properties:
-                          host: {description: "Optional: Host name to connect to, defaults to the pod IP.", type: string}
-                          port: {x-kubernetes-int-or-string: true, description: Number or name of the port to access on the container.}
+                          host: {type: string}
+                          port: {x-kubernetes-int-or-string: true}
                          required: [port]
                          type: object
                        type: object
-                      stopSignal: {description: StopSignal defines which signal will be sent to a container when it is being stopped., type: string}
+                      stopSignal: {type: string}
                      type: object
                     livenessProbe:
-                     description: Periodic probe of container liveness.
                      properties:
                       exec:
-                       description: Exec specifies a command to execute in the container.
                        properties:
                         command:
-                         description: Command is the command line to execute inside the container, the working directory for the command is root ('/') in the container's filesystem.
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                        type: object
-                      failureThreshold: {description: Minimum consecutive failures for the probe to be considered failed after having succeeded., format: int32, type: integer}
+                      failureThreshold: {format: int32, type: integer}
                       grpc:
-                       description: GRPC specifies a GRPC HealthCheckRequest.
                        properties:
-                        port: {description: Port number of the gRPC service., format: int32, type: integer}
-                        service: {description: Service is the name of the service to place in the gRPC HealthCheckRequest (see https://github.com/grpc/grpc/blob/master/doc/health-checking.md)., type: string}
+                        port: {format: int32, type: integer}
+                        service: {type: string}
                        required: [port]
                        type: object
                       httpGet:
-                       description: HTTPGet specifies an HTTP GET request to perform.
                        properties:
-                        host: {description: "Host name to connect to, defaults to the pod IP.", type: string}
+                        host: {type: string}
                         httpHeaders:
-                         description: Custom headers to set in the request.
                          items:
-                          description: HTTPHeader describes a custom header to be used in HTTP probes
                           properties:
-                           name: {description: The header field name., type: string}
-                           value: {description: The header field value, type: string}
+                           name: {type: string}
+                           value: {type: string}
                           required: [name]
                           type: object
                          type: array
                          x-kubernetes-list-type: atomic
-                        path: {description: Path to access on the HTTP server., type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Name or number of the port to access on the container.}
-                        scheme: {description: Scheme to use for connecting to the host., type: string}
+                        path: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
+                        scheme: {type: string}
                        required: [port]
                        type: object
-                      initialDelaySeconds: {description: Number of seconds after the container has started before liveness probes are initiated., format: int32, type: integer}
-                      periodSeconds: {description: How often (in seconds) to perform the probe., format: int32, type: integer}
-                      successThreshold: {description: Minimum consecutive successes for the probe to be considered successful after having failed., format: int32, type: integer}
+                      initialDelaySeconds: {format: int32, type: integer}
+                      periodSeconds: {format: int32, type: integer}
+                      successThreshold: {format: int32, type: integer}
                       tcpSocket:
-                       description: TCPSocket specifies a connection to a TCP port.
                        properties:
-                        host: {description: "Optional: Host name to connect to, defaults to the pod IP.", type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Number or name of the port to access on the container.}
+                        host: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
                        required: [port]
                        type: object
-                      terminationGracePeriodSeconds: {description: Optional duration in seconds the pod needs to terminate gracefully upon probe failure., format: int64, type: integer}
-                      timeoutSeconds: {description: Number of seconds after which the probe times out., format: int32, type: integer}
+                      terminationGracePeriodSeconds: {format: int64, type: integer}
+                      timeoutSeconds: {format: int32, type: integer}
                      type: object
-                    name: {description: Name of the container specified as a DNS_LABEL., type: string}
+                    name: {type: string}
                     ports:
-                     description: List of ports to expose from the container.
                      items:
-                      description: ContainerPort represents a network port in a single container.
                       properties:
-                       containerPort: {description: Number of port to expose on the pod's IP address., format: int32, type: integer}
-                       hostIP: {description: What host IP to bind the external port to., type: string}
-                       hostPort: {description: Number of port to expose on the host., format: int32, type: integer}
-                       name: {description: "If specified, this must be an IANA_SVC_NAME and unique within the pod.", type: string}
-                       protocol: {description: Protocol for port., type: string}
+                       containerPort: {format: int32, type: integer}
+                       hostIP: {type: string}
+                       hostPort: {format: int32, type: integer}
+                       name: {type: string}
+                       protocol: {type: string}
                       required: [containerPort]
                       type: object
                      type: array
                      x-kubernetes-list-type: atomic
                     readinessProbe:
-                     description: Periodic probe of container service readiness.
                      properties:
                       exec:
-                       description: Exec specifies a command to execute in the container.
                        properties:
                         command:
-                         description: Command is the command line to execute inside the container, the working directory for the command is root ('/') in the container's filesystem.
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                        type: object
-                      failureThreshold: {description: Minimum consecutive failures for the probe to be considered failed after having succeeded., format: int32, type: integer}
+                      failureThreshold: {format: int32, type: integer}
                       grpc:
-                       description: GRPC specifies a GRPC HealthCheckRequest.
                        properties:
-                        port: {description: Port number of the gRPC service., format: int32, type: integer}
-                        service: {description: Service is the name of the service to place in the gRPC HealthCheckRequest (see https://github.com/grpc/grpc/blob/master/doc/health-checking.md)., type: string}
+                        port: {format: int32, type: integer}
+                        service: {type: string}
                        required: [port]
                        type: object
                       httpGet:
-                       description: HTTPGet specifies an HTTP GET request to perform.
                        properties:
-                        host: {description: "Host name to connect to, defaults to the pod IP.", type: string}
+                        host: {type: string}
                         httpHeaders:
-                         description: Custom headers to set in the request.
                          items:
-                          description: HTTPHeader describes a custom header to be used in HTTP probes
                           properties:
-                           name: {description: The header field name., type: string}
-                           value: {description: The header field value, type: string}
+                           name: {type: string}
+                           value: {type: string}
                           required: [name]
                           type: object
                          type: array
                          x-kubernetes-list-type: atomic
-                        path: {description: Path to access on the HTTP server., type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Name or number of the port to access on the container.}
-                        scheme: {description: Scheme to use for connecting to the host., type: string}
+                        path: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
+                        scheme: {type: string}
                        required: [port]
                        type: object
-                      initialDelaySeconds: {description: Number of seconds after the container has started before liveness probes are initiated., format: int32, type: integer}
-                      periodSeconds: {description: How often (in seconds) to perform the probe., format: int32, type: integer}
-                      successThreshold: {description: Minimum consecutive successes for the probe to be considered successful after having failed., format: int32, type: integer}
+                      initialDelaySeconds: {format: int32, type: integer}
+                      periodSeconds: {format: int32, type: integer}
+                      successThreshold: {format: int32, type: integer}
                       tcpSocket:
-                       description: TCPSocket specifies a connection to a TCP port.
                        properties:
-                        host: {description: "Optional: Host name to connect to, defaults to the pod IP.", type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Number or name of the port to access on the container.}
+                        host: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
                        required: [port]
                        type: object
-                      terminationGracePeriodSeconds: {description: Optional duration in seconds the pod needs to terminate gracefully upon probe failure., format: int64, type: integer}
-                      timeoutSeconds: {description: Number of seconds after which the probe times out., format: int32, type: integer}
+                      terminationGracePeriodSeconds: {format: int64, type: integer}
+                      timeoutSeconds: {format: int32, type: integer}
                      type: object
                     resizePolicy:
-                     description: Resources resize policy for the container.
                      items:
-                      description: ContainerResizePolicy represents resource resize policy for the container.
                       properties:
-                       resourceName: {description: Name of the resource to which this resource resize policy applies., type: string}
-                       restartPolicy: {description: Restart policy to apply when specified resource is resized., type: string}
+                       resourceName: {type: string}
+                       restartPolicy: {type: string}
                       required: [resourceName, restartPolicy]
                       type: object
                      type: array
                      x-kubernetes-list-type: atomic
                     resources:
-                     description: Compute Resources required by this container.
                      properties:
                       claims:
-                       description: Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
                        items:
-                        description: ResourceClaim references one entry in PodSpec.ResourceClaims.
                         properties:
-                         name: {description: Name must match the name of one entry in pod.spec.resourceClaims of the Pod where this field is used., type: string}
-                         request: {description: Request is the name chosen for a request in the referenced claim., type: string}
+                         name: {type: string}
+                         request: {type: string}
                         required: [name]
                         type: object
                        type: array
@@ -1842,7 +1734,6 @@ spec:
                         maxProperties: 0
                         minLength: 1
                         pattern: ^ *[+-]?[0-9]*\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)? *$
-                       description: Limits describes the maximum amount of compute resources allowed.
                        type: object
                       requests:
                        additionalProperties:
@@ -1853,22 +1744,17 @@ spec:
                         maxProperties: 0
                         minLength: 1
                         pattern: ^ *[+-]?[0-9]*\.?[0-9]*([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)? *$
-                       description: Requests describes the minimum amount of compute resources required.
                        type: object
                      type: object
-                    restartPolicy: {description: RestartPolicy defines the restart behavior of individual containers in a pod., type: string}
+                    restartPolicy: {type: string}
                     restartPolicyRules:
-                     description: Represents a list of rules to be checked to determine if the container should be restarted on exit.
                      items:
-                      description: ContainerRestartRule describes how a container exit is handled.
                       properties:
-                       action: {description: Specifies the action taken on a container exit if the requirements are satisfied., type: string}
+                       action: {type: string}
                        exitCodes:
-                        description: Represents the exit codes to check on container exits.
                         properties:
-                         operator: {description: Represents the relationship between the container exit code(s) and the specified values., type: string}
+                         operator: {type: string}
                          values:
-                          description: Specifies the set of values to check for container exit codes.
                           items: {format: int32, type: integer}
                           type: array
                           x-kubernetes-list-type: set
@@ -1879,140 +1765,120 @@ spec:
                      type: array
                      x-kubernetes-list-type: atomic
                     securityContext:
-                     description: SecurityContext defines the security options the container should be run with.
                      properties:
-                      allowPrivilegeEscalation: {description: AllowPrivilegeEscalation controls whether a process can gain more privileges than its parent process., type: boolean}
+                      allowPrivilegeEscalation: {type: boolean}
                       appArmorProfile:
-                       description: appArmorProfile is the AppArmor options to use by this container.
-                       properties: {localhostProfile: {description: localhostProfile indicates a profile loaded on the node that should be used., type: string}, type: {description: type indicates which kind of AppArmor profile will be applied., type: string}}
+                       properties: {localhostProfile: {type: string}, type: {type: string}}
                        required: [type]
                        type: object
                       capabilities:
-                       description: The capabilities to add/drop when running containers.
                        properties:
                         add:
-                         description: Added capabilities
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                         drop:
-                         description: Removed capabilities
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                        type: object
-                      privileged: {description: Run container in privileged mode., type: boolean}
-                      procMount: {description: procMount denotes the type of proc mount to use for the containers., type: string}
-                      readOnlyRootFilesystem: {description: Whether this container has a read-only root filesystem., type: boolean}
-                      runAsGroup: {description: The GID to run the entrypoint of the container process., format: int64, type: integer}
-                      runAsNonRoot: {description: Indicates that the container must run as a non-root user., type: boolean}
-                      runAsUser: {description: The UID to run the entrypoint of the container process., format: int64, type: integer}
+                      privileged: {type: boolean}
+                      procMount: {type: string}
+                      readOnlyRootFilesystem: {type: boolean}
+                      runAsGroup: {format: int64, type: integer}
+                      runAsNonRoot: {type: boolean}
+                      runAsUser: {format: int64, type: integer}
                       seLinuxOptions:
-                       description: The SELinux context to be applied to the container.
-                       properties: {level: {description: Level is SELinux level label that applies to the container., type: string}, role: {description: Role is a SELinux role label that applies to the container., type: string}, type: {description: Type is a SELinux type label that applies to the container., type: string}, user: {description: User is a SELinux user label that applies to the container., type: string}}
+                       properties: {level: {type: string}, role: {type: string}, type: {type: string}, user: {type: string}}
                        type: object
                       seccompProfile:
-                       description: The seccomp options to use by this container.
-                       properties: {localhostProfile: {description: localhostProfile indicates a profile defined in a file on the node should be used., type: string}, type: {description: type indicates which kind of seccomp profile will be applied., type: string}}
+                       properties: {localhostProfile: {type: string}, type: {type: string}}
                        required: [type]
                        type: object
                       windowsOptions:
-                       description: The Windows specific settings applied to all containers.
                        properties:
-                        gmsaCredentialSpec: {description: GMSACredentialSpec is where the GMSA admission webhook (https://github.com/kubernetes-sigs/windows-gmsa) inlines the contents of the GMSA credential spec named by the GMSACredentialSpecName field., type: string}
-                        gmsaCredentialSpecName: {description: GMSACredentialSpecName is the name of the GMSA credential spec to use., type: string}
-                        hostProcess: {description: HostProcess determines if a container should be run as a 'Host Process' container., type: boolean}
-                        runAsUserName: {description: The UserName in Windows to run the entrypoint of the container process., type: string}
+                        gmsaCredentialSpec: {type: string}
+                        gmsaCredentialSpecName: {type: string}
+                        hostProcess: {type: boolean}
+                        runAsUserName: {type: string}
                        type: object
                      type: object
                     startupProbe:
-                     description: StartupProbe indicates that the Pod has successfully initialized.
                      properties:
                       exec:
-                       description: Exec specifies a command to execute in the container.
                        properties:
                         command:
-                         description: Command is the command line to execute inside the container, the working directory for the command is root ('/') in the container's filesystem.
                          items: {type: string}
                          type: array
                          x-kubernetes-list-type: atomic
                        type: object
-                      failureThreshold: {description: Minimum consecutive failures for the probe to be considered failed after having succeeded., format: int32, type: integer}
+                      failureThreshold: {format: int32, type: integer}
                       grpc:
-                       description: GRPC specifies a GRPC HealthCheckRequest.
                        properties:
-                        port: {description: Port number of the gRPC service., format: int32, type: integer}
-                        service: {description: Service is the name of the service to place in the gRPC HealthCheckRequest (see https://github.com/grpc/grpc/blob/master/doc/health-checking.md)., type: string}
+                        port: {format: int32, type: integer}
+                        service: {type: string}
                        required: [port]
                        type: object
                       httpGet:
-                       description: HTTPGet specifies an HTTP GET request to perform.
                        properties:
-                        host: {description: "Host name to connect to, defaults to the pod IP.", type: string}
+                        host: {type: string}
                         httpHeaders:
-                         description: Custom headers to set in the request.
                          items:
-                          description: HTTPHeader describes a custom header to be used in HTTP probes
                           properties:
-                           name: {description: The header field name., type: string}
-                           value: {description: The header field value, type: string}
+                           name: {type: string}
+                           value: {type: string}
                           required: [name]
                           type: object
                          type: array
                          x-kubernetes-list-type: atomic
-                        path: {description: Path to access on the HTTP server., type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Name or number of the port to access on the container.}
-                        scheme: {description: Scheme to use for connecting to the host., type: string}
+                        path: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
+                        scheme: {type: string}
                        required: [port]
                        type: object
-                      initialDelaySeconds: {description: Number of seconds after the container has started before liveness probes are initiated., format: int32, type: integer}
-                      periodSeconds: {description: How often (in seconds) to perform the probe., format: int32, type: integer}
-                      successThreshold: {description: Minimum consecutive successes for the probe to be considered successful after having failed., format: int32, type: integer}
+                      initialDelaySeconds: {format: int32, type: integer}
+                      periodSeconds: {format: int32, type: integer}
+                      successThreshold: {format: int32, type: integer}
                       tcpSocket:
-                       description: TCPSocket specifies a connection to a TCP port.
                        properties:
-                        host: {description: "Optional: Host name to connect to, defaults to the pod IP.", type: string}
-                        port: {x-kubernetes-int-or-string: true, description: Number or name of the port to access on the container.}
+                        host: {type: string}
+                        port: {x-kubernetes-int-or-string: true}
                        required: [port]
                        type: object
-                      terminationGracePeriodSeconds: {description: Optional duration in seconds the pod needs to terminate gracefully upon probe failure., format: int64, type: integer}
-                      timeoutSeconds: {description: Number of seconds after which the probe times out., format: int32, type: integer}
+                      terminationGracePeriodSeconds: {format: int64, type: integer}
+                      timeoutSeconds: {format: int32, type: integer}
                      type: object
-                    stdin: {description: Whether this container should allocate a buffer for stdin in the container runtime., type: boolean}
-                    stdinOnce: {description: Whether the container runtime should close the stdin channel after it has been opened by a single attach., type: boolean}
-                    terminationMessagePath: {description: "Optional: Path at which the file to which the container's termination message will be written is mounted into the container's filesystem.", type: string}
-                    terminationMessagePolicy: {description: Indicate how the termination message should be populated., type: string}
-                    tty: {description: "Whether this container should allocate a TTY for itself, also requires 'stdin' to be true.", type: boolean}
+                    stdin: {type: boolean}
+                    stdinOnce: {type: boolean}
+                    terminationMessagePath: {type: string}
+                    terminationMessagePolicy: {type: string}
+                    tty: {type: boolean}
                     volumeDevices:
-                     description: volumeDevices is the list of block devices to be used by the container.
                      items:
-                      description: volumeDevice describes a mapping of a raw block device within a container.
                       properties:
-                       devicePath: {description: devicePath is the path inside of the container that the device will be mapped to., type: string}
-                       name: {description: name must match the name of a persistentVolumeClaim in the pod, type: string}
+                       devicePath: {type: string}
+                       name: {type: string}
                       required: [devicePath, name]
                       type: object
                      type: array
                      x-kubernetes-list-type: map
                      x-kubernetes-list-map-keys: [devicePath]
                     volumeMounts:
-                     description: Pod volumes to mount into the container's filesystem.
                      items:
-                      description: VolumeMount describes a mounting of a Volume within a container.
                       properties:
-                       mountPath: {description: Path within the container at which the volume should be mounted., type: string}
-                       mountPropagation: {description: mountPropagation determines how mounts are propagated from the host to container and the other way around., type: string}
-                       name: {description: This must match the Name of a Volume., type: string}
-                       readOnly: {description: "Mounted read-only if true, read-write otherwise (false or unspecified).", type: boolean}
-                       recursiveReadOnly: {description: RecursiveReadOnly specifies whether read-only mounts should be handled recursively., type: string}
-                       subPath: {description: Path within the volume from which the container's volume should be mounted., type: string}
-                       subPathExpr: {description: Expanded path within the volume from which the container's volume should be mounted., type: string}
+                       mountPath: {type: string}
+                       mountPropagation: {type: string}
+                       name: {type: string}
+                       readOnly: {type: boolean}
+                       recursiveReadOnly: {type: string}
+                       subPath: {type: string}
+                       subPathExpr: {type: string}
                       required: [mountPath, name]
                       type: object
                      type: array
                      x-kubernetes-list-type: map
                      x-kubernetes-list-map-keys: [mountPath]
-                    workingDir: {description: Container's working directory., type: string}
+                    workingDir: {type: string}
                    required: [image, name]
                    type: object
                   type: array
@@ -2246,63 +2112,60 @@ spec:
                     awsElasticBlockStore:
                      description: awsElasticBlockStore represents an AWS Disk resource that is attached to a kubelet's host machine and then exposed to the pod.
                      properties:
-                      fsType: {description: fsType is the filesystem type of the volume that you want to mount., type: string}
-                      partition: {description: partition is the partition in the volume that you want to mount., format: int32, type: integer}
-                      readOnly: {description: readOnly value true will force the readOnly setting in VolumeMounts., type: boolean}
-                      volumeID: {description: volumeID is unique ID of the persistent disk resource in AWS (Amazon EBS volume)., type: string}
+                      fsType: {type: string}
+                      partition: {format: int32, type: integer}
+                      readOnly: {type: boolean}
+                      volumeID: {type: string}
                      required: [volumeID]
                      type: object
                     azureDisk:
                      description: azureDisk represents an Azure Data Disk mount on the host and bind mount to the pod.
                      properties:
-                      cachingMode: {description: "cachingMode is the Host Caching mode: None, Read Only, Read Write.", type: string}
-                      diskName: {description: diskName is the Name of the data disk in the blob storage, type: string}
-                      diskURI: {description: diskURI is the URI of data disk in the blob storage, type: string}
-                      fsType: {description: fsType is Filesystem type to mount., type: string}
-                      kind: {description: "kind expected values are Shared: multiple blob disks per storage account Dedicated: single blob disk per storage account Managed: azure managed data disk (only in managed availability set).", type: string}
-                      readOnly: {description: readOnly Defaults to false (read/write)., type: boolean}
+                      cachingMode: {type: string}
+                      diskName: {type: string}
+                      diskURI: {type: string}
+                      fsType: {type: string}
+                      kind: {type: string}
+                      readOnly: {type: boolean}
                      required: [diskName, diskURI]
                      type: object
                     azureFile:
                      description: azureFile represents an Azure File Service mount on the host and bind mount to the pod.
                      properties:
-                      readOnly: {description: readOnly defaults to false (read/write)., type: boolean}
-                      secretName: {description: secretName is the name of secret that contains Azure Storage Account Name and Key, type: string}
-                      shareName: {description: shareName is the azure share Name, type: string}
+                      readOnly: {type: boolean}
+                      secretName: {type: string}
+                      shareName: {type: string}
                      required: [secretName, shareName]
                      type: object
                     cephfs:
                      description: cephFS represents a Ceph FS mount on the host that shares a pod's lifetime.
                      properties:
                       monitors:
-                       description: "monitors is Required: Monitors is a collection of Ceph monitors More info: https://examples.k8s.io/volumes/cephfs/README.md#how-to-use-it"
                        items: {type: string}
                        type: array
                        x-kubernetes-list-type: atomic
-                      path: {description: "path is Optional: Used as the mounted root, rather than the full Ceph tree, default is /", type: string}
-                      readOnly: {description: "readOnly is Optional: Defaults to false (read/write).", type: boolean}
-                      secretFile: {description: "secretFile is Optional: SecretFile is the path to key ring for User, default is /etc/ceph/user.secret More info: https://examples.k8s.io/volumes/cephfs/README.md#how-to-use-it", type: string}
+                      path: {type: string}
+                      readOnly: {type: boolean}
+                      secretFile: {type: string}
                       secretRef:
-                       description: "secretRef is Optional: SecretRef is reference to the authentication secret for User, default is empty."
                        properties:
-                        name: {description: Name of the referent., type: string}
+                        name: {type: string}
                        type: object
                        x-kubernetes-map-type: atomic
-                      user: {description: "user is optional: User is the rados user name, default is admin More info: https://examples.k8s.io/volumes/cephfs/README.md#how-to-use-it", type: string}
+                      user: {type: string}
                      required: [monitors]
                      type: object
                     cinder:
                      description: cinder represents a cinder volume attached and mounted on kubelets host machine.
                      properties:
-                      fsType: {description: fsType is the filesystem type to mount., type: string}
-                      readOnly: {description: readOnly defaults to false (read/write)., type: boolean}
+                      fsType: {type: string}
+                      readOnly: {type: boolean}
                       secretRef:
-                       description: "secretRef is optional: points to a secret object containing parameters used to connect to OpenStack."
                        properties:
-                        name: {description: Name of the referent., type: string}
+                        name: {type: string}
                        type: object
                        x-kubernetes-map-type: atomic
-                      volumeID: {description: volumeID used to identify the volume in cinder., type: string}
+                      volumeID: {type: string}
                      required: [volumeID]
                      type: object
                     configMap:
@@ -2527,17 +2390,15 @@ spec:
                     flexVolume:
                      description: flexVolume represents a generic volume resource that is provisioned/attached using an exec based plugin.
                      properties:
-                      driver: {description: driver is the name of the driver to use for this volume., type: string}
-                      fsType: {description: fsType is the filesystem type to mount., type: string}
+                      driver: {type: string}
+                      fsType: {type: string}
                       options:
                        additionalProperties: {type: string}
-                       description: "options is Optional: this field holds extra command options if any."
                        type: object
-                      readOnly: {description: "readOnly is Optional: defaults to false (read/write).", type: boolean}
+                      readOnly: {type: boolean}
                       secretRef:
-                       description: "secretRef is Optional: secretRef is reference to the secret object containing sensitive information to pass to the plugin scripts."
                        properties:
-                        name: {description: Name of the referent., type: string}
+                        name: {type: string}
                        type: object
                        x-kubernetes-map-type: atomic
                      required: [driver]
@@ -2545,32 +2406,32 @@ spec:
                     flocker:
                      description: flocker represents a Flocker volume attached to a kubelet's host machine.
                      properties:
-                      datasetName: {description: datasetName is Name of the dataset stored as metadata -> name on the dataset for Flocker should be considered as deprecated, type: string}
-                      datasetUUID: {description: datasetUUID is the UUID of the dataset., type: string}
+                      datasetName: {type: string}
+                      datasetUUID: {type: string}
                      type: object
                     gcePersistentDisk:
                      description: gcePersistentDisk represents a GCE Disk resource that is attached to a kubelet's host machine and then exposed to the pod.
                      properties:
-                      fsType: {description: fsType is filesystem type of the volume that you want to mount., type: string}
-                      partition: {description: partition is the partition in the volume that you want to mount., format: int32, type: integer}
-                      pdName: {description: pdName is unique name of the PD resource in GCE., type: string}
-                      readOnly: {description: readOnly here will force the ReadOnly setting in VolumeMounts., type: boolean}
+                      fsType: {type: string}
+                      partition: {format: int32, type: integer}
+                      pdName: {type: string}
+                      readOnly: {type: boolean}
                      required: [pdName]
                      type: object
                     gitRepo:
                      description: gitRepo represents a git repository at a particular revision.
                      properties:
-                      directory: {description: directory is the target directory name., type: string}
-                      repository: {description: repository is the URL, type: string}
-                      revision: {description: revision is the commit hash for the specified revision., type: string}
+                      directory: {type: string}
+                      repository: {type: string}
+                      revision: {type: string}
                      required: [repository]
                      type: object
                     glusterfs:
                      description: glusterfs represents a Glusterfs mount on the host that shares a pod's lifetime.
                      properties:
-                      endpoints: {description: endpoints is the endpoint name that details Glusterfs topology., type: string}
-                      path: {description: path is the Glusterfs volume path., type: string}
-                      readOnly: {description: readOnly here will force the Glusterfs volume to be mounted with read-only permissions., type: boolean}
+                      endpoints: {type: string}
+                      path: {type: string}
+                      readOnly: {type: boolean}
                      required: [endpoints, path]
                      type: object
                     hostPath:
@@ -2628,16 +2489,16 @@ spec:
                     photonPersistentDisk:
                      description: photonPersistentDisk represents a PhotonController persistent disk attached and mounted on kubelets host machine.
                      properties:
-                      fsType: {description: fsType is the filesystem type to mount., type: string}
-                      pdID: {description: pdID is the ID that identifies Photon Controller persistent disk, type: string}
+                      fsType: {type: string}
+                      pdID: {type: string}
                      required: [pdID]
                      type: object
                     portworxVolume:
                      description: portworxVolume represents a portworx volume attached and mounted on kubelets host machine.
                      properties:
-                      fsType: {description: fSType represents the filesystem type to mount Must be a filesystem type supported by the host operating system., type: string}
-                      readOnly: {description: readOnly defaults to false (read/write)., type: boolean}
-                      volumeID: {description: volumeID uniquely identifies a Portworx volume, type: string}
+                      fsType: {type: string}
+                      readOnly: {type: boolean}
+                      volumeID: {type: string}
                      required: [volumeID]
                      type: object
                     projected:
@@ -2788,54 +2649,51 @@ spec:
                     quobyte:
                      description: quobyte represents a Quobyte mount on the host that shares a pod's lifetime.
                      properties:
-                      group: {description: group to map volume access to Default is no group, type: string}
-                      readOnly: {description: readOnly here will force the Quobyte volume to be mounted with read-only permissions., type: boolean}
-                      registry: {description: registry represents a single or multiple Quobyte Registry services specified as a string as host:port pair (multiple entries are separated with commas) which acts as the central registry for volumes, type: string}
-                      tenant: {description: "tenant owning the given Quobyte volume in the Backend Used with dynamically provisioned Quobyte volumes, value is set by the plugin", type: string}
-                      user: {description: user to map volume access to Defaults to serivceaccount user, type: string}
-                      volume: {description: volume is a string that references an already created Quobyte volume by name., type: string}
+                      group: {type: string}
+                      readOnly: {type: boolean}
+                      registry: {type: string}
+                      tenant: {type: string}
+                      user: {type: string}
+                      volume: {type: string}
                      required: [registry, volume]
                      type: object
                     rbd:
                      description: rbd represents a Rados Block Device mount on the host that shares a pod's lifetime.
                      properties:
-                      fsType: {description: fsType is the filesystem type of the volume that you want to mount., type: string}
-                      image: {description: image is the rados image name., type: string}
-                      keyring: {description: keyring is the path to key ring for RBDUser., type: string}
+                      fsType: {type: string}
+                      image: {type: string}
+                      keyring: {type: string}
                       monitors:
-                       description: monitors is a collection of Ceph monitors.
                        items: {type: string}
                        type: array
                        x-kubernetes-list-type: atomic
-                      pool: {description: pool is the rados pool name., type: string}
-                      readOnly: {description: readOnly here will force the ReadOnly setting in VolumeMounts., type: boolean}
+                      pool: {type: string}
+                      readOnly: {type: boolean}
                       secretRef:
-                       description: secretRef is name of the authentication secret for RBDUser.
                        properties:
-                        name: {description: Name of the referent., type: string}
+                        name: {type: string}
                        type: object
                        x-kubernetes-map-type: atomic
-                      user: {description: user is the rados user name., type: string}
+                      user: {type: string}
                      required: [image, monitors]
                      type: object
                     scaleIO:
                      description: scaleIO represents a ScaleIO persistent volume attached and mounted on Kubernetes nodes.
                      properties:
-                      fsType: {description: fsType is the filesystem type to mount., type: string}
-                      gateway: {description: gateway is the host address of the ScaleIO API Gateway., type: string}
-                      protectionDomain: {description: protectionDomain is the name of the ScaleIO Protection Domain for the configured storage., type: string}
-                      readOnly: {description: readOnly Defaults to false (read/write)., type: boolean}
+                      fsType: {type: string}
+                      gateway: {type: string}
+                      protectionDomain: {type: string}
+                      readOnly: {type: boolean}
                       secretRef:
-                       description: secretRef references to the secret for ScaleIO user and other sensitive information.
                        properties:
-                        name: {description: Name of the referent., type: string}
+                        name: {type: string}
                        type: object
                        x-kubernetes-map-type: atomic
-                      sslEnabled: {description: "sslEnabled Flag enable/disable SSL communication with Gateway, default false", type: boolean}
-                      storageMode: {description: storageMode indicates whether the storage for a volume should be ThickProvisioned or ThinProvisioned., type: string}
-                      storagePool: {description: storagePool is the ScaleIO Storage Pool associated with the protection domain., type: string}
-                      system: {description: system is the name of the storage system as configured in ScaleIO., type: string}
-                      volumeName: {description: volumeName is the name of a volume already created in the ScaleIO system that is associated with this volume source., type: string}
+                      sslEnabled: {type: boolean}
+                      storageMode: {type: string}
+                      storagePool: {type: string}
+                      system: {type: string}
+                      volumeName: {type: string}
                      required: [gateway, system]
                      type: object
                     secret:
@@ -2860,24 +2718,23 @@ spec:
                     storageos:
                      description: storageOS represents a StorageOS volume attached and mounted on Kubernetes nodes.
                      properties:
-                      fsType: {description: fsType is the filesystem type to mount., type: string}
-                      readOnly: {description: readOnly defaults to false (read/write)., type: boolean}
+                      fsType: {type: string}
+                      readOnly: {type: boolean}
                       secretRef:
-                       description: secretRef specifies the secret to use for obtaining the StorageOS API credentials.
                        properties:
-                        name: {description: Name of the referent., type: string}
+                        name: {type: string}
                        type: object
                        x-kubernetes-map-type: atomic
-                      volumeName: {description: volumeName is the human-readable name of the StorageOS volume., type: string}
-                      volumeNamespace: {description: volumeNamespace specifies the scope of the volume within StorageOS., type: string}
+                      volumeName: {type: string}
+                      volumeNamespace: {type: string}
                      type: object
                     vsphereVolume:
                      description: vsphereVolume represents a vSphere volume attached and mounted on kubelets host machine.
                      properties:
-                      fsType: {description: fsType is filesystem type to mount., type: string}
-                      storagePolicyID: {description: storagePolicyID is the storage Policy Based Management (SPBM) profile ID associated with the StoragePolicyName., type: string}
-                      storagePolicyName: {description: storagePolicyName is the storage Policy Based Management (SPBM) profile name., type: string}
-                      volumePath: {description: volumePath is the path that identifies vSphere volume vmdk, type: string}
+                      fsType: {type: string}
+                      storagePolicyID: {type: string}
+                      storagePolicyName: {type: string}
+                      volumePath: {type: string}
                      required: [volumePath]
                      type: object
                    required: [name]

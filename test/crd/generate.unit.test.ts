@@ -91,12 +91,48 @@ describe("the manifest", () => {
   test("that grows beyond it is refused", () => {
     const extract = readExtract();
     const container = extract.components.schemas["io.k8s.api.core.v1.Container"]!;
-    container.properties!["image"]!.description = "x".repeat(40_000);
+    container.properties!["image"]!.description = "x".repeat(MAX_BYTES);
     expect(() => render(extract)).toThrow(/The CRD has \d+ bytes as JSON, more than 250000/);
   });
 
   test("can stand in a Helm template", async () => {
     expect(await readFile(CRD, "utf8")).not.toContain("{{");
+  });
+});
+
+describe("a field of the pod without descriptions below it", () => {
+  const at = (path: string): StructuralSchema =>
+    `spec.template.spec.${path}`
+      .split(".")
+      .reduce(
+        (node, name) => (node.items ?? node).properties![name]!,
+        jobTemplateSchema(readExtract()),
+      );
+  const fieldsOf = (schema: StructuralSchema): unknown => (schema.items ?? schema).properties;
+  const undescribed = (fields: unknown): unknown =>
+    JSON.parse(
+      JSON.stringify(fields, (key, value: unknown) => (key === "description" ? undefined : value)),
+    );
+
+  test.each([
+    ["initContainers", "containers"],
+    ["affinity.podAntiAffinity", "affinity.podAffinity"],
+    ["containers.lifecycle.postStart", "containers.lifecycle.preStop"],
+    ["containers.readinessProbe", "containers.livenessProbe"],
+    ["containers.startupProbe", "containers.livenessProbe"],
+  ])("%s validates as %s does, and names it", (path, other) => {
+    expect(at(path).description).toContain(`explained at ${other.split(".").at(-1)}.`);
+    expect(fieldsOf(at(path))).toEqual(undescribed(fieldsOf(at(other))));
+    expect(fieldsOf(at(path))).not.toEqual(fieldsOf(at(other)));
+  });
+
+  test("is a kind of volume only if Kubernetes has deprecated it", () => {
+    const published = readExtract().components.schemas["io.k8s.api.core.v1.Volume"]!.properties!;
+    const kinds = Object.entries(at("volumes").items!.properties!).filter(
+      ([, { properties }]) => properties && !JSON.stringify(properties).includes('"description"'),
+    );
+    expect(kinds.length).toBeGreaterThan(0);
+    for (const [kind] of kinds) expect(published[kind]!.description).toContain("Deprecated");
   });
 });
 

@@ -109,6 +109,11 @@ describe("kubectl", () => {
       "runAsNonRoot\t<boolean>",
       "seccompProfile\t<Object>",
     ],
+    [
+      "lcj.spec.jobTemplate.spec.template.spec.initContainers",
+      "Its fields are explained at containers.",
+      "image\t<string> -required-",
+    ],
   ])("explains %s", async (field, ...texts) => {
     // A line break of its own where it wraps.
     const explained = (await kubectl(["explain", field])).replace(/\n +(?=\S)/g, " ");

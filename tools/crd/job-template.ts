@@ -118,6 +118,36 @@ const ADDED: Record<string, StructuralSchema> = {
 /** A template may never have it, and it would be a seventh of the schema. */
 const REMOVED = ["spec.template.spec.ephemeralContainers"];
 
+/** Fields of the pod that have the same fields as another one. Only the other one has descriptions below it. */
+const EXPLAINED_AT: Record<string, string> = {
+  initContainers: "containers",
+  "affinity.podAntiAffinity": "podAffinity",
+  "containers[].lifecycle.postStart": "preStop",
+  "containers[].readinessProbe": "livenessProbe",
+  "containers[].startupProbe": "livenessProbe",
+};
+
+/** Kubernetes has deprecated these kinds of volumes. Each keeps its description, and its fields have none. */
+const DEPRECATED_VOLUMES: string[] = [
+  "awsElasticBlockStore",
+  "azureDisk",
+  "azureFile",
+  "cephfs",
+  "cinder",
+  "flexVolume",
+  "flocker",
+  "gcePersistentDisk",
+  "gitRepo",
+  "glusterfs",
+  "photonPersistentDisk",
+  "portworxVolume",
+  "quobyte",
+  "rbd",
+  "scaleIO",
+  "storageos",
+  "vsphereVolume",
+];
+
 /** @throws Error when the document has something that a structural schema cannot express, or lacks a path of the tables above */
 export function jobTemplateSchema(document: OpenApiDocument): StructuralSchema {
   const schema = structuralSchema(asAccepted(document), JOB_TEMPLATE, REPLACEMENTS);
@@ -127,7 +157,23 @@ export function jobTemplateSchema(document: OpenApiDocument): StructuralSchema {
     delete at(schema, parent).properties![name];
   }
   for (const [path, addition] of Object.entries(ADDED)) Object.assign(at(schema, path), addition);
+  for (const [path, other] of Object.entries(EXPLAINED_AT)) {
+    const field = at(schema, `spec.template.spec.${path}`);
+    dropDescriptionsBelow(field);
+    field.description = `${field.description} Its fields are explained at ${other}.`;
+  }
+  for (const kind of DEPRECATED_VOLUMES)
+    dropDescriptionsBelow(at(schema, `spec.template.spec.volumes[].${kind}`));
   return schema;
+}
+
+function dropDescriptionsBelow(schema: StructuralSchema): void {
+  const { properties = {}, items, additionalProperties } = schema;
+  for (const child of [...Object.values(properties), items, additionalProperties]) {
+    if (!child) continue;
+    delete child.description;
+    dropDescriptionsBelow(child);
+  }
 }
 
 /** The document with OPTIONAL and KEYS_MAY_REPEAT applied. */
