@@ -7,7 +7,8 @@ import {
 } from "../../../src/api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../../src/api/types.ts";
 import { decide, type Decision } from "../../../src/domain/decide/index.ts";
-import { manualJobName, waitingTrigger } from "../../../src/domain/manual/manual.ts";
+import { waitingTriggers } from "../../../src/client/view/waiting.ts";
+import { manualJobName } from "../../../src/domain/manual/manual.ts";
 import {
   aJobView,
   aLedger,
@@ -37,6 +38,8 @@ const active: Snapshot = {
 };
 
 const ALL = { env: ["MONTH", "DRY_RUN"], args: true };
+
+const waitingTrigger = (object: LockedCronJob) => waitingTriggers({ object })[0]?.id;
 
 describe("a trigger with changes", () => {
   const changes = { env: { MONTH: "secret" }, args: ["-v"] };
@@ -121,7 +124,7 @@ describe("a trigger", () => {
     ],
     [
       "works while it is suspended",
-      { ...idle, owner: asked({ [TRIGGER_ANNOTATION]: "t1" }, { suspend: true }) },
+      { ...idle, owner: asked({ [TRIGGER_ANNOTATION]: "t1" }, { suspend: true }), ledger: present(aLedger({ lastTick: NOON, suspended: true })) },
       launched,
     ],
     ["waits while a run is active", { ...active, owner }, { do: "nothing", reason: "NotDue" }],
@@ -144,9 +147,9 @@ describe("a trigger", () => {
       { do: "stop", reason: "Replaced" },
     ],
     [
-      "goes before a tick that is due",
+      "goes after a tick that is due",
       { owner },
-      { do: "launch", manual: { id: "t1", kind: "trigger" } },
+      { do: "launch", reason: "Due" },
     ],
     [
       "with a policy that there is not is named, and keeps no tick from running",
