@@ -162,8 +162,9 @@ function timesOf(m: Model): Due[] {
         ({ to, isEdited, isTroubled }) => time <= to && (isEdited || isTroubled),
       );
       const isEdited = isUnseen || possible.some((v) => !has(v, time));
-      const doubt = isForgotten ? "unseenDeletion" : isEdited ? "unseenEdit" : undefined;
-      const isSure = time > created && time <= m.end && doubt === undefined;
+      const wasKnown = time > created && time <= m.end && possible.some((v) => has(v, time));
+      const doubt = !wasKnown ? undefined : isForgotten ? "unseenDeletion" : isEdited ? "unseenEdit" : undefined;
+      const isSure = wasKnown && doubt === undefined;
       return { time, doubt, isSure, wantedUntil, ...(run && { run }) };
     });
 }
@@ -217,10 +218,9 @@ export function startableAt(m: Model, at: number): Due | Asked | undefined {
       active.some(
         (run) => at < Math.min(run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt),
       ));
-  const mayStart = ({ request: { kind, beside }, time }: Asked): boolean =>
-    (beside ? mayOverlap : kind === "trigger" ? isFree : isAlone) &&
+  const mayStart = ({ request: { kind, beside, policyOf }, time }: Asked): boolean => (beside && policyOf === undefined ? mayOverlap : kind === "trigger" ? isFree : isAlone) &&
     // A backfill does not pass a time that the schedule has still to decide.
-    !m.times.some((due) => due.time <= time && at < decidedAt(due));
+    !m.times.some((due) => due.time <= time && at < decidedAt(due) && (due.isSure || decidedAt(due) < Infinity));
 
   const [due] = isFree && !covers(m.pauses, at) ? dueAt(m, at) : [];
   const isRefused = covers(phasesOfKinds(m.seen.faults, "manualRefused"), at);

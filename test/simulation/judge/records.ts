@@ -172,7 +172,7 @@ function isResultTrue(m: Model, run: Run, { at, outcome, reason }: Entry): boole
   }
   // The operator was stopping it, and it ended by itself in that moment.
   const isOvertaken = run.endedAt >= believedAt(m, beforeClear(m.excuses, at, STEP_MS));
-  const wanted = reason === "NeverStarted" || reason === "DeadlineExceeded" ? "Failed" : "Stopped";
+  const wanted = reason === "NeverStarted" || reason === "AtMostExceeded" ? "Failed" : "Stopped";
   return outcome === wanted && isOvertaken && causesToStop(m, run, at).includes(reason);
 }
 
@@ -226,7 +226,7 @@ function causesToStop(m: Model, run: Run, at: number): string[] {
     ...(m.stops.some((stop) => stop.job === run.job && stop.at <= at) ? ["StopRequested"] : []),
     ...(limit <= at && run.runningAt > limit ? ["NeverStarted"] : []),
     ...(run.createdAt + atMostSeconds * 1000 - NOTICE_MS <= at
-      ? ["DeadlineExceeded", "NeverStarted"]
+      ? ["AtMostExceeded"]
       : []),
   ];
 }

@@ -110,12 +110,16 @@ function whyNoRun(m: Model, run: Run): string | undefined {
   if (m.seen.clusterPauses?.some(({ from, to }) => from < since && sentAt < to))
     return "while the cluster is paused";
   const mayOverlap = m.rules.policy === "Allow" || isBeside({ subject: m, run });
-  const isKept = ({ createdAt, keptUntil = 0 }: Run): boolean =>
-    createdAt < sentAt &&
-    sentAt + STEP_MS < keptUntil &&
-    !meets([...m.excuses, ...m.holds], createdAt - STEP_MS, sentAt);
+  // A run takes its locks after its claim.
+  const isKept = ({ runs, claims, rules: { atLeastSeconds = 0 }, gaps = [] }: Subject): boolean =>
+    claims.some(
+      ({ job, from }) =>
+        sentAt < from + atLeastSeconds * 1000 - NOTICE_MS &&
+        runs.some((other) => other.job === job && other.createdAt < sentAt) &&
+        !meets(gaps, believedAt(m, from), sentAt),
+    );
   const holders = [...(mayOverlap && m.rules.mutexes === undefined ? [] : [m]), ...m.rivals];
-  return holders.some(({ runs }) => runs.some(isKept))
+  return holders.some(isKept)
     ? "before atLeastSeconds are over"
     : undefined;
 }
@@ -149,7 +153,8 @@ function whyNot(m: Model, run: Run): string | undefined {
   if (m.deletedAt <= since) return "after the deletion";
   if (m.pauses.some(({ from, to }) => from <= since && sentAt < to)) return "while suspended";
   const isEditSeen = (from: number): boolean => afterClear(m.excuses, from, NOTICE_MS) < since;
-  if (m.versions.some((v) => v.to > time && !has(v, time) && isEditSeen(v.from) && v.to > since)) {
+  const isCaughtUp = m.rules.catchesUpEdits === true && m.versions.some((v) => has(v, time) && meets([v], since, sentAt));
+  if (!isCaughtUp && m.versions.some((v) => v.to > time && !has(v, time) && isEditSeen(v.from) && v.to > since)) {
     return "a time of the old schedule";
   }
   // "If you pause and resume a job while all replicas are down, the operator does not notice the pause."

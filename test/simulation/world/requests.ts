@@ -46,7 +46,7 @@ export function createRequests({ time, api, say }: Stage) {
       return {
         ...asked,
         isKept: true,
-        ...runRequested(object, { id, override: beside, changes }).body,
+        ...runRequested(object, { id, override: beside, changes }, time.now).body,
       };
     const annotations: Written["annotations"] = {
       [TRIGGER_ANNOTATION]: env === undefined ? id : JSON.stringify({ id, ...changes }),
