@@ -2,8 +2,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { judge } from "./judge/judge.ts";
-import { nothingSeen, type Entry, type Run, type Seen, type Subject } from "./judge/seen.ts";
+import { EXEMPTIONS, objectionTo } from "./judge/exemptions.ts";
+import { findingsIn, judge } from "./judge/judge.ts";
+import { nothingSeen, type Entry, type Request, type Run, type Seen, type Subject, type Wait } from "./judge/seen.ts";
 
 const S = 1_000;
 
@@ -52,14 +53,58 @@ const withSecond = (run: Run, change: Partial<Subject> = {}): Subject =>
 const withoutSecond = (...misses: Entry[]): Subject => aSubject({ runs: [FIRST, THIRD] }, misses);
 const PAUSED = [SPEC, { ...SPEC, from: 150 * S, suspended: true }, { ...SPEC, from: 250 * S }];
 
+const BEHIND_FIRST: Wait = {
+  source: "Schedule",
+  scheduledTime: new Date(200 * S).toISOString(),
+  reason: "JobAlreadyActive",
+  on: { kind: "Job", name: FIRST.job },
+  endsWhen: "JobEnds",
+};
+const published = (wait: Wait, until: number): Subject["waits"] => [
+  { at: 202 * S, entries: [wait] },
+  { at: until * S, entries: [] },
+];
+/** The second run waits for 30 s, and the status says this. */
+const behindFirst = (wait: Wait | undefined, until = 232): Subject =>
+  aSubject({ runs: [aRun(100, 100, 130), aRun(200, 230), THIRD], waits: wait ? published(wait, until) : [] });
+
+const MANUAL_JOB = "report-m000000001";
+const aRequest = (at: number, change: Partial<Request> = {}): Request => {
+  return { at: at * S, kind: "trigger", id: "one", beside: false, runs: [{ time: NaN, job: MANUAL_JOB }], ...change };
+};
+const aManualRun = (startsAt: number, lasts = 5, change: Partial<Run> = {}): Run => {
+  return { ...aRun(startsAt, startsAt, lasts), job: MANUAL_JOB, request: "one", ...change };
+};
+
+describe("the exemptions", () => {
+  it.each(Object.entries(EXEMPTIONS))("%s names a section of a user page", (_, { page }) => {
+    const [file = "", anchor] = page.split("#");
+    const text = readFileSync(join(import.meta.dirname, "../../docs", file), "utf8");
+    const anchors = [...text.matchAll(/^#+ (.*)/gm)].map(([, title = ""]) =>
+      title.toLowerCase().replaceAll(/[^\w -]/g, "").replaceAll(" ", "-"),
+    );
+    expect([undefined, ...anchors]).toContain(anchor);
+  });
+
+  it("fail a large sweep when one is needed too often, or never", () => {
+    const most = EXEMPTIONS.recovery.limit * 1000;
+    expect(objectionTo("recovery", most, 1000)).toBeUndefined();
+    expect(objectionTo("recovery", most + 1, 1000)).toBe("above its limit");
+    expect(objectionTo("recovery", 0, 1000)).toBe("never needed");
+    expect(objectionTo("recovery", 0, 10)).toBeUndefined();
+  });
+});
+
 describe("the judge", () => {
   it("accepts a history in which all is well", () => {
     expect(kindsIn(aSubject())).toEqual([]);
   });
 
   it("accepts a run that waits for the run before it, or for a resume", () => {
-    expect(kindsIn(aSubject({ runs: [aRun(100, 100, 130), aRun(200, 230), THIRD] }))).toEqual([]);
-    expect(kindsIn(withSecond(aRun(200, 250), { specs: PAUSED }))).toEqual([]);
+    expect(kindsIn(behindFirst(BEHIND_FIRST))).toEqual([]);
+    const on = { kind: "LockedCronJob", name: "report" };
+    const waits = published({ ...BEHIND_FIRST, reason: "Suspended", on, endsWhen: "UserActs" }, 250);
+    expect(kindsIn(withSecond(aRun(200, 250), { specs: PAUSED, waits }))).toEqual([]);
   });
 
   it("gives one crash five seconds, and no more", () => {
@@ -70,19 +115,39 @@ describe("the judge", () => {
     ]);
   });
 
-  it("gives a second crash within a minute five more seconds", () => {
+  it("excuses nothing after the one time to recover, whatever the fault was", () => {
+    for (const kind of ["createFails", "outage", "unreliable"] as const) {
+      const faults = [{ kind, from: 130 * S, to: 140 * S }];
+      expect(kindsIn(withSecond(aRun(200, 215)), { faults })).toEqual([]);
+      expect(kindsIn(withSecond(aRun(200, 216)), { faults })).toEqual(["stands still after faults"]);
+    }
+  });
+
+  it("takes two crashes for a fault that needs the time to recover", () => {
     const after = (first: number) => ({
       faults: [first, 197].map((at) => ({ kind: "crash" as const, from: at * S, to: at * S })),
     });
     expect(kindsIn(withSecond(aRun(200, 210)), after(150))).toEqual([]);
-    expect(kindsIn(withSecond(aRun(200, 211)), after(150))).toEqual(["stands still after faults"]);
-    expect(kindsIn(withSecond(aRun(200, 206)), after(130))).toEqual(["stands still after faults"]);
+    expect(kindsIn(withSecond(aRun(200, 206)), after(120))).toEqual(["stands still after faults"]);
   });
 
-  it("gives the operator a limited time after a fault", () => {
-    const faults = [{ kind: "createFails" as const, from: 198 * S, to: 203 * S }];
-    expect(kindsIn(withSecond(aRun(200, 228)), { faults })).toEqual([]);
-    expect(kindsIn(withSecond(aRun(200, 229)), { faults })).toEqual(["stands still after faults"]);
+  it("names the exemption that a late run has needed", () => {
+    const faults = [{ kind: "outage" as const, from: 190 * S, to: 210 * S }];
+    const seen = { end: 390 * S, subjects: [withSecond(aRun(200, 211))], faults, errors: [] };
+    expect(findingsIn(seen).map(({ exemption }) => exemption)).toEqual(["recovery"]);
+    expect(findingsIn({ ...seen, subjects: [aSubject()] })).toEqual([]);
+  });
+
+  it("finds a run that passes an older waiter for its mutex", () => {
+    const rules = { ...RULES, mutexes: ["books"] };
+    const claims = [{ job: SECOND.job, isManual: false, from: 200 * S, to: 200 * S }];
+    const rivalWaitsFrom = (from: number) => {
+      const waiter = [{ job: "export-1", isManual: false, from: from * S, to: 206 * S }];
+      const rival = aSubject({ name: "export", rules, runs: [], claims: waiter });
+      return kindsIn(aSubject(), { subjects: [aSubject({ rules, claims }), rival] });
+    };
+    expect(rivalWaitsFrom(197)).toContain("passes an older waiter");
+    expect(rivalWaitsFrom(200)).not.toContain("passes an older waiter");
   });
 
   it("finds runs of two jobs that hold one mutex together", () => {
@@ -135,6 +200,38 @@ describe("the judge", () => {
       "MutexBusy",
       "StopRequested",
     ].map((why): [string, Subject] => [`false reason ${why}`, withoutSecond(aMiss(200, why))]),
+    ["Schedule waits without an entry", behindFirst(undefined)],
+    ["a published run does not wait", behindFirst(BEHIND_FIRST, 260)],
+    ["false wait JobAlreadyActive", behindFirst({ ...BEHIND_FIRST, on: { kind: "Job", name: THIRD.job } })],
+    ["false wait JobAlreadyActive", { ...behindFirst(BEHIND_FIRST), rules: { ...RULES, policy: "Allow" } }],
+    ["false wait AtLeastKept", behindFirst({ ...BEHIND_FIRST, reason: "AtLeastKept", endsWhen: "TimePasses" })],
+    ["false wait Unknown", behindFirst({ ...BEHIND_FIRST, reason: "Unknown" })],
+    ["request lost", aSubject({ requests: [aRequest(150)] })],
+    ["Trigger waits without an entry", aSubject({ requests: [aRequest(150)] })],
+    ["a replaced request is not recorded", aSubject({ requests: [aRequest(101, { replacedAt: 104 * S })] })],
+    [
+      "starts with the variables of another request",
+      aSubject({ requests: [aRequest(150)], runs: [FIRST, aManualRun(150, 5, { env: "other" }), SECOND, THIRD] }),
+    ],
+    [
+      "a manual run passes a scheduled time",
+      aSubject({ requests: [aRequest(150)], runs: [aRun(100, 100, 130), aManualRun(230), aRun(200, 235), THIRD] }),
+    ],
+    [
+      "false reason JobAlreadyActive",
+      aSubject(
+        { rules: { ...RULES, policy: "Skip" }, requests: [aRequest(190)], runs: [FIRST, aManualRun(190, 20), THIRD] },
+        [aMiss(200, "JobAlreadyActive")],
+      ),
+    ],
+    [
+      "a backfill repeats a time that had not run",
+      aSubject({
+        specs: PAUSED,
+        requests: [aRequest(240, { kind: "backfill", runs: [{ time: 200 * S, job: MANUAL_JOB }] })],
+        runs: [FIRST, aRun(200, 250), aManualRun(255, 5, { time: 200 * S }), THIRD],
+      }),
+    ],
     ["missed and started", aSubject({}, [aMiss(200, "TooLate")])],
     ["no result", aSubject({ entries: [resultOf(FIRST), resultOf(THIRD)] })],
     ["result lost", withSecond({ ...SECOND, outcome: "Failed" })],

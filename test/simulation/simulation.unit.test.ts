@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { IS_QUICK } from "../../tools/ci/scope.ts";
+import { itInAll } from "../harness/long.ts";
 
 /** In a process of its own, because the simulation replaces parts of Node. */
 const simulate = (...args: string[]): Promise<{ ok: boolean; output: string }> =>
@@ -55,9 +56,7 @@ describe("what runs cost with three replicas", () => {
   });
 
   // Each history of a burst takes seconds.
-  if (IS_QUICK) return;
-
-  it("in a slow burst, no replica repeats a step of another one", async () => {
+  itInAll("in a slow burst, no replica repeats a step of another one", async () => {
     // A new job has one write of its ledger, and one dry run.
     expect(await costsOf("burst")).toMatchObject({
       runs: 300,
@@ -67,11 +66,11 @@ describe("what runs cost with three replicas", () => {
     });
   });
 
-  it("the others start the runs of a replica that dies in a burst", async () => {
+  itInAll("the others start the runs of a replica that dies in a burst", async () => {
     expect(await costsOf("burst-crash")).toMatchObject({ runs: 300 });
   });
 
-  it("bursts do what the docs say in random histories", async () => {
+  itInAll("bursts do what the docs say in random histories", async () => {
     expect(await faultsIn(12, "--burst")).toBe("");
   });
 });

@@ -197,6 +197,8 @@ export interface Run {
   env?: string | undefined;
   /** Until then lock.atLeastSeconds keeps its locks. */
   keptUntil?: number;
+  /** Its Job was created suspended, as for Kueue. */
+  isSuspended?: boolean;
   /** When its POST left. Where that is not known: when the Job was created. */
   sentAt: number;
   createdAt: number;
