@@ -277,7 +277,19 @@ describe("an object with a status", () => {
       problem: "it had no Ledger",
       mayHaveRun: [{ first: "2025-12-30T00:00:00Z", last: "2025-12-31T00:00:00Z", count: 2 }],
     },
-    waiting: [{ source: "Backfill", scheduledTime: "2026-01-01T02:00:00Z", request: "b1", job: "report-b123456789", reason: "MutexBusy", message: "mutex team/db is held", on: { kind: "Mutex", name: "team/db" }, until: "2026-01-02T02:00:00Z", endsWhen: "MutexIsFree" }],
+    waiting: [
+      {
+        source: "Backfill",
+        scheduledTime: "2026-01-01T02:00:00Z",
+        request: "b1",
+        job: "report-b123456789",
+        reason: "MutexBusy",
+        message: "mutex team/db is held",
+        on: { kind: "Mutex", name: "team/db" },
+        until: "2026-01-02T02:00:00Z",
+        endsWhen: "MutexIsFree",
+      },
+    ],
     cronJob: {
       name: "report",
       generation: 2,

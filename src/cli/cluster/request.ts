@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { Change } from "../../domain/manual/change.ts";
 import type { Annotations } from "../../client/requests/manual-runs.ts";
 import { openBackfill } from "../../client/view/runs.ts";
-import { waitingTriggers, waitOf } from "../../client/view/waiting.ts";
+import { waitingTriggers, waitOf, whyWaiting } from "../../client/view/waiting.ts";
 import { triggeredJob, type Manual } from "../../domain/manual/manual.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, isKubeError } from "../../kube/errors.ts";
@@ -69,7 +69,10 @@ export async function request(
 const STATUS_MS = 3_000;
 const LOOK_MS = 200;
 
-/** After a request: says why it waits, or that no operator takes it. */
+/**
+ * After a request: says that no operator takes it. If something was in the way before, it waits a moment for the reason.
+ * @param object from before the request
+ */
 export async function tellAnswer(
   cluster: Cluster,
   object: LockedCronJob,
@@ -77,9 +80,10 @@ export async function tellAnswer(
   io: Io,
 ): Promise<void> {
   if (await warnIfUnheard(cluster, [object], io)) return;
-  const end = io.now() + STATUS_MS;
+  const { active = [], waiting = [] } = object.status ?? {};
+  if (active.length + waiting.length === 0 && whyWaiting(object) === undefined) return;
   try {
-    for (;;) {
+    for (let ms = 0; ms < STATUS_MS; ms += LOOK_MS) {
       const seen = await readSeen(cluster.client, object.metadata);
       const backfill = kind === "backfill" ? openBackfill(seen) : undefined;
       const job = backfill?.job ?? triggeredJob(object.metadata.name, id);
@@ -87,7 +91,7 @@ export async function tellAnswer(
       const isOpen = backfill ? !hasBegun : waitingTriggers(seen).some((one) => one.id === id);
       const wait = isOpen ? waitOf(seen.object, job) : undefined;
       if (wait !== undefined) await io.out(`It waits: ${wait.message}\n`);
-      if (wait !== undefined || !isOpen || io.now() >= end) return;
+      if (wait !== undefined || !isOpen) return;
       await sleep(LOOK_MS);
     }
   } catch (error) {

@@ -217,7 +217,9 @@ export interface PolicyInput {
 export function gateInput({ s, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
   const { now, schedule, jobs, clusterPause, mutexes, mutexQueues } = s;
   const skips = owner.spec.concurrencyPolicy === "Skip";
-  const lingering = skips ? new Set(ledger.runs.filter((run) => hasPodLeft(s, run)).map(({ runId }) => runId)) : undefined;
+  const lingering = skips
+    ? new Set(ledger.runs.filter((run) => hasPodLeft(s, run)).map(({ runId }) => runId))
+    : undefined;
   return { now, owner, schedule, ledger, jobs, clusterPause, mutexes, mutexQueues, lingering };
 }
 

@@ -26,7 +26,9 @@ export function activeRuns(run: Candidate, input: GateInput): Answer {
   // A run whose Job is being created may still be given up, and one whose Job is over may have no pod left.
   const isSure = wait.reason !== Reason.LaunchInProgress || blocker.waiting !== undefined;
   if (run.policy !== "Skip" || blocker !== scheduled || !isSure) return { is: "wait", ...wait };
-  const behind = input.jobs.find(({ name, outcome }) => name === blocker.jobName && !outcome);
+  const behind = blocker.ended
+    ? undefined
+    : input.jobs.find(({ name, outcome }) => name === blocker.jobName && !outcome);
   return { is: "skip", reason: Reason.JobAlreadyActive, message: wait.message, behind };
 }
 
@@ -97,7 +99,8 @@ function behindCronJob({ policy }: Candidate, { owner }: GateInput): Answer {
   const job = jobInTheWay(owner);
   if (job === undefined) return OPEN;
   const wait = onJob(job.name, Reason.JobAlreadyActive, "of the CronJob is still active");
-  if (policy === "Skip") return { is: "skip", reason: wait.reason, message: wait.message, behind: job };
+  if (policy === "Skip")
+    return { is: "skip", reason: wait.reason, message: wait.message, behind: job };
   return {
     is: "wait",
     ...wait,

@@ -24,7 +24,8 @@ export function mutexesFree({ claim }: Candidate, { owner, mutexQueues, now }: G
     is: "wait",
     reason,
     message,
-    on: { kind: "Mutex", name }, until: until + 1,
+    on: { kind: "Mutex", name },
+    until: until + 1,
     endsWhen,
     isRetried: true,
   };

@@ -106,7 +106,10 @@ export function queuedTriggers({
 }
 
 /** All triggers, each once. One whose changes the spec does not allow is not valid. */
-export function triggersOf(owner: LockedCronJob, isOpen = (_id: string): boolean => true): Parsed<Trigger>[] {
+export function triggersOf(
+  owner: LockedCronJob,
+  isOpen = (_id: string): boolean => true,
+): Parsed<Trigger>[] {
   const [single, queued] = [triggerOf(owner), queuedTriggers(owner)];
   const isQueued =
     single?.ok === true &&

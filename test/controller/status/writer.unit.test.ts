@@ -56,10 +56,7 @@ function setUp(
     recheckAt: undefined as number | undefined,
     alarm: undefined as number | undefined,
     live: undefined as ReturnType<typeof aRecord> | undefined,
-    setbacks: {} as Record<
-      string,
-      { message: string; since?: number }
-    >,
+    setbacks: {} as Record<string, { message: string; since?: number }>,
   };
   const writes: Write[] = [];
   const steps: string[] = [];
@@ -84,6 +81,7 @@ function setUp(
         cached: () => o.ledger && aRecord(o.ledger),
         read: async () => world.live ?? (o.ledger && aRecord(o.ledger)),
       },
+      mutexes: { queuesFor: () => undefined },
       setbacks: { electionWait: () => undefined, of: () => world.setbacks[replica] },
       hasPods: () => false,
       alarms: {

@@ -124,7 +124,11 @@ describe("a trigger", () => {
     ],
     [
       "works while it is suspended",
-      { ...idle, owner: asked({ [TRIGGER_ANNOTATION]: "t1" }, { suspend: true }), ledger: present(aLedger({ lastTick: NOON, suspended: true })) },
+      {
+        ...idle,
+        owner: asked({ [TRIGGER_ANNOTATION]: "t1" }, { suspend: true }),
+        ledger: present(aLedger({ lastTick: NOON, suspended: true })),
+      },
       launched,
     ],
     ["waits while a run is active", { ...active, owner }, { do: "nothing", reason: "NotDue" }],
@@ -146,11 +150,7 @@ describe("a trigger", () => {
       { ...active, owner: asked({ [TRIGGER_ANNOTATION]: "t1" }, { concurrencyPolicy: "Replace" }) },
       { do: "stop", reason: "Replaced" },
     ],
-    [
-      "goes after a tick that is due",
-      { owner },
-      { do: "launch", reason: "Due" },
-    ],
+    ["goes after a tick that is due", { owner }, { do: "launch", reason: "Due" }],
     [
       "with a policy that there is not is named, and keeps no tick from running",
       {

@@ -245,7 +245,10 @@ describe("behind an active run, the next one", () => {
   };
   const skipped = miss("JobAlreadyActive", NOON, 1, { event: alreadyActive("Skip") });
   const recording = waits("LaunchInProgress", "its end is being recorded");
-  const skippedFor = (text: string) => ({ ...skipped, event: { ...alreadyActive("Skip"), message: expect.stringContaining(text) } });
+  const skippedFor = (text: string) => ({
+    ...skipped,
+    event: { ...alreadyActive("Skip"), message: expect.stringContaining(text) },
+  });
   const replace = { ...active, ...policy("Replace"), passOver };
   checkWhole([
     [

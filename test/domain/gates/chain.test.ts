@@ -18,7 +18,8 @@ const trigger = { [TRIGGER_ANNOTATION]: "t1" };
 const manual = { id: "t0", kind: "trigger" } as const;
 const yesterday = backfill(NOON - 24 * HOUR, NOON - 23 * HOUR);
 const all = { annotations: { ...trigger, ...yesterday } };
-const reasonsIn = (world: World) => statusIn(world).waiting?.map(({ source, reason }) => `${source} ${reason}`);
+const reasonsIn = (world: World) =>
+  statusIn(world).waiting?.map(({ source, reason }) => `${source} ${reason}`);
 
 describe("status.waiting", () => {
   it("is absent when no run waits", () => {
@@ -28,11 +29,24 @@ describe("status.waiting", () => {
 
   it("says of each source which run waits, on what, and what ends the wait", () => {
     const name = "report-29454420";
-    const wait = { reason: "JobAlreadyActive", message: `Job ${name} is still active`, on: { kind: "Job", name }, endsWhen: "JobEnds" };
-    expect(statusIn({ ...behind(), ...all, spec: { startingDeadlineSeconds: 60 } }).waiting).toEqual([
+    const wait = {
+      reason: "JobAlreadyActive",
+      message: `Job ${name} is still active`,
+      on: { kind: "Job", name },
+      endsWhen: "JobEnds",
+    };
+    expect(
+      statusIn({ ...behind(), ...all, spec: { startingDeadlineSeconds: 60 } }).waiting,
+    ).toEqual([
       { source: "Schedule", scheduledTime: at(NOON), until: at(NOON + 60_000), ...wait },
       { source: "Trigger", request: "t1", job: triggeredJob("report", "t1"), ...wait },
-      { source: "Backfill", request: "b1", scheduledTime: at(NOON - 24 * HOUR), job: expect.stringMatching(/^report-b/), ...wait },
+      {
+        source: "Backfill",
+        request: "b1",
+        scheduledTime: at(NOON - 24 * HOUR),
+        job: expect.stringMatching(/^report-b/),
+        ...wait,
+      },
     ]);
   });
 
@@ -40,14 +54,28 @@ describe("status.waiting", () => {
     ["AtLeastKept", behind({ ended: true, keptUntil: NOON + HOUR })],
     ["ClusterPaused", { clusterPause: { until: Infinity } }],
     ["MutexNotAllowed", { mutexes: { ok: false, reason: "MutexNotAllowed", message: "no" } }],
-    ["LockHeld", { electionWait: { reason: "LockHeld", message: "held", on: { kind: "Redis", name: "key" }, endsWhen: "BackendAnswers" } }],
+    [
+      "LockHeld",
+      {
+        electionWait: {
+          reason: "LockHeld",
+          message: "held",
+          on: { kind: "Redis", name: "key" },
+          endsWhen: "BackendAnswers",
+        },
+      },
+    ],
   ])("has the same reason %s for all sources", (reason, world) => {
-    expect(reasonsIn({ ...all, ...world })).toEqual(["Schedule", "Trigger", "Backfill"].map((source) => `${source} ${reason}`));
+    expect(reasonsIn({ ...all, ...world })).toEqual(
+      ["Schedule", "Trigger", "Backfill"].map((source) => `${source} ${reason}`),
+    );
   });
 
   it("stays the same while the times of a suspension pass, and lets manual runs go", () => {
     const world = { ...all, spec: { suspend: true }, ledger: { suspended: true } };
-    expect(statusIn(world).waiting).toMatchObject([{ reason: "Suspended", scheduledTime: at(NOON), endsWhen: "UserActs" }]);
+    expect(statusIn(world).waiting).toMatchObject([
+      { reason: "Suspended", scheduledTime: at(NOON), endsWhen: "UserActs" },
+    ]);
     expect(statusIn({ ...world, now: NOON + 5 * HOUR }).waiting).toEqual(statusIn(world).waiting);
   });
 
@@ -57,15 +85,23 @@ describe("status.waiting", () => {
     const run = aRun({ attempts: [], lock: { mutexes: ["team/db"] }, waiting });
     const ledger = { lastTick: NOON, runs: [run] };
     expect(statusIn({ ledger, ...heldByOther() }).waiting).toMatchObject([
-      { job: run.jobName, message: "mutex team/db is held by Job other-29 of team/other", until: at(NOON + HOUR) },
+      {
+        job: run.jobName,
+        message: "mutex team/db is held by Job other-29 of team/other",
+        until: at(NOON + HOUR),
+      },
     ]);
     expect(statusIn({ ledger }).waiting).toBeUndefined();
   });
 
   it.each(["Skip", "late"])("a miss behind a kept lock (%s) calls no Job active", (how) => {
-    const spec = how === "Skip" ? { concurrencyPolicy: "Skip" as const } : { startingDeadlineSeconds: 0 };
+    const spec =
+      how === "Skip" ? { concurrencyPolicy: "Skip" as const } : { startingDeadlineSeconds: 0 };
     const step = stepIn({ ...behind({ ended: true, keptUntil: NOON + HOUR }), spec });
-    expect(step).toMatchObject({ do: "miss", message: expect.stringContaining("lock.atLeastSeconds") });
+    expect(step).toMatchObject({
+      do: "miss",
+      message: expect.stringContaining("lock.atLeastSeconds"),
+    });
     expect(JSON.stringify(step)).not.toMatch(/still active|is running/);
   });
 });
@@ -73,7 +109,13 @@ describe("status.waiting", () => {
 describe("one more gate in the chain", () => {
   const gates = GATES as Gate[];
   const count = gates.length;
-  const forEver: Gate = () => ({ is: "wait", reason: "Frozen" as Reason, message: "the books are frozen", on: { kind: "Lease", name: "freeze" }, endsWhen: "UserActs" });
+  const forEver: Gate = () => ({
+    is: "wait",
+    reason: "Frozen" as Reason,
+    message: "the books are frozen",
+    on: { kind: "Lease", name: "freeze" },
+    endsWhen: "UserActs",
+  });
   afterEach(() => void gates.splice(count));
   const decided = { lastTick: NOON };
   const SOURCES: [string, World][] = [
@@ -83,18 +125,27 @@ describe("one more gate in the chain", () => {
     ["a claimed run", { ledger: { ...decided, runs: [aRun()] } }],
   ];
 
-  it.each(SOURCES)("holds %s back, and the status, the command and the page say why", (_, world) => {
-    expect(stepIn(world).do).not.toBe("nothing");
-    gates.push(forEver);
-    expect(stepIn(world).do).toBe("nothing");
-    const { owner, ledger, now } = factsOf(world);
-    const object = { ...owner, status: statusIn(world) };
-    expect(object.status.waiting).toMatchObject([{ reason: "Frozen" }]);
-    expect(statusText(object, { jobs: [], pods: [], warnings: [] }, now)).toMatch(/Waiting .*the books are frozen/);
-    expect(runsOf({ object, ledger, history: EMPTY }, now)).toContainEqual(
-      expect.objectContaining({ state: "Waiting", reason: "Frozen", message: "the books are frozen" }),
-    );
-  });
+  it.each(SOURCES)(
+    "holds %s back, and the status, the command and the page say why",
+    (_, world) => {
+      expect(stepIn(world).do).not.toBe("nothing");
+      gates.push(forEver);
+      expect(stepIn(world).do).toBe("nothing");
+      const { owner, ledger, now } = factsOf(world);
+      const object = { ...owner, status: statusIn(world) };
+      expect(object.status.waiting).toMatchObject([{ reason: "Frozen" }]);
+      expect(statusText(object, { jobs: [], pods: [], warnings: [] }, now)).toMatch(
+        /Waiting .*the books are frozen/,
+      );
+      expect(runsOf({ object, ledger, history: EMPTY }, now)).toContainEqual(
+        expect.objectContaining({
+          state: "Waiting",
+          reason: "Frozen",
+          message: "the books are frozen",
+        }),
+      );
+    },
+  );
 
   it.each(SOURCES)("does not keep the overdue alarm quiet about %s", (_, world) => {
     gates.push(forEver);
@@ -109,22 +160,46 @@ describe("one more gate in the chain", () => {
 describe("a manual run costs no scheduled time", () => {
   it("Skip waits behind it, and skips behind a scheduled run", () => {
     const spec = { concurrencyPolicy: "Skip" } as const;
-    expect(stepIn({ ...behind({ manual }), spec })).toMatchObject({ do: "nothing", reason: "JobAlreadyActive" });
+    expect(stepIn({ ...behind({ manual }), spec })).toMatchObject({
+      do: "nothing",
+      reason: "JobAlreadyActive",
+    });
     expect(stepIn({ ...behind(), spec }).do).toBe("miss");
   });
 
   it("if its Job is refused, it is given up when a time is due that it would block", () => {
-    const refusal = { reason: "Invalid", message: "too long", at: NOON - 1_000, retryAt: NOON + 59_000, count: 9 };
-    const ledger = { runs: [aRun({ tick: NOON - HOUR, manual, refusal, attempts: [anAttempt({ settled: true })] })] };
-    expect(stepIn({ ledger })).toMatchObject({ do: "abandon", reason: "CreateRefused", missed: false });
+    const refusal = {
+      reason: "Invalid",
+      message: "too long",
+      at: NOON - 1_000,
+      retryAt: NOON + 59_000,
+      count: 9,
+    };
+    const ledger = {
+      runs: [
+        aRun({ tick: NOON - HOUR, manual, refusal, attempts: [anAttempt({ settled: true })] }),
+      ],
+    };
+    expect(stepIn({ ledger })).toMatchObject({
+      do: "abandon",
+      reason: "CreateRefused",
+      missed: false,
+    });
     expect(stepIn({ ledger, now: NOON - 1 }).do).toBe("nothing");
-    expect(stepIn({ ledger, spec: { concurrencyPolicy: "Allow" } })).toMatchObject({ do: "launch", tick: NOON });
-    expect(stepIn({ ledger: { ...ledger, suspended: true }, spec: { suspend: true } }).do).toBe("nothing");
+    expect(stepIn({ ledger, spec: { concurrencyPolicy: "Allow" } })).toMatchObject({
+      do: "launch",
+      tick: NOON,
+    });
+    expect(stepIn({ ledger: { ...ledger, suspended: true }, spec: { suspend: true } }).do).toBe(
+      "nothing",
+    );
   });
 
   it("but a schedule that leaves no gap lets every other run be a trigger's", () => {
     const after = (job: string, now: number) => {
-      const lines = [lineOf({ tick: NOON - HOUR, outcome: "Succeeded", reason: "", replica: "", job })];
+      const lines = [
+        lineOf({ tick: NOON - HOUR, outcome: "Succeeded", reason: "", replica: "", job }),
+      ];
       return stepIn({ annotations: trigger, ledger: { past: { count: 1, lines } }, now }).reason;
     };
     expect(after("report-29454420", NOON)).toBe("Due");
@@ -145,18 +220,32 @@ describe("a time that has not run when a backfill asks for it", () => {
   });
 
   it("is started by the schedule if it is the next one of the backfill, which goes past it", () => {
-    expect(stepIn({ now, annotations, spec: queue })).toMatchObject({ do: "launch", tick: NOON, backfill: "b1" });
+    expect(stepIn({ now, annotations, spec: queue })).toMatchObject({
+      do: "launch",
+      tick: NOON,
+      backfill: "b1",
+    });
     const claimed = claim(factsOf().ledger, { ...aRun(), by: "me/1", backfill: "b1" });
     expect(claimed).toMatchObject({ lastTick: NOON, backfill: { id: "b1", cursor: NOON } });
   });
 
   it("is else left to the backfill, as far as its range goes", () => {
     const left = { do: "miss", reason: "Backfill", event: { type: "Normal" } };
-    expect(stepIn({ now, annotations })).toMatchObject({ ...left, tick: NOON + 2 * HOUR, count: 3 });
-    expect(stepIn({ now, annotations: backfill(NOON - HOUR, NOON + HOUR), spec: queue })).toMatchObject({ ...left, tick: NOON + HOUR, count: 2 });
+    expect(stepIn({ now, annotations })).toMatchObject({
+      ...left,
+      tick: NOON + 2 * HOUR,
+      count: 3,
+    });
+    expect(
+      stepIn({ now, annotations: backfill(NOON - HOUR, NOON + HOUR), spec: queue }),
+    ).toMatchObject({ ...left, tick: NOON + HOUR, count: 2 });
   });
 
   it("takes no time with it that is before the range", () => {
-    expect(stepIn({ now, annotations: backfill(NOON + HOUR, NOON + 2 * HOUR) })).toMatchObject({ do: "miss", reason: "Superseded", tick: NOON });
+    expect(stepIn({ now, annotations: backfill(NOON + HOUR, NOON + 2 * HOUR) })).toMatchObject({
+      do: "miss",
+      reason: "Superseded",
+      tick: NOON,
+    });
   });
 });

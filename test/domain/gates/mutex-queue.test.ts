@@ -18,26 +18,39 @@ const waiter = (name: string, since: number, mutexes: string[], until = NOON + H
 
 function queuesOf(runs: Record<string, Run>, states: Record<string, Partial<MutexState>> = {}) {
   return {
-    waiters: waitersIn(Object.entries(runs).map(([name, run]) => [`team/${name}`, { runs: [run] }])),
-    states: new Map(Object.entries(states).map(([name, state]) => [`team/${name}`, { token: 1, ...state }])),
+    waiters: waitersIn(
+      Object.entries(runs).map(([name, run]) => [`team/${name}`, { runs: [run] }]),
+    ),
+    states: new Map(
+      Object.entries(states).map(([name, state]) => [`team/${name}`, { token: 1, ...state }]),
+    ),
   };
 }
 
-function whoMayGo(runs: Record<string, Run>, states?: Record<string, Partial<MutexState>>): string[] {
+function whoMayGo(
+  runs: Record<string, Run>,
+  states?: Record<string, Partial<MutexState>>,
+): string[] {
   const queues = queuesOf(runs, states);
-  return Object.keys(runs).filter((name) => blockerOf(`team/${name}`, runs[name]!, queues, NOON) === undefined);
+  return Object.keys(runs).filter(
+    (name) => blockerOf(`team/${name}`, runs[name]!, queues, NOON) === undefined,
+  );
 }
 
 const held = { holder: OTHER_HOLDER, run: {} };
 
 describe("of the runs that wait for a mutex", () => {
   it("the oldest goes first, and at the same time the first by name", () => {
-    expect(whoMayGo({ x: waiter("x", 2, ["a"]), y: waiter("y", 1, ["a"]), z: waiter("z", 3, ["b"]) })).toEqual(["y", "z"]);
+    expect(
+      whoMayGo({ x: waiter("x", 2, ["a"]), y: waiter("y", 1, ["a"]), z: waiter("z", 3, ["b"]) }),
+    ).toEqual(["y", "z"]);
     expect(whoMayGo({ y: waiter("y", 1, ["a"]), x: waiter("x", 1, ["a"]) })).toEqual(["x"]);
   });
 
   it("none passes an older one that waits for another mutex, too", () => {
-    expect(whoMayGo({ x: waiter("x", 1, ["a", "b"]), y: waiter("y", 2, ["a"]) }, { b: held })).toEqual([]);
+    expect(
+      whoMayGo({ x: waiter("x", 1, ["a", "b"]), y: waiter("y", 2, ["a"]) }, { b: held }),
+    ).toEqual([]);
   });
 
   it("one that holds a mutex already goes on, or both would wait for ever", () => {
@@ -47,17 +60,24 @@ describe("of the runs that wait for a mutex", () => {
   });
 
   it("one whose time is over holds up no other", () => {
-    expect(whoMayGo({ x: waiter("x", 1, ["a"], NOON - 1), y: waiter("y", 2, ["a"]) })).toContain("y");
+    expect(whoMayGo({ x: waiter("x", 1, ["a"], NOON - 1), y: waiter("y", 2, ["a"]) })).toContain(
+      "y",
+    );
   });
 
   it("those of one job keep the order of its ledger, whatever the clocks said", () => {
     const runs = [waiter("first", 2, ["a"]), waiter("second", 1, ["a"])];
-    expect(waitersIn([["team/x", { runs }]]).map(({ holder }) => holder)).toEqual(runs.map((run) => holderOf("team/x", run.lockValue)));
+    expect(waitersIn([["team/x", { runs }]]).map(({ holder }) => holder)).toEqual(
+      runs.map((run) => holderOf("team/x", run.lockValue)),
+    );
   });
 
   it("those far back name no run, so that a hand-over does not change their status", () => {
-    const runs = Object.fromEntries([1, 2, 3, 4, 5, 6, 7].map((n) => [`j${n}`, waiter(`j${n}`, n, ["a"])]));
-    const messageOf = (name: string) => blockerOf(`team/${name}`, runs[name]!, queuesOf(runs, { a: held }), NOON)?.message;
+    const runs = Object.fromEntries(
+      [1, 2, 3, 4, 5, 6, 7].map((n) => [`j${n}`, waiter(`j${n}`, n, ["a"])]),
+    );
+    const messageOf = (name: string) =>
+      blockerOf(`team/${name}`, runs[name]!, queuesOf(runs, { a: held }), NOON)?.message;
     expect(messageOf("j1")).toContain("Job other-29");
     expect(messageOf("j7")).toBe("older runs wait for mutex team/a");
   });
@@ -67,7 +87,11 @@ describe("an older waiter that does not take its free mutexes", () => {
   const report = waiter("report", 2, ["a"]);
   const ledger = { lastTick: NOON, runs: [report] };
   const stepAfter = (ms: number, states = {}) =>
-    stepIn({ ledger, mutexQueues: queuesOf({ x: waiter("x", 1, ["a", "b"]), report }, states), askedForMs: () => ms });
+    stepIn({
+      ledger,
+      mutexQueues: queuesOf({ x: waiter("x", 1, ["a", "b"]), report }, states),
+      askedForMs: () => ms,
+    });
 
   it("is passed after 15 seconds", () => {
     expect(stepAfter(14_999)).toMatchObject({ do: "nothing", at: NOON + 2_000 });
@@ -80,7 +104,8 @@ describe("an older waiter that does not take its free mutexes", () => {
   });
 
   it("is itself overdue", () => {
-    const awaited = (states = {}) => awaitedRequest(factsOf({ ledger, mutexQueues: queuesOf({ report }, states) }));
+    const awaited = (states = {}) =>
+      awaitedRequest(factsOf({ ledger, mutexQueues: queuesOf({ report }, states) }));
     expect(awaited()).toContain(report.jobName);
     expect(awaited({ a: held })).toBeUndefined();
   });

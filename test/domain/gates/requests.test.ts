@@ -1,10 +1,22 @@
 import { describe, expect, it } from "vitest";
-import { QUEUED_TRIGGER_PREFIX, STOP_ANNOTATION, TAKEN_ANNOTATION, TRIGGER_ANNOTATION, TRIGGER_BY_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../../src/api/names.ts";
+import {
+  QUEUED_TRIGGER_PREFIX,
+  STOP_ANNOTATION,
+  TAKEN_ANNOTATION,
+  TRIGGER_ANNOTATION,
+  TRIGGER_BY_ANNOTATION,
+  TRIGGER_POLICY_ANNOTATION,
+} from "../../../src/api/names.ts";
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import { runRequested } from "../../../src/client/requests/manual-runs.ts";
 import { stopRequested } from "../../../src/client/requests/stop.ts";
 import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
-import { afterTaken, digestOf, withDropped, withRequest } from "../../../src/domain/ledger/requests-done.ts";
+import {
+  afterTaken,
+  digestOf,
+  withDropped,
+  withRequest,
+} from "../../../src/domain/ledger/requests-done.ts";
 import { MAX_QUEUED, triggeredJob } from "../../../src/domain/manual/manual.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { backfill, behind, stepIn } from "./world.ts";
@@ -14,10 +26,16 @@ const annotated = (annotations: Record<string, string>) => aLockedCronJob({}, { 
 const trigger = (id: string) => ({ kind: "trigger", id }) as const;
 
 /** As the API server applies the patch of the command, which has read `seen`. */
-function asked(object: LockedCronJob, id: string, { override = false, now = NOON, seen = object } = {}): LockedCronJob {
+function asked(
+  object: LockedCronJob,
+  id: string,
+  { override = false, now = NOON, seen = object } = {},
+): LockedCronJob {
   const { annotations } = runRequested(seen, { id, override, changes: {} }, now).body;
   const merged = Object.entries({ ...object.metadata.annotations, ...annotations });
-  return annotated(Object.fromEntries(merged.filter((entry): entry is [string, string] => entry[1] !== null)));
+  return annotated(
+    Object.fromEntries(merged.filter((entry): entry is [string, string] => entry[1] !== null)),
+  );
 }
 
 describe("triggers of the command", () => {
@@ -27,12 +45,18 @@ describe("triggers of the command", () => {
     const owner = ids.reduce((object, id, i) => asked(object, id, { now: NOON + i, seen }), seen);
     const started: string[] = [];
     let ledger = idle;
-    for (let step = stepIn({ owner, ledger }); step.do === "launch"; step = stepIn({ owner, ledger })) {
+    for (
+      let step = stepIn({ owner, ledger });
+      step.do === "launch";
+      step = stepIn({ owner, ledger })
+    ) {
       started.push(step.manual!.id);
       ledger = withRequest(ledger, step.manual!, step.tick);
     }
     expect(started).toEqual(ids);
-    expect(Object.values(afterTaken(owner, ledger)).filter((value) => value === null)).toHaveLength(30);
+    expect(Object.values(afterTaken(owner, ledger)).filter((value) => value === null)).toHaveLength(
+      30,
+    );
   });
 
   it("replace no request of kubectl", () => {
@@ -41,14 +65,21 @@ describe("triggers of the command", () => {
   });
 
   it("are refused when too many wait", () => {
-    const full = Array.from({ length: MAX_QUEUED }, (_, i) => [`${QUEUED_TRIGGER_PREFIX}${i}`, `t${i}`]);
-    expect(() => asked(annotated(Object.fromEntries(full)), "one more")).toThrow("100 triggers wait already");
+    const full = Array.from({ length: MAX_QUEUED }, (_, i) => [
+      `${QUEUED_TRIGGER_PREFIX}${i}`,
+      `t${i}`,
+    ]);
+    expect(() => asked(annotated(Object.fromEntries(full)), "one more")).toThrow(
+      "100 triggers wait already",
+    );
   });
 
   it("go on behind one that is not valid, which gets a warning", () => {
     const owner = asked(annotated({ [`${QUEUED_TRIGGER_PREFIX}0`]: "{" }), "t1");
     expect(stepIn({ owner, ledger: idle })).toMatchObject({ manual: { id: "t1" } });
-    expect(stepIn({ owner, ledger: withRequest(idle, trigger("t1"), 0) }).event?.message).toContain("trigger.0");
+    expect(stepIn({ owner, ledger: withRequest(idle, trigger("t1"), 0) }).event?.message).toContain(
+      "trigger.0",
+    );
   });
 
   it("can be stopped while they wait", () => {
@@ -57,7 +88,11 @@ describe("triggers of the command", () => {
     const { body } = stopRequested({ object: waiting, ledger: idle }, { run: jobName }, NOON);
     expect(body?.annotations).toEqual({ [STOP_ANNOTATION]: jobName });
     const owner = annotated({ ...waiting.metadata.annotations, [STOP_ANNOTATION]: jobName });
-    expect(stepIn({ owner, ledger: idle })).toMatchObject({ do: "dropRequest", reason: "StopRequested", jobName });
+    expect(stepIn({ owner, ledger: idle })).toMatchObject({
+      do: "dropRequest",
+      reason: "StopRequested",
+      jobName,
+    });
     expect(stepIn({ owner, ledger: withDropped(idle, trigger("t1")) }).do).toBe("nothing");
   });
 });
@@ -69,7 +104,9 @@ describe("the option Override", () => {
     const owner = asked(asked(aLockedCronJob(), "t1"), "t2", { override: true, now: NOON + 1 });
     expect(stepIn({ owner, jobs, ledger })).toMatchObject({ manual: { id: "t2" }, beside: true });
     const next = annotated({ ...owner.metadata.annotations, [TRIGGER_ANNOTATION]: "t3" });
-    expect(stepIn({ owner: next, jobs, ledger: { ...ledger, triggers: ["t2"] } }).do).toBe("nothing");
+    expect(stepIn({ owner: next, jobs, ledger: { ...ledger, triggers: ["t2"] } }).do).toBe(
+      "nothing",
+    );
   });
 
   it("in its own annotation is removed when its trigger is taken, and not before", () => {
@@ -77,38 +114,65 @@ describe("the option Override", () => {
     const taken = { [TAKEN_ANNOTATION]: digestOf(trigger("t1")) };
     const after = aLedger({ triggers: ["t1"] });
     expect(afterTaken(annotated(annotations), idle)).toEqual({});
-    expect(afterTaken(annotated(annotations), after)).toEqual({ ...taken, [TRIGGER_POLICY_ANNOTATION]: null });
+    expect(afterTaken(annotated(annotations), after)).toEqual({
+      ...taken,
+      [TRIGGER_POLICY_ANNOTATION]: null,
+    });
     // A person has set it for the next trigger.
     expect(afterTaken(annotated({ ...annotations, ...taken }), after)).toEqual({});
     const ofOldCommand = { ...annotations, ...taken, [TRIGGER_BY_ANNOTATION]: '{"id":"t1"}' };
-    expect(afterTaken(annotated(ofOldCommand), after)).toEqual({ [TRIGGER_POLICY_ANNOTATION]: null });
+    expect(afterTaken(annotated(ofOldCommand), after)).toEqual({
+      [TRIGGER_POLICY_ANNOTATION]: null,
+    });
   });
 });
 
 describe("a request that is replaced in its annotation", () => {
   /** The copy of a replica that has seen these versions. */
   const seen = (...versions: Record<string, string>[]) =>
-    versions.map(annotated).reduce<LockedCronJob | undefined>((known, next) => keptOfLockedCronJob(next, known), undefined)!;
+    versions
+      .map(annotated)
+      .reduce<LockedCronJob | undefined>(
+        (known, next) => keptOfLockedCronJob(next, known),
+        undefined,
+      )!;
   const ids = (...all: string[]) => seen(...all.map((id) => ({ [TRIGGER_ANNOTATION]: id })));
 
   it("is recorded once, and then the newest one starts", () => {
     const owner = ids("t1", "t2", "t3");
-    const dropped = (id: string) => ({ do: "dropRequest", reason: "Superseded", request: trigger(id) });
+    const dropped = (id: string) => ({
+      do: "dropRequest",
+      reason: "Superseded",
+      request: trigger(id),
+    });
     expect(stepIn({ owner, ledger: idle })).toMatchObject(dropped("t1"));
     const ledger = withDropped(idle, trigger("t1"));
     expect(stepIn({ owner, ledger })).toMatchObject(dropped("t2"));
-    expect(stepIn({ owner, ledger: withDropped(ledger, trigger("t2")) })).toMatchObject({ do: "launch", manual: { id: "t3" } });
+    expect(stepIn({ owner, ledger: withDropped(ledger, trigger("t2")) })).toMatchObject({
+      do: "launch",
+      manual: { id: "t3" },
+    });
   });
 
   it("is not recorded if it has run, has come back, or was removed", () => {
-    expect(stepIn({ owner: ids("t1", "t2"), ledger: { ...idle, triggers: ["t1"] } }).do).toBe("launch");
-    expect(stepIn({ owner: ids("t1", "t2", "t1"), ledger: idle })).toMatchObject({ request: { id: "t2" } });
-    expect(stepIn({ owner: seen({ [TRIGGER_ANNOTATION]: "t1" }, {}), ledger: idle }).do).toBe("nothing");
+    expect(stepIn({ owner: ids("t1", "t2"), ledger: { ...idle, triggers: ["t1"] } }).do).toBe(
+      "launch",
+    );
+    expect(stepIn({ owner: ids("t1", "t2", "t1"), ledger: idle })).toMatchObject({
+      request: { id: "t2" },
+    });
+    expect(stepIn({ owner: seen({ [TRIGGER_ANNOTATION]: "t1" }, {}), ledger: idle }).do).toBe(
+      "nothing",
+    );
   });
 
   it("is recorded with the times that a backfill had left", () => {
-    const owner = seen(backfill(NOON - 5 * HOUR, NOON - HOUR), backfill(NOON - HOUR, NOON - HOUR, "b2"));
-    const upTo = (cursor: number) => stepIn({ owner, ledger: { ...idle, backfill: { id: "b1", cursor } } });
+    const owner = seen(
+      backfill(NOON - 5 * HOUR, NOON - HOUR),
+      backfill(NOON - HOUR, NOON - HOUR, "b2"),
+    );
+    const upTo = (cursor: number) =>
+      stepIn({ owner, ledger: { ...idle, backfill: { id: "b1", cursor } } });
     expect(upTo(NOON - 4 * HOUR)).toMatchObject({ do: "dropRequest", tick: NOON - HOUR, count: 3 });
     expect(upTo(NOON - HOUR)).toMatchObject({ do: "launch", manual: { id: "b2" } });
   });

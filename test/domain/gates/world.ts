@@ -6,17 +6,36 @@ import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import type { StatusFacts } from "../../../src/domain/status/conditions.ts";
 import { buildStatus } from "../../../src/domain/status/status.ts";
-import { aJobView, aLedger, aLockedCronJob, aStartedRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
+import {
+  aJobView,
+  aLedger,
+  aLockedCronJob,
+  aStartedRun,
+  at,
+  HOUR,
+  NOON,
+} from "../../../tools/samples/objects.ts";
 import { aSnapshot, present } from "../../builders/snapshot.ts";
 
-export interface World extends Partial<Omit<StatusFacts, "ledger">>, Partial<Pick<Snapshot, "askedForMs">> {
+export interface World
+  extends Partial<Omit<StatusFacts, "ledger">>, Partial<Pick<Snapshot, "askedForMs">> {
   spec?: Partial<LockedCronJobSpec>;
   annotations?: Record<string, string>;
   ledger?: Partial<Ledger>;
 }
 
-export function factsOf({ spec, annotations = {}, ledger, ...rest }: World = {}): StatusFacts & { ledger: Ledger } {
-  const conditions = [{ type: "Suspended", status: "False" as const, reason: "", message: "", lastTransitionTime: at(0) }];
+export function factsOf({ spec, annotations = {}, ledger, ...rest }: World = {}): StatusFacts & {
+  ledger: Ledger;
+} {
+  const conditions = [
+    {
+      type: "Suspended",
+      status: "False" as const,
+      reason: "",
+      message: "",
+      lastTransitionTime: at(0),
+    },
+  ];
   const owner = rest.owner ?? { ...aLockedCronJob(spec, { annotations }), status: { conditions } };
   return {
     owner,
@@ -37,7 +56,9 @@ export function stepIn(world: World) {
 export const statusIn = (world: World) => buildStatus(factsOf(world));
 
 /** The run of eleven o'clock is active. */
-export function behind(fields: Partial<Run> = {}): Pick<World, "jobs"> & { ledger: Partial<Ledger> } {
+export function behind(
+  fields: Partial<Run> = {},
+): Pick<StatusFacts, "jobs"> & { ledger: Partial<Ledger> } {
   const run = aStartedRun({ tick: NOON - HOUR, ...fields });
   const job = aJobView({ name: run.jobName, runId: run.runId, hasLaunchFinalizer: false });
   return { ledger: { runs: [run] }, jobs: [job] };

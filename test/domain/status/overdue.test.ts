@@ -111,7 +111,7 @@ describe("a run is not overdue", () => {
     ],
     [
       "while it waits for a mutex",
-      { ...claimed({ attempts: [], waiting: { ...waiting, on } }), now: NOON + 2 * HOUR },
+      { ...claimed({ attempts: [], waiting: { ...waiting, on } }), now: NOON + HOUR },
     ],
     ["when its Job exists", { ...claimed(), jobs: [aJobView()] }],
     ["in a suspension", { spec: { suspend: true } }],

@@ -54,7 +54,12 @@ describe("the schedule", () => {
     const ledger = aLedger({ lastTick: NOON, runs: [aStartedRun()] });
     const ready = (spec = {}) =>
       conditionOf(
-        statusOf({ owner: report({ schedule: "0 * * * *", ...spec }), ledger, jobs: [aJobView()], now: NOON + HOUR }),
+        statusOf({
+          owner: report({ schedule: "0 * * * *", ...spec }),
+          ledger,
+          jobs: [aJobView()],
+          now: NOON + HOUR,
+        }),
         "Ready",
       );
     expect(ready()).toMatchObject({
@@ -68,7 +73,10 @@ describe("the schedule", () => {
     const missed = aDecision({ tick: NOON + HOUR, decision: "Missed", reason: "JobAlreadyActive" });
     const fields = { lastTick: NOON + HOUR, runs: [aStartedRun()], decisions: [missed] };
     const ready = (changed = {}) =>
-      conditionOf(statusOf({ ledger: aLedger({ ...fields, ...changed }), jobs: [aJobView()] }), "Ready");
+      conditionOf(
+        statusOf({ ledger: aLedger({ ...fields, ...changed }), jobs: [aJobView()] }),
+        "Ready",
+      );
     expect(ready()).toMatchObject({
       status: "True",
       reason: "JobAlreadyActive",

@@ -2849,6 +2849,29 @@ spec:
            x-kubernetes-map-type: atomic
           x-kubernetes-list-type: atomic
          activeCount: {description: How many Jobs are active., type: integer, format: int32, minimum: 0}
+         waiting:
+          description: The runs that have no Job yet, and why. Of each source it has the first claimed run, and the next one. Absent when no run waits.
+          type: array
+          items:
+           description: One run that waits.
+           type: object
+           required: [reason, source]
+           properties:
+            source: {description: "Schedule, Trigger or Backfill. A retry is a backfill.", type: string}
+            scheduledTime: {description: "Its scheduled time. During a suspension, the oldest one. Absent for a trigger that is not claimed.", type: string, format: date-time}
+            request: {description: The id of the trigger or the backfill., type: string}
+            job: {description: The name that its Job will have. Absent for a scheduled time that is not claimed., type: string}
+            reason: {description: "Why, in one word.", type: string}
+            message: {description: "Why, in a sentence.", type: string}
+            on:
+             description: What it waits for.
+             type: object
+             properties:
+              kind: {description: "Job, Mutex, LockedCronJob, CronJob, Lease, Cluster or Redis.", type: string}
+              name: {description: "Its name. A mutex has namespace/name, and a lock in Redis its key.", type: string}
+            until: {description: The latest end of this wait. Absent when there is no limit., type: string, format: date-time}
+            endsWhen: {description: "JobEnds, MutexIsFree, TimePasses, BackendAnswers or UserActs.", type: string}
+          x-kubernetes-list-type: atomic
          lastScheduleTime: {description: The latest scheduled time that has started., type: string, format: date-time}
          lastSuccessfulTime: {description: When a run last succeeded., type: string, format: date-time}
          lastFailureTime: {description: When a run last failed., type: string, format: date-time}
