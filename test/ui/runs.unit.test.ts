@@ -11,6 +11,7 @@ import { runIn, runsOf } from "../../src/ui/runs/runs.ts";
 import { aStanding } from "../builders/fleet.ts";
 import {
   aDecision,
+  aJobView,
   aLedger,
   aLockedCronJob,
   aStartedRun,
@@ -40,7 +41,7 @@ function shown(
   const lines = past.map(lineOf);
   const ledger = aLedger({ lastTick: NOON, past: { count: lines.length, lines }, ...fields });
   const owner = aLockedCronJob(spec);
-  const object = { ...owner, status: statusOf({ owner, ledger, now, fleet }) };
+  const object = { ...owner, status: statusOf({ owner, ledger, now, fleet, jobs: [aJobView()] }) };
   return runsOf({ object, ledger, history: EMPTY }, now);
 }
 

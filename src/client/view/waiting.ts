@@ -11,6 +11,7 @@ import {
   type Trigger,
 } from "../../domain/manual/manual.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
+import { activeIn } from "./fleet.ts";
 import type { Seen } from "./runs.ts";
 
 /** The triggers whose runs have not begun, in their order. */
@@ -49,9 +50,13 @@ export function whyWaiting(
   object: LockedCronJob,
   job?: string,
 ): Pick<WaitingStatus, "reason" | "message"> | undefined {
-  const conditions = ["MutexesAvailable", "Ready"].map((type) => conditionOf(object, type));
-  return (
-    waitOf(object, job) ??
-    conditions.find((one) => one?.status === "False" || one?.reason === Reason.ClusterPaused)
-  );
+  const told = ["MutexesAvailable", "Ready"]
+    .map((type) => conditionOf(object, type))
+    .find((one) => one?.status === "False" || one?.reason === Reason.ClusterPaused);
+  const other = activeIn(object);
+  const elsewhere =
+    other === undefined
+      ? undefined
+      : { reason: Reason.OtherCluster, message: `cluster ${other} has an active run` };
+  return waitOf(object, job) ?? told ?? elsewhere;
 }

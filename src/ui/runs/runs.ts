@@ -193,7 +193,9 @@ function waitsFor(
   job?: string,
 ): Pick<Run, "reason" | "message" | "replica"> {
   const { reason = Reason.Scheduled, message = "" } =
-    waitOf(object, job) ?? conditionOf(object, "Ready") ?? {};
+    (job === undefined
+      ? (waitOf(object) ?? conditionOf(object, "Ready"))
+      : whyWaiting(object, job)) ?? {};
   return reason === Reason.Scheduled
     ? { reason: "", replica: "" }
     : { reason, message, replica: "" };

@@ -120,7 +120,7 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
       { ...DUE, runs: [aStartedRun({ tick: NOON - HOUR, jobName: "report-1" })] },
       { holder: US },
     ),
-    `run ${at(NOON)} waits until Job report-1 has ended; last run in cluster us-1`,
+    `run ${at(NOON)} waits: Job report-1 is still active; last run in cluster us-1`,
     "JobAlreadyActive",
   ],
 ])("%s", (_, found, state, problem) => {

@@ -62,7 +62,7 @@ it("a run that waits long for a lock in Redis says who holds it", async () => {
   await startAt(NOON + 30_000);
   expect(told).toEqual([]);
   expect(await startAt(NOON + 90_000)).toMatchObject({ next: "again" });
-  expect(told).toEqual([expect.stringMatching(/^LockStuck: .*, which other holds in Redis/)]);
+  expect(told).toEqual([expect.stringMatching(/^LockStuck: .* is held in Redis by other/)]);
 });
 
 it("an attempt that can no longer arrive leaves the ledger with the next one", async () => {

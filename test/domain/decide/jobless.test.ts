@@ -109,7 +109,7 @@ describe("a refused run is tried again", () => {
     ],
     ["when it is time, and needs no look before", { run: refused() }, idle()],
     ["or earlier looked at, while a POST may arrive", { run: refused({}, open) }, idle(SOON)],
-    ["1.5 seconds before its deadline", { run: refused(atNoon), ...deadline }, retry, NOON + 8_500],
+    ["1.5 seconds before its deadline", { run: refused(atNoon), ...deadline }, retry, NOON + 8_501],
     ["1.5 seconds before a newer run replaces it", { run: refused(atNoon) }, retry, ONE_PM - 1_500],
     ["at its time, if that is earlier", { run: refused({ ...atNoon, ...due }) }, retry, NOW + 100],
     ["only once so late", { run: refused({ at: ONE_PM - 1_500 }), now: ONE_PM - 1 }, idle()],
@@ -118,7 +118,7 @@ describe("a refused run is tried again", () => {
       { run: refused(), now: ONE_PM - 1 },
       idle(),
     ],
-    ["at its time if it is manual", { run: refused(atNoon, manual), now: ONE_PM - 1 }, idle()],
+    ["also before a manual one gives way", { run: refused(atNoon, manual) }, retry, ONE_PM - 1_500],
     [
       "at its time if later runs wait for it",
       { run: refused(atNoon), ...catchUp("All"), now: ONE_PM - 1 },

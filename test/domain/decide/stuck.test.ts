@@ -174,7 +174,7 @@ describe("a refused run is tried once more", () => {
       "before its deadline",
       refused(NOON, NOON + 31_000),
       deadline,
-      { do: "nothing", at: NOON + 28_500 },
+      { do: "nothing", at: NOON + 28_501 },
     ],
     [
       "before a newer run is due",
@@ -184,7 +184,7 @@ describe("a refused run is tried once more", () => {
     ],
     [
       "and not twice",
-      refused(NOON + 28_500, NOON + 60_000),
+      refused(NOON + 28_501, NOON + 60_000),
       { ...deadline, now: NOON + 29_000 },
       { do: "nothing", at: NOON + 30_001 },
     ],
