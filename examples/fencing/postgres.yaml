@@ -3,9 +3,10 @@
 # its fencing token is lower than the token of the next run. The tables:
 #
 #   CREATE TABLE book (id text PRIMARY KEY, entries bigint NOT NULL, token bigint NOT NULL);
-#   CREATE TABLE entry (run_id text PRIMARY KEY, token bigint NOT NULL);   -- each run writes once
+#   CREATE TABLE entry (job text, scheduled_time timestamptz, token bigint NOT NULL, PRIMARY KEY (job, scheduled_time));
 #   INSERT INTO book VALUES ('main', 0, 0);
 #
+# Each job books once for each scheduled time, also if you repeat it with `retry` or `backfill`. A trigger has a new time.
 # The connection is in the Secret `books` (PGHOST, PGPORT, PGUSER, PGPASSWORD, PGDATABASE).
 apiVersion: lockedcron.io/v1alpha1
 kind: LockedCronJob
@@ -38,9 +39,9 @@ spec:
               # If a newer run has written, the update changes no row. Then 1/0 fails, and the whole transaction is undone.
               args:
                 - |
-                  psql -v ON_ERROR_STOP=1 -v run="$LOCKEDCRON_RUN_ID" -v token="$LOCKEDCRON_TOKEN" <<'SQL'
+                  psql -v ON_ERROR_STOP=1 -v time="$LOCKEDCRON_SCHEDULED_TIME" -v token="$LOCKEDCRON_TOKEN" <<'SQL'
                   BEGIN;
-                  INSERT INTO entry (run_id, token) VALUES (:'run', :token);
+                  INSERT INTO entry (job, scheduled_time, token) VALUES ('interest', :'time', :token);
                   WITH booked AS (
                     UPDATE book SET entries = entries + 1, token = :token WHERE id = 'main' AND token <= :token RETURNING 1
                   )
@@ -83,9 +84,9 @@ spec:
               command: [sh, -c]
               args:
                 - |
-                  psql -v ON_ERROR_STOP=1 -v run="$LOCKEDCRON_RUN_ID" -v token="$LOCKEDCRON_TOKEN" <<'SQL'
+                  psql -v ON_ERROR_STOP=1 -v time="$LOCKEDCRON_SCHEDULED_TIME" -v token="$LOCKEDCRON_TOKEN" <<'SQL'
                   BEGIN;
-                  INSERT INTO entry (run_id, token) VALUES (:'run', :token);
+                  INSERT INTO entry (job, scheduled_time, token) VALUES ('fees', :'time', :token);
                   WITH booked AS (
                     UPDATE book SET entries = entries + 1, token = :token WHERE id = 'main' AND token <= :token RETURNING 1
                   )

@@ -53,7 +53,7 @@ export function nodesLost(scene: () => Scene): void {
       await scene().cluster.loadImage(await psqlImage());
       await postgres.sql(
         `CREATE TABLE book (id text PRIMARY KEY, entries bigint NOT NULL, token bigint NOT NULL);
-         CREATE TABLE entry (run_id text PRIMARY KEY, token bigint NOT NULL);
+         CREATE TABLE entry (job text, scheduled_time timestamptz, token bigint NOT NULL, PRIMARY KEY (job, scheduled_time));
          CREATE TABLE tried (run_id text, code int);
          INSERT INTO book VALUES ('main', 0, 0)`,
       );
@@ -64,8 +64,8 @@ export function nodesLost(scene: () => Scene): void {
         PGDATABASE: "postgres",
       }).map(([name, value]) => `--from-literal=${name}=${value}`);
       await kubectl("create", "secret", "generic", "books", ...connection);
-      const booked = async (id: string) =>
-        (await postgres.sql(`SELECT count(*) FROM entry WHERE run_id = '${id}'`)) === "1";
+      const booked = async (token: number) =>
+        (await postgres.sql(`SELECT count(*) FROM entry WHERE token = ${token}`)) === "1";
       const tried = async (id: string, code: number) =>
         (await postgres.sql(
           `SELECT count(*) FROM tried WHERE run_id = '${id}' AND code = ${code}`,
@@ -85,7 +85,7 @@ export function nodesLost(scene: () => Scene): void {
       await scene().over("interest");
 
       const next = await scene().beginOnce(exampleOf(fees));
-      await until("another run has booked", () => booked(next.run.runId));
+      await until("another run has booked", () => booked(next.run.token));
       expect(next.run.token).toBeGreaterThan(run.token);
       // ORDER: a kubelet that hears of the deletion kills the zombie within seconds, perhaps before it has tried.
       node.kubelet.pause();
@@ -95,7 +95,7 @@ export function nodesLost(scene: () => Scene): void {
         node.kubelet.resume(),
       );
       await kubectl("uncordon", node.name);
-      expect(await booked(run.runId)).toBe(false);
+      expect(await booked(run.token)).toBe(false);
       expect(await postgres.sql("SELECT entries, token FROM book")).toBe(`2|${next.run.token}`);
     });
 
