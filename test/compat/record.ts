@@ -1,20 +1,23 @@
 /**
- * Runs the operator of a release on a real control plane, and keeps all that it has stored as stored/NAME.json.
+ * Runs the operator of a release on a real control plane, and keeps all that it has stored as stored/NAME.json. Its marks in Redis
+ * go to stored/marks/NAME.json.
  *
  *   node test/compat/record.ts NAME FOLDER     FOLDER is a checkout of the release, with its packages installed
  */
 import { spawn, type ChildProcess } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { format } from "oxfmt";
 import style from "../../.oxfmtrc.json" with { type: "json" };
+import type { CronJob } from "../../src/api/cron-job.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { startCluster } from "../../tools/cluster/cluster.ts";
 import { joinKubeconfigs } from "../../tools/cluster/kubeconfig.ts";
 import { clientOf, lockedCronJobs } from "../../tools/lab/fixture.ts";
 import { FAULTS_VARIABLE } from "../../tools/lab/faults.ts";
+import { startRedis } from "../../tools/redis/server.ts";
 import { startKubelet } from "../ui/kubelet.ts";
 import { until } from "../../tools/until.ts";
 import { IN_DOUBT, manifestOf, NAMESPACE, NODE, SCENES, type Stage } from "./scenes.ts";
@@ -34,13 +37,23 @@ const usesLeases = !existsSync(path.join(folder, "crds/records.yaml"));
 const FAULTY_MAIN = existsSync(path.join(folder, "tools/lab"))
   ? "tools/lab/faulty-main.ts"
   : "test/harness/faulty-main.ts";
-const KINDS = `lockedcronjobs,jobs,${usesLeases ? "leases" : "ledgers,mutexes,histories"}`;
+/** Release 3fed74e7 added takeovers and marks, and ended the claims ahead of time. */
+const hasTakeovers = hasField("cronJobRef");
+const hasMarks = hasField("restore");
+const claimsAhead = !usesLeases && !hasMarks;
+const KINDS = [
+  "lockedcronjobs,jobs",
+  usesLeases ? "leases" : "ledgers,mutexes,histories",
+  ...(hasTakeovers ? ["cronjobs,takeovers"] : []),
+].join();
 /** The status and the history follow the ledger within a few seconds, ms. */
 const REPORTS_MS = 10_000;
 
 await using cluster = await startCluster({ mode: "control-plane" });
 await using client = clientOf(cluster.adminKubeconfig);
 await using kubelet = await startKubelet(cluster, client, NODE);
+const redis = await startRedis();
+await using _redis = { [Symbol.asyncDispose]: () => redis.stop() };
 const kubectl = (words: string): Promise<string> => cluster.kubectl(words.split(" "));
 
 async function startOperator(): Promise<ChildProcess> {
@@ -50,7 +63,7 @@ async function startOperator(): Promise<ChildProcess> {
   const words = [
     path.join(folder, FAULTY_MAIN),
     `--kubeconfig=${cluster.kubeconfigPath}`,
-    "--lock-backend=kubernetes",
+    hasMarks ? `--redis=${redis.url}` : "--lock-backend=kubernetes",
     "--namespace=lockedcron-system",
     "--replica=replica-a",
     "--bind-address=127.0.0.1:0",
@@ -94,6 +107,17 @@ function stageOf(name: string): Stage {
   return {
     create: async (...parts) =>
       void (await client.create(lockedCronJobs, manifestOf(name, ...parts))),
+    async takeOver(schedule) {
+      const { metadata, spec, ...type } = manifestOf(name);
+      const own = { schedule, concurrencyPolicy: "Forbid", jobTemplate: spec.jobTemplate };
+      await client.create(resources.cronJobs, { metadata, spec: own } as CronJob);
+      await client.create(lockedCronJobs, { ...type, metadata, spec: { cronJobRef: { name } } });
+    },
+    async backUp() {
+      const { spec } = await client.get(resources.ledgers, key);
+      return async () =>
+        void (await client.patch(resources.ledgers, key, { type: "merge", body: { spec } }));
+    },
     remove: () => client.delete(lockedCronJobs, key),
     edit: (spec) => patch({ spec }),
     ask(what, value) {
@@ -115,6 +139,12 @@ async function itemsOf(words: string): Promise<object[]> {
   return (JSON.parse(await kubectl(`get ${words} -o json`)) as { items: object[] }).items;
 }
 
+async function writeJson(to: string, value: object): Promise<void> {
+  const { code } = await format(to, JSON.stringify(value), { printWidth: style.printWidth });
+  mkdirSync(path.dirname(to), { recursive: true });
+  writeFileSync(to, code);
+}
+
 await cluster.kubectl(["apply", "--server-side", "--filename", path.join(folder, "crds")]);
 for (const name of [NAMESPACE, "lockedcron-system", "lockedcron-fleet"]) {
   await kubectl(`create namespace ${name}`);
@@ -132,7 +162,7 @@ await Promise.all(
   }),
 );
 await sleep(REPORTS_MS);
-await stageOf("often").ledgerHas(usesLeases ? '"runs":[]' : '"ahead"');
+await stageOf("often").ledgerHas(claimsAhead ? '"ahead"' : '"runs":[]');
 // An operator that ends in order would give its claims and its Lease back.
 operator.kill("SIGKILL");
 const objects = [
@@ -144,6 +174,13 @@ const objects = [
         "-n lockedcron-fleet configmaps --field-selector=metadata.name!=kube-root-ca.crt",
       )),
 ];
-const { code } = await format(file, JSON.stringify(objects), { printWidth: style.printWidth });
-writeFileSync(file, code);
+await writeJson(file, objects);
+if (hasMarks) {
+  const keys = ((await redis.command("KEYS", "*:mark:*")) as string[]).toSorted();
+  const marks = await Promise.all(keys.map(async (key) => [key, await redis.command("GET", key)]));
+  await writeJson(
+    path.join(path.dirname(file), "marks", path.basename(file)),
+    Object.fromEntries(marks),
+  );
+}
 console.log(`recorded ${objects.length} objects`);

@@ -1,4 +1,5 @@
 /** The LockedCronJobs that record.ts gives to a release. Each one leaves other fields in the stored objects. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { manifest, type Manifest } from "../../tools/lab/fixture.ts";
 
 export const NAMESPACE = "stored";
@@ -9,6 +10,10 @@ export const NODE = "node-1";
 export interface Stage {
   /** By default it is not due for years, and its Jobs never end. */
   create(spec?: object, job?: object, container?: object): Promise<void>;
+  /** Creates a CronJob with its name, and itself with a reference to that. */
+  takeOver(schedule: string): Promise<void>;
+  /** Copies its Ledger. The result puts the copy back. */
+  backUp(): Promise<() => Promise<void>>;
   edit(spec: object): Promise<void>;
   remove(): Promise<void>;
   /** Sets the annotation `lockedcron.io/NAME`. */
@@ -19,7 +24,7 @@ export interface Stage {
 }
 
 export interface Scene {
-  /** A field of `spec`. A release without it leaves the scene out. */
+  /** A field of the CRD. A release without it leaves the scene out. */
   needs?: string;
   play(s: Stage): Promise<void>;
 }
@@ -37,6 +42,7 @@ export function manifestOf(name: string, spec = {}, job = {}, container = {}): M
 /** Such a Job succeeds at once, without a pod. */
 const SHORT = { completions: 0, parallelism: 0 };
 const OFTEN = "*/5 * * * * *";
+const TWO_TIMES_MS = 11_000;
 const DAY = 86_400;
 const DB = { mutexes: ["db"], waitSeconds: 3_600 };
 const STARTED = '"jobUID"';
@@ -47,6 +53,11 @@ export const IN_DOUBT: readonly string[] = ["in-doubt", "namesake"];
 async function trigger(s: Stage, id: string, until: string): Promise<void> {
   await s.ask("trigger", id);
   await s.ledgerHas(until);
+}
+
+async function backfilled(s: Stage, last: string): Promise<void> {
+  await s.ledgerHas(`"cursor":${Date.parse(last)}`);
+  await s.ledgerHas('"runs":[]');
 }
 
 export const SCENES: Readonly<Record<string, Scene>> = {
@@ -91,13 +102,13 @@ export const SCENES: Readonly<Record<string, Scene>> = {
         from: "2000-01-01T00:00:00Z",
         to: "2005-01-01T00:00:00Z",
       });
-      await s.ledgerHas('"token":2,"runs":[]');
+      await backfilled(s, "2004-02-29T02:00:00Z");
       await s.ask("backfill", {
         id: "b",
         from: "2005-01-01T00:00:00Z",
         to: "2025-01-01T00:00:00Z",
       });
-      await s.ledgerHas('"token":7,"runs":[]');
+      await backfilled(s, "2024-02-29T02:00:00Z");
     },
   },
   failed: {
@@ -179,6 +190,45 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"resumes"');
       await s.edit({ suspendUntil: "2099-01-01T00:00:00Z" });
       await s.ledgerHas('"suspendedUntil"');
+    },
+  },
+  "taken-over": {
+    needs: "cronJobRef",
+    async play(s) {
+      await s.takeOver("@every 30s");
+      await s.ledgerHas(STARTED);
+    },
+  },
+  // The field `carried` of the ledger came with the same release as status.restore.
+  carried: {
+    needs: "restore",
+    async play(s) {
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Queue" });
+      await s.ledgerHas(STARTED);
+      await sleep(TWO_TIMES_MS);
+      await s.edit({ schedule: "* * * * * *" });
+      await s.ledgerHas('"carried"');
+    },
+  },
+  restored: {
+    needs: "restore",
+    async play(s) {
+      await s.create({ schedule: OFTEN, successfulJobsHistoryLimit: 0 }, SHORT);
+      await s.ledgerHas('"lastSuccess"');
+      const restore = await s.backUp();
+      await sleep(TWO_TIMES_MS);
+      await restore();
+      await s.ledgerHas("before the restore");
+      await s.edit({ suspend: true });
+      await s.ledgerHas('"suspended":true');
+    },
+  },
+  deleted: {
+    needs: "restore",
+    async play(s) {
+      await s.create({}, SHORT);
+      await trigger(s, "a", '"lastSuccess"');
+      await s.remove();
     },
   },
   "fleet-held": {

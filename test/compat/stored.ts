@@ -1,6 +1,7 @@
 /** What the releases have stored, as record.ts has kept it. */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import path from "node:path";
+import type { CronJob, Takeover } from "../../src/api/cron-job.ts";
 import type {
   ConfigMap,
   HistoryObject,
@@ -13,17 +14,21 @@ import type {
 
 interface Kinds {
   ConfigMap: ConfigMap;
+  CronJob: CronJob;
   History: HistoryObject;
   Job: Job;
   Lease: Lease;
   Ledger: StoredRecord;
   LockedCronJob: LockedCronJob;
   Mutex: StoredRecord;
+  Takeover: Takeover;
 }
 
 export interface Recording {
   release: string;
   objects: readonly KubeObject[];
+  /** The texts in Redis, by their keys. */
+  marks: Readonly<Record<string, string>>;
   all<K extends keyof Kinds>(kind: K): Kinds[K][];
   /** @throws Error when there is none */
   one<K extends keyof Kinds>(kind: K, name: string): Kinds[K];
@@ -37,9 +42,11 @@ export function recordingOf(release: string): Recording {
   ) as KubeObject[];
   const all = <K extends keyof Kinds>(kind: K): Kinds[K][] =>
     objects.filter((object): object is Kinds[K] => object.kind === kind);
+  const marks = path.join(FOLDER, "marks", `${release}.json`);
   return {
     release,
     objects,
+    marks: existsSync(marks) ? JSON.parse(readFileSync(marks, "utf8")) : {},
     all,
     one(kind, name) {
       const found = all(kind).find(({ metadata }) => metadata.name === name);
@@ -50,4 +57,4 @@ export function recordingOf(release: string): Recording {
 }
 
 export const recordings = (): Recording[] =>
-  readdirSync(FOLDER).map((file) => recordingOf(path.basename(file, ".json")));
+  globSync("*.json", { cwd: FOLDER }).map((file) => recordingOf(path.basename(file, ".json")));

@@ -3,7 +3,7 @@
  * tell what the ledger meant, and the code of today must come to the same.
  */
 import { describe, expect, it } from "vitest";
-import { keyOf } from "../../src/api/names.ts";
+import { HOLD_ANNOTATION, keyOf } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { systemClock } from "../../src/base/clock.ts";
 import { createClocks } from "../../src/controller/clocks.ts";
@@ -15,6 +15,8 @@ import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
 import { buildJob, occasionOf } from "../../src/domain/job/build.ts";
 import { viewOf, type JobView } from "../../src/domain/job/job.ts";
+import { backlogOf } from "../../src/domain/ledger/backlog.ts";
+import { digestOf } from "../../src/domain/ledger/requests-done.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
 import {
   activeRuns,
@@ -29,6 +31,16 @@ import { lineOf, runOfLine } from "../../src/domain/history/past-run.ts";
 import { processOf } from "../../src/domain/replicas/replica.ts";
 import { parseSpec, type ParseScheduleResult } from "../../src/domain/schedule/index.ts";
 import { buildStatus } from "../../src/domain/status/status.ts";
+import { holdOf, holdText } from "../../src/domain/takeover/hold.ts";
+import { specWith, type Resolved } from "../../src/domain/takeover/reference.ts";
+import { decideTakeover } from "../../src/domain/takeover/takeover.ts";
+import {
+  descendsFrom,
+  isAhead,
+  markText,
+  parseMark,
+  parseToken,
+} from "../../src/domain/restore/mark.ts";
 import { MEMBERS, registerOf } from "../../src/fleet/names.ts";
 import { clustersIn } from "../../src/fleet/membership/roster.ts";
 import { storedIn } from "../../src/fleet/paxos/vote.ts";
@@ -38,7 +50,7 @@ import { aStanding } from "../builders/fleet.ts";
 import { aLedger } from "../../tools/samples/objects.ts";
 import { aSnapshot, present } from "../builders/snapshot.ts";
 import { NAMESPACE } from "./scenes.ts";
-import { recordings, type Recording } from "./stored.ts";
+import { recordingOf, recordings, type Recording } from "./stored.ts";
 
 interface Opened {
   owner: LockedCronJob;
@@ -52,8 +64,20 @@ interface Opened {
 
 const usesLeases = ({ all }: Recording): boolean => all("Ledger").length === 0;
 
-function open(stored: Recording, name: string): Opened {
+/** As the controller sees it: with the fields of its CronJob. */
+function resolved(stored: Recording, name: string): Resolved {
   const owner = stored.one("LockedCronJob", name);
+  if (owner.spec.cronJobRef === undefined) return owner;
+  const cronJob = { ...stored.one("CronJob", name), images: owner.status!.cronJob!.images! };
+  return {
+    ...owner,
+    spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate: cronJob.spec.jobTemplate },
+    reference: { name, cronJob, holder: stored.one("Takeover", name).spec.holder, jobs: [] },
+  };
+}
+
+function open(stored: Recording, name: string): Opened {
+  const owner = resolved(stored, name);
   const text = usesLeases(stored)
     ? stored.one("Lease", `lockedcron-${name}`).metadata.annotations!["lockedcron.io/ledger"]!
     : stored.one("Ledger", name).spec.contents!;
@@ -89,6 +113,10 @@ it("the recordings have the ledger in each released version", () => {
   );
   expect(versions).toEqual(expect.arrayContaining([1, 2, 3, 4]));
   expect(Math.max(...versions)).toBeLessThanOrEqual(LEDGER_VERSION);
+});
+
+it("a claim that d0ec88d has made ahead of its time keeps its ledger", () => {
+  expect(mustStay({ ...open(recordingOf("d0ec88d"), "often").ledger, runs: [] })).toBe(true);
 });
 
 describe.each(recordings())("what $release has stored", (stored) => {
@@ -201,7 +229,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
     const { lockValue, token, jobName } = ledgerOf("holder").runs[0]!;
     expect(mutexOf("db")).toMatchObject({ holder: holderOf("stored/holder", lockValue), token });
     expect(parseHolder(mutexOf("db").holder!)).toMatchObject({ key: "stored/holder", jobName });
-    expect(mutexOf("free")).toMatchObject({ holder: undefined, token: 7 });
+    expect(mutexOf("free")).toMatchObject({ holder: undefined, token: ledgerOf("backfill").token });
   });
 });
 
@@ -227,10 +255,6 @@ describe.each(recordings().filter((one) => !usesLeases(one)))(
       });
     });
 
-    it("a claim ahead of its time keeps its ledger", () => {
-      expect(mustStay({ ...open(stored, "often").ledger, runs: [] })).toBe(true);
-    });
-
     it.each(["backfill", "failed", "skipped", "often"])(
       "%s: the runs of the History add up to its days",
       async (name) => {
@@ -250,7 +274,7 @@ describe.each(recordings().filter((one) => !usesLeases(one)))(
           reason: "BackoffLimitExceeded",
           exitCode: 137,
           exitReason: "OOMKilled",
-          token: 1,
+          token: open(stored, "failed").ledger.token,
           replica: "replica-a",
           job,
         },
@@ -282,6 +306,68 @@ describe.each(recordings().filter((one) => !usesLeases(one)))(
         backfill,
         lastCluster: "east",
       });
+    });
+  },
+);
+
+describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
+  "the takeovers and marks of $release",
+  (stored) => {
+    const markFor = (name: string): string => stored.marks[`lockedcron:mark:${NAMESPACE}/${name}`]!;
+
+    it("a CronJob stays taken over, and its hold counts", () => {
+      const name = "taken-over";
+      const { ledger, now } = open(stored, name);
+      const [owner, cronJob] = [stored.one("LockedCronJob", name), stored.one("CronJob", name)];
+      const hold = holdOf(owner, cronJob)!;
+      expect(hold.until).toBeGreaterThanOrEqual(ledger.lastTick);
+      expect(JSON.parse(holdText(hold))).toMatchObject(
+        JSON.parse(cronJob.metadata.annotations![HOLD_ANNOTATION]!),
+      );
+      const step = decideTakeover({
+        name,
+        cronJob,
+        takeover: stored.one("Takeover", name),
+        users: [owner],
+        lives: () => true,
+        ledgerOf: () => ledger,
+        calendarOf: () => expect.unreachable(),
+        now: Math.min(now, ledger.lastTick),
+      });
+      expect(step.do).toBe("nothing");
+    });
+
+    it("the times that waited across an edit are still open", () => {
+      const { ledger, schedule } = open(stored, "carried");
+      if (!schedule.ok) throw new Error(schedule.message);
+      const backlog = backlogOf(ledger, schedule.schedule);
+      expect(backlog.schedule.next(backlog.from)).toBe(ledger.carried![0]);
+    });
+
+    it.each(namesIn(stored))("%s: its mark opens whole, and shows no restore", (name) => {
+      const { ledger } = open(stored, name);
+      const mark = parseMark(markFor(name))!;
+      const jsonOf = (text: string): object => JSON.parse(text.slice(text.indexOf("{")));
+      expect(jsonOf(markText(mark))).toMatchObject(jsonOf(markFor(name)));
+      expect(descendsFrom(mark, ledger)).toBe(true);
+      expect(isAhead(mark, ledger, stored.one("Ledger", name).metadata.generation!)).toBe(false);
+    });
+
+    it("a mark shows the restore of a ledger from before its run", () => {
+      const { ledger } = open(stored, "active");
+      const older = { ...ledger, token: ledger.token - 1, runs: [] };
+      expect(isAhead(parseMark(markFor("active"))!, older, Infinity)).toBe(true);
+    });
+
+    it("a request has the same digest, so it does not run again", () => {
+      const done = [digestOf({ kind: "trigger", id: "a" })];
+      expect(parseMark(markFor("deleted"))).toMatchObject({ done, endedAt: expect.any(Number) });
+      expect(open(stored, "namesake").ledger.done).toEqual(done);
+    });
+
+    it("the mark of a mutex has its token", () => {
+      const text = stored.marks[`lockedcron:mark:mutex:${NAMESPACE}/db`]!;
+      expect(parseToken(text)).toBe(stored.one("Mutex", "db").spec.token);
     });
   },
 );

@@ -50,6 +50,8 @@ test.each([
   { release: "75173a8", tool: "kubectl", by: byKubectl, rollbackStops: true },
   { release: "d0ec88d", tool: "helm", by: byHelm, rollbackStops: false },
   { release: "d0ec88d", tool: "kubectl", by: byKubectl, rollbackStops: false },
+  { release: "3fed74e7", tool: "helm", by: byHelm, rollbackStops: false },
+  { release: "3fed74e7", tool: "kubectl", by: byKubectl, rollbackStops: false },
 ])("from $release by $tool, no run is repeated or lost", async ({ release, by, rollbackStops }) => {
   await using old = await otherRelease(log, release);
   await using site = await openSite({ images: [old.image] });
