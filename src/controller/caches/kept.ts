@@ -108,6 +108,7 @@ export function keptOfJob(job: Job): Job {
   const { active, terminating, uncountedTerminatedPods: uncounted = {} } = status;
   const kept = present({
     ttlSecondsAfterFinished: spec.ttlSecondsAfterFinished,
+    suspend: spec["suspend"] === true ? true : undefined,
     activeDeadlineSeconds:
       spec["activeDeadlineSeconds"] === EXPIRED_SECONDS ? EXPIRED_SECONDS : undefined,
     // It stands for each reason why the counts of its pods prove nothing.
