@@ -55,7 +55,9 @@ export const LATE: Rows = {
 
 export const WELL: Rows = {
   AtLeastKept: ["The run is over. `lock.atLeastSeconds` kept its lock until now."],
-  AtMostExceeded: ["It ran longer than `lock.atMostSeconds`, and was stopped."],
+  AtMostExceeded: [
+    "It ran or stayed suspended for longer than `lock.atMostSeconds`, and was stopped.",
+  ],
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],
   Backfill: ["You asked for this run with a backfill."],
   CaughtUp: ["A missed run starts now."],
@@ -72,9 +74,10 @@ export const WELL: Rows = {
     "A Job from before a restore, or of a deleted LockedCronJob of this name, still runs. It counts as an active run.",
   ],
   "JobObserved SuccessfulCreate": ["The Job exists."],
+  JobSuspended: ["The Job of the active run is suspended. It may wait in a queue such as Kueue."],
   LabelRestored: ["A label was missing on a Job. The operator put it back."],
   "LedgerMissing LedgerOfNamesake": [
-    "The operator creates the records for a new LockedCronJob, or repairs them.",
+    "The operator creates the records for a new LockedCronJob, or repairs them. A manual run that was missed for this reason had no Job when its Ledger was deleted.",
   ],
   LockAcquired: [
     "The run holds its lock in Redis. You see this event only with `--log-level=debug`.",

@@ -168,6 +168,7 @@ export const Reason = {
 
   // Conditions.
   Scheduled: "Scheduled",
+  JobSuspended: "JobSuspended",
   ScheduleParsed: "ScheduleParsed",
   TemplateTaken: "TemplateTaken",
   TemplateRejected: "TemplateRejected",

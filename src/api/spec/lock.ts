@@ -53,7 +53,8 @@ const LOCK = object({
     atMostSeconds: integer({
       description:
         "The longest time that a run may take. After that its Job is stopped and has failed. Without a limit, a run " +
-        "that hangs blocks all later runs. It becomes activeDeadlineSeconds of the Job, unless that is shorter.",
+        "that hangs blocks all later runs. It becomes activeDeadlineSeconds of the Job, unless that is shorter. " +
+        "It also ends a suspended Job that is so old.",
       format: "int32",
       minimum: 1,
       maximum: 7 * SECONDS_PER_DAY,

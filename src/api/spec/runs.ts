@@ -137,7 +137,7 @@ export const RUN_FIELDS = {
     schema: integer({
       description:
         "A run fails and frees its locks if its containers have not started so many seconds after its Job. The cause may be a " +
-        "wrong image, a missing Secret, or no node. An init container that is running gets its time. It also applies to a run that is active.",
+        "wrong image, a missing Secret, no node, or a Job that stays suspended from its creation. An init container that is running gets its time. It also applies to a run that is active.",
       format: "int32",
       minimum: 1,
       absent: "no limit",

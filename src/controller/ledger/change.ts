@@ -2,7 +2,7 @@
 import { DONE_UNTIL_ANNOTATION, type Key } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
+import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
 import { remember } from "../../domain/ledger/claim.ts";
 import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -243,9 +243,10 @@ async function startFromNow(
   now: number,
 ): Promise<StepResult> {
   const { carried: _, ...rest } = resumed;
-  const next: Ledger = { ...rest, anchor: now };
+  const schedule = calendar.ok ? calendar.schedule : undefined;
+  const next: Ledger = { ...rest, anchor: anchorAt(resumed, schedule, now) };
   const written = decideAgain("runs count from now on");
-  const backlog = calendar.ok ? backlogOf(resumed, calendar.schedule) : undefined;
+  const backlog = schedule && backlogOf(resumed, schedule);
   const tick = backlog?.schedule.lastFire(backlog.from, now) ?? null;
   if (backlog === undefined || tick === null)
     return (await writeLedger(c, s, next)).lost ?? written;

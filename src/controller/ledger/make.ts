@@ -137,7 +137,7 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
   return decideAgain("created");
 }
 
-/** Of the times in the gap before the new ledger. */
+/** Of the times in the gap before the new ledger, and of the manual runs that the lost one had claimed. */
 function reportMissed(
   c: Context,
   s: Pick<StepInput, "key" | "owner">,
@@ -145,10 +145,11 @@ function reportMissed(
   now: number,
 ): void {
   const runs = past?.lines.flatMap((line) => runOfLine(line) ?? []) ?? [];
-  for (const { at, decision, tick, reason, message } of decisions) {
+  for (const { at, decision, tick, reason, message, job } of decisions) {
     if (at !== now || decision !== "Missed") continue;
     const { count = 1 } = runs.findLast((run) => run.tick === tick) ?? {};
-    c.observe.missed({ key: s.key, reason, count });
+    // A manual run belongs to no scheduled time.
+    if (job === undefined) c.observe.missed({ key: s.key, reason, count });
     recordEvent(c, s, "Warning", EventReason.MissSchedule, message);
   }
 }

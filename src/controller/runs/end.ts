@@ -129,11 +129,11 @@ async function releaseLocks(c: Context, s: StepInput, run: Run, end: HoldEnd): P
 /** `why` is for the history, and empty after a success. */
 type How = Ended & Pick<PastRun, "outcome"> & { why: string };
 
-/** A run that was stopped or deleted has not failed, unless its pods never started. */
+/** A run that was stopped or deleted has not failed, unless a time limit stopped it. */
 function howItStopped({ stop, jobName }: Run, at: number): How {
   const message = `Job ${jobName} was deleted before it finished`;
   const told = stop ?? { reason: Reason.JobGone, message };
-  return told.reason === Reason.NeverStarted
+  return told.reason === Reason.NeverStarted || told.reason === Reason.AtMostExceeded
     ? { ...told, failure: at, outcome: "Failed", why: told.reason }
     : { ...told, outcome: "Stopped", why: told.reason };
 }

@@ -1,4 +1,4 @@
-/** A run whose pods do not start: the ledger gets the cause, and spec.pendingTimeoutSeconds ends the run. */
+/** A run whose pods do not start: the ledger gets the cause, and spec.pendingTimeoutSeconds ends the run. Time limits also end a suspended Job here. */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { replaceRun } from "../../domain/ledger/ledger.ts";
@@ -27,8 +27,10 @@ const STAYS =
 export async function lookAtPods(
   c: Context,
   s: StepInput,
-  { run, job, isLate, moves }: DecisionTo<"lookAtPods">,
+  step: DecisionTo<"lookAtPods">,
 ): Promise<StepResult> {
+  const { run, job, isLate, moves } = step;
+  if (job.suspended === true && isLate) return stopUnlessChanged(c, s, step);
   let found: Pending | undefined;
   try {
     found = job.unready === true ? await find(c, job) : undefined;
@@ -44,12 +46,10 @@ export async function lookAtPods(
     if (refusal === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };
   }
   if (found?.hasBegun === false && isLate) {
-    // ORDER: after its pods were read. Our copy may be old, and the Job may have run and lost its pods.
-    const live = await c.jobs.read(job.namespace, job.name);
-    if (live?.resourceVersion !== job.resourceVersion) return decideAgain("the Job has changed");
     const seconds = s.owner?.spec.pendingTimeoutSeconds;
     const message = `Job ${job.name} did not start within pendingTimeoutSeconds (${seconds}): ${causeOf(found, job)}`;
-    return stop(c, s, { do: "stop", run, job, reason: Reason.NeverStarted, message });
+    // ORDER: after its pods were read. The Job may have run and lost its pods.
+    return stopUnlessChanged(c, s, { run, job, reason: Reason.NeverStarted, message });
   }
   const ageMs = c.correctedClock.now() - job.startedAt;
   // The event with the cause may have expired.
@@ -62,7 +62,7 @@ export async function lookAtPods(
     const { lost } = await writeLedger(c, s, next);
     if (lost !== undefined) return lost;
   }
-  if (job.unready !== true) return decideAgain("a pod is ready");
+  if (job.unready !== true) return decideAgain("its pods do not wait");
   if (pending !== undefined && run.pending === undefined) {
     recordEvent(
       c,
@@ -76,6 +76,17 @@ export async function lookAtPods(
   if (refusal !== undefined)
     return { next: "pause", ms, error: refusal, outcome: "its Job could not be ended" };
   return { next: "pause", ms, outcome: found === undefined ? "it gets on" : "its pods wait" };
+}
+
+/** Our copy of the Job may be old, and the Job may have started or been resumed since. */
+async function stopUnlessChanged(
+  c: Context,
+  s: StepInput,
+  { run, job, reason, message }: Pick<DecisionTo<"stop">, "run" | "job" | "reason" | "message">,
+): Promise<StepResult> {
+  const live = await c.jobs.read(job.namespace, job.name);
+  if (live?.resourceVersion !== job.resourceVersion) return decideAgain("the Job has changed");
+  return stop(c, s, { do: "stop", run, job, reason, message });
 }
 
 async function find(c: Context, job: JobView): Promise<Pending | undefined> {

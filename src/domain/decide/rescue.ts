@@ -1,6 +1,7 @@
-/** The ways out of a run that goes nowhere: a person stops it, or its pods do not start in time. */
+/** The ways out of a run that goes nowhere: a person stops it, its pods do not start in time, or its Job stays suspended. */
 import { STOP_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
+import type { JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { isClockWrong } from "./clock.ts";
 import { hasOthers, mayMove } from "./hand-over.ts";
@@ -28,6 +29,8 @@ export function lookAtPods(s: DecisionInput, run: Run): Decision | undefined {
   const job = s.jobsByName.get(run.jobName);
   if (job === undefined || job.uid !== run.jobUID || job.deleting) return undefined;
   if (run.ended === true || run.stop !== undefined) return undefined;
+  const stop = job.suspended === true ? stopSuspended(s, run, job) : undefined;
+  if (stop !== undefined) return stop;
   const message = `Job ${job.name} had no pod that is ready`;
   const step = { do: "lookAtPods", run, job, reason: Reason.PodsPending, message } as const;
   if (job.unready !== true) {
@@ -43,4 +46,23 @@ export function lookAtPods(s: DecisionInput, run: Run): Decision | undefined {
   return isLate || s.rank === 0
     ? unlessPaused(s, { ...step, isLate, ...(moves && { moves }) })
     : lookSoon(s);
+}
+
+/**
+ * Kubernetes does not apply activeDeadlineSeconds to a suspended Job, and counts from zero when the Job is resumed. So the operator
+ * applies the time limits, from the creation of the Job.
+ */
+function stopSuspended(s: DecisionInput, run: Run, job: JobView): Decision | undefined {
+  const { atMostSeconds = Infinity } = run.lock ?? {};
+  const { pendingTimeoutSeconds = Infinity } = s.owner?.spec ?? {};
+  const isPendingLimit = job.neverResumed === true && pendingTimeoutSeconds <= atMostSeconds;
+  const seconds = isPendingLimit ? pendingTimeoutSeconds : atMostSeconds;
+  if (seconds === Infinity) return undefined;
+  if (isClockWrong(s)) return lookSoon(s);
+  if (!isTime(s, job.createdAt + (seconds + 1) * 1000 + s.rank * HEAD_START_MS)) return undefined;
+  const reason = isPendingLimit ? Reason.NeverStarted : Reason.AtMostExceeded;
+  const message = isPendingLimit
+    ? `Job ${job.name} did not start within pendingTimeoutSeconds (${seconds}): it was created suspended, and was never resumed`
+    : `Job ${job.name} was stopped: it was suspended, and older than lock.atMostSeconds (${seconds})`;
+  return unlessPaused(s, { do: "lookAtPods", run, job, isLate: true, reason, message });
 }

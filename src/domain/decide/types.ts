@@ -154,7 +154,7 @@ export type Action =
   | { do: "stop"; run: Run; job: JobView }
   /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
   | { do: "lookForJob"; run: Run; stop?: Run["stop"] }
-  /** Finds out why no pod of the Job is ready. `isLate`: spec.pendingTimeoutSeconds are over. `moves`: see hand-over.ts. */
+  /** Finds out why no pod of the Job is ready. `isLate`: a time limit is over. `moves`: see hand-over.ts. */
   | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean; moves?: boolean }
   /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */
   | { do: "takeName"; run: Run }

@@ -52,6 +52,8 @@ export interface JobView {
   unready?: true;
   /** The Job has not ended, and has `spec.suspend: true`. A queue such as Kueue, a person or the operator has set it. */
   suspended?: true;
+  /** The Job was created suspended, and its spec was never changed. So it has had no pod. */
+  neverResumed?: true;
   /** It has had no pod so far, as the Job controller reports. If it has failed, it never gets one. */
   podless?: true;
   /** The operator has ended it, because it got no pod. */
@@ -151,13 +153,16 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
   const { metadata, spec, status = {} } = job;
   const { ready = 0, succeeded = 0, failed = 0 } = status;
   const isSuspended = conditionOf({ status }, "Suspended")?.status === "True";
+  const suspended = !isOver && spec?.["suspend"] === true;
   const flag = (is: boolean | undefined): true | undefined => (is === true ? true : undefined);
   return present({
     deletedAt: time(metadata.deletionTimestamp),
     cascades: flag(metadata.finalizers?.some((name) => CASCADE_FINALIZERS.includes(name))),
     shortLived: flag((spec?.ttlSecondsAfterFinished ?? Infinity) < SHORT_TTL),
-    unready: flag(!isOver && !isSuspended && ready === 0),
-    suspended: flag(!isOver && spec?.["suspend"] === true),
+    unready: flag(!isOver && !suspended && !isSuspended && ready === 0),
+    suspended: flag(suspended),
+    // Kubernetes removes status.startTime when it suspends a Job, and does not count the pods that it deletes then.
+    neverResumed: flag(suspended && metadata.generation === 1),
     podless: flag(isPodless(job)),
     expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),

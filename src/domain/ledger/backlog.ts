@@ -83,7 +83,7 @@ export function carryOver(
   const last =
     open.findLast((tick) => !isKept(tick)) ?? schedule.lastFire(from, now, open.length) ?? now;
   // The same interval keeps its rhythm.
-  const beat = Math.max(edited.lastFire(ticksFrom(ledger), now) ?? ticksFrom(ledger), ...carried);
+  const beat = Math.max(anchorAt(ledger, edited, now), ...carried);
   // It never goes back, whatever the clock says. It keeps times decided that are after one that was put back.
   const anchor = isEvery && isSameInterval ? beat : Math.max(now, ledger.anchor);
   const { carried: _, ...rest } = ledger;
@@ -91,6 +91,12 @@ export function carryOver(
     ledger: { ...rest, anchor, ...(carried.length > 0 && { carried }) },
     dropped: count > 0 ? { last, count } : undefined,
   };
+}
+
+/** The anchor that leaves no time up to `now` open. `@every` counts from the anchor, so it gets its last time, and keeps its rhythm. */
+export function anchorAt(ledger: Ledger, schedule: Schedule | undefined, now: number): number {
+  if (typeof schedule?.intervalSeconds !== "number") return Math.max(now, ledger.anchor);
+  return schedule.lastFire(ticksFrom(ledger), now) ?? ticksFrom(ledger);
 }
 
 function lastTimes(schedule: Schedule, from: number, to: number): number[] {
@@ -112,6 +118,15 @@ export function putBack(ledger: Ledger, tick: number): Ledger {
     anchor: Math.max(anchor, lastTick),
     carried: [tick, ...carried.filter((one) => one > lastTick)].toSorted((a, b) => a - b),
   };
+}
+
+/** Of the times up to the newest decided one, exactly these are open. The order of putBack applies. */
+export function withOpenTimes(ledger: Ledger, times: readonly number[]): Ledger {
+  const { carried = [], ...rest } = ledger;
+  const open = times.filter((tick) => tick <= ticksFrom(ledger)).toSorted((a, b) => a - b);
+  const [first] = open;
+  if (first === undefined) return carried.some((tick) => tick > ledger.lastTick) ? rest : ledger;
+  return { ...putBack(rest, first), carried: open };
 }
 
 /** From where a CronJob continues, so that it repeats no time, and starts the newest one that waits. */

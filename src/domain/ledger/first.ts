@@ -1,6 +1,7 @@
 /** The ledger of a LockedCronJob that has none: it is new, continues a namesake, was restored, or has lost its ledger. Pure. */
 import { GROUP, VELERO_LABEL } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { recordLostRequests } from "./lost-requests.ts";
 import { rebuildLedger, type Remains } from "./rebuild.ts";
 import type { Ledger } from "./ledger.ts";
 import { isAhead, leap, shortUid, type Mark } from "../restore/mark.ts";
@@ -16,7 +17,7 @@ import {
   type Trace,
 } from "../restore/succession.ts";
 
-export interface Origins extends Omit<Remains, "owner" | "jobs"> {
+export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
   /** What the Ledger object has, of a deleted LockedCronJob with the same name. */
   namesake: Ledger | undefined;
   /** The Ledger object was created with its contents, so it comes from a backup. */
@@ -48,6 +49,8 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
     jobs: scene.jobs.filter(({ ownerUid }) => ownerUid === uid),
     last: o.last ?? before,
     runs: before?.runs ?? o.runs,
+    mark: isOwnMark ? mark : undefined,
+    schedule: scene.schedule,
   });
 
   // Only its own Ledger object, or the mark of its end, shows all that a predecessor has started.
@@ -63,6 +66,10 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
   }
   if (before !== undefined && !isRestored) ledger = afterGap(ledger, scene, mark?.endedAt);
   ledger = withTraces(ledger, o.pods, scene);
+  // After a restore, a run that waited in the backup may have started since.
+  if (before === undefined && !isRestored && !isDeclared) {
+    ledger = recordLostRequests(ledger, o.last, scene);
+  }
   if (isDeclared || (isRestored && isUnknown)) ledger = holdRequests(ledger, scene);
   if (isDeclared || isRestored) ledger = asRestored(ledger, scene);
   if (isRestored && o.namesake === undefined && (o.isCopy || mark === undefined)) {

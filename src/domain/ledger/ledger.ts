@@ -99,7 +99,7 @@ export interface Ledger extends FleetPart {
   formerOwners?: string[];
   /** The schedule that `anchor` belongs to. */
   schedule: string;
-  /** Runs count from here: the creation, the last edit of the schedule, or the last resume with onResume FromNow, ms. */
+  /** Runs count from here: the creation, the last edit of the schedule, or the last resume with onResume FromNow (see anchorAt), ms. */
   anchor: number;
   /** Every scheduled time up to and including this one is decided, ms; 0 when none is. */
   lastTick: number;

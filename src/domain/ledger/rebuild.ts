@@ -1,14 +1,26 @@
 /** A lost ledger, rebuilt from what remains: the status, the Jobs, and the last version that this process saw. Pure. */
+import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import { keyOf, runIdOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
 import type { JobView } from "../job/job.ts";
-import { MAX_REQUESTS, MAX_RUNS, newLedger, type Ledger, type Run } from "./ledger.ts";
+import type { Mark } from "../restore/mark.ts";
+import { withOpenTimes } from "./backlog.ts";
+import { closedInStatus, openTimes, timesInLedger, timesInMark, timesInStatus } from "./decided.ts";
+import {
+  MAX_DECISIONS,
+  MAX_REQUESTS,
+  MAX_RUNS,
+  newLedger,
+  type Entry,
+  type Ledger,
+  type Run,
+} from "./ledger.ts";
 import { mayUse, runLockKey, type LockTerms } from "./lock-terms.ts";
 import { resumeOf } from "../suspend/pause.ts";
 import { present } from "../../base/present.ts";
-import { specText } from "../schedule/index.ts";
+import { specText, type Schedule } from "../schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
 
 export interface Remains {
@@ -16,6 +28,10 @@ export interface Remains {
   jobs: readonly JobView[];
   /** The last version that this process saw, or what a predecessor has left. The real one may have been newer. */
   last: Ledger | undefined;
+  /** The mark of this same LockedCronJob. */
+  mark?: Mark | undefined;
+  /** undefined when it is not valid. */
+  schedule?: Schedule | undefined;
   /** The token beside the contents, which may be lost. */
   storedToken: number;
   /** Runs that are known from elsewhere. */
@@ -44,17 +60,18 @@ export function rebuildLedger(remains: Remains): Ledger {
       schedule: specText(owner.spec),
       anchor: Date.parse(owner.metadata.creationTimestamp),
       ...outcomesIn(status),
+      decisions: entriesIn(status),
       // Else an old request would end a pause.
       ...(resume === undefined ? {} : { resumes: [resume] }),
     });
-  return {
+  const ledger: Ledger = {
     ...base,
     ...manualRunsIn(owner, jobs, last),
-    lastTick: Math.max(launched, decidedBy(last, runs)),
     ...(launched === 0 ? {} : { lastLaunched: launched }),
     token: Math.max(storedToken, base.token, status?.token ?? 0, ...jobs.map((j) => j.token ?? 0)),
     runs,
   };
+  return withDecidedTimes(ledger, remains);
 }
 
 /** How the latest runs ended. */
@@ -105,15 +122,46 @@ function scheduledTimeOf({ tick = 0, manual, createdAt }: JobView): number {
   return manual === undefined && tick <= createdAt + MAX_CLOCK_SKEW_MS ? tick : 0;
 }
 
-/** Up to where the lost ledger had decided. A claim without a Job does not count: there is no other trace of it. */
-function decidedBy(last: Ledger | undefined, kept: readonly Run[]): number {
-  const open = (last?.runs ?? []).filter(
-    (r) =>
-      r.jobUID === undefined &&
-      r.formerOwner === undefined &&
-      !kept.some((k) => k.runId === r.runId),
+/** What the lost ledger had decided stays decided. A time that waited for its Job is open again, and is claimed anew. */
+function withDecidedTimes(ledger: Ledger, { owner, jobs, last, mark, schedule }: Remains): Ledger {
+  const { lastLaunched = 0, runs } = ledger;
+  const inStatus = timesInStatus(owner, schedule);
+  const inMark = mark && timesInMark(mark);
+  const started = jobs.map(scheduledTimeOf);
+  const launched = Math.max(0, ...started);
+  const token = Math.max(0, ...jobs.map((job) => job.token ?? 0));
+  const inJobs = { token, launched, until: launched, open: [], isComplete: false };
+  const sources = [last && timesInLedger(last), inMark, inStatus, inJobs];
+  const closed = new Set([
+    ...started,
+    ...closedInStatus(owner, schedule),
+    ...runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
+  ]);
+  // A fleet may replace the anchor, which is all that keeps a started time decided while an earlier one is open.
+  const floor = (owner.spec.fleet ?? ledger.turn) === undefined ? 0 : lastLaunched;
+  const open = openTimes(sources.filter((source) => source !== undefined)).filter(
+    (tick) => tick > floor && !closed.has(tick),
   );
-  return Math.min(last?.lastTick ?? 0, ...open.map((r) => r.tick - 1));
+  const lastTick = Math.max(ledger.lastTick, lastLaunched, inStatus.until);
+  // moveForward records the times of a mark with a newer token. A miss or an edit raises no token.
+  const marked = inMark !== undefined && last !== undefined ? inMark.until : 0;
+  const isMarkAhead = mark?.token === ledger.token && marked > Math.max(lastTick, ledger.anchor);
+  return withOpenTimes({ ...ledger, lastTick, ...(isMarkAhead && { anchor: marked }) }, open);
+}
+
+/** The status keeps showing them, and the next rebuild needs them. */
+function entriesIn(status: LockedCronJobStatus | undefined): Entry[] {
+  return decisionsOf(status)
+    .slice(-MAX_DECISIONS)
+    .map(({ time, scheduledTime, decision, reason, message, replica, job, outcome }) => ({
+      at: parseTime(time),
+      tick: parseTime(scheduledTime),
+      decision,
+      reason,
+      message,
+      replica,
+      ...present({ job, outcome }),
+    }));
 }
 
 function uniqueRuns(runs: readonly Run[]): Run[] {

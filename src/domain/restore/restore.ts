@@ -3,12 +3,20 @@ import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { adopt } from "../ledger/ahead.ts";
-import { backlogOf, MAX_COUNTED } from "../ledger/backlog.ts";
+import { backlogOf, MAX_COUNTED, withOpenTimes } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
 import { jobOf, type JobView } from "../job/job.ts";
-import { addMissed, withEntry, type Entry, type Ledger, type Run } from "../ledger/ledger.ts";
+import { timesInLedger } from "../ledger/decided.ts";
+import {
+  addMissed,
+  ticksFrom,
+  withEntry,
+  type Entry,
+  type Ledger,
+  type Run,
+} from "../ledger/ledger.ts";
 import { backfillOf, type Manual } from "../manual/manual.ts";
-import type { Loss, Mark } from "./mark.ts";
+import { shortSchedule, type Loss, type Mark } from "./mark.ts";
 import { addPast, missedRun, type MayHaveRun } from "../history/past-run.ts";
 import { commandFor } from "../manual/change.ts";
 import {
@@ -57,9 +65,39 @@ export function moveForward(before: Ledger, { mark, unknownUntil }: Loss, scene:
     ledger = passOver(ledger, (s, from) => s.lastFire(from, mark.settled), Reason.Restored, scene);
     ledger = passOver(ledger, (s, from) => s.lastFire(from, mark.tried), Reason.MayHaveRun, scene);
     ledger = withFacts(ledger, mark, scene.owner);
+    ledger = withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
   }
   if (unknownUntil === undefined) return ledger;
   return passOver(ledger, (s, from) => s.lastDue(from, unknownUntil), Reason.MayHaveRun, scene);
+}
+
+/** The mark has decided times after one that still waited, such as those that policy Skip has skipped. They stay decided. */
+function passOverGaps(before: Ledger, { gaps }: Mark, scene: Scene): Ledger {
+  if (gaps === undefined) return before;
+  const carried = timesInLedger({ ...before, runs: [] }).open;
+  const isOpen = (tick: number): boolean => tick > ticksFrom(before) || carried.includes(tick);
+  const waiting = gaps.open.filter(isOpen);
+  let ledger = before;
+  for (const end of [...waiting, gaps.until + 1]) {
+    ledger = passOver(ledger, (s, from) => s.lastFire(from, end - 1), Reason.Restored, scene);
+    if (end <= gaps.until) ledger = { ...ledger, lastTick: end };
+  }
+  // Only the mark may know where the open times of `@every` lie.
+  const isKnown = scene.schedule === undefined || ticksFrom(before) >= gaps.until;
+  if (isKnown && ledger.past === before.past) return before;
+  const later = carried.filter((tick) => tick > gaps.until);
+  const anchor = Math.max(ledger.anchor, gaps.until);
+  return withOpenTimes({ ...ledger, anchor }, [...waiting, ...later]);
+}
+
+/** `@every` counts from where the mark does. An edit in the lost versions may have moved its times. */
+function withRhythm(ledger: Ledger, mark: Mark, { schedule }: Scene): Ledger {
+  const { settled, gaps } = mark;
+  if (typeof schedule?.intervalSeconds !== "number" || gaps !== undefined) return ledger;
+  if (mark.schedule !== shortSchedule(ledger.schedule) || settled <= ticksFrom(ledger))
+    return ledger;
+  // A mark with too many open times for `gaps` ends right before the first of them.
+  return schedule.next(ticksFrom(ledger)) === settled + 1 ? ledger : { ...ledger, anchor: settled };
 }
 
 /** Why a claim without a Job must not get one; undefined when it still waited at the mark. */

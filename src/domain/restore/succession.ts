@@ -3,7 +3,7 @@ import { DONE_UNTIL_ANNOTATION, runIdOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { adopt } from "../ledger/ahead.ts";
-import { backlogOf, carryOver } from "../ledger/backlog.ts";
+import { anchorAt, backlogOf, carryOver } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import {
@@ -85,7 +85,8 @@ export function withOwnTimes(ledger: Ledger, scene: Scene): Ledger {
     return carryOver({ ...ledger, schedule }, old, scene.schedule, created).ledger;
   }
   const { carried: _, ...rest } = ledger;
-  return { ...rest, schedule, anchor: Math.max(ledger.anchor, created) };
+  const unedited = schedule === ledger.schedule ? scene.schedule : undefined;
+  return { ...rest, schedule, anchor: anchorAt(ledger, unedited, created) };
 }
 
 /** After a long gap, the times before the creation are recorded as missed. */

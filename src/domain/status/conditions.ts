@@ -18,6 +18,7 @@ import { describeClockChange, doubtsIn, type Schedule } from "../schedule/index.
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
 import { takenVerdict, twinVerdict } from "../takeover/status.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
+import { withSuspendedJob } from "./suspended-job.ts";
 import { no, yes, type Verdict } from "./verdict.ts";
 import { isLostInRestore, restoreStatus, reviewOf } from "../restore/review.ts";
 import { backlogOf } from "../ledger/backlog.ts";
@@ -78,7 +79,11 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
   const known =
     trouble ?? refusal ?? stalled ?? untaken ?? waiting(o, lock, runs) ?? podsPending(o, runs);
   const stuck = known === undefined ? standsStill(o) : undefined;
-  const ready = known ?? stuck ?? twinVerdict(o.owner, o.twin) ?? asScheduled(o, runs, schedule);
+  const ready =
+    known ??
+    stuck ??
+    twinVerdict(o.owner, o.twin) ??
+    withSuspendedJob(asScheduled(o, runs, schedule), runs, o.jobs);
   const calendars = calendarHealth(o.schedule, o.now);
   const retried = refusal ?? stuck;
   const review = reviewOf(
