@@ -321,7 +321,7 @@ spec:
           enum: [CatchUp, FromNow]
          suspend: {description: "Set it to true to stop new runs. Active runs continue. onResume decides what happens to the runs in between. Default: false.", type: boolean, default: false}
          pauseAfterFailures: {description: "After so many failed runs in a row, no scheduled run starts. They start again when a manual run succeeds, or after lockedcron resume. onResume decides what happens to the runs in between. Default: no limit.", type: integer, format: int32, minimum: 1}
-         pendingTimeoutSeconds: {description: "A run fails and frees its locks if its containers have not started so many seconds after its Job. The cause may be a wrong image, a missing Secret, or no node. An init container that is running gets its time. It also applies to a run that is active. Default: no limit.", type: integer, format: int32, minimum: 1}
+         pendingTimeoutSeconds: {description: "A run fails and frees its locks if its containers have not started so many seconds after its Job. The cause may be a wrong image, a missing Secret, no node, or a Job that stays suspended from its creation. An init container that is running gets its time. It also applies to a run that is active. Default: no limit.", type: integer, format: int32, minimum: 1}
          manualRuns:
           description: What lockedcron trigger may change for its run. Nothing by default.
           type: object
@@ -2928,7 +2928,7 @@ spec:
            retryIntervalSeconds: {description: "How often a waiting run looks whether its mutexes are free. The end of another run is noticed at once. Default: 1.", type: integer, format: int32, minimum: 1, maximum: 3600, default: 1}
            leaseSeconds: {description: "How long the locks of a run last in Redis without renewal. The operator renews them while the run has pods. After a crash of all replicas, other users of the locks wait this long. Default: 30.", type: integer, format: int32, minimum: 5, maximum: 3600, default: 30}
            atLeastSeconds: {description: "The shortest time that a run keeps its locks, even when it ends sooner. The next run waits until then. Default: 0.", type: integer, format: int32, minimum: 0, maximum: 86400, default: 0}
-           atMostSeconds: {description: "The longest time that a run may take. After that its Job is stopped and has failed. Without a limit, a run that hangs blocks all later runs. It becomes activeDeadlineSeconds of the Job, unless that is shorter. Default: no limit.", type: integer, format: int32, minimum: 1, maximum: 604800}
+           atMostSeconds: {description: "The longest time that a run may take. After that its Job is stopped and has failed. Without a limit, a run that hangs blocks all later runs. It becomes activeDeadlineSeconds of the Job, unless that is shorter. It also ends a suspended Job that is so old. Default: no limit.", type: integer, format: int32, minimum: 1, maximum: 604800}
            onLost:
             description: |-
              What happens to a run when another holder takes its lock. This is rare: most Redis nodes must have lost their data.

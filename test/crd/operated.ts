@@ -8,6 +8,8 @@ import { clientOf } from "../../tools/lab/fixture.ts";
 export interface Operated {
   admin: KubeClient;
   replica: Replica;
+  /** Replaces the replica, and does `meanwhile` while none runs. */
+  restart(meanwhile: () => Promise<void>): Promise<void>;
   /** Runs `lockedcron` for this cluster. */
   command(...argv: string[]): ReturnType<typeof call>;
 }
@@ -28,6 +30,14 @@ export function operatorIn(team: string, system = team): Operated {
     for (const name of new Set([system, team])) {
       await cluster.kubectl(["create", "namespace", name]);
     }
+    site.restart = async (meanwhile) => {
+      await site.replica.stop();
+      await meanwhile();
+      await start(kubeconfig);
+    };
+    await start(kubeconfig);
+  });
+  async function start(kubeconfig: string): Promise<void> {
     site.replica = await startReplica({
       name: `${team}-a`,
       kubeconfig,
@@ -38,7 +48,7 @@ export function operatorIn(team: string, system = team): Operated {
       flags: [`--watch-namespaces=${team}`, "--membership-lease-seconds=300"],
     });
     await site.replica.ready();
-  });
+  }
   afterAll(async () => {
     await site.replica?.stop();
     await site.admin?.[Symbol.asyncDispose]();

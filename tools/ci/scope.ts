@@ -24,6 +24,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/cluster/nodes.test.ts": "test/cluster/hang.test.ts",
   "test/controller/model/safeguards.unit.test.ts": "test/controller/model/explore-two.unit.test.ts",
   "test/controller/model/walks.unit.test.ts": "test/controller/model/explore-two.unit.test.ts",
+  "test/crd/interruptions.test.ts": "test/domain/ledger/decided.test.ts",
   "test/crd/migrate-deploys.test.ts": "test/crd/migrate.test.ts",
   "test/crd/migrate-many.test.ts": "test/crd/migrate.test.ts",
   "test/e2e/docs.test.ts": "test/docs/pages.unit.test.ts",

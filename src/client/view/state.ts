@@ -69,7 +69,8 @@ function otherClusters(object: LockedCronJob, said: string): string {
   const last = isInFleet(object) ? object.status?.lastCluster : undefined;
   const isNews = active !== undefined && !said.includes(`cluster ${active} `);
   const where = isNews ? `cluster ${active} runs it now` : last && `last run in cluster ${last}`;
-  const back = reason === Reason.Scheduled ? standsBack(object) : undefined;
+  const isScheduled = reason === Reason.Scheduled || reason === Reason.JobSuspended;
+  const back = isScheduled ? standsBack(object) : undefined;
   return [isOff && withoutUs(object), back && `this cluster starts none: ${back}`, where]
     .map((text) => (text ? `; ${text}` : ""))
     .join("");

@@ -80,7 +80,7 @@ describe("a person who asks to go on after failures", () => {
 });
 
 describe("with onResume FromNow, runs count", () => {
-  async function resumed(mark: Partial<Ledger>) {
+  async function resumed(mark: Partial<Ledger>, schedule = "0 * * * *") {
     const written: Ledger[] = [];
     const owner = aLockedCronJob({ onResume: "FromNow", suspendUntil: at(NOON) });
     const context = aContext({
@@ -91,7 +91,7 @@ describe("with onResume FromNow, runs count", () => {
       events: { event: () => undefined },
     });
     const ledger = aLedger({ anchor: NOON - 3 * HOUR, suspended: true, ...mark });
-    await resume(context, aStepInput(ledger, { owner }), parseSchedule("0 * * * *"));
+    await resume(context, aStepInput(ledger, { owner }), parseSchedule(schedule));
     return written[0];
   }
 
@@ -102,6 +102,13 @@ describe("with onResume FromNow, runs count", () => {
 
   it("from now on when a person resumed it, also after the time of an old suspendUntil", async () => {
     expect(await resumed({})).toMatchObject({ anchor: NOON + MINUTE, lastTick: NOON });
+  });
+
+  it.each([
+    ["@every 4h", { anchor: NOON - 3 * HOUR, lastTick: 0, missed: 0 }],
+    ["@every 2h", { anchor: NOON - HOUR, lastTick: NOON - HOUR, missed: 1 }],
+  ])("from the last time of %s, which keeps its rhythm", async (schedule, want) => {
+    expect(await resumed({}, schedule)).toMatchObject(want);
   });
 
   it("from the last edit of the schedule, if that was later", async () => {

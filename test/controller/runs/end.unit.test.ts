@@ -99,6 +99,27 @@ it("a placeholder that an older replica took for the Job counts as a missed run"
   expect(written[0]?.past?.lines[0]).toContain("Missed,TooLate");
 });
 
+it("a run that the operator has stopped for lock.atMostSeconds has failed", async () => {
+  const stop = { reason: Reason.AtMostExceeded, message: "" };
+  const run = aRun({ jobUID: "job-1", lockKey: "", stop });
+  const written: Ledger[] = [];
+  const context = aContext({
+    ledgers: ledgersInto(written),
+    jobs: {
+      read: async () => undefined,
+      ended: () => undefined,
+      cached: () => [],
+      hasLivePods: async () => false,
+      successOf: async () => undefined,
+    },
+    history: { add: () => undefined, addFailed: () => undefined },
+  });
+  const step = { do: "lookForJob", run, reason: Reason.JobGone, message: "" } as const;
+  await lookForJob(context, aStepInput(aLedger({ runs: [run] })), step);
+  expect(written[0]?.consecutiveFailures).toBe(1);
+  expect(written[0]?.past?.lines[0]).toContain("Failed,AtMostExceeded");
+});
+
 describe("a run whose Job was deleted without its pod", () => {
   async function look(isLive: boolean, stop?: { reason: Reason; message: string }) {
     const run = aRun({ jobUID: "job-1", lockKey: "" });

@@ -64,6 +64,19 @@ async function look(
   return { result, told, writes: written.length, run: written.at(-1)?.runs[0] ?? run };
 }
 
+describe("a suspended Job whose time limit is over", () => {
+  const job = { suspended: true } as const;
+
+  it("is stopped, whatever pods it had", async () => {
+    expect((await look({ pods: [aPod({ phase: "Running" })], job }, true)).run.stop).toBeDefined();
+  });
+
+  it("is not stopped by an old copy, because it may have been resumed", async () => {
+    const live = { resourceVersion: "newer" };
+    expect(await look({ pods: [], job, live }, true)).toMatchObject({ writes: 0 });
+  });
+});
+
 describe("a run that never began names its cause, and fails at its limit", () => {
   const noNode = { type: "PodScheduled", status: "False", reason: "Unschedulable" };
   const sidecar = { initContainers: [{ name: "mesh", restartPolicy: "Always" }] };

@@ -115,7 +115,7 @@ describe("a rebuilt ledger", () => {
     [
       "opens the time of a claim that has no Job",
       { last: aLedger({ lastTick: NOON, runs: [aRun()] }) },
-      { lastTick: NOON - 1 },
+      { lastTick: NOON - 1, anchor: NOON, carried: [NOON] },
     ],
     [
       "does not open it if the claim is kept",

@@ -16,6 +16,7 @@ import { markOf, type Mark } from "../../../src/domain/restore/mark.ts";
 import { wasDoneBefore } from "../../../src/domain/ledger/requests-done.ts";
 import { asRestored, holdRequests, moveForward } from "../../../src/domain/restore/restore.ts";
 import { inherit, isToInherit } from "../../../src/domain/restore/succession.ts";
+import { specText } from "../../../src/domain/schedule/index.ts";
 import {
   aJobView,
   aLedger,
@@ -164,6 +165,14 @@ const ended = (mark: Mark, endedAt = hour(5) - MINUTE): Mark => ({ ...mark, ende
 
 describe("a LockedCronJob with the name of a deleted one", () => {
   const paused = { lastSuccess: hour(1), consecutiveFailures: 3, suspended: true };
+
+  it("keeps the rhythm of @every also when it drops the open times, which a CronJob may have run", () => {
+    const annotations = { [DONE_UNTIL_ANNOTATION]: at(hour(-9)) };
+    const metadata = { uid: "owner-2", annotations, creationTimestamp: at(hour(5.25)) };
+    const owner = aLockedCronJob({ schedule: "@every 2h" }, metadata);
+    const namesake = ranAt(0, { schedule: specText(owner.spec) });
+    expect(nextOf(first({ namesake }, owner), owner)).toBe(6);
+  });
 
   it("is not a really new one, which catches nothing up", () => {
     expect([nextOf(first({})), first({}).token]).toEqual([6, now]);
