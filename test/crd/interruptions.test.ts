@@ -79,11 +79,10 @@ describe.concurrent("a suspended Job", () => {
     await create("queued", { lock: { mutexes: ["queue"] } }, { suspend: true });
     await create("behind", { lock: { mutexes: ["queue"] } }, INSTANT);
     const job = await started("queued");
-    const status = await conditionWhen("queued", "Ready", "JobSuspended");
-    expect(conditionOf({ status }, "Ready")).toMatchObject({
-      status: "True",
-      message: expect.stringContaining(`Job ${job} is suspended`),
-    });
+    const status = await statusWhen("queued", "Ready names the Job", ({ conditions = [] }) =>
+      conditions.some(({ message }) => message.includes(`Job ${job} is suspended`)),
+    );
+    expect(conditionOf({ status }, "Ready")?.status).toBe("True");
     await patchSpec("queued", { pendingTimeoutSeconds: 1 });
     expect(await decisionWith("queued", "NeverStarted")).toMatchObject({ job, outcome: "Failed" });
     await started("behind");

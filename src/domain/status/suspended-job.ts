@@ -17,7 +17,5 @@ export function withSuspendedJob(
   if (job === undefined) return ready;
   const fact = `Job ${job.name} is suspended, and its run stays active until the Job is resumed or stopped`;
   if (ready.reason === Reason.Scheduled) return yes(Reason.JobSuspended, fact);
-  return ready.reason === Reason.JobAlreadyActive
-    ? { ...ready, message: `${ready.message}. ${fact}` }
-    : ready;
+  return { ...ready, message: `${ready.message}. ${fact}` };
 }

@@ -76,11 +76,12 @@ describe("a suspended Job", () => {
   ]);
 
   it.each([
-    ["no run waits", NOON + MINUTE, "JobSuspended"],
-    ["a run waits behind it", NOON + HOUR + MINUTE, "JobAlreadyActive"],
-  ])("is named in Ready, which stays true, when %s", (_, now, reason) => {
+    ["no run waits", NOON + MINUTE, "JobSuspended", {}],
+    ["it has only manual runs", NOON + MINUTE, "NeverFires", { schedule: "0 0 31 2 *" }],
+    ["a run waits behind it", NOON + HOUR + MINUTE, "JobAlreadyActive", {}],
+  ])("is named in Ready, which stays true, when %s", (_, now, reason, spec) => {
     const ledger = aLedger({ lastTick: NOON, runs: [unlimited] });
-    const status = statusOf({ ledger, jobs: [queued], now });
+    const status = statusOf({ owner: aLockedCronJob(spec), ledger, jobs: [queued], now });
     const message = expect.stringContaining(`Job ${queued.name} is suspended`);
     expect(conditionOf({ status }, "Ready")).toMatchObject({ status: "True", reason, message });
   });
