@@ -171,6 +171,7 @@ export const Reason = {
 
   // Conditions.
   Scheduled: "Scheduled",
+  JobSuspended: "JobSuspended",
   ScheduleParsed: "ScheduleParsed",
   TemplateTaken: "TemplateTaken",
   TemplateRejected: "TemplateRejected",

@@ -119,9 +119,9 @@ describe.concurrent("no request is lost", () => {
 });
 
 describe.concurrent("where two features meet", () => {
-  itInAll.each(["Queue", "Forbid"])(
-    "%s: the times of a pause that are backfilled run once",
-    async (concurrencyPolicy) => {
+  for (const concurrencyPolicy of ["Queue", "Forbid"]) itInAll(
+    `${concurrencyPolicy}: the times of a pause that are backfilled run once`,
+    async () => {
       const name = concurrencyPolicy.toLowerCase();
       await create(name, { schedule: "*/2 * * * * *", concurrencyPolicy, suspend: true }, NO_POD);
       const first = Date.parse((await waitOf(name, "Suspended")).scheduledTime ?? "");
