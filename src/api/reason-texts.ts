@@ -60,6 +60,7 @@ export const WELL: Rows = {
   Backfill: ["You asked for this run with a backfill."],
   CaughtUp: ["A missed run starts now."],
   CronJobHeld: ["The operator starts the runs of the CronJob in `cronJobRef`."],
+  NotOverdue: ["No success is overdue. Single runs may have failed."],
   DaysAhead: ["No calendar in `excludes` ends within 30 days."],
   Deleted: [
     "The LockedCronJob is being deleted, or did not exist at this time. Or a deleted one of the same name has claimed this time.",

@@ -27,6 +27,9 @@ export const EventReason = {
   TemplateRejected: "TemplateRejected",
   InvalidAnnotation: "InvalidAnnotation",
   PausedAfterFailures: "PausedAfterFailures",
+  RunFailed: "RunFailed",
+  NoRecentSuccess: "NoRecentSuccess",
+  SuccessDeadlineMissed: "SuccessDeadlineMissed",
   TakenOver: "TakenOver",
   LockAcquired: "LockAcquired",
   LockLost: "LockLost",
@@ -64,6 +67,8 @@ export const ConditionType = {
   CalendarsHealthy: "CalendarsHealthy",
   LockBackendAvailable: "LockBackendAvailable",
   Suspended: "Suspended",
+  /** Ready does not depend on it, because a deploy must not wait for a run. */
+  SuccessOverdue: "SuccessOverdue",
   /** kstatus: it needs an edit. */
   Stalled: "Stalled",
   /** kstatus: the operator retries. */
@@ -181,6 +186,9 @@ export const Reason = {
   CalendarDoubtful: "CalendarDoubtful",
   ScheduleDoubtful: "ScheduleDoubtful",
   DaysAhead: "DaysAhead",
+  NotOverdue: "NotOverdue",
+  NoRecentSuccess: "NoRecentSuccess",
+  SuccessDeadlineMissed: "SuccessDeadlineMissed",
   QuorumReachable: "QuorumReachable",
   QuorumLost: "QuorumLost",
   MutexesFree: "MutexesFree",

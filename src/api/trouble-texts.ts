@@ -96,6 +96,18 @@ export const TROUBLE: Rows = {
     "The operator cannot move a ledger or mutex out of its Lease. Runs that need it wait.",
     "Remove the cause that the message names. See [Upgrade](../upgrade.md#from-75173a8).",
   ],
+  NoRecentSuccess: [
+    "Scheduled times keep passing, and no run succeeds. The runs fail, hang, are stopped or do not start.",
+    "See [On call](../on-call.md#lockedcronjobsuccessoverdue).",
+  ],
+  SuccessDeadlineMissed: [
+    "A scheduled time has not succeeded within `successDeadlineSeconds`.",
+    "See [On call](../on-call.md#lockedcronjobdeadlinemissed).",
+  ],
+  RunFailed: [
+    "A run has failed. The message names its Job and the cause.",
+    "See [On call](../on-call.md#lockedcronjobfailed).",
+  ],
   LockLost: [
     "Another program holds the lock of an active run in Redis. The cluster still prevents a second run.",
     "See [On call](../on-call.md#lockedcronlockslost).",

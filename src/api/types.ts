@@ -72,6 +72,12 @@ export interface LockedCronJobStatus {
   lastSuccessfulTime?: string;
   lastFailureTime?: string;
   consecutiveFailures?: number;
+  /** How the newest run that had a Job has ended. */
+  lastResult?: DecisionRecord["outcome"];
+  /** The longest of the last successful runs. */
+  usualRunSeconds?: number;
+  /** Only with spec.successDeadlineSeconds: the oldest scheduled time that still has to succeed, and by when. */
+  successDeadline?: { scheduledTime: string; time: string };
   nextScheduleTime?: string;
   nextScheduleTimes?: string[];
   /** The schedules with numbers for each `H`. */

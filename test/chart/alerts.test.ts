@@ -45,6 +45,14 @@ const FINE = {
   [JOB("consecutive_failures")]: "0x70",
 };
 
+/** A run is slow from minute 25, and is over at minute 30. */
+const SLOW = {
+  ...FINE,
+  [JOB("active_timestamp_seconds")]: "0x29 stale",
+  [JOB("usual_seconds")]: "600x29 stale",
+};
+const OVERDUE = JOB("success_overdue_timestamp_seconds");
+
 test.each<Row>([
   ["nothing is wrong", { ...FINE, [LOST]: "1x60" }, 30, []],
   ["the first lock was lost", { ...RUNNING, [LOST]: "_x9 1x50" }, 10, ["LockedCronLocksLost"]],
@@ -258,6 +266,60 @@ test.each<Row>([
     ["LockedCronJobSlow"],
   ],
   [
+    "the Job of a slow run is deleted",
+    { ...SLOW, [JOB("last_run_stopped")]: "_x30 1x40" },
+    60,
+    ["LockedCronJobSlow"],
+  ],
+  [
+    "the Job of a slow run is deleted, and a later run succeeds",
+    { ...SLOW, [JOB("last_run_stopped")]: "_x30 1x9 stale" },
+    45,
+    [],
+  ],
+  ["a slow run succeeds", SLOW, 35, []],
+  [
+    "a run is stopped within its usual time",
+    { ...FINE, [JOB("last_run_stopped")]: "1x70" },
+    60,
+    [],
+  ],
+  [
+    "the Job of a run whose pods do not start is deleted",
+    {
+      ...FINE,
+      [JOB("not_ready_timestamp_seconds")]: "0x29 stale",
+      [JOB("last_run_stopped")]: "_x30 1x40",
+    },
+    60,
+    ["LockedCronJobNotReady"],
+  ],
+  ["a success is overdue, and the next run succeeds", { ...FINE, [OVERDUE]: "0x3 stale" }, 5, []],
+  [
+    "each run is replaced by the next one",
+    {
+      ...FINE,
+      [OVERDUE]: "0x70",
+      [JOB("last_run_stopped")]: "1x70",
+      [JOB("active_timestamp_seconds")]: "0+60x70",
+      [JOB("usual_seconds")]: "1800x70",
+    },
+    6,
+    ["LockedCronJobSuccessOverdue"],
+  ],
+  [
+    "a success is overdue because runs fail, which is one alert",
+    { ...FINE, [OVERDUE]: "0x70", [JOB("consecutive_failures")]: "3x70" },
+    10,
+    ["LockedCronJobFailing"],
+  ],
+  ...[0, 10].map((minute): Row => [
+    `a deadline passed ${minute} minutes ago, which is one alert`,
+    { ...FINE, [OVERDUE]: "0x70", [JOB("missed_deadline_timestamp_seconds")]: "0x70" },
+    minute,
+    ["LockedCronJobDeadlineMissed"],
+  ]),
+  [
     "no run has succeeded or failed for a day",
     { ...FINE, [JOB("never_succeeded_timestamp_seconds")]: "-90000x60" },
     6,
@@ -315,11 +377,32 @@ test("labels of the LockedCronJob decide the severity and the receiver", async (
   expect(await evaluated(series, asked)).not.toBeInstanceOf(RunError);
 });
 
+test.each([
+  ["28m", "has not ended after 28m 0s. It may hang, or wait for a mutex."],
+  ["40m", "took too long and was stopped. No run has succeeded since."],
+])("after %s, the alert about a slow run says that it %s", async (eval_time, text) => {
+  const job = { job_namespace: "team", lockedcronjob: "report" };
+  const alert = {
+    exp_labels: { ...job, namespace: "team", severity: "warning" },
+    exp_annotations: {
+      summary: `A run of team/report ${text}`,
+      runbook_url: "docs/on-call.md#lockedcronjobslow",
+    },
+  };
+  const series = { ...SLOW, [JOB("last_run_stopped")]: "_x30 1x40" };
+  const asked = { alertname: "LockedCronJobSlow", eval_time, exp_alerts: [alert] };
+  expect(await evaluated(series, asked, "alert_rule_test")).not.toBeInstanceOf(RunError);
+});
+
 /** @returns the error of promtool when it finds other values */
-async function evaluated(series: Series, asked: object): Promise<unknown> {
+async function evaluated(
+  series: Series,
+  asked: object,
+  kind = "promql_expr_test",
+): Promise<unknown> {
   const file = path.join(dir, `${randomUUID()}.yaml`);
   const input = Object.entries(series).map(([name, values]) => ({ series: name, values }));
-  const tests = [{ interval: "1m", input_series: input, promql_expr_test: [asked] }];
+  const tests = [{ interval: "1m", input_series: input, [kind]: [asked] }];
   await writeFile(
     file,
     stringify({ rule_files: [RULES, STATE_RULES], evaluation_interval: "30s", tests }),

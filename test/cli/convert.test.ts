@@ -293,6 +293,7 @@ describe("back to a CronJob", () => {
       heartbeat: true,
       pauseAfterFailures: 2,
       pendingTimeoutSeconds: 60,
+      successDeadlineSeconds: 3600,
       manualRuns: { args: true },
       lock: { mutexes: ["db"] },
       fleet: { prefer: ["east"] },

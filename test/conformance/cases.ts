@@ -61,14 +61,15 @@ const ON_TIME: readonly Case[] = [
     name: "fails-keep-none",
     change: (m) => (job(m, { activeDeadlineSeconds: 1 }), (m.spec.failedJobsHistoryLimit = 0)),
     jobs: [],
-    reasons: PRUNED,
-    differs: { events: /SawCompletedJob|MissingJob/ },
+    reasons: ["RunFailed", ...PRUNED],
+    differs: { events: /SawCompletedJob|MissingJob|RunFailed/ },
   },
   {
     name: "fails-keep-default",
     change: (m) => job(m, { activeDeadlineSeconds: 1 }),
     jobs: ["second"],
-    reasons: PRUNED,
+    reasons: ["RunFailed", ...PRUNED],
+    differs: { events: /RunFailed/ },
   },
   {
     name: "impossible-date",

@@ -267,6 +267,9 @@ describe("an object with a status", () => {
         replica: "replica-1",
       },
     ],
+    lastResult: "Failed",
+    usualRunSeconds: 90,
+    successDeadline: { scheduledTime: "2026-11-30T00:00:00Z", time: "2026-11-30T04:00:00Z" },
     restore: {
       time: "2026-01-01T00:00:00.123Z",
       problem: "it had no Ledger",
@@ -306,12 +309,12 @@ describe("an object with a status", () => {
     expect(stored.status).toEqual(status);
   });
 
-  test("shows CronJob's columns, and the next tick and Ready", async () => {
+  test("shows CronJob's columns, the next tick, Ready and the last result", async () => {
     const [header, row] = (await kubectl(["get", "lcj", `--namespace=${NAMESPACE}`]))
       .trim()
       .split("\n");
     expect(columns(header)).toEqual(
-      "NAME SCHEDULE TIMEZONE SUSPEND ACTIVE LAST_SCHEDULE AGE NEXT READY".split(" "),
+      "NAME SCHEDULE TIMEZONE SUSPEND ACTIVE LAST_SCHEDULE AGE NEXT READY LAST_RESULT".split(" "),
     );
     const [name, schedule, timeZone, suspend, active, last, age, ...rest] = columns(row);
     expect([name, schedule, timeZone, suspend, active]).toEqual(
@@ -321,7 +324,7 @@ describe("an object with a status", () => {
       expect.stringMatching(/^\d+[smhdy]/),
       expect.stringMatching(/^\d+[sm]/),
     ]);
-    expect(rest).toEqual(["2099-01-01T00:00:00Z", "True"]);
+    expect(rest).toEqual(["2099-01-01T00:00:00Z", "True", "Failed"]);
   });
 
   test("shows the holder of the lock and the token on demand", async () => {

@@ -110,6 +110,24 @@ it.each<[string, JobFacts, Record<string, number | undefined>]>([
     }),
     { next_run: undefined, active: NOON, usual_seconds: 9 },
   ],
+  [
+    "the Job of an active run is deleted, and its pod is left",
+    { ...facts({ runs: [aStartedRun()] }), jobs: [], hasPods: true },
+    { active: NOON, usual_seconds: 1800, last_run_stopped: 1 },
+  ],
+  [
+    "replaced runs have pushed all successes out of the ledger",
+    facts(
+      { runs: [aStartedRun()] },
+      { usualRunSeconds: 9, lastResult: "Stopped", lastSuccessfulTime: at(NOON) },
+    ),
+    { active: NOON, usual_seconds: 9, last_run_stopped: 1 },
+  ],
+  [
+    "all Jobs of failed runs are deleted",
+    { ...facts({ consecutiveFailures: 2 }), jobs: [] },
+    { consecutive_failures: 2 },
+  ],
   ["a run was missed", facts({}, missed("TooLate")), { missed: NOON + MINUTE }],
   ["the policy caused the missed run", facts({}, missed("JobAlreadyActive")), {}],
   [

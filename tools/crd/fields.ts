@@ -82,6 +82,12 @@ function historyFields(): Fields {
     lastSuccessfulTime: time("When a run last succeeded."),
     lastFailureTime: time("When a run last failed."),
     consecutiveFailures: count("How many runs have failed since the last success.", "int32"),
+    lastResult: text("How the last run ended: Succeeded, Failed or Stopped."),
+    usualRunSeconds: count("How long the longest of the last successful runs took.", "int64"),
+    successDeadline: object("The next deadline of successDeadlineSeconds, or the missed one.", {
+      scheduledTime: time("The oldest scheduled time that still has to succeed."),
+      time: time("By when it has to succeed."),
+    }),
     lastCluster: {
       description: "In a fleet: the name of the cluster in which the newest scheduled run started.",
       type: "string",
@@ -257,6 +263,7 @@ export const COLUMNS: PrinterColumn[] = [
     '.status.conditions[?(@.type=="Ready")].status',
     "Whether runs start as scheduled",
   ),
+  column("Last Result", "string", ".status.lastResult", "How the last run ended"),
   {
     ...column("Holder", "string", ".status.lock.holder", "The run that holds the lock"),
     priority: 1,

@@ -76,6 +76,7 @@ groups:
           runbook_url: docs/on-call.md#lockedcronfleetclustersilent
   # One replica reports on each LockedCronJob. When another one takes over, `keep_firing_for` covers the gap.
   # The labels lockedcron.io/severity and lockedcron.io/receiver of a LockedCronJob become labels of its alerts.
+  # An alert about an active run reads ALERTS, so that it goes on when the Job of that run is deleted.
   - name: lockedcronjobs
     rules:
       - alert: LockedCronJobFailed
@@ -116,12 +117,35 @@ groups:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} missed a run, and none has started since."
           runbook_url: docs/on-call.md#lockedcronjobmissed
       - alert: LockedCronJobSlow
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (time() - lockedcron_job_active_timestamp_seconds > 300 + 2 * lockedcron_job_usual_seconds)
+        expr: |
+          max by (job_namespace, lockedcronjob, severity, receiver) (time() - lockedcron_job_active_timestamp_seconds > 300 + 2 * lockedcron_job_usual_seconds)
+            or (
+              max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_last_run_stopped)
+                and on (job_namespace, lockedcronjob) ALERTS{alertname="LockedCronJobSlow", alertstate="firing"}
+            )
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has not ended after {{ humanizeDuration $value }}. It may hang, or wait for a mutex."
+          summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} {{ if gt $value 1.0 }}has not ended after {{ humanizeDuration $value }}. It may hang, or wait for a mutex.{{ else }}took too long and was stopped. No run has succeeded since.{{ end }}"
           runbook_url: docs/on-call.md#lockedcronjobslow
+      - alert: LockedCronJobSuccessOverdue
+        expr: |
+          max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_success_overdue_timestamp_seconds)
+            unless on (job_namespace, lockedcronjob) lockedcron_job_consecutive_failures > 0
+            unless on (job_namespace, lockedcronjob) lockedcron_job_missed_deadline_timestamp_seconds
+        for: 5m
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "Scheduled times of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keep passing, and no run succeeds. See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          runbook_url: docs/on-call.md#lockedcronjobsuccessoverdue
+      - alert: LockedCronJobDeadlineMissed
+        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_missed_deadline_timestamp_seconds)
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "critical" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have succeeded {{ humanizeDuration $value }} ago, as its successDeadlineSeconds says."
+          runbook_url: docs/on-call.md#lockedcronjobdeadlinemissed
       - alert: LockedCronJobNeverSucceeded
         expr: |
           time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_never_succeeded_timestamp_seconds) > 86400
@@ -136,11 +160,15 @@ groups:
         expr: |
           time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_not_ready_timestamp_seconds) > 600
             unless on (job_namespace, lockedcronjob) timestamp(lockedcron_job_next_run_timestamp_seconds) - lockedcron_job_next_run_timestamp_seconds > 30
+            or (
+              max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_last_run_stopped)
+                and on (job_namespace, lockedcronjob) ALERTS{alertname="LockedCronJobNotReady", alertstate="firing"}
+            )
         for: 5m
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} cannot start. `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}` says why."
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} {{ if gt $value 1.0 }}cannot start{{ else }}could not start, and its last run was stopped{{ end }}. `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}` says why."
           runbook_url: docs/on-call.md#lockedcronjobnotready
       - alert: LockedCronJobFleetOutOfSync
         expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_fleet_out_of_sync_timestamp_seconds) > 3600

@@ -144,6 +144,19 @@ export const RUN_FIELDS = {
     }),
   }),
 
+  successDeadlineSeconds: ownField({
+    group: "Monitoring",
+    lost: "a CronJob does not report a run that succeeds too late",
+    schema: integer({
+      description:
+        "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, " +
+        "until that time or a later one succeeds. It stops no run.",
+      format: "int32",
+      minimum: 1,
+      absent: "no deadline",
+    }),
+  }),
+
   manualRuns: ownField({
     group: "Manual runs",
     lost: "kubectl create job --from uses the template as it is",

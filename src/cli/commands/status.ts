@@ -115,6 +115,7 @@ export function describe(
     ["Last scheduled:", timeAndAge(s.lastScheduleTime, now)],
     ["Last success:", timeAndAge(s.lastSuccessfulTime, now)],
     ["Last failure:", timeAndAge(s.lastFailureTime, now)],
+    ...(s.successDeadline ? [["Success deadline:", timeAndAge(s.successDeadline.time, now)]] : []),
     ...(s.restore === undefined ? [] : [["Restored:", timeAndAge(s.restore.time, now)]]),
     ["Failures in a row:", String(s.consecutiveFailures ?? 0)],
     ["Lock:", lockText(object)],

@@ -49,8 +49,12 @@ export function problemOf(
   if (restored !== undefined) return restored.reason;
   // After spec.notAfter, people want no runs.
   if (ready.reason === Reason.NeverFires && object.spec.notAfter === undefined) return ready.reason;
+  const success = conditionOf(object, "SuccessOverdue");
+  if (success?.reason === Reason.SuccessDeadlineMissed) return success.reason;
   if ((object.status?.consecutiveFailures ?? 0) > 0 && !endsElsewhere(object)) return "Failed";
-  if (ready.reason === Reason.JobAlreadyActive) return ready.reason;
+  if (success?.status === "True") return success.reason;
+  // An older operator does not say whether the active run is within its usual time.
+  if (success === undefined && ready.reason === Reason.JobAlreadyActive) return ready.reason;
   return missedAt(object) === undefined ? disagreement(object)?.reason : "Missed";
 }
 

@@ -38,7 +38,12 @@ export function stateOf(
     message: "no replica of the operator has seen it yet",
   };
   const isSaid = failures === 0 || reason === Reason.PausedAfterFailures || endsElsewhere(object);
-  return `${message}${isSaid ? "" : failed}${missed}${restored(object)}${otherClusters(object, message)}`;
+  return `${message}${isSaid ? "" : failed}${missed}${overdueSuccess(object)}${restored(object)}${otherClusters(object, message)}`;
+}
+
+function overdueSuccess(object: LockedCronJob): string {
+  const condition = conditionOf(object, "SuccessOverdue");
+  return condition?.status === "True" ? `; ${condition.message}` : "";
 }
 
 /** The condition has the details. */

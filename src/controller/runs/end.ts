@@ -72,7 +72,16 @@ export async function runEnded(
     c.observe.missed({ key: s.key, reason, count: 1 });
     recordEvent(c, s, "Warning", EventReason.MissSchedule, message);
   }
+  if (past?.outcome === "Failed") {
+    recordEvent(c, s, "Warning", EventReason.RunFailed, failureText(run, past));
+  }
   return undefined;
+}
+
+function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun): string {
+  const exit = exitCode === undefined ? "" : `exit code ${exitCode}`;
+  const causes = [reason, exit, exitReason].filter(Boolean).join(", ");
+  return causes === "" ? `Job ${jobName} failed` : `Job ${jobName} failed: ${causes}`;
 }
 
 /** What the history has of a run that started. */

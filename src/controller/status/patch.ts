@@ -29,6 +29,9 @@ const FIELDS = {
   lastSuccessfulTime: true,
   lastFailureTime: true,
   consecutiveFailures: true,
+  lastResult: true,
+  usualRunSeconds: true,
+  successDeadline: true,
   lastCluster: true,
   fleet: {
     cluster: true,

@@ -22,6 +22,9 @@ const OF_EACH_RUN: ReadonlySet<string> = new Set<keyof LockedCronJobStatus>([
   "decisions",
   "lastScheduleTime",
   "lastSuccessfulTime",
+  "lastResult",
+  "usualRunSeconds",
+  "successDeadline",
   "nextScheduleTime",
   "nextScheduleTimes",
 ]);

@@ -20,6 +20,7 @@ import { jobOf, type JobView } from "../../domain/job/job.ts";
 import { isBriefTurn, standingOf } from "../../domain/fleet/standing.ts";
 import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
 import { buildStatus } from "../../domain/status/status.ts";
+import { checkSuccess } from "../../domain/status/success.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { CorrectedClock } from "../clocks.ts";
@@ -129,7 +130,8 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     if (stillAt > now && isBriefTurn(owner, ledger, now)) return again(now + STARTING_MS);
     const calendars = calendarHealth(facts.schedule, now);
     const alarmAt = stillAt > now ? stillAt : now + STILL_MS;
-    o.alarms.set(key, Math.min(alarmAt, calendars?.changesAt ?? Infinity));
+    const successAt = checkSuccess(facts).changesAt;
+    o.alarms.set(key, Math.min(alarmAt, successAt, calendars?.changesAt ?? Infinity));
     const status = buildStatus(facts);
     // ORDER: before the write, which may be what fails.
     const reportAt = await reportStuck(key, whyNotReady(status));
@@ -173,6 +175,8 @@ const DOUBTS = [
   EventReason.CalendarRunsOut,
   EventReason.CalendarDoubtful,
   EventReason.ScheduleDoubtful,
+  EventReason.NoRecentSuccess,
+  EventReason.SuccessDeadlineMissed,
 ];
 
 /** Once, when a condition gets this message. */

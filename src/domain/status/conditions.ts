@@ -18,6 +18,7 @@ import { describeClockChange, doubtsIn, type Schedule } from "../schedule/index.
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
 import { takenVerdict, twinVerdict } from "../takeover/status.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
+import { checkSuccess, type SuccessCheck } from "./success.ts";
 import { no, yes, type Verdict } from "./verdict.ts";
 import { isLostInRestore, restoreStatus, reviewOf } from "../restore/review.ts";
 import { backlogOf } from "../ledger/backlog.ts";
@@ -98,6 +99,7 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
     ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),
     ...(taken === undefined ? [] : [toCondition(o, ConditionType.CronJobTaken, taken)]),
     toCondition(o, ConditionType.Suspended, suspended(o)),
+    toCondition(o, ConditionType.SuccessOverdue, checkSuccess(o)),
     ...(review === undefined
       ? []
       : [toCondition(o, ConditionType.Restored, { ...review, ok: true })]),
@@ -110,8 +112,8 @@ export function conditions(o: StatusFacts, runs: readonly Run[]): Condition[] {
   ];
 }
 
-function toCondition(o: StatusFacts, type: ConditionType, v: Verdict): Condition {
-  const status = v.ok ? "True" : "False";
+function toCondition(o: StatusFacts, type: ConditionType, v: Verdict | SuccessCheck): Condition {
+  const status = "status" in v ? v.status : v.ok ? "True" : "False";
   const old = conditionOf(o.owner, type);
   return {
     type,

@@ -1,11 +1,21 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
-import { ConditionType } from "../../api/reasons.ts";
+import { ConditionType, Reason } from "../../api/reasons.ts";
 import { firstToEnd } from "./calendar-health.ts";
 import { statusSince } from "./condition-of.ts";
-import { endsElsewhere, lastSuccessOf, resumedAt, missedAt } from "./last-runs.ts";
-import { activeRuns, ticksFrom } from "../ledger/ledger.ts";
+import {
+  DEFAULT_RUN_SECONDS,
+  endsElsewhere,
+  lastResultOf,
+  lastSuccessOf,
+  missedAt,
+  resumedAt,
+  startOf,
+  usualRunSecondsOf,
+} from "./last-runs.ts";
+import { activeRuns, ticksFrom, type Run } from "../ledger/ledger.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
-import { runOfLine } from "../history/past-run.ts";
+import { checkSuccess } from "./success.ts";
+import { suspensionOf } from "../suspend/suspension.ts";
 import { isPaused, isStopped } from "../suspend/pause.ts";
 import { needsReview, restoreStatus } from "../restore/review.ts";
 
@@ -49,7 +59,26 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   {
     name: "usual_seconds",
     help: "The longest of the last successful runs. 1800 if there is none. Only while a run is active.",
-    of: usualSeconds,
+    of: (job) =>
+      activeSince(job) === undefined ? undefined : (usualRunSecondsOf(job) ?? DEFAULT_RUN_SECONDS),
+  },
+  {
+    name: "last_run_stopped",
+    help: "1 if the last run was stopped or replaced, or its Job was deleted, until a run succeeds or fails. Absent while the job is suspended.",
+    of: (job) => (isLastRunStopped(job) ? 1 : undefined),
+  },
+  {
+    name: "success_overdue_timestamp_seconds",
+    help: "Since when the condition `SuccessOverdue` is `True`: scheduled times pass and no run succeeds, or `successDeadlineSeconds` are over.",
+    of: (job) =>
+      checkSuccess(job).status === "True"
+        ? seconds(statusSince(job.owner, ConditionType.SuccessOverdue, "True") ?? job.now)
+        : undefined,
+  },
+  {
+    name: "missed_deadline_timestamp_seconds",
+    help: "When `successDeadlineSeconds` were over, until that scheduled time or a later one succeeds.",
+    of: (job) => seconds(missedDeadline(job)),
   },
   {
     name: "missed_timestamp_seconds",
@@ -142,23 +171,29 @@ function neverSucceeded(job: JobFacts): number | undefined {
   return from === Infinity ? undefined : (job.schedule.schedule.next(from) ?? undefined);
 }
 
-function activeSince({ ledger, jobs }: JobFacts): number | undefined {
-  if (ledger === undefined || ledger.runs.length === 0) return undefined;
-  const runs = activeRuns(ledger);
-  const uids = new Set(runs.map(({ jobUID }) => jobUID));
-  const starts = [
-    ...jobs.filter(({ uid }) => uids.has(uid)).map(({ startedAt }) => startedAt),
-    ...runs.flatMap(({ waiting }) => waiting?.since ?? []),
-  ];
+function activeSince(job: JobFacts): number | undefined {
+  if (job.ledger === undefined || job.ledger.runs.length === 0) return undefined;
+  const starts = activeRuns(job.ledger).flatMap(
+    (run) => startOf(job, run) ?? run.waiting?.since ?? [],
+  );
   return starts.length === 0 ? undefined : Math.min(...starts);
 }
 
-/** Of a job without a successful run. */
-const USUAL_SECONDS = 1800;
+/** A run whose Job is deleted stays in the ledger until its pods are gone. */
+function isLastRunStopped(job: JobFacts): boolean {
+  const { owner, ledger, jobs, hasPods, now } = job;
+  if (suspensionOf(owner, now) !== undefined) return false;
+  const isJobDeleted = ({ jobUID, ended }: Run): boolean =>
+    jobUID !== undefined &&
+    ended !== true &&
+    !jobs.some(({ uid, deleting }) => uid === jobUID && !deleting);
+  const isStopping = hasPods === true && ledger?.runs.some(isJobDeleted) === true;
+  return isStopping || lastResultOf(job) === "Stopped";
+}
 
-function usualSeconds(job: JobFacts): number | undefined {
-  if (activeSince(job) === undefined) return undefined;
-  const past = job.ledger?.past?.lines.map(runOfLine) ?? [];
-  const ended = past.flatMap((run) => (run?.outcome === "Succeeded" ? (run.seconds ?? []) : []));
-  return ended.length === 0 ? USUAL_SECONDS : Math.max(...ended);
+function missedDeadline(job: JobFacts): number | undefined {
+  if (job.owner.spec.successDeadlineSeconds === undefined) return undefined;
+  const { reason, deadline } = checkSuccess(job);
+  const isMissed = reason === Reason.SuccessDeadlineMissed && deadline !== undefined;
+  return isMissed ? Date.parse(deadline.time) : undefined;
 }

@@ -1,7 +1,10 @@
-/** When a run last succeeded or was missed, for the status, the metrics, the reports and the command line. */
+/** How the last runs ended and how long they took, for the status, the metrics, the reports and the command line. */
 import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
+import { lastResult } from "../fleet/state.ts";
+import { runOfLine, type PastRun } from "../history/past-run.ts";
+import type { Ledger, Run } from "../ledger/ledger.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
 import type { RunFacts } from "./overdue.ts";
 import { parseTime } from "../../base/text.ts";
@@ -16,6 +19,64 @@ export function lastSuccessOf({ owner, ledger, jobs }: Facts): number {
   );
   const told = parseTime(owner.status?.lastSuccessfulTime);
   return Math.max(ledger?.lastSuccess ?? 0, told, ...its.map((job) => job.finishedAt ?? 0));
+}
+
+/** Whether an instant is after a time of the status, which has whole seconds. */
+export const isNewerThan = (instant: number, stored: string | undefined): boolean =>
+  instant >= parseTime(stored) + 1000;
+
+/** The newest runs that are over, oldest first. */
+export const pastRunsOf = (ledger: Ledger | undefined): PastRun[] =>
+  ledger?.past?.lines.flatMap((line) => runOfLine(line) ?? []) ?? [];
+
+/** When a run ended, ms. Without a known start, this is its scheduled time. */
+export const endOf = ({ tick, startedAt = tick, seconds = 0 }: PastRun): number =>
+  startedAt + seconds * 1000;
+
+/** How the newest run that had a Job has ended. */
+export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["lastResult"] {
+  const stored = owner.status ?? {};
+  if (ledger === undefined) return stored.lastResult;
+  const { lastSuccess = 0, lastFailure = 0, consecutiveFailures = 0 } = ledger;
+  const endedAt = lastResult(ledger);
+  const newest = ledger.decisions.findLast(({ outcome }) => outcome !== undefined);
+  if (newest?.outcome === "Stopped" && newest.at >= endedAt) return "Stopped";
+  // The ledger has no time of the last stop, and later decisions push its entry out.
+  const hasNewResult =
+    newest !== undefined ||
+    isNewerThan(lastSuccess, stored.lastSuccessfulTime) ||
+    isNewerThan(lastFailure, stored.lastFailureTime);
+  if (stored.lastResult === "Stopped" && !hasNewResult) return "Stopped";
+  if (endedAt === 0) return undefined;
+  return consecutiveFailures > 0 || lastFailure > lastSuccess ? "Failed" : "Succeeded";
+}
+
+/** The longest of the last successful runs. Ten skipped times push all of them out of the ledger, so the status keeps it. */
+export function usualRunSecondsOf({ owner, ledger }: Facts): number | undefined {
+  const durations = pastRunsOf(ledger).flatMap(({ outcome, seconds }) =>
+    outcome === "Succeeded" ? (seconds ?? []) : [],
+  );
+  return durations.length === 0 ? owner.status?.usualRunSeconds : Math.max(...durations);
+}
+
+/** The usual time of a job without a successful run. */
+export const DEFAULT_RUN_SECONDS = 1800;
+
+/** A run that takes longer is not within its usual time, ms. The alert LockedCronJobSlow has the same numbers. */
+export const slowAfterMs = (facts: Facts): number =>
+  (300 + 2 * (usualRunSecondsOf(facts) ?? DEFAULT_RUN_SECONDS)) * 1000;
+
+/** When a run started, also if its Job was deleted and its pods are left, ms; undefined while it has had no Job. */
+export function startOf({ ledger, jobs }: Facts, run: Run): number | undefined {
+  if (run.jobUID === undefined) return undefined;
+  const job = jobs.find(({ uid }) => uid === run.jobUID);
+  if (job !== undefined) return job.startedAt;
+  const decisions = ledger?.decisions ?? [];
+  const launch = decisions.findLast(
+    ({ decision, tick }) => decision === "Launched" && tick === run.tick,
+  );
+  // The scheduled time of a backfill can be long ago. Its launch was before all decisions that are left.
+  return launch?.at ?? (run.manual?.kind === "backfill" ? decisions[0]?.at : run.tick);
 }
 
 /**

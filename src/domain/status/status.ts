@@ -8,7 +8,8 @@ import type {
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "../replicas/election.ts";
 import { lastClusterOf } from "../fleet/turns.ts";
-import { lastSuccessOf } from "./last-runs.ts";
+import { lastResultOf, lastSuccessOf, usualRunSecondsOf } from "./last-runs.ts";
+import { checkSuccess } from "./success.ts";
 import { activeRuns, ticksFrom, type Ledger, type Run } from "../ledger/ledger.ts";
 import { triggerOf } from "../manual/manual.ts";
 import { isPaused } from "../suspend/pause.ts";
@@ -49,6 +50,9 @@ export function buildStatus(o: StatusFacts): LockedCronJobStatus {
     conditions: conditions(o, runs),
     ...(ledger === undefined ? keptFrom(owner) : factsOf(o, ledger, runs)),
     lastSuccessfulTime: lastSuccess === 0 ? undefined : rfc3339(lastSuccess),
+    lastResult: lastResultOf(o),
+    usualRunSeconds: usualRunSecondsOf(o),
+    successDeadline: checkSuccess(o).deadline,
     nextScheduleTime: next[0],
     nextScheduleTimes: next.length === 0 ? undefined : next,
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,

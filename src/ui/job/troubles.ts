@@ -7,6 +7,7 @@ const TITLES: readonly (readonly [type: ConditionType, title: string, when?: "Tr
   [ConditionType.ScheduleValid, "The schedule cannot be used"],
   [ConditionType.TemplateAccepted, "Kubernetes refuses the Job"],
   [ConditionType.Restored, "A restore needs a review", "True"],
+  [ConditionType.SuccessOverdue, "A success is overdue", "True"],
   [ConditionType.MutexesAvailable, "A run waits for a mutex"],
   [ConditionType.FleetInSync, "The clusters of the fleet do not agree"],
   [ConditionType.LockBackendAvailable, "Most Redis nodes do not answer"],

@@ -39,6 +39,31 @@ it("a Job that fails because the operator stops it does not count as failed", as
   expect(written[0]?.past?.lines[0]).toContain("Stopped,Replaced");
 });
 
+it.each([
+  [
+    "Failed",
+    [`RunFailed: Job ${aRun().jobName} failed: BackoffLimitExceeded, exit code 137, OOMKilled`],
+  ],
+  ["Complete", []],
+] as const)("a Job that is %s gives the warnings %j", async (outcome, wanted) => {
+  const job = aJobView({ outcome, failure: "BackoffLimitExceeded", finishedAt: NOON });
+  const run = aRun({ jobUID: job.uid, lockKey: "" });
+  const exit = { exitCode: 137, exitReason: "OOMKilled" };
+  const warnings: string[] = [];
+  const context = aContext({
+    ledgers: ledgersInto([]),
+    jobs: { hasLivePods: async () => false, exitOf: async () => exit, cached: () => [job] },
+    history: { addFailed: () => undefined },
+    events: {
+      event(_: unknown, type: string, reason: string, message: string) {
+        if (type === "Warning") warnings.push(`${reason}: ${message}`);
+      },
+    },
+  });
+  await finish(context, aStepInput(aLedger({ runs: [run] })), { run, job });
+  expect(warnings).toEqual(wanted);
+});
+
 it("a manual run that gives up says so, and is in the history", async () => {
   const run = aRun({ attempts: [], lockKey: "", manual: { id: "t1", kind: "trigger" } });
   const written: Ledger[] = [];

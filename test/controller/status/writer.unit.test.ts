@@ -139,6 +139,21 @@ describe("the first in line", () => {
     expect([told()?.status, events]).toEqual(["False", ["Warning CalendarRunsOut"]]);
   });
 
+  it("looks again at the deadline of a success, and then warns once", async () => {
+    const owner = aLockedCronJob({ successDeadlineSeconds: 600 });
+    const ledger = aLedger({ lastTick: NOON, lastLaunched: NOON });
+    const { time, world, events, writerOf } = setUp({ owner, ledger });
+    const writer = writerOf(first);
+    await writer.reconcile(KEY);
+    expect([world.alarm, events]).toEqual([NOON + 600_000, []]);
+    await time.pass(600_000);
+    await writer.reconcile(KEY);
+    world.quorum = false;
+    await writer.reconcile(KEY);
+    expect(events).toEqual(["Warning SuccessDeadlineMissed"]);
+    expect(world.owner.status?.conditions?.[0]).toMatchObject({ type: "Ready", status: "True" });
+  });
+
   it("warns once of a stored schedule that is refused today, and stays Ready", async () => {
     const owner = aLockedCronJob({ schedule: "0 10 * * ? *", suspend: true });
     const { world, events, writerOf } = setUp({ owner, ledger: aLedger() });

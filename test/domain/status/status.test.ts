@@ -379,7 +379,7 @@ describe("conditions", () => {
   it("are of the generation that was looked at", () => {
     const status = statusOf({ owner: aLockedCronJob({}, { generation: 6 }) });
     expect(status.observedGeneration).toBe(6);
-    expect(status.conditions?.map((c) => c.observedGeneration)).toEqual([6, 6, 6, 6, 6]);
+    expect(status.conditions?.map((c) => c.observedGeneration)).toEqual([6, 6, 6, 6, 6, 6]);
   });
 });
 

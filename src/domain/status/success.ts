@@ -1,0 +1,211 @@
+/**
+ * The condition SuccessOverdue: scheduled times keep passing and no run succeeds, or a scheduled time has not succeeded within
+ * spec.successDeadlineSeconds. The rule looks only at successes, so it needs no list of causes. Pure.
+ *
+ * The ledger keeps only ten runs. The stored status is the memory of this rule: since when the times count, and what is overdue.
+ */
+import { ConditionType, Reason } from "../../api/reasons.ts";
+import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import { lastResult } from "../fleet/state.ts";
+import { lastClusterOf } from "../fleet/turns.ts";
+import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { specText, type Schedule } from "../schedule/index.ts";
+import { suspensionOf } from "../suspend/suspension.ts";
+import { conditionOf, statusSince } from "./condition-of.ts";
+import {
+  endOf,
+  isNewerThan,
+  lastSuccessOf,
+  pastRunsOf,
+  resumedAt,
+  slowAfterMs,
+  startOf,
+} from "./last-runs.ts";
+import { OVERDUE_MS, type RunFacts } from "./overdue.ts";
+
+/** A success is overdue when so many scheduled times have passed without one. */
+const TIMES_WITHOUT_SUCCESS = 3;
+/** A rare schedule does not wait for further times: a success is overdue so long after the first one, ms. */
+const LONGEST_WAIT_MS = 86_400_000;
+/** After so many runs have ended without success, an active run gives no more time. With Replace, a run is always active. */
+const UNSUCCESSFUL_RUNS = 2;
+/** A line of the history has its start and its duration in whole seconds, ms. */
+const ROUNDING_MS = 2_000;
+
+export interface SuccessCheck extends Pick<Condition, "status" | "message"> {
+  reason: Reason;
+  /** When time alone may change the answer, ms. */
+  changesAt: number;
+  /** For status.successDeadline. */
+  deadline?: LockedCronJobStatus["successDeadline"];
+}
+
+interface KnownFacts extends Omit<RunFacts, "schedule"> {
+  ledger: Ledger;
+  schedule: Schedule;
+}
+
+export function checkSuccess(facts: RunFacts): SuccessCheck {
+  const { owner, ledger, schedule, now } = facts;
+  const exemption = exemptionOf(facts);
+  if (exemption !== undefined) return exemption;
+  // After an edit, only the next version of the ledger says from when the new schedule counts.
+  const isKnown = schedule.ok && ledger?.schedule === specText(owner.spec);
+  const known = isKnown ? { ...facts, ledger, schedule: schedule.schedule } : undefined;
+  const deadline = known === undefined ? storedDeadline(facts) : nextDeadline(known);
+  const deadlineAt = deadline === undefined ? Infinity : Date.parse(deadline.time);
+  if (deadline !== undefined && deadlineAt <= now) {
+    const { scheduledTime, time } = deadline;
+    const message = `run ${scheduledTime} has not succeeded by ${time}, as successDeadlineSeconds requires`;
+    const reason = Reason.SuccessDeadlineMissed;
+    return { status: "True", reason, message, changesAt: Infinity, deadline };
+  }
+  const overdueAt = known === undefined ? Infinity : successOverdueAt(known);
+  if (overdueAt > now && !staysOverdue(facts)) {
+    const message = "no success is overdue";
+    const changesAt = Math.min(overdueAt, deadlineAt);
+    return { status: "False", reason: Reason.NotOverdue, message, changesAt, deadline };
+  }
+  const lastSuccess = lastSuccessOf(facts);
+  const since = lastSuccess === 0 ? "yet" : `since ${rfc3339(lastSuccess)}`;
+  const message = `scheduled times pass, and no run has succeeded ${since}`;
+  const reason = Reason.NoRecentSuccess;
+  return { status: "True", reason, message, changesAt: deadlineAt, deadline };
+}
+
+/** No success is expected. The status is Unknown, so that its next transition records when the times count again. */
+function exemptionOf({ owner, clusterPause, fleet, now }: RunFacts): SuccessCheck | undefined {
+  const exempt = (reason: Reason, why: string, changesAt: number): SuccessCheck => ({
+    status: "Unknown",
+    reason,
+    message: `no success is expected while ${why}`,
+    changesAt,
+  });
+  const suspension = suspensionOf(owner, now);
+  if (suspension !== undefined) {
+    return exempt(Reason.Suspended, "the job is suspended", suspension.until);
+  }
+  if (clusterPause !== undefined) {
+    return exempt(Reason.ClusterPaused, "the cluster is paused", clusterPause.until);
+  }
+  if (fleet?.status.standsBack !== undefined) {
+    return exempt(Reason.OtherCluster, "only other clusters start its runs", Infinity);
+  }
+  return undefined;
+}
+
+/** A deadline also passes while the schedule or the ledger cannot be used. */
+function storedDeadline(facts: RunFacts): SuccessCheck["deadline"] {
+  const { spec, status } = facts.owner;
+  const hasSucceeded = isNewerThan(lastSuccessOf(facts), status?.lastSuccessfulTime);
+  const isDropped = spec.successDeadlineSeconds === undefined || hasSucceeded;
+  return isDropped ? undefined : status?.successDeadline;
+}
+
+/** Since when successes are expected: the first status, the end of a suspension or of a pause, or the last recovery, ms. */
+function expectedSince({ owner, now }: KnownFacts): number {
+  const isOverdue = statusSince(owner, ConditionType.SuccessOverdue, "True") !== undefined;
+  if (isOverdue) return Math.min(resumedAt(owner), now);
+  return statusSince(owner, ConditionType.SuccessOverdue, "False") ?? now;
+}
+
+/** Only a success ends the problem. A deleted Job, a new run and an edit do not. */
+function staysOverdue(facts: RunFacts): boolean {
+  const stored = conditionOf(facts.owner, ConditionType.SuccessOverdue);
+  if (stored?.reason !== Reason.NoRecentSuccess) return false;
+  const lastSuccess = lastSuccessOf(facts);
+  // A success can be learned late. A replica of an older release stores it, and leaves the condition as it is.
+  const storedTimes = [facts.owner.status?.lastSuccessfulTime, stored.lastTransitionTime];
+  return !storedTimes.some((time) => isNewerThan(lastSuccess, time));
+}
+
+/** From when a success is overdue, ms. For a healthy job this is only when to look again, which needs one scheduled time. */
+function successOverdueAt(facts: KnownFacts): number {
+  const { schedule } = facts;
+  const from = Math.max(lastSuccessOf(facts), expectedSince(facts), facts.ledger.anchor);
+  const first = timeAfter(from, facts);
+  if (first === null) return Infinity;
+  const firstDueAt = schedule.dueAt(first);
+  if (facts.now < firstDueAt + OVERDUE_MS) return firstDueAt + OVERDUE_MS;
+  let last: number | null = first;
+  for (let count = 1; count < TIMES_WITHOUT_SUCCESS && last !== null; count++) {
+    last = schedule.next(last);
+  }
+  const lastDueAt = last === null ? Infinity : schedule.dueAt(last);
+  // The run of the last time gets the time that it may need to start.
+  const overdueAt = Math.min(lastDueAt, firstDueAt + LONGEST_WAIT_MS) + OVERDUE_MS;
+  return facts.now < overdueAt
+    ? overdueAt
+    : Math.max(overdueAt, activeRunExcusesUntil(facts, from));
+}
+
+/** The first scheduled time after an instant. `@every` keeps the rhythm of the ledger. */
+function timeAfter(instant: number, { ledger, schedule }: KnownFacts): number | null {
+  if (schedule.intervalSeconds === null) return schedule.next(instant);
+  const intervalMs = schedule.intervalSeconds * 1000;
+  const beat = Math.floor(ticksFrom(ledger) / 1000) * 1000;
+  return schedule.next(beat + Math.floor((instant - beat) / intervalMs) * intervalMs);
+}
+
+/** Until when the oldest run that has a Job is within its usual time, ms. 0: no run gives more time. */
+function activeRunExcusesUntil(facts: KnownFacts, from: number): number {
+  const unsuccessful = pastRunsOf(facts.ledger).filter(
+    (run) => (run.outcome === "Failed" || run.outcome === "Stopped") && endOf(run) > from,
+  );
+  if (unsuccessful.length >= UNSUCCESSFUL_RUNS) return 0;
+  const starts = activeRuns(facts.ledger).flatMap((run) => startOf(facts, run) ?? []);
+  if (starts.length > 0) return Math.min(...starts) + slowAfterMs(facts);
+  return mayRunElsewhere(facts) ? Infinity : 0;
+}
+
+/** Only the cluster that started a run knows its age and its usual time. So that cluster judges until the result is known. */
+function mayRunElsewhere({ fleet, ledger }: KnownFacts): boolean {
+  if (fleet === undefined) return false;
+  if (fleet.elsewhere?.ok === true) return true;
+  const { cluster } = fleet.status;
+  const hasNoResult = (ledger.lastLaunched ?? 0) > lastResult(ledger);
+  return hasNoResult && lastClusterOf(ledger, cluster) !== cluster;
+}
+
+/** The oldest scheduled time that still has to succeed, and its deadline. */
+function nextDeadline(facts: KnownFacts): SuccessCheck["deadline"] {
+  const { successDeadlineSeconds } = facts.owner.spec;
+  if (successDeadlineSeconds === undefined) return undefined;
+  const allowedMs = successDeadlineSeconds * 1000;
+  const tick = oldestWithoutSuccess(facts, allowedMs);
+  if (tick === null) return undefined;
+  return { scheduledTime: rfc3339(tick), time: rfc3339(tick + allowedMs) };
+}
+
+function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | null {
+  const { owner, ledger, now } = facts;
+  const stored = parseTime(owner.status?.successDeadline?.scheduledTime);
+  // The stored time was not due yet, so no earlier one was open. An edit may have changed it.
+  if (stored > now) return timeAfter(now, facts);
+  const succeeded = newestSucceededTime(facts);
+  if (stored > succeeded) return stored;
+  // A deadline that passed while no success was expected does not count.
+  const from =
+    stored > 0
+      ? succeeded
+      : Math.max(succeeded, lastSuccessOf(facts), expectedSince(facts) - allowedMs);
+  const next = timeAfter(Math.max(from, ledger.anchor), facts);
+  // A run that started before an edit or a resume keeps its deadline.
+  const { lastLaunched = 0 } = ledger;
+  return lastLaunched > from ? Math.min(lastLaunched, next ?? Infinity) : next;
+}
+
+/**
+ * The newest scheduled time whose run has succeeded, ms. A success without a line in this ledger, such as one in another cluster,
+ * has no known scheduled time. That success counts for each time before its end.
+ */
+function newestSucceededTime({ ledger, jobs }: KnownFacts): number {
+  const { lastSuccess = 0 } = ledger;
+  const recorded = pastRunsOf(ledger).filter(({ outcome }) => outcome === "Succeeded");
+  const complete = ledger.runs.filter(({ jobUID }) =>
+    jobs.some(({ uid, outcome }) => uid === jobUID && outcome === "Complete"),
+  );
+  const hasLine = recorded.some((run) => endOf(run) + ROUNDING_MS >= lastSuccess);
+  return Math.max(hasLine ? 0 : lastSuccess, ...[...recorded, ...complete].map(({ tick }) => tick));
+}
