@@ -37,7 +37,7 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
     groups: {
       "Is it working?": "conditions observedGeneration restore",
       "Active and past runs":
-        "active activeCount decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures",
+        "active activeCount decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures lastResult usualRunSeconds successDeadline",
       "Next runs": "nextScheduleTime nextScheduleTimes resolvedSchedules cronJob tzdata",
       "Requested runs": "lastTrigger backfill",
       Locks: "lock token",

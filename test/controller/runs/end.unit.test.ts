@@ -48,7 +48,7 @@ it.each([
 ] as const)("a Job that is %s gives the warnings %j", async (outcome, wanted) => {
   const job = aJobView({ outcome, failure: "BackoffLimitExceeded", finishedAt: NOON });
   const run = aRun({ jobUID: job.uid, lockKey: "" });
-  const exit = { exitCode: 137, exitReason: "OOMKilled" };
+  const exit = { pod: "p", container: "main", exitCode: 137, exitReason: "OOMKilled" };
   const warnings: string[] = [];
   const context = aContext({
     ledgers: ledgersInto([]),
