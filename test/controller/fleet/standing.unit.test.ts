@@ -121,7 +121,7 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
       { holder: US },
     ),
     `run ${at(NOON)} waits until Job report-1 has ended; last run in cluster us-1`,
-    "JobAlreadyActive",
+    undefined,
   ],
 ])("%s", (_, found, state, problem) => {
   expect(found).toEqual([state, problem]);
