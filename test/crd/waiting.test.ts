@@ -119,9 +119,8 @@ describe.concurrent("no request is lost", () => {
 });
 
 describe.concurrent("where two features meet", () => {
-  for (const concurrencyPolicy of ["Queue", "Forbid"]) itInAll(
-    `${concurrencyPolicy}: the times of a pause that are backfilled run once`,
-    async () => {
+  for (const concurrencyPolicy of ["Queue", "Forbid"])
+    itInAll(`${concurrencyPolicy}: the times of a pause that are backfilled run once`, async () => {
       const name = concurrencyPolicy.toLowerCase();
       await create(name, { schedule: "*/2 * * * * *", concurrencyPolicy, suspend: true }, NO_POD);
       const first = Date.parse((await waitOf(name, "Suspended")).scheduledTime ?? "");
@@ -147,8 +146,7 @@ describe.concurrent("where two features meet", () => {
       );
       await command("suspend", name);
       expect(all.filter((tick) => tick <= times[2]!).toSorted((a, b) => a - b)).toEqual(times);
-    },
-  );
+    });
 
   itInAll(
     "a manual Job whose name is too long for its pods does not block the schedule",

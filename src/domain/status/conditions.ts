@@ -19,6 +19,7 @@ import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/susp
 import { takenVerdict, twinVerdict } from "../takeover/status.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { withSuspendedJob } from "./suspended-job.ts";
+import { checkSuccess, type SuccessCheck } from "./success.ts";
 import { no, yes, type Verdict } from "./verdict.ts";
 import { isLostInRestore, restoreStatus, reviewOf } from "../restore/review.ts";
 import { waitFor } from "../gates/active-runs.ts";
@@ -109,6 +110,7 @@ export function conditions(
     ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),
     ...(taken === undefined ? [] : [toCondition(o, ConditionType.CronJobTaken, taken)]),
     toCondition(o, ConditionType.Suspended, suspended(o)),
+    toCondition(o, ConditionType.SuccessOverdue, checkSuccess(o)),
     ...(review === undefined
       ? []
       : [toCondition(o, ConditionType.Restored, { ...review, ok: true })]),
@@ -121,8 +123,8 @@ export function conditions(
   ];
 }
 
-function toCondition(o: StatusFacts, type: ConditionType, v: Verdict): Condition {
-  const status = v.ok ? "True" : "False";
+function toCondition(o: StatusFacts, type: ConditionType, v: Verdict | SuccessCheck): Condition {
+  const status = "status" in v ? v.status : v.ok ? "True" : "False";
   const old = conditionOf(o.owner, type);
   return {
     type,
