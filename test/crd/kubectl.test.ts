@@ -272,12 +272,27 @@ describe("an object with a status", () => {
         replica: "replica-1",
       },
     ],
+    lastResult: "Failed",
+    usualRunSeconds: 90,
+    successDeadline: { scheduledTime: "2026-11-30T00:00:00Z", time: "2026-11-30T04:00:00Z" },
     restore: {
       time: "2026-01-01T00:00:00.123Z",
       problem: "it had no Ledger",
       mayHaveRun: [{ first: "2025-12-30T00:00:00Z", last: "2025-12-31T00:00:00Z", count: 2 }],
     },
-    waiting: [{ source: "Backfill", scheduledTime: "2026-01-01T02:00:00Z", request: "b1", job: "report-b123456789", reason: "MutexBusy", message: "mutex team/db is held", on: { kind: "Mutex", name: "team/db" }, until: "2026-01-02T02:00:00Z", endsWhen: "MutexIsFree" }],
+    waiting: [
+      {
+        source: "Backfill",
+        scheduledTime: "2026-01-01T02:00:00Z",
+        request: "b1",
+        job: "report-b123456789",
+        reason: "MutexBusy",
+        message: "mutex team/db is held",
+        on: { kind: "Mutex", name: "team/db" },
+        until: "2026-01-02T02:00:00Z",
+        endsWhen: "MutexIsFree",
+      },
+    ],
     cronJob: {
       name: "report",
       generation: 2,
@@ -312,12 +327,12 @@ describe("an object with a status", () => {
     expect(stored.status).toEqual(status);
   });
 
-  test("shows CronJob's columns, and the next tick and Ready", async () => {
+  test("shows CronJob's columns, the next tick, Ready and the last result", async () => {
     const [header, row] = (await kubectl(["get", "lcj", `--namespace=${NAMESPACE}`]))
       .trim()
       .split("\n");
     expect(columns(header)).toEqual(
-      "NAME SCHEDULE TIMEZONE SUSPEND ACTIVE LAST_SCHEDULE AGE NEXT READY".split(" "),
+      "NAME SCHEDULE TIMEZONE SUSPEND ACTIVE LAST_SCHEDULE AGE NEXT READY LAST_RESULT".split(" "),
     );
     const [name, schedule, timeZone, suspend, active, last, age, ...rest] = columns(row);
     expect([name, schedule, timeZone, suspend, active]).toEqual(
@@ -327,7 +342,7 @@ describe("an object with a status", () => {
       expect.stringMatching(/^\d+[smhdy]/),
       expect.stringMatching(/^\d+[sm]/),
     ]);
-    expect(rest).toEqual(["2099-01-01T00:00:00Z", "True"]);
+    expect(rest).toEqual(["2099-01-01T00:00:00Z", "True", "Failed"]);
   });
 
   test("shows the holder of the lock and the token on demand", async () => {

@@ -38,7 +38,12 @@ export function stateOf(
     message: "no replica of the operator has seen it yet",
   };
   const isSaid = failures === 0 || reason === Reason.PausedAfterFailures || endsElsewhere(object);
-  return `${message}${isSaid ? "" : failed}${missed}${restored(object)}${otherClusters(object, message)}`;
+  return `${message}${isSaid ? "" : failed}${missed}${overdueSuccess(object)}${restored(object)}${otherClusters(object, message)}`;
+}
+
+function overdueSuccess(object: LockedCronJob): string {
+  const condition = conditionOf(object, "SuccessOverdue");
+  return condition?.status === "True" ? `; ${condition.message}` : "";
 }
 
 /** The condition has the details. */
@@ -69,7 +74,8 @@ function otherClusters(object: LockedCronJob, said: string): string {
   const last = isInFleet(object) ? object.status?.lastCluster : undefined;
   const isNews = active !== undefined && !said.includes(`cluster ${active} `);
   const where = isNews ? `cluster ${active} runs it now` : last && `last run in cluster ${last}`;
-  const back = reason === Reason.Scheduled ? standsBack(object) : undefined;
+  const isScheduled = reason === Reason.Scheduled || reason === Reason.JobSuspended;
+  const back = isScheduled ? standsBack(object) : undefined;
   return [isOff && withoutUs(object), back && `this cluster starts none: ${back}`, where]
     .map((text) => (text ? `; ${text}` : ""))
     .join("");

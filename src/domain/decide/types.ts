@@ -162,7 +162,7 @@ export type Action =
   | { do: "stop"; run: Run; job: JobView }
   /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
   | { do: "lookForJob"; run: Run; stop?: Run["stop"] }
-  /** Finds out why no pod of the Job is ready. `isLate`: spec.pendingTimeoutSeconds are over. `moves`: see hand-over.ts. */
+  /** Finds out why no pod of the Job is ready. `isLate`: a time limit is over. `moves`: see hand-over.ts. */
   | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean; moves?: boolean }
   /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */
   | { do: "takeName"; run: Run }
@@ -217,7 +217,9 @@ export interface PolicyInput {
 export function gateInput({ s, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
   const { now, schedule, jobs, clusterPause, mutexes, mutexQueues } = s;
   const skips = owner.spec.concurrencyPolicy === "Skip";
-  const lingering = skips ? new Set(ledger.runs.filter((run) => hasPodLeft(s, run)).map(({ runId }) => runId)) : undefined;
+  const lingering = skips
+    ? new Set(ledger.runs.filter((run) => hasPodLeft(s, run)).map(({ runId }) => runId))
+    : undefined;
   return { now, owner, schedule, ledger, jobs, clusterPause, mutexes, mutexQueues, lingering };
 }
 

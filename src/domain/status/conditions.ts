@@ -18,6 +18,8 @@ import { describeClockChange, doubtsIn, type Schedule } from "../schedule/index.
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
 import { takenVerdict, twinVerdict } from "../takeover/status.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
+import { withSuspendedJob } from "./suspended-job.ts";
+import { checkSuccess, type SuccessCheck } from "./success.ts";
 import { no, yes, type Verdict } from "./verdict.ts";
 import { isLostInRestore, restoreStatus, reviewOf } from "../restore/review.ts";
 import { waitFor } from "../gates/active-runs.ts";
@@ -85,7 +87,10 @@ export function conditions(
     trouble ?? refusal ?? stalled ?? untaken ?? waiting(o, lock, runs) ?? podsPending(o, runs);
   const stuck = known === undefined ? standsStill(o) : undefined;
   const ready =
-    known ?? stuck ?? twinVerdict(o.owner, o.twin) ?? asScheduled(o, runs, waits, schedule);
+    known ??
+    stuck ??
+    twinVerdict(o.owner, o.twin) ??
+    withSuspendedJob(asScheduled(o, runs, waits, schedule), runs, o.jobs);
   const calendars = calendarHealth(o.schedule, o.now);
   const retried = refusal ?? stuck;
   const review = reviewOf(
@@ -105,6 +110,7 @@ export function conditions(
     ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),
     ...(taken === undefined ? [] : [toCondition(o, ConditionType.CronJobTaken, taken)]),
     toCondition(o, ConditionType.Suspended, suspended(o)),
+    toCondition(o, ConditionType.SuccessOverdue, checkSuccess(o)),
     ...(review === undefined
       ? []
       : [toCondition(o, ConditionType.Restored, { ...review, ok: true })]),
@@ -117,8 +123,8 @@ export function conditions(
   ];
 }
 
-function toCondition(o: StatusFacts, type: ConditionType, v: Verdict): Condition {
-  const status = v.ok ? "True" : "False";
+function toCondition(o: StatusFacts, type: ConditionType, v: Verdict | SuccessCheck): Condition {
+  const status = "status" in v ? v.status : v.ok ? "True" : "False";
   const old = conditionOf(o.owner, type);
   return {
     type,

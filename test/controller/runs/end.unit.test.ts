@@ -39,6 +39,31 @@ it("a Job that fails because the operator stops it does not count as failed", as
   expect(written[0]?.past?.lines[0]).toContain("Stopped,Replaced");
 });
 
+it.each([
+  [
+    "Failed",
+    [`RunFailed: Job ${aRun().jobName} failed: BackoffLimitExceeded, exit code 137, OOMKilled`],
+  ],
+  ["Complete", []],
+] as const)("a Job that is %s gives the warnings %j", async (outcome, wanted) => {
+  const job = aJobView({ outcome, failure: "BackoffLimitExceeded", finishedAt: NOON });
+  const run = aRun({ jobUID: job.uid, lockKey: "" });
+  const exit = { pod: "p", container: "main", exitCode: 137, exitReason: "OOMKilled" };
+  const warnings: string[] = [];
+  const context = aContext({
+    ledgers: ledgersInto([]),
+    jobs: { hasLivePods: async () => false, exitOf: async () => exit, cached: () => [job] },
+    history: { addFailed: () => undefined },
+    events: {
+      event(_: unknown, type: string, reason: string, message: string) {
+        if (type === "Warning") warnings.push(`${reason}: ${message}`);
+      },
+    },
+  });
+  await finish(context, aStepInput(aLedger({ runs: [run] })), { run, job });
+  expect(warnings).toEqual(wanted);
+});
+
 it("a manual run that gives up says so, and is in the history", async () => {
   const run = aRun({ attempts: [], lockKey: "", manual: { id: "t1", kind: "trigger" } });
   const written: Ledger[] = [];
@@ -97,6 +122,27 @@ it("a placeholder that an older replica took for the Job counts as a missed run"
   await lookForJob(context, aStepInput(aLedger({ runs: [run] })), step);
   expect(written[0]).toMatchObject({ missed: 1, runs: [{ ended: true, jobUID: job.uid }] });
   expect(written[0]?.past?.lines[0]).toContain("Missed,TooLate");
+});
+
+it("a run that the operator has stopped for lock.atMostSeconds has failed", async () => {
+  const stop = { reason: Reason.AtMostExceeded, message: "" };
+  const run = aRun({ jobUID: "job-1", lockKey: "", stop });
+  const written: Ledger[] = [];
+  const context = aContext({
+    ledgers: ledgersInto(written),
+    jobs: {
+      read: async () => undefined,
+      ended: () => undefined,
+      cached: () => [],
+      hasLivePods: async () => false,
+      successOf: async () => undefined,
+    },
+    history: { add: () => undefined, addFailed: () => undefined },
+  });
+  const step = { do: "lookForJob", run, reason: Reason.JobGone, message: "" } as const;
+  await lookForJob(context, aStepInput(aLedger({ runs: [run] })), step);
+  expect(written[0]?.consecutiveFailures).toBe(1);
+  expect(written[0]?.past?.lines[0]).toContain("Failed,AtMostExceeded");
 });
 
 describe("a run whose Job was deleted without its pod", () => {

@@ -56,10 +56,7 @@ function setUp(
     recheckAt: undefined as number | undefined,
     alarm: undefined as number | undefined,
     live: undefined as ReturnType<typeof aRecord> | undefined,
-    setbacks: {} as Record<
-      string,
-      { message: string; since?: number }
-    >,
+    setbacks: {} as Record<string, { message: string; since?: number }>,
   };
   const writes: Write[] = [];
   const steps: string[] = [];
@@ -84,6 +81,7 @@ function setUp(
         cached: () => o.ledger && aRecord(o.ledger),
         read: async () => world.live ?? (o.ledger && aRecord(o.ledger)),
       },
+      mutexes: { queuesFor: () => undefined },
       setbacks: { electionWait: () => undefined, of: () => world.setbacks[replica] },
       hasPods: () => false,
       alarms: {
@@ -140,6 +138,21 @@ describe("the first in line", () => {
     world.quorum = false;
     await writer.reconcile(KEY);
     expect([told()?.status, events]).toEqual(["False", ["Warning CalendarRunsOut"]]);
+  });
+
+  it("looks again at the deadline of a success, and then warns once", async () => {
+    const owner = aLockedCronJob({ successDeadlineSeconds: 600 });
+    const ledger = aLedger({ lastTick: NOON, lastLaunched: NOON });
+    const { time, world, events, writerOf } = setUp({ owner, ledger });
+    const writer = writerOf(first);
+    await writer.reconcile(KEY);
+    expect([world.alarm, events]).toEqual([NOON + 600_000, []]);
+    await time.pass(600_000);
+    await writer.reconcile(KEY);
+    world.quorum = false;
+    await writer.reconcile(KEY);
+    expect(events).toEqual(["Warning SuccessDeadlineMissed"]);
+    expect(world.owner.status?.conditions?.[0]).toMatchObject({ type: "Ready", status: "True" });
   });
 
   it("warns once of a stored schedule that is refused today, and stays Ready", async () => {
