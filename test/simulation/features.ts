@@ -128,6 +128,7 @@ export const FIELDS: Record<Field, Generator | Reason> = {
   cronJobRef: { playedBy: "--takeover" },
   successfulJobsHistoryLimit: () => ({ spec: { successfulJobsHistoryLimit: 0 } }),
   failedJobsHistoryLimit: () => ({ spec: { failedJobsHistoryLimit: 0 } }),
+  successDeadlineSeconds: { noEffect: "it only sets a condition" },
   heartbeat: { noEffect: "it only reports runs" },
 
   "lock.mutexes": ({ pick }) =>
@@ -190,7 +191,7 @@ export const COMMANDS: Record<string, Generator | Reason> = {
   suspend(f) {
     const steps = forAWhile(f, { do: "suspend" }, { do: "resume" });
     // A person catches up on the times of the pause, before it ends.
-    return { steps: [...steps, now(f, backfill(f), steps[1]!.at - f.between(0, 1_000))] };
+    return { steps: [...steps, now(f, backfill(f), Math.max(steps[0]!.at, steps[1]!.at - f.between(0, 6_000)))] };
   },
   "suspend --cluster": (f) => ({
     steps: f.chance(0.5)

@@ -53,9 +53,14 @@ export const EXEMPTIONS = {
     page: "daily-use.md#run-it-now",
     limit: 0.1,
   },
-  claimBeforeBackfill: {
-    what: "a backfill repeats a time that the schedule had claimed before it saw the request",
+  launchAcrossBackfill: {
+    what: "a backfill repeats a time whose launch had begun before a replica saw the request",
     page: "daily-use.md#run-any-past-time-again",
+    limit: 0.1,
+  },
+  lateStatus: {
+    what: "status.waiting shows an earlier state, because a fault keeps the writer from the present one",
+    page: "how-it-works.md#the-life-of-a-run",
     limit: 0.1,
   },
   stuckWaiter: {

@@ -218,7 +218,9 @@ export function startableAt(m: Model, at: number): Due | Asked | undefined {
       active.some(
         (run) => at < Math.min(run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt),
       ));
-  const mayStart = ({ request: { kind, beside, policyOf }, time }: Asked): boolean => (beside && policyOf === undefined ? mayOverlap : kind === "trigger" ? isFree : isAlone) &&
+  const mayStart = ({ request: { kind, beside, policyOf }, time }: Asked): boolean => (beside ? mayOverlap : kind === "trigger" ? isFree : isAlone) &&
+    // The operator may be about to remove the annotation that an earlier request has left.
+    (policyOf === undefined || isFree) &&
     // A backfill does not pass a time that the schedule has still to decide.
     !m.times.some((due) => due.time <= time && at < decidedAt(due) && (due.isSure || decidedAt(due) < Infinity));
 

@@ -205,7 +205,7 @@ function mayBeUnseen({ seen, rules }: Model, run: Run, at: number): boolean {
   if (run.outcome === undefined || run.deletedByOperator === true) return false;
   if (rules.ttlSeconds !== undefined) return false;
   const near = seen.faults.filter(({ from, to }) => from <= at && to + STEP_MS >= run.endedAt);
-  const isAway = near.some(({ kind }) => ["outage", "oldWatches"].includes(kind));
+  const isAway = near.some(({ kind }) => ["outage", "oldWatches", "apiAway"].includes(kind));
   // While the one that knows cannot write, a replica may start that does not know.
   const isOvertaken =
     near.some((f) => !isCrash(f)) && seen.faults.some((f) => isCrash(f) && f.from <= at);

@@ -69,13 +69,12 @@ function isTrue(m: Model, { request }: Asked, { at, reason, job }: Entry): boole
 function* runsOnce(m: Model, { request, time }: Asked, run: Run): Iterable<Violation> {
   const scheduled = m.times.find((due) => due.time === time)?.run;
   if (scheduled === undefined || scheduled.createdAt <= request.at) return;
-  const claimedAt = m.claims.findLast(({ job }) => job === scheduled.job)?.from ?? scheduled.sentAt;
-  const isUnseen = believedAt(m, beforeClear(m.excuses, claimedAt, 0)) <= request.at;
+  const isUnseen = believedAt(m, beforeClear(m.excuses, scheduled.sentAt, 0)) <= request.at;
   yield {
     kind: "a backfill repeats a time that had not run",
     at: Math.max(run.createdAt, scheduled.createdAt),
     text: `${clock(time)} runs as ${scheduled.job} and as ${run.job}`,
-    exemption: isUnseen ? "claimBeforeBackfill" : undefined,
+    exemption: isUnseen ? "launchAcrossBackfill" : undefined,
   };
 }
 

@@ -15,7 +15,7 @@ import { muteOf } from "./progress.ts";
 import { activeSpan, clock, overAt, type Violation, type Wait } from "./seen.ts";
 
 interface Truth {
-  on: string;
+  on: string[];
   endsWhen: string[];
   /** When the blocker existed, if the spec allows this wait. */
   during(m: Model, wait: Wait): Span[];
@@ -33,7 +33,7 @@ function excludes(m: Model, { source, request }: Wait): boolean {
 /** The simulated world has no cause for any other reason. */
 const TRUTHS: Readonly<Record<string, Truth>> = {
   JobAlreadyActive: {
-    on: "Job",
+    on: ["Job"],
     endsWhen: ["JobEnds"],
     during: (m, wait) =>
       excludes(m, wait)
@@ -41,7 +41,7 @@ const TRUTHS: Readonly<Record<string, Truth>> = {
         : [],
   },
   AtLeastKept: {
-    on: "Job",
+    on: ["Job"],
     endsWhen: ["TimePasses"],
     during: (m, wait) =>
       runsNamed(m, wait)
@@ -49,17 +49,24 @@ const TRUTHS: Readonly<Record<string, Truth>> = {
         .map((run) => ({ from: overAt(run), to: run.keptUntil ?? 0 })),
   },
   Replaced: {
-    on: "Job",
+    on: ["Job"],
     endsWhen: ["JobEnds"],
     during: (m, wait) => (m.rules.policy === "Replace" ? runsNamed(m, wait).map(activeSpan) : []),
   },
   LaunchInProgress: {
-    on: "Job",
+    on: ["Job"],
     endsWhen: ["JobEnds", "MutexIsFree", "BackendAnswers", "TimePasses"],
-    during: (m, { on }) => m.claims.filter(({ job }) => job === on.name),
+    during: (m, wait) => [
+      ...m.claims.filter(({ job }) => job === wait.on.name),
+      // Or its end is being recorded.
+      ...runsNamed(m, wait).map((run) => ({
+        from: Math.min(run.endedAt, run.deletedAt),
+        to: m.entries.find(({ job }) => job === run.job)?.at ?? Infinity,
+      })),
+    ],
   },
   MutexBusy: {
-    on: "Mutex",
+    on: ["Mutex"],
     endsWhen: ["MutexIsFree"],
     during(m, { on, job }) {
       const users = [m, ...m.rivals].filter(({ rules }) =>
@@ -73,7 +80,7 @@ const TRUTHS: Readonly<Record<string, Truth>> = {
     },
   },
   NoQuorum: {
-    on: "Redis",
+    on: ["Redis", "Mutex"],
     endsWhen: ["BackendAnswers"],
     during: ({ seen, rules }) =>
       seen.faults.filter(
@@ -81,7 +88,7 @@ const TRUTHS: Readonly<Record<string, Truth>> = {
       ),
   },
   CreateRefused: {
-    on: "Job",
+    on: ["Job"],
     endsWhen: ["UserActs", "BackendAnswers", "TimePasses"],
     during: ({ seen }, { source }) => [
       ...phasesOfKinds(seen.faults, "createFails"),
@@ -89,28 +96,28 @@ const TRUTHS: Readonly<Record<string, Truth>> = {
     ],
   },
   Suspended: {
-    on: "LockedCronJob",
+    on: ["LockedCronJob"],
     endsWhen: ["UserActs", "TimePasses"],
     during: (m, { source }) =>
       m.versions.filter(({ suspended }) => suspended && source !== "Trigger"),
   },
   PausedAfterFailures: {
-    on: "LockedCronJob",
+    on: ["LockedCronJob"],
     endsWhen: ["UserActs"],
     during: (m, { source }) => (source === "Trigger" ? [] : failurePausesOf(m)),
   },
   ClusterPaused: {
-    on: "Lease",
+    on: ["Lease"],
     endsWhen: ["UserActs", "TimePasses"],
     during: ({ seen }) => seen.clusterPauses ?? [],
   },
   NotDue: {
-    on: "LockedCronJob",
+    on: ["LockedCronJob"],
     endsWhen: ["TimePasses"],
     during: (_, wait) => (wait.source === "Backfill" ? [{ from: 0, to: timeOf(wait) }] : []),
   },
   ScheduleGoesFirst: {
-    on: "LockedCronJob",
+    on: ["LockedCronJob"],
     endsWhen: ["TimePasses", "JobEnds"],
     during: (m, wait) =>
       m.times
@@ -155,23 +162,23 @@ const delaysOfStatus = (m: Model): Span[] => [
 
 /** The status follows the world. So an entry must have been true a moment before it appears, and before it goes. */
 export function* trueWaits(m: Model): Iterable<Violation> {
-  const delays = [...delaysOfStatus(m), ...phasesOfKinds(m.seen.faults, "ledgerFails")];
+  const delays = [...delaysOfStatus(m), ...m.blind, ...phasesOfKinds(m.seen.faults, "ledgerFails")];
   for (const { entries, from, to } of versionsOf(m).filter((one) => one.from < one.to)) {
     for (const wait of entries) {
       const { source, reason, on, endsWhen } = wait;
       const truth = TRUTHS[reason];
+      const isNamed = truth?.on.includes(on.kind) === true && truth.endsWhen.includes(endsWhen);
       const text = `${source} ${wait.request ?? clock(timeOf(wait))} on ${on.kind} ${on.name}, until ${endsWhen}`;
-      const falseAt = (spans: Span[]) =>
-        [from, to].find((at) => !meets(spans, beforeClear(delays, at, STATUS_MS), at));
-      const isNamed = truth?.on === on.kind && truth.endsWhen.includes(endsWhen);
-      const [overSince, falseSince] = [
-        falseAt(openSpans(m, wait)),
-        isNamed ? falseAt(truth.during(m, wait)) : from,
+      const claims: [kind: string, isTrueDuring: Span[]][] = [
+        ["a published run does not wait", openSpans(m, wait)],
+        [`false wait ${reason}`, isNamed ? truth.during(m, wait) : []],
       ];
-      if (overSince !== undefined)
-        yield { kind: "a published run does not wait", at: overSince, text };
-      else if (falseSince !== undefined)
-        yield { kind: `false wait ${reason}`, at: falseSince, text };
+      for (const [kind, spans] of claims) {
+        for (const at of [from, to].filter((one) => !meets(spans, one - STATUS_MS, one))) {
+          const isLate = meets(spans, beforeClear(delays, at, STATUS_MS), at);
+          yield { kind, at, text, exemption: isLate ? "lateStatus" : undefined };
+        }
+      }
     }
   }
 }

@@ -34,6 +34,8 @@ export function startWitness(stage: Scene, seen: Seen) {
   const runs = new Map<string, Run>();
   /** The lines that each name has had. A successor takes over some of them. */
   const lines = new Set<string>();
+  /** How many lines each version of a ledger has had, so that it is parsed only once. */
+  const counts = new WeakMap<StoredRecord, number>();
 
   function noteCreated({ metadata, spec }: Job): void {
     const { name, uid, annotations = {}, ownerReferences } = metadata;
@@ -137,7 +139,9 @@ export function startWitness(stage: Scene, seen: Seen) {
       if (run !== undefined) run.recordedAt ??= time.now;
     }
     const isFirst = before?.spec.contents === undefined;
-    const added = past.count - (JSON.parse(before?.spec.contents ?? "{}").past?.count ?? 0);
+    const countBefore = isFirst ? 0 : (counts.get(before) ?? JSON.parse(before.spec.contents ?? "").past?.count ?? 0);
+    counts.set(after, past.count);
+    const added = past.count - countBefore;
     for (const line of added > 0 ? past.lines.slice(-added) : []) {
       const id = `${after.metadata.name} ${line}`;
       if (isFirst && lines.has(id)) continue;
