@@ -191,7 +191,12 @@ export const COMMANDS: Record<string, Generator | Reason> = {
   suspend(f) {
     const steps = forAWhile(f, { do: "suspend" }, { do: "resume" });
     // A person catches up on the times of the pause, before it ends.
-    return { steps: [...steps, now(f, backfill(f), Math.max(steps[0]!.at, steps[1]!.at - f.between(0, 6_000)))] };
+    return {
+      steps: [
+        ...steps,
+        now(f, backfill(f), Math.max(steps[0]!.at, steps[1]!.at - f.between(0, 6_000))),
+      ],
+    };
   },
   "suspend --cluster": (f) => ({
     steps: f.chance(0.5)

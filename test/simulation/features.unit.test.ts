@@ -18,12 +18,18 @@ describe("the generated plans", () => {
   });
 
   it("name tests that exist for what they leave out", () => {
-    const paths = Object.values({ ...FIELDS, ...COMMANDS }).flatMap((entry) => ("testedIn" in entry ? entry.testedIn : []));
-    expect(paths.filter((path) => !existsSync(join(import.meta.dirname, "../..", path)))).toEqual([]);
+    const paths = Object.values({ ...FIELDS, ...COMMANDS }).flatMap((entry) =>
+      "testedIn" in entry ? entry.testedIn : [],
+    );
+    expect(paths.filter((path) => !existsSync(join(import.meta.dirname, "../..", path)))).toEqual(
+      [],
+    );
   });
 
   it("let each pair of features meet, unless the API server refuses it", () => {
-    const apart = PAIRS.filter((pair) => !PLANS.some(({ features }) => pair.every((name) => features.includes(name))));
+    const apart = PAIRS.filter(
+      (pair) => !PLANS.some(({ features }) => pair.every((name) => features.includes(name))),
+    );
     expect(apart).toEqual([
       ["spec.schedule", "spec.schedules"],
       ["spec.queueLimit", "spec.catchUp.limit"],
@@ -44,7 +50,14 @@ describe("the generated plans", () => {
 
   it("have each feature under each concurrency policy that allows it", () => {
     const policiesOf = (name: string) =>
-      new Set(PLANS.filter(({ features }) => features.includes(name)).map(({ jobs }) => jobs[0]!.rules.policy));
-    expect([...FEATURES.keys()].filter((name) => policiesOf(name).size < 5)).toEqual(["spec.queueLimit", "spec.catchUp.limit"]);
+      new Set(
+        PLANS.filter(({ features }) => features.includes(name)).map(
+          ({ jobs }) => jobs[0]!.rules.policy,
+        ),
+      );
+    expect([...FEATURES.keys()].filter((name) => policiesOf(name).size < 5)).toEqual([
+      "spec.queueLimit",
+      "spec.catchUp.limit",
+    ]);
   });
 });

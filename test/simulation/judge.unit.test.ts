@@ -4,7 +4,15 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { EXEMPTIONS, objectionTo } from "./judge/exemptions.ts";
 import { findingsIn, judge } from "./judge/judge.ts";
-import { nothingSeen, type Entry, type Request, type Run, type Seen, type Subject, type Wait } from "./judge/seen.ts";
+import {
+  nothingSeen,
+  type Entry,
+  type Request,
+  type Run,
+  type Seen,
+  type Subject,
+  type Wait,
+} from "./judge/seen.ts";
 
 const S = 1_000;
 
@@ -66,11 +74,21 @@ const published = (wait: Wait, until: number): Subject["waits"] => [
 ];
 /** The second run waits for 30 s, and the status says this. */
 const behindFirst = (wait: Wait | undefined, until = 232): Subject =>
-  aSubject({ runs: [aRun(100, 100, 130), aRun(200, 230), THIRD], waits: wait ? published(wait, until) : [] });
+  aSubject({
+    runs: [aRun(100, 100, 130), aRun(200, 230), THIRD],
+    waits: wait ? published(wait, until) : [],
+  });
 
 const MANUAL_JOB = "report-m000000001";
 const aRequest = (at: number, change: Partial<Request> = {}): Request => {
-  return { at: at * S, kind: "trigger", id: "one", beside: false, runs: [{ time: NaN, job: MANUAL_JOB }], ...change };
+  return {
+    at: at * S,
+    kind: "trigger",
+    id: "one",
+    beside: false,
+    runs: [{ time: NaN, job: MANUAL_JOB }],
+    ...change,
+  };
 };
 const aManualRun = (startsAt: number, lasts = 5, change: Partial<Run> = {}): Run => {
   return { ...aRun(startsAt, startsAt, lasts), job: MANUAL_JOB, request: "one", ...change };
@@ -81,7 +99,10 @@ describe("the exemptions", () => {
     const [file = "", anchor] = page.split("#");
     const text = readFileSync(join(import.meta.dirname, "../../docs", file), "utf8");
     const anchors = [...text.matchAll(/^#+ (.*)/gm)].map(([, title = ""]) =>
-      title.toLowerCase().replaceAll(/[^\w -]/g, "").replaceAll(" ", "-"),
+      title
+        .toLowerCase()
+        .replaceAll(/[^\w -]/g, "")
+        .replaceAll(" ", "-"),
     );
     expect([undefined, ...anchors]).toContain(anchor);
   });
@@ -103,7 +124,10 @@ describe("the judge", () => {
   it("accepts a run that waits for the run before it, or for a resume", () => {
     expect(kindsIn(behindFirst(BEHIND_FIRST))).toEqual([]);
     const on = { kind: "LockedCronJob", name: "report" };
-    const waits = published({ ...BEHIND_FIRST, reason: "Suspended", on, endsWhen: "UserActs" }, 250);
+    const waits = published(
+      { ...BEHIND_FIRST, reason: "Suspended", on, endsWhen: "UserActs" },
+      250,
+    );
     expect(kindsIn(withSecond(aRun(200, 250), { specs: PAUSED, waits }))).toEqual([]);
   });
 
@@ -119,7 +143,9 @@ describe("the judge", () => {
     for (const kind of ["createFails", "outage", "unreliable"] as const) {
       const faults = [{ kind, from: 130 * S, to: 140 * S }];
       expect(kindsIn(withSecond(aRun(200, 215)), { faults })).toEqual([]);
-      expect(kindsIn(withSecond(aRun(200, 216)), { faults })).toEqual(["stands still after faults"]);
+      expect(kindsIn(withSecond(aRun(200, 216)), { faults })).toEqual([
+        "stands still after faults",
+      ]);
     }
   });
 
@@ -202,25 +228,47 @@ describe("the judge", () => {
     ].map((why): [string, Subject] => [`false reason ${why}`, withoutSecond(aMiss(200, why))]),
     ["Schedule waits without an entry", behindFirst(undefined)],
     ["a published run does not wait", behindFirst(BEHIND_FIRST, 260)],
-    ["false wait JobAlreadyActive", behindFirst({ ...BEHIND_FIRST, on: { kind: "Job", name: THIRD.job } })],
-    ["false wait JobAlreadyActive", { ...behindFirst(BEHIND_FIRST), rules: { ...RULES, policy: "Allow" } }],
-    ["false wait AtLeastKept", behindFirst({ ...BEHIND_FIRST, reason: "AtLeastKept", endsWhen: "TimePasses" })],
+    [
+      "false wait JobAlreadyActive",
+      behindFirst({ ...BEHIND_FIRST, on: { kind: "Job", name: THIRD.job } }),
+    ],
+    [
+      "false wait JobAlreadyActive",
+      { ...behindFirst(BEHIND_FIRST), rules: { ...RULES, policy: "Allow" } },
+    ],
+    [
+      "false wait AtLeastKept",
+      behindFirst({ ...BEHIND_FIRST, reason: "AtLeastKept", endsWhen: "TimePasses" }),
+    ],
     ["false wait Unknown", behindFirst({ ...BEHIND_FIRST, reason: "Unknown" })],
     ["request lost", aSubject({ requests: [aRequest(150)] })],
     ["Trigger waits without an entry", aSubject({ requests: [aRequest(150)] })],
-    ["a replaced request is not recorded", aSubject({ requests: [aRequest(101, { replacedAt: 104 * S })] })],
+    [
+      "a replaced request is not recorded",
+      aSubject({ requests: [aRequest(101, { replacedAt: 104 * S })] }),
+    ],
     [
       "starts with the variables of another request",
-      aSubject({ requests: [aRequest(150)], runs: [FIRST, aManualRun(150, 5, { env: "other" }), SECOND, THIRD] }),
+      aSubject({
+        requests: [aRequest(150)],
+        runs: [FIRST, aManualRun(150, 5, { env: "other" }), SECOND, THIRD],
+      }),
     ],
     [
       "a manual run passes a scheduled time",
-      aSubject({ requests: [aRequest(150)], runs: [aRun(100, 100, 130), aManualRun(230), aRun(200, 235), THIRD] }),
+      aSubject({
+        requests: [aRequest(150)],
+        runs: [aRun(100, 100, 130), aManualRun(230), aRun(200, 235), THIRD],
+      }),
     ],
     [
       "false reason JobAlreadyActive",
       aSubject(
-        { rules: { ...RULES, policy: "Skip" }, requests: [aRequest(190)], runs: [FIRST, aManualRun(190, 20), THIRD] },
+        {
+          rules: { ...RULES, policy: "Skip" },
+          requests: [aRequest(190)],
+          runs: [FIRST, aManualRun(190, 20), THIRD],
+        },
         [aMiss(200, "JobAlreadyActive")],
       ),
     ],

@@ -41,6 +41,7 @@ export interface Asked {
   request: Request;
   /** NaN for a trigger. */
   time: number;
+  job: string;
   /** When it got its Job, or a line in the history. */
   decidedAt: number;
   /** From then on it need not start: a person has taken it away. */
@@ -163,7 +164,13 @@ function timesOf(m: Model): Due[] {
       );
       const isEdited = isUnseen || possible.some((v) => !has(v, time));
       const wasKnown = time > created && time <= m.end && possible.some((v) => has(v, time));
-      const doubt = !wasKnown ? undefined : isForgotten ? "unseenDeletion" : isEdited ? "unseenEdit" : undefined;
+      const doubt = !wasKnown
+        ? undefined
+        : isForgotten
+          ? "unseenDeletion"
+          : isEdited
+            ? "unseenEdit"
+            : undefined;
       const isSure = wasKnown && doubt === undefined;
       return { time, doubt, isSure, wantedUntil, ...(run && { run }) };
     });
@@ -183,6 +190,7 @@ function askedBy(m: Model, request: Request): Asked[] {
     return {
       request,
       time,
+      job,
       run,
       miss,
       decidedAt: Math.min(...ends.map((end) => end ?? Infinity)),
@@ -218,11 +226,14 @@ export function startableAt(m: Model, at: number): Due | Asked | undefined {
       active.some(
         (run) => at < Math.min(run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt),
       ));
-  const mayStart = ({ request: { kind, beside, policyOf }, time }: Asked): boolean => (beside ? mayOverlap : kind === "trigger" ? isFree : isAlone) &&
+  const mayStart = ({ request: { kind, beside, policyOf }, time }: Asked): boolean =>
+    (beside ? mayOverlap : kind === "trigger" ? isFree : isAlone) &&
     // The operator may be about to remove the annotation that an earlier request has left.
     (policyOf === undefined || isFree) &&
     // A backfill does not pass a time that the schedule has still to decide.
-    !m.times.some((due) => due.time <= time && at < decidedAt(due) && (due.isSure || decidedAt(due) < Infinity));
+    !m.times.some(
+      (due) => due.time <= time && at < decidedAt(due) && (due.isSure || decidedAt(due) < Infinity),
+    );
 
   const [due] = isFree && !covers(m.pauses, at) ? dueAt(m, at) : [];
   const isRefused = covers(phasesOfKinds(m.seen.faults, "manualRefused"), at);

@@ -1,5 +1,13 @@
 /** Runs that share a mutex go one after the other, in the order of their claims. */
-import { covers, excusesOf, meets, NOTICE_MS, phasesOfKinds, STEP_MS, type Span } from "./faults.ts";
+import {
+  covers,
+  excusesOf,
+  meets,
+  NOTICE_MS,
+  phasesOfKinds,
+  STEP_MS,
+  type Span,
+} from "./faults.ts";
 import { activeSpan, type Claim, type Seen, type Subject, type Violation } from "./seen.ts";
 
 type Locking = Pick<Subject, "rules">;
@@ -48,7 +56,11 @@ export function* mutexOrder(m: Placed): Iterable<Violation> {
     const passed = [m, ...m.rivals]
       .filter(({ deletedAt }) => at < deletedAt)
       // A waiter whose time is over needs a step to be recorded as missed.
-      .flatMap(({ claims, runs }) => claims.filter(({ to }) => at < to - (runs.some((run) => run.createdAt === to) ? 0 : STEP_MS)))
+      .flatMap(({ claims, runs }) =>
+        claims.filter(
+          ({ to }) => at < to - (runs.some((run) => run.createdAt === to) ? 0 : STEP_MS),
+        ),
+      )
       .find(({ from }) => from + NOTICE_MS < (own?.from ?? 0));
     if (passed === undefined) continue;
     // "A waiter that could take its mutexes and does not is passed after 15 s."

@@ -117,11 +117,13 @@ export function* trueStatus(
   const crashes = faults.filter(isCrash).map(({ from }) => ({ from, to: from + 1 }));
   const unwritable = faults.filter(({ kind }) => kind === "ledgerFails");
   // "The condition Ready stays true, and says that the Job is suspended."
-  const pending = m.runs.filter(({ isSuspended }) => isSuspended !== true).map((run) => ({
-    from: run.createdAt,
-    to: Math.min(run.runningAt, run.stoppingAt, run.deletedAt, activeSpan(run).to),
-    what: `no pod of ${run.job} starts`,
-  }));
+  const pending = m.runs
+    .filter(({ isSuspended }) => isSuspended !== true)
+    .map((run) => ({
+      from: run.createdAt,
+      to: Math.min(run.runningAt, run.stoppingAt, run.deletedAt, activeSpan(run).to),
+      what: `no pod of ${run.job} starts`,
+    }));
   const stills = standstillsOf(pieces, () => true).map((still) => ({
     ...still,
     what: `${nameOf(still)} has no Job`,

@@ -225,9 +225,7 @@ function causesToStop(m: Model, run: Run, at: number): string[] {
     ...(policy === "Replace" && isAwaited ? ["Replaced"] : []),
     ...(m.stops.some((stop) => stop.job === run.job && stop.at <= at) ? ["StopRequested"] : []),
     ...(limit <= at && run.runningAt > limit ? ["NeverStarted"] : []),
-    ...(run.createdAt + atMostSeconds * 1000 - NOTICE_MS <= at
-      ? ["AtMostExceeded"]
-      : []),
+    ...(run.createdAt + atMostSeconds * 1000 - NOTICE_MS <= at ? ["AtMostExceeded"] : []),
   ];
 }
 

@@ -1,6 +1,14 @@
 /** Manual runs: none is lost, none has the options of another one, and none takes the place of a scheduled run. */
 import { afterClear, beforeClear, meets, phasesOfKinds, STEP_MS } from "./faults.ts";
-import { askedAt, believedAt, dueAt, noticedAt, type Asked, type Model } from "./model.ts";
+import {
+  askedAt,
+  believedAt,
+  decidedAt,
+  dueAt,
+  noticedAt,
+  type Asked,
+  type Model,
+} from "./model.ts";
 import { wasMutexBusy } from "./mutexes.ts";
 import { clock, type Entry, type Run, type Violation } from "./seen.ts";
 import { delaysOf } from "./starts.ts";
@@ -17,7 +25,10 @@ export function* keepsRequests(m: Model): Iterable<Violation> {
   }
   for (const { id, at, replacedAt = Infinity, until = Infinity, policyOf } of m.requests) {
     const own = m.asked.filter(({ request }) => request.id === id);
-    const isOpen = own.some((one) => one.decidedAt === Infinity && one.wantedUntil === replacedAt);
+    const isClaimed = (one: Asked): boolean => m.claims.some(({ job }) => job === one.job);
+    const isOpen = own.some(
+      (one) => one.decidedAt === Infinity && one.wantedUntil === replacedAt && !isClaimed(one),
+    );
     const isRecorded = own.some(({ miss }) => miss?.reason === "Superseded");
     const recordAt = afterClear([...m.excuses, ...m.holds], replacedAt, 2 * STEP_MS);
     if (isOpen && !isRecorded && recordAt < Math.min(m.end, until)) {
@@ -58,6 +69,11 @@ function isTrue(m: Model, { request }: Asked, { at, reason, job }: Entry): boole
       );
     case "StopRequested":
       return m.stops.some((stop) => stop.job === job && stop.at <= at);
+    case "LedgerMissing":
+      return (
+        m.ledgerDeletions?.some((deletedAt) => deletedAt <= at) === true &&
+        m.claims.some((claim) => claim.job === job)
+      );
     case "Deleted":
       return Math.min(until, m.deletedAt) <= at;
     default:
@@ -88,14 +104,20 @@ function* inOrder(
   const refusals = phasesOfKinds(m.seen.faults, "manualRefused");
   const since = believedAt(m, beforeClear([...delaysOf(m), ...refusals], sentAt, STEP_MS));
   const due = dueAt(m, at);
-  // So a queue that never gets empty does not keep a trigger waiting for ever.
-  const last = m.runs.findLast(({ createdAt }) => createdAt < at);
-  const isItsTurn =
-    request.kind === "trigger" &&
-    last?.request === undefined &&
-    m.times.filter(
-      (one) => one.time <= at && (one.run?.createdAt ?? one.miss?.at ?? Infinity) >= since,
-    ).length > 1;
+  // "If the scheduled runs leave no gap and fall behind, every other run is a trigger."
+  const isBeside = (run: Run): boolean =>
+    m.requests.some(({ id, beside }) => id === run.request && beside);
+  const [before, last] = [
+    undefined,
+    undefined,
+    ...m.runs.filter((run) => run.createdAt < at && !isBeside(run)),
+  ].slice(-2);
+  const isBehind =
+    m.times.filter((one) => one.time <= at && decidedAt(one) >= since).length > 1 ||
+    m.times.some(
+      ({ miss }) => miss !== undefined && (before?.createdAt ?? 0) <= miss.at && miss.at <= at,
+    );
+  const isItsTurn = request.kind === "trigger" && last?.request === undefined && isBehind;
   if (!isItsTurn && !meets(m.pauses, since, at) && due.some(({ time }) => time < since)) {
     yield { kind: "a manual run passes a scheduled time", at, text: job };
   }

@@ -64,6 +64,8 @@ export interface Fault {
   /** When the snapshot of a restore was taken. */
   backupAt?: number;
   delayMs?: number;
+  /** Until then its late requests arrive. */
+  arrivesUntil?: number;
   /** It hits only one replica. */
   isPartial?: boolean;
 }
@@ -90,6 +92,8 @@ export interface Subject {
   waits: { at: number; entries: Wait[] }[];
   /** Each value of `consecutiveFailures`. */
   failures: { at: number; count: number }[];
+  /** When its Ledger was deleted. */
+  ledgerDeletions?: number[];
   /** When a person ended a pause after failures. */
   resumes?: number[];
   /** Only in a fleet. `sync` is the reason of the condition FleetInSync. */

@@ -119,9 +119,7 @@ function whyNoRun(m: Model, run: Run): string | undefined {
         !meets(gaps, believedAt(m, from), sentAt),
     );
   const holders = [...(mayOverlap && m.rules.mutexes === undefined ? [] : [m]), ...m.rivals];
-  return holders.some(isKept)
-    ? "before atLeastSeconds are over"
-    : undefined;
+  return holders.some(isKept) ? "before atLeastSeconds are over" : undefined;
 }
 
 function whyNotOnRequest(m: Model, run: Run): string | undefined {
@@ -153,8 +151,13 @@ function whyNot(m: Model, run: Run): string | undefined {
   if (m.deletedAt <= since) return "after the deletion";
   if (m.pauses.some(({ from, to }) => from <= since && sentAt < to)) return "while suspended";
   const isEditSeen = (from: number): boolean => afterClear(m.excuses, from, NOTICE_MS) < since;
-  const isCaughtUp = m.rules.catchesUpEdits === true && m.versions.some((v) => has(v, time) && meets([v], since, sentAt));
-  if (!isCaughtUp && m.versions.some((v) => v.to > time && !has(v, time) && isEditSeen(v.from) && v.to > since)) {
+  const isCaughtUp =
+    m.rules.catchesUpEdits === true &&
+    m.versions.some((v) => has(v, time) && meets([v], since, sentAt));
+  if (
+    !isCaughtUp &&
+    m.versions.some((v) => v.to > time && !has(v, time) && isEditSeen(v.from) && v.to > since)
+  ) {
     return "a time of the old schedule";
   }
   // "If you pause and resume a job while all replicas are down, the operator does not notice the pause."

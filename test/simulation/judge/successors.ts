@@ -30,6 +30,7 @@ export function withSuccessors({ subjects, faults }: Seen): Subject[] {
       claims: [...old.claims, ...next.claims],
       waits: [...old.waits, { at: from, entries: [] }, ...next.waits],
       failures: [...old.failures, ...next.failures],
+      ledgerDeletions: [...(old.ledgerDeletions ?? []), ...(next.ledgerDeletions ?? [])],
       resumes: [...(old.resumes ?? []), ...(next.resumes ?? [])],
     });
   }

@@ -162,7 +162,15 @@ const delaysOfStatus = (m: Model): Span[] => [
 
 /** The status follows the world. So an entry must have been true a moment before it appears, and before it goes. */
 export function* trueWaits(m: Model): Iterable<Violation> {
-  const delays = [...delaysOfStatus(m), ...m.blind, ...phasesOfKinds(m.seen.faults, "ledgerFails")];
+  const lateWrites = m.seen.faults.flatMap(({ kind, from, arrivesUntil: to = 0 }) =>
+    kind === "unreliable" ? [{ from, to: to + NOTICE_MS }] : [],
+  );
+  const delays = [
+    ...delaysOfStatus(m),
+    ...m.blind,
+    ...lateWrites,
+    ...phasesOfKinds(m.seen.faults, "ledgerFails"),
+  ];
   for (const { entries, from, to } of versionsOf(m).filter((one) => one.from < one.to)) {
     for (const wait of entries) {
       const { source, reason, on, endsWhen } = wait;
@@ -192,21 +200,24 @@ export function* publishedWaits(m: Model): Iterable<Violation> {
       .map((due) => ({
         source: "Schedule",
         name: clock(due.time),
+        time: NaN,
         from: due.time,
         to: Math.min(due.wantedUntil, decidedAt(due)),
       })),
-    ...m.asked.map(({ request, wantedUntil, decidedAt: to }) => ({
+    ...m.asked.map(({ request, time, wantedUntil, decidedAt: to }) => ({
       source: request.kind === "trigger" ? "Trigger" : "Backfill",
       name: request.id,
+      time,
       from: request.at,
       to: Math.min(wantedUntil, to),
     })),
   ];
   // A queue that moves on has no long wait.
   const starts = m.runs.map(({ createdAt }) => ({ from: createdAt, to: createdAt + 1 }));
-  for (const { source, name, from, to } of open) {
+  for (const { source, name, time, from, to } of open) {
+    // When the schedule has claimed the time of a backfill, one entry stands for both.
     const told = versionsOf(m).filter(({ entries }) =>
-      entries.some((wait) => wait.source === source),
+      entries.some((wait) => wait.source === source || timeOf(wait) === time),
     );
     const at = afterClear([...delays, ...told, ...starts], from, STATUS_MS);
     if (at < Math.min(to, m.end))

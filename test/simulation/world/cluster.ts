@@ -52,6 +52,7 @@ export function createCluster(stage: Stage, jobs: readonly JobPlan[], connect?: 
       ...AS_FAULT[what],
       from: time.now,
       to: one.until,
+      arrivesUntil: one.until + (step.delayMs ?? 0),
       isPartial: step.slot !== undefined,
     };
     if (step.only !== "configmaps") seen.faults.push(fault);

@@ -162,6 +162,7 @@ export function createPeople(stage: Stage, seen: Seen, plans: readonly JobPlan[]
       case "resumeJobs":
         return edit({ jobTemplate: { spec: { suspend: step.do === "suspendJobs" } } });
       case "deleteLedger":
+        (subject.ledgerDeletions ??= []).push(time.now);
         return api.find("ledgers", place) && api.delete("ledgers", place);
       case "breakImage":
       case "fixImage": {

@@ -139,7 +139,9 @@ export function startWitness(stage: Scene, seen: Seen) {
       if (run !== undefined) run.recordedAt ??= time.now;
     }
     const isFirst = before?.spec.contents === undefined;
-    const countBefore = isFirst ? 0 : (counts.get(before) ?? JSON.parse(before.spec.contents ?? "").past?.count ?? 0);
+    const countBefore = isFirst
+      ? 0
+      : (counts.get(before) ?? JSON.parse(before.spec.contents ?? "").past?.count ?? 0);
     counts.set(after, past.count);
     const added = past.count - countBefore;
     for (const line of added > 0 ? past.lines.slice(-added) : []) {
