@@ -71,7 +71,7 @@ function resolved(stored: Recording, name: string): Resolved {
   const cronJob = { ...stored.one("CronJob", name), images: owner.status!.cronJob!.images! };
   return {
     ...owner,
-    spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate: cronJob.spec.jobTemplate },
+    spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate: cronJob.spec.jobTemplate! },
     reference: { name, cronJob, holder: stored.one("Takeover", name).spec.holder, jobs: [] },
   };
 }

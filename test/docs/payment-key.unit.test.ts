@@ -1,6 +1,7 @@
 /** The unique key of the payment examples is the same for each repeat of a scheduled time. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { type PodTemplate } from "../../src/api/types.ts";
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
 import { beginFor, scheduleOf } from "../../src/client/requests/manual-runs.ts";
@@ -47,7 +48,7 @@ function variablesOf(
   const { tick, manual } = decision;
   const run = aRun({ tick, runId: `run-${now}`, token: now, ...(manual && { manual }) });
   const job = buildJob(owner, run, 1, occasionOf(run, scheduleOf(owner)));
-  const { env = [] } = job.spec.template.spec.containers[0]!;
+  const { env = [] } = (job.spec!.template as PodTemplate).spec.containers[0]!;
   return Object.fromEntries(env.map(({ name, value }) => [name, value]));
 }
 

@@ -27,32 +27,17 @@ import type {
   MutexRecord,
 } from "../interfaces.ts";
 
-export function createMutexBook(o: {
+interface MutexParts {
   records: MutexRecords;
   ledgers: Pick<Ledgers, "cached" | "read"> & { inUse(): Iterable<[Key, Ledger]> };
   jobs: Pick<Jobs, "read" | "hasLivePodsNamed">;
   locks: Pick<Locks, "release">;
   lockPrefix: string;
-}): MutexBook {
+}
+
+export function createMutexBook(o: MutexParts): MutexBook {
   const { records } = o;
   const lockKey = (mutex: string): string => mutexLockKey(o.lockPrefix, mutex);
-
-  function liveRun(holder = ""): Run | undefined {
-    const parsed = parseHolder(holder);
-    const run = parsed && runIn(o.ledgers.cached(parsed.key), parsed);
-    return run === undefined || runIsOver(run) ? undefined : run;
-  }
-
-  function queuesFor(ledger: Ledger | undefined): MutexQueues | undefined {
-    if (ledger?.runs.some(({ waiting }) => waiting) !== true) return undefined;
-    const waiters = waitersIn(o.ledgers.inUse());
-    const states = new Map<string, MutexState>();
-    for (const mutex of new Set(waiters.flatMap(({ mutexes }) => mutexes))) {
-      const { holder, token = 0 } = records.cached(mutex) ?? {};
-      states.set(mutex, { holder, token, run: liveRun(holder) });
-    }
-    return { waiters, states };
-  }
 
   async function isOver(holder: string): Promise<boolean> {
     const parsed = parseHolder(holder);
@@ -80,10 +65,10 @@ export function createMutexBook(o: {
 
   return {
     records,
-    livesByCache: (holder) => liveRun(holder) !== undefined,
+    livesByCache: (holder) => liveRun(o, holder) !== undefined,
     isOver,
     lockKey,
-    queuesFor,
+    queuesFor: (ledger) => queuesFor(o, ledger),
     async free(record) {
       // The replica that ended the run died before it freed the mutex, so the lock in Redis is left as well.
       // ORDER: first. Afterwards nothing knows its value any more.
@@ -114,4 +99,21 @@ function runIn(record: LedgerRecord | undefined, { lockValue }: Holder): Run | u
   const contents = record?.contents;
   if (contents?.state !== "present") return undefined;
   return contents.ledger.runs.find((r) => r.lockValue === lockValue);
+}
+
+function liveRun({ ledgers }: MutexParts, holder = ""): Run | undefined {
+  const parsed = parseHolder(holder);
+  const run = parsed && runIn(ledgers.cached(parsed.key), parsed);
+  return run === undefined || runIsOver(run) ? undefined : run;
+}
+
+function queuesFor(parts: MutexParts, ledger: Ledger | undefined): MutexQueues | undefined {
+  if (ledger?.runs.some(({ waiting }) => waiting) !== true) return undefined;
+  const waiters = waitersIn(parts.ledgers.inUse());
+  const states = new Map<string, MutexState>();
+  for (const mutex of new Set(waiters.flatMap(({ mutexes }) => mutexes))) {
+    const { holder, token = 0 } = parts.records.cached(mutex) ?? {};
+    states.set(mutex, { holder, token, run: liveRun(parts, holder) });
+  }
+  return { waiters, states };
 }

@@ -89,10 +89,10 @@ export function decideWaiting(
   const isPassing = busy?.idle !== undefined && s.askedForMs(`queue ${busy.idle}`) >= IDLE_MS;
   const queue = isPassing ? undefined : busy?.queue;
   // The ledger has the wait, and the caches show when it is over. So there is nothing to ask now.
-  const isQuiet = (busy?.isHeld === true || (queue && queue.mutex === busy?.mutex)) === true;
-  const isKnown = isQuiet && busy?.mutex === on?.mutex && s.now <= until;
+  const isBlocked = busy !== undefined && (busy.isHeld || queue?.mutex === busy.mutex);
+  const isKnown = isBlocked && busy.mutex === on?.mutex && s.now <= until;
   // No watch of the mutex reports that an older waiter has given up.
-  if (isKnown && busy?.isHeld === false) s.wait(s.now + QUEUE_MS);
+  if (isKnown && !busy.isHeld) s.wait(s.now + QUEUE_MS);
   if (!isTime(s, Math.max(s.oursAt(run), isKnown ? until + 1 : 0))) return undefined;
   if (s.schedule?.ok !== true) {
     // No Job can be built. The run still gives up in time, so that others get its mutexes.

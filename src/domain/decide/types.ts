@@ -89,7 +89,7 @@ export interface Snapshot {
    */
   oursAt(run: Run, pauseMs?: number): number;
   /** The mutexes that the LockedCronJob names, or what is wrong with them; absent: none. */
-  mutexes?: Mutexes;
+  mutexes?: Mutexes | undefined;
   /** Only while a run of it waits for mutexes. */
   mutexQueues?: MutexQueues | undefined;
   /** Only if this cluster is in a fleet. */

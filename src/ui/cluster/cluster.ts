@@ -8,7 +8,7 @@ import { systemClock, systemTimers } from "../../base/clock.ts";
 import { parseLedger } from "../../domain/ledger/json.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { jobsToStop } from "../../client/view/runs.ts";
+import { jobsToStop } from "../../domain/manual/manual.ts";
 import { mayLag, startsOfLedger, withStarts } from "../../client/view/starts.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { createClient } from "../../kube/client.ts";

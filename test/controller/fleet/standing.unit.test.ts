@@ -121,7 +121,6 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
       { holder: US },
     ),
     `run ${at(NOON)} waits: Job report-1 is still active; last run in cluster us-1`,
-    undefined,
   ],
 ])("%s", (_, found, state, problem) => {
   expect(found).toEqual([state, problem]);

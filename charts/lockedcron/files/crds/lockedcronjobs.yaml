@@ -29,6 +29,7 @@ spec:
      - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: Time since the object was created}
      - {name: Next, type: string, jsonPath: .status.nextScheduleTime, description: When the next run is due}
      - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether runs start as scheduled}
+     - {name: Last Result, type: string, jsonPath: .status.lastResult, description: How the last run ended}
      - {name: Holder, type: string, jsonPath: .status.lock.holder, description: The run that holds the lock, priority: 1}
      - {name: Token, type: integer, jsonPath: .status.token, description: The newest fencing token, priority: 1}
      - {name: Cluster, type: string, jsonPath: .status.lastCluster, description: Where the newest run started, priority: 1}
@@ -322,6 +323,7 @@ spec:
          suspend: {description: "Set it to true to stop new runs. Active runs continue. onResume decides what happens to the runs in between. Default: false.", type: boolean, default: false}
          pauseAfterFailures: {description: "After so many failed runs in a row, no scheduled run starts. They start again when a manual run succeeds, or after lockedcron resume. onResume decides what happens to the runs in between. Default: no limit.", type: integer, format: int32, minimum: 1}
          pendingTimeoutSeconds: {description: "A run fails and frees its locks if its containers have not started so many seconds after its Job. The cause may be a wrong image, a missing Secret, no node, or a Job that stays suspended from its creation. An init container that is running gets its time. It also applies to a run that is active. Default: no limit.", type: integer, format: int32, minimum: 1}
+         successDeadlineSeconds: {description: "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, until that time or a later one succeeds. It stops no run. Default: no deadline.", type: integer, format: int32, minimum: 1}
          manualRuns:
           description: What lockedcron trigger may change for its run. Nothing by default.
           type: object
@@ -2876,6 +2878,14 @@ spec:
          lastSuccessfulTime: {description: When a run last succeeded., type: string, format: date-time}
          lastFailureTime: {description: When a run last failed., type: string, format: date-time}
          consecutiveFailures: {description: How many runs have failed since the last success., type: integer, format: int32, minimum: 0}
+         lastResult: {description: "How the last run ended: Succeeded, Failed or Stopped.", type: string}
+         usualRunSeconds: {description: How long the longest of the last successful runs took., type: integer, format: int64, minimum: 0}
+         successDeadline:
+          description: The next deadline of successDeadlineSeconds, or the missed one.
+          type: object
+          properties:
+           scheduledTime: {description: The oldest scheduled time that still has to succeed., type: string, format: date-time}
+           time: {description: By when it has to succeed., type: string, format: date-time}
          lastCluster: {description: "In a fleet: the name of the cluster in which the newest scheduled run started.", type: string}
          nextScheduleTime: {description: "When the next run is due, jitter included.", type: string, format: date-time}
          nextScheduleTimes:
