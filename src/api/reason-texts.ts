@@ -20,7 +20,10 @@ export const LATE: Rows = {
     "The run before it was still active. `Forbid` and `Queue`: this run waits. `Skip`: it never starts.",
     "Find out why the active run takes so long, or run less often.",
   ],
-  LaunchInProgress: ["The Job of the last run is being created. This run waits.", "Nothing."],
+  LaunchInProgress: [
+    "The Job of the last run is being created, or its end is being recorded. This run waits.",
+    "Nothing.",
+  ],
   LockHeld: [
     "Another program has the lock of this job in Redis. The run waits until it is free.",
     "The message names the holder. If it is another cluster, give each cluster its own `clusterId`.",

@@ -46,19 +46,23 @@ export async function rebase(
   // A move gave it the schedule of the CronJob, which has run the earlier times: see resume.
   const mark = owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION];
   const isMoved = mark !== undefined && (parseTime(mark) || Infinity) > ledger.lastTick;
-  if (owner.spec.onScheduleChange === "CatchUp" || (ledger.suspended === true && isMoved)) {
+  if (ledger.suspended === true && isMoved) {
     return (await writeLedger(c, s, edited)).lost ?? decideAgain("rebased");
   }
-  const { ledger: next, dropped } = editOf(c, s, owner, calendar.schedule);
-  const written = decideAgain("runs count from now on");
+  const { ledger: fromNow, dropped } = editOf(c, s, owner, calendar.schedule);
+  const catchesUp = owner.spec.onScheduleChange === "CatchUp";
+  const next = catchesUp ? edited : fromNow;
+  const written = decideAgain(catchesUp ? "rebased" : "runs count from now on");
   if (dropped === undefined) return (await writeLedger(c, s, next)).lost ?? written;
   const { last: tick, count } = dropped;
   const runs =
     count === 1 ? `run ${rfc3339(tick)} was` : `${count} runs up to ${rfc3339(tick)} were`;
   const message = `${runs} missed: the schedule was edited before they started`;
   const missed = { tick, count, reason: Reason.ScheduleChanged, message };
-  // Earlier times may be carried over, and are not decided.
-  const decided = next.carried === undefined ? tick : 0;
+  // Earlier times of the new schedule may still be open.
+  const open = backlogOf(next, calendar.schedule);
+  const decided =
+    open.schedule.lastFire(open.from, tick) === null && next.carried === undefined ? tick : 0;
   return (await writeMissed(c, s, next, missed, decided)) ?? written;
 }
 

@@ -5,7 +5,7 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { decideAhead } from "./ahead.ts";
-import { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
+import { clockSkewMessage, isClockWrong } from "./clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { inTurn, giveUpTurn, overtaken } from "./fleet.ts";
 import { decidePause } from "./pause.ts";
@@ -14,12 +14,9 @@ import { decideInherit, decideRestore } from "./restore.ts";
 import { decideRun } from "./runs.ts";
 import { decideStrays } from "./strays.ts";
 import { isFromVelero } from "../ledger/first.ts";
-import { isMarked } from "../suspend/pause.ts";
 import { specText } from "../schedule/index.ts";
-import { suspensionOf } from "../suspend/suspension.ts";
 import {
   isGone,
-  isOurTurn,
   isTime,
   ledgerOf,
   lookSoon,
@@ -186,32 +183,5 @@ function decideTick(known: PolicyInput): Decision {
     const message = `the schedule was edited: ${then}`;
     return { do: "rebase", schedule, reason: Reason.ScheduleChanged, message };
   }
-  const mark = decidePause(known) ?? decideSuspension(known);
-  if (mark !== undefined && mark.do !== "nothing") return mark;
-  const next = decideNextRun(known);
-  return next.do === "nothing" ? { ...next, ...mark } : next;
-}
-
-/** No run starts while it is suspended. The ledger gets a mark, so that onResume can be obeyed later. */
-function decideSuspension({ s, owner, ledger }: PolicyInput): Decision | undefined {
-  const { onResume = "CatchUp" } = owner.spec;
-  const suspension = suspensionOf(owner, s.now);
-  if (suspension === undefined) {
-    if (ledger.suspended !== true) return undefined;
-    const then =
-      onResume === "FromNow" ? "runs count from now on" : "the latest missed run starts late";
-    return { do: "resume", reason: Reason.Resumed, message: `it is resumed: ${then}` };
-  }
-  const { until } = suspension;
-  s.wait(until);
-  // Another replica, whose clock is ahead, has removed the mark already.
-  const hasEnded =
-    ledger.suspended !== true &&
-    ledger.suspendedUntil === until &&
-    until - s.now <= MAX_CLOCK_SKEW_MS;
-  const isNoted = hasEnded || isMarked(ledger, until);
-  if (isNoted || !isOurTurn(s, `suspend ${owner.metadata.generation ?? 0}`))
-    return nothing(Reason.Suspended, "it is suspended");
-  const message = "it is suspended from now on";
-  return { do: "noteSuspend", until, reason: Reason.Suspended, message };
+  return decidePause(known) ?? decideNextRun(known);
 }

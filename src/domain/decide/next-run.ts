@@ -4,6 +4,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { ONLY_LATEST } from "../gates/backfill.ts";
 import { backfilledRun, scheduledRun, triggeredRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
+import { whileStopped } from "../gates/pauses.ts";
 import { runText } from "../gates/texts.ts";
 import type { Answer, Candidate, Due, Gate } from "../gates/types.ts";
 import { isSkipped, runOfLine } from "../history/past-run.ts";
@@ -11,7 +12,6 @@ import { backlogOf } from "../ledger/backlog.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { manualJobName, manualKindOf } from "../manual/manual.ts";
 import { withRequested } from "../manual/requested.ts";
-import { isStopped } from "../suspend/pause.ts";
 import { missedRuns } from "./missed.ts";
 import { decideRequests } from "./requests.ts";
 import { unexpectedJob } from "./strays.ts";
@@ -29,17 +29,17 @@ import {
 const LATE_MS = 10_000;
 
 export function decideNextRun(known: PolicyInput): Decision {
-  const { s, owner, ledger, standsBack } = known;
+  const { s, ledger, standsBack } = known;
   const manual = [triggeredRun(known, s.now, known.trigger), backfilledRun(known)];
   // ORDER: all of them, so that the head start of other replicas passes while another run goes first.
   const [trigger, backfill] = manual.map((run) => run && decideCandidate(known, run));
-  const idle = isStopped(owner, ledger, s.now)
-    ? nothing(Reason.Suspended, "it is suspended")
-    : standsBack;
+  const stopped = whileStopped({ ...known, now: s.now });
+  const idle = stopped.is === "wait" ? nothing(stopped.reason, stopped.message) : standsBack;
   const due = idle === undefined ? scheduledRun(known, s.now) : undefined;
   const scheduled = idle ?? byCalendar(known, due);
   const requests = decideRequests(known);
-  const inOrder = [requests, isPassedOver(known, due) ? trigger : undefined, scheduled];
+  const isTriggerFirst = trigger !== undefined && isScheduleBehind(known, due?.due);
+  const inOrder = [requests, isTriggerFirst ? trigger : undefined, scheduled];
   // While another replica starts the scheduled run, this one must not start a manual one in its place.
   if (scheduled.reason !== Reason.StandBy) inOrder.push(trigger, backfill);
   const next = inOrder.find((one) => one !== undefined && one.do !== "nothing");
@@ -51,11 +51,13 @@ export function decideNextRun(known: PolicyInput): Decision {
   return event === undefined ? scheduled : { ...scheduled, event };
 }
 
-/** The schedule goes first. If its own runs leave no gap, it would do so for ever. Then every other run is a trigger's. */
-function isPassedOver({ owner, ledger }: PolicyInput, { due }: Partial<Candidate> = {}): boolean {
-  if (due === undefined || due.schedule.next(due.from) === due.latest) return false;
-  const last = ledger.past?.lines.map(runOfLine).findLast((run) => run?.job !== undefined);
-  return last?.job !== undefined && manualKindOf(owner.metadata.name, last.job) === undefined;
+/** The schedule goes first. If its own runs leave no gap and fall behind, it would do so for ever. Then every other run is a trigger. */
+function isScheduleBehind({ owner, ledger }: PolicyInput, due: Due | undefined): boolean {
+  const past = due === undefined ? [] : (ledger.past?.lines ?? []).map(runOfLine);
+  const last = past.findLastIndex((run) => run?.job !== undefined);
+  if (due === undefined || last < 0) return false;
+  if (manualKindOf(owner.metadata.name, past[last]?.job ?? "") !== undefined) return false;
+  return due.schedule.next(due.from) !== due.latest || past[last - 1]?.outcome === "Missed";
 }
 
 function byCalendar(known: PolicyInput, run: Candidate | undefined): Decision {
@@ -80,7 +82,7 @@ export function decideCandidate(
   const answer = checkGates(run, gateInput(known), gates);
   if (answer.is !== "skip" && (answer.until ?? 0) > s.now) s.wait(answer.until ?? Infinity);
   const step = stepFor(known, run, answer);
-  const asked = `${request?.kind} ${request?.id} ${request?.kind === "backfill" ? run.tick : ""}`;
+  const asked = `${request?.kind} ${request?.id} ${request?.kind === "backfill" ? known.ledger.backfill?.cursor : ""}`;
   // Of a request, only this replica knows when it was first seen.
   if (due === undefined) s.askedForMs(asked);
   if (step.do === "nothing") return step;

@@ -1,9 +1,10 @@
-/** After spec.pauseAfterFailures failed runs in a row, no scheduled run starts. Manual runs still do. */
+/** The ledger has a mark while a suspension or a pause after failures lasts, so that onResume can be obeyed afterwards. */
 import { Reason } from "../../api/reasons.ts";
-import { isMarked, isPaused, pausedText, resumeOf } from "../suspend/pause.ts";
-import { isOurTurn, nothing, type Decision, type PolicyInput } from "./types.ts";
+import { whileStopped } from "../gates/pauses.ts";
+import { isMarked, resumeOf } from "../suspend/pause.ts";
+import { MAX_CLOCK_SKEW_MS } from "./clock.ts";
+import { isOurTurn, type Decision, type PolicyInput } from "./types.ts";
 
-/** The ledger gets the mark of a suspension, so that afterwards the same happens as after one. */
 export function decidePause({ s, owner, ledger }: PolicyInput): Decision | undefined {
   const request = resumeOf(owner);
   const isNew = request !== undefined && ledger.resumes?.includes(request) !== true;
@@ -11,10 +12,25 @@ export function decidePause({ s, owner, ledger }: PolicyInput): Decision | undef
     const message = "a person resumes it: failures count from now on";
     return { do: "resetFailures", request, reason: Reason.Resumed, message };
   }
-  if (!isPaused(owner.spec, ledger)) return undefined;
-  const message = pausedText(owner);
-  const isNoted = isMarked(ledger, Infinity) || !isOurTurn(s, `pause ${ledger.lastFailure}`);
-  return isNoted
-    ? nothing(Reason.PausedAfterFailures, message)
-    : { do: "noteSuspend", until: Infinity, reason: Reason.PausedAfterFailures, message };
+  const stopped = whileStopped({ owner, ledger, now: s.now });
+  if (stopped.is !== "wait") {
+    if (ledger.suspended !== true) return undefined;
+    const then =
+      owner.spec.onResume === "FromNow"
+        ? "runs count from now on"
+        : "the latest missed run starts late";
+    return { do: "resume", reason: Reason.Resumed, message: `it is resumed: ${then}` };
+  }
+  const { until = Infinity, reason, message } = stopped;
+  s.wait(until);
+  // Another replica, whose clock is ahead, has removed the mark already.
+  const hasEnded =
+    ledger.suspended !== true &&
+    ledger.suspendedUntil === until &&
+    until - s.now <= MAX_CLOCK_SKEW_MS;
+  if (hasEnded || isMarked(ledger, until)) return undefined;
+  const version = reason === Reason.Suspended ? owner.metadata.generation : ledger.lastFailure;
+  return isOurTurn(s, `${reason} ${version}`)
+    ? { do: "noteSuspend", until, reason, message }
+    : undefined;
 }

@@ -31,7 +31,11 @@ export function suspension({ source, claim }: Candidate, input: GateInput): Answ
 }
 
 /** The wait for the end of a suspension, or of a pause after failures. */
-export function whileStopped({ owner, ledger, now }: GateInput): Answer {
+export function whileStopped({
+  owner,
+  ledger,
+  now,
+}: Pick<GateInput, "owner" | "ledger" | "now">): Answer {
   const until = stoppedUntil(owner, ledger, now);
   if (until === undefined) return OPEN;
   const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;

@@ -83,6 +83,9 @@ function waitOutside(
   return { reason, message, on, endsWhen: reason === Reason.OtherCluster ? "JobEnds" : "UserActs" };
 }
 
+/** A deadline may lie beyond the years that the API server accepts, ms. */
+const LAST_TIME = Date.UTC(10_000, 0);
+
 export function waitingStatus(
   { run, wait }: WaitingRun,
   { owner, ledger, now }: RunFacts,
@@ -100,7 +103,7 @@ export function waitingStatus(
     reason,
     message: cut(message),
     on,
-    until: until === Infinity ? undefined : rfc3339(until),
+    until: until < LAST_TIME ? rfc3339(until) : undefined,
     endsWhen,
   });
 }

@@ -196,7 +196,7 @@ function waitsFor(
     (job === undefined
       ? (waitOf(object) ?? conditionOf(object, "Ready"))
       : whyWaiting(object, job)) ?? {};
-  return reason === Reason.Scheduled
+  return reason === Reason.Scheduled || reason === Reason.JobSuspended
     ? { reason: "", replica: "" }
     : { reason, message, replica: "" };
 }

@@ -71,6 +71,19 @@ describe("status.waiting", () => {
     );
   });
 
+  it("has no end that lies beyond the year 9999", () => {
+    const [wait] =
+      statusIn({ ...behind(), spec: { startingDeadlineSeconds: 2 ** 53 } }).waiting ?? [];
+    expect(Object.keys(wait ?? {})).toEqual([
+      "source",
+      "scheduledTime",
+      "reason",
+      "message",
+      "on",
+      "endsWhen",
+    ]);
+  });
+
   it("stays the same while the times of a suspension pass, and lets manual runs go", () => {
     const world = { ...all, spec: { suspend: true }, ledger: { suspended: true } };
     expect(statusIn(world).waiting).toMatchObject([
@@ -196,13 +209,15 @@ describe("a manual run costs no scheduled time", () => {
   });
 
   it("but a schedule that leaves no gap lets every other run be a trigger's", () => {
-    const after = (job: string, now: number) => {
+    const after = (job: string, now: number, before: "Missed" | "Skipped" = "Skipped") => {
       const lines = [
+        lineOf({ tick: NOON - HOUR, outcome: before, reason: "", replica: "" }),
         lineOf({ tick: NOON - HOUR, outcome: "Succeeded", reason: "", replica: "", job }),
       ];
       return stepIn({ annotations: trigger, ledger: { past: { count: 1, lines } }, now }).reason;
     };
     expect(after("report-29454420", NOON)).toBe("Due");
+    expect(after("report-29454420", NOON, "Missed")).toBe("Triggered");
     expect(after("report-29454420", NOON + HOUR)).toBe("Triggered");
     expect(after(triggeredJob("report", "t0"), NOON + HOUR)).toBe("Due");
   });
