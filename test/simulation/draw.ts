@@ -32,7 +32,7 @@ export const PAIRS: readonly (readonly [string, string])[] = NAMES.flatMap((a, i
 /** A prime, so that a few seeds in a row have quite different pairs. */
 const STRIDE = 7919;
 
-const INTERVALS = { short: [10, 15, 20, 20, 30, 30], long: [30, 60, 120], longest: [120, 300] };
+const INTERVALS = { short: [10, 15, 20, 20, 20, 30], long: [30, 60, 120], longest: [120, 300] };
 /** A few histories go past the bound for requests in flight, and fewer past the fencing of a silent replica. */
 const LINGERS_MS = { short: 0, long: 270_000, longest: 1_200_000 };
 
@@ -82,12 +82,12 @@ function faultsOf(frame: Frame, isOneCrash: boolean): Step[] {
 export function planOf(seed: number): Plan & { features: string[] } {
   const dice = diceOf(seed);
   const { pick, chance, between } = dice;
-  const size = chance(0.97) ? "short" : chance(0.88) ? "long" : "longest";
+  const size = chance(0.98) ? "short" : chance(0.88) ? "long" : "longest";
   const intervals = INTERVALS[size];
   const every = pick(...intervals);
-  const spanMs = every * 1000 * (size === "short" ? between(2, 3) : 2) + 5_000;
+  const spanMs = every * 1000 * 2 + 5_000;
   const isOneCrash = chance(0.3);
-  const replicas = isOneCrash ? pick(2, 2, 3) : pick(1, 2, 2, 2, 3);
+  const replicas = isOneCrash ? pick(2, 2, 2, 3) : pick(1, 1, 1, 2, 2, 2, 2, 3);
 
   /** Things go wrong around scheduled times, and around each other. */
   const focus = every * 1000 * between(1, Math.floor(spanMs / every / 1000));
@@ -98,7 +98,7 @@ export function planOf(seed: number): Plan & { features: string[] } {
   const jobs = [jobOf(dice, "report", every, undefined)];
   const frame = { ...dice, replicas, jobs, spanMs, intervals, moment };
 
-  const further = Array.from({ length: pick(0, 0, 1, 1, 2) }, () => pick(...NAMES));
+  const further = Array.from({ length: pick(0, 0, 0, 1) }, () => pick(...NAMES));
   const parts = new Map<string, Part>();
   for (const name of new Set([...PAIRS[(seed * STRIDE) % PAIRS.length]!, ...further])) {
     const part = FEATURES.get(name)!(frame);

@@ -104,8 +104,8 @@ function settingOf(plan: AnyPlan): string[] {
       ? `replicas: ${plan.sites.map(({ name, replicas }) => `${name} ${replicas}`).join(", ")}`
       : `replicas: ${plan.replicas}`,
     ...plan.jobs.map(
-      ({ name, every, rules, isInterval, work: _, ...rest }) =>
-        `${name}: ${isInterval === true ? "@" : ""}every ${every} s ${JSON.stringify({ ...rules, ...rest })}`,
+      ({ name, every, rules, isInterval, ...rest }) =>
+        `${name}: ${isInterval === true ? "@" : ""}every ${every} s ${JSON.stringify({ ...rules, ...rest, work: undefined })}`,
     ),
   ];
 }

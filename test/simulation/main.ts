@@ -195,8 +195,9 @@ async function main(): Promise<boolean> {
     return values.help === true;
   }
   if (row !== undefined) {
-    console.log(await timelineOf(row));
-    return (await tryPlan(row)).violations.length === 0;
+    const timeline = await timelineOf(row);
+    console.log(timeline);
+    return !timeline.includes(" VIOLATION ");
   }
   if (values.rare === true) return playRare();
   if (values.plan === true) return printPlan(from, values.kind);

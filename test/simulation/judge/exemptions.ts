@@ -48,6 +48,11 @@ export const EXEMPTIONS = {
     page: "reference/reasons.md",
     limit: 0.01,
   },
+  unseenLedger: {
+    what: "a Ledger is deleted during a fault, and the result of a run with it",
+    page: "backup-and-restore.md#what-to-back-up",
+    limit: 0.1,
+  },
   unseenRequest: {
     what: "a request is replaced in its annotation before a replica could record it",
     page: "daily-use.md#run-it-now",

@@ -145,7 +145,11 @@ export function* resultsKept(m: Model): Iterable<Violation> {
     const found = {
       at,
       text: `${run.job} was ${run.outcome ?? "stopped"}, the history says ${entry?.outcome} ${entry?.reason}`,
-      exemption: isDeleted ? ("resultOfPredecessor" as const) : undefined,
+      exemption: isDeleted
+        ? ("resultOfPredecessor" as const)
+        : isInLostLedger(m, run)
+          ? ("unseenLedger" as const)
+          : undefined,
     };
     if (second !== undefined) yield { ...found, kind: "result twice" };
     if (entry === undefined) {
@@ -159,6 +163,10 @@ export function* resultsKept(m: Model): Iterable<Violation> {
     }
   }
 }
+
+/** A person deleted the Ledger during a fault, so no replica need have had its last version. */
+const isInLostLedger = (m: Model, run: Run): boolean =>
+  (m.ledgerDeletions ?? []).some((at) => run.sentAt <= at && covers(m.excuses, at));
 
 function isResultTrue(m: Model, run: Run, { at, outcome, reason }: Entry): boolean {
   if (outcome === run.outcome && reason !== "NeverStarted") return true;

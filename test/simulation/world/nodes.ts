@@ -147,6 +147,7 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
       ({ metadata }) => metadata.ownerReferences?.[0]?.uid === job.metadata.uid,
     );
     for (const pod of pods) api.delete("pods", pod.metadata);
+    if (pods.length > 0) setStatus("jobs", job, { failed: pods.length });
     const fail = (): void => {
       const how = {
         status: "True",

@@ -52,7 +52,7 @@ export function startWitness(stage: Scene, seen: Seen) {
       request: annotations[MANUAL_ANNOTATION]?.split("/")[1],
       env: containers[0]?.env?.find((one) => one.name === VARIABLE)?.value,
       ...(atLeastSeconds !== undefined && { keptUntil: time.now + atLeastSeconds * 1000 }),
-      isSuspended: spec.suspend === true,
+      isSuspended: spec?.suspend === true,
       sentAt: stage.sentAt ?? time.now,
       createdAt: time.now,
       podAt: Infinity,
