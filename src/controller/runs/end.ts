@@ -68,7 +68,7 @@ export async function runEnded(
   }
   const end = reason === Reason.AtMostExceeded ? "maxHold" : "released";
   if (keptUntil === undefined) await releaseLocks(c, s, run, end);
-  if (ended.missed === true) {
+  if (ended.missed === true && reason !== Reason.Backfill) {
     c.observe.missed({ key: s.key, reason, count: 1 });
     recordEvent(c, s, "Warning", EventReason.MissSchedule, message);
   }

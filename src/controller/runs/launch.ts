@@ -101,7 +101,6 @@ export async function launch(
       count: due.superseded.count,
     },
     manual: due.manual,
-    backfill: due.backfill,
     locks: locksOf(s.owner, mutexes.mutexes, {
       lastStart: lastStartOf({ owner: s.owner, schedule: { ok: true, schedule: s.schedule } }, due),
       now: c.correctedClock.now(),

@@ -11,6 +11,7 @@ import {
   withClaims,
   type Run,
 } from "../../domain/ledger/ledger.ts";
+import { withRequest } from "../../domain/ledger/requests-done.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import {
   againIn,
@@ -27,7 +28,7 @@ import { entryOf, writeLedger } from "../ledger/cas.ts";
 export async function recordJob(
   c: Context,
   s: StepInput,
-  { run, jobUID, n, names }: DecisionTo<"recordStarted">,
+  { run, jobUID, n, names, backfill }: DecisionTo<"recordStarted">,
 ): Promise<StepResult> {
   const made = run.attempts.find((a) => a.n === n);
   if (made !== undefined && c.attempts.fateOf(run, made) === "inDoubt") {
@@ -43,7 +44,11 @@ export async function recordJob(
   });
   entry.replica = made?.by.split("/")[0] ?? c.replica;
   if (entry.replica !== c.replica) entry.recordedBy = c.replica;
-  const started = recordStarted(s.ledger, run.runId, jobUID, n, entry);
+  const passed =
+    backfill === undefined
+      ? s.ledger
+      : withRequest(s.ledger, { kind: "backfill", id: backfill }, run.tick);
+  const started = recordStarted(passed, run.runId, jobUID, n, entry);
   const { lost } = await writeLedger(c, s, settle(started, run.runId, over));
   if (lost !== undefined) return lost;
   const { tick, token, jobName: job, why: reason } = run;

@@ -90,7 +90,7 @@ export function decideWaiting(
   const queue = isPassing ? undefined : busy?.queue;
   // The ledger has the wait, and the caches show when it is over. So there is nothing to ask now.
   const isBlocked = busy !== undefined && (busy.isHeld || queue?.mutex === busy.mutex);
-  const isKnown = isBlocked && busy.mutex === on?.mutex && s.now <= until;
+  const isKnown = isBlocked && answer.is !== "skip" && busy.mutex === on?.mutex && s.now <= until;
   // No watch of the mutex reports that an older waiter has given up.
   if (isKnown && !busy.isHeld) s.wait(s.now + QUEUE_MS);
   if (!isTime(s, Math.max(s.oursAt(run), isKnown ? until + 1 : 0))) return undefined;

@@ -9,7 +9,6 @@ import { runText } from "../gates/texts.ts";
 import type { Answer, Candidate, Due, Gate } from "../gates/types.ts";
 import { isSkipped, runOfLine } from "../history/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { nextBackfill } from "../ledger/requests-done.ts";
 import { manualJobName, manualKindOf } from "../manual/manual.ts";
 import { withRequested } from "../manual/requested.ts";
 import { missedRuns } from "./missed.ts";
@@ -144,7 +143,7 @@ function miss(run: Candidate, due: Due, answer: Extract<Answer, { is: "skip" }>)
   return { ...missed, event: isActive ? event : { ...event, reason: EventReason.MissSchedule } };
 }
 
-function launch({ s, owner, ledger, schedule }: PolicyInput, run: Candidate): Decision {
+function launch({ s, owner }: PolicyInput, run: Candidate): Decision {
   const { tick, request, due, policy } = run;
   if (due === undefined) {
     const manual = request && withRequested(owner, request);
@@ -161,12 +160,10 @@ function launch({ s, owner, ledger, schedule }: PolicyInput, run: Candidate): De
   }
   const isLate = s.now - due.schedule.dueAt(tick) > LATE_MS;
   const before = due.schedule.lastFire(due.from, tick - 1);
-  const backfill = nextBackfill(owner, ledger, schedule);
   return {
     do: "launch",
     tick,
     ...(before !== null && { superseded: supersededBy(due, before) }),
-    ...(backfill?.next === tick && { backfill: backfill.id }),
     reason: isLate ? Reason.CaughtUp : Reason.Due,
     message: `run ${rfc3339(tick)} ${isLate ? "starts late" : "is due"}`,
   };

@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { occasionOf } from "../job/build.ts";
 import { reasonOfPlaceholder, type JobView } from "../job/job.ts";
 import { hasUnsettled, type Run } from "../ledger/ledger.ts";
+import { nextBackfill } from "../ledger/requests-done.ts";
 import { isClockWrong } from "./clock.ts";
 import { mayMove } from "./hand-over.ts";
 import { decideJobless } from "./jobless.ts";
@@ -12,6 +13,7 @@ import { dropFinalizer } from "./strays.ts";
 import {
   abandon,
   isTime,
+  ledgerOf,
   lookSoon,
   settleOver,
   unlessPaused,
@@ -58,8 +60,12 @@ function nameIsTaken(s: DecisionInput, run: Run, why: string): Decision {
 /** Claimed, and its Job exists: record it. */
 function decideObserved(s: DecisionInput, run: Run, job: JobView): Decision | undefined {
   if (!isTime(s, s.oursAt(run))) return undefined;
+  const [{ owner, schedule }, ledger] = [s, ledgerOf(s)];
+  const isScheduled = owner && ledger && schedule?.ok === true && run.manual === undefined;
+  const backfill = isScheduled ? nextBackfill(owner, ledger, schedule.schedule) : undefined;
   return {
     do: "recordStarted",
+    ...(backfill?.next === run.tick && { backfill: backfill.id }),
     run,
     jobUID: job.uid,
     n: job.attempt ?? 0,

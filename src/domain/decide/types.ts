@@ -142,8 +142,6 @@ export type Action =
       superseded?: { tick: number; count: number; message: string };
       manual?: Manual;
       beside?: boolean;
-      /** The id of a backfill whose next time this is. */
-      backfill?: string;
     }
   /** A claim ahead of time becomes this run. */
   | { do: "adopt"; run: Run }
@@ -155,7 +153,15 @@ export type Action =
   | { do: "takeOver"; run: Run; probes?: true }
   /** Take all mutexes of a waiting run, then send its first attempt. `queue`: it is not its turn, so it takes none. */
   | { do: "lockMutexes"; run: Run; queue?: Busy }
-  | { do: "recordStarted"; run: Run; jobUID: string; n: number; names: readonly string[] }
+  /** `backfill`: the id of a backfill whose next time this scheduled run has. */
+  | {
+      do: "recordStarted";
+      run: Run;
+      jobUID: string;
+      n: number;
+      names: readonly string[];
+      backfill?: string;
+    }
   | { do: "settle"; run: Run; ns: number[] }
   | { do: "dropFinalizer"; job: JobView; stray: boolean }
   /** Stop the run: mark it, then delete its Job. */

@@ -1,18 +1,22 @@
 /** A time that the schedule has still to decide when a backfill asks for it runs once. */
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf } from "../ledger/backlog.ts";
+import { activeRuns } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { whileStopped } from "./pauses.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
 
-/** A backfill starts only decided times. */
+/** A backfill starts only times that the schedule has started or skipped. */
 export function backfillAfterSchedule(
   { source, tick, claim }: Candidate,
   input: GateInput,
 ): Answer {
   const { owner, ledger, schedule, now } = input;
   if (source !== "Backfill" || claim !== undefined || schedule?.ok !== true) return OPEN;
-  if (tick <= backlogOf(ledger, schedule.schedule).from) return OPEN;
+  const isClaimed = activeRuns(ledger).some(
+    (run) => run.tick === tick && (run.manual ?? run.jobUID) === undefined,
+  );
+  if (!isClaimed && tick <= backlogOf(ledger, schedule.schedule).from) return OPEN;
   const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
   const until = schedule.schedule.dueAt(tick);
   if (until > now) {
@@ -26,20 +30,24 @@ export function backfillAfterSchedule(
 }
 
 /**
- * The claim of the next time of a backfill moves its cursor too. A cursor cannot pass a later time alone, so the schedule leaves
- * such a time to the backfill.
+ * When the next time of a backfill gets its Job from the schedule, the cursor moves past it. A cursor cannot pass a later time alone,
+ * so the schedule leaves such a time to the backfill.
  */
-export function scheduleAfterBackfill({ tick, due }: Candidate, input: GateInput): Answer {
+export function scheduleAfterBackfill(
+  { source, tick, due, claim }: Candidate,
+  input: GateInput,
+): Answer {
   const { owner, ledger, schedule } = input;
-  if (due === undefined || schedule?.ok !== true) return OPEN;
+  const isStarting = claim !== undefined && (claim.waiting ?? claim.refusal) === undefined;
+  if (source !== "Schedule" || isStarting || schedule?.ok !== true) return OPEN;
   const backfill = nextBackfill(owner, ledger, schedule.schedule);
   if (backfill === undefined || tick <= backfill.next || tick > backfill.to) return OPEN;
   // With `@every`, a backfill may have other times than the schedule.
   if (schedule.schedule.lastFire(backfill.next, tick) !== tick) return OPEN;
-  const before = due.schedule.lastFire(due.from, backfill.next - 1);
+  const before = due?.schedule.lastFire(due.from, backfill.next - 1) ?? null;
   if (before !== null)
     return { is: "skip", reason: Reason.Superseded, message: ONLY_LATEST, tick: before };
-  const last = due.schedule.lastFire(due.from, Math.min(due.latest, backfill.to)) ?? tick;
+  const last = due?.schedule.lastFire(due.from, Math.min(due.latest, backfill.to)) ?? tick;
   const message = `backfill ${backfill.id} has the same time, and starts it`;
   return { is: "skip", reason: Reason.Backfill, message, tick: last };
 }

@@ -15,21 +15,15 @@ export interface Claim extends Names {
   /** How the run is locked. With mutexes (`waiting`) it gets no attempt before it holds them. */
   locks?: Pick<Run, "lock" | "waiting" | "lockedAt">;
   manual?: Manual | undefined;
-  /** The id of a backfill whose next time this scheduled run has. */
-  backfill?: string | undefined;
 }
 
 /** THE COMMIT POINT: adds the run with its first attempt, marks its scheduled time as decided, and gives it the next token. */
 export function claim(ledger: Ledger, claimed: Claim): Ledger {
-  const { by, superseded, locks, manual, backfill, ...names } = claimed;
+  const { by, superseded, locks, manual, ...names } = claimed;
   const token = ledger.token + 1;
   const attempts = locks?.waiting === undefined ? [{ n: 1, by, settled: false }] : [];
   const run: Run = { ...names, token, attempts, ...locks, ...(manual && { manual }) };
-  const passed =
-    backfill === undefined
-      ? ledger
-      : carriedOut(ledger, { kind: "backfill", id: backfill }, names.tick);
-  const told = superseded ? addMissed(passed, superseded.entry, superseded.count) : passed;
+  const told = superseded ? addMissed(ledger, superseded.entry, superseded.count) : ledger;
   return {
     ...(manual ? carriedOut(told, manual, names.tick) : { ...told, ...decided(told, names.tick) }),
     token,

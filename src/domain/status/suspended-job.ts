@@ -17,5 +17,6 @@ export function withSuspendedJob(
   if (job === undefined) return ready;
   const fact = `Job ${job.name} is suspended, and its run stays active until the Job is resumed or stopped`;
   if (ready.reason === Reason.Scheduled) return yes(Reason.JobSuspended, fact);
-  return { ...ready, message: `${ready.message}. ${fact}` };
+  const isSaid = ready.message.includes(`Job ${job.name} is suspended`);
+  return isSaid ? ready : { ...ready, message: `${ready.message}. ${fact}` };
 }

@@ -51,6 +51,21 @@ describe("a LockedCronJob that continues a CronJob", () => {
   });
 });
 
+it("an edit with onScheduleChange CatchUp records the waiting time that it takes away, and keeps the new ones open", async () => {
+  const written: Ledger[] = [];
+  const owner = aLockedCronJob({ schedule: "45 * * * *", onScheduleChange: "CatchUp" });
+  const context = aContext({ owners: { read: async () => owner }, ledgers: ledgersInto(written) });
+  const step = {
+    do: "rebase",
+    schedule: specText(owner.spec),
+    reason: Reason.ScheduleChanged,
+    message: "",
+  } as const;
+  await rebase(context, aStepInput(), step, parseSchedule("45 * * * *"));
+  const decisions = [{ decision: "Missed", tick: NOON, reason: "ScheduleChanged" }];
+  expect(written).toMatchObject([{ lastTick: 0, anchor: aLedger().anchor, decisions }]);
+});
+
 describe("a person who asks to go on after failures", () => {
   async function asked(live: string) {
     const written: Ledger[] = [];

@@ -6,11 +6,10 @@ import { GATES } from "../../../src/domain/gates/chain.ts";
 import type { Gate } from "../../../src/domain/gates/types.ts";
 import { EMPTY } from "../../../src/domain/history/history.ts";
 import { lineOf } from "../../../src/domain/history/past-run.ts";
-import { claim } from "../../../src/domain/ledger/claim.ts";
 import { triggeredJob } from "../../../src/domain/manual/manual.ts";
 import { awaitedRequest } from "../../../src/domain/status/overdue.ts";
 import { runsOf } from "../../../src/ui/runs/runs.ts";
-import { anAttempt, aRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
+import { aJobView, anAttempt, aRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { heldByOther } from "../../builders/mutex-queues.ts";
 import { backfill, behind, factsOf, statusIn, stepIn, type World } from "./world.ts";
 
@@ -234,14 +233,31 @@ describe("a time that has not run when a backfill asks for it", () => {
     expect(reasonsIn(world)).toEqual(["Schedule Suspended", "Backfill Suspended"]);
   });
 
-  it("is started by the schedule if it is the next one of the backfill, which goes past it", () => {
+  it("is started by the schedule if it is the next one of the backfill, which goes past it with the Job", () => {
     expect(stepIn({ now, annotations, spec: queue })).toMatchObject({
       do: "launch",
       tick: NOON,
+      reason: "CaughtUp",
+    });
+    const ledger = { lastTick: NOON, runs: [aRun()] };
+    expect(stepIn({ now, annotations, ledger, jobs: [aJobView()] })).toMatchObject({
+      do: "recordStarted",
       backfill: "b1",
     });
-    const claimed = claim(factsOf().ledger, { ...aRun(), by: "me/1", backfill: "b1" });
-    expect(claimed).toMatchObject({ lastTick: NOON, backfill: { id: "b1", cursor: NOON } });
+  });
+
+  it("also runs once if it is claimed, and waits for a mutex", () => {
+    const waiting = { by: "me/1", since: NOON, until: NOON + HOUR, retryMs: 1_000 };
+    const run = aRun({ attempts: [], lock: { mutexes: ["team/db"] }, waiting });
+    const world = { ledger: { lastTick: NOON, runs: [run] }, ...heldByOther() };
+    expect(reasonsIn({ ...world, annotations })).toEqual([
+      "Schedule MutexBusy",
+      "Backfill ScheduleGoesFirst",
+    ]);
+    expect(stepIn({ ...world, annotations: backfill(NOON - HOUR, NOON) })).toMatchObject({
+      do: "abandon",
+      reason: "Backfill",
+    });
   });
 
   it("is else left to the backfill, as far as its range goes", () => {
