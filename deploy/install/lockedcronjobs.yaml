@@ -2865,7 +2865,7 @@ spec:
             job: {description: The name that its Job will have. Absent for a scheduled time that is not claimed., type: string}
             reason: {description: "Why, in one word.", type: string}
             message: {description: "Why, in a sentence.", type: string}
-            on:
+            "on":
              description: What it waits for.
              type: object
              properties:

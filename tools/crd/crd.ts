@@ -105,7 +105,8 @@ function isOnlyForPeople(key: string, value: unknown): boolean {
 
 /** The schema is twenty levels deep, so the YAML is dense: one blank per level, and most fields without children on one line. */
 export function toYaml(manifest: object): string {
-  const document = new Document(manifest, { aliasDuplicateObjects: false });
+  // Kubernetes reads YAML 1.1, where a key such as `on` is a boolean unless it has quotes.
+  const document = new Document(manifest, { aliasDuplicateObjects: false, compat: "yaml-1.1" });
   visit(document, {
     Map: (_, map) => {
       if (isLeafSchema(map)) map.flow = true;
