@@ -56,7 +56,8 @@ function isScheduleBehind({ owner, ledger }: PolicyInput, due: Due | undefined):
   const last = past.findLastIndex((run) => run?.job !== undefined);
   if (due === undefined || last < 0) return false;
   if (manualKindOf(owner.metadata.name, past[last]?.job ?? "") !== undefined) return false;
-  return due.schedule.next(due.from) !== due.latest || past[last - 1]?.outcome === "Missed";
+  const { outcome, job } = past[last - 1] ?? {};
+  return due.schedule.next(due.from) !== due.latest || (outcome === "Missed" && job === undefined);
 }
 
 function byCalendar(known: PolicyInput, run: Candidate | undefined): Decision {
