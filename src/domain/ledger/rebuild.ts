@@ -176,7 +176,14 @@ function runOf(job: JobView, remains: Remains): Run | undefined {
   const { tick, token, lockValue = "", attempt = 1 } = job;
   const runId = runIdOf(job.name, remains.owner.metadata.uid);
   const lock = allowedTerms(job.lock, remains);
-  if (job.outcome !== undefined && !job.hasLaunchFinalizer) return undefined;
+  if (job.outcome !== undefined) {
+    // The last version knows whether the end of the Job is still to be recorded.
+    const { runs = [], token: newest = -1 } = remains.last ?? {};
+    const known = runs.find((run) => run.runId === runId);
+    if (known?.jobUID === job.uid) return known;
+    const isRecorded = known === undefined && (token ?? Infinity) <= newest;
+    if (isRecorded || !job.hasLaunchFinalizer) return undefined;
+  }
   if (job.placeholder !== undefined) return undefined;
   if (tick === undefined || job.runId !== runId || token === undefined) return undefined;
   return {
