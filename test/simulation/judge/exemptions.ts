@@ -11,12 +11,12 @@ export const EXEMPTIONS = {
   recovery: {
     what: "a run is late during a fault, or in the fixed time after it",
     page: "overlap-and-late-runs.md#after-an-outage",
-    limit: 0.5,
+    limit: 0.3,
   },
   restore: {
     what: "after a restore, results and edits since the backup are unknown",
     page: "backup-and-restore.md#what-cannot-be-known",
-    limit: 0.15,
+    limit: 0.13,
   },
   launchAcrossRestore: {
     what: "a Job that was being created at the backup is created again",
@@ -26,17 +26,17 @@ export const EXEMPTIONS = {
   unseenEdit: {
     what: "a time between an edit and its notice has no record",
     page: "schedules.md#after-you-edit-a-schedule",
-    limit: 0.1,
+    limit: 0.015,
   },
   unseenDeletion: {
     what: "a time between a deletion during a fault and the successor has no record",
     page: "backup-and-restore.md#delete-and-create",
-    limit: 0.1,
+    limit: 0.0005,
   },
   resultOfPredecessor: {
     what: "the result of a run is deleted with its LockedCronJob",
     page: "backup-and-restore.md#delete-and-create",
-    limit: 0.1,
+    limit: 0.02,
   },
   lateJobOfPredecessor: {
     what: "a POST of a deleted LockedCronJob arrives after a run of its successor",
@@ -46,37 +46,37 @@ export const EXEMPTIONS = {
   unseenResult: {
     what: "a person deletes a finished Job before a replica has seen its result",
     page: "reference/reasons.md",
-    limit: 0.01,
+    limit: 0.002,
   },
   unseenLedger: {
     what: "a Ledger is deleted during a fault, and the result of a run with it",
     page: "backup-and-restore.md#what-to-back-up",
-    limit: 0.1,
+    limit: 0.0005,
   },
   unseenRequest: {
     what: "a request is replaced in its annotation before a replica could record it",
     page: "daily-use.md#run-it-now",
-    limit: 0.1,
+    limit: 0.006,
   },
   launchAcrossBackfill: {
     what: "a backfill repeats a time whose launch had begun before a replica saw the request",
     page: "daily-use.md#run-any-past-time-again",
-    limit: 0.1,
+    limit: 0.003,
   },
   lateStatus: {
     what: "status.waiting shows an earlier state, because a fault keeps the writer from the present one",
     page: "how-it-works.md#the-life-of-a-run",
-    limit: 0.1,
+    limit: 0.035,
   },
   stuckWaiter: {
     what: "a run passes an older waiter that does not take its mutexes",
     page: "never-twice.md#two-jobs-that-never-run-together",
-    limit: 0.1,
+    limit: 0.001,
   },
   causeInOtherStatus: {
     what: "a job is Ready while it waits for the mutex of a job that is not",
     page: "never-twice.md#two-jobs-that-never-run-together",
-    limit: 0.1,
+    limit: 0.001,
   },
 } as const satisfies Record<string, Allowance>;
 

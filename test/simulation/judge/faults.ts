@@ -49,7 +49,11 @@ export const phasesOfKinds = (faults: readonly Fault[], ...kinds: Fault["kind"][
 
 /** The first phase. A replica that has crashed need not come back, so the recovery begins with the crash. */
 export function excusesOf(faults: readonly Fault[]): Span[] {
-  const harmful = faults.filter(({ kind }) => !HARMLESS.has(kind));
+  const broken = faults.filter(({ kind }) => !HARMLESS.has(kind));
+  // A refused manual run is given up only when none of its POSTs can arrive. Another fault can leave that in doubt.
+  const isInDoubt = ({ kind, from, to }: Fault): boolean =>
+    kind === "manualRefused" && meets(broken, from - STEP_MS, to);
+  const harmful = [...broken, ...faults.filter(isInDoubt)];
   const spans = harmful.map((fault) => ({
     from: fault.from,
     to: (isCrash(fault) ? fault.from : fault.to) + (STATED.has(fault.kind) ? 0 : RECOVERY_MS),

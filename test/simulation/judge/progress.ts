@@ -36,7 +36,7 @@ export function piecesOf(m: Model): Piece[] {
   const locks = (m.rules.mutexes === undefined ? [m] : [m, ...m.seen.subjects]).flatMap(
     ({ runs, claims }) => [...runs.map(activeSpan), ...claims],
   );
-  const refusals = phasesOfKinds(m.seen.faults, "manualRefused");
+  const refusals = [...phasesOfKinds(m.seen.faults, "manualRefused"), ...m.seen.faults];
   const spans = [...m.pauses, ...m.holds, ...m.excuses, ...locks, ...refusals];
   const moments = new Set([
     m.end,
@@ -62,7 +62,9 @@ function standstillsOf(pieces: readonly Piece[], counts: (piece: Piece) => boole
   for (const piece of pieces) {
     if (piece.startable === undefined || !counts(piece)) continue;
     const last = found.at(-1);
-    if (last?.to === piece.from && !piece.isFresh) last.to = piece.to;
+    // A request is not late before a person has made it.
+    const askedAt = "request" in piece.startable ? piece.startable.request.at : 0;
+    if (last?.to === piece.from && !piece.isFresh && askedAt <= last.from) last.to = piece.to;
     else found.push({ ...piece });
   }
   return found;

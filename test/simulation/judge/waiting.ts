@@ -6,6 +6,7 @@ import {
   meets,
   NOTICE_MS,
   phasesOfKinds,
+  RECOVERY_MS,
   STATUS_MS,
   STEP_MS,
   type Span,
@@ -86,6 +87,15 @@ const TRUTHS: Readonly<Record<string, Truth>> = {
       seen.faults.filter(
         ({ kind }) => kind === (rules.waitsForRedis === true ? "redisAway" : "awaitsRedis"),
       ),
+  },
+  // A replica that did not see a deletion takes the lock of the predecessor for that of another program.
+  LockHeld: {
+    on: ["Redis"],
+    endsWhen: ["BackendAnswers"],
+    during: ({ gaps = [] }) =>
+      gaps
+        .filter(({ isTroubled }) => isTroubled)
+        .map(({ from, to }) => ({ from, to: to + RECOVERY_MS })),
   },
   CreateRefused: {
     on: ["Job"],
