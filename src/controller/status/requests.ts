@@ -30,21 +30,17 @@ export function createRequestAges(): RequestAges {
 /** Without the right, or against a policy, only the ledger and its mark know of them. */
 const FINAL = ["NotFound", "Conflict", "Forbidden", "Invalid", "BadRequest"] as const;
 
-/**
- * Notes on the LockedCronJob which of its requests the ledger has taken: see domain/ledger/requests-done.ts.
- * @param isChanged the status was just written, so the watch is about to bring a newer version
- */
+/** Notes on the LockedCronJob which of its requests the ledger has taken: see domain/ledger/requests-done.ts. */
 export async function noteTaken(
   client: KubeClient,
   owner: LockedCronJob,
   ledger: Ledger | undefined,
-  isChanged: boolean,
 ): Promise<void> {
   const annotations = ledger === undefined ? {} : afterTaken(owner, ledger);
   const values = Object.values(annotations);
   // ORDER: an annotation is removed only from the version that was judged. A newer one may have another request in it.
   const removes = values.includes(null);
-  if (values.length === 0 || (removes && isChanged)) return;
+  if (values.length === 0) return;
   const { namespace, name, uid, resourceVersion } = owner.metadata;
   const body = { metadata: { uid, ...(removes && { resourceVersion }), annotations } };
   const how = { priority: "low", metadataOnly: true } as const;

@@ -143,6 +143,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     // ORDER: before the write, which may be what fails.
     const reportAt = await reportStuck(key, whyNotReady(status));
     const patch = difference(owner.status ?? {}, status);
+    let { metadata } = owner;
     if (patch !== undefined) {
       const writeAt = turnAt(o, patch, facts, rank);
       if (now < writeAt) {
@@ -152,12 +153,12 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       }
       // Our watch may be behind, and the run has started.
       if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
-      await write(o, owner, patch);
+      metadata = (await write(o, owner, patch)) ?? metadata;
       warnOfDoubts(o, owner, status);
       tellOfWaits(o, owner, status);
       await o.onStep("statusWritten", key);
     }
-    await noteTaken(o.client, owner, ledger, patch !== undefined);
+    await noteTaken(o.client, { ...owner, metadata }, ledger);
     return againAt(Math.min(recheckAt ?? Infinity, reportAt));
   }
 
@@ -278,22 +279,25 @@ function isStarting(ledger: Ledger | undefined, jobs: readonly JobView[], now: n
   );
 }
 
+/** @returns the metadata of the new version; undefined when the object is gone */
 async function write(
   { client }: StatusWriterOptions,
   { metadata: { name, namespace, uid } }: LockedCronJob,
   status: object,
-): Promise<void> {
+): Promise<LockedCronJob["metadata"] | undefined> {
   // The uid makes sure that a new LockedCronJob of the same name does not get it.
   const body = { metadata: { uid }, status };
   try {
-    await client.patch(
+    const written = await client.patch(
       resources.lockedCronJobs,
       { namespace, name },
       { type: "merge", body },
       { subresource: "status", priority: "low", fieldValidation: "Ignore", metadataOnly: true },
     );
+    return written.metadata;
   } catch (error) {
     if (!hasReason(error, "NotFound", "Conflict")) throw error;
+    return undefined;
   }
 }
 
