@@ -70,7 +70,10 @@ export function awaitedRequest(o: RunFacts): string | undefined {
     return `the run of trigger ${trigger.id}`;
   const backfill = nextBackfill(owner, ledger, schedule.schedule);
   if (backfill === undefined || isHeldBack(o, active, backfill.policy)) return undefined;
-  const isDecided = backfill.next <= backlogOf(ledger, schedule.schedule).from;
+  const isClaimed = active.some(
+    (run) => run.tick === backfill.next && (run.manual ?? run.jobUID) === undefined,
+  );
+  const isDecided = !isClaimed && backfill.next <= backlogOf(ledger, schedule.schedule).from;
   return isDecided ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
 }
 
