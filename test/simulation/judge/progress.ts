@@ -103,6 +103,10 @@ export const muteOf = ({ seen, gaps = [] }: Model): Span[] => [
   ...gaps,
 ];
 
+/** A replica that takes over the status needs a step of its own for it. */
+export const takeoversOf = ({ seen }: Model): Span[] =>
+  seen.faults.filter(isCrash).map(({ from }) => ({ from, to: from + STEP_MS }));
+
 /** @param moreMs how much longer the status may take to tell of a standstill */
 export function* trueStatus(
   m: Model,
@@ -158,6 +162,7 @@ export function* trueStatus(
   const troubles = [
     ...m.excuses,
     ...m.holds,
+    ...takeoversOf(m),
     ...failurePausesOf(m),
     ...phasesOfKinds(faults, "manualRefused"),
     ...stills.filter(isLong),

@@ -2,7 +2,7 @@
 import {
   afterClear,
   beforeClear,
-  isCrash,
+  
   meets,
   NOTICE_MS,
   phasesOfKinds,
@@ -12,7 +12,7 @@ import {
   type Span,
 } from "./faults.ts";
 import { decidedAt, failurePausesOf, type Model } from "./model.ts";
-import { muteOf } from "./progress.ts";
+import { muteOf, takeoversOf } from "./progress.ts";
 import { activeSpan, clock, overAt, type Violation, type Wait } from "./seen.ts";
 
 interface Truth {
@@ -164,11 +164,7 @@ const versionsOf = ({ waits, specs, end }: Model) =>
     to: Math.min(waits[i]?.at ?? end, end),
   }));
 
-/** A replica that takes over the status needs its own time for it. */
-const delaysOfStatus = (m: Model): Span[] => [
-  ...muteOf(m),
-  ...m.seen.faults.filter(isCrash).map(({ from }) => ({ from, to: from + STEP_MS })),
-];
+const delaysOfStatus = (m: Model): Span[] => [...muteOf(m), ...takeoversOf(m)];
 
 /** The status follows the world. So an entry must have been true a moment before it appears, and before it goes. */
 export function* trueWaits(m: Model): Iterable<Violation> {
