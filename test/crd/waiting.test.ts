@@ -11,7 +11,7 @@ import { resources } from "../../src/kube/kinds.ts";
 import { call } from "../../tools/lab/call.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { until } from "../../tools/until.ts";
-import { itInAll } from "../harness/long.ts";
+import { describeInAll, itInAll } from "../harness/long.ts";
 import { operatorIn } from "./operated.ts";
 
 const namespace = "waiting";
@@ -118,9 +118,9 @@ describe.concurrent("no request is lost", () => {
   });
 });
 
-describe.concurrent("where two features meet", () => {
+describeInAll("where two features meet", () => {
   for (const concurrencyPolicy of ["Queue", "Forbid"])
-    itInAll(`${concurrencyPolicy}: the times of a pause that are backfilled run once`, async () => {
+    test(`${concurrencyPolicy}: the times of a pause that are backfilled run once`, async () => {
       const name = concurrencyPolicy.toLowerCase();
       await create(name, { schedule: "*/2 * * * * *", concurrencyPolicy, suspend: true }, NO_POD);
       const first = Date.parse((await waitOf(name, "Suspended")).scheduledTime ?? "");
@@ -148,38 +148,32 @@ describe.concurrent("where two features meet", () => {
       expect(all.filter((tick) => tick <= times[2]!).toSorted((a, b) => a - b)).toEqual(times);
     });
 
-  itInAll(
-    "a manual Job whose name is too long for its pods does not block the schedule",
-    async () => {
-      const name = "export".padEnd(52, "x");
-      await create(name, {}, { completionMode: "Indexed", completions: 2, parallelism: 2 });
-      await command("trigger", name);
-      const { job } = await waitOf(name, "CreateRefused");
-      await patch(name, { spec: { schedule: "* * * * *" } });
-      expect((await hasJobs(name, 1))[0]?.metadata.name).toMatch(/-\d+$/);
-      expect(await historyOf(name)).toMatchObject([
-        { outcome: "Missed", reason: "CreateRefused", job },
-      ]);
-    },
-  );
+  test("a manual Job whose name is too long for its pods does not block the schedule", async () => {
+    const name = "export".padEnd(52, "x");
+    await create(name, {}, { completionMode: "Indexed", completions: 2, parallelism: 2 });
+    await command("trigger", name);
+    const { job } = await waitOf(name, "CreateRefused");
+    await patch(name, { spec: { schedule: "* * * * *" } });
+    expect((await hasJobs(name, 1))[0]?.metadata.name).toMatch(/-\d+$/);
+    expect(await historyOf(name)).toMatchObject([
+      { outcome: "Missed", reason: "CreateRefused", job },
+    ]);
+  });
 
-  itInAll(
-    "the oldest waiter gets its two mutexes before younger ones get one of them",
-    async () => {
-      const needs = { holder: ["b"], older: ["a", "b"], younger: ["a"] };
-      for (const [name, mutexes] of Object.entries(needs)) {
-        await create(name, { lock: { mutexes } });
-        await command("trigger", name);
-        await (name === "holder" ? hasJobs(name, 1) : waitOf(name, "MutexBusy"));
-      }
-      expect((await waitOf("younger", "MutexBusy")).message).toMatch(
-        /of waiting\/older has waited longer/,
-      );
-      await command("stop", "holder");
-      await hasJobs("older", 1);
-      expect(await jobsOf("younger")).toEqual([]);
-      await command("stop", "older");
-      await hasJobs("younger", 1);
-    },
-  );
+  test("the oldest waiter gets its two mutexes before younger ones get one of them", async () => {
+    const needs = { holder: ["b"], older: ["a", "b"], younger: ["a"] };
+    for (const [name, mutexes] of Object.entries(needs)) {
+      await create(name, { lock: { mutexes } });
+      await command("trigger", name);
+      await (name === "holder" ? hasJobs(name, 1) : waitOf(name, "MutexBusy"));
+    }
+    expect((await waitOf("younger", "MutexBusy")).message).toMatch(
+      /of waiting\/older has waited longer/,
+    );
+    await command("stop", "holder");
+    await hasJobs("older", 1);
+    expect(await jobsOf("younger")).toEqual([]);
+    await command("stop", "older");
+    await hasJobs("younger", 1);
+  });
 });

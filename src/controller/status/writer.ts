@@ -3,7 +3,7 @@
  * first for a key writes it. The others do it when that replica does not.
  */
 import { splitKey, type Key } from "../../api/names.ts";
-import { ConditionType, EventReason, Reason } from "../../api/reasons.ts";
+import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
@@ -41,6 +41,7 @@ import type { SharedOptions } from "../options.ts";
 import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../health/setbacks.ts";
 import type { Takeovers } from "../takeover/index.ts";
+import { tellOfWaits, warnOfDoubts } from "./events.ts";
 import { difference } from "./patch.ts";
 import { createRequestAges, noteTaken } from "./requests.ts";
 import { verdictInStatus, type TemplateCheck } from "./template-check.ts";
@@ -154,8 +155,8 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       // Our watch may be behind, and the run has started.
       if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
       metadata = (await write(o, owner, patch)) ?? metadata;
-      warnOfDoubts(o, owner, status);
-      tellOfWaits(o, owner, status);
+      warnOfDoubts(o.events, owner, status);
+      tellOfWaits(o.events, owner, status);
       await o.onStep("statusWritten", key);
     }
     await noteTaken(o.client, { ...owner, metadata }, ledger);
@@ -177,49 +178,6 @@ function turnAt(
 }
 
 const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));
-
-/** Runs start, so no decision tells of these. */
-const DOUBTS = [
-  EventReason.CronJobActive,
-  EventReason.CalendarRunsOut,
-  EventReason.CalendarDoubtful,
-  EventReason.ScheduleDoubtful,
-  EventReason.NoRecentSuccess,
-  EventReason.SuccessDeadlineMissed,
-];
-
-/** Once, when a condition gets this message. */
-function warnOfDoubts(
-  { events }: StatusWriterOptions,
-  owner: LockedCronJob,
-  { conditions = [] }: LockedCronJobStatus,
-): void {
-  for (const { reason, message } of conditions) {
-    const doubt = DOUBTS.find((one) => one === reason);
-    if (doubt === undefined || owner.status?.conditions?.some((told) => told.message === message))
-      continue;
-    events.event(owner, "Warning", doubt, message);
-  }
-}
-
-/** Once for each request and reason. Some waits of scheduled and claimed runs have an event of their own. */
-function tellOfWaits(
-  { events }: StatusWriterOptions,
-  owner: LockedCronJob,
-  { waiting = [], active = [] }: LockedCronJobStatus,
-): void {
-  for (const { source, request, reason, message, job } of waiting) {
-    const isClaimed = active.some(({ name }) => name === job);
-    if (reason === Reason.LaunchInProgress || reason === Reason.CreateRefused) continue;
-    if ((source === "Schedule" || isClaimed) && reason in EventReason) continue;
-    const isTold = owner.status?.waiting?.some(
-      (told) => told.source === source && told.request === request && told.reason === reason,
-    );
-    const run = job === undefined ? "A scheduled run" : `Job ${job}`;
-    if (isTold !== true)
-      events.event(owner, "Normal", EventReason.RunWaiting, `${run} waits: ${message}`);
-  }
-}
 
 function whyNotReady({ conditions }: LockedCronJobStatus): Reason | undefined {
   const ready = conditions?.find(({ type }) => type === ConditionType.Ready);

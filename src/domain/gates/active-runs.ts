@@ -56,6 +56,7 @@ export function waitFor(run: Run, { jobs, lingering }: GateInput): Wait {
       waiting ? "waits for a mutex" : "is being created",
     );
   }
+  if (stop?.reason === Reason.Replaced) return onJob(jobName, Reason.Replaced, "is being stopped");
   const job = jobs.find(({ uid }) => uid === jobUID);
   if (job !== undefined && job.outcome === undefined && !job.deleting) {
     return onJob(
@@ -64,7 +65,6 @@ export function waitFor(run: Run, { jobs, lingering }: GateInput): Wait {
       job.suspended ? "is suspended" : "is still active",
     );
   }
-  if (stop?.reason === Reason.Replaced) return onJob(jobName, Reason.Replaced, "is being stopped");
   const end = job?.outcome === undefined ? "is deleted" : "is over";
   return lingering?.has(runId) === true
     ? onJob(jobName, Reason.JobAlreadyActive, `${end}, and its last pod is still active`)
