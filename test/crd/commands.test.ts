@@ -360,7 +360,7 @@ describe("lockedcron", () => {
       /^Name: +team\/seconds\nState: .*\nSchedule: +\*\/2 \* \* \* \* \* \(UTC\)\n/,
     );
     expect(out).toMatch(
-      /\nRuns:\n {2}NAME .*\n {2}seconds-\d+ +Suspended +\d+s +spec.suspend of the Job is true\n/,
+      /\nRuns:\n {2}NAME .*\n(.* Waiting .*\n)? {2}seconds-\d+ +Suspended +\d+s +spec.suspend of the Job is true\n/,
     );
     expect(out).toMatch(
       /\nDecisions:\n {2}DECIDED AT .*\n {2}\S+Z +\S+Z +Launched +(Due|CaughtUp)/,
