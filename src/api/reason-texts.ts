@@ -72,9 +72,7 @@ export const WELL: Rows = {
   AtLeastKept: [
     "The run is over. `lock.atLeastSeconds` keeps its lock, and later runs wait for that.",
   ],
-  AtMostExceeded: [
-    "It ran or stayed suspended for longer than `lock.atMostSeconds`, and was stopped.",
-  ],
+  AtMostExceeded: ["It ran longer than `lock.atMostSeconds`, and was stopped."],
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],
   Backfill: ["You asked for this time with a backfill, which starts it."],
   CaughtUp: ["A missed run starts now."],

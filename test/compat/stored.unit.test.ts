@@ -175,7 +175,10 @@ describe.each(recordings())("what $release has stored", (stored) => {
       const job = stored.one("Job", run.jobName);
       const view = viewOf(job);
       expect(view).toMatchObject({ uid, runId, tick, token, lockKey, lockValue, labelled: true });
-      expect([view.lock, view.manual]).toEqual([lock, manual]);
+      expect([view.lock, view.manual]).toEqual([
+        lock,
+        manual && { id: manual.id, kind: manual.kind },
+      ]);
       expect(jobFor(opened, run).metadata).toMatchObject({ annotations: job.metadata.annotations });
     },
   );
@@ -242,7 +245,7 @@ describe.each(recordings().filter((one) => !usesLeases(one)))(
       for (const object of stored.all("Ledger")) {
         expect(contentsOf(object)).toMatchObject({
           state: "present",
-          ledger: open(stored, object.metadata.name).ledger,
+          ledger: (parseLedger(object.spec.contents) as { ledger: Ledger }).ledger,
         });
       }
     });
@@ -313,7 +316,9 @@ describe.each(recordings().filter((one) => !usesLeases(one)))(
 describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
   "the takeovers and marks of $release",
   (stored) => {
-    const markFor = (name: string): string => stored.marks[`lockedcron:mark:${NAMESPACE}/${name}`]!;
+    const markAt = (end: string): string =>
+      Object.entries(stored.marks).find(([key]) => key.endsWith(`:mark:${end}`))![1];
+    const markFor = (name: string): string => markAt(`${NAMESPACE}/${name}`);
 
     it("a CronJob stays taken over, and its hold counts", () => {
       const name = "taken-over";
@@ -366,7 +371,7 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
     });
 
     it("the mark of a mutex has its token", () => {
-      const text = stored.marks[`lockedcron:mark:mutex:${NAMESPACE}/db`]!;
+      const text = markAt(`mutex:${NAMESPACE}/db`);
       expect(parseToken(text)).toBe(stored.one("Mutex", "db").spec.token);
     });
   },

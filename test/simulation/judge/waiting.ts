@@ -2,7 +2,6 @@
 import {
   afterClear,
   beforeClear,
-  
   meets,
   NOTICE_MS,
   phasesOfKinds,
