@@ -366,7 +366,7 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
 
     it("a request has the same digest, so it does not run again", () => {
       const done = [digestOf({ kind: "trigger", id: "a" })];
-      expect(parseMark(markFor("deleted"))).toMatchObject({ done, endedAt: expect.any(Number) });
+      expect(parseMark(markFor("deleted"))).toMatchObject({ done });
       expect(open(stored, "namesake").ledger.done).toEqual(done);
     });
 

@@ -63,6 +63,11 @@ export async function rebase(
   const open = backlogOf(next, calendar.schedule);
   const decided =
     open.schedule.lastFire(open.from, tick) === null && next.carried === undefined ? tick : 0;
+  if (catchesUp && ledger.suspended === true) {
+    // A CronJob may have run these times, as after `lockedcron migrate --back`. So only the history has them.
+    const recorded = miss(next, decided, count, entryOf(c, tick, "Missed", missed));
+    return (await writeLedger(c, s, recorded)).lost ?? written;
+  }
   return (await writeMissed(c, s, next, missed, decided)) ?? written;
 }
 

@@ -27,6 +27,9 @@ export function warnOfDoubts(
   }
 }
 
+/** People want a scheduled run to wait for these, and a CronJob has no event for them either. */
+const WANTED: readonly string[] = [Reason.Suspended, Reason.ClusterPaused, Reason.Replaced];
+
 /** Once for each request and reason. Some waits of scheduled and claimed runs have an event of their own. */
 export function tellOfWaits(
   events: EventSink,
@@ -37,9 +40,7 @@ export function tellOfWaits(
     const isClaimed = active.some(({ name }) => name === job);
     if (reason === Reason.LaunchInProgress || reason === Reason.CreateRefused) continue;
     if ((source === "Schedule" || isClaimed) && reason in EventReason) continue;
-    // People want these waits, and a CronJob has no event for them either.
-    if (source === "Schedule" && (reason === Reason.Suspended || reason === Reason.ClusterPaused))
-      continue;
+    if (source === "Schedule" && WANTED.includes(reason)) continue;
     const isTold = owner.status?.waiting?.some(
       (told) => told.source === source && told.request === request && told.reason === reason,
     );
