@@ -13,6 +13,8 @@ export interface Plan {
   lastsMs: number;
   /** After the healing, the history goes on for at least so long. */
   lingersMs?: number;
+  /** A plan whose requests are counted ends at a fixed moment. */
+  endsMs?: number;
 }
 
 export interface JobPlan {

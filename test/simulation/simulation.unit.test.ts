@@ -99,11 +99,14 @@ describe("a fleet on virtual time", () => {
     expect(await faultsIn(IS_QUICK ? 8 : 25, "--fleet")).toBe("");
   });
 
-  it("plays the same history for the same plan, also through `lockedcron fleet join`", async () => {
-    const { output } = await simulate("--row", "blue-green");
-    expect(output).toMatch(/green +Job .* is created/);
-    expect((await simulate("--row", "blue-green")).output).toBe(output);
-  });
+  itInAll(
+    "plays the same history for the same plan, also through `lockedcron fleet join`",
+    async () => {
+      const { output } = await simulate("--row", "blue-green");
+      expect(output).toMatch(/green +Job .* is created/);
+      expect((await simulate("--row", "blue-green")).output).toBe(output);
+    },
+  );
 });
 
 describe("a CronJob that is taken over, on virtual time", () => {

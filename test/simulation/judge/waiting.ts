@@ -2,13 +2,11 @@
 import {
   afterClear,
   beforeClear,
-  
   meets,
   NOTICE_MS,
   phasesOfKinds,
   RECOVERY_MS,
   STATUS_MS,
-  STEP_MS,
   type Span,
 } from "./faults.ts";
 import { decidedAt, failurePausesOf, type Model } from "./model.ts";

@@ -39,7 +39,10 @@ export async function play(plan: Plan, tell?: Tell): Promise<Seen> {
     // A replica that was healed is ready by then.
     await time.runUntil(time.now + NOTICE_MS);
     const end = endOfHistory(time.now, seen.faults, plan.jobs[0]!);
-    await time.runUntil(Math.max(end, time.now + (plan.lingersMs ?? 0)));
+    const { endsMs, lingersMs = 0 } = plan;
+    await time.runUntil(
+      endsMs === undefined ? Math.max(end, time.now + lingersMs) : BEGIN + endsMs,
+    );
   });
   giveBack();
   seen.end = time.now;
