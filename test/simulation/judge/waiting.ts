@@ -7,7 +7,6 @@ import {
   phasesOfKinds,
   RECOVERY_MS,
   STATUS_MS,
-  STEP_MS,
   type Span,
 } from "./faults.ts";
 import { decidedAt, failurePausesOf, type Model } from "./model.ts";
