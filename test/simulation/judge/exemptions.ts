@@ -51,7 +51,7 @@ export const EXEMPTIONS = {
   unseenLedger: {
     what: "a Ledger is deleted during a fault, and the result of a run with it",
     page: "backup-and-restore.md#what-to-back-up",
-    limit: 0.0005,
+    limit: 0.0015,
   },
   unseenRequest: {
     what: "a request is replaced in its annotation before a replica could record it",

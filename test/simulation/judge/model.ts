@@ -124,6 +124,13 @@ export const noticedAt = (m: Model, at: number): number => afterClear(m.excuses,
 /** The oldest moment whose spec a replica may still believe in at `at`. */
 export const believedAt = (m: Model, at: number): number => beforeClear(m.blind, at, NOTICE_MS);
 
+/** A person has deleted the Ledger during a fault, after this moment. So no replica need have had its last version. */
+export const isLedgerLost = (m: Model, since = 0): boolean =>
+  (m.ledgerDeletions ?? []).some((at) => since <= noticedAt(m, at) && covers(m.excuses, at));
+
+/** An edited schedule may count from before the edit: by onScheduleChange, or because the operator has no records. */
+export const mayCatchUp = (m: Model): boolean => m.rules.catchesUpEdits === true || isLedgerLost(m);
+
 function timesOf(m: Model): Due[] {
   const created = m.specs[0]!.from;
   const candidates = new Set<number>();
@@ -131,7 +138,7 @@ function timesOf(m: Model): Due[] {
     const { from: edited, to, every, offsetMs = 0 } = version;
     // "If the operator had no records of the job yet, it counts from the creation."
     const gap = m.gaps?.findLast(({ to }) => to <= edited && edited <= noticedAt(m, to));
-    const isFromCreation = edited <= noticedAt(m, created) || m.rules.catchesUpEdits === true;
+    const isFromCreation = edited <= noticedAt(m, created) || mayCatchUp(m);
     const from = isFromCreation ? created : (gap?.from ?? edited);
     const until = Math.min(m.seen.end, noticedAt(m, Math.min(to, m.end)));
     const step = every * 1000;
@@ -162,7 +169,10 @@ function timesOf(m: Model): Due[] {
       const isForgotten = (m.gaps ?? []).some(
         ({ to, isEdited, isTroubled }) => time <= to && (isEdited || isTroubled),
       );
-      const isEdited = isUnseen || possible.some((v) => !has(v, time));
+      const isEdited =
+        isUnseen ||
+        (isLedgerLost(m, time) && isEditedBy(time, m.end)) ||
+        possible.some((v) => !has(v, time));
       const wasKnown = time > created && time <= m.end && possible.some((v) => has(v, time));
       const doubt = !wasKnown
         ? undefined
@@ -184,7 +194,7 @@ function askedBy(m: Model, request: Request): Asked[] {
     const miss = m.entries.find((one) => isMiss(one) && one.job === job);
     // A time that was undecided at the request runs once, so the run of the schedule counts for the backfill.
     const scheduledAt = m.times.find((due) => due.time === time)?.run?.createdAt ?? Infinity;
-    const ends = [run?.createdAt, miss?.at, scheduledAt > at ? scheduledAt : undefined];
+    const ends = [run?.createdAt, miss?.at, scheduledAt >= at ? scheduledAt : undefined];
     // A backfill has the times of the schedule, so an edit changes them.
     const edits = m.versions.filter((v) => !isTrigger && noticedAt(m, v.to) > at && !has(v, time));
     return {

@@ -4,6 +4,7 @@ import {
   believedAt,
   decidedAt,
   has,
+  isLedgerLost,
   isManual,
   isMiss,
   noticedAt,
@@ -17,6 +18,8 @@ const DEFAULT_LIMIT = 100;
 
 /** Finds the times that each line means, and notes it there. */
 export function* assignMisses(m: Model): Iterable<Violation> {
+  const isNamed = (due: Due): boolean =>
+    m.entries.some((one) => isMiss(one) && !isManual(one) && one.time === due.time);
   // A line for one time names it. A line for several names only the last one.
   for (const entry of m.entries
     .filter((one) => isMiss(one) && !isManual(one))
@@ -28,7 +31,9 @@ export function* assignMisses(m: Model): Iterable<Violation> {
     if (last?.run !== undefined && reason === "MayHaveRun") continue;
     if (last?.run !== undefined) yield { kind: "missed and started", at, text };
     else if (last?.miss !== undefined) yield { kind: "missed twice", at, text };
-    const open = m.times.filter((due) => due.time < time && !due.run && !due.miss).reverse();
+    const open = m.times
+      .filter((due) => due.time < time && !due.run && !due.miss && !isNamed(due))
+      .reverse();
     const fits = (due: Due): number => Number(due.isSure) + 2 * Number(isTrue(m, due, entry));
     const earlier = open.sort((a, b) => fits(b) - fits(a)).slice(0, count - 1);
     if (last === undefined || earlier.length < count - 1 || at < time) {
@@ -147,7 +152,7 @@ export function* resultsKept(m: Model): Iterable<Violation> {
       text: `${run.job} was ${run.outcome ?? "stopped"}, the history says ${entry?.outcome} ${entry?.reason}`,
       exemption: isDeleted
         ? ("resultOfPredecessor" as const)
-        : isInLostLedger(m, run)
+        : isLedgerLost(m, run.sentAt)
           ? ("unseenLedger" as const)
           : undefined,
     };
@@ -163,10 +168,6 @@ export function* resultsKept(m: Model): Iterable<Violation> {
     }
   }
 }
-
-/** A person deleted the Ledger during a fault, so no replica need have had its last version. */
-const isInLostLedger = (m: Model, run: Run): boolean =>
-  (m.ledgerDeletions ?? []).some((at) => run.sentAt <= at && covers(m.excuses, at));
 
 function isResultTrue(m: Model, run: Run, { at, outcome, reason }: Entry): boolean {
   if (outcome === run.outcome && reason !== "NeverStarted") return true;

@@ -9,7 +9,7 @@ import {
   STEP_MS,
   type Span,
 } from "./faults.ts";
-import { believedAt, has, type Model } from "./model.ts";
+import { believedAt, has, mayCatchUp, type Model } from "./model.ts";
 import { sharesMutex } from "./mutexes.ts";
 import {
   activeSpan,
@@ -152,8 +152,7 @@ function whyNot(m: Model, run: Run): string | undefined {
   if (m.pauses.some(({ from, to }) => from <= since && sentAt < to)) return "while suspended";
   const isEditSeen = (from: number): boolean => afterClear(m.excuses, from, NOTICE_MS) < since;
   const isCaughtUp =
-    m.rules.catchesUpEdits === true &&
-    m.versions.some((v) => has(v, time) && meets([v], since, sentAt));
+    mayCatchUp(m) && m.versions.some((v) => has(v, time) && meets([v], since, sentAt));
   if (
     !isCaughtUp &&
     m.versions.some((v) => v.to > time && !has(v, time) && isEditSeen(v.from) && v.to > since)
