@@ -88,8 +88,10 @@ export const HEALTH_ANNOTATION = `${GROUP}/health`;
 export const DONE_UNTIL_ANNOTATION = `${GROUP}/done-until`;
 /** On a CronJob that spec.cronJobRef names, set by the operator: see domain/takeover/hold.ts. JSON. */
 export const HOLD_ANNOTATION = `${GROUP}/hold`;
-/** On Jobs of such runs: `trigger` or `backfill`, and its id. */
+/** On Jobs and pods of such runs: `trigger` or `backfill`, and its id. */
 export const MANUAL_ANNOTATION = `${GROUP}/manual`;
+/** On the Job of a scheduled run: the id of a backfill that had asked for the same time before. */
+export const PENDING_BACKFILL_ANNOTATION = `${GROUP}/pending-backfill`;
 /** `kubectl create job --from=cronjob/…` writes it, and tools recognise manual Jobs by it. */
 export const INSTANTIATE_ANNOTATION = "cronjob.kubernetes.io/instantiate";
 export const PROCESS_ANNOTATION = `${GROUP}/process`;

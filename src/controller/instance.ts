@@ -72,6 +72,7 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
     burstMs: scheduler.burstMs,
     setbacks: scheduler.setbacks,
     takeovers: caches.takeovers,
+    keys: () => [...watches.owners.keys()].filter(watches.knows),
   });
   const progress = watchProgress(o.localClock, members, watches, queue);
   const beat = (): void =>
@@ -140,7 +141,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     },
     lockBackendChanged() {
       markSweep.again();
-      status.allChanged([...watches.owners.keys()].filter(watches.knows));
+      status.allChanged();
     },
     busy: burst.busy,
     standstill: progress.standstill,

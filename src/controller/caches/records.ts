@@ -13,7 +13,7 @@ export interface RecordStore<T> {
   all(): Iterable<[Key, T]>;
   /** Linearizable. */
   read(key: Key): Promise<T | undefined>;
-  /** Learns from the answer to a write. */
+  /** Learns from the answer to a write. @returns the version that was written, also if a newer one is known by now */
   written(answer: Promise<StoredRecord>): Promise<T>;
   /** From the watch. */
   observe(object: StoredRecord): void;
@@ -23,7 +23,7 @@ export interface RecordStore<T> {
 export function createRecordStore<T extends { uid: string; resourceVersion: string }>(o: {
   client: KubeClient;
   type: ResourceType<StoredRecord>;
-  /** Called only for a version that is news, since most of them are known already. */
+  /** Not called for the version that is known already. */
   recordOf(object: StoredRecord, key: Key): T;
   onChange(key: Key): void;
   /** This is the newest version now. */
@@ -70,7 +70,9 @@ export function createRecordStore<T extends { uid: string; resourceVersion: stri
       const record = learn(object);
       // ORDER: forget it before the next decision. The API server deleted it when its last finalizer was removed.
       if (isDeletedWith(object)) forget(object);
-      return record;
+      // The writer goes on from its own contents. With a newer resourceVersion, its next write would undo those of others.
+      const isWritten = record.resourceVersion === object.metadata.resourceVersion;
+      return isWritten ? record : o.recordOf(object, keyIn(object));
     },
     observe(object) {
       learn(object);

@@ -5,6 +5,7 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { backoffMs, pauseWhenLateMs } from "../../base/backoff.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { isAlive } from "../../domain/decide/index.ts";
 import { buildJob, occasionOf } from "../../domain/job/build.ts";
 import { claim } from "../../domain/ledger/claim.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
@@ -218,6 +219,11 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
     return createFailed(c, s, run, n, error);
   }
   if (await hasLostClaim(c, s)) return decideAgain("the ledger has changed");
+  // The claim may have taken long. Kubernetes would delete the Job at once, and a successor would lose the time.
+  const current = c.owners.cached(s.key);
+  if (!isAlive(current) || current.metadata.uid !== owner.metadata.uid) {
+    return decideAgain("the LockedCronJob was deleted");
+  }
   // ORDER: right before the POST. This process may have been paused since the claim, and fenced meanwhile. Then the other
   // replicas do not wait for this POST, and the Job that has to stop it may be gone.
   const trouble = await checkFence(c, s);

@@ -7,7 +7,6 @@ import { createReports } from "../queue/reports.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { Setbacks } from "../health/setbacks.ts";
 import type { Takeovers } from "../takeover/index.ts";
-import { watchRenewers } from "./renewers.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { RUN_MS } from "./timing.ts";
 import { createStatusWriter } from "./writer.ts";
@@ -21,7 +20,7 @@ export interface StatusReports {
   /** Its runs may have changed. */
   ran(key: Key): void;
   /** All of them, spread over some seconds. */
-  allChanged(keys: Iterable<Key>): void;
+  allChanged(): void;
   /** Once a second. */
   beat(): void;
   stop(graceMs: number): Promise<unknown>;
@@ -40,6 +39,7 @@ export function createStatusReports(
     /** Runs are due and have to start first. */
     busy(): boolean;
     burstMs?(): number;
+    keys(): Iterable<Key>;
   },
 ): StatusReports {
   const { client, correctedClock } = o;
@@ -68,24 +68,26 @@ export function createStatusReports(
     alarms,
     templates: createTemplateCheck({ client, correctedClock, events: context.events }),
   });
-  const renewers = watchRenewers(context, o.timers, (key) => queue.addAfter(key, RUN_MS));
   const queue = createReports(o, {
     busy: more.busy,
-    reconcile(key) {
-      renewers.note(key);
-      return reconcile(key);
-    },
+    reconcile,
     failed: (key, error) => o.hooks.statusFailed(key, error),
   });
+  function allChanged(): void {
+    for (const key of more.keys()) queue.addAfter(key, 2_000 + o.random() * 3_000);
+  }
+  let replicas: readonly string[] = [];
   return {
     edited: (key) => queue.addAfter(key, EDIT_MS),
     ran: (key) => void (standsBy(key) || queue.addAfter(key, RUN_MS)),
-    allChanged(keys) {
-      for (const key of keys) queue.addAfter(key, 2_000 + o.random() * 3_000);
-    },
+    allChanged,
     beat() {
+      // A status names replicas, and has the view of the first one in rank. No object of a job changes when one of them goes.
+      const live = context.members.live();
+      if (replicas.some((replica) => !live.includes(replica))) allChanged();
+      replicas = live;
       for (const key of alarms.due(correctedClock.now())) queue.addAfter(key, 0);
     },
-    stop: (graceMs) => queue.drain(graceMs).finally(renewers.stop),
+    stop: (graceMs) => queue.drain(graceMs),
   };
 }

@@ -21,6 +21,7 @@ import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
 import { firstWaitAt } from "../../domain/status/waiting.ts";
 import { buildStatus } from "../../domain/status/status.ts";
 import { checkSuccess } from "../../domain/status/success.ts";
+import { versionOf } from "../../domain/takeover/reference.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { CorrectedClock } from "../clocks.ts";
@@ -99,15 +100,15 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   const reportStuck = createStuckReports(o);
 
   async function reconcile(key: Key): Promise<Outcome> {
-    const owner = o.owners.cached(key);
-    if (!isAlive(owner)) {
+    const asked = o.owners.cached(key);
+    if (!isAlive(asked)) {
       lookAt.delete(key);
       o.templates.forget(key);
       o.alarms.delete(key);
       requestAges.forget(key);
       return againAt(await reportStuck(key, Reason.Deleted));
     }
-    const now = o.correctedClock.now();
+    let now = o.correctedClock.now();
     // It starts no runs, so it cannot say what will happen next. If no other replica can, the next time in the status passes.
     if (isClockWrong({ clockSkewMs: o.correctedClock.skewMs() })) {
       lookAt.delete(key);
@@ -120,13 +121,17 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       if (now < at) return again(at);
     }
     lookAt.delete(key);
+    if (o.takeovers?.isLoading(key)) return again(now + STARTING_MS);
+    const told = rank > 0 ? verdictInStatus(asked) : undefined;
+    const template = told ?? (await o.templates.verdict(key, asked));
+    // ORDER: all facts are read after the dry run, which may hang at a webhook.
+    const owner = o.owners.cached(key);
+    now = o.correctedClock.now();
+    if (!isAlive(owner) || (template && versionOf(owner) !== versionOf(asked))) return again(now);
     const jobs = o.jobs.cached(key);
     const record = o.ledgers.cached(key);
     const ledger = ledgerOf({ ledger: ledgerFor(owner, record, jobs) });
-    if (isStarting(ledger, jobs, now) || o.takeovers?.isLoading(key))
-      return again(now + STARTING_MS);
-    const told = rank > 0 ? verdictInStatus(owner) : undefined;
-    const template = told ?? (await o.templates.verdict(key, owner));
+    if (isStarting(ledger, jobs, now)) return again(now + STARTING_MS);
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
     const ledgerTrouble = blockOf(o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };

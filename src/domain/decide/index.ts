@@ -11,6 +11,7 @@ import { inTurn, giveUpTurn, overtaken } from "./fleet.ts";
 import { decidePause } from "./pause.ts";
 import { decideFollow } from "./reference.ts";
 import { decideInherit, decideRestore } from "./restore.ts";
+import { afterTimeLimit } from "./rescue.ts";
 import { decideRun } from "./runs.ts";
 import { decideStrays } from "./strays.ts";
 import { isFromVelero } from "../ledger/first.ts";
@@ -75,7 +76,7 @@ function decideNow(s: DecisionInput): Decision {
   if (restore !== undefined) return restore;
   for (const run of ledger?.runs ?? []) {
     if (s.passOver?.has(run.runId) === true) continue;
-    const step = decideRun(s, run);
+    const step = decideRun(s, run) ?? afterTimeLimit(s, run);
     if (step !== undefined) return step;
   }
   const owner = isGone(s) ? undefined : s.owner;

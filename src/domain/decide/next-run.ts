@@ -82,8 +82,9 @@ export function decideCandidate(
   const answer = checkGates(run, gateInput(known), gates);
   if (answer.is !== "skip" && (answer.until ?? 0) > s.now) s.wait(answer.until ?? Infinity);
   const step = stepFor(known, run, answer);
-  const asked = `${request?.kind} ${request?.id} ${request?.kind === "backfill" ? known.ledger.backfill?.cursor : ""}`;
-  // Of a request, only this replica knows when it was first seen.
+  // Of a request, only this replica knows when it was first seen. Only progress restarts that time, and no further request.
+  const { triggers, backfill } = known.ledger;
+  const asked = `${request?.kind} after ${JSON.stringify(run.source === "Trigger" ? triggers?.at(-1) : backfill)}`;
   if (due === undefined) s.askedForMs(asked);
   if (step.do === "nothing") return step;
   if (due === undefined) return isOurTurn(s, asked) ? step : nothing(Reason.StandBy, step.message);

@@ -48,6 +48,12 @@ export function lookAtPods(s: DecisionInput, run: Run): Decision | undefined {
     : lookSoon(s);
 }
 
+/** The end of a run whose time is over does not wait until the next run can start. */
+export function afterTimeLimit(s: DecisionInput, run: Run): Decision | undefined {
+  const step = lookAtPods(s, run);
+  return step?.do === "lookAtPods" && step.isLate ? step : undefined;
+}
+
 /**
  * Kubernetes does not apply activeDeadlineSeconds to a suspended Job, and counts from zero when the Job is resumed. So the operator
  * applies the time limits, from the creation of the Job.

@@ -63,9 +63,10 @@ function decideObserved(s: DecisionInput, run: Run, job: JobView): Decision | un
   const [{ owner, schedule }, ledger] = [s, ledgerOf(s)];
   const isScheduled = owner && ledger && schedule?.ok === true && run.manual === undefined;
   const backfill = isScheduled ? nextBackfill(owner, ledger, schedule.schedule) : undefined;
+  const isForBoth = backfill?.next === run.tick && backfill.id === job.pendingBackfill;
   return {
     do: "recordStarted",
-    ...(backfill?.next === run.tick && { backfill: backfill.id }),
+    ...(isForBoth && { backfill: backfill.id }),
     run,
     jobUID: job.uid,
     n: job.attempt ?? 0,

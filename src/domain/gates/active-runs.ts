@@ -23,8 +23,10 @@ export function activeRuns(run: Candidate, input: GateInput): Answer {
   if (blocker === undefined) return behindCronJob(run, input);
   const wait = waitFor(blocker, input);
   if (run.policy === "Replace") return replace(active, input) ?? { is: "wait", ...wait };
-  // A run whose Job is being created may still be given up, and one whose Job is over may have no pod left.
-  const isSure = wait.reason !== Reason.LaunchInProgress || blocker.waiting !== undefined;
+  // A run whose Job is being created may still be given up. One that is over may lack only its record.
+  const isSure =
+    (wait.reason !== Reason.LaunchInProgress || blocker.waiting !== undefined) &&
+    input.now < (wait.until ?? Infinity);
   if (run.policy !== "Skip" || blocker !== scheduled || !isSure) return { is: "wait", ...wait };
   const behind = blocker.ended
     ? undefined

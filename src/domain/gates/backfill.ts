@@ -33,13 +33,9 @@ export function backfillAfterSchedule(
  * When the next time of a backfill gets its Job from the schedule, the cursor moves past it. A cursor cannot pass a later time alone,
  * so the schedule leaves such a time to the backfill.
  */
-export function scheduleAfterBackfill(
-  { source, tick, due, claim }: Candidate,
-  input: GateInput,
-): Answer {
+export function scheduleAfterBackfill({ source, tick, due }: Candidate, input: GateInput): Answer {
   const { owner, ledger, schedule } = input;
-  const isStarting = claim !== undefined && (claim.waiting ?? claim.refusal) === undefined;
-  if (source !== "Schedule" || isStarting || schedule?.ok !== true) return OPEN;
+  if (source !== "Schedule" || schedule?.ok !== true) return OPEN;
   const backfill = nextBackfill(owner, ledger, schedule.schedule);
   if (backfill === undefined || tick <= backfill.next || tick > backfill.to) return OPEN;
   // With `@every`, a backfill may have other times than the schedule.

@@ -66,7 +66,8 @@ export function newerRun({ claim }: Candidate, input: GateInput): Answer {
   if (manual !== undefined) {
     const blocks = owner.spec.concurrencyPolicy !== "Allow" || lock?.mutexes !== undefined;
     if (refusal === undefined || !blocks || isStopped(owner, ledger, now)) return OPEN;
-    const at = nextDue(input, backlogOf(ledger, schedule).from);
+    const isAwaited = ledger.runs.some((run) => run.waiting !== undefined && !run.manual);
+    const at = isAwaited ? 0 : nextDue(input, backlogOf(ledger, schedule).from);
     return skipAt(at, Reason.CreateRefused, "a scheduled run is due");
   }
   if (refusal === undefined) {

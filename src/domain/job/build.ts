@@ -11,6 +11,7 @@ import {
   LOCK_VALUE_ANNOTATION,
   MANUAL_ANNOTATION,
   NAME_LABEL,
+  PENDING_BACKFILL_ANNOTATION,
   PLACEHOLDER_ANNOTATION,
   RUN_ID_ANNOTATION,
   RUN_ID_ENV,
@@ -35,7 +36,7 @@ import type {
 } from "../../api/types.ts";
 import { withValues } from "./container-changes.ts";
 import type { Run } from "../ledger/ledger.ts";
-import type { Manual } from "../manual/manual.ts";
+import { backfillOf, type Annotated } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
 
 /** The scheduled time of a run, as its schedule shows it. */
@@ -63,7 +64,7 @@ export type NewJob = Omit<Job, "metadata"> & { metadata: Partial<ObjectMeta> };
  */
 export function buildJob(
   owner: {
-    metadata: Pick<ObjectMeta, "name" | "namespace" | "uid">;
+    metadata: Pick<ObjectMeta, "name" | "namespace" | "uid" | "annotations">;
     spec: { jobTemplate?: JobTemplate };
   },
   run: Run,
@@ -86,7 +87,10 @@ export function buildJob(
       annotations: {
         ...annotations,
         ...(manual?.kind === "trigger" ? {} : { [SCHEDULED_TIMESTAMP_ANNOTATION]: timestamp }),
-        ...(manual === undefined ? {} : manualAnnotations(manual)),
+        ...(manual === undefined
+          ? backfillAnnotation(owner, run)
+          : { [INSTANTIATE_ANNOTATION]: "manual" }),
+        ...manualAnnotation(run),
         [TICK_ANNOTATION]: new Date(run.tick).toISOString(),
         [RUN_ID_ANNOTATION]: run.runId,
         [TOKEN_ANNOTATION]: String(run.token),
@@ -187,6 +191,7 @@ function podAnnotations(run: Run, names: readonly string[]): Record<string, stri
     [TICK_ANNOTATION]: new Date(run.tick).toISOString(),
     [LOCK_KEY_ANNOTATION]: run.lockKey,
     ...namesAnnotation(names),
+    ...manualAnnotation(run),
   };
 }
 
@@ -194,8 +199,15 @@ function namesAnnotation(names: readonly string[]): Record<string, string> {
   return names.length === 0 ? {} : { [SCHEDULE_NAMES_ANNOTATION]: names.join() };
 }
 
-function manualAnnotations({ id, kind }: Manual): Record<string, string> {
-  return { [INSTANTIATE_ANNOTATION]: "manual", [MANUAL_ANNOTATION]: `${kind}/${id}` };
+function manualAnnotation({ manual }: Run): Record<string, string> {
+  return manual === undefined ? {} : { [MANUAL_ANNOTATION]: `${manual.kind}/${manual.id}` };
+}
+
+/** A replica may record the Job much later. Then only this tells whether the request or the Job came first. */
+function backfillAnnotation(owner: Annotated, { tick }: Run): Record<string, string> {
+  const asked = backfillOf(owner);
+  const hasTime = asked?.ok === true && asked.value.from <= tick && tick <= asked.value.to;
+  return hasTime ? { [PENDING_BACKFILL_ANNOTATION]: asked.value.id } : {};
 }
 
 function withRun(

@@ -7,6 +7,7 @@ import {
   LOCK_VALUE_ANNOTATION,
   MANUAL_ANNOTATION,
   NAME_LABEL,
+  PENDING_BACKFILL_ANNOTATION,
   PLACEHOLDER_ANNOTATION,
   RUN_ID_ANNOTATION,
   TICK_ANNOTATION,
@@ -62,6 +63,8 @@ export interface JobView {
   hasEndedPods?: true;
   /** It only holds the name of a run that was given up for this reason. */
   placeholder?: string;
+  /** The id of a backfill that had asked for its scheduled time before it was created. */
+  pendingBackfill?: string;
   outcome: "Complete" | "Failed" | undefined;
   /** Why it failed, as the Job controller says. */
   failure?: string;
@@ -167,6 +170,7 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
     expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
     placeholder: short(metadata.annotations?.[PLACEHOLDER_ANNOTATION]),
+    pendingBackfill: short(metadata.annotations?.[PENDING_BACKFILL_ANNOTATION]),
   });
 }
 

@@ -98,12 +98,17 @@ function manualRunsIn(
   const triggers = new Set(
     [...(last?.triggers ?? []), ...triggered, status?.lastTrigger].filter((id) => id !== undefined),
   );
-  // One backfill at a time: the newest Job names it, when the status does not yet.
-  const newest = jobs
-    .filter((j) => j.manual?.kind === "backfill")
+  // One backfill at a time: the source with the newest token names it.
+  const id = [
+    { id: status?.backfill?.id, token: status?.token },
+    { id: last?.backfill?.id, token: last?.token },
+    ...jobs.map(({ manual, token }) => ({
+      id: manual?.kind === "backfill" ? manual.id : undefined,
+      token,
+    })),
+  ]
     .toSorted((a, b) => (a.token ?? 0) - (b.token ?? 0))
-    .at(-1);
-  const id = newest?.manual?.id ?? last?.backfill?.id ?? status?.backfill?.id;
+    .findLast((source) => source.id !== undefined)?.id;
   const cursor = Math.max(
     0,
     last?.backfill?.id === id ? (last?.backfill?.cursor ?? 0) : 0,
@@ -176,13 +181,13 @@ function runOf(job: JobView, remains: Remains): Run | undefined {
   const { tick, token, lockValue = "", attempt = 1 } = job;
   const runId = runIdOf(job.name, remains.owner.metadata.uid);
   const lock = allowedTerms(job.lock, remains);
-  if (job.outcome !== undefined) {
+  if (job.outcome !== undefined || job.deleting) {
     // The last version knows whether the end of the Job is still to be recorded.
     const { runs = [], token: newest = -1 } = remains.last ?? {};
     const known = runs.find((run) => run.runId === runId);
     if (known?.jobUID === job.uid) return known;
     const isRecorded = known === undefined && (token ?? Infinity) <= newest;
-    if (isRecorded || !job.hasLaunchFinalizer) return undefined;
+    if (isRecorded || (job.outcome !== undefined && !job.hasLaunchFinalizer)) return undefined;
   }
   if (job.placeholder !== undefined) return undefined;
   if (tick === undefined || job.runId !== runId || token === undefined) return undefined;

@@ -356,3 +356,14 @@ it("a ledger is held since a time of the API server, also if the local clock is 
   await store.write(await store.reserve(aLockedCronJob()), aLedger({ runs: [aRun()] }));
   expect(sent.at(-1)?.spec.since).toBe(new Date(NOON).toISOString());
 });
+
+it("a late answer to a write gives the written version, so that the next write cannot undo a newer one", async () => {
+  const { store, sent } = aStore();
+  store.observe(anObject());
+  const writing = store.write(store.cached(KEY)!, aLedger({ token: 1 }));
+  store.observe(anObject(aLedger({ token: 7 }), { resourceVersion: "9" }));
+  const written = await writing;
+  expect(store.cached(KEY)).toMatchObject({ resourceVersion: "9", token: 7 });
+  await store.write(written, aLedger({ token: 2 }));
+  expect(sent.map(({ metadata }) => metadata.resourceVersion)).toEqual(["1", "2"]);
+});

@@ -27,6 +27,7 @@ it.each([0, 10_000, 60_000])(
       schedules: createScheduleCache(),
       setbacks: { electionWait: () => undefined, of: () => undefined },
       busy: () => false,
+      keys: () => [],
     });
     reports.ran("team/report");
     await time.pass(4_000);

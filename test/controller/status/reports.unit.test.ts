@@ -26,6 +26,7 @@ it("looks at no LockedCronJob while runs are due, however many wait for their re
     schedules: createScheduleCache(),
     setbacks: { electionWait: () => undefined, of: () => undefined },
     busy: () => busy,
+    keys: () => [],
   });
   const keys = Array.from({ length: 100 }, (_, i) => `team/${i}`);
   for (const key of keys) reports.ran(key);

@@ -49,7 +49,7 @@ export const EXEMPTIONS = {
     limit: 0.002,
   },
   unseenLedger: {
-    what: "a Ledger is deleted during a fault, and the result of a run with it",
+    what: "a Ledger is deleted during a fault, and the newest lines of the history with it",
     page: "backup-and-restore.md#what-to-back-up",
     limit: 0.0015,
   },

@@ -36,8 +36,15 @@ export function isMutexTaken(seen: Seen, job: Subject, at: number, before = Infi
   });
 }
 
+/** @param reason MutexBusy or NoQuorum */
+export function wasMutexDenied(m: Placed, reason: string, wait: Span): boolean {
+  if (reason === "MutexBusy") return wasMutexBusy(m, wait);
+  const away = m.seen.faults.filter(({ kind }) => kind === "redisAway" && m.rules.waitsForRedis);
+  return m.rules.mutexes !== undefined && meets(away, wait.from, wait.to);
+}
+
 /** A run has its mutexes, or its place in their queue, before it has its Job. */
-export function wasMutexBusy(m: Placed, { from, to }: Span): boolean {
+function wasMutexBusy(m: Placed, { from, to }: Span): boolean {
   // It keeps them for the step that records its end.
   const held = [m, ...m.rivals]
     .flatMap(({ runs }) => runs.map(activeSpan))

@@ -11,10 +11,19 @@ import {
   type Due,
   type Model,
 } from "./model.ts";
-import { wasMutexBusy } from "./mutexes.ts";
+import { wasMutexDenied } from "./mutexes.ts";
 import { activeSpan, clock, overAt, type Entry, type Run, type Violation } from "./seen.ts";
 
 const DEFAULT_LIMIT = 100;
+
+/** The line may be about a time whose record was in a Ledger that no replica saw to its end. */
+function lostLedger(m: Model, { at, time, count }: Entry): Violation["exemption"] {
+  const first = m.times.filter((due) => due.time <= time).at(-count)?.time ?? 0;
+  const isLost = m.ledgerDeletions?.some(
+    (deletedAt) => first <= deletedAt && deletedAt <= at && covers(m.excuses, deletedAt),
+  );
+  return isLost === true ? "unseenLedger" : undefined;
+}
 
 /** Finds the times that each line means, and notes it there. */
 export function* assignMisses(m: Model): Iterable<Violation> {
@@ -27,17 +36,18 @@ export function* assignMisses(m: Model): Iterable<Violation> {
     const { at, time, count, reason } = entry;
     const text = `${count} up to ${clock(time)} (${reason})`;
     const last = m.times.find((due) => due.time === time);
+    const exemption = lostLedger(m, entry);
     // The line of a time that may have run is true if it has.
     if (last?.run !== undefined && reason === "MayHaveRun") continue;
-    if (last?.run !== undefined) yield { kind: "missed and started", at, text };
-    else if (last?.miss !== undefined) yield { kind: "missed twice", at, text };
+    if (last?.run !== undefined) yield { kind: "missed and started", at, text, exemption };
+    else if (last?.miss !== undefined) yield { kind: "missed twice", at, text, exemption };
     const open = m.times
       .filter((due) => due.time < time && !due.run && !due.miss && !isNamed(due))
       .reverse();
     const fits = (due: Due): number => Number(due.isSure) + 2 * Number(isTrue(m, due, entry));
     const earlier = open.sort((a, b) => fits(b) - fits(a)).slice(0, count - 1);
     if (last === undefined || earlier.length < count - 1 || at < time) {
-      yield { kind: "missed a time that was not due", at, text };
+      yield { kind: "missed a time that was not due", at, text, exemption };
     }
     for (const due of last === undefined ? earlier : [last, ...earlier]) due.miss ??= entry;
   }
@@ -47,7 +57,13 @@ export function* trueReasons(m: Model): Iterable<Violation> {
   for (const due of m.times) {
     const { miss, time } = due;
     if (miss === undefined || isTrue(m, due, miss)) continue;
-    yield { kind: `false reason ${miss.reason}`, at: miss.at, text: `for ${clock(time)}` };
+    const exemption = miss.reason === "Restored" ? lostLedger(m, miss) : undefined;
+    yield {
+      kind: `false reason ${miss.reason}`,
+      at: miss.at,
+      text: `for ${clock(time)}`,
+      exemption,
+    };
   }
 }
 
@@ -84,9 +100,10 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
     }
     case "ScheduleChanged":
       return m.versions.some((v) => v.from <= at && noticedAt(m, v.to) > time && !has(v, time));
-    case "MutexBusy": {
+    case "MutexBusy":
+    case "NoQuorum": {
       const waitMs = Math.min(m.mostLateMs, (m.rules.waitSeconds ?? Infinity) * 1000);
-      return at >= time + waitMs && wasMutexBusy(m, { from: time, to: at });
+      return at >= time + waitMs && wasMutexDenied(m, reason, { from: time, to: at });
     }
     case "Backfill":
       return m.asked.some((one) => one.time === time && one.request.at <= at);

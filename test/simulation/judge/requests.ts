@@ -9,7 +9,7 @@ import {
   type Asked,
   type Model,
 } from "./model.ts";
-import { wasMutexBusy } from "./mutexes.ts";
+import { wasMutexDenied } from "./mutexes.ts";
 import { clock, type Entry, type Run, type Violation } from "./seen.ts";
 import { delaysOf } from "./starts.ts";
 
@@ -64,8 +64,10 @@ function isTrue(m: Model, { request }: Asked, { at, reason, job }: Entry): boole
         )
       );
     case "MutexBusy":
+    case "NoQuorum":
       return (
-        at >= from + (m.rules.waitSeconds ?? Infinity) * 1000 && wasMutexBusy(m, { from, to: at })
+        at >= from + (m.rules.waitSeconds ?? Infinity) * 1000 &&
+        wasMutexDenied(m, reason, { from, to: at })
       );
     case "StopRequested":
       return m.stops.some((stop) => stop.job === job && stop.at <= at);

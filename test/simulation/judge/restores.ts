@@ -63,7 +63,10 @@ function* recorded(seen: Seen, subject: Subject, { backupAt = 0 }: Fault): Itera
   const { specs, runs, entries, gaps = [], rules } = subject;
   const { every, offsetMs = 0 } = specs[0]!;
   const isPlain =
-    gaps.length === 0 && specs.every((spec) => spec.every === every && !spec.suspended);
+    gaps.length === 0 &&
+    specs.every(
+      (spec) => spec.every === every && (spec.offsetMs ?? 0) === offsetMs && !spec.suspended,
+    );
   if (
     !isPlain ||
     rules.mutexes !== undefined ||

@@ -159,6 +159,8 @@ export interface Spec {
   every: number;
   /** With `@every` they are so much later. */
   offsetMs?: number;
+  /** It has another schedule than the one that its LockedCronJob was created with. */
+  isEdited?: boolean;
   /** The schedule has no times in these spans. */
   except?: Span[];
   suspended: boolean;

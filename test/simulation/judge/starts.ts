@@ -6,6 +6,7 @@ import {
   joined,
   meets,
   NOTICE_MS,
+  phasesOfKinds,
   STEP_MS,
   type Span,
 } from "./faults.ts";
@@ -110,11 +111,12 @@ function whyNoRun(m: Model, run: Run): string | undefined {
   if (m.seen.clusterPauses?.some(({ from, to }) => from < since && sentAt < to))
     return "while the cluster is paused";
   const mayOverlap = m.rules.policy === "Allow" || isBeside({ subject: m, run });
-  // A run takes its locks after its claim.
+  // A run takes its own lock before its claim is written, and that write may arrive late.
+  const lateWrites = phasesOfKinds(m.seen.faults, "unreliable");
   const isKept = ({ runs, claims, rules: { atLeastSeconds = 0 }, gaps = [] }: Subject): boolean =>
     claims.some(
       ({ job, from }) =>
-        sentAt < from + atLeastSeconds * 1000 - NOTICE_MS &&
+        sentAt < beforeClear(lateWrites, from, 0) + atLeastSeconds * 1000 - NOTICE_MS &&
         runs.some((other) => other.job === job && other.createdAt < sentAt) &&
         !meets(gaps, believedAt(m, from), sentAt),
     );
@@ -146,6 +148,8 @@ function whyNot(m: Model, run: Run): string | undefined {
   if (run.env !== undefined) return "with the variables of a request";
   if (sentAt > time + m.mostLateMs + NOTICE_MS) return "late with None";
 
+  // With onScheduleChange CatchUp, an edit makes earlier times due.
+  const dueAt = Math.max(time, m.versions.find((v) => v.to > time && has(v, time))?.from ?? 0);
   // The operator chose it at some moment since then. What came later need not stop it.
   const since = believedAt(m, Math.max(time, beforeClear(delaysOf(m), sentAt, STEP_MS)));
   if (m.deletedAt <= since) return "after the deletion";
@@ -170,7 +174,7 @@ function whyNot(m: Model, run: Run): string | undefined {
       due.isSure &&
       time < due.time &&
       due.time <= since &&
-      due.wantedUntil > since &&
+      due.wantedUntil > Math.max(since, dueAt) &&
       !(hasMoved && due.miss?.reason === "JobAlreadyActive"),
   );
   if (catchUp !== "All" && isPassed) return "although a newer time is due";
@@ -185,7 +189,7 @@ function whyNot(m: Model, run: Run): string | undefined {
     .map(activeSpan)
     .some(
       ({ from, to }) =>
-        from < time && afterClear([...m.excuses, ...m.pauses, ...m.holds], time, STEP_MS) < to,
+        from < time && afterClear([...m.excuses, ...m.pauses, ...m.holds], dueAt, STEP_MS) < to,
     );
   return policy === "Skip" && hasWaited ? "late with Skip" : undefined;
 }

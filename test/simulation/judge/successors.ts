@@ -14,7 +14,10 @@ export function withSuccessors({ subjects, faults }: Seen): Subject[] {
       continue;
     }
     const [from, to] = [old.deletedAt, next.specs[0]!.from];
-    const isEdited = old.specs.some(({ every }) => every !== next.specs[0]!.every);
+    const isEdited = old.specs.some(
+      ({ every, offsetMs }) =>
+        every !== next.specs[0]!.every || offsetMs !== next.specs[0]!.offsetMs,
+    );
     const isTroubled = meets(faults, from - AFTERMATH_MS, to + STEP_MS);
     const gone = { at: from, ready: true, reason: "", message: "" };
     joined.set(next.name, {

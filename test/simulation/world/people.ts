@@ -45,7 +45,8 @@ export function createPeople(stage: Stage, seen: Seen, plans: readonly JobPlan[]
     const { uid } = api.create(resources.lockedCronJobs, object as Stored).metadata;
     say?.(`PERSON creates ${name}${suspended ? ", suspended" : ""}${isOutside ? ", outside" : ""}`);
     // `@every` counts from the second of the creation, and a successor continues its predecessor.
-    const before = seen.subjects.findLast((one) => one.name === name)?.specs.at(-1);
+    const last = seen.subjects.findLast((one) => one.name === name)?.specs.at(-1);
+    const before = last?.isEdited === true ? undefined : last;
     const offsetMs =
       plan.isInterval === true ? (before?.offsetMs ?? wholeSecond(time.now) % (every * 1000)) : 0;
     const specs = [
@@ -141,7 +142,13 @@ export function createPeople(stage: Stage, seen: Seen, plans: readonly JobPlan[]
     acts++;
     switch (step.do) {
       case "editSchedule":
-        subject.specs.push({ ...now, from: time.now, every: step.every, offsetMs: 0 });
+        subject.specs.push({
+          ...now,
+          from: time.now,
+          every: step.every,
+          offsetMs: 0,
+          isEdited: true,
+        });
         return edit(scheduleOf({ ...plan, every: step.every, isInterval: false }));
       case "editNoTime":
         return edit(
