@@ -72,7 +72,7 @@ describe.concurrent("before the status tells of a start", () => {
   test.each([
     ["stop", `stop requested for Job stop-1.\nThe next run starts at ${at(NOON + HOUR)}.`],
     ["suspend", "1 active run continues"],
-    ["trigger", "It starts when Job trigger-1 has ended."],
+    ["trigger", "It starts after the runs before it."],
   ])("%s knows the run", async (name, text) => {
     expect(await command(name, name)).toContain(text);
   });

@@ -129,6 +129,6 @@ test("while the cluster is paused, due and requested runs wait, and the status s
   await until("the run of the schedule and the requested one", async () => {
     return (await runsOf("waits")) >= 2;
   });
-  await isSaid("waits", "Ready", "runs start as scheduled");
+  await isSaid("waits", "Ready", "is suspended, and its run stays active");
   await site.command("suspend", "waits", "-n", TEAM);
 });
