@@ -95,7 +95,8 @@ describeInAll("after a suspension", () => {
     const resumed = (await lab.seen.created("from-now", before + 1))[before];
     const { anchor } = lab.seen.ledger("from-now")!;
     expect(resumed!.tick).toBeGreaterThan(anchor);
-    expect(anchor).toBeGreaterThan(lab.seen.jobs("passing")[3]!.tick);
+    // The anchor of `@every` is its last time in the suspension, so that it keeps its rhythm.
+    expect(anchor).toBeGreaterThanOrEqual(lab.seen.jobs("passing")[3]!.tick);
     expect(lab.seen.decisions("from-now")).toContainEqual(
       expect.objectContaining({ decision: "Missed", reason: Reason.Suspended }),
     );
