@@ -103,7 +103,7 @@ export function aContext(
     clusterPause: (parts.clusterPause as Context["clusterPause"] | undefined) ?? (() => undefined),
     ledgers: calls("ledgers", parts.ledgers),
     jobs: calls("jobs", parts.jobs),
-    owners: calls("owners", parts.owners),
+    owners: calls("owners", { cached: () => aLockedCronJob(), ...parts.owners }),
     elections: { ...electionsOver(locks), ...parts.elections },
     locks,
     mutexes: calls("mutexes", {

@@ -137,6 +137,20 @@ it("an attempt counts as sent before its POST leaves, and as answered after", as
   expect(seen).toEqual([`sending ${aRun().runId} 1`, "POST", "answered"]);
 });
 
+it.each([
+  ["deleted", undefined],
+  ["created again", { ...claimed.owner, metadata: { ...claimed.owner.metadata, uid: "another" } }],
+])("no POST leaves for a LockedCronJob that was %s during the claim", async (_, owner) => {
+  const posts: unknown[] = [];
+  const context = aContext({
+    owners: { cached: () => owner },
+    attempts: { sending: () => undefined, answered: () => undefined },
+    jobs: { create: async (job) => (posts.push(job), aJobView()) },
+  });
+  await send(context, claimed, aRun(), 1);
+  expect(posts).toEqual([]);
+});
+
 it.each(["run", "suspend"] as const)(
   "no POST leaves for a claim that a restore has lost in ten seconds of %s",
   async (how) => {

@@ -240,10 +240,18 @@ describe("a time that has not run when a backfill asks for it", () => {
       reason: "CaughtUp",
     });
     const ledger = { lastTick: NOON, runs: [aRun()] };
-    expect(stepIn({ now, annotations, ledger, jobs: [aJobView()] })).toMatchObject({
+    const jobs = [aJobView({ pendingBackfill: "b1" })];
+    expect(stepIn({ now, annotations, ledger, jobs })).toMatchObject({
       do: "recordStarted",
       backfill: "b1",
     });
+  });
+
+  it("is repeated if its Job is older than the request, however late that Job is recorded", () => {
+    const ledger = { lastTick: NOON, runs: [aRun()] };
+    const step = stepIn({ now, annotations, ledger, jobs: [aJobView()] });
+    expect(step.do).toBe("recordStarted");
+    expect(step).not.toHaveProperty("backfill");
   });
 
   it("also runs once if it is claimed, and waits for a mutex", () => {
