@@ -153,7 +153,7 @@ describe("the list", () => {
 
 describe("--start", () => {
   const start = (scene: Scene, from = -Infinity, to = Infinity) =>
-    startRequested(records(scene), { from: hour(from), to: hour(to), policy: "Forbid" });
+    startRequested(records(scene), { from: hour(from), to: hour(to), policy: "Forbid" }, hour(100));
 
   function asked({ body }: Change) {
     const { from, to } = JSON.parse(body?.annotations[BACKFILL_ANNOTATION] ?? "") as {

@@ -50,6 +50,13 @@ describe("retry", () => {
   const failed = over(1, "Failed");
   const triggered = over(2, "Failed", { job: triggeredJob("report", "x") });
 
+  it("does not replace a backfill that waits for the end of a suspension", () => {
+    const scene = { spec: { suspend: true }, ledger: { lastTick: hour(1) }, past: [failed] };
+    expect(() => retry({ ...scene, annotations: backfillOf(2, 4) })).toThrow(
+      `has still to start the run of ${at(hour(2))}`,
+    );
+  });
+
   it.each<[string, Scene, number]>([
     ["the newest failure", { past: [failed, over(2, "Stopped"), over(3, "Succeeded")] }, 2],
     ["a missed run", { past: [failed, over(2, "Missed")] }, 2],

@@ -42,6 +42,9 @@ export async function request(
 ): Promise<void> {
   const { namespace } = cluster;
   const [name = ""] = call.operands;
+  if (call.values.id === "") {
+    io.error("--id is empty, so the request gets a new id. If you repeat it, it runs again.\n");
+  }
   let object: LockedCronJob;
   try {
     object = await read(cluster, call);
@@ -85,7 +88,7 @@ export async function tellAnswer(
   try {
     for (let ms = 0; ms < STATUS_MS; ms += LOOK_MS) {
       const seen = await readSeen(cluster.client, object.metadata);
-      const backfill = kind === "backfill" ? openBackfill(seen) : undefined;
+      const backfill = kind === "backfill" ? openBackfill(seen, io.now()) : undefined;
       const job = backfill?.job ?? triggeredJob(object.metadata.name, id);
       const hasBegun = (seen.ledger ?? seen.object.status)?.backfill?.id === id;
       const isOpen = backfill ? !hasBegun : waitingTriggers(seen).some((one) => one.id === id);

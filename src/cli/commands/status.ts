@@ -188,7 +188,7 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
     [what, waits(job)].filter(Boolean).join("; "),
   ];
   const due = status?.waiting?.find(({ job }) => job === undefined);
-  const again = openBackfill({ object });
+  const again = openBackfill({ object }, now);
   return [
     ...(again === undefined ? [] : [waiting(again.job, `runs ${rfc3339(again.next)} again`)]),
     ...waitingTriggers({ object })

@@ -23,7 +23,7 @@ import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
 import { hasCalendar } from "../view/runs.ts";
 import { formatInstant, parseSpec, type Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
-import { waitingTriggers } from "../view/waiting.ts";
+import { waitingTriggers, wasTaken } from "../view/waiting.ts";
 import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
 import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
 
@@ -51,7 +51,9 @@ export function runRequested(object: LockedCronJob, wanted: RunNow, now: number)
   const isOccupied = waitingTriggers({ object }).some((one) => !queued.includes(one.id));
   const annotations = isOccupied ? queuedAnnotation(wanted, now) : triggerAnnotations(wanted, now);
   const job = triggeredJob(metadata.name, id);
-  const text = [`run requested. Its Job is ${job} (id ${id})`, ...triggerWarnings(object, wanted)];
+  const again = `This id was used before, so no further run starts. For its result: ${commandFor(object, "history")}`;
+  const notes = wasTaken(object, id) ? [again] : triggerWarnings(object, wanted);
+  const text = [`run requested. Its Job is ${job} (id ${id})`, ...notes];
   return { text: text.join("\n"), body: { annotations } };
 }
 
@@ -131,8 +133,14 @@ export function backfillRequested(
   const annotations = backfillAnnotations({ ...wanted, from: beginFor(scheduleOf(object), from) });
   const text = `backfill requested for the runs ${onwards(object, first)} (id ${id})`;
   const body = { annotations, isExact: true } as const;
-  return { text: [text, waitsForTurn(object)].filter(Boolean).join("\n"), body };
+  const { count = 0 } = timesIn(object, from, to) ?? {};
+  const size = `That is ${count}${count < MANY_TIMES ? "" : " or more"} runs. To cancel them: ${cancelBackfill(object)}`;
+  const notes = [count > LARGE_BACKFILL && size, waitsForTurn(object)];
+  return { text: [text, ...notes].filter(Boolean).join("\n"), body };
 }
+
+/** A backfill with more runs may have a mistyped date. */
+const LARGE_BACKFILL = 100;
 
 /** During a move, without its fleet, or when the schedule cannot be used, the request would wait until a person repairs it, maybe for days. */
 export function refuseStuck(object: LockedCronJob): void {

@@ -32,7 +32,7 @@ export type Choice = Span & Pick<Backfill, "policy">;
  * A backfill has one range. So this requests the first open times in a row, and says what is left.
  * @throws Refusal when the choice has no time that may start
  */
-export function startRequested(records: Records, choice: Choice): Change {
+export function startRequested(records: Records, choice: Choice, now: number): Change {
   const { object, ledger } = records;
   refuseStuck(object);
   const schedule = scheduleOf(object);
@@ -46,7 +46,7 @@ export function startRequested(records: Records, choice: Choice): Change {
     .filter(({ state }) => state === "Open")
     .toSorted((a, b) => b.at - a.at);
   if (next === undefined) return nothingToStart(records, all, chosen);
-  const earlier = openBackfill(records);
+  const earlier = openBackfill(records, now);
   if (earlier !== undefined) {
     throw new Refusal(
       `a backfill has still to start the run of ${rfc3339(earlier.next)}. Repeat this command when it has started its runs. Or cancel it: ${cancelBackfill(object)}`,

@@ -66,7 +66,7 @@ export function retryRequested(records: Records, { id, run: wanted }: Retry, now
   }
   const jobOf = (of: string) =>
     manualJobName(object.metadata.name, { id: of, kind: "backfill" }, tick);
-  const earlier = openBackfill(records);
+  const earlier = openBackfill(records, now);
   if (earlier !== undefined) {
     const job = jobOf(earlier.id);
     const text = `the run of ${rfc3339(tick)} is requested already. Its Job is ${job}`;

@@ -30,7 +30,9 @@ export function suspended(object: LockedCronJob, wanted: Suspension, now: number
     until === Infinity
       ? { suspend: true, suspendUntil: null }
       : { suspend: false, suspendUntil: rfc3339(until) };
-  const active = object.status?.activeCount ?? 0;
+  const { activeCount = 0, waiting = [] } = object.status ?? {};
+  // A scheduled run that is claimed and waits for its Job is suspended, too.
+  const active = activeCount - waiting.filter((one) => one.source === "Schedule" && one.job).length;
   const rest = active === 1 ? "1 active run continues" : `${active} active runs continue`;
   // With its own note, what was suspended before is not resumed with the others.
   const kept = before === undefined ? note : (before.note ?? null);

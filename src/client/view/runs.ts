@@ -39,21 +39,23 @@ export interface OpenBackfill extends Backfill {
   job: string;
 }
 
-/** A backfill that has still to start a run, unless a calendar excludes it. */
-export function openBackfill({ object, ledger }: Seen): OpenBackfill | undefined {
+/**
+ * A backfill that has still to start a run, unless a calendar excludes it.
+ * @param now with it, also a backfill whose time has passed and waits for the schedule, as during a suspension
+ */
+export function openBackfill({ object, ledger }: Seen, now = 0): OpenBackfill | undefined {
   const backfill = backfillOf(object);
   if (backfill?.ok !== true) return undefined;
   const { id, from, to } = backfill.value;
   const { backfill: told, lastScheduleTime } = object.status ?? {};
   const ofStatus = told?.id === id ? parseTime(told.cursor) : undefined;
   const cursor = ledger === undefined ? ofStatus : cursorOf(ledger, id);
-  // The operator leaves later times to the schedule.
   const decided =
     ledger === undefined
       ? Math.max(parseTime(lastScheduleTime), parseTime(object.metadata.creationTimestamp))
       : ticksFrom(ledger);
   const next = writtenTimes(object)?.next(cursor ?? from - 1) ?? Infinity;
-  if (next > Math.min(to, decided)) return undefined;
+  if (next > Math.min(to, Math.max(decided, now))) return undefined;
   const job = manualJobName(object.metadata.name, { id, kind: "backfill" }, next);
   return { ...backfill.value, next, job };
 }

@@ -16,16 +16,19 @@ import type { Seen } from "./runs.ts";
 
 /** The triggers whose runs have not begun, in their order. */
 export function waitingTriggers({ object, ledger }: Seen): Trigger[] {
-  const { metadata, status } = object;
-  const told = [
-    ...(status?.active ?? []).map(({ name }) => name),
-    ...decisionsOf(status).map(({ job }) => job),
-  ];
   const asked = ledger
     ? openTriggers(object, ledger)
     : triggersOf(object).flatMap((one) => (one.ok ? [one.value] : []));
-  return asked.filter(
-    ({ id }) => id !== status?.lastTrigger && !told.includes(triggeredJob(metadata.name, id)),
+  return asked.filter(({ id }) => !wasTaken(object, id));
+}
+
+/** Whether the status shows that the operator has taken this trigger. It has only the last runs. */
+export function wasTaken({ metadata, status }: LockedCronJob, id: string): boolean {
+  const name = triggeredJob(metadata.name, id);
+  return (
+    id === status?.lastTrigger ||
+    status?.active?.some((run) => run.name === name) === true ||
+    decisionsOf(status).some(({ job }) => job === name)
   );
 }
 

@@ -5,6 +5,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
 import { remember } from "../../domain/ledger/claim.ts";
 import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/index.ts";
+import { missedText } from "../../domain/decide/missed.ts";
+import { apartFromBackfill } from "../../domain/gates/backfill.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { miss, skipTo, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import { leap } from "../../domain/restore/mark.ts";
@@ -178,7 +180,12 @@ export async function resume(
   }
   // A run that is due when the suspension ends by itself, or later, starts.
   const end = Math.min(now, Math.min(since, resumed.suspendedUntil ?? Infinity) - 1);
-  return startFromNow(c, s, resumed, calendar, Math.max(end, ticksFrom(resumed)));
+  return startFromNow(
+    c,
+    s,
+    { owner, ledger: resumed, schedule: calendar },
+    Math.max(end, ticksFrom(resumed)),
+  );
 }
 
 export async function recordMiss(
@@ -243,26 +250,32 @@ export async function liveOwner(c: Context, s: StepInput): Promise<LockedCronJob
   return owner?.metadata.uid === s.ledger.owner ? owner : undefined;
 }
 
-/** Writes `resumed`, in which runs count from `now` on. What was due before and did not start is recorded as missed. */
+/** Writes the resumed ledger, in which runs count from `now` on. What was due before and did not start is recorded as missed. */
 async function startFromNow(
   c: Context,
   s: StepInput,
-  resumed: Ledger,
-  calendar: ParseScheduleResult,
+  known: { owner: LockedCronJob; ledger: Ledger; schedule: ParseScheduleResult },
   now: number,
 ): Promise<StepResult> {
+  const { ledger: resumed, schedule: calendar } = known;
   const { carried: _, ...rest } = resumed;
   const schedule = calendar.ok ? calendar.schedule : undefined;
   const next: Ledger = { ...rest, anchor: anchorAt(resumed, schedule, now) };
   const written = decideAgain("runs count from now on");
   const backlog = schedule && backlogOf(resumed, schedule);
-  const tick = backlog?.schedule.lastFire(backlog.from, now) ?? null;
-  if (backlog === undefined || tick === null)
+  const last = backlog?.schedule.lastFire(backlog.from, now) ?? null;
+  if (backlog === undefined || last === null)
     return (await writeLedger(c, s, next)).lost ?? written;
+  const why = "the LockedCronJob was suspended, and onResume is FromNow";
+  const all = { reason: Reason.Suspended, message: why, tick: last };
+  const { tick, reason, message: said } = apartFromBackfill(all, backlog, known);
   const { count, text } = missedRuns(backlog.schedule, backlog.from, tick);
-  const message = `${text} missed: the LockedCronJob was suspended, and onResume is FromNow`;
-  const missed = { tick, count, reason: Reason.Suspended, message };
-  return (await writeMissed(c, s, next, missed)) ?? written;
+  const message = missedText(text, reason, said);
+  const type = reason === Reason.Backfill ? "Normal" : "Warning";
+  const event = { type, reason: EventReason.MissSchedule, message, once: message } as const;
+  // The mark of the suspension stays until the last part is recorded.
+  const ledger: Ledger = tick === last ? next : { ...resumed, suspended: true };
+  return (await writeMissed(c, s, ledger, { tick, count, reason, message, event })) ?? written;
 }
 
 /** Whether a ledger that is rebuilt from the status would have the same facts. */

@@ -11,7 +11,7 @@ import { isSkipped, runOfLine } from "../history/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { manualJobName, manualKindOf } from "../manual/manual.ts";
 import { withRequested } from "../manual/requested.ts";
-import { missedRuns } from "./missed.ts";
+import { missedRuns, missedText } from "./missed.ts";
 import { decideRequests } from "./requests.ts";
 import { unexpectedJob } from "./strays.ts";
 import {
@@ -136,7 +136,7 @@ function alreadyActive({ policy, due }: Candidate): NonNullable<Decision["event"
 function miss(run: Candidate, due: Due, answer: Extract<Answer, { is: "skip" }>): Decision {
   const { reason, tick = due.latest, behind } = answer;
   const { count, text } = missedRuns(due.schedule, due.from, tick);
-  const message = `${text} missed: ${answer.message}`;
+  const message = missedText(text, reason, answer.message);
   const missed = { do: "miss", tick, count, reason, message, ...(behind && { behind }) } as const;
   if (!isSkipped(reason)) return missed;
   // People want these times to be skipped, so the event is no warning.

@@ -26,12 +26,11 @@ export function decideRequests(known: PolicyInput): Decision | undefined {
   if (s.clusterPause !== undefined) return undefined;
   const step = dropReplaced(known) ?? dropStopped(known) ?? passOver(known);
   if (step !== undefined) return isOurTurn(s, `request ${step.message}`) ? step : undefined;
-  const invalid = [...askedTriggers(owner, ledger), backfillOf(owner)].find(
-    (one) => one?.ok === false,
-  );
-  return (
-    invalid && warning(s, Reason.InvalidAnnotation, EventReason.InvalidAnnotation, invalid.message)
-  );
+  const invalid = [askedTriggers(owner, ledger).find(({ ok }) => !ok), backfillOf(owner)]
+    .flatMap((one) => (one?.ok === false ? [one.message] : []))
+    .join(". ");
+  if (invalid === "") return undefined;
+  return warning(s, Reason.InvalidAnnotation, EventReason.InvalidAnnotation, invalid);
 }
 
 function dropReplaced(known: PolicyInput): Decision | undefined {

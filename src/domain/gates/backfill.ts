@@ -1,6 +1,6 @@
 /** A time that the schedule has still to decide when a backfill asks for it runs once. */
 import { Reason } from "../../api/reasons.ts";
-import { backlogOf } from "../ledger/backlog.ts";
+import { backlogOf, type Backlog } from "../ledger/backlog.ts";
 import { activeRuns } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { whileStopped } from "./pauses.ts";
@@ -34,19 +34,62 @@ export function backfillAfterSchedule(
  * so the schedule leaves such a time to the backfill.
  */
 export function scheduleAfterBackfill({ source, tick, due }: Candidate, input: GateInput): Answer {
-  const { owner, ledger, schedule } = input;
-  if (source !== "Schedule" || schedule?.ok !== true) return OPEN;
-  const backfill = nextBackfill(owner, ledger, schedule.schedule);
-  if (backfill === undefined || tick <= backfill.next || tick > backfill.to) return OPEN;
-  // With `@every`, a backfill may have other times than the schedule.
-  if (schedule.schedule.lastFire(backfill.next, tick) !== tick) return OPEN;
-  const before = due?.schedule.lastFire(due.from, backfill.next - 1) ?? null;
-  if (before !== null)
-    return { is: "skip", reason: Reason.Superseded, message: ONLY_LATEST, tick: before };
-  const last = due?.schedule.lastFire(due.from, Math.min(due.latest, backfill.to)) ?? tick;
-  const message = `backfill ${backfill.id} has the same time, and starts it`;
-  return { is: "skip", reason: Reason.Backfill, message, tick: last };
+  const backfill = source === "Schedule" ? backfillIn(input) : undefined;
+  if (backfill === undefined || tick <= backfill.next) return OPEN;
+  if (due === undefined) return backfill.has(tick) ? leftTo(backfill, tick) : OPEN;
+  const last = due.schedule.lastFire(due.from, Math.min(due.latest, backfill.to));
+  if (last === null || !backfill.has(last)) return OPEN;
+  const superseded = { reason: Reason.Superseded, message: ONLY_LATEST, tick: last };
+  return { is: "skip", ...apartFromBackfill(superseded, due, input) };
 }
+
+/** Why the open times up to `tick` get no Job from the schedule. */
+interface Skip {
+  reason: Reason;
+  message: string;
+  tick: number;
+}
+
+/**
+ * A time that a backfill is still to start is not missed, whatever keeps the schedule from starting it.
+ * @returns the first part of `skip`: its times before the backfill, or else those of the backfill
+ */
+export function apartFromBackfill(skip: Skip, open: Backlog, input: Sources): Skip {
+  const backfill = backfillIn(input);
+  if (backfill === undefined) return skip;
+  const last = open.schedule.lastFire(open.from, Math.min(skip.tick, backfill.to));
+  if (last === null || !backfill.has(last)) return skip;
+  const before = open.schedule.lastFire(open.from, backfill.next - 1);
+  return before === null ? leftTo(backfill, last) : { ...skip, tick: before };
+}
+
+type Sources = Pick<GateInput, "owner" | "ledger" | "schedule">;
+
+/** The times that a backfill has still to start. */
+interface Remaining {
+  id: string;
+  next: number;
+  to: number;
+  has(tick: number): boolean;
+}
+
+function backfillIn({ owner, ledger, schedule }: Sources): Remaining | undefined {
+  if (schedule?.ok !== true) return undefined;
+  const backfill = nextBackfill(owner, ledger, schedule.schedule);
+  if (backfill === undefined) return undefined;
+  const { id, next, to } = backfill;
+  // With `@every`, a backfill may have other times than the schedule.
+  const has = (tick: number): boolean =>
+    tick === next || (tick <= to && schedule.schedule.lastFire(next, tick) === tick);
+  return { id, next, to, has };
+}
+
+const leftTo = ({ id }: Remaining, tick: number): Skip & { is: "skip" } => ({
+  is: "skip",
+  reason: Reason.Backfill,
+  message: `backfill ${id} has the same time, and starts it`,
+  tick,
+});
 
 export const ONLY_LATEST =
   "only the latest one starts late. Set catchUp.policy to All to start each of them";

@@ -2,8 +2,9 @@
  * Whether a run may get its Job now (docs/design/launch.md#gates). Scheduled times, triggers and backfills pass the same gates:
  * before the claim, and again before each attempt. `decide` acts on the answer, and the status publishes it. Pure.
  */
+import { isSkipped } from "../history/past-run.ts";
 import { activeRuns } from "./active-runs.ts";
-import { backfillAfterSchedule, scheduleAfterBackfill } from "./backfill.ts";
+import { apartFromBackfill, backfillAfterSchedule, scheduleAfterBackfill } from "./backfill.ts";
 import { mutexesAllowed, mutexesFree, refusedJob } from "./claims.ts";
 import { backlogLimit, deadline, newerRun } from "./limits.ts";
 import { clusterPause, cronJobHold, suspension } from "./pauses.ts";
@@ -31,7 +32,11 @@ export function checkGates(run: Candidate, input: GateInput, gates = GATES): Ans
   let until = Infinity;
   for (const gate of gates) {
     const answer = gate(run, input);
-    if (answer.is === "skip") return answer;
+    if (answer.is === "skip") {
+      if (run.due === undefined || isSkipped(answer.reason)) return answer;
+      const { tick = run.due.latest } = answer;
+      return { ...answer, ...apartFromBackfill({ ...answer, tick }, run.due, input) };
+    }
     until = Math.min(until, answer.until ?? Infinity);
     if (answer.is === "wait") return { ...answer, until };
   }

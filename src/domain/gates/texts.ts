@@ -16,4 +16,4 @@ export const whyJobless = ({ refusal }: Run): string =>
 
 /** What a message says behind the runs that were missed or wait. */
 export const whyIn = (message: string): string =>
-  message.replace(/^(?:.*? (?:was|were) missed|run \S+ waits): /, "");
+  message.replace(/^(?:.*? (?:was|were) (?:missed|skipped)|run \S+ waits): /, "");

@@ -46,7 +46,7 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
   const active = (ledger === undefined ? [] : activeRuns(ledger))
     .filter(({ ended }) => ended !== true)
     .map((run) => activeRun(object, run));
-  const requested = [...requestedRuns(object, ledger, now), ...repeatedRun(object, ledger)];
+  const requested = [...requestedRuns(object, ledger, now), ...repeatedRun(object, ledger, now)];
   const coming = comingRuns(object, ledger, now);
   const here = [...known, ...active];
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
@@ -135,8 +135,8 @@ function requestedRuns(object: LockedCronJob, ledger: Ledger | undefined, now: n
 }
 
 /** The next run of a retry or a backfill. */
-function repeatedRun(object: LockedCronJob, ledger: Ledger | undefined): Run[] {
-  const open = hasCalendar(object) ? undefined : openBackfill({ object, ledger });
+function repeatedRun(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {
+  const open = hasCalendar(object) ? undefined : openBackfill({ object, ledger }, now);
   if (open === undefined) return [];
   const { next: tick, job, id } = open;
   const requested = present({ requested: requestedOf(object, { id, kind: "backfill" }) });

@@ -4,6 +4,8 @@ import { Reason } from "../../../src/api/reasons.ts";
 import { rebase, resetFailures, resume } from "../../../src/controller/ledger/change.ts";
 import { parseSchedule, parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { runOfLine } from "../../../src/domain/history/past-run.ts";
+import { backfill } from "../../domain/gates/world.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";
 import { aLedger, aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 
@@ -124,6 +126,26 @@ describe("with onResume FromNow, runs count", () => {
     ["@every 2h", { anchor: NOON - HOUR, lastTick: NOON - HOUR, missed: 1 }],
   ])("from the last time of %s, which keeps its rhythm", async (schedule, want) => {
     expect(await resumed({}, schedule)).toMatchObject(want);
+  });
+
+  it("and only those that no backfill is to start are recorded as missed", async () => {
+    const annotations = backfill(NOON - HOUR, NOON - HOUR);
+    const owner = aLockedCronJob({ onResume: "FromNow" }, { annotations });
+    const written = [aLedger({ anchor: NOON - 3 * HOUR, suspended: true })];
+    const context = aContext({
+      owners: { read: async () => owner },
+      ledgers: ledgersInto(written),
+    });
+    for (const _ of [1, 2, 3]) {
+      expect(written.at(-1)?.suspended).toBe(true);
+      await resume(context, aStepInput(written.at(-1), { owner }), parseSchedule("0 * * * *"));
+    }
+    expect(written.at(-1)).not.toHaveProperty("suspended");
+    expect(written.at(-1)?.past?.lines.map(runOfLine)).toMatchObject([
+      { tick: NOON - 2 * HOUR, outcome: "Missed", reason: Reason.Suspended },
+      { tick: NOON - HOUR, outcome: "Skipped", reason: Reason.Backfill },
+      { tick: NOON, outcome: "Missed", reason: Reason.Suspended },
+    ]);
   });
 
   it("from the last edit of the schedule, if that was later", async () => {

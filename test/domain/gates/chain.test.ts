@@ -280,6 +280,24 @@ describe("a time that has not run when a backfill asks for it", () => {
     ).toMatchObject({ ...left, tick: NOON + HOUR, count: 2 });
   });
 
+  it.each([
+    ["a later time is due", {}],
+    ["its deadline has passed", { startingDeadlineSeconds: 0 }],
+    ["catchUp is None", { catchUp: { policy: "None" } }],
+    ["the queue is full", { ...queue, queueLimit: 1 }],
+  ] as const)("is not recorded as missed because %s", (_, spec) => {
+    const world = { now: now + 60_000, spec };
+    expect(stepIn({ ...world, annotations: backfill(NOON, NOON + HOUR) })).toMatchObject({
+      do: "miss",
+      reason: "Backfill",
+      tick: NOON + HOUR,
+      message: expect.stringContaining("were skipped: backfill b1"),
+    });
+    const before = stepIn({ ...world, annotations: backfill(NOON + HOUR, NOON + HOUR) });
+    expect(before).toMatchObject({ do: "miss", tick: NOON, count: 1 });
+    expect(before.reason).not.toBe("Backfill");
+  });
+
   it("takes no time with it that is before the range", () => {
     expect(stepIn({ now, annotations: backfill(NOON + HOUR, NOON + 2 * HOUR) })).toMatchObject({
       do: "miss",

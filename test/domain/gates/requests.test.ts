@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  BACKFILL_ANNOTATION,
   QUEUED_TRIGGER_PREFIX,
   STOP_ANNOTATION,
   TAKEN_ANNOTATION,
@@ -8,8 +9,9 @@ import {
   TRIGGER_POLICY_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { LockedCronJob } from "../../../src/api/types.ts";
-import { runRequested } from "../../../src/client/requests/manual-runs.ts";
+import { backfillRequested, runRequested } from "../../../src/client/requests/manual-runs.ts";
 import { stopRequested } from "../../../src/client/requests/stop.ts";
+import { suspended } from "../../../src/client/requests/suspend.ts";
 import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
 import {
   afterTaken,
@@ -175,5 +177,36 @@ describe("a request that is replaced in its annotation", () => {
       stepIn({ owner, ledger: { ...idle, backfill: { id: "b1", cursor } } });
     expect(upTo(NOON - 4 * HOUR)).toMatchObject({ do: "dropRequest", tick: NOON - HOUR, count: 3 });
     expect(upTo(NOON - HOUR)).toMatchObject({ do: "launch", manual: { id: "b2" } });
+  });
+});
+
+describe("people are told", () => {
+  it("of a wrong backfill beside a wrong trigger", () => {
+    const annotations = { [TRIGGER_ANNOTATION]: "{", [BACKFILL_ANNOTATION]: "{" };
+    const { event } = stepIn({ annotations, ledger: { lastTick: NOON } });
+    expect(event?.message).toMatch(/lockedcron\.io\/trigger .*lockedcron\.io\/backfill /);
+  });
+
+  it("that an id was used before", () => {
+    const object = { ...aLockedCronJob(), status: { lastTrigger: "a" } };
+    const textFor = (id: string) =>
+      runRequested(object, { id, override: false, changes: {} }, NOON).text;
+    expect(textFor("a")).toContain("no further run starts");
+    expect(textFor("b")).not.toContain("no further run starts");
+  });
+
+  it("the size of a large backfill", () => {
+    const textFor = (hours: number) => {
+      const wanted = { id: "a", from: NOON - hours * HOUR, to: NOON, policy: "Forbid" } as const;
+      return backfillRequested(aLockedCronJob(), wanted, NOON).text;
+    };
+    expect(textFor(500)).toContain("That is 501 runs");
+    expect(textFor(5)).not.toContain("That is");
+  });
+
+  it("of no run that continues, if a suspension stops it before its Job", () => {
+    const waiting = [{ source: "Schedule", job: "report-1", reason: "MutexBusy" }];
+    const object = { ...aLockedCronJob(), status: { activeCount: 1, waiting } } as LockedCronJob;
+    expect(suspended(object, { until: Infinity }, NOON).text).toBe("suspended");
   });
 });

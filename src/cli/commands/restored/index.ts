@@ -111,7 +111,7 @@ async function start(cluster: Cluster, { operands, values }: Call, io: Io): Prom
     policy: policy as Choice["policy"],
   };
   const named = { ...cluster, name: operands[0] ?? "" };
-  const changed = await carryOut(named, io, (records) => startRequested(records, choice));
+  const changed = await carryOut(named, io, (records) => startRequested(records, choice, io.now()));
   await warnIfUnheard(cluster, changed, io);
   return 0;
 }
