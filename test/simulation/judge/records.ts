@@ -106,7 +106,13 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
       return at >= time + waitMs && wasMutexDenied(m, reason, { from: time, to: at });
     }
     case "Backfill":
-      return m.asked.some((one) => one.time === time && one.request.at <= at);
+      // After an edit, a backfill has other times than at its request. Such a time counts only if the backfill starts it.
+      return m.requests.some(
+        ({ id, kind, runs, at: askedAt }) =>
+          kind === "backfill" &&
+          askedAt <= at &&
+          [...runs, ...m.runs.filter(({ request }) => request === id)].some((r) => r.time === time),
+      );
     case "StopRequested":
       return m.stops.some((stop) => stop.time === time && stop.at <= at);
     case "Deleted":
