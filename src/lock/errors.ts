@@ -1,4 +1,4 @@
-import { isClosed, MISCONFIGURED } from "./node/reasons.ts";
+import { isClosed, MISCONFIGURED, NO_ADDRESS } from "./node/reasons.ts";
 import type { Holder, LockLostReason, NodeVerdict, NotAcquiredReason } from "./types.ts";
 
 /**
@@ -22,7 +22,9 @@ export class LockConfigError extends Error {
 function describeNodes(perNode: readonly NodeVerdict[]): string {
   const nodes = perNode.map((verdict) => `${verdict.node} ${describe(verdict)}`).join(", ");
   const mistakes = perNode.flatMap((verdict) =>
-    "reason" in verdict && MISCONFIGURED.test(verdict.reason) ? [verdict.message] : [],
+    "reason" in verdict && (MISCONFIGURED.test(verdict.reason) || NO_ADDRESS.test(verdict.reason))
+      ? [verdict.message]
+      : [],
   );
   return [nodes, ...new Set(mistakes)].join("; ");
 }

@@ -1,6 +1,6 @@
 import { LockConfigError } from "./errors.ts";
 import type { LockNode } from "./node/node.ts";
-import { MISCONFIGURED } from "./node/reasons.ts";
+import { MISCONFIGURED, NO_ADDRESS } from "./node/reasons.ts";
 import { quorumOf } from "./quorum.ts";
 import type { LockHealth } from "./types.ts";
 
@@ -28,8 +28,9 @@ export function describeHealth(health: LockHealth): string {
 
 /** @throws LockConfigError for the first such node, with all of them in the message */
 export function refuseMisconfigured(health: LockHealth): void {
+  const named = health.nodes.filter(({ reason = "" }) => !NO_ADDRESS.test(reason));
   const wrong = health.nodes.flatMap(({ node, reason = "", message = "" }, i) =>
-    MISCONFIGURED.test(reason)
+    MISCONFIGURED.test(reason) || (NO_ADDRESS.test(reason) && named.length < health.needed)
       ? [{ field: `nodes[${i}]`, text: `${node} ${reason}: ${message}` }]
       : [],
   );

@@ -1,9 +1,10 @@
 import { type Clock, systemTimers } from "../base/clock.ts";
+import { type Contact, watchContact } from "./contact.ts";
 import { deferred } from "./deferred.ts";
 import { healthOf } from "./health.ts";
 import type { NodeContext, Seating } from "./node/context.ts";
 import { createIntervals } from "./node/intervals.ts";
-import { createOtherLeases, type OtherLeases } from "./node/marker.ts";
+import { createOtherLeases } from "./node/marker.ts";
 import { isClosed } from "./node/reasons.ts";
 import { createNodeList } from "./node/node-list.ts";
 import { createNode, type LockNode } from "./node/node.ts";
@@ -18,16 +19,13 @@ import type { LockHealth } from "./types.ts";
 export interface LockNodes {
   readonly nodes: readonly LockNode[];
   readonly nodeTimeoutMs: number;
-  /** Each node was tried once. Before that an operation would always fail. */
-  allTried: boolean;
-  /** Resolves then. */
+  /** Resolves when each node was tried once. */
   readonly tried: Promise<unknown>;
-  /** Waits for a majority, but not longer than two time-outs of a node. */
-  started(): Promise<LockHealth>;
+  /** What an operation has to wait for, at the start and after a pause of the process. */
+  readonly contact: Contact["pending"];
   /** No lease may be longer, milliseconds. 0: not limited. */
   readonly mostMs: number;
   readonly defaultLeaseMs: number;
-  readonly otherLeases: OtherLeases;
   health(): LockHealth;
   /** @returns the function that removes the listener */
   onHealth(listener: (health: LockHealth) => void): () => void;
@@ -87,21 +85,22 @@ export function connectNodes(
   /** Nodes of the previous list only. They are told that it is replaced, and get no locks. */
   const retiring = retired.map((config) => createNode(config, context));
 
-  const group: LockNodes = {
+  const contact = watchContact(nodes, context);
+
+  return {
     nodes,
     nodeTimeoutMs: timing.nodeTimeoutMs,
-    allTried: false,
     tried: Promise.all(nodes.map(({ tried }) => tried)),
-    started: () => waitForQuorum(group, timing.nodeTimeoutMs * 2),
+    contact: contact.pending,
     mostMs,
     defaultLeaseMs: Math.min(maxLeaseMs, DEFAULT_LEASE_MS),
-    otherLeases: context.otherLeases,
     health: () => healthOf(nodes),
     onHealth(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
     async close() {
+      contact.close();
       // ORDER: votes are sent, failed tries delete them, and the deletes are sent, before the first connection ends.
       for (const node of nodes) node.hurry();
       for (const node of nodes) node.giveUp();
@@ -111,10 +110,6 @@ export function connectNodes(
       listeners.clear();
     },
   };
-  void group.tried.then(() => {
-    group.allTried = true;
-  });
-  return group;
 }
 
 /** Another entry for the same server process. Only the first entry of the list votes. */

@@ -24,7 +24,8 @@ import type {
  * The lock by key and value, without a handle. Any process that knows the value can renew and release the lock. The methods reject
  * only for wrong arguments (LockConfigError), never because of a node.
  *
- * - Use a new value for each attempt. An attempt that fails deletes its value.
+ * - Use a new value for each attempt. An attempt that fails deletes its value. So take a lock over with `extend`, which never
+ *   deletes.
  * - A renewal in one process that overlaps a release in another one can leave the value there until its lease ends.
  */
 export interface LockOperations {
@@ -57,7 +58,7 @@ export interface QuorumLock extends Locker, LockOperations, AsyncDisposable {
   ready(timeoutMs?: number): Promise<LockHealth>;
   /**
    * For the start of a program: looks at every node once, and refuses nodes that need another configuration. A node that is
-   * only away is no error. Takes at most a few seconds. @throws LockConfigError
+   * only away is no error, unless DNS has no address for most of them. Takes at most a few seconds. @throws LockConfigError
    */
   check(): Promise<LockHealth>;
   close(): Promise<void>;
@@ -95,6 +96,8 @@ export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Ala
   const { nodes, health, onHealth } = group;
   const port = createOperations(group, clock, observer);
 
+  const allTried = (): Promise<unknown> => Promise.all([group.tried, group.contact()]);
+
   async function close(): Promise<void> {
     alarms.close();
     await group.close();
@@ -107,7 +110,6 @@ export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Ala
     ...createLocker({
       port,
       defaultLeaseMs: group.defaultLeaseMs,
-      hasOthers: () => group.otherLeases.longestMs() > 0,
       clock,
       alarms,
       random,
@@ -115,19 +117,19 @@ export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Ala
     }),
     async inspect(key) {
       checkKey(key);
-      await group.tried;
+      await allTried();
       return inspectOnce(nodes, key);
     },
     async forceRelease(key) {
       checkKey(key);
-      await group.tried;
+      await allTried();
       return forceReleaseOnce(nodes, key);
     },
     health,
     onHealth,
     ready: (timeoutMs = DEFAULT_READY_MS) => waitForQuorum(group, timeoutMs),
     async check() {
-      await group.tried;
+      await allTried();
       refuseMisconfigured(health());
       return health();
     },
@@ -151,23 +153,26 @@ function createOperations(group: LockNodes, clock: Clock, observer: LockObserver
   }
 
   return {
-    nextToken: createCounter(nodes, group.nodeTimeoutMs),
+    nextToken: createCounter(group),
     async tryAcquire(key, value, leaseMs) {
       checkEntry(key, value, leaseMs, group.mostMs);
-      if (!group.allTried) await group.started();
+      const contact = group.contact();
+      if (contact !== undefined) await contact;
       const since = clock.monotonic();
       return report("acquire", since, await acquireOnce(nodes, clock, { key, value, leaseMs }));
     },
     async extend(key, value, leaseMs) {
       checkEntry(key, value, leaseMs, group.mostMs);
-      if (!group.allTried) await group.started();
+      const contact = group.contact();
+      if (contact !== undefined) await contact;
       const since = clock.monotonic();
       const entry = { key, value, leaseMs };
       return report("extend", since, await extendOnce(renewals, nodes, clock, entry));
     },
     async release(key, value, leaseMs = DEFAULT_RELEASE_BOUND_MS) {
       checkEntry(key, value, leaseMs);
-      if (!group.allTried) await group.started();
+      const contact = group.contact();
+      if (contact !== undefined) await contact;
       const since = clock.monotonic();
       stopHealing(renewals, key, value);
       return report("release", since, await releaseOnce(nodes, { key, value, leaseMs }));

@@ -70,6 +70,11 @@ const CAP = `local most = tonumber(ARGV[3])
       redis.call('PEXPIRE', key, most)
     end`;
 
+/** The last token of a lock stays for so long after the clock of the server has passed it, ms. */
+const TOKEN_KEPT_MS = 60_000;
+/** A token that is further ahead of the clock stays no longer, or one wrong clock would fill the memory, ms. */
+const TOKEN_AHEAD_MS = 86_400_000;
+
 const sources = {
   acquire:
     CHECK_SEAT +
@@ -141,20 +146,27 @@ if ms == 0 and not kept then redis.call('DEL', KEYS[2]) end
 local written = redis.pcall('SET', KEYS[3], redis.call('GET', KEYS[3]))
 return {seat, ARGV[1], counted or '', redis.call('PTTL', KEYS[2]), written.err}`,
   /**
-   * Gives a number that is larger than all before: than the last one here, and than the clock. The clock helps when the last one
-   * was lost.
-   *   KEYS[1]   counter
-   *   ARGV[1]   the smallest number to return
-   *   ARGV[2]   if given, the clock is not used
+   * Gives a number that is larger than all before on this server, and than its clock (docs/design/lock.md#fencing-tokens).
+   *   KEYS[1]   the last token of one lock. Older clients know only this key, so it stays until the clock has passed it
+   *   KEYS[2]   the last token of any lock. Without this key the script counts by one, and KEYS[1] stays for ever
+   *   KEYS[3]   the marker of clients that count by one. They have no clock, so beside them KEYS[1] stays for ever, too
+   *   ARGV[1]   the smallest number to return; '' for the next one
    */
   counter: `
 local time = redis.call('TIME')
-local last = tonumber(redis.call('GET', KEYS[1]) or '0')
-local next = math.max(last + 1, ARGV[2] and 0 or time[1] * 1000000 + time[2])
-if ARGV[1] ~= '' then next = math.max(last, tonumber(ARGV[1])) end
-next = string.format('%.0f', next)
-redis.call('SET', KEYS[1], next)
-return next`,
+local now = KEYS[2] and time[1] * 1000000 + time[2] or 0
+local own = tonumber(redis.call('GET', KEYS[1]) or '0')
+local all = tonumber(KEYS[2] and redis.call('GET', KEYS[2]) or '0')
+local next = ARGV[1] == '' and math.max(own + 1, all + 1, now) or math.max(own, tonumber(ARGV[1]))
+local text = string.format('%.0f', next)
+if KEYS[2] and next > all then redis.call('SET', KEYS[2], text) end
+if not KEYS[2] or redis.call('PTTL', KEYS[1]) == -1 or redis.call('GET', KEYS[3]) then
+  redis.call('SET', KEYS[1], text)
+else
+  local aheadMs = math.min(math.max(0, math.ceil((next - now) / 1000)), ${TOKEN_AHEAD_MS})
+  redis.call('SET', KEYS[1], text, 'PX', aheadMs + ${TOKEN_KEPT_MS})
+end
+return text`,
 };
 
 /** The scripts that work on lock keys. */

@@ -1,19 +1,17 @@
 /** Tests the Redis nodes as `lockedcron check` and `helm test` do. */
 import { randomUUID } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { describeHealth, type QuorumLock } from "../lock/index.ts";
 
 const LEASE_MS = 30_000;
 /** For Redis and DNS to start beside us, ms. */
 const WAIT_MS = 30_000;
-/** For the other nodes, when a majority is there, ms. */
-const SETTLE_MS = 5_000;
 
 /** Takes and releases a lock. @returns what was tested; @throws Error that says what is wrong */
 export async function testLock(lock: QuorumLock, prefix: string): Promise<string> {
   const health = await lock.ready(WAIT_MS);
   if (!health.quorum) throw new Error(describeHealth(health));
-  await findMistakes(lock);
+  // A majority works, and so hides the mistakes of the other nodes.
+  await lock.check();
   // A node that is slow for a moment is no mistake.
   const held = await lock.acquire(`${prefix}:check:${randomUUID()}`, {
     leaseMs: LEASE_MS,
@@ -21,19 +19,4 @@ export async function testLock(lock: QuorumLock, prefix: string): Promise<string
   });
   await held.release();
   return `acquired and released (${describeHealth(lock.health())})`;
-}
-
-/** A majority works, and so hides the mistakes of the other nodes. A name that DNS does not know yet gets some time. */
-async function findMistakes(lock: QuorumLock): Promise<void> {
-  const deadline = performance.now() + SETTLE_MS;
-  for (;;) {
-    try {
-      await lock.check();
-      return;
-    } catch (error) {
-      const unknown = /\b(ENOTFOUND|EAI_AGAIN)\b/.test((error as Error).message);
-      if (!unknown || performance.now() > deadline) throw error;
-      await sleep(SETTLE_MS / 10);
-    }
-  }
 }

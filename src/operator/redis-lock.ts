@@ -98,7 +98,7 @@ export function locksOf(lock: QuorumLock): Locks {
       return present({
         outcome: result.outcome,
         isValid: () => false,
-        holder: result.holder?.value,
+        holder: result.holder?.value ?? otherThan(value, result.perNode),
         stuck: isStuck(result.perNode) ? true : undefined,
       });
     },
@@ -114,6 +114,16 @@ export function locksOf(lock: QuorumLock): Locks {
       ),
     release: (key, value, leaseMs) => lock.release(key, value, leaseMs),
   };
+}
+
+/**
+ * A try ends as soon as it cannot win. The votes of replicas that try for the same run can then hide the majority of the holder.
+ * @returns a value on any node that is not of the run of `value`
+ */
+function otherThan(value: string, perNode: readonly NodeVerdict[]): string | undefined {
+  const [runId] = value.split("#");
+  const holders = perNode.flatMap((one) => (one.outcome === "held" ? [one.holder] : []));
+  return holders.find((holder) => !holder.startsWith(`${runId}#`));
 }
 
 /** Keys without a time to live are on so many nodes that no lock can get a majority until a person deletes them. */

@@ -51,7 +51,7 @@ const WAYS_OUT: Readonly<Record<string, string>> = {
 };
 
 type Found = Awaited<ReturnType<MarkStore["read"]>>;
-type Nodes = Pick<LockNodes, "nodes" | "allTried" | "started">;
+type Nodes = Pick<LockNodes, "nodes" | "contact">;
 
 export function createMarkStore(group: Nodes, log: Logger): MarkStore {
   const quorum = quorumOf(group.nodes.length);
@@ -59,7 +59,7 @@ export function createMarkStore(group: Nodes, log: Logger): MarkStore {
 
   const reads = inChunks<{ key: string; resolve(found: Found): void }>(async (calls) => {
     const keys = calls.map(({ key }) => key);
-    if (!group.allTried) await group.started();
+    await group.contact();
     const answers = await run(READ, keys, [], false);
     for (const [i, call] of calls.entries()) {
       const texts = answers.map((answer) => answer[i] ?? "").filter((text) => text !== "");

@@ -132,14 +132,16 @@ describe("extend", () => {
     }
   });
 
-  it("is lost when a majority forgot it: it does not vote itself back, and clears what is left", async () => {
+  it("is lost when a majority forgot it: it does not vote itself back, and deletes nothing", async () => {
     const lock = await bed.lock();
     const [key, value] = [freshKey(), freshValue()];
     await lock.tryAcquire(key, value, LEASE_MS);
     for (const server of bed.servers.slice(0, 3)) await server.command("DEL", key);
     const result = await lock.extend(key, value, LEASE_MS);
     expect(result).toMatchObject({ outcome: "lost", holder: null });
-    await bed.everywhere(key, null);
+    // Its answers come behind all that was sent before.
+    await lock.inspect(key);
+    expect(await bed.values(key)).toEqual([null, null, null, value, value]);
   });
 
   it("is lost to another holder, who is named and left alone", async () => {

@@ -62,16 +62,14 @@ describe("check", () => {
     }
   });
 
-  it("refuses a host that does not resolve and the same Redis twice, both in one", async () => {
+  it("refuses the same Redis twice, but not one host of three without an address", async () => {
     const [one] = urls();
     const error = await refusal([
       one!,
       one!.replace("127.0.0.1", "localhost"),
       "redis://no-such-host.invalid",
     ]);
-    expect(error.message).toMatch(
-      /nodes\[1\]: localhost:\d+ DUPLICATE.*nodes\[2\]: no-such-host\.invalid/,
-    );
+    expect(error.message).toMatch(/^nodes\[1\]: localhost:\d+ DUPLICATE[^;]*$/);
   });
 
   it("lets pass what is merely away, and says so", async () => {

@@ -226,7 +226,7 @@ describe("loss", () => {
     expect(held.isHeld()).toBe(false);
   });
 
-  it("is seen when a majority has another value, and what is left is cleared", async () => {
+  it("is seen when a majority has another value, and release() clears what is left", async () => {
     const time = new LockTime();
     const lock = await bed.lock(time);
     const key = freshKey();
@@ -239,6 +239,7 @@ describe("loss", () => {
     const error = await aborted(held.signal);
     expect(error.reason).toBe("taken");
     expect(error.perNode.some((v) => v.outcome === "held" && v.holder === "thief")).toBe(true);
+    expect(await held.release()).toBe("expired");
     await until(
       "cleared",
       () => bed.values(key),
@@ -251,11 +252,14 @@ describe("loss", () => {
     const lock = await bed.lock(time);
     const key = freshKey();
     const held = await lock.acquire(key, HELD);
+    await bed.everywhere(key, held.value);
     time.pass(LEASE_MS);
     await aborted(held.signal);
     expect(() => held.assertHeld()).toThrow(LockLostError);
+    await bed.all("DEL", key);
     await expect(held.extend(1_000)).rejects.toThrow(LockLostError);
-    await bed.everywhere(key, null);
+    await lock.inspect(key);
+    expect(new Set(await bed.values(key))).toEqual(new Set([null]));
   });
 
   it("a forced release takes the lock from its holder, who learns of it", async () => {
@@ -360,6 +364,7 @@ describe("multi", () => {
     await Promise.all(bed.servers.map((s) => s.command("DEL", b)));
     time.pass(LEASE_MS / 2);
     expect((await aborted(held.signal)).reason).toBe("taken");
+    expect(await held.release()).toBe("expired");
     await bed.everywhere(a, null);
   });
 

@@ -218,3 +218,41 @@ describe("a client of ioredis", () => {
     expect(() => parseNodes([client])).toThrow(/nodes\[0\]: is not a client of a master/);
   });
 });
+
+describe("another object", () => {
+  const secret = { password: "secret" };
+  class Client {
+    readonly options: object;
+    constructor(options: object) {
+      this.options = options;
+    }
+  }
+
+  it.each([
+    ["a client of the package redis", new Client({ ...secret, url: "redis://r1" })],
+    ["one with a socket", new Client({ ...secret, socket: { host: "r1", port: 6379 } })],
+    ["a client of a database", new Client({ ...secret, host: "postgres", port: 5432 })],
+    ["options without a server", { options: secret }],
+  ])("is not guessed at: %s", (_, client) => {
+    const { message } = refusal(() => parseNodes([client]));
+    expect(message).toMatch(/^nodes\[0\]: is not a client of ioredis.*give the URL/);
+    expect(message).not.toContain("secret");
+  });
+
+  it("with a URL is that server, whatever else it has", () => {
+    const node = { url: "redis://r1", options: secret };
+    expect(parseNodes([node])).toMatchObject([{ host: "r1", access: {} }]);
+  });
+
+  it.each([
+    [{ url: undefined }, "nodes[0].url: is missing"],
+    [{ url: 6379 }, 'nodes[0]: "6379" is not a URL'],
+    [{ sentinels: "redis://s1", masterName: "main" }, "nodes[0].sentinels: is not a list"],
+    [
+      { options: { host: "localhost", Connector: Client } },
+      "nodes[0]: is not a client of a master",
+    ],
+  ])("%j is refused", (node, text) => {
+    expect(refusal(() => parseNodes([node as never])).message).toContain(text);
+  });
+});

@@ -168,7 +168,7 @@ describe.concurrent.each(KINDS)("for all 32 subsets of nodes that are $name", ({
       await until(
         `the right traces after ${nodes.join()}`,
         async () => ours(await bed.values(key), value),
-        (number) => (outcome === "lost" ? number === 0 : number >= 3),
+        (number) => (outcome === "lost" ? number === 5 - nodes.length : number >= 3),
       );
     }
   });

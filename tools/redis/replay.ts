@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer } from "node:net";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 
 /** A server that has stopped in time: whatever it is asked, it says what a real one said to this question before. */
 export async function replay(
@@ -15,9 +15,14 @@ export async function replay(
   socket.destroy();
   const answer = said.slice(0, -"+PONG\r\n".length);
 
+  const clients = new Set<Socket>();
   const server = createServer((client) => {
+    clients.add(client);
     client.on("error", () => undefined);
-    client.on("data", () => client.write(answer));
+    // Several questions may come in one chunk. Each is an array, and so begins with a star.
+    client.on("data", (chunk) =>
+      client.write(answer.repeat(String(chunk).match(/^\*\d/gm)?.length ?? 0)),
+    );
   });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -25,6 +30,7 @@ export async function replay(
     url: `redis://127.0.0.1:${(server.address() as AddressInfo).port}`,
     async close() {
       server.close();
+      for (const client of clients) client.destroy();
       await once(server, "close");
     },
   };

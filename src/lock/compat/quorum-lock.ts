@@ -81,7 +81,7 @@ function open(given: QuorumLockOptions): QuorumLock {
     },
     // Programs may store these tokens in 32 bits.
     counter: (prefix) => ({
-      next: createCounter(group.nodes, group.nodeTimeoutMs, { prefix, byOne: true }),
+      next: createCounter(group, { prefix, byOne: true }),
     }),
     inspect: (key) => lock.inspect(key).catch(throwWithCode),
     forceRelease: (key) => lock.forceRelease(key).catch(throwWithCode),

@@ -17,6 +17,7 @@ import type {
 import type { Alarms } from "./alarms.ts";
 import { Handle, type LockHandle } from "./handle.ts";
 import { Hold, type HoldPort } from "./hold.ts";
+import { type Quarantine, watchQuarantine } from "./quarantine.ts";
 
 /** One key or several. Several are locked together or not at all. They share one deadline, and are lost together. */
 export type Keys = string | readonly string[];
@@ -29,7 +30,10 @@ export interface AcquireOptions {
   readonly leaseMs?: number;
   /** Renew the lock until it is released. Default: true when `leaseMs` is not given, and for `using`. */
   readonly autoRenew?: boolean;
-  /** How long to try while another client has the lock or no majority votes. Default: 15 s. 0: one try. */
+  /**
+   * How long to try while another client has the lock or no majority votes. 0: one try. Default: 15 s, and the time that new or
+   * restarted nodes need before they vote.
+   */
   readonly waitMs?: number;
   /** Delay between tries, milliseconds. The real delay is 50 % to 150 % of it, so that clients do not collide again. */
   readonly retryIntervalMs?: number;
@@ -54,17 +58,12 @@ export interface AcquireParts {
   readonly alarms: Alarms;
   readonly random: () => number;
   readonly observer?: LockObserver;
-  /** Users of a marker are on the nodes, so a quarantine is longer. */
-  readonly hasOthers?: () => boolean;
   /** For compat/: the value of the next try, and when renewals stop. */
   readonly nextValue?: () => string;
   readonly maxHoldMs?: number | undefined;
 }
 
-/** Long enough for new nodes, which do not vote for the first `maxLeaseMs` (default 10 s). */
 const DEFAULT_WAIT_MS = 15_000;
-/** The same beside users of a marker, where they do not vote for 30 s. */
-const LONG_WAIT_MS = 35_000;
 const DEFAULT_RETRY_MS = 100;
 /** When clients share the votes, each tries again after a random part of this time. So one of them is first. */
 const SPLIT_RETRY_MS = 20;
@@ -108,6 +107,8 @@ export async function acquireAll(
   for (const key of keys) checkEntry(key, "random", leaseMs);
 
   const wait: Wait = { keys, began: clock.monotonic(), tries: 0 };
+  const isDefaultWait = (options.waitMs ?? defaults.waitMs) === undefined;
+  let quarantine: Quarantine | undefined;
   let splits = 0;
   for (;;) {
     if (signal?.aborted === true) throw notAcquired(parts, wait, "aborted", signal.reason);
@@ -138,11 +139,9 @@ export async function acquireAll(
       await sleep(SPLIT_RETRY_MS * random());
       continue;
     }
-    const isLong =
-      (options.waitMs ?? defaults.waitMs) === undefined &&
-      result.outcome === "noQuorum" &&
-      parts.hasOthers?.() === true;
-    const leftMs = (isLong ? LONG_WAIT_MS : waitMs) - (clock.monotonic() - wait.began);
+    const waitedMs = clock.monotonic() - wait.began;
+    if (isDefaultWait) (quarantine ??= watchQuarantine()).saw(result, waitedMs);
+    const leftMs = waitMs + (quarantine?.waitedMs() ?? 0) - waitedMs;
     if (leftMs <= 0 || isClosed(result.perNode)) throw notAcquired(parts, wait, reasonOf(result));
     const pauseMs = Math.min(leftMs, retryIntervalMs * (0.5 + random()));
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);

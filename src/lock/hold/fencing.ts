@@ -1,7 +1,11 @@
 import { deferred } from "../deferred.ts";
-import type { LockNode } from "../node/node.ts";
+import { PROBE_KEY } from "../node/keys.ts";
+import type { LockNodes } from "../nodes.ts";
 import { quorumOf } from "../quorum.ts";
 import { scripts } from "../scripts.ts";
+
+/** KEYS[2] and KEYS[3] of the script `counter`. */
+const SHARED_KEYS = [`${PROBE_KEY}:token`, `${PROBE_KEY}:incarnation`];
 
 /**
  * A counter on a majority of the nodes. It never goes back while one node of the last majority keeps its data. If all lose them,
@@ -9,8 +13,7 @@ import { scripts } from "../scripts.ts";
  * With `byOne` it counts from 1 without the clocks, and only on nodes that vote.
  */
 export function createCounter(
-  nodes: readonly LockNode[],
-  timeoutMs: number,
+  { nodes, nodeTimeoutMs, contact }: Pick<LockNodes, "nodes" | "nodeTimeoutMs" | "contact">,
   { prefix = "fence:", byOne = false }: { prefix?: string | undefined; byOne?: boolean } = {},
 ): (key: string) => Promise<bigint> {
   const quorum = quorumOf(nodes.length);
@@ -21,10 +24,10 @@ export function createCounter(
     const answers: bigint[] = [];
     const timer = setTimeout(
       () => reject(new Error(`no fencing token: ${answers.length} of ${quorum} answers`)),
-      timeoutMs,
+      nodeTimeoutMs,
     );
-    const words = ["eval", scripts.counter.source, "1", prefix + key, least];
-    if (byOne) words.push("by one");
+    const keys = [prefix + key, ...(byOne ? [] : SHARED_KEYS)];
+    const words = ["eval", scripts.counter.source, String(keys.length), ...keys, least];
     for (const node of nodes) {
       if (byOne && node.exclusion() !== null) continue;
       node.call(words, (reply) => {
@@ -40,6 +43,7 @@ export function createCounter(
   }
 
   return async (key) => {
+    await contact();
     const token = await highest(key, "");
     // ORDER: before the token is returned. A later majority has at least one of these nodes, so it gives a larger token.
     await highest(key, String(token));

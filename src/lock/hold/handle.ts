@@ -7,7 +7,7 @@ export interface LockHandle extends AsyncDisposable {
   readonly keys: readonly string[];
   /** The value that the nodes store. Any process that knows it can renew and release the lock. */
   readonly value: string;
-  /** Aborts with a LockLostError when the lock is lost, at the local deadline. Does not abort at a release. */
+  /** Aborts with a LockLostError when the lock is lost, at the local deadline. Each read checks the deadline. Does not abort at a release. */
   readonly signal: AbortSignal;
   /** Milliseconds; 0 when the lock is not held. Check it before each effect, and again after each pause. */
   remainingMs(): number;
@@ -27,7 +27,10 @@ export interface LockHandle extends AsyncDisposable {
    * @throws LockLostError when the lock is lost, or this handle was released
    */
   reenter(): LockHandle;
-  /** Does not throw for a lost lock. While another handle of the lock is open, it ends only this one, and says `released`. */
+  /**
+   * Does not throw for a lost lock, and deletes nothing after the deadline. While another handle of the lock is open, it ends only
+   * this one, and says `released`.
+   */
   release(): Promise<ReleaseResult["outcome"]>;
 }
 

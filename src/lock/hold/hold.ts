@@ -13,6 +13,7 @@ import type {
 } from "../types.ts";
 import { elapsedSince, type Stamp, stampOf } from "../validity.ts";
 import type { Alarm, Alarms } from "./alarms.ts";
+import { checkBeforeReads } from "./signal.ts";
 
 /** The functions of the quorum lock that a hold needs. */
 export interface HoldPort {
@@ -43,6 +44,9 @@ const RETRY_SHARE = 1 / 15;
 /**
  * Keys that are held under one value. Once lost or released, a hold stays so. A class, because there is one for each lock,
  * and closures would be created each time.
+ *
+ * RULE: only `release` deletes a key, and only while its grant is valid. Afterwards the value may be that of another process,
+ * which was given it and has renewed the lock.
  */
 export class Hold {
   readonly keys: readonly string[];
@@ -78,10 +82,9 @@ export class Hold {
   }
 
   get signal(): AbortSignal {
-    // After a long turn of the event loop the caller must not have to wait for the alarm.
-    if (this.#state === "held" && this.#leftMs() <= 0) this.#lose("deadline");
     if (this.#aborter === undefined) {
       this.#aborter = new AbortController();
+      checkBeforeReads(this.#aborter.signal, () => this.#checkDeadline());
       if (this.#state !== "held" && this.#state !== "released") {
         this.#aborter.abort(this.#lostError(this.#state));
       }
@@ -98,10 +101,8 @@ export class Hold {
   }
 
   assertHeld(): void {
-    if (this.isHeld()) return;
-    const reason = this.#state === "held" ? "deadline" : this.#state;
-    if (this.#state === "held") this.#lose(reason);
-    throw this.#lostError(reason);
+    this.#checkDeadline();
+    if (this.#state !== "held") throw this.#lostError(this.#state);
   }
 
   async extend(leaseMs: number): Promise<void> {
@@ -140,18 +141,21 @@ export class Hold {
     return this.#grants.reduce((least, grant) => Math.min(least, grant.remainingMs()), Infinity);
   }
 
+  /** After a long turn of the event loop, the alarm has not rung yet. */
+  #checkDeadline(): void {
+    if (this.#state !== "held" || this.#leftMs() > 0) return;
+    const { maxHoldMs = Infinity } = this.#options;
+    // Only compat/ gives `maxHoldMs`, and only its types have this reason.
+    this.#lose(this.#heldMs() >= maxHoldMs ? ("maxHold" as LockLostReason) : "deadline");
+  }
+
   /** Ends the hold at its deadline, renews it when it is time, and sets the alarm for the next look. */
   #watch(): void {
+    this.#checkDeadline();
     if (this.#state !== "held") return;
     const { autoRenew, alarms, maxHoldMs } = this.#options;
-    const leftMs = this.#leftMs();
     const isEnough = maxHoldMs !== undefined && this.#heldMs() >= maxHoldMs;
-    if (leftMs <= 0) {
-      // Only compat/ gives `maxHoldMs`, and only its types have this reason.
-      this.#lose(isEnough ? ("maxHold" as LockLostReason) : "deadline");
-      return;
-    }
-    let wakeMs = Math.min(leftMs, LOOK_MS);
+    let wakeMs = Math.min(this.#leftMs(), LOOK_MS);
     if (autoRenew && !isEnough && !this.#renewing) {
       const dueMs = this.#renewAt - this.#heldMs();
       // ORDER: after the check of the deadline. A process that slept must not renew a lock that others may hold now.
@@ -190,32 +194,23 @@ export class Hold {
       this.#renewing = false;
     });
     // The lock was released or ran out before the answers came. Then they do not matter.
+    this.#checkDeadline();
     if (this.#state !== "held") return false;
-    if (this.#leftMs() <= 0) {
-      this.#lose("deadline");
-      return false;
-    }
     const failed = results.find(({ outcome }) => outcome !== "renewed");
     this.#lastVerdicts = (failed ?? results[0])?.perNode ?? [];
-    if (results.some(({ outcome }) => outcome === "lost")) {
-      this.#lose("taken");
-      return false;
-    }
     // The nodes never shorten a lease, so a longer grant is still true. A key that was not renewed keeps its old grant, too.
     this.#grants = this.#grants.map((grant, i) => {
       const result = results[i];
       if (result?.outcome !== "renewed") return grant;
       return result.grant.remainingMs() > grant.remainingMs() ? result.grant : grant;
     });
+    if (results.some(({ outcome }) => outcome === "lost")) this.#lose("taken");
     return failed === undefined;
   }
 
   #lose(reason: LockLostReason): void {
     this.#end(reason);
     this.#aborter?.abort(this.#lostError(reason));
-    // What is left of the lock on a node that hung would only block the next holder.
-    const { port } = this.#options;
-    for (const key of this.keys) void port.release(key, this.value, this.#longestMs);
     this.#report(reason);
   }
 
@@ -236,19 +231,27 @@ export class Hold {
   }
 
   async #releaseAll(): Promise<ReleaseResult["outcome"]> {
-    if (this.#state !== "held") return "expired";
-    const isLate = this.#leftMs() <= 0;
-    this.#end("released");
-    this.#report(isLate ? "deadline" : "released");
     const { port } = this.#options;
-    const [only] = this.keys;
+    const release = ({ key }: Grant): Promise<ReleaseResult> =>
+      port.release(key, this.value, this.#longestMs);
+    const valid = this.#grants.filter((grant) => grant.isValid());
+    const isWhole = this.#state === "held" && valid.length === this.#grants.length;
+    if (this.#state === "held") {
+      this.#end("released");
+      this.#report(isWhole ? "released" : "deadline");
+    }
+    if (!isWhole) {
+      for (const grant of valid) void release(grant);
+      return "expired";
+    }
+    const [only] = valid;
     // A single key needs no Promise.all, which matters for speed.
     const results =
-      only !== undefined && this.keys.length === 1
-        ? [await port.release(only, this.value, this.#longestMs)]
-        : await Promise.all(this.keys.map((key) => port.release(key, this.value, this.#longestMs)));
+      only !== undefined && valid.length === 1
+        ? [await release(only)]
+        : await Promise.all(valid.map(release));
     const outcomes = results.map(({ outcome }) => outcome);
     if (outcomes.includes("unknown")) return "unknown";
-    return isLate || outcomes.includes("expired") ? "expired" : "released";
+    return outcomes.includes("expired") ? "expired" : "released";
   }
 }

@@ -5,10 +5,11 @@ import type { NodeConfig } from "../options/node-config.ts";
 import { scripts } from "../scripts.ts";
 import type { NodeFacts } from "../types.ts";
 import { type Stamp, stampOf } from "../validity.ts";
-import { dial, type DialOptions, type Line } from "./dial.ts";
+import { dial, type DialOptions, discard, type Line } from "./dial.ts";
 import { parseInfo } from "./facts.ts";
 import { NodeError, replyReason } from "./reasons.ts";
-import { locateMaster, type Master } from "./sentinel.ts";
+import { connectSentinels, type Locator, type Master } from "./sentinel.ts";
+import type { Limit } from "./within.ts";
 
 /** A connection to a master that accepts our login and runs our scripts. */
 export interface ReadyClient extends Line {
@@ -85,22 +86,45 @@ async function greet(
   return facts;
 }
 
-/** Where the node's master is now. @throws NodeError */
-export async function locate(config: NodeConfig, options: DialOptions): Promise<Master> {
-  const { host, port, sentinel } = config;
-  return sentinel === undefined ? { host, port, epoch: "-" } : locateMaster(sentinel, options);
+export function locatorOf({ host, port, sentinel }: NodeConfig): Locator {
+  if (sentinel !== undefined) return connectSentinels(sentinel);
+  return { locate: () => Promise.resolve({ host, port, epoch: "-" }), close: () => undefined };
 }
 
-/** Finds, connects, logs in and checks one node. @throws NodeError without secrets */
+/** After a connection has ended, DNS has so long to answer before the address of that connection is tried, ms. */
+const LAST_ADDRESS_AFTER_MS = 250;
+
+/**
+ * Finds, connects, logs in and checks one node.
+ * @param last the connection that has just ended
+ * @throws NodeError without secrets
+ */
 export async function connectClient(
   config: NodeConfig,
   context: ClientContext,
-  options: DialOptions,
+  locator: Locator,
+  limit: Limit,
+  last: ReadyClient | undefined,
 ): Promise<ReadyClient> {
   const sought = stampOf(context.clock);
-  const master = await locate(config, options);
-  const { line, greeting } = await dial(master, config.access, options, (client) =>
-    greet(client, config, context),
-  );
-  return { ...line, facts: greeting, master, sought };
+  const master = await locator.locate(limit);
+
+  async function connect(how: Omit<DialOptions, keyof Limit>): Promise<ReadyClient> {
+    const { line, greeting } = await dial(master, config.access, { ...limit, ...how }, (client) =>
+      greet(client, config, context),
+    );
+    return { ...line, facts: greeting, master, sought };
+  }
+
+  if (last?.master.host !== master.host) return connect({});
+  try {
+    return await connect({ lookUpMs: LAST_ADDRESS_AFTER_MS });
+  } catch (error) {
+    if ((error as NodeError).code !== "EAI_AGAIN") throw error;
+    const ready = await connect({ addresses: last.addresses });
+    // Only DNS can say that another server has the name now.
+    if (ready.facts.runId === last.facts.runId) return ready;
+    discard(ready.client);
+    throw error;
+  }
 }

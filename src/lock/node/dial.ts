@@ -2,18 +2,22 @@ import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { Redis } from "ioredis";
-import { deferred } from "../deferred.ts";
 import type { Login } from "../options/options.ts";
-import { CLOSED, failureOf, NodeError, type NodeFailure } from "./reasons.ts";
+import { connectorTo } from "./connector.ts";
+import { type Addresses, addressesOf, LOOK_UP_MS } from "./look-up.ts";
+import { failureOf, NodeError, type NodeFailure } from "./reasons.ts";
+import { type Limit, within } from "./within.ts";
 
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
 }
 
-export interface DialOptions {
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal;
+/** `timeoutMs` begins after the look-up of the name. */
+export interface DialOptions extends Limit {
+  readonly lookUpMs?: number;
+  /** In place of a look-up. */
+  readonly addresses?: Addresses | undefined;
 }
 
 /** A TCP connection that is logged in. */
@@ -21,23 +25,28 @@ export interface Line {
   readonly client: Redis;
   /** Describes an error of this connection without the password. */
   readonly explain: (error: unknown) => NodeFailure;
+  /** What its name led to; undefined without a look-up. */
+  readonly addresses: Addresses | undefined;
 }
 
 /**
  * ioredis only carries commands. One client is one TCP connection and is never used again after it. So a call without an
  * answer is known to be unknown, and nothing is queued, resent or executed later (docs/design/lock.md).
  */
-function createClient(endpoint: Endpoint, login: Login, connectTimeoutMs: number): Redis {
+function createClient(
+  { host, port }: Endpoint,
+  given: ConnectionOptions | undefined,
+  addresses: Addresses | undefined,
+): Redis {
   // An IP address has no server name (RFC 6066, section 3).
-  const named = isIP(endpoint.host) === 0 ? { servername: endpoint.host } : {};
-  const tls = tlsOf(login);
+  const tls = given && { ...(isIP(host) === 0 && { servername: host }), ...given };
   return new Redis({
-    host: endpoint.host,
-    port: endpoint.port,
-    ...(tls !== undefined && { tls: { ...named, ...tls } }),
+    host,
+    port,
+    ...(tls !== undefined && { tls }),
+    Connector: connectorTo({ host, port, tls, addresses }),
     lazyConnect: true,
-    connectTimeout: connectTimeoutMs,
-    disconnectTimeout: 0,
+    connectTimeout: 0,
     noDelay: true,
     // Never send a command twice: a SET that arrives late is a vote for a lock without a holder.
     retryStrategy: null,
@@ -87,32 +96,32 @@ async function logIn(client: Redis, username: string | undefined, password: stri
   }
 }
 
-/** The result of `work`. @throws NodeError as soon as the time is over or the signal aborts */
-async function within<T>(work: Promise<T>, signal: AbortSignal, timeoutMs = Infinity): Promise<T> {
-  const over = deferred<never>();
-  const onAbort = () => over.reject(new NodeError(CLOSED.reason, CLOSED.message));
-  const onTimeout = () => over.reject(new NodeError("TIMEOUT", `no answer within ${timeoutMs} ms`));
-  const timer = timeoutMs === Infinity ? undefined : setTimeout(onTimeout, timeoutMs);
-  signal.addEventListener("abort", onAbort);
-  if (signal.aborted) onAbort();
-  try {
-    return await Promise.race([work, over.promise]);
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener("abort", onAbort);
-  }
+/** @throws NodeError */
+async function lookUp(
+  endpoint: Endpoint,
+  tls: ConnectionOptions | undefined,
+  { lookUpMs = LOOK_UP_MS, signal }: DialOptions,
+): Promise<Addresses | undefined> {
+  const host = tls?.host ?? endpoint.host;
+  if (isIP(host) !== 0 || tls?.lookup !== undefined) return undefined;
+  return addressesOf(host, { timeoutMs: lookUpMs, signal }).catch((error: unknown) => {
+    const { reason, message } = failureOf(error, []);
+    throw new NodeError(reason, message);
+  });
 }
 
 /** Connects, logs in and runs `greet`, all within the time. @throws NodeError without secrets */
 export async function dial<T>(
   endpoint: Endpoint,
   login: Login,
-  { timeoutMs, signal }: DialOptions,
+  options: DialOptions,
   greet: (client: Redis) => Promise<T>,
 ): Promise<{ readonly line: Line; readonly greeting: T }> {
   const password = await passwordOf(login);
   const explain = (error: unknown) => failureOf(error, password === undefined ? [] : [password]);
-  const client = createClient(endpoint, login, timeoutMs);
+  const tls = tlsOf(login);
+  const addresses = options.addresses ?? (await lookUp(endpoint, tls, options));
+  const client = createClient(endpoint, tls, addresses);
   let firstError: unknown;
   client.on("error", (error: unknown) => {
     firstError ??= error;
@@ -123,7 +132,7 @@ export async function dial<T>(
     return greet(client);
   };
   try {
-    return { line: { client, explain }, greeting: await within(connect(), signal, timeoutMs) };
+    return { line: { client, explain, addresses }, greeting: await within(connect(), options) };
   } catch (error) {
     discard(client);
     // connect() only says "Connection is closed."; the event before it has the cause.

@@ -1,15 +1,17 @@
+import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { deferred } from "../deferred.ts";
+import { type Deferred, deferred } from "../deferred.ts";
 import type { NodeConfig } from "../options/node-config.ts";
-import { connectClient, type ReadyClient } from "./client.ts";
+import { connectClient, locatorOf, type ReadyClient } from "./client.ts";
 import { Connection } from "./connection.ts";
 import type { NodeContext } from "./context.ts";
 import { discard } from "./dial.ts";
 import type { PendingDeletes } from "./pending-deletes.ts";
 import { CLOSED, type NodeError, type NodeFailure } from "./reasons.ts";
 import { keepSeat, type SeatKeeper } from "./seat.ts";
+import type { Locator } from "./sentinel.ts";
 import type { NodeState } from "./state.ts";
-import { watchServer } from "./watch.ts";
+import { type Watch, watchServer } from "./watch.ts";
 
 /** The connection to one node. It is opened again whenever it ends. */
 export interface Link {
@@ -17,6 +19,8 @@ export interface Link {
   readonly connection: Connection | undefined;
   /** The first attempt to connect has failed, or the server has answered about our seat. */
   readonly tried: Promise<void>;
+  /** Resolves when the server has answered once more, or the next attempt to connect is over. */
+  refresh(): Promise<void>;
   /** Another node has news. Asks for our seat again if we may get it now. */
   recheck(): void;
   close(): Promise<void>;
@@ -26,10 +30,23 @@ export interface Link {
 interface Current {
   connection: Connection | undefined;
   seat: SeatKeeper | undefined;
+  watch: Watch | undefined;
+  /** Resolves when the next attempt to connect is over. Only there while `refresh` waits for it. */
+  attempt: Deferred<void> | undefined;
   /** The server process that was connected last. */
   runId: string | undefined;
   /** It does not vote before this time, monotonic, ms. */
   notBefore: number;
+}
+
+/** What stays the same for all connections to a node. */
+interface Parts {
+  readonly config: NodeConfig;
+  readonly context: NodeContext;
+  readonly state: NodeState;
+  readonly deletes: PendingDeletes;
+  readonly locator: Locator;
+  readonly signal: AbortSignal;
 }
 
 const FIRST_DELAY_MS = 50;
@@ -49,10 +66,15 @@ export function keepConnected(
   const { nodeTimeoutMs, reconnectMaxMs, random, nodeList, onNews } = context;
   const closing = new AbortController();
   const { signal } = closing;
+  // Each open question to a sentinel listens.
+  setMaxListeners(0, signal);
+  const locator = locatorOf(config);
   const tried = deferred();
   const current: Current = {
     connection: undefined,
     seat: undefined,
+    watch: undefined,
+    attempt: undefined,
     runId: undefined,
     notBefore: 0,
   };
@@ -60,21 +82,24 @@ export function keepConnected(
   async function connectAgainAndAgain(): Promise<void> {
     let delayMs = FIRST_DELAY_MS;
     let timeouts = CONNECT_TIMEOUTS;
+    let last: ReadyClient | undefined;
     while (!signal.aborted) {
       let why: NodeFailure;
       try {
-        const dialing = { timeoutMs: nodeTimeoutMs * timeouts, signal };
-        const ready = await connectClient(config, context, dialing);
+        const limit = { timeoutMs: nodeTimeoutMs * timeouts, signal };
+        last = await connectClient(config, context, locator, limit, last);
         // close() may have come too early to find the connection.
-        if (signal.aborted) discard(ready.client);
+        if (signal.aborted) discard(last.client);
         delayMs = FIRST_DELAY_MS;
         timeouts = CONNECT_TIMEOUTS;
         why = signal.aborted
           ? CLOSED
-          : await serve(ready, current, config, context, state, deletes, signal);
+          : await serve(last, current, { config, context, state, deletes, locator, signal });
       } catch (error) {
         const { code, message } = error as NodeError;
         why = { reason: code, message };
+        last = undefined;
+        endAttempt(current);
       }
       if (signal.aborted) return;
       if (why.reason === "TIMEOUT") timeouts = Math.min(timeouts * 2, MAX_CONNECT_TIMEOUTS);
@@ -94,27 +119,35 @@ export function keepConnected(
       return current.connection;
     },
     tried: tried.promise,
+    async refresh() {
+      if (signal.aborted) return;
+      const { promise } = (current.attempt ??= deferred());
+      await Promise.race([promise, current.watch?.refresh() ?? promise]);
+    },
     recheck() {
       if (current.seat?.recheck() === true) tried.resolve();
     },
     async close() {
       closing.abort();
       current.connection?.close(CLOSED);
+      locator.close();
       await running;
+      endAttempt(current);
       tried.resolve();
     },
   };
+}
+
+function endAttempt(current: Current): void {
+  current.attempt?.resolve();
+  current.attempt = undefined;
 }
 
 /** Uses one connection until it ends. @returns why it ended */
 async function serve(
   ready: ReadyClient,
   current: Current,
-  config: NodeConfig,
-  context: NodeContext,
-  state: NodeState,
-  deletes: PendingDeletes,
-  signal: AbortSignal,
+  { config, context, state, deletes, locator, signal }: Parts,
 ): Promise<NodeFailure> {
   const { clock, waitMs, nodeTimeoutMs } = context;
   const { runId } = ready.facts;
@@ -135,11 +168,13 @@ async function serve(
   Object.assign(current, { connection, seat, runId });
   deletes.connected(isSame);
   await seat.look();
-  const dialing = { timeoutMs: nodeTimeoutMs * CONNECT_TIMEOUTS, signal };
-  const stop = watchServer(connection, ready, state, config, context, dialing, look);
+  const locate = () => locator.locate({ timeoutMs: nodeTimeoutMs * CONNECT_TIMEOUTS, signal });
+  const watch = watchServer(connection, ready, state, config, context, locate, look);
+  current.watch = watch;
+  endAttempt(current);
   const end = await connection.ended;
-  stop();
-  Object.assign(current, { connection: undefined, seat: undefined });
+  watch.stop();
+  Object.assign(current, { connection: undefined, seat: undefined, watch: undefined });
   deletes.orphaned(end.orphans);
   return end;
 }

@@ -30,6 +30,8 @@ export interface LockNode extends Pick<NodeState, "exclusion" | "health"> {
   recheck(): void;
   /** The first attempt to connect has failed, or the server has answered about our seat. */
   readonly tried: Promise<void>;
+  /** Resolves when the server has answered once more, or the next attempt to connect is over. */
+  refresh(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -72,6 +74,7 @@ export function createNode(config: NodeConfig, context: NodeContext): LockNode {
       link.recheck();
     },
     tried: link.tried,
+    refresh: link.refresh,
     async close() {
       state.close();
       await link.close();

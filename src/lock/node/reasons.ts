@@ -19,9 +19,12 @@ export function isClosed(nodes: readonly (NodeVerdict | NodeHealth)[]): boolean 
   return nodes.some((node) => "reason" in node && node.reason === CLOSED.reason);
 }
 
+/** A wrong name, or that of a pod which is away, or DNS is. */
+export const NO_ADDRESS = /^(ENOTFOUND|EAI_AGAIN)$/;
+
 /** Reasons that need another configuration, of this process or of the node. Waiting does not help. */
 export const MISCONFIGURED =
-  /^(CLUSTER|READONLY|PROTOCOL|NOPERM|NOAUTH|WRONGPASS|NOCOMMAND|PASSWORDFILE|TLSFILE|NOMASTER|EVICTION|DUPLICATE|NODELIST|NOREPLICAS|ENOTFOUND|EAI_AGAIN|ERR_(TLS|SSL)_\w+|\w*(CERT|SELF_SIGNED)\w*)$/;
+  /^(CLUSTER|READONLY|PROTOCOL|NOPERM|NOAUTH|WRONGPASS|NOCOMMAND|PASSWORDFILE|TLSFILE|NOMASTER|EVICTION|DUPLICATE|NODELIST|NOREPLICAS|ERR_(TLS|SSL)_\w+|\w*(CERT|SELF_SIGNED)\w*)$/;
 
 /** Redis errors that do not start with a useful code. */
 const BY_TEXT: readonly (readonly [RegExp, NodeReason])[] = [

@@ -1,8 +1,9 @@
 import { deferred } from "../deferred.ts";
 import type { Login } from "../options/options.ts";
 import { quorumOf } from "../quorum.ts";
-import { dial, type DialOptions, discard, type Endpoint } from "./dial.ts";
+import { dial, discard, type Endpoint, type Line } from "./dial.ts";
 import { NodeError } from "./reasons.ts";
+import { type Limit, within } from "./within.ts";
 
 /** A master that Redis Sentinel manages. It is one node, wherever it runs at the moment. */
 export interface SentinelTarget {
@@ -25,6 +26,13 @@ export interface Master extends Endpoint {
  */
 export const TRUST_MS = 5_000;
 
+/** Finds the master of one node, again and again. */
+export interface Locator {
+  /** @throws NodeError NOMASTER when the sentinels do not know the name, SENTINEL when no majority agrees */
+  locate(limit: Limit): Promise<Master>;
+  close(): void;
+}
+
 /** These errors need another configuration, ours or that of the sentinels. */
 const REFUSED = /^(WRONGPASS|NOAUTH|NOPERM|PASSWORDFILE|TLSFILE)$/;
 
@@ -42,27 +50,75 @@ function masterOf(answer: unknown): Master | undefined {
   return { host, port, epoch: field("config-epoch") ?? "0" };
 }
 
-async function ask(
-  sentinel: Endpoint,
-  target: SentinelTarget,
-  options: DialOptions,
-): Promise<Master> {
-  const { line, greeting } = await dial(sentinel, target.access, options, (client) =>
-    client.call("SENTINEL", "MASTER", target.masterName),
-  );
-  discard(line.client);
-  const master = masterOf(greeting);
-  if (master === undefined) throw new NodeError("SENTINEL", "it names no master at the moment");
-  return master;
+interface Sentinel {
+  /** ORDER: each call sends its own question, because TRUST_MS counts from before the call. */
+  ask(limit: Limit): Promise<Master>;
+  close(): void;
+}
+
+/** The connection stays open, so that a master is confirmed without DNS. */
+function connectSentinel(endpoint: Endpoint, { access, masterName }: SentinelTarget): Sentinel {
+  let open: Line | undefined;
+  let opening: Promise<Line> | undefined;
+  const question = (client: Line["client"]): Promise<unknown> =>
+    client.call("SENTINEL", "MASTER", masterName);
+
+  async function connect(limit: Limit): Promise<Line> {
+    try {
+      // Some refusals, as of a client certificate, come only with the first command.
+      const { line } = await dial(endpoint, access, limit, question);
+      // close() may have come too early to find the connection.
+      if (limit.signal.aborted) discard(line.client);
+      open = line;
+      return line;
+    } finally {
+      opening = undefined;
+    }
+  }
+
+  async function call(line: Line, limit: Limit): Promise<unknown> {
+    try {
+      return await within(question(line.client), limit);
+    } catch (error) {
+      discard(line.client);
+      if (open === line) open = undefined;
+      const { reason, message } = line.explain(error);
+      throw new NodeError(reason, message);
+    }
+  }
+
+  return {
+    async ask(limit) {
+      // A sentinel that is slow for a moment keeps its connection. If that has ended, a new one may work.
+      const patient = { ...limit, timeoutMs: Math.max(limit.timeoutMs, TRUST_MS) };
+      const answer =
+        (open && (await call(open, patient).catch(() => undefined))) ??
+        (await call(open ?? (await (opening ??= connect(limit))), limit));
+      const master = masterOf(answer);
+      if (master !== undefined) return master;
+      throw new NodeError("SENTINEL", "it names no master at the moment");
+    },
+    close: () => open && discard(open.client),
+  };
+}
+
+export function connectSentinels(target: SentinelTarget): Locator {
+  const sentinels = target.sentinels.map((endpoint) => connectSentinel(endpoint, target));
+  return {
+    locate: (limit) => masterOfMajority(sentinels, target, limit),
+    close: () => sentinels.forEach((sentinel) => sentinel.close()),
+  };
 }
 
 /**
- * The master that a majority of the sentinels names. Two majorities have a common sentinel, and a sentinel does not return to
- * an older epoch. So once a new master was found here, no client finds the old one again.
- * @throws NodeError NOMASTER when they do not know the name, SENTINEL when no majority agrees
+ * Two majorities have a common sentinel, and a sentinel does not return to an older epoch. So once a new master was found here,
+ * no client finds the old one again.
  */
-export async function locateMaster(target: SentinelTarget, options: DialOptions): Promise<Master> {
-  const { sentinels, natMap } = target;
+function masterOfMajority(
+  sentinels: readonly Sentinel[],
+  target: SentinelTarget,
+  limit: Limit,
+): Promise<Master> {
   const { promise, resolve, reject } = deferred<Master>();
   const votes = new Map<string, number>();
   const errors: NodeError[] = [];
@@ -72,13 +128,14 @@ export async function locateMaster(target: SentinelTarget, options: DialOptions)
     if (open === 0) reject(noMaster(target, errors, votes.size > 0));
   };
   for (const [i, sentinel] of sentinels.entries()) {
-    ask(sentinel, target, options)
+    sentinel
+      .ask(limit)
       .then(
         (master) => {
           const name = `${master.host}:${master.port} ${master.epoch}`;
           const count = (votes.get(name) ?? 0) + 1;
           votes.set(name, count);
-          if (count >= quorumOf(sentinels.length)) resolve(reachable(master, natMap));
+          if (count >= quorumOf(sentinels.length)) resolve(reachable(master, target.natMap));
         },
         (error: unknown) => {
           errors[i] = error as NodeError;

@@ -1,17 +1,22 @@
 import type { NodeConfig } from "../options/node-config.ts";
 import { stampOf } from "../validity.ts";
-import { locate, type ReadyClient } from "./client.ts";
+import type { ReadyClient } from "./client.ts";
 import type { Connection } from "./connection.ts";
 import type { NodeContext } from "./context.ts";
-import type { DialOptions } from "./dial.ts";
 import { clockOffset, parseInfo } from "./facts.ts";
 import type { NodeError } from "./reasons.ts";
+import type { Master } from "./sentinel.ts";
 import type { NodeState } from "./state.ts";
+
+export interface Watch {
+  /** Asks the server, and its sentinels, now. Resolves when they have answered; never if the connection ends first. */
+  refresh(): Promise<void>;
+  stop(): void;
+}
 
 /**
  * Looks at a connected server again and again, and closes the connection when it is not the master any more.
  * @param lookAtSeat asks the server for its seat
- * @returns the function that ends this
  */
 export function watchServer(
   connection: Connection,
@@ -19,9 +24,11 @@ export function watchServer(
   state: NodeState,
   config: NodeConfig,
   { clock, every, factsMs, heartbeatMs }: NodeContext,
-  dialing: DialOptions,
+  locate: () => Promise<Master>,
   lookAtSeat: () => void,
-): () => void {
+): Watch {
+  let isStopped = false;
+
   /** Reads INFO and TIME: memory, policy and clock. */
   function readFacts(): void {
     connection.call(["info"], (reply) => {
@@ -42,21 +49,19 @@ export function watchServer(
   }
 
   /** Leaves a master that Sentinel has replaced, even if it still answers: its votes will be lost. */
-  function askSentinel(): void {
+  async function checkMaster(): Promise<void> {
     const asked = stampOf(clock);
-    locate(config, dialing).then(
-      ({ host, port, epoch }) => {
-        if (host === master.host && port === master.port && epoch === master.epoch) {
-          state.confirmed(asked);
-          return;
-        }
-        const message = `Sentinel has replaced it by ${host}:${port}`;
-        connection.close({ reason: "FAILOVER", message });
-      },
-      () => state.recheck(),
-    );
+    const found = await locate().catch(() => undefined);
+    if (isStopped) return;
+    if (found === undefined) state.recheck();
+    else if (isSame(found, master)) state.confirmed(asked);
+    else {
+      const message = `Sentinel has replaced it by ${found.host}:${found.port}`;
+      connection.close({ reason: "FAILOVER", message });
+    }
   }
 
+  const askSentinel = (): void => void checkMaster();
   const lookIfNotUp = () => {
     if (state.health().state !== "up") lookAtSeat();
   };
@@ -67,7 +72,19 @@ export function watchServer(
     ...(config.sentinel === undefined ? [] : [every(heartbeatMs, askSentinel)]),
   ];
   readFacts();
-  return () => {
-    for (const end of watches) end();
+  // Slow look-ups may have used up the time for which the sentinels' last answer counts.
+  if (config.sentinel !== undefined) askSentinel();
+  return {
+    async refresh() {
+      if (config.sentinel !== undefined) await checkMaster();
+      await new Promise((resolve) => connection.call(["ping"], resolve));
+    },
+    stop() {
+      isStopped = true;
+      for (const end of watches) end();
+    },
   };
 }
+
+const isSame = (a: Master, b: Master): boolean =>
+  a.host === b.host && a.port === b.port && a.epoch === b.epoch;

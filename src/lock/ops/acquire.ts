@@ -38,10 +38,13 @@ export function acquireOnce(
         resolve({ outcome: "acquired", grant, perNode });
         return;
       }
-      const undo = requestOf("release", entry);
-      nodes.slice(0, asked).forEach((node, i) => {
-        if (isNewVote(perNode[i])) node.erase(undo, undefined, true);
-      });
+      // A value that was there before is also that of a holder, who may count on each node that has it.
+      if (!perNode.some((verdict) => "mine" in verdict)) {
+        const undo = requestOf("release", entry);
+        nodes.slice(0, asked).forEach((node, i) => {
+          if (isNewVote(perNode[i])) node.erase(undo, undefined, true);
+        });
+      }
       if (decision === "held") {
         resolve({ outcome: "held", holder: holderOf(perNode), perNode });
         return;
@@ -59,6 +62,5 @@ export function acquireOnce(
  * is still on its way.
  */
 function isNewVote(verdict: NodeVerdict | undefined): boolean {
-  if (verdict?.outcome === "yes") return verdict.mine !== true;
-  return verdict?.outcome === "unknown";
+  return verdict?.outcome === "yes" || verdict?.outcome === "unknown";
 }

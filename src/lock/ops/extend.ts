@@ -84,7 +84,6 @@ export function extendOnce(
         if (!released) for (const node of without) heal(node, entry);
         resolve({ outcome: "renewed", grant, perNode });
       } else if (decision === "gone") {
-        eraseRest(nodes, perNode, entry);
         resolve({ outcome: "lost", holder: holderOf(perNode), perNode });
       } else {
         const reason = decision === "present" ? "tooSlow" : "nodes";
@@ -93,17 +92,4 @@ export function extendOnce(
     },
   );
   return promise;
-}
-
-/** The lock is lost for good, so what is left of it would only block the next holder. */
-function eraseRest(
-  nodes: readonly LockNode[],
-  perNode: readonly NodeVerdict[],
-  entry: LockEntry,
-): void {
-  const mayHaveIt = ["yes", "unknown", "quarantined", "unsafe"];
-  const undo = requestOf("release", entry);
-  nodes.forEach((node, i) => {
-    if (mayHaveIt.includes(perNode[i]?.outcome ?? "")) node.erase(undo);
-  });
 }

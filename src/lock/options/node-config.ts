@@ -72,17 +72,41 @@ function parseNode(input: QuorumLockOptions["nodes"][number], field: string): No
     const text = `is ${String(input)}, not a Redis URL; is an environment variable missing?`;
     throw new LockConfigError(field, text);
   }
-  if ("options" in input) return parseNode(ofClient(input, field), field);
+  if (isIoredis(input)) return parseNode(ofClient(input, field), field);
   if ("sentinels" in input) return parseSentinel(input, field);
-  if ("url" in input) return parseStandalone(input, field);
+  if ("url" in input && input.url !== undefined) return parseStandalone(input, field);
+  if ("options" in input || "connect" in input) {
+    const text =
+      "is not a client of ioredis, and the lock cannot read the address of other clients, such as those of the package redis; give the URL of its server, as in redis://host:port";
+    throw new LockConfigError(field, text);
+  }
   throw new LockConfigError(`${field}.url`, "is missing; write redis://host:port");
+}
+
+/**
+ * A client is known by a method that other packages lack, because the program may have its own copy of ioredis. A plain object
+ * can stand for a client if its options name the server.
+ */
+function isIoredis(input: object): input is RedisClient {
+  if (!("options" in input)) return false;
+  if ("defineCommand" in input) return true;
+  const { host, sentinels, path } = (input.options ?? {}) as RedisOptions;
+  const isPlain = Object.getPrototypeOf(input) === Object.prototype;
+  return (
+    isPlain &&
+    ((input as RedisClient).isCluster === true || (host ?? sentinels ?? path) !== undefined)
+  );
 }
 
 /** The same node, as this library describes it. @throws LockConfigError for a client that is not of one master */
 function ofClient(client: RedisClient, field: string): NodeInput {
   const { host, port, path, db, sentinels, natMap, ...more } = client.options as RedisOptions;
-  if ((path ?? null) !== null || client.isCluster === true) {
-    throw new LockConfigError(field, "is not a client of a master with host and port");
+  // With a Connector, ioredis ignores its host, which is localhost by default.
+  if ((path ?? more.Connector ?? null) !== null || client.isCluster === true) {
+    throw new LockConfigError(
+      field,
+      "is not a client of a master with host and port; give the URL of the master, as in redis://host:port",
+    );
   }
   const urlOf = (secure: unknown, name = "localhost", at = 6379) =>
     `redis${secure ? "s" : ""}://${name.includes(":") ? `[${name}]` : name}:${at}`;
@@ -122,6 +146,9 @@ function parseSentinel(node: SentinelNodeOptions, field: string): NodeConfig {
   const { masterName, natMap } = node;
   if (typeof masterName !== "string" || masterName === "") {
     throw new LockConfigError(`${field}.masterName`, "is empty");
+  }
+  if (!Array.isArray(node.sentinels)) {
+    throw new LockConfigError(`${field}.sentinels`, "is not a list of URLs; give all sentinels");
   }
   const urls = node.sentinels.map((url, i) => parseUrl(url, `${field}.sentinels[${i}]`, 26379));
   const [first] = urls;

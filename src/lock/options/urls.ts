@@ -33,7 +33,8 @@ function decode(part: string, field: string, what: string): string {
 }
 
 /** @throws LockConfigError with the field, and the URL without its password */
-export function parseUrl(text: string, field: string, defaultPort: number): UrlParts {
+export function parseUrl(given: string | URL, field: string, defaultPort: number): UrlParts {
+  const text = String(given);
   const refuse = (why: string) =>
     new LockConfigError(field, `"${redactUrl(text)}" ${why}; give ${FORM}`);
   if (!URL.canParse(text)) {

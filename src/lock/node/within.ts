@@ -1,0 +1,28 @@
+import { deferred } from "../deferred.ts";
+import { CLOSED, NodeError } from "./reasons.ts";
+
+export interface Limit {
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+/** The result of `work`. @throws NodeError as soon as the signal aborts; `late()` when the time is over */
+export async function within<T>(
+  work: Promise<T>,
+  { timeoutMs, signal }: Limit,
+  late = (): NodeError => new NodeError("TIMEOUT", `no answer within ${timeoutMs} ms`),
+): Promise<T> {
+  const over = deferred<never>();
+  const onAbort = (): void => over.reject(new NodeError(CLOSED.reason, CLOSED.message));
+  const onTimeout = (): void => over.reject(late());
+  // After a pause of the process, two more turns of the event loop read the answers that have come meanwhile.
+  const timer = setTimeout(() => setImmediate(() => setImmediate(onTimeout)), timeoutMs);
+  signal.addEventListener("abort", onAbort);
+  if (signal.aborted) onAbort();
+  try {
+    return await Promise.race([work, over.promise]);
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener("abort", onAbort);
+  }
+}

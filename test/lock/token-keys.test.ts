@@ -1,0 +1,65 @@
+/** What fencing tokens leave on the nodes. */
+import { expect, it } from "vitest";
+import { bothOn } from "./both.ts";
+import { freshKey, LEASE_MS, redisBed } from "./fixture.ts";
+
+// One node, so that each call has reached all.
+const bed = redisBed(1);
+const open = bothOn(bed);
+const HOUR_MS = 3_600_000;
+const library = () => open.library({ fenced: true });
+const ttlOf = async (key: string) => Number((await bed.all("PTTL", `fence:${key}`))[0]);
+/** As another node gives it, whose clock is ahead. */
+const giveTokenAhead = (key: string, ms: number) =>
+  bed.all("SET", `fence:${key}`, `${Date.now() + ms}000`, "PX", LEASE_MS);
+
+it("no key stays for ever for a name", async () => {
+  const lock = await library();
+  for (let i = 0; i < 20; i += 1) await lock.nextToken(freshKey());
+  const [keys] = (await bed.all("KEYS", "*")) as string[][];
+  const ttls = await Promise.all(keys!.map(async (key) => (await bed.all("PTTL", key))[0]));
+  const forEver = keys!.filter((_, i) => ttls[i] === -1).toSorted();
+  expect(forEver).toEqual(["list", "seat", "token"].map((name) => `lockedcron:probe:${name}`));
+});
+
+it("tokens rise when the key of their name has expired, and the clock is behind them", async () => {
+  const [lock, key] = [await library(), freshKey()];
+  await giveTokenAhead(key, HOUR_MS);
+  const before = await lock.nextToken(key);
+  await bed.all("DEL", `fence:${key}`);
+  expect(await lock.nextToken(key)).toBeGreaterThan(before);
+});
+
+it("the key stays until the clock has passed its token, because older clients know no other key", async () => {
+  const [lock, key] = [await library(), freshKey()];
+  await giveTokenAhead(key, 10 * HOUR_MS);
+  await lock.nextToken(key);
+  expect(await ttlOf(key)).toBeGreaterThan(9 * HOUR_MS);
+});
+
+it("a clock that was years ahead does not keep keys for years", async () => {
+  const [lock, key] = [await library(), freshKey()];
+  await giveTokenAhead(key, 100_000 * HOUR_MS);
+  await lock.nextToken(key);
+  expect(await ttlOf(key)).toBeLessThan(25 * HOUR_MS);
+});
+
+it("keys stay beside the adapter, which counts by one and has no clock", async () => {
+  const [adapter, lock] = [await open.adapter(), await library()];
+  const [its, ours] = [freshKey(), freshKey()];
+  const token = await lock.nextToken(ours);
+  expect(await adapter.counter().next(its)).toBe(1n);
+  expect([await ttlOf(its), await ttlOf(ours)]).toEqual([-1, -1]);
+  expect(await adapter.counter().next(ours)).toBe(token + 1n);
+});
+
+it("a key that an adapter with its own probeKey has written stays", async () => {
+  const [adapter, lock, key] = [
+    await open.adapter({ probeKey: "own" }),
+    await library(),
+    freshKey(),
+  ];
+  await adapter.counter().next(key);
+  await lock.nextToken(key);
+  expect(await ttlOf(key)).toBe(-1);
+});
