@@ -71,6 +71,7 @@ export function connectNodes(
     random: options.random ?? Math.random,
     clientName: options.clientName ?? "lockedcron",
     twinOf: (node, runId) => twinOf(nodes, node, runId),
+    isAnyUnsafe: () => nodes.some((node) => node.health().state === "unsafe"),
     onChange() {
       const health = healthOf(nodes);
       // Later, so that an error of a listener does not stop the lock.

@@ -9,6 +9,7 @@ import { LOOK_UP_MS } from "../../src/lock/node/look-up.ts";
 import { TRUST_MS } from "../../src/lock/node/sentinel.ts";
 import { type SentinelGroup, startSentinelGroup } from "../../tools/redis/sentinel.ts";
 import { startProxy } from "../../tools/redis/proxy.ts";
+import { freePort, type RedisServer } from "../../tools/redis/server.ts";
 import { until } from "../../tools/until.ts";
 import { allUp, freshKey, LockTime, redisBed } from "./fixture.ts";
 import { type Answer, replaceResolver, type Resolver } from "./resolver.ts";
@@ -129,6 +130,50 @@ it("the sentinels confirm their master without DNS", async () => {
   time.pass(TRUST_MS + 1);
   expect(await lock.acquire(freshKey())).toMatchObject({ keys: [expect.any(String)] });
   expect(first(lock).state).toBe("up");
+});
+
+describe("an old address that another server has now is left", () => {
+  /** All have one port, as pods do. DNS gives the address of the second for the first, until `mend` is called. */
+  async function withOldAddress(servers: readonly RedisServer[], tag: string) {
+    const port = await freePort();
+    const hostOf = (i: number) => `127.0.1.${i + 1}`;
+    const proxies = await Promise.all(
+      servers.map((one, i) => startProxy(() => one.port, "127.0.0.1", { host: hostOf(i), port })),
+    );
+    let least = 1;
+    const names = servers.map((_, i) => nameOf(tag + i));
+    resolver.rule = (name) => ({ address: hostOf(Math.max(least, names.indexOf(name))) });
+    return {
+      urls: named(proxies, tag),
+      proxies,
+      mend: () => (least = 0),
+      [Symbol.asyncDispose]: async () =>
+        void (await Promise.all(proxies.map((one) => one.close()))),
+    };
+  }
+
+  it("by a node", async () => {
+    await using pods = await withOldAddress(bed.servers.slice(0, 3), "");
+    const lock = await bed.lock({ nodes: pods.urls, factsMs: 100 });
+    expect(lock.health().nodes[1]?.reason).toBe("DUPLICATE");
+    pods.mend();
+    await until("each has its own server", () => {
+      const ids = lock.health().nodes.flatMap(({ facts }) => facts?.runId ?? []);
+      return new Set(ids).size === 3;
+    });
+    expect(lock.health().nodes.map(({ state }) => state)).toEqual(["quarantined", "up", "up"]);
+  });
+
+  it("by a sentinel", async () => {
+    const time = new LockTime();
+    await using pods = await withOldAddress(group.sentinels, "s");
+    await bed.lock({ ...time, nodes: [{ sentinels: pods.urls, masterName: "main" }] });
+    const connections = () => pods.proxies.map((proxy) => proxy.connections).join();
+    await until("two are at one address", () => connections() === "0,2,1");
+    pods.mend();
+    await until("each is at its own", () => (time.pass(30_000), connections() === "1,1,1"));
+    expect(connections()).toBe("1,1,1");
+  });
 });
 
 describe.each(["ENOTFOUND", "EAI_AGAIN"] as const)("check() with %s", (code) => {

@@ -32,20 +32,20 @@ export function replaceResolver(): Resolver {
   const queue: (() => Promise<void>)[] = [];
   let running = 0;
   const resolver = {
-    rule: (_: string): Answer | Promise<Answer> => ({}),
+    rule: (() => ({})) as Resolver["rule"],
     asked: [] as string[],
     open: [] as string[],
     mostOfOneName: 0,
     [Symbol.dispose]: () => void (dns.lookup = real),
   };
 
-  function next(): void {
+  function startOne(): void {
     const work = running < THREADS ? queue.shift() : undefined;
     if (work === undefined) return;
     running += 1;
     void work().then(() => {
       running -= 1;
-      next();
+      startOne();
     });
   }
 
@@ -68,7 +68,7 @@ export function replaceResolver(): Resolver {
     const open = resolver.open.filter((one) => one === name).length;
     resolver.mostOfOneName = Math.max(resolver.mostOfOneName, open);
     queue.push(() => answer(name, options.all === true, done));
-    return next();
+    return startOne();
   }) as typeof dns.lookup;
   return resolver;
 }

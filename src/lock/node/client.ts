@@ -86,8 +86,8 @@ async function greet(
   return facts;
 }
 
-export function locatorOf({ host, port, sentinel }: NodeConfig): Locator {
-  if (sentinel !== undefined) return connectSentinels(sentinel);
+export function locatorOf({ host, port, sentinel }: NodeConfig, clock: Clock): Locator {
+  if (sentinel !== undefined) return connectSentinels(sentinel, clock);
   return { locate: () => Promise.resolve({ host, port, epoch: "-" }), close: () => undefined };
 }
 

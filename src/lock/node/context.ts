@@ -46,6 +46,8 @@ export interface NodeContext extends Timing {
   readonly fenced: boolean;
   /** The name of another node that is the same server process. */
   readonly twinOf: (node: string, runId: string) => string | undefined;
+  /** A node answers and must not vote. */
+  readonly isAnyUnsafe: () => boolean;
   readonly onChange: () => void;
   /** A node has told something that may matter to the others. */
   readonly onNews: () => void;

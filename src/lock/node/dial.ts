@@ -27,6 +27,8 @@ export interface Line {
   readonly explain: (error: unknown) => NodeFailure;
   /** What its name led to; undefined without a look-up. */
   readonly addresses: Addresses | undefined;
+  /** Whether DNS gives only other addresses now. An old answer may have led to the server that got the address next. */
+  readonly hasMoved: () => Promise<boolean>;
 }
 
 /**
@@ -126,13 +128,22 @@ export async function dial<T>(
   client.on("error", (error: unknown) => {
     firstError ??= error;
   });
+  async function hasMoved(): Promise<boolean> {
+    const now = await lookUp(endpoint, tls, { ...options, lookUpMs: LOOK_UP_MS }).catch(
+      () => undefined,
+    );
+    return now?.every(({ address }) => address !== client.stream.remoteAddress) === true;
+  }
   const connect = async () => {
     await client.connect();
     if (password !== undefined) await logIn(client, login.username, password);
     return greet(client);
   };
   try {
-    return { line: { client, explain, addresses }, greeting: await within(connect(), options) };
+    return {
+      line: { client, explain, addresses, hasMoved },
+      greeting: await within(connect(), options),
+    };
   } catch (error) {
     discard(client);
     // connect() only says "Connection is closed."; the event before it has the cause.

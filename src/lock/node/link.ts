@@ -68,7 +68,7 @@ export function keepConnected(
   const { signal } = closing;
   // Each open question to a sentinel listens.
   setMaxListeners(0, signal);
-  const locator = locatorOf(config);
+  const locator = locatorOf(config, context.clock);
   const tried = deferred();
   const current: Current = {
     connection: undefined,

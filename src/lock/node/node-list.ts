@@ -143,9 +143,11 @@ function hasOtherMarker(node: string, key: string): NodeFailure {
 function servesOther(node: string, its: string, ours: string): NodeFailure {
   const [, itsNodes, itsMs] = /^(.*)-(\d+)ms/.exec(its) ?? [];
   const [, ourNodes, ourMs] = /^(.*)-(\d+)ms/.exec(ours) ?? [];
-  let what = "with another value of `fenced`: give all processes the same";
+  const fenced = `fenced: ${its.endsWith("-fenced")}`;
+  let what = `with \`${fenced}\`: give all processes the same`;
   if (itsMs !== ourMs) {
-    what = `with maxLeaseMs ${itsMs}, this process has ${ourMs}: give all processes the same, or the old one in \`previous\``;
+    const also = its.endsWith("-fenced") === ours.endsWith("-fenced") ? "" : ` and \`${fenced}\``;
+    what = `with maxLeaseMs ${itsMs}${also}, this process has ${ourMs}: give all processes the same, or the old one in \`previous\``;
   }
   if (itsNodes !== ourNodes) {
     what =

@@ -1,3 +1,4 @@
+import type { Clock } from "../../base/clock.ts";
 import { deferred } from "../deferred.ts";
 import type { Login } from "../options/options.ts";
 import { quorumOf } from "../quorum.ts";
@@ -56,10 +57,18 @@ interface Sentinel {
   close(): void;
 }
 
+/** So often the name of a connected sentinel is looked up again, ms. At a wrong address, one sentinel could count twice. */
+const NAME_CHECK_MS = 30_000;
+
 /** The connection stays open, so that a master is confirmed without DNS. */
-function connectSentinel(endpoint: Endpoint, { access, masterName }: SentinelTarget): Sentinel {
+function connectSentinel(
+  endpoint: Endpoint,
+  { access, masterName }: SentinelTarget,
+  clock: Clock,
+): Sentinel {
   let open: Line | undefined;
   let opening: Promise<Line> | undefined;
+  let checkedAt = 0;
   const question = (client: Line["client"]): Promise<unknown> =>
     client.call("SENTINEL", "MASTER", masterName);
 
@@ -70,6 +79,7 @@ function connectSentinel(endpoint: Endpoint, { access, masterName }: SentinelTar
       // close() may have come too early to find the connection.
       if (limit.signal.aborted) discard(line.client);
       open = line;
+      checkedAt = clock.monotonic();
       return line;
     } finally {
       opening = undefined;
@@ -87,8 +97,14 @@ function connectSentinel(endpoint: Endpoint, { access, masterName }: SentinelTar
     }
   }
 
+  async function checkName(line: Line): Promise<void> {
+    checkedAt = clock.monotonic();
+    if (await line.hasMoved()) discard(line.client);
+  }
+
   return {
     async ask(limit) {
+      if (open && clock.monotonic() - checkedAt >= NAME_CHECK_MS) void checkName(open);
       // A sentinel that is slow for a moment keeps its connection. If that has ended, a new one may work.
       const patient = { ...limit, timeoutMs: Math.max(limit.timeoutMs, TRUST_MS) };
       const answer =
@@ -102,8 +118,8 @@ function connectSentinel(endpoint: Endpoint, { access, masterName }: SentinelTar
   };
 }
 
-export function connectSentinels(target: SentinelTarget): Locator {
-  const sentinels = target.sentinels.map((endpoint) => connectSentinel(endpoint, target));
+export function connectSentinels(target: SentinelTarget, clock: Clock): Locator {
+  const sentinels = target.sentinels.map((endpoint) => connectSentinel(endpoint, target, clock));
   return {
     locate: (limit) => masterOfMajority(sentinels, target, limit),
     close: () => sentinels.forEach((sentinel) => sentinel.close()),

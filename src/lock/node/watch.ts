@@ -20,10 +20,10 @@ export interface Watch {
  */
 export function watchServer(
   connection: Connection,
-  { master }: ReadyClient,
+  { master, hasMoved }: ReadyClient,
   state: NodeState,
   config: NodeConfig,
-  { clock, every, factsMs, heartbeatMs }: NodeContext,
+  { clock, every, factsMs, heartbeatMs, isAnyUnsafe }: NodeContext,
   locate: () => Promise<Master>,
   lookAtSeat: () => void,
 ): Watch {
@@ -61,6 +61,12 @@ export function watchServer(
     }
   }
 
+  /** A wrong server can make another node unsafe in its place. Not always, because some names have ever new addresses. */
+  async function checkName(): Promise<void> {
+    if (!isAnyUnsafe() || !(await hasMoved())) return;
+    connection.close({ reason: "CONNECTING", message: `${master.host} has another address now` });
+  }
+
   const askSentinel = (): void => void checkMaster();
   const lookIfNotUp = () => {
     if (state.health().state !== "up") lookAtSeat();
@@ -68,6 +74,7 @@ export function watchServer(
   const watches = [
     every(factsMs, readFacts),
     every(factsMs, lookAtSeat),
+    every(factsMs, () => void checkName()),
     every(heartbeatMs, lookIfNotUp),
     ...(config.sentinel === undefined ? [] : [every(heartbeatMs, askSentinel)]),
   ];

@@ -3,14 +3,12 @@
  *
  *   node test/lock/stored/record.ts COMMIT
  */
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { ROOT } from "../../../tools/ci/command.ts";
 import { type RedisServer, startRedisNodes } from "../../../tools/redis/server.ts";
 import { until } from "../../../tools/until.ts";
 import { type Recording, runIdOf, type StoredNode } from "./recording.ts";
+import { sourceOf } from "./source.ts";
 
 const KEY = "report";
 
@@ -27,16 +25,10 @@ async function read(server: RedisServer): Promise<StoredNode> {
 
 const [commit] = process.argv.slice(2);
 if (commit === undefined) throw new Error("COMMIT is missing: give the commit of a release");
-const input = execFileSync("git", ["archive", commit, "src", "package.json"], {
-  cwd: ROOT,
-  maxBuffer: Infinity,
-});
-const dir = mkdtempSync(path.join(tmpdir(), "lockedcron-release-"));
+using source = sourceOf(commit);
 const servers = await startRedisNodes(3);
 try {
-  execFileSync("tar", ["-x", "-C", dir], { input });
-  symlinkSync(path.join(ROOT, "node_modules"), path.join(dir, "node_modules"));
-  const { createQuorumLock } = await import(path.join(dir, "src/lock/index.ts"));
+  const { createQuorumLock } = await import(path.join(source.dir, "src/lock/index.ts"));
   await using lock = createQuorumLock({ nodes: servers.map(({ url }) => url) });
   await until("all nodes vote", () => lock.health().up === servers.length);
   await using held = await lock.acquire(KEY);
@@ -50,5 +42,4 @@ try {
   writeFileSync(path.join(import.meta.dirname, `${commit}.json`), `${text}\n`);
 } finally {
   await Promise.all(servers.map((server) => server.stop()));
-  rmSync(dir, { recursive: true });
 }
