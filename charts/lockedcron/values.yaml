@@ -196,8 +196,10 @@ monitoring:
       grafana_dashboard: "1"
 
 networkPolicy:
-  # -- Allows connections to the Redis nodes only from the operator and from the pod of `helm test`.
+  # -- Allows connections to the Redis nodes only from the operator, from the pod of `helm test`, and from `redisFrom`.
   enabled: true
+  # -- More peers of a NetworkPolicy that may connect to the Redis nodes: applications that share a mutex with jobs.
+  redisFrom: []
   # -- Peers of a NetworkPolicy that may read `/metrics`. If empty: all.
   metricsFrom: []
 

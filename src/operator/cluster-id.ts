@@ -6,7 +6,16 @@ import type { Troubles } from "./troubles.ts";
 
 const RETRY_MS = 1_000;
 
-/** The uid of kube-system. It separates clusters that share a Redis. Waits until the API server answers. */
+/** The uid of kube-system. It separates clusters that share a Redis. */
+export async function readClusterId(
+  client: KubeClient,
+  options: { signal?: AbortSignal } = {},
+): Promise<string> {
+  const namespace = await client.get(namespaces, { name: "kube-system" }, options);
+  return namespace.metadata.uid ?? "unknown";
+}
+
+/** Waits until the API server answers. */
 export async function clusterId(
   client: KubeClient,
   troubles: Troubles,
@@ -16,10 +25,10 @@ export async function clusterId(
   let logged = "";
   for (;;) {
     try {
-      const namespace = await client.get(namespaces, { name: "kube-system" }, { signal });
+      const id = await readClusterId(client, { signal });
       troubles.clear("cluster id");
       troubles.checked("api-server");
-      return namespace.metadata.uid ?? "unknown";
+      return id;
     } catch (error) {
       signal.throwIfAborted();
       const reason = messageOf(error);

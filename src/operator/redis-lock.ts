@@ -11,9 +11,20 @@ import type {
   QuorumLock,
   QuorumLockOptions,
 } from "../lock/index.ts";
+import { listIdOf } from "../lock/options/list.ts";
+import { parseNodes } from "../lock/options/node-config.ts";
 import { createLockAndNodes } from "../lock/quorum-lock.ts";
 import { quorumOf } from "../lock/quorum.ts";
 import type { Logger, Metrics } from "../telemetry/index.ts";
+
+/** All users of the operator's nodes must have these options. */
+const TERMS = {
+  // A node that lost a lock with a longer lease votes too early. That is harmless, because the ledger decides. An hour
+  // without a majority after two restarts would not be.
+  maxLeaseMs: DEFAULT_LEASE_SECONDS * 1000,
+  // A new installation elects at once. After a loss of all data the ledger still accepts only one claim.
+  fenced: true,
+} as const;
 
 /** The lock that a configuration describes. */
 export const openLock = (config: Config): QuorumLock => openRedis(config).lock;
@@ -26,13 +37,32 @@ export function openRedis(config: Config, observer: LockObserver = {}) {
     ...(config.redisPrevious !== undefined && {
       previous: { nodes: config.redisPrevious.map(nodeOf) },
     }),
-    // A node that lost a lock with a longer lease votes too early. That is harmless, because the ledger decides. An hour
-    // without a majority after two restarts would not be.
-    maxLeaseMs: DEFAULT_LEASE_SECONDS * 1000,
-    // A new installation elects at once. After a loss of all data the ledger still accepts only one claim.
-    fenced: true,
+    ...TERMS,
     observer,
   });
+}
+
+/** The options with which another program locks on the operator's nodes, without passwords and files. */
+export function sharedOptions({ redis }: Pick<Config, "redis">): QuorumLockOptions {
+  const tlsFor = (files?: TlsFiles) => files && present({ servername: files.serverName });
+  const nodes = redis.map((node) => {
+    const login = { username: node.username, tls: tlsFor(node.tls) };
+    if ("url" in node) return present({ url: node.url, ...login });
+    const { name, masterName, sentinels, sentinelUsername, db, natMap } = node;
+    const sentinelTls = tlsFor(node.sentinelTls);
+    return present({
+      name,
+      masterName,
+      sentinels,
+      sentinelUsername,
+      sentinelTls,
+      db,
+      natMap,
+      ...login,
+    });
+  });
+  // With the name of the list, the program may reach the nodes by other addresses.
+  return { nodes, listId: listIdOf(parseNodes(nodes)), ...TERMS };
 }
 
 export function lockObserver(log: Logger, metrics: Metrics): LockObserver {

@@ -280,6 +280,9 @@ describe("what is rendered", () => {
       policyTypes: ["Ingress"],
       ingress: [{ ports: [{ port: "metrics" }], from }],
     });
+    expect(await policies({ networkPolicy: { redisFrom: from } })).toEqual([
+      { ...restricted, ingress: [{ from: clients }, { ports: [{ port: "redis" }], from }] },
+    ]);
     expect(await policies({ networkPolicy: { enabled: false } })).toEqual([]);
   });
 

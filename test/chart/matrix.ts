@@ -114,7 +114,11 @@ export const MATRIX: Readonly<Record<string, object>> = {
       },
     ],
     priorityClassName: "system-cluster-critical",
-    networkPolicy: { enabled: true, metricsFrom: [{ namespaceSelector: {} }] },
+    networkPolicy: {
+      enabled: true,
+      redisFrom: [{ namespaceSelector: {} }],
+      metricsFrom: [{ namespaceSelector: {} }],
+    },
     monitoring: { dashboards: { enabled: true } },
     serviceAccount: { annotations: { role: "x" } },
     service: { annotations: { e: "f" }, port: 9090 },

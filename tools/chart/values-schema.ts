@@ -162,7 +162,11 @@ export const valuesSchema: Schema = {
       prometheusRule: object({ enabled: auto, labels: words, ticksMissedSeverity: text() }),
       dashboards: object({ enabled: flag, labels: words }),
     }),
-    networkPolicy: object({ enabled: flag, metricsFrom: list(anything) }),
+    networkPolicy: object({
+      enabled: flag,
+      redisFrom: list(anything),
+      metricsFrom: list(anything),
+    }),
     uninstallHook: object({ enabled: flag }),
     redis,
     externalRedis,

@@ -36,6 +36,12 @@ spec:
             matchLabels:
               {{- include "lockedcron.selector" (dict "root" $ "component" $component) | nindent 14 }}
         {{- end }}
+    {{- with .Values.networkPolicy.redisFrom }}
+    - ports:
+        - port: redis
+      from:
+        {{- toYaml . | nindent 8 }}
+    {{- end }}
     {{- if .Values.redis.exporter.enabled }}
     - ports:
         - port: metrics

@@ -1,5 +1,4 @@
 /** `lockedcron locks`: for each lock of an active run its holder, the time left on each Redis node, and who renews it. */
-import { readFile } from "node:fs/promises";
 import { keyOf, splitKey } from "../../api/names.ts";
 import type { Lease, StoredRecord } from "../../api/types.ts";
 import { rankOf } from "../../domain/replicas/election.ts";
@@ -10,17 +9,18 @@ import { isLive, namespacesOf, REPLICAS, runsIn } from "../../domain/replicas/re
 import type { Inspection, NodeVerdict } from "../../lock/index.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { leases, ledgers, listIn, mutexes, table } from "../cluster/cluster.ts";
+import { flagsOfReplica, IN_REPLICA, namesRedis } from "../framework/replica-flags.ts";
 import { withSettings, type View } from "../framework/settings-command.ts";
 
 export const locks: CommandSpec = {
   example: "lockedcron locks",
   details: `Shows each lock of each active run: what Redis says, the seconds left on each Redis node, and the replica that renews it. The last column shows who holds a mutex in the cluster.
 
-Without the address of Redis, it shows what the cluster knows. A replica has all settings, and can ask Redis too: kubectl -n lockedcron-system exec deployment/lockedcron -- node lockedcron locks`,
+Without the address of Redis, it shows what the cluster knows. A replica has all settings, and can ask Redis too: ${IN_REPLICA} locks`,
   flags: "settings",
   async run(call, io) {
     const argv = [...(await flagsOfReplica()), ...call.argv];
-    if ([...argv, ...Object.keys(io.env)].some((word) => ABOUT_REDIS.test(word))) {
+    if (namesRedis(argv, io)) {
       return show({ ...call, argv }, io);
     }
     io.error(NOT_ASKED);
@@ -28,16 +28,8 @@ Without the address of Redis, it shows what the cluster knows. A replica has all
   },
 };
 
-/** The flags of the replica in whose container the command runs; none elsewhere. */
-async function flagsOfReplica(): Promise<string[]> {
-  const words = (await readFile("/proc/1/cmdline", "utf8").catch(() => "")).split("\0");
-  const program = words.findIndex((word) => word.endsWith("/dist/main.js"));
-  return program === -1 ? [] : words.slice(program + 1).filter((word) => word !== "");
-}
-
-const ABOUT_REDIS = /^(--|LOCKEDCRON_)(redis|lock-backend|LOCK_BACKEND|REDIS)/;
 const NOT_ASKED = `Redis is not asked, because --redis is not set. A replica can ask it:
-  kubectl -n lockedcron-system exec deployment/lockedcron -- node lockedcron locks
+  ${IN_REPLICA} locks
 
 `;
 

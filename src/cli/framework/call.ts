@@ -15,8 +15,13 @@ export function readCall(
   argv: readonly string[],
 ): ReadCall {
   if (flags === "settings") {
-    const call = { argv, operands: [], values: {}, lists: {}, switches: new Set<string>() };
-    return { call, help: argv.includes("--help") || argv.includes("-h"), problems: [] };
+    // The settings are read later, so an operand has to come before them.
+    const operands =
+      operand === undefined ? [] : argv.slice(0, 1).filter((word) => !word.startsWith("-"));
+    const rest = argv.slice(operands.length);
+    const call = { argv: rest, operands, values: {}, lists: {}, switches: new Set<string>() };
+    const help = argv.includes("--help") || argv.includes("-h");
+    return { call, help, problems: operandProblems(operand, operands) };
   }
   const { parsed, problems } = parseFlags(
     { flags: [HELP, ...flags], hasOperands: operand !== undefined, dashedValue: /^-\d/ },
