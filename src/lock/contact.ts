@@ -3,6 +3,7 @@
  * the word of the sentinels expires. Operations then wait until the nodes were reached, or were not.
  */
 import { systemClock } from "../base/clock.ts";
+import { deferred } from "./deferred.ts";
 import type { NodeContext } from "./node/context.ts";
 import { LOOK_UP_MS } from "./node/look-up.ts";
 import type { LockNode } from "./node/node.ts";
@@ -10,14 +11,22 @@ import { MAX_LEASE_MS } from "./options/checks.ts";
 import { quorumOf } from "./quorum.ts";
 import { elapsedSince, stampOf } from "./validity.ts";
 
+/** What an operation has to wait for. Mostly undefined, because a promise would cost each lock time. */
 export interface Contact {
-  /** What an operation has to wait for. Mostly undefined, because a promise would cost each lock time. */
-  readonly pending: () => Promise<void> | undefined;
+  /** Until a majority was reached and votes, or else all nodes were tried. */
+  readonly majority: () => Promise<void> | undefined;
+  /** Until all nodes were tried. */
+  readonly all: () => Promise<void> | undefined;
   close(): void;
 }
 
-/** The process was paused if its heartbeat is so many milliseconds late. */
+/** The process was paused if its heartbeat is late by the time-out of a call, or by so many milliseconds. */
 const PAUSE_MS = 2_000;
+
+interface Round {
+  majority: Promise<void> | undefined;
+  all: Promise<void> | undefined;
+}
 
 export function watchContact(
   nodes: readonly LockNode[],
@@ -27,50 +36,51 @@ export function watchContact(
     nodeTimeoutMs,
   }: Pick<NodeContext, "every" | "heartbeatMs" | "nodeTimeoutMs">,
 ): Contact {
+  const longestGapMs = heartbeatMs + Math.min(nodeTimeoutMs, PAUSE_MS);
   // The real clock, as for the interval, whatever the option `clock` is.
   let lastBeat = stampOf(systemClock);
-  let waiting: Promise<void> | undefined;
+  const startMs = Math.min(LOOK_UP_MS + 2 * nodeTimeoutMs, MAX_LEASE_MS);
+  let round = tryNodes(nodes, ({ tried }) => tried, startMs);
 
-  function waitFor(contact: (node: LockNode) => Promise<void>, mostMs: number): void {
-    const reached = majorityOrAll(nodes, contact, mostMs).then(() => {
-      if (waiting === reached) waiting = undefined;
-    });
-    waiting = reached;
-  }
-
-  function pending(): Promise<void> | undefined {
-    if (elapsedSince(lastBeat, systemClock) > heartbeatMs + PAUSE_MS) {
+  function current(): Round {
+    if (elapsedSince(lastBeat, systemClock) > longestGapMs) {
       lastBeat = stampOf(systemClock);
-      waitFor((node) => node.refresh(), LOOK_UP_MS + PAUSE_MS);
+      round = tryNodes(nodes, (node) => node.refresh(), LOOK_UP_MS + PAUSE_MS);
     }
-    return waiting;
+    return round;
   }
 
-  waitFor(({ tried }) => tried, Math.min(LOOK_UP_MS + 2 * nodeTimeoutMs, MAX_LEASE_MS));
   const close = every(heartbeatMs, () => {
-    void pending();
+    current();
     lastBeat = stampOf(systemClock);
   });
-  return { pending, close };
+  return { majority: () => current().majority, all: () => current().all, close };
 }
 
-/** Resolves when a majority was reached and votes, when all nodes were tried, or after `mostMs`. */
-function majorityOrAll(
+/** @param mostMs then the round is over in any case */
+function tryNodes(
   nodes: readonly LockNode[],
-  contact: (node: LockNode) => Promise<void>,
+  reach: (node: LockNode) => Promise<void>,
   mostMs: number,
-): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, mostMs);
-    const tried: LockNode[] = [];
-    for (const node of nodes) {
-      void contact(node).then(() => {
-        tried.push(node);
-        const voting = tried.filter((one) => one.health().state === "up");
-        if (tried.length < nodes.length && voting.length < quorumOf(nodes.length)) return;
-        clearTimeout(timer);
-        resolve();
-      });
+): Round {
+  const ends = { majority: deferred(), all: deferred() };
+  const round: Round = { majority: ends.majority.promise, all: ends.all.promise };
+  function end(...parts: (keyof Round)[]): void {
+    for (const part of parts) {
+      ends[part].resolve();
+      round[part] = undefined;
     }
-  });
+    if (round.all === undefined) clearTimeout(timer);
+  }
+  const timer = setTimeout(end, mostMs, "majority", "all");
+  const tried: LockNode[] = [];
+  for (const node of nodes) {
+    void reach(node).then(() => {
+      tried.push(node);
+      const voting = tried.filter((one) => one.health().state === "up");
+      if (tried.length === nodes.length) end("majority", "all");
+      else if (voting.length >= quorumOf(nodes.length)) end("majority");
+    });
+  }
+  return round;
 }

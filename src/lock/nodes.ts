@@ -18,11 +18,12 @@ import type { LockHealth } from "./types.ts";
 /** The Redis nodes of one lock. */
 export interface LockNodes {
   readonly nodes: readonly LockNode[];
-  readonly nodeTimeoutMs: number;
   /** Resolves when each node was tried once. */
   readonly tried: Promise<unknown>;
   /** What an operation has to wait for, at the start and after a pause of the process. */
-  readonly contact: Contact["pending"];
+  readonly contact: Contact["majority"];
+  /** The same for all nodes. */
+  readonly fullContact: Contact["all"];
   /** No lease may be longer, milliseconds. 0: not limited. */
   readonly mostMs: number;
   readonly defaultLeaseMs: number;
@@ -90,9 +91,9 @@ export function connectNodes(
 
   return {
     nodes,
-    nodeTimeoutMs: timing.nodeTimeoutMs,
     tried: Promise.all(nodes.map(({ tried }) => tried)),
-    contact: contact.pending,
+    contact: contact.majority,
+    fullContact: contact.all,
     mostMs,
     defaultLeaseMs: Math.min(maxLeaseMs, DEFAULT_LEASE_MS),
     health: () => healthOf(nodes),

@@ -96,7 +96,7 @@ export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Ala
   const { nodes, health, onHealth } = group;
   const port = createOperations(group, clock, observer);
 
-  const allTried = (): Promise<unknown> => Promise.all([group.tried, group.contact()]);
+  const allTried = (): Promise<unknown> => Promise.all([group.tried, group.fullContact()]);
 
   async function close(): Promise<void> {
     alarms.close();
@@ -167,7 +167,14 @@ function createOperations(group: LockNodes, clock: Clock, observer: LockObserver
       if (contact !== undefined) await contact;
       const since = clock.monotonic();
       const entry = { key, value, leaseMs };
-      return report("extend", since, await extendOnce(renewals, nodes, clock, entry));
+      const others = group.fullContact();
+      let result = await extendOnce(renewals, nodes, clock, entry);
+      // The lock may be on another majority than the one that was reached first.
+      if (result.outcome === "noQuorum" && others !== undefined) {
+        await others;
+        result = await extendOnce(renewals, nodes, clock, entry);
+      }
+      return report("extend", since, result);
     },
     async release(key, value, leaseMs = DEFAULT_RELEASE_BOUND_MS) {
       checkEntry(key, value, leaseMs);

@@ -156,6 +156,7 @@ return {seat, ARGV[1], counted or '', redis.call('PTTL', KEYS[2]), written.err}`
 local time = redis.call('TIME')
 local now = KEYS[2] and time[1] * 1000000 + time[2] or 0
 local own = tonumber(redis.call('GET', KEYS[1]) or '0')
+if not own or own >= 2 ^ 53 - 1 then return redis.error_reply('ERR the key holds no token of this lock; use another name') end
 local all = tonumber(KEYS[2] and redis.call('GET', KEYS[2]) or '0')
 local next = ARGV[1] == '' and math.max(own + 1, all + 1, now) or math.max(own, tonumber(ARGV[1]))
 local text = string.format('%.0f', next)

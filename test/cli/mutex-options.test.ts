@@ -4,7 +4,7 @@ import { call } from "../../tools/lab/call.ts";
 
 test.each([
   [[], "NAMESPACE/NAME is missing"],
-  [["--redis=redis://127.0.0.1:1"], "NAMESPACE/NAME is missing"],
+  [["--redis=redis://127.0.0.1:1", "billing/books"], "Write it before the flags"],
   [["books"], '"books" is not NAMESPACE/NAME'],
   [["billing/books"], "exec deployment/lockedcron -- node lockedcron mutex-options billing/books"],
 ])("mutex-options %j says how to call it", async (argv, text) => {

@@ -99,26 +99,29 @@ async function withoutDns(name: string, nodes: number, meanwhile: () => Promise<
     missed: witness
       .decisions("often")
       .filter(({ decision, tick }) => decision === "Missed" && tick > began),
-    locksGone: (await renewals("lost|regained")) + witness.events("LockLost").length,
+    locksLost: (await renewals("lost")) + witness.events("LockLost").length,
     longRuns: witness.jobs(name).length,
   };
   await kubectl(WORK, "delete", "lockedcronjob", name);
   return seen;
 }
 
-/** Each time has started once, and no lock has expired or was taken. */
-const UNHARMED = { faults: [], missed: [], locksGone: 0, longRuns: 1 };
+/** Each time has started once, and no other holder has got a lock. */
+const UNHARMED = { faults: [], missed: [], locksLost: 0, longRuns: 1 };
 
 test("DNS is away for a minute, and a Redis pod gets another address meanwhile", async () => {
   const pod = "pod/lockedcron-redis-0";
   const address = () =>
     kubectl(SYSTEM, "get", pod, "--output=jsonpath={.status.podIP}").catch(() => "");
-  const before = await address();
+  await allVote(3);
+  const [before, regained] = await Promise.all([address(), renewals("regained")]);
   const seen = await withoutDns("first", 3, async () => {
     await kubectl(SYSTEM, "delete", pod);
     await until("it has another address", async () => !["", before].includes(await address()));
   });
   expect(seen).toEqual(UNHARMED);
+  // No lock had expired and was taken again.
+  expect(await renewals("regained")).toBe(regained);
 });
 
 test("an application in a pod holds the mutex of a job, by the recipe of the manual", async () => {
@@ -186,5 +189,16 @@ test("DNS is away for a minute, and Sentinel replaces the master meanwhile", asy
   await site.operatorReady();
   await allReady(site, "operator", 3);
   await ticking.goesOn();
-  expect(await withoutDns("second", 1, () => group.loseMaster())).toEqual(UNHARMED);
+  // Runs that start during the failover get their lock later, which counts as regained. So this looks at the keys themselves.
+  const counts = new Set<number>();
+  async function watchKeys(): Promise<void> {
+    for (const end = Date.now() + OUTAGE_MS; Date.now() < end; await sleep(1_000)) {
+      const keys = await group.keys(`*:${WORK}/second`);
+      counts.add(keys.filter((key) => !key.includes(":mark:")).length);
+    }
+  }
+  const seen = await withoutDns("second", 1, () => Promise.all([group.loseMaster(), watchKeys()]));
+  expect(seen).toEqual(UNHARMED);
+  // The lock of the run, and its mutex.
+  expect([...counts]).toEqual([2]);
 });

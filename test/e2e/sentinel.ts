@@ -14,6 +14,8 @@ export const SENTINEL_NODE = {
 export interface SentinelPods {
   /** Kills the master, and resolves when the sentinels have promoted its replica. */
   loseMaster(): Promise<void>;
+  /** The keys with this pattern on the server that stays. */
+  keys(pattern: string): Promise<string[]>;
 }
 
 export async function startSentinelPods({ cluster }: Site): Promise<SentinelPods> {
@@ -71,6 +73,10 @@ export async function startSentinelPods({ cluster }: Site): Promise<SentinelPods
   await allSay("the sentinels know the replica and each other", /status=ok.*slaves=1,sentinels=3/);
 
   return {
+    async keys(pattern) {
+      const keys = await kubectl("exec", "second", "--", "valkey-cli", "--raw", "KEYS", pattern);
+      return keys.split("\n").filter(Boolean);
+    },
     async loseMaster() {
       await kubectl("delete", "pod/first", "--grace-period=1");
       await allSay("the replica is the master", new RegExp(`address=${replica}:6379`));

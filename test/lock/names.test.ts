@@ -4,14 +4,14 @@ import dns from "node:dns";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { deferred } from "../../src/lock/deferred.ts";
-import type { QuorumLock } from "../../src/lock/index.ts";
+import { createQuorumLock, type QuorumLock } from "../../src/lock/index.ts";
 import { LOOK_UP_MS } from "../../src/lock/node/look-up.ts";
 import { TRUST_MS } from "../../src/lock/node/sentinel.ts";
 import { type SentinelGroup, startSentinelGroup } from "../../tools/redis/sentinel.ts";
 import { startProxy } from "../../tools/redis/proxy.ts";
 import { freePort, type RedisServer } from "../../tools/redis/server.ts";
 import { until } from "../../tools/until.ts";
-import { allUp, freshKey, LockTime, redisBed } from "./fixture.ts";
+import { allUp, freshKey, LEASE_MS, LIST, LockTime, PATIENT, redisBed } from "./fixture.ts";
 import { type Answer, replaceResolver, type Resolver } from "./resolver.ts";
 
 const bed = redisBed(5);
@@ -80,6 +80,25 @@ it("names that hang have one look-up for all locks, and leave a thread to the pr
   }
   await Promise.all(locks.map(allUp));
   expect(resolver.mostOfOneName).toBe(1);
+});
+
+it("the first renewal of a process waits for a slow name if the lock is on that node", async () => {
+  const [key, slow] = [freshKey(), deferred<Answer>()];
+  for (const server of bed.servers.slice(0, 2))
+    await server.command("SET", key, "given", "PX", LEASE_MS);
+  resolver.rule = (name) => (name === nameOf(0) ? slow.promise : {});
+  let replies = 0;
+  const observer = { nodeReply: () => void (replies += 1) };
+  await using lock = createQuorumLock({
+    ...PATIENT,
+    listId: LIST,
+    nodes: named(bed.servers.slice(0, 3)),
+    observer,
+  });
+  const renewal = lock.extend(key, "given", LEASE_MS);
+  await until("the other nodes were asked", () => lock.health().up === 2 && replies > 5);
+  slow.resolve({});
+  expect(await renewal).toMatchObject({ outcome: "renewed" });
 });
 
 describe("a connection that breaks while DNS fails", () => {

@@ -63,3 +63,19 @@ it("a key that an adapter with its own probeKey has written stays", async () => 
   await lock.nextToken(key);
   expect(await ttlOf(key)).toBe(-1);
 });
+
+it.each([
+  ["SET", "1700000000000000000", /holds no token/],
+  ["SET", "text", /holds no token/],
+  ["SADD", "member", /WRONGTYPE/],
+])(
+  "a key of another program (%s %s) is named, and harms no other name",
+  async (command, value, text) => {
+    const [lock, key, other] = [await library(), freshKey(), freshKey()];
+    await bed.all(command, `fence:${key}`, value);
+    await expect(lock.nextToken(key)).rejects.toThrow(text);
+    await expect(lock.nextToken(key)).rejects.toThrow(`fence:${key}`);
+    const first = await lock.nextToken(other);
+    expect(await lock.nextToken(other)).toBeGreaterThan(first);
+  },
+);

@@ -21,7 +21,10 @@ export function readCall(
     const rest = argv.slice(operands.length);
     const call = { argv: rest, operands, values: {}, lists: {}, switches: new Set<string>() };
     const help = argv.includes("--help") || argv.includes("-h");
-    return { call, help, problems: operandProblems(operand, operands) };
+    const problems = operandProblems(operand, operands).map(
+      (text) => `${text} Write it before the flags.`,
+    );
+    return { call, help, problems };
   }
   const { parsed, problems } = parseFlags(
     { flags: [HELP, ...flags], hasOperands: operand !== undefined, dashedValue: /^-\d/ },

@@ -13,33 +13,34 @@ const SHARED_KEYS = [`${PROBE_KEY}:token`, `${PROBE_KEY}:incarnation`];
  * With `byOne` it counts from 1 without the clocks, and only on nodes that vote.
  */
 export function createCounter(
-  { nodes, nodeTimeoutMs, contact }: Pick<LockNodes, "nodes" | "nodeTimeoutMs" | "contact">,
+  { nodes, contact }: Pick<LockNodes, "nodes" | "contact">,
   { prefix = "fence:", byOne = false }: { prefix?: string | undefined; byOne?: boolean } = {},
 ): (key: string) => Promise<bigint> {
   const quorum = quorumOf(nodes.length);
 
   /** @param least the smallest answer; '' for the next number. Resolves with the highest answer of a majority */
-  async function highest(key: string, least: string): Promise<bigint> {
+  function highest(key: string, least: string): Promise<bigint> {
     const { promise, resolve, reject } = deferred<bigint>();
     const answers: bigint[] = [];
-    const timer = setTimeout(
-      () => reject(new Error(`no fencing token: ${answers.length} of ${quorum} answers`)),
-      nodeTimeoutMs,
-    );
+    const failures: string[] = [];
     const keys = [prefix + key, ...(byOne ? [] : SHARED_KEYS)];
     const words = ["eval", scripts.counter.source, String(keys.length), ...keys, least];
+
+    function answered(reply: unknown): void {
+      answers.push(BigInt(String(reply)));
+      if (answers.length === quorum) resolve(answers.reduce((a, b) => (a > b ? a : b)));
+    }
+
     for (const node of nodes) {
-      if (byOne && node.exclusion() !== null) continue;
-      node.call(words, (reply) => {
-        answers.push(BigInt(String(reply)));
-        if (answers.length === quorum) resolve(answers.reduce((a, b) => (a > b ? a : b)));
-      });
+      const failed = ({ message = "it does not vote" }: { message?: string }): void => {
+        if (failures.push(`${node.name}: ${message}`) <= nodes.length - quorum) return;
+        const count = `${answers.length} of ${quorum} answers for ${prefix}${key}`;
+        reject(new Error(`no fencing token: ${count} (${failures.join("; ")})`));
+      };
+      const mayCount = !byOne || node.exclusion() === null;
+      if (!mayCount || !node.ask(words, { answered, failed })) failed(node.health());
     }
-    try {
-      return await promise;
-    } finally {
-      clearTimeout(timer);
-    }
+    return promise;
   }
 
   return async (key) => {

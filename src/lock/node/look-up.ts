@@ -13,6 +13,8 @@ export type Addresses = readonly LookupAddress[];
 export const LOOK_UP_MS = 6_000;
 /** A name hangs if its last look-up failed after so many milliseconds. */
 const HANGS_MS = 1_000;
+/** The system always answers, but a resolver of the program may not. After so many milliseconds the name is asked again. */
+const GIVE_UP_MS = 60_000;
 
 interface LookUp {
   readonly answer: Promise<Addresses>;
@@ -73,8 +75,12 @@ async function run(name: string, lookUp: LookUp): Promise<Addresses> {
 function askSystem(name: string): Promise<Addresses> {
   const hints = process.platform === "win32" ? 0 : dns.ADDRCONFIG;
   return new Promise((resolve, reject) => {
+    const silent = new NodeError("EAI_AGAIN", `DNS has not answered for ${name}`);
+    const timer = setTimeout(reject, GIVE_UP_MS, silent).unref();
     dns.lookup(name, { all: true, hints }, (error, addresses) => {
+      clearTimeout(timer);
       if (error) reject(error);
+      else if (addresses.length === 0) reject(new NodeError("ENOTFOUND", `${name} has no address`));
       else resolve(addresses);
     });
   });
