@@ -8,7 +8,7 @@ import { createQuorumLock, type QuorumLock } from "../../src/lock/index.ts";
 import { LOOK_UP_MS } from "../../src/lock/node/look-up.ts";
 import { TRUST_MS } from "../../src/lock/node/sentinel.ts";
 import { type SentinelGroup, startSentinelGroup } from "../../tools/redis/sentinel.ts";
-import { startProxy } from "../../tools/redis/proxy.ts";
+import { type FaultProxy, startProxy } from "../../tools/redis/proxy.ts";
 import { freePort, type RedisServer } from "../../tools/redis/server.ts";
 import { until } from "../../tools/until.ts";
 import { allUp, freshKey, LEASE_MS, LIST, LockTime, PATIENT, redisBed } from "./fixture.ts";
@@ -183,15 +183,30 @@ describe("an old address that another server has now is left", () => {
     expect(lock.health().nodes.map(({ state }) => state)).toEqual(["quarantined", "up", "up"]);
   });
 
-  it("by a sentinel", async () => {
+  const connections = ({ proxies }: { proxies: readonly FaultProxy[] }) =>
+    proxies.map((proxy) => proxy.connections).join();
+
+  it("by a sentinel, at once when it is that of another one in the list", async () => {
+    await using pods = await withOldAddress(group.sentinels, "s");
+    await bed.lock({ ...new LockTime(), nodes: [{ sentinels: pods.urls, masterName: "main" }] });
+    await until("two are at one address", () => connections(pods) === "0,2,1");
+    pods.mend();
+    expect(
+      await until(
+        "each is at its own",
+        () => connections(pods),
+        (now) => now === "1,1,1",
+      ),
+    ).toBe("1,1,1");
+  });
+
+  it("by a sentinel, after half a minute otherwise", async () => {
     const time = new LockTime();
     await using pods = await withOldAddress(group.sentinels, "s");
-    await bed.lock({ ...time, nodes: [{ sentinels: pods.urls, masterName: "main" }] });
-    const connections = () => pods.proxies.map((proxy) => proxy.connections).join();
-    await until("two are at one address", () => connections() === "0,2,1");
+    await bed.lock({ ...time, nodes: [{ sentinels: pods.urls.slice(0, 1), masterName: "main" }] });
+    expect(connections(pods)).toBe("0,1,0");
     pods.mend();
-    await until("each is at its own", () => (time.pass(30_000), connections() === "1,1,1"));
-    expect(connections()).toBe("1,1,1");
+    await until("it is at its own", () => (time.pass(30_000), connections(pods) === "1,0,0"));
   });
 });
 

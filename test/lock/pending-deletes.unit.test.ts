@@ -43,6 +43,16 @@ it("a set that may still arrive is remembered, however many deletes follow", () 
   expect(keysDeleted()).toContain("landing");
 });
 
+it("sets that may still arrive are limited, too", () => {
+  const { deletes } = awayThenBack();
+  for (let i = 0; i < 21_000; i += 1) {
+    const request = requestOf("acquire", { key: String(i), value: "v", leaseMs: 60_000 });
+    deletes.orphaned([{ request, settle: () => undefined }]);
+  }
+  expect(deletes.size).toBeLessThanOrEqual(20_000);
+  deletes.close();
+});
+
 it("a cancelled delete is not sent again, and its late answer does not affect a newer delete", () => {
   const sent: NodeOp[] = [];
   const deletes = createPendingDeletes((op) => sent.push(op));

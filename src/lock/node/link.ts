@@ -31,8 +31,8 @@ interface Current {
   connection: Connection | undefined;
   seat: SeatKeeper | undefined;
   watch: Watch | undefined;
-  /** Resolves when the next attempt to connect is over. Only there while `refresh` waits for it. */
-  attempt: Deferred<void> | undefined;
+  /** Of the last call of `refresh`. The next attempt to connect ends it, if the server has not answered before. */
+  refresh: Deferred<void> | undefined;
   /** The server process that was connected last. */
   runId: string | undefined;
   /** It does not vote before this time, monotonic, ms. */
@@ -74,7 +74,7 @@ export function keepConnected(
     connection: undefined,
     seat: undefined,
     watch: undefined,
-    attempt: undefined,
+    refresh: undefined,
     runId: undefined,
     notBefore: 0,
   };
@@ -99,7 +99,7 @@ export function keepConnected(
         const { code, message } = error as NodeError;
         why = { reason: code, message };
         last = undefined;
-        endAttempt(current);
+        current.refresh?.resolve();
       }
       if (signal.aborted) return;
       if (why.reason === "TIMEOUT") timeouts = Math.min(timeouts * 2, MAX_CONNECT_TIMEOUTS);
@@ -119,11 +119,7 @@ export function keepConnected(
       return current.connection;
     },
     tried: tried.promise,
-    async refresh() {
-      if (signal.aborted) return;
-      const { promise } = (current.attempt ??= deferred());
-      await Promise.race([promise, current.watch?.refresh() ?? promise]);
-    },
+    refresh: () => (signal.aborted ? Promise.resolve() : refresh(current)),
     recheck() {
       if (current.seat?.recheck() === true) tried.resolve();
     },
@@ -132,15 +128,18 @@ export function keepConnected(
       current.connection?.close(CLOSED);
       locator.close();
       await running;
-      endAttempt(current);
+      current.refresh?.resolve();
       tried.resolve();
     },
   };
 }
 
-function endAttempt(current: Current): void {
-  current.attempt?.resolve();
-  current.attempt = undefined;
+function refresh(current: Current): Promise<void> {
+  const fresh = deferred();
+  current.refresh?.resolve(fresh.promise);
+  current.refresh = fresh;
+  void current.watch?.refresh().then(fresh.resolve);
+  return fresh.promise;
 }
 
 /** Uses one connection until it ends. @returns why it ended */
@@ -171,7 +170,7 @@ async function serve(
   const locate = () => locator.locate({ timeoutMs: nodeTimeoutMs * CONNECT_TIMEOUTS, signal });
   const watch = watchServer(connection, ready, state, config, context, locate, look);
   current.watch = watch;
-  endAttempt(current);
+  current.refresh?.resolve();
   const end = await connection.ended;
   watch.stop();
   Object.assign(current, { connection: undefined, seat: undefined, watch: undefined });

@@ -139,7 +139,10 @@ function createStore() {
       }
       if (pairs.size >= MOST) {
         // Half of them at once, because a Map with many deleted entries is slow to search for the oldest one.
-        pairs = new Map([...pairs].filter(([, { orphan }], i) => orphan || i >= MOST / 2));
+        const all = [...pairs];
+        const orphans = all.slice(0, MOST / 2).filter(([, { orphan }]) => orphan);
+        // Not all orphans, or they would fill the store, and each further pair would copy it.
+        pairs = new Map([...orphans.slice(-MOST / 4), ...all.slice(MOST / 2)]);
       }
       const pending = { release, leaseMs, wanted: false, orphan: false, until };
       pairs.set(pair, pending);

@@ -54,10 +54,12 @@ function masterOf(answer: unknown): Master | undefined {
 interface Sentinel {
   /** ORDER: each call sends its own question, because TRUST_MS counts from before the call. */
   ask(limit: Limit): Promise<Master>;
+  /** Address and port of the open connection. */
+  peer(): string | undefined;
   close(): void;
 }
 
-/** So often the name of a connected sentinel is looked up again, ms. At a wrong address, one sentinel could count twice. */
+/** So often the name of a connected sentinel is looked up again, ms. It may be connected to one of another group. */
 const NAME_CHECK_MS = 30_000;
 
 /** The connection stays open, so that a master is confirmed without DNS. */
@@ -114,6 +116,7 @@ function connectSentinel(
       if (master !== undefined) return master;
       throw new NodeError("SENTINEL", "it names no master at the moment");
     },
+    peer: () => open && `${open.client.stream.remoteAddress}:${open.client.stream.remotePort}`,
     close: () => open && discard(open.client),
   };
 }
@@ -121,7 +124,14 @@ function connectSentinel(
 export function connectSentinels(target: SentinelTarget, clock: Clock): Locator {
   const sentinels = target.sentinels.map((endpoint) => connectSentinel(endpoint, target, clock));
   return {
-    locate: (limit) => masterOfMajority(sentinels, target, limit),
+    locate(limit) {
+      // An old answer of DNS may have led two names to one sentinel, which must not go on counting twice.
+      const peers = sentinels.map((sentinel) => sentinel.peer());
+      for (const [i, peer] of peers.entries()) {
+        if (peers.indexOf(peer) !== peers.lastIndexOf(peer)) sentinels[i]?.close();
+      }
+      return masterOfMajority(sentinels, target, limit);
+    },
     close: () => sentinels.forEach((sentinel) => sentinel.close()),
   };
 }
