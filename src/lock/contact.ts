@@ -1,6 +1,6 @@
 /**
- * What a process knows of its nodes is worthless at its start, and after a pause: servers and routers close idle connections, and
- * the word of the sentinels expires. Operations then wait until the nodes were reached, or were not.
+ * Contact with the nodes, at the start of a process and after a pause. During a pause, servers and routers close idle connections,
+ * and the last answer of the sentinels expires. Operations then wait until the nodes were reached, or have failed.
  */
 import { systemClock } from "../base/clock.ts";
 import { deferred } from "./deferred.ts";

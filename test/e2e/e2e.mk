@@ -1,6 +1,6 @@
 ##@ End to end, on real nodes (root)
 .PHONY: e2e
-e2e: setup ## the chart installed, broken in every way, removed; ticks are counted (35 minutes)
+e2e: setup ## the chart installed, broken in every way, removed; ticks are counted (40 minutes)
 	@vitest run --project nodes --project e2e test/e2e
 
 .PHONY: e2e-core

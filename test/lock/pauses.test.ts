@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => group.stop());
 
-it("the first call after a pause works, when servers have closed its connections and the word of the sentinels is old", async () => {
+it("the first call after a pause works, when servers have closed its connections and the last answer of the sentinels has expired", async () => {
   const sentinel = [{ sentinels: group.sentinels.map(({ url }) => url), masterName: "main" }];
   await bed.settle({ nodes: sentinel });
   const locks = await Promise.all([bed.lock(), bed.lock({ nodes: sentinel })]);
