@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { vi } from "vitest";
 import type * as PendingDeletes from "../../../src/lock/node/pending-deletes.ts";
+import type * as State from "../../../src/lock/node/state.ts";
 import type * as Scripts from "../../../src/lock/scripts.ts";
 import type * as Validity from "../../../src/lock/validity.ts";
 
@@ -45,12 +46,22 @@ export const BROKEN = {
       "answer = 0",
       "answer = redis.pcall('SET', key, value, 'PX', ARGV[2 * i + 1]) and 1",
     ),
-  /** A node that restarted without its data votes at once. */
-  quarantine: () => changeScript("takeSeat", "if ms == 0 and not kept then", "if true then"),
+  /** A node that restarted without its data votes at once, also for clients that have seen the restart. */
+  quarantine() {
+    changeScript("takeSeat", "if ms == 0 and not kept then", "if true then");
+    vi.doMock("../../../src/lock/node/state.ts", async (original) => {
+      const real = await original<typeof State>();
+      const createNodeState: typeof real.createNodeState = (config, context) => {
+        const state = real.createNodeState(config, context);
+        return { ...state, seated: (seat) => state.seated(seat, 0) };
+      };
+      return { ...real, createNodeState };
+    });
+  },
 } as const;
 
 export function restoreRules(): void {
-  for (const name of ["validity.ts", "node/pending-deletes.ts", "scripts.ts"]) {
+  for (const name of ["validity.ts", "node/pending-deletes.ts", "node/state.ts", "scripts.ts"]) {
     vi.doUnmock(`../../../src/lock/${name}`);
   }
   vi.resetModules();

@@ -29,7 +29,7 @@ describe("random faults", () => {
       servers: bed.servers,
       createQuorumLock,
       seed,
-      leaseMs: 30_000,
+      leaseMs: 300_000,
       faults: ["cut", "lossy"],
       durationMs: 6_000,
       stopEarly: false,

@@ -16,7 +16,7 @@ const TWO_HOLD = /client \d and client \d hold/;
 /** The checks of history.soak.ts can fail: without one of the rules, a random history finds the violation. */
 it.each([
   ["validity", { faults: ["delay"] }, TWO_HOLD],
-  ["cleanup", { faults: ["cut", "lossy"], leaseMs: 30_000, durationMs: 4_000 }, /./],
+  ["cleanup", { faults: ["cut", "lossy"], leaseMs: 300_000, durationMs: 4_000 }, /./],
   ["renewal", { faults: ["pause", "cut"] }, /renewed what|hold/],
   ["quarantine", { faults: ["bareMajorityThenWipe"] }, TWO_HOLD],
 ] satisfies [string, Search, RegExp][])(

@@ -240,7 +240,7 @@ async function watchTtls(
   }
 }
 
-/** Values of failed attempts that do not go away by themselves within a minute. */
+/** Values of failed attempts that do not go away within a minute. With a shorter lease they expire, and nothing is found. */
 async function leftOver(
   servers: readonly RedisServer[],
   key: string,
