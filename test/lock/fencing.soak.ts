@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { until } from "../../tools/until.ts";
-import { allUp, freshKey, redisBed } from "./fixture.ts";
+import { freshKey, redisBed, seenAnew } from "./fixture.ts";
 
 const bed = redisBed(5);
 const TOKENS = 20_000;
@@ -12,8 +12,8 @@ it("fencing tokens increase twenty thousand times, while nodes are killed and co
   let last = 0n;
   const kills = (async () => {
     for (let i = 0; !done.signal.aborted; i = (i + 1) % 5) {
-      await bed.servers[i]!.wipe();
-      await allUp(lock);
+      // It stays quarantined, and counts tokens all the same.
+      await seenAnew(lock, i, () => bed.servers[i]!.wipe());
       // It is told the highest number with the next token: only then may the next node forget.
       const before = last;
       await until("another token", () => done.signal.aborted || last > before);
