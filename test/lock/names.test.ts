@@ -11,6 +11,7 @@ import { type SentinelGroup, startSentinelGroup } from "../../tools/redis/sentin
 import { type FaultProxy, startProxy } from "../../tools/redis/proxy.ts";
 import { freePort, type RedisServer } from "../../tools/redis/server.ts";
 import { until } from "../../tools/until.ts";
+import { itInAll } from "../harness/long.ts";
 import { allUp, freshKey, LEASE_MS, LIST, LockTime, PATIENT, redisBed } from "./fixture.ts";
 import { type Answer, replaceResolver, type Resolver } from "./resolver.ts";
 
@@ -39,7 +40,7 @@ const viaSentinels = () => ({ sentinels: named(group.sentinels, "s"), masterName
 const first = (lock: QuorumLock) => lock.health().nodes[0]!;
 
 describe("a slow look-up", () => {
-  it("of a node may take longer than an attempt to connect waits for it", async () => {
+  itInAll("of a node may take longer than an attempt to connect waits for it", async () => {
     resolver.rule = () => ({ afterMs: LOOK_UP_MS + 100 });
     const nodes = named(bed.servers.slice(0, 1));
     const lock = await bed.lock({ ...DEFAULT_TIMEOUT, reconnectMaxMs: 500, nodes });

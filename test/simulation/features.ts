@@ -212,6 +212,7 @@ export const COMMANDS: Record<string, Generator | Reason> = {
   "fleet undrain": { playedBy: "--fleet" },
   check: { noEffect: "it only tests what the operator needs" },
   locks: READS,
+  "mutex-options": READS,
   operator: { playedBy: "every plan" },
   "redis-password": { playedBy: "the fault redisAway, which is the worst that it can cause" },
   "redis-certificate": { playedBy: "the fault redisAway, which is the worst that it can cause" },
