@@ -16,6 +16,7 @@ import {
   type KubeClient,
 } from "./kube/index.ts";
 import { createBackend, type Backend, type Telemetry } from "./operator/lock-backend.ts";
+import { clusterPrefix } from "./domain/ledger/lock-terms.ts";
 import { clusterId } from "./operator/cluster-id.ts";
 import { connectFleet, type FleetConnection } from "./operator/fleet.ts";
 import { createHooks } from "./operator/controller-reports.ts";
@@ -76,7 +77,7 @@ export function createOperator(o: OperatorOptions): Operator {
   async function start(signal: AbortSignal): Promise<void> {
     signal.addEventListener("abort", backend.report(o, writeAllStatuses), { once: true });
     const cluster = config.clusterId ?? (await clusterId(client, troubles, log, signal));
-    const lockPrefix = `${config.lockPrefix}:${cluster}`;
+    const lockPrefix = clusterPrefix(config.lockPrefix, cluster);
     const migrated = await runMigration({
       client,
       namespace: config.namespace,

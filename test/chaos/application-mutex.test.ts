@@ -66,6 +66,7 @@ it("a job waits for the application and names it, and then the application canno
   await until("Redis has the run as the holder", async () =>
     (await lock.inspect(key)).holder?.value.startsWith(job!.runId),
   );
+  expect(await lock.tryLock(key)).toBeNull();
 
   await lab.patch("report", { lock: { onQuorumLoss: "Proceed" } });
   expect((await print()).error).toMatch(

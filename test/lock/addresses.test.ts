@@ -1,31 +1,12 @@
 /** A name that leads to another server from one moment to the next, as that of a pod that was replaced. */
-import dns from "node:dns";
-import { afterEach, expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { until } from "../../tools/until.ts";
 import { startProxy } from "../../tools/redis/proxy.ts";
 import { allUp, freshKey, freshValue, LEASE_MS, LockTime, redisBed } from "./fixture.ts";
+import { replaceResolver } from "./resolver.ts";
 
 const bed = redisBed(4);
 const NAME = "redis-0.test";
-
-afterEach(() => {
-  vi.restoreAllMocks();
-});
-
-/** The resolver of this process knows the name; no real one can be made to without rights on the machine. */
-function resolveTo(address: () => string): void {
-  const real = dns.lookup;
-  vi.spyOn(dns, "lookup").mockImplementation(((
-    name: string,
-    options: object,
-    done: (...found: unknown[]) => void,
-  ) => {
-    if (name !== NAME) Reflect.apply(real, dns, [name, options, done]);
-    else if ("all" in options && options.all === true)
-      done(null, [{ address: address(), family: 4 }]);
-    else done(null, address(), 4);
-  }) as typeof dns.lookup);
-}
 
 it("a node is found at its new address, and is quarantined there", async () => {
   const [old, replacement, ...others] = bed.servers;
@@ -35,7 +16,8 @@ it("a node is found at its new address, and is quarantined there", async () => {
     port: old!.port,
   });
   let address = "127.0.0.1";
-  resolveTo(() => address);
+  using resolver = replaceResolver();
+  resolver.rule = () => ({ address });
   try {
     const nodes = [`redis://${NAME}:${old!.port}`, ...others.map(({ url }) => url)];
     const lock = await bed.lock({ nodes });

@@ -1,6 +1,6 @@
 /** `lockedcron mutex-options`: what an application gives to the lock library to share a mutex with jobs. */
 import { keyOf, splitKey } from "../../api/names.ts";
-import { mutexLockKey, mutexNames } from "../../domain/ledger/lock-terms.ts";
+import { clusterPrefix, mutexLockKey, mutexNames } from "../../domain/ledger/lock-terms.ts";
 import { listIn, lockedCronJobs } from "../cluster/cluster.ts";
 import { quote, type CommandSpec, type ExitCode, type Io } from "../framework/command.ts";
 import { flagsOfReplica, IN_REPLICA, namesRedis } from "../framework/replica-flags.ts";
@@ -46,7 +46,7 @@ async function print(mutex: string, view: View, io: Io): Promise<ExitCode> {
     import("../../operator/cluster-id.ts"),
   ]);
   const cluster = config.clusterId ?? (await readClusterId(client));
-  const key = mutexLockKey(`${config.lockPrefix}:${cluster}`, mutex);
+  const key = mutexLockKey(clusterPrefix(config.lockPrefix, cluster), mutex);
   for (const warning of await warningsOf(mutex, view)) io.error(`Warning: ${warning}.\n`);
   await io.out(`${JSON.stringify({ key, options: sharedOptions(config) }, null, 2)}\n`);
   return 0;

@@ -126,6 +126,10 @@ export function mutexesOf(owner: LockedCronJob, shared: readonly string[]): Mute
   return { ok: true, mutexes: [...new Set(names)].toSorted() };
 }
 
+/** The beginning of all keys of one cluster in Redis. */
+export const clusterPrefix = (lockPrefix: string, clusterId: string): string =>
+  `${lockPrefix}:${clusterId}`;
+
 /**
  * Key of a run's lock in Redis. A LockedCronJob has one lock. Runs that exclude no others have one each.
  *

@@ -3,7 +3,7 @@
  * need no more rights than those (docs/design/lock.md#the-deprecated-import).
  */
 import { randomBytes } from "node:crypto";
-import { PROBE_KEY } from "../node/keys.ts";
+import { markerKeyOf, PROBE_KEY } from "../node/keys.ts";
 import { isFounder, type Marker, MARKER_LEASE_MS, readMarker } from "../node/marker.ts";
 import type { Seat } from "../node/node-list.ts";
 import type { Look, Seating } from "../node/context.ts";
@@ -79,7 +79,7 @@ interface Seen {
 
 export function createMarkers(options: QuorumLockOptions): Markers {
   const { probeKey = PROBE_KEY, trustNewList = false } = options;
-  const seatKey = `${probeKey}:incarnation`;
+  const seatKey = markerKeyOf(probeKey);
   const { factsMs } = parseTiming(options);
   const nodes = new Map<string, Seen>();
   let reconnects = 0;

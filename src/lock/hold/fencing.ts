@@ -1,11 +1,11 @@
 import { deferred } from "../deferred.ts";
-import { PROBE_KEY } from "../node/keys.ts";
+import { markerKeyOf, PROBE_KEY } from "../node/keys.ts";
 import type { LockNodes } from "../nodes.ts";
 import { quorumOf } from "../quorum.ts";
 import { scripts } from "../scripts.ts";
 
 /** KEYS[2] and KEYS[3] of the script `counter`. */
-const SHARED_KEYS = [`${PROBE_KEY}:token`, `${PROBE_KEY}:incarnation`];
+const SHARED_KEYS = [`${PROBE_KEY}:token`, markerKeyOf(PROBE_KEY)];
 
 /**
  * A counter on a majority of the nodes. It never goes back while one node of the last majority keeps its data. If all lose them,

@@ -4,6 +4,7 @@
  */
 import type { Redis } from "ioredis";
 import type { Clock } from "../../base/clock.ts";
+import { markerKeyOf } from "./keys.ts";
 
 /** Their default lease. */
 export const MARKER_LEASE_MS = 30_000;
@@ -22,7 +23,7 @@ export interface Marker {
 }
 
 export async function readMarker(client: Redis, probeKey: string): Promise<Marker> {
-  const key = `${probeKey}:incarnation`;
+  const key = markerKeyOf(probeKey);
   const [stored, announced] = await Promise.all([client.get(key), client.get(`${key}:lease`)]);
   const text = stored ?? "";
   const [history = "", list = ""] = text.split(" ");

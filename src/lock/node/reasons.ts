@@ -19,7 +19,7 @@ export function isClosed(nodes: readonly (NodeVerdict | NodeHealth)[]): boolean 
   return nodes.some((node) => "reason" in node && node.reason === CLOSED.reason);
 }
 
-/** A wrong name, or that of a pod which is away, or DNS is. */
+/** The name is wrong, or its pod is away, or DNS fails. */
 export const NO_ADDRESS = /^(ENOTFOUND|EAI_AGAIN)$/;
 
 /** Reasons that need another configuration, of this process or of the node. Waiting does not help. */

@@ -1,6 +1,7 @@
 import type { Call } from "./command.ts";
 import type { NodeContext } from "./context.ts";
 import type { NodeFailure } from "./reasons.ts";
+import { afterReading } from "./within.ts";
 
 /** After this many time-outs without any answer the connection is closed. */
 const TIMEOUTS_BEFORE_RECONNECT = 3;
@@ -34,8 +35,7 @@ export function watchSilence(
     armed: false,
     arm(ms) {
       silence.armed = true;
-      // After a blocked event loop, two more turns let us read the waiting answers before we judge.
-      stopTimer = timers.after(ms, () => setImmediate(() => setImmediate(judge)));
+      stopTimer = timers.after(ms, () => afterReading(judge));
     },
     set(silent) {
       silence.silent = silent;

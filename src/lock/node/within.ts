@@ -6,6 +6,11 @@ export interface Limit {
   readonly signal: AbortSignal;
 }
 
+/** For a time-out: after a pause of the process, two more turns of the event loop read the answers that have come meanwhile. */
+export function afterReading(judge: () => void): void {
+  setImmediate(() => setImmediate(judge));
+}
+
 /** The result of `work`. @throws NodeError as soon as the signal aborts; `late()` when the time is over */
 export async function within<T>(
   work: Promise<T>,
@@ -15,8 +20,7 @@ export async function within<T>(
   const over = deferred<never>();
   const onAbort = (): void => over.reject(new NodeError(CLOSED.reason, CLOSED.message));
   const onTimeout = (): void => over.reject(late());
-  // After a pause of the process, two more turns of the event loop read the answers that have come meanwhile.
-  const timer = setTimeout(() => setImmediate(() => setImmediate(onTimeout)), timeoutMs);
+  const timer = setTimeout(() => afterReading(onTimeout), timeoutMs);
   signal.addEventListener("abort", onAbort);
   if (signal.aborted) onAbort();
   try {
