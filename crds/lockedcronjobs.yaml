@@ -21,8 +21,8 @@ spec:
     subresources:
      status: {}
     additionalPrinterColumns:
-     - {name: Schedule, type: string, jsonPath: .spec.schedule, description: When it runs}
-     - {name: Timezone, type: string, jsonPath: .spec.timeZone, description: Time zone of the schedule}
+     - {name: Schedule, type: string, jsonPath: "..['spec.schedule','status.cronJob.schedule']", description: When it runs}
+     - {name: Timezone, type: string, jsonPath: "..['spec.timeZone','status.cronJob.timeZone']", description: Time zone of the schedule}
      - {name: Suspend, type: string, jsonPath: '.status.conditions[?(@.type=="Suspended")].status', description: Whether new runs are stopped}
      - {name: Active, type: integer, jsonPath: .status.activeCount, description: Active Jobs}
      - {name: Last Schedule, type: date, jsonPath: .status.lastScheduleTime, description: Time since the latest scheduled time that has started}
@@ -2766,6 +2766,7 @@ spec:
           required: [name]
           properties:
            name: {description: The name of the CronJob., type: string, maxLength: 52, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"}
+           fallback: {description: "Lets the CronJob controller start the runs while the operator is down, unless that would break a rule such as a mutex. Default: false.", type: boolean}
          successfulJobsHistoryLimit: {description: "How many successful Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 3.", type: integer, format: int32, minimum: 0, default: 3}
          failedJobsHistoryLimit: {description: "How many failed Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 1.", type: integer, format: int32, minimum: 0, default: 1}
          heartbeat: {description: "Set it to true to report each run to the monitoring service that your administrator has chosen. It hears when a run starts, succeeds, fails or is missed. It can also alert you when it hears nothing. Default: false.", type: boolean}

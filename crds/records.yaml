@@ -142,3 +142,5 @@ spec:
         type: object
         properties:
          holder: {type: string, description: The LockedCronJob that starts the runs.}
+         until: {type: string, description: "With cronJobRef.fallback: the policy refuses the controller only before this time. The operator moves it forward."}
+         settled: {type: string, description: "The operator moved `until` too late, and starts no run before this time."}

@@ -171,6 +171,7 @@ function controllerOf(o: OperatorOptions, parts: ControllerParts): Controller {
     takeOverAfterMs: config.takeOverAfterMs,
     membershipLeaseSeconds: config.membershipLeaseSeconds,
     keepFailedLogs: config.keepFailedLogs,
+    takeoverByLabel: config.takeoverByLabel === "true",
     localClock,
     correctedClock,
     timers: systemTimers,

@@ -107,6 +107,9 @@ rbac:
   # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it.
   takeover: true
 
+# -- Takes over the CronJobs of each namespace with the label `lockedcron.io/takeover: "true"`, and single CronJobs with it. The operator may then create and delete LockedCronJobs, and watch namespaces.
+takeoverByLabel: false
+
 admissionPolicy:
   # -- Refuses the scheduled Jobs of each CronJob that is taken over. `auto`: if the chart installs the CRDs, or a ClusterRole for the operator.
   enabled: auto

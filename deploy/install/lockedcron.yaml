@@ -380,6 +380,7 @@ rules:
       - list
       - watch
       - create
+      - patch
       - delete
   - apiGroups:
       - coordination.k8s.io
@@ -1114,8 +1115,89 @@ spec:
     - name: scheduled
       expression: has(object.metadata.ownerReferences) && has(object.metadata.annotations) && 'batch.kubernetes.io/cronjob-scheduled-timestamp' in object.metadata.annotations
   validations:
-    - expression: "!object.metadata.ownerReferences.exists(owner, owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name)"
+    - expression: "!object.metadata.ownerReferences.exists(owner, owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name) || (has(params.spec.until) && !('lockedcron.io/probe' in object.metadata.annotations) && timestamp(object.metadata.creationTimestamp) >= timestamp(params.spec.until))"
       messageExpression: "'LockedCronJob ' + params.spec.holder + ' starts the runs of this CronJob. If it does not exist, delete Takeover ' + params.metadata.name"
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: lockedcron-takeover-late
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.1.0
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    matchPolicy: Equivalent
+    resourceRules:
+      - apiGroups:
+          - batch
+        apiVersions:
+          - v1
+        operations:
+          - CREATE
+        resources:
+          - jobs
+        scope: Namespaced
+    objectSelector:
+      matchExpressions:
+        - key: lockedcron.io/name
+          operator: Exists
+    namespaceSelector: {}
+  matchConditions:
+    - name: limited
+      expression: has(object.metadata.annotations) && 'lockedcron.io/create-before' in object.metadata.annotations
+  validations:
+    - expression: timestamp(object.metadata.creationTimestamp) < timestamp(object.metadata.annotations['lockedcron.io/create-before'])
+      message: this Job has arrived after the time in its annotation lockedcron.io/create-before. For a copy of a Job, remove the annotation
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: lockedcron-takeover-replace
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.1.0
+spec:
+  failurePolicy: Ignore
+  paramKind:
+    apiVersion: lockedcron.io/v1alpha1
+    kind: Takeover
+  matchConstraints:
+    matchPolicy: Equivalent
+    resourceRules:
+      - apiGroups:
+          - batch
+        apiVersions:
+          - v1
+        operations:
+          - DELETE
+        resources:
+          - jobs
+        scope: Namespaced
+    objectSelector:
+      matchExpressions:
+        - key: lockedcron.io/name
+          operator: Exists
+    namespaceSelector: {}
+  matchConditions:
+    - name: by-cronjob-controller
+      expression: request.userInfo.username in ['system:serviceaccount:kube-system:cronjob-controller', 'system:kube-controller-manager'] && has(request.name) && request.name != '' && !has(request.options.preconditions)
+    - name: active
+      expression: has(oldObject.metadata.ownerReferences) && !(has(oldObject.status.conditions) && oldObject.status.conditions.exists(c, c.type in ['Complete', 'Failed'] && c.status == 'True'))
+  validations:
+    - expression: has(params.spec.until) || !oldObject.metadata.ownerReferences.exists(owner, owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name)
+      messageExpression: "'LockedCronJob ' + params.spec.holder + ' replaces the runs of this CronJob'"
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -1131,6 +1213,41 @@ metadata:
     app.kubernetes.io/version: 0.1.0
 spec:
   policyName: lockedcron-takeover
+  validationActions:
+    - Deny
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: lockedcron-takeover-late
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.1.0
+spec:
+  policyName: lockedcron-takeover-late
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: lockedcron-takeover-replace
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.1.0
+spec:
+  policyName: lockedcron-takeover-replace
   validationActions:
     - Deny
   paramRef:

@@ -1,4 +1,5 @@
 /** A CronJob, and the record of who has taken it over (docs/design/cronjobs.md#a-reference). */
+import { TAKEOVER_LABEL } from "./names.ts";
 import type { NativePolicy } from "./native-policy.ts";
 import type { JobTemplate, KubeObject } from "./types.ts";
 
@@ -22,6 +23,24 @@ export interface CronJob extends KubeObject {
 
 /** It has the name of a CronJob. While it exists, the admission policy refuses the Jobs of the CronJob controller. */
 export interface Takeover extends KubeObject {
-  /** `holder`: the name of the LockedCronJob that starts the runs. */
-  spec: { holder?: string };
+  spec: {
+    /** The name of the LockedCronJob that starts the runs. */
+    holder?: string;
+    /** The policy refuses the controller only before this time. Absent: always. */
+    until?: string;
+    /** The last renewal of `until` came late, so no run starts before this time. */
+    settled?: string;
+  };
 }
+
+/** The refusal of the admission policy contains these words. */
+export const POLICY_REFUSAL = "starts the runs of this CronJob";
+
+/** It renews the certificate of Redis. That must also work while the operator does not. */
+export const isOfOperator = ({ metadata: { labels = {} } }: KubeObject): boolean =>
+  labels["app.kubernetes.io/part-of"] === "lockedcron" &&
+  labels["app.kubernetes.io/component"] === "credentials";
+
+/** People would want to know if no LockedCronJob runs this CronJob. */
+export const isToCover = (cronJob: KubeObject): boolean =>
+  cronJob.metadata.labels?.[TAKEOVER_LABEL] !== "false" && !isOfOperator(cronJob);

@@ -88,7 +88,15 @@ export const HEALTH_ANNOTATION = `${GROUP}/health`;
 export const DONE_UNTIL_ANNOTATION = `${GROUP}/done-until`;
 /** On a CronJob that spec.cronJobRef names, set by the operator: see domain/takeover/hold.ts. JSON. */
 export const HOLD_ANNOTATION = `${GROUP}/hold`;
-/** On Jobs and pods of such runs: `trigger` or `backfill`, and its id. */
+/** On a Job that a CronJob owns: the uid of the LockedCronJob whose run it is. */
+export const OWNER_UID_ANNOTATION = `${GROUP}/owner-uid`;
+/** On such a Job: the admission policy refuses it after this time, because the CronJob controller may have started the run. */
+export const CREATE_BEFORE_ANNOTATION = `${GROUP}/create-before`;
+/** On a Job in a dry run: the admission policy refuses it whenever its CronJob has a Takeover. */
+export const PROBE_ANNOTATION = `${GROUP}/probe`;
+/** On a namespace or a CronJob, set by people: `true` asks for a reference, and `false` on a CronJob declines it. */
+export const TAKEOVER_LABEL = `${GROUP}/takeover`;
+/** On Jobs and pods of manual runs: `trigger` or `backfill`, and its id. */
 export const MANUAL_ANNOTATION = `${GROUP}/manual`;
 /** On the Job of a scheduled run: the id of a backfill that had asked for the same time before. */
 export const PENDING_BACKFILL_ANNOTATION = `${GROUP}/pending-backfill`;

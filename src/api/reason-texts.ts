@@ -76,6 +76,9 @@ export const WELL: Rows = {
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],
   Backfill: ["You asked for this time with a backfill, which starts it."],
   CaughtUp: ["A missed run starts now."],
+  StartedByCronJob: [
+    "The CronJob controller has started this time or a later one, so the operator creates no Job for it.",
+  ],
   CronJobHeld: ["The operator starts the runs of the CronJob in `cronJobRef`."],
   NotOverdue: ["No success is overdue. Single runs may have failed."],
   DaysAhead: ["No calendar in `excludes` ends within 30 days."],

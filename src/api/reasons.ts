@@ -154,6 +154,7 @@ export const Reason = {
   CronJobNotFound: "CronJobNotFound",
   CronJobInUse: "CronJobInUse",
   CronJobGivenBack: "CronJobGivenBack",
+  StartedByCronJob: "StartedByCronJob",
   CronJobActive: "CronJobActive",
 
   // Why a run was missed.

@@ -148,6 +148,11 @@ export const OPTIONS = {
     fallback: 0,
     help: "Of how many failed or stopped runs to keep the last lines of the log, for each LockedCronJob. Logs can contain secrets. See docs/daily-use.md.",
   }),
+  takeoverByLabel: oneOf({
+    values: ["true", "false"],
+    fallback: "false",
+    help: "Whether the label lockedcron.io/takeover on a namespace or a CronJob creates references. It needs more rights. See docs/cronjob-ref.md.",
+  }),
   shutdownGraceSeconds: integer({
     min: 0,
     max: 3_600,

@@ -53,6 +53,7 @@ export interface Context {
   marks: Marks;
   /** Only in a fleet. */
   fleet?: Fleet | undefined;
+  takeovers?: PostHooks | undefined;
   onStep: StepHook;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;
@@ -64,6 +65,14 @@ export interface Context {
   lockPrefix: string;
   /** Namespaces whose mutexes may be used from any other. */
   sharedMutexNamespaces: readonly string[];
+}
+
+/** What the CronJob of a reference needs around the POST of a Job. Both do nothing for other LockedCronJobs, and never reject. */
+export interface PostHooks {
+  /** @returns why the POST must not leave now */
+  beforePost(key: Key, run: Run): Promise<string | undefined>;
+  /** Writes the new Job into the status of the CronJob. */
+  afterPost(key: Key): Promise<void>;
 }
 
 /** One LockedCronJob as an effect finds it. */

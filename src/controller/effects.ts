@@ -1,7 +1,13 @@
 /** What the controller does for each decision. */
 import type { Key } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import { isFleetStep, ledgerOf, type Decision, type Snapshot } from "../domain/decide/index.ts";
+import {
+  isFleetStep,
+  ledgerOf,
+  type Decision,
+  type FleetStep,
+  type Snapshot,
+} from "../domain/decide/index.ts";
 import { withClaims, type Ledger } from "../domain/ledger/ledger.ts";
 import { instantOf } from "./clocks.ts";
 import { againIn, decideAgain, type Context, type StepResult, type StepInput } from "./context.ts";
@@ -22,7 +28,7 @@ import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
 import { discard, prune, replaceJob, stop } from "./runs/delete.ts";
 import { abandon, takeName } from "./runs/abandon.ts";
-import { close, finish, lookForJob, neverBegan, releaseLock } from "./runs/end.ts";
+import { close, finish, lookForJob, neverBegan, recordOfCronJob, releaseLock } from "./runs/end.ts";
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
 import { lookAtPods } from "./runs/pending.ts";
 import { adoptClaim, dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
@@ -73,7 +79,20 @@ export async function carryOut(
     const wait = mayBeRestored(c, s, dueAt);
     if (wait !== undefined) return wait;
   }
-  if (isFleetStep(d)) return fleetStep(c, input, s, d.do);
+  return isFleetStep(d) ? fleetStep(c, input, s, d.do) : withLedger(c, s, snapshot, d);
+}
+
+type LedgerStep = Exclude<
+  Decision,
+  { do: FleetStep | "initLedger" | "dropFinalizer" | "discard" | "replaceJob" }
+>;
+
+function withLedger(
+  c: Context,
+  s: StepInput,
+  snapshot: Snapshot,
+  d: LedgerStep,
+): Promise<StepResult> | StepResult {
   switch (d.do) {
     case "nothing":
       return decideAgain("nothing");
@@ -120,6 +139,8 @@ export async function carryOut(
       return rebase(c, s, d, snapshot.schedule);
     case "follow":
       return follow(c, s, d);
+    case "recordOfCronJob":
+      return recordOfCronJob(c, s, d);
     case "noteSuspend":
       return noteSuspend(c, s, d);
     case "resume":

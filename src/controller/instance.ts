@@ -154,6 +154,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
 
 function setGauges(metrics: Metrics, { caches, scheduler, watchdog }: Parts): void {
   metrics.lockedCronJobs(caches.watches.owners.size());
+  metrics.cronJobsNotTaken(caches.takeovers.uncovered());
   metrics.queueDepth(scheduler.queue.waiting());
   metrics.replicasLive(caches.members.count());
   metrics.runsActive(watchdog.held());

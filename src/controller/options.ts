@@ -44,6 +44,8 @@ export interface ControllerOptions {
   membershipLeaseSeconds: number;
   /** Of how many failed runs the end of the log is kept. */
   keepFailedLogs: number;
+  /** It creates references for the label lockedcron.io/takeover. */
+  takeoverByLabel?: boolean;
   /** How long a request may be in flight, ms; see runs/attempts.ts. Only tests make it shorter. */
   requestBoundMs?: number | undefined;
   hooks: {

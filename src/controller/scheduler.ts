@@ -209,6 +209,7 @@ function contextOf(
     mutexes: caches.mutexes,
     calendars: caches.calendars,
     marks: caches.marks,
+    takeovers: caches.takeovers,
     clusterPause: caches.clusterPause,
     declaredAt: caches.declaredAt,
     members,

@@ -16,7 +16,7 @@ import { createMetrics, type Health, type Logger, type Metrics } from "../teleme
 
 export type { Operator };
 
-type LaterSetting = "keepFailedLogs" | "jobMetrics";
+type LaterSetting = "keepFailedLogs" | "jobMetrics" | "takeoverByLabel";
 /** Those of the first release. This list never grows. */
 type FirstMetric =
   | "tickLaunched"

@@ -202,6 +202,10 @@ function defineController({ calls, counter, duration, gauge }: Meters) {
       "replicas_live",
       "Replicas with a valid membership Lease. 0: this replica cannot renew its own, so it starts no runs.",
     ),
+    cronJobsNotTaken: gauge(
+      "cronjobs_not_taken_over",
+      "CronJobs that no LockedCronJob has taken over, except those whose label `lockedcron.io/takeover` is `false`. It may be five minutes old. `lockedcron list -A` names them.",
+    ),
     queueDepth: gauge("workqueue_depth", "LockedCronJobs that wait for a worker."),
     queueAdd: calls(
       "workqueue_adds_total",

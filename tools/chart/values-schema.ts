@@ -142,6 +142,7 @@ export const valuesSchema: Schema = {
     extraObjects: list(anything),
     serviceAccount: object({ create: flag, name, annotations: words }),
     rbac: object({ create: flag, aggregate: flag, leaseMigration: flag, takeover: flag }),
+    takeoverByLabel: flag,
     admissionPolicy: object({ enabled: { enum: ["auto", true, false] } }),
     resources,
     heapPercent: whole(20, 90),

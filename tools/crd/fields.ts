@@ -265,10 +265,13 @@ export interface PrinterColumn {
   priority?: 1;
 }
 
+/** A column shows the first match. Its path must begin with a dot, and a union can follow only two dots. */
+const ownOrOfCronJob = (field: string): string => `..['spec.${field}','status.cronJob.${field}']`;
+
 /** CronJob's columns in CronJob's order, then ours. */
 export const COLUMNS: PrinterColumn[] = [
-  column("Schedule", "string", ".spec.schedule", "When it runs"),
-  column("Timezone", "string", ".spec.timeZone", "Time zone of the schedule"),
+  column("Schedule", "string", ownOrOfCronJob("schedule"), "When it runs"),
+  column("Timezone", "string", ownOrOfCronJob("timeZone"), "Time zone of the schedule"),
   column(
     "Suspend",
     "string",

@@ -63,7 +63,18 @@ const RECORDS = [
     columns: [HELD_COLUMNS[0], AGE_COLUMN],
     description:
       "A LockedCronJob has taken over the CronJob with this name. The admission policy of the chart refuses the Jobs of the CronJob controller. Only the operator writes it.",
-    spec: { holder: { type: "string", description: "The LockedCronJob that starts the runs." } },
+    spec: {
+      holder: { type: "string", description: "The LockedCronJob that starts the runs." },
+      until: {
+        type: "string",
+        description:
+          "With cronJobRef.fallback: the policy refuses the controller only before this time. The operator moves it forward.",
+      },
+      settled: {
+        type: "string",
+        description: "The operator moved `until` too late, and starts no run before this time.",
+      },
+    },
   },
 ] as const;
 

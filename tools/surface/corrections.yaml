@@ -28,3 +28,7 @@
   entries:
     - "v1alpha1 LockedCronJob.spec = object, requires jobTemplate"
     - 'v1alpha1 LockedCronJob.spec rule = "has(self.schedule) || has(self.schedules)"'
+- why: The columns were empty for a reference. For all other LockedCronJobs they show what they showed.
+  entries:
+    - "v1alpha1 LockedCronJob column Schedule = .spec.schedule"
+    - "v1alpha1 LockedCronJob column Timezone = .spec.timeZone"

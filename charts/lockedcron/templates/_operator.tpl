@@ -101,6 +101,9 @@
 {{- with .Values.keepFailedLogs }}
 - --keep-failed-logs={{ . }}
 {{- end }}
+{{- if .Values.takeoverByLabel }}
+- --takeover-by-label=true
+{{- end }}
 - --log-level={{ .Values.log.level }}
 - --log-format={{ .Values.log.format }}
 - --bind-address=:{{ .Values.service.port }}

@@ -113,6 +113,33 @@ roleRef:
 subjects:
   - {{ toJson $subject }}
 {{- end }}
+{{- if .Values.takeoverByLabel }}
+{{- $labels := merge (dict "cluster" true "name" (printf "%s-namespaces" $full)) $o }}
+---
+# To see the label lockedcron.io/takeover on namespaces.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  {{- include "lockedcron.metadata" $labels | nindent 2 }}
+rules:
+  - apiGroups: [""]
+    resources: [namespaces]
+    {{- with .Values.watchNamespaces }}
+    resourceNames: {{ toJson . }}
+    {{- end }}
+    verbs: [list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  {{- include "lockedcron.metadata" $labels | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $labels.name }}
+subjects:
+  - {{ toJson $subject }}
+{{- end }}
 {{- end }}
 {{- if .Values.rbac.aggregate }}
 ---
@@ -186,7 +213,13 @@ rules:
   verbs: [patch]
 - apiGroups: [lockedcron.io]
   resources: [takeovers]
-  verbs: [list, watch, create, delete]
+  verbs: [list, watch, create, patch, delete]
+{{- end }}
+{{- if .Values.takeoverByLabel }}
+# The references that the label lockedcron.io/takeover asks for.
+- apiGroups: [lockedcron.io]
+  resources: [lockedcronjobs]
+  verbs: [create, delete]
 {{- end }}
 {{ include "lockedcron.migrationRules" . }}
 {{- end -}}

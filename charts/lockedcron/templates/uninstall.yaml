@@ -145,6 +145,15 @@ spec:
 - apiGroups: [lockedcron.io]
   resources: [ledgers, mutexes]
   verbs: [list, update]
+{{- if ne (toString .Values.rbac.takeover) "false" }}
+# Each CronJob that was taken over continues at once, and knows of its active run.
+- apiGroups: [batch]
+  resources: [cronjobs]
+  verbs: [list]
+- apiGroups: [batch]
+  resources: [cronjobs/status]
+  verbs: [patch]
+{{- end }}
 {{ include "lockedcron.uninstallLeaseRules" . }}
 {{- end -}}
 {{- define "lockedcron.uninstallLeaseRules" -}}

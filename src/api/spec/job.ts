@@ -69,6 +69,11 @@ export const JOB_FIELDS = {
             pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$",
           }),
         ),
+        fallback: boolean({
+          description:
+            "Lets the CronJob controller start the runs while the operator is down, unless that would break a rule such as a mutex.",
+          absent: "false",
+        }),
       },
     }),
   }),

@@ -3,6 +3,7 @@
  * not yet recorded could not be deleted, nor its namespace.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { CronJob } from "../../api/cron-job.ts";
 import { isHeld, otherFinalizers } from "../../api/finalizer.ts";
 import {
   LAUNCH_FINALIZER,
@@ -22,6 +23,7 @@ import { holderIn, OLD_LEASES } from "../../upgrade/leases.ts";
 import { retryConflicts } from "../../client/cluster.ts";
 import {
   withCluster,
+  cronJobs,
   jobs,
   leases,
   ledgers,
@@ -31,6 +33,7 @@ import {
 } from "../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CREDENTIALS } from "../framework/flags.ts";
+import { continueCronJob, isTakenOver } from "./continue-cronjobs.ts";
 
 type Namespaces = readonly (string | undefined)[];
 
@@ -41,7 +44,7 @@ const OTHER_OPERATORS = "With --operator-namespace, only the replicas there coun
 export const releaseFinalizers: CommandSpec = {
   example: "lockedcron release-finalizers --operator-namespace lockedcron-system",
   details:
-    "Removes the finalizer lockedcron.io/launch from Jobs, Ledgers, Mutexes and the Leases of release 75173a8, so that you can delete them without the operator. Stop every replica first. While a replica works, the finalizer prevents a second run of the same scheduled time.",
+    "Removes the finalizer lockedcron.io/launch from Jobs, Ledgers, Mutexes and the Leases of release 75173a8, so that you can delete them without the operator. It also completes the status of each CronJob that was taken over, so that its controller can continue. Stop every replica first. While a replica works, the finalizer prevents a second run of the same scheduled time.",
   flags: [
     {
       name: "namespace",
@@ -111,7 +114,11 @@ async function releaseAll({ client }: Cluster, call: Call, io: Io): Promise<Exit
       io.error(`${kind} ${objectKey(object)}: ${messageOf(error)}\n`);
     }
   };
-  // ORDER: Jobs first. If the ledger went first, nothing would record that its Job may go.
+  // ORDER: before the Jobs can go. The status must have their times.
+  for (const cronJob of await takenOver(client, io, namespaces)) {
+    await one(cronJob, "CronJob", () => continueCronJob(client, cronJob, io.now));
+  }
+  // ORDER: Jobs before ledgers. If the ledger went first, nothing would record that its Job may go.
   for (const job of held) await one(job, "Job", () => releaseJob(client, job));
   for (const record of records) {
     const type = record.kind === MUTEX_KIND ? mutexes : ledgers;
@@ -126,6 +133,17 @@ async function releaseAll({ client }: Cluster, call: Call, io: Io): Promise<Exit
     `${dryRun ? "To be released" : "Released"}: ${total}${failed > 0 ? `; ${failed} failed` : ""}\n`,
   );
   return failed > 0 ? 1 : 0;
+}
+
+/** A role without rbac.takeover, or of an older release, may not list CronJobs. */
+async function takenOver(client: KubeClient, io: Io, namespaces: Namespaces): Promise<CronJob[]> {
+  try {
+    return (await listIn(client, cronJobs, namespaces, { metadataOnly: true })).filter(isTakenOver);
+  } catch (error) {
+    if (!hasReason(error, "Forbidden")) throw error;
+    io.error(`Left out: ${messageOf(error)}\n`);
+    return [];
+  }
 }
 
 /** Ledgers and Mutexes, and the Leases of release 75173a8. A role that was written for one release may list only its own kinds. */

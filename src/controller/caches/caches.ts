@@ -62,7 +62,10 @@ export function createCaches(o: SharedOptions, own: InstanceOptions, on: CacheHo
     waiters.ledgerChanged(key);
     takeovers.ledgerChanged(key);
   });
-  const jobs = createJobStore({ client, onChange: on.jobChanged });
+  const jobs = createJobStore({
+    client,
+    onChange: (key) => [on, takeovers].forEach((part) => part.jobChanged(key)),
+  });
   const members = membersOf(o, own, ledgers, on.changed);
   const { records, mutexes } = mutexPartsOf(o, own, { ledgers, jobs }, waiters.mutexChanged);
   const mutexSweep = createMutexSweep({ replica: o.replica, timers, records, mutexes, members });
@@ -75,7 +78,11 @@ export function createCaches(o: SharedOptions, own: InstanceOptions, on: CacheHo
     records,
     onAhead: on.changed,
   });
-  const orders = createOrders(members, on);
+  const orders = createOrders(members, {
+    clusterPaused: () => [on, takeovers].forEach((part) => part.clusterPaused()),
+    restoreDeclared: on.restoreDeclared,
+  });
+  const clusterPause = (): Suspension | undefined => pauseOf(orders.pause(), correctedClock.now());
   const calendars = calendarsOf(o, owners, on.changed);
   const unresolved = createWatches({
     client,
@@ -102,7 +109,7 @@ export function createCaches(o: SharedOptions, own: InstanceOptions, on: CacheHo
   const takeovers: Takeovers = createTakeovers(
     o,
     unresolved,
-    { ledgers, members, calendars },
+    { ledgers, jobs, members, calendars, clusterPause },
     on.ownerChanged,
   );
   const { watches } = takeovers;
@@ -117,7 +124,7 @@ export function createCaches(o: SharedOptions, own: InstanceOptions, on: CacheHo
     markSweep,
     calendars,
     watches,
-    clusterPause: () => pauseOf(orders.pause(), correctedClock.now()),
+    clusterPause,
     declaredAt: orders.declaredAt,
   };
 }

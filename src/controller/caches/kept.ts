@@ -1,12 +1,14 @@
 /** What is kept of the objects that the watches report. Users write them, and each replica holds all of them in memory. */
-import type { CronJob } from "../../api/cron-job.ts";
+import { isToCover, type CronJob } from "../../api/cron-job.ts";
 import {
   GROUP,
+  HOLD_ANNOTATION,
   LAUNCH_FINALIZER,
   MAX_NAME_LENGTH,
   NAME_LABEL,
   RECEIVER_LABEL,
   SEVERITY_LABEL,
+  TAKEOVER_LABEL,
   VELERO_LABEL,
 } from "../../api/names.ts";
 import type {
@@ -53,17 +55,40 @@ export function keptOfCronJob(
 ): HeldCronJob {
   const before = known?.metadata.uid === metadata.uid ? known : undefined;
   const { lastScheduleTime, lastSuccessfulTime } = status;
+  const active = status.active?.map(({ name, uid }) => ({ name, uid }));
+  const ttlSeconds = spec.jobTemplate?.spec["ttlSecondsAfterFinished"] as number | undefined;
   const kept = {
     apiVersion,
     kind,
-    metadata: keptMetadata(metadata),
+    metadata: {
+      ...keptMetadata(metadata),
+      labels: keptOfCronJobName({ metadata }).metadata.labels ?? {},
+    },
     spec: before && before.metadata.generation === metadata.generation ? before.spec : packed(spec),
-    status: present({ lastScheduleTime, lastSuccessfulTime }),
+    status: present({ lastScheduleTime, lastSuccessfulTime, active }),
+    ...present({ ttlSeconds }),
     images: cut(imagesOf({ spec })),
   };
   const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);
   const lostHold = before && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
   return lostHold ? { ...kept, lostHold } : kept;
+}
+
+/** Whether it is to be taken over, and whether it has a hold. */
+export function keptOfCronJobName({ metadata }: Pick<KubeObject, "metadata">): KubeObject {
+  const kept = identityOf(metadata);
+  const isDeclined = !isToCover({ metadata } as KubeObject);
+  const wish = isDeclined ? "false" : metadata.labels?.[TAKEOVER_LABEL];
+  const hasHold = metadata.annotations?.[HOLD_ANNOTATION] !== undefined;
+  return {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata: {
+      ...kept,
+      labels: { ...kept.labels, ...present({ [TAKEOVER_LABEL]: wish }) },
+      ...(hasHold && { annotations: { [HOLD_ANNOTATION]: "" } }),
+    },
+  };
 }
 
 const TEMPLATE = Symbol("jobTemplate as JSON");

@@ -45,13 +45,18 @@ export async function abandon(
   if (await isStillThere(c, s, run, reason)) return againIn(c, 1_000, STILL_THERE);
   // ORDER: look after the ledger was read. The answer to an attempt may have been "created".
   const job = await c.jobs.read(namespace, run.jobName);
-  const isOwn = job?.runId === run.runId;
-  if (isOwn && job.placeholder === undefined) return decideAgain("the Job exists");
+  if (job?.runId === run.runId && job.placeholder === undefined)
+    return decideAgain("the Job exists");
+  const isOwn =
+    job !== undefined && (job.runId === run.runId || reason === Reason.StartedByCronJob);
   const over = overAttempts(run, c.attempts.fateOf);
   const ledger = settle(s.ledger, run.runId, over);
   // ORDER: its open attempts stay in the ledger. They keep the finalizer on the placeholder.
   const settled = { ...s, ledger: isOwn ? nameTaken(ledger, run.runId, job.uid) : ledger };
   const isOpen = run.attempts.some(({ n, settled: isOver }) => !isOver && !over.includes(n));
+  if (!isOwn && isOpen && reason === Reason.StartedByCronJob) {
+    return againIn(c, 1_000, "the Job of the CronJob is gone, and the cache is behind");
+  }
   if (isOwn ? (again ?? later) === true : isOpen) return decideAgain("the placeholder has changed");
   // A manual run belongs to no scheduled time, so none is missed. But a person waits for it.
   const isAwaited = run.manual !== undefined && reason !== Reason.Deleted;

@@ -217,6 +217,30 @@ export async function finish(
   return decideAgain(`finished: ${job.outcome}`);
 }
 
+/** The run had no claim, lock or token. No replica has started it, so the history names the controller in that place. */
+export async function recordOfCronJob(
+  c: Context,
+  s: StepInput,
+  { job, reason, message }: DecisionTo<"recordOfCronJob">,
+): Promise<StepResult> {
+  const { name, tick = 0, startedAt, finishedAt: at = startedAt, failure = "" } = job;
+  const isSuccess = job.outcome === "Complete";
+  const past: PastRun = {
+    tick,
+    outcome: isSuccess ? "Succeeded" : "Failed",
+    reason: failure,
+    replica: "cronjob-controller",
+    startedAt,
+    seconds: Math.max(0, Math.round((at - startedAt) / 1000)),
+    job: name,
+  };
+  const entry = entryOf(c, tick, "Finished", { reason, message });
+  const ending = { entry, past, ...(isSuccess ? { success: at } : { failure: at }) };
+  const lastLaunched = Math.max(tick, s.ledger.lastLaunched ?? 0);
+  const { lost } = await writeLedger(c, s, endRun({ ...s.ledger, lastLaunched }, "", ending));
+  return lost ?? decideAgain("recorded");
+}
+
 /** By the cache, the run's Job is gone or in deletion. Only a live answer ends a run. */
 export async function lookForJob(
   c: Context,

@@ -6,7 +6,7 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import { backoffMs, pauseWhenLateMs } from "../../base/backoff.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isAlive } from "../../domain/decide/index.ts";
-import { buildJob, occasionOf } from "../../domain/job/build.ts";
+import { buildJob, occasionOf, type NewJob } from "../../domain/job/build.ts";
 import { claim } from "../../domain/ledger/claim.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { Wait } from "../../domain/gates/types.ts";
@@ -20,6 +20,7 @@ import {
   type Run,
 } from "../../domain/ledger/ledger.ts";
 import { locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import { asJobOfCronJob } from "../../domain/takeover/jobs.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import {
   againIn,
@@ -53,6 +54,8 @@ const HELD_PAUSE_MS = 600;
 const HELD_LONG_MS = 60_000;
 /** Between looks for a quorum when the policy is to wait for it, ms. */
 const QUORUM_RETRY_MS = 1_000;
+/** Between looks at a CronJob that has changed, ms. */
+const CRON_JOB_RETRY_MS = 250;
 
 /** A run is due, and the policy allows it: elect a replica, claim the run, create its Job. */
 export async function launch(
@@ -210,7 +213,7 @@ const supersededIn = (c: Context, { tick, message }: { tick: number; message: st
 export async function send(c: Context, s: LaunchInput, run: Run, n: number): Promise<StepResult> {
   const { owner, schedule } = s;
   // ORDER: before the attempt counts as sent. What cannot be built never leaves.
-  let body: ReturnType<typeof buildJob>;
+  let body: NewJob;
   try {
     body = buildJob(owner, run, n, occasionOf(run, schedule));
   } catch (error) {
@@ -218,6 +221,8 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
     if (!isKubeError(error)) throw error;
     return createFailed(c, s, run, n, error);
   }
+  const wait = await c.takeovers?.beforePost(s.key, run);
+  if (wait !== undefined) return againIn(c, CRON_JOB_RETRY_MS, wait);
   if (await hasLostClaim(c, s)) return decideAgain("the ledger has changed");
   // The claim may have taken long. Kubernetes would delete the Job at once, and a successor would lose the time.
   const current = c.owners.cached(s.key);
@@ -236,7 +241,7 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
   }
   c.attempts.sending(run.runId, n);
   try {
-    await c.jobs.create(body);
+    await c.jobs.create(asJobOfCronJob(body, current, c.correctedClock.now()));
   } catch (error) {
     return createFailed(c, s, run, n, error);
   }
@@ -255,6 +260,7 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
   });
   // CRASH WINDOW created -> started: the finalizer keeps the Job, and any replica records it.
   await c.onStep("created", s.key);
+  await c.takeovers?.afterPost(s.key);
   return { next: "followUp", outcome: "created" };
 }
 
@@ -279,10 +285,9 @@ export async function takeOver(
   // ORDER: look only after the ledger version was read that the compare-and-set below insists on.
   const job = await c.jobs.read(s.owner.metadata.namespace, run.jobName);
   if (job !== undefined) return found(c, s, run, job);
-  if (
-    probes === true &&
-    !(await c.jobs.wouldCreate(buildJob(s.owner, run, 1, occasionOf(run, s.schedule))))
-  ) {
+  const probe = (): NewJob =>
+    asJobOfCronJob(buildJob(s.owner, run, 1, occasionOf(run, s.schedule)), s.owner);
+  if (probes === true && !(await c.jobs.wouldCreate(probe()))) {
     return { next: "pause", ms: PROBE_MS, outcome: "the API server still takes no Job" };
   }
   const trouble = await checkFence(c, s);

@@ -12,6 +12,7 @@ import {
   type Run,
 } from "../../domain/ledger/ledger.ts";
 import { withRequest } from "../../domain/ledger/requests-done.ts";
+import { keepsResult } from "../../domain/takeover/jobs.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import {
   againIn,
@@ -113,9 +114,8 @@ async function stillNeeded(
   if (contents === undefined && isAlive(owner)) return "the ledger is lost";
   const known = contents?.state === "present" && job.runId !== undefined;
   const run = withClaims(known ? contents.ledger : undefined).find((r) => r.runId === job.runId);
-  const keepsResult = run?.ended !== true && job.shortLived === true;
-  const pending =
-    run !== undefined && (run.jobUID === undefined || hasUnsettled(run) || keepsResult);
+  const hasResult = run?.ended !== true && keepsResult(owner, job);
+  const pending = run !== undefined && (run.jobUID === undefined || hasUnsettled(run) || hasResult);
   return pending ? "the ledger has its run after all" : undefined;
 }
 

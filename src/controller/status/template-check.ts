@@ -6,11 +6,11 @@ import { ConditionType, EventReason } from "../../api/reasons.ts";
 import type { Key } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
-import { buildJob } from "../../domain/job/build.ts";
+import { trialJob } from "../../domain/job/trial.ts";
 import type { TemplateVerdict } from "../../domain/status/conditions.ts";
 import { referenceOf, referenceTrouble, versionOf } from "../../domain/takeover/reference.ts";
 import { isKubeError, type KubeClient } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { refusalOfJob } from "../../kube/dry-run.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { EventSink } from "../interfaces.ts";
 
@@ -47,21 +47,16 @@ export function createTemplateCheck(o: {
   const known = new Map<Key, CachedVerdict>();
 
   async function ask(owner: LockedCronJob): Promise<TemplateVerdict | undefined> {
+    const jobOf = (): Job => trialJob(owner, o.correctedClock.now()) as Job;
     try {
-      await o.client.create(resources.jobs, probeOf(owner, o.correctedClock.now()), {
-        dryRun: true,
-        fieldValidation: "Strict",
-        metadataOnly: true,
-        priority: "low",
-      });
-      return ACCEPTED;
+      const how = { fieldValidation: "Strict", priority: "low" } as const;
+      const refusal = await refusalOfJob(o.client, jobOf, how);
+      if (refusal === undefined) return ACCEPTED;
+      const advice = refusal.includes("strict decoding error") ? UNKNOWN_FIELD : "";
+      return { accepted: false, message: refusal + advice };
     } catch (error) {
-      if (!isKubeError(error)) throw error;
-      // The API server checks the name last, so everything else is right.
-      if (error.reason === "AlreadyExists") return ACCEPTED;
-      const isVerdict = error.status >= 400 && error.status < 500 && error.status !== 429;
-      const advice = error.message.includes("strict decoding error") ? UNKNOWN_FIELD : "";
-      return isVerdict ? { accepted: false, message: error.message + advice } : undefined;
+      if (isKubeError(error)) return undefined;
+      throw error;
     }
   }
 
@@ -103,18 +98,4 @@ export function verdictInStatus(owner: LockedCronJob): TemplateVerdict | undefin
   const { cronJob } = referenceOf(owner) ?? {};
   if (owner.status?.cronJob?.generation !== cronJob?.metadata.generation) return undefined;
   return { accepted: told.status === "True", message: told.message };
-}
-
-function probeOf(owner: LockedCronJob, now: number): Job {
-  const run = {
-    tick: now,
-    runId: "dry-run",
-    jobName: `${owner.metadata.name}-dry-run`,
-    token: 0,
-    lockKey: "",
-    lockValue: "",
-    attempts: [],
-    why: "",
-  };
-  return buildJob(owner, run, 0, { timestamp: new Date(now).toISOString(), names: [] }) as Job;
 }

@@ -1,22 +1,36 @@
 /** CronJobs that LockedCronJobs take over (docs/design/cronjobs.md#a-reference). The rest of the controller uses only this file. */
-import type { Key } from "../../api/names.ts";
+import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
 import type { Watches } from "../caches/watches.ts";
+import type { PostHooks } from "../context.ts";
 import type { SharedOptions } from "../options.ts";
+import { whyNoPost } from "./before-post.ts";
 import { createKeeper, type KeeperParts } from "./keeper.ts";
+import { createLabelTakeovers } from "./labels.ts";
 import { createReferences } from "./references.ts";
 import { createTwinSearch } from "./twins.ts";
 
 type TakeoverOptions = Pick<
   SharedOptions,
-  "client" | "localClock" | "correctedClock" | "timers" | "random" | "watchNamespaces" | "hooks"
+  | "client"
+  | "localClock"
+  | "correctedClock"
+  | "timers"
+  | "random"
+  | "watchNamespaces"
+  | "hooks"
+  | "takeoverByLabel"
 >;
 
-export interface Takeovers {
+export interface Takeovers extends PostHooks {
   /** The same watches, with resolved references. */
   watches: Watches;
   ownerChanged(key: Key): void;
   ledgerChanged(key: Key): void;
+  jobChanged(key: Key): void;
+  clusterPaused(): void;
+  /** How many CronJobs no LockedCronJob has taken over. */
+  uncovered(): number;
   twinOf(key: Key): Reference | undefined;
   /** What its status says of a CronJob is not known yet. */
   isLoading(key: Key): boolean;
@@ -29,23 +43,35 @@ export interface Takeovers {
 export function createTakeovers(
   o: TakeoverOptions,
   watches: Watches,
-  { ledgers, members, calendars }: Omit<KeeperParts, "references">,
+  { ledgers, jobs, members, calendars, clusterPause }: Omit<KeeperParts, "references">,
   changed: (owner: Key) => void,
 ): Takeovers {
   const references = createReferences(o, watches.owners, {
     ownerChanged: changed,
-    cronJobChanged: (key) => keeper.changed(key),
+    cronJobChanged: (key) => [keeper, labels].forEach((part) => part?.changed(key)),
   });
-  const keeper = createKeeper(o, { ledgers, members, calendars, references });
+  const keeper = createKeeper(o, { ledgers, jobs, members, calendars, clusterPause, references });
+  const labels =
+    o.takeoverByLabel === true ? createLabelTakeovers(o, references, members) : undefined;
   const twins = createTwinSearch(o, references);
   const refers = (key: Key): boolean => watches.owners.cached(key)?.spec.cronJobRef !== undefined;
+  /** The CronJob that a LockedCronJob names, or else the one with its name. */
+  const cronJobOf = (key: Key): Key => {
+    const { namespace, name } = splitKey(key);
+    return keyOf(namespace, watches.owners.cached(key)?.spec.cronJobRef?.name ?? name);
+  };
   return {
     watches: {
       ...watches,
       owners: references.owners,
       knows: (key) => watches.knows(key) && !(refers(key) && references.isLoading(key)),
       async [Symbol.asyncDispose]() {
-        await Promise.all([watches[Symbol.asyncDispose](), keeper.stop(0), references.stop()]);
+        await Promise.all([
+          watches[Symbol.asyncDispose](),
+          keeper.stop(0),
+          labels?.stop(),
+          references.stop(),
+        ]);
       },
     },
     ownerChanged(key) {
@@ -55,9 +81,23 @@ export function createTakeovers(
     ledgerChanged(key) {
       if (refers(key)) references.observe(key);
     },
+    jobChanged(key) {
+      if (references.objectsOf(cronJobOf(key))?.cronJob !== undefined)
+        keeper.changed(cronJobOf(key));
+    },
+    clusterPaused: () =>
+      [...watches.owners.keys()].filter(refers).map(cronJobOf).forEach(keeper.changed),
+    uncovered: () => twins.uncovered() + references.uncovered(),
+    async beforePost(key, run) {
+      const owner = refers(key) ? references.owners.cached(key) : undefined;
+      return owner && whyNoPost(o, owner, run);
+    },
+    async afterPost(key) {
+      if (refers(key)) await keeper.writeStatus(cronJobOf(key));
+    },
     twinOf: references.twinOf,
     isLoading: (key) => references.isLoading(key),
-    start: keeper.start,
+    start: () => [keeper, labels].forEach((part) => part?.start()),
     beat: () => [keeper, twins].forEach((part) => part.beat()),
   };
 }

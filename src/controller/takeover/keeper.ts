@@ -1,31 +1,23 @@
-/** Writes the Takeover and the hold of each CronJob that is taken over. The rules are in domain/takeover/takeover.ts. */
-import type { CronJob, Takeover } from "../../api/cron-job.ts";
-import { HOLD_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
-import type { LockedCronJob } from "../../api/types.ts";
-import { isAlive, isClockWrong, ledgerOf } from "../../domain/decide/index.ts";
-import { holdText, timeOrNone } from "../../domain/takeover/hold.ts";
-import { versionOf } from "../../domain/takeover/reference.ts";
-import {
-  decideTakeover,
-  isCopy,
-  isGoingBack,
-  type TakeoverFacts,
-  type TakeoverStep,
-} from "../../domain/takeover/takeover.ts";
+/** Does the next step for each CronJob that is taken over. The rules are in domain/takeover/takeover.ts, and the writes in steps.ts. */
+import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { messageOf } from "../../base/text.ts";
-import { hasReason, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { isAlive, isClockWrong, ledgerOf } from "../../domain/decide/index.ts";
+import { holdIn } from "../../domain/takeover/hold.ts";
+import { decideTakeover, type TakeoverFacts } from "../../domain/takeover/takeover.ts";
+import { hasReason } from "../../kube/index.ts";
 import type { Calendars } from "../caches/calendars.ts";
-import type { Ledgers } from "../interfaces.ts";
+import type { Context } from "../context.ts";
 import type { Membership } from "../membership/membership.ts";
-import { referenceTo } from "../ledger/object.ts";
 import type { SharedOptions } from "../options.ts";
 import { createAgenda } from "../queue/agenda.ts";
 import { again, createWorkQueue, done, type Outcome } from "../queue/workqueue.ts";
-import type { References } from "./references.ts";
+import { createPolicyProbe, type PolicyProbe } from "./policy-probe.ts";
+import { carryOut, isUpToDate, type StepParts, type Write } from "./steps.ts";
 
 export interface Keeper {
   changed(cronJob: Key): void;
+  /** Writes the status at once, whatever the rank of this replica. Never rejects. */
+  writeStatus(cronJob: Key): Promise<void>;
   /** From now on it writes. */
   start(): void;
   /** Once a second. */
@@ -38,14 +30,10 @@ type KeeperOptions = Pick<
   "client" | "correctedClock" | "timers" | "random" | "hooks"
 >;
 
-export interface KeeperParts {
-  references: References;
-  ledgers: Pick<Ledgers, "cached" | "read">;
+export interface KeeperParts extends StepParts, Pick<Context, "clusterPause"> {
   members: Pick<Membership, "rank">;
   calendars: Pick<Calendars, "of">;
 }
-
-type Write = Exclude<TakeoverStep, { do: "nothing" }>;
 
 const WORKERS = 8;
 /** Each of the first ranks has this time. The last of them still writes a hold in time, ms. */
@@ -55,42 +43,50 @@ const RANKS = 3;
 const AGAIN_MS = 1_000;
 /** After a failure. It does not grow, because a run waits for the write, ms. */
 const RETRY_MS = 5_000;
+/** After the API server has refused the dry run of a Job. The CronJob goes on meanwhile, ms. */
+const REFUSED_MS = 30_000;
+/** The admission policy reads Takeovers from a cache. A controller that is woken sooner would be refused once more, ms. */
+const WAKE_MS = 1_000;
+
+/** Since when this replica leaves a step to the ranks before it, and since when that step is `wake`. */
+function createTurns(members: KeeperParts["members"]) {
+  const waiting = new Map<Key, { since: number; wakeAt: number }>();
+  return {
+    forget: (key: Key): void => void waiting.delete(key),
+    at(key: Key, step: Write, now: number): number {
+      const { since = now, wakeAt: known = 0 } = waiting.get(key) ?? {};
+      const wakeAt = step.do === "wake" ? known || now + WAKE_MS : 0;
+      waiting.set(key, { since, wakeAt });
+      const rank = members.rank(keyOf(splitKey(key).namespace, step.by));
+      return Math.max(since + Math.min(rank, RANKS) * HEAD_START_MS, wakeAt);
+    },
+  };
+}
 
 export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
-  const { references, members } = parts;
   const { correctedClock, timers, random } = o;
-  const agenda = createAgenda();
-  /** Since when this replica leaves a step to the ranks before it. */
-  const waiting = new Map<Key, number>();
+  const [agenda, turns, probe] = [createAgenda(), createTurns(parts.members), createPolicyProbe(o)];
+  const attempt = createAttempts(o, parts, probe);
   let isStarted = false;
 
   async function reconcile(key: Key): Promise<Outcome> {
     const now = correctedClock.now();
-    const facts = factsOf(parts, key, now);
+    const facts = factsOf(parts, probe, key, now);
     if (facts === undefined) return done();
     const step = decideTakeover(facts);
     if (step.do === "nothing") {
-      waiting.delete(key);
-      references.noteError(key, undefined);
+      turns.forget(key);
+      if (facts.takeover === undefined) probe.forget(key);
+      parts.references.noteError(key, undefined);
       if (step.at === Infinity) agenda.delete(key);
       else agenda.set(key, step.at);
       return done();
     }
     if (isClockWrong({ clockSkewMs: correctedClock.skewMs() })) return again(now + RETRY_MS);
-    const owner = keyOf(splitKey(key).namespace, step.by);
-    const since = waiting.get(key) ?? now;
-    waiting.set(key, since);
-    const at = since + Math.min(members.rank(owner), RANKS) * HEAD_START_MS;
+    const at = turns.at(key, step, now);
     if (now < at) return again(at);
-    try {
-      if (await isUpToDate(parts, owner, step)) await write(o.client, key, facts, step);
-    } catch (error) {
-      if (hasReason(error, "Conflict", "AlreadyExists")) return again(now + AGAIN_MS);
-      references.noteError(key, messageOf(error));
-      o.hooks.takeoverFailed?.(key, error);
-      return again(correctedClock.now() + RETRY_MS);
-    }
-    return again(correctedClock.now() + AGAIN_MS);
+    const pauseMs = await attempt(key, facts, step);
+    return again(correctedClock.now() + pauseMs);
   }
 
   const floor = (): number => (isStarted ? -Infinity : Infinity);
@@ -104,6 +100,11 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
   });
   return {
     changed: (key) => queue.add(key),
+    async writeStatus(key) {
+      const facts = factsOf(parts, probe, key, correctedClock.now());
+      const step = facts && decideTakeover(facts);
+      if (facts !== undefined && step?.do === "status") await attempt(key, facts, step);
+    },
     start() {
       isStarted = true;
       queue.resume();
@@ -113,8 +114,35 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
   };
 }
 
+/** @returns what tries one step, and says how long to wait for the next look, ms */
+function createAttempts(o: KeeperOptions, parts: KeeperParts, probe: PolicyProbe) {
+  /** The versions of CronJobs that this replica has written over, or is writing over. Another write would only conflict. */
+  const replaced = new WeakSet<object>();
+
+  return async (key: Key, facts: TakeoverFacts, step: Write): Promise<number> => {
+    const version = step.do === "status" ? facts.cronJob : undefined;
+    if (version !== undefined && replaced.has(version)) return AGAIN_MS;
+    try {
+      if (step.do === "probe") return (await probe.ask(key, facts, step.time)) ? 0 : AGAIN_MS;
+      if (!(await isUpToDate(o, parts, key, step))) return AGAIN_MS;
+      if (version !== undefined) replaced.add(version);
+      const refusal = await carryOut(o, parts, key, facts, step);
+      if (refusal === undefined) return AGAIN_MS;
+      parts.references.noteError(key, refusal);
+      return REFUSED_MS;
+    } catch (error) {
+      if (version !== undefined) replaced.delete(version);
+      if (hasReason(error, "Conflict", "AlreadyExists")) return AGAIN_MS;
+      parts.references.noteError(key, messageOf(error));
+      o.hooks.takeoverFailed?.(key, error);
+      return RETRY_MS;
+    }
+  };
+}
+
 function factsOf(
-  { references, ledgers, calendars }: KeeperParts,
+  { references, ledgers, jobs, members, calendars, clusterPause }: KeeperParts,
+  probe: PolicyProbe,
   key: Key,
   now: number,
 ): TakeoverFacts | undefined {
@@ -122,6 +150,9 @@ function factsOf(
   if (objects === undefined) return undefined;
   const { namespace, name } = splitKey(key);
   const { cached } = references.unresolved;
+  const hold = objects.cronJob && holdIn(objects.cronJob);
+  // One dry run for each time is enough.
+  const trusts = hold?.byPolicy === true && members.rank(keyOf(namespace, hold.by)) > 0;
   return {
     name,
     cronJob: objects.cronJob,
@@ -136,58 +167,10 @@ function factsOf(
       const ledger = record && ledgerOf({ ledger: record.contents });
       return ledger?.owner === metadata.uid ? ledger : undefined;
     },
+    jobsOf: (by) => jobs.cached(keyOf(namespace, by)),
+    isPolicyInForce: (time) => trusts || probe.answer(key, time),
+    isClusterPaused: clusterPause() !== undefined,
     calendarOf: calendars.of,
     now,
   };
-}
-
-/** ORDER: before a CronJob changes hands. With an old copy, this replica would undo what another one has done. */
-async function isUpToDate(
-  { references, ledgers }: KeeperParts,
-  key: Key,
-  step: Write,
-): Promise<boolean> {
-  if (step.do === "noteSuccess" || (step.do === "hold" && !step.isNew)) return true;
-  const wishOf = (owner: LockedCronJob | undefined): string =>
-    isAlive(owner) ? `${versionOf(owner)} ${isCopy(owner)} ${isGoingBack(owner)}` : "";
-  const owner = references.unresolved.cached(key);
-  const version = ledgers.cached(key)?.resourceVersion;
-  if (wishOf(owner) !== wishOf(await references.unresolved.read(key))) return false;
-  if (!isAlive(owner) || step.do !== "release") return true;
-  return (await ledgers.read(key))?.resourceVersion === version;
-}
-
-async function write(client: KubeClient, key: Key, f: TakeoverFacts, step: Write): Promise<void> {
-  const { takeovers, cronJobs } = resources;
-  const place = splitKey(key);
-  // The status takes annotations too. So both are one write, and the operator needs no right on the spec.
-  const patch = (status: object, hold?: string | null): Promise<CronJob> => {
-    const { resourceVersion } = (f.cronJob as CronJob).metadata;
-    const annotations = { [HOLD_ANNOTATION]: hold };
-    const body = { metadata: { resourceVersion, annotations }, status };
-    const how = { subresource: "status", metadataOnly: true } as const;
-    return client.patch(cronJobs, place, { type: "merge", body }, how);
-  };
-  switch (step.do) {
-    case "hold":
-      await patch({ lastScheduleTime: timeOrNone(step.hold.until) }, holdText(step.hold));
-      return;
-    case "release":
-      await patch({ lastScheduleTime: timeOrNone(step.until) ?? null }, null);
-      return;
-    case "noteSuccess":
-      await patch({ lastSuccessfulTime: step.time });
-      return;
-    case "take": {
-      const metadata = { ...place, ownerReferences: [referenceTo(step.owner)] };
-      await client.create(takeovers, { metadata, spec: { holder: step.by } } as Takeover);
-      return;
-    }
-    case "drop": {
-      const { uid, resourceVersion } = (f.takeover as Takeover).metadata;
-      await undefinedIfGone(
-        client.delete(takeovers, place, { preconditions: { uid, resourceVersion } }),
-      );
-    }
-  }
 }

@@ -1,11 +1,12 @@
 /** The one place where spec.cronJobRef is resolved. All other parts see a LockedCronJob with a schedule and a template. */
-import type { CronJob, Takeover } from "../../api/cron-job.ts";
+import { isToCover, type CronJob, type Takeover } from "../../api/cron-job.ts";
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { isAlive } from "../../domain/decide/index.ts";
 import { present } from "../../base/present.ts";
+import { leaseIn } from "../../domain/takeover/lease.ts";
 import { specWith, type Reference, type Resolved } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import { undefinedIfGone } from "../../kube/index.ts";
@@ -32,6 +33,10 @@ export interface References {
   /** undefined while it is not known. */
   objectsOf(cronJob: Key): { cronJob?: CronJob; takeover?: Takeover } | undefined;
   usersOf(cronJob: Key): Key[];
+  /** Those that are watched. */
+  cronJobKeys(): Key[];
+  /** How many of them have no Takeover. */
+  uncovered(): number;
   /** undefined: the last write has worked. */
   noteError(cronJob: Key, message: string | undefined): void;
   stop(): Promise<unknown>;
@@ -71,6 +76,7 @@ export function createReferences(
       name: splitKey(key).name,
       cronJob: living(cronJobs.store.get(key)),
       holder: takeovers.store.get(key)?.spec.holder,
+      lease: leaseIn(takeovers.store.get(key)),
       ...jobsOf(key),
       unreadable: unknown && (unknown.error() ?? "no answer yet"),
       error: errors.get(key) ?? cronJobs.error() ?? takeovers.error(),
@@ -105,6 +111,8 @@ export function createReferences(
     twinOf: (key) => (areaOf(key).cronJobs.store.has(key) ? referenceTo(key) : undefined),
     objectsOf: (key) => objectsIn(areaOf(key), key),
     usersOf: users.of,
+    cronJobKeys: () => all.flatMap(({ cronJobs }) => [...cronJobs.store.keys()]),
+    uncovered: () => all.flatMap(withoutTakeover).filter(isToCover).length,
     noteError(key, message) {
       if (errors.get(key) === message) return;
       if (message === undefined) errors.delete(key);
@@ -113,6 +121,13 @@ export function createReferences(
     },
     stop: () => Promise.all(watches.map((watch) => watch.stop())),
   };
+}
+
+function withoutTakeover({ cronJobs, takeovers }: CronJobWatches): CronJob[] {
+  if (!takeovers.isKnown()) return [];
+  return [...cronJobs.store].flatMap(([key, cronJob]) =>
+    takeovers.store.has(key) ? [] : [cronJob],
+  );
 }
 
 const living = (cronJob: CronJob | undefined): CronJob | undefined =>
@@ -190,7 +205,7 @@ function resolving(
     const known = specs.get(owner.spec);
     const spec = known?.of === of ? known.spec : withTemplateOf(of, specWith(owner.spec, of));
     specs.set(owner.spec, { of, spec });
-    return { ...owner, spec, reference };
+    return { ...owner, spec, written: owner.spec, reference };
   }
 
   return {

@@ -1,11 +1,12 @@
 /**
- * Looks for CronJobs with the name of a LockedCronJob. It lists names now and then, and keeps nothing. The watch of CronJobs
- * begins only when there is such a twin.
+ * Looks for CronJobs with the name of a LockedCronJob, or with the hold of a deleted one. It lists names now and then, and keeps only
+ * their number. The watch of CronJobs begins when there is such a CronJob.
  */
-import { keyOf } from "../../api/names.ts";
+import { isToCover } from "../../api/cron-job.ts";
+import { HOLD_ANNOTATION, keyOf } from "../../api/names.ts";
 import type { KubeObject } from "../../api/types.ts";
 import { resources } from "../../kube/kinds.ts";
-import { keptOfPod } from "../caches/kept.ts";
+import { keptOfCronJobName } from "../caches/kept.ts";
 import type { SharedOptions } from "../options.ts";
 import type { References } from "./references.ts";
 
@@ -14,6 +15,8 @@ export interface TwinSearch {
   soon(): void;
   /** Once a second. */
   beat(): void;
+  /** How many CronJobs the namespaces had that are not watched. None of them is taken over. */
+  uncovered(): number;
 }
 
 type TwinOptions = Pick<SharedOptions, "client" | "localClock" | "watchNamespaces" | "hooks">;
@@ -26,26 +29,34 @@ export function createTwinSearch(o: TwinOptions, references: References): TwinSe
   const scopes = o.watchNamespaces.length === 0 ? [undefined] : o.watchNamespaces;
   let at = o.localClock.monotonic() + SOON_MS;
 
+  const counts = new Map<string | undefined, number>();
+
   async function search(namespace: string | undefined): Promise<void> {
     const how = { namespace, metadataOnly: true, priority: "low" } as const;
     const { items } = await o.client.list<KubeObject>(resources.cronJobs, {
       ...how,
-      map: keptOfPod,
+      map: keptOfCronJobName,
     });
+    counts.set(namespace, items.filter(isToCover).length);
     for (const { metadata } of items) {
       const key = keyOf(metadata.namespace, metadata.name);
-      if (references.unresolved.cached(key) !== undefined) references.watchTwin(key);
+      const sign = references.unresolved.cached(key) ?? metadata.annotations?.[HOLD_ANNOTATION];
+      if (sign !== undefined) references.watchTwin(key);
     }
   }
 
   return {
+    uncovered: () =>
+      [...counts].reduce(
+        (sum, [scope, count]) => sum + (references.isWatched(scope) ? 0 : count),
+        0,
+      ),
     soon() {
       at = Math.min(at, o.localClock.monotonic() + SOON_MS);
     },
     beat() {
       if (o.localClock.monotonic() < at) return;
       at = o.localClock.monotonic() + EVERY_MS;
-      if (references.unresolved.size() === 0) return;
       for (const namespace of scopes.filter((one) => !references.isWatched(one))) {
         search(namespace).catch((error: unknown) => o.hooks.takeoverFailed?.("cronjobs", error));
       }

@@ -84,19 +84,20 @@ export function createCronJobWatches(
 }
 
 /** Its errors stop only the LockedCronJobs that need it. So they do not count for the health of the replica. */
-function lazily<T extends KubeObject>(
+export function lazily<T extends KubeObject>(
   o: Options,
-  on: WatchHooks,
+  on: Pick<WatchHooks, "stateChanged">,
   {
     type,
     namespace,
     labelSelector,
+    fieldSelector,
     transform,
     changed,
     deleted,
   }: Pick<
     ReflectorOptions<T>,
-    "type" | "namespace" | "labelSelector" | "transform" | "changed" | "deleted"
+    "type" | "namespace" | "labelSelector" | "fieldSelector" | "transform" | "changed" | "deleted"
   >,
 ): Watch<T> {
   let [isStarted, isKnown] = [false, false];
@@ -108,6 +109,7 @@ function lazily<T extends KubeObject>(
     type,
     namespace,
     labelSelector,
+    fieldSelector,
     ...present({ transform, changed, deleted }),
     onAll() {
       isKnown = true;

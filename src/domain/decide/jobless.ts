@@ -2,6 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import type { Run } from "../ledger/ledger.ts";
+import { hasNameOfRun } from "../takeover/jobs.ts";
 import { isClockWrong } from "./clock.ts";
 import { handOver, isLeft, leavesLater, leftInstead } from "./hand-over.ts";
 import { whyJobless } from "../gates/texts.ts";
@@ -48,6 +49,8 @@ export function decideJobless(s: DecisionInput, run: Run): Decision | undefined 
   }
   if (answer.is !== "skip") return createJob(s, run, fates, answer.until);
   const missed = abandon(run, answer.reason, answer.message);
+  const isNameTaken = answer.reason === Reason.StartedByCronJob && hasNameOfRun(s.owner, run);
+  if (isNameTaken) return isTime(s, s.oursAt(run)) ? missed : undefined;
   const left = closed && missed.reason === Reason.CreateRefused ? leftInstead(s, run) : undefined;
   return left ?? giveUp(s, run, missed, closed);
 }

@@ -4,6 +4,7 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { notHeldText } from "../gates/pauses.ts";
+import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { holdOf, SETTLE_MS } from "../takeover/hold.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
@@ -28,26 +29,71 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
   const created = owner.spec.fleet ? 0 : parseTime(cronJob.metadata.creationTimestamp);
   const last = Math.max(hold.after, lastStarted);
   const tick = Math.max(hasStoodBy(known, last) ? 0 : last, created);
-  if (tick <= ledger.lastTick) return undefined;
+  if (tick <= ledger.lastTick) return decideRecord(known);
   const message = `it continues after ${rfc3339(tick)}, the last time of CronJob ${name}`;
   if (!isOurTurn(s, `follow ${tick}`)) return nothing(Reason.StandBy, message);
   const { from, schedule } = backlogOf(ledger, known.schedule);
   const lost = isEdited
     ? null
     : schedule.lastFire(from, Math.min(tick, Math.max(created, hold.lapsed)));
-  if (lost === null) return { do: "follow", tick, reason: Reason.CronJobHeld, message };
-  const { count, text } = missedRuns(schedule, from, lost);
+  const next = isEdited ? undefined : nextOfController(known, from, tick);
+  const missed = lost ?? (next?.isSure === true ? schedule.lastFire(from, next.tick - 1) : null);
+  if (missed === null) {
+    return { do: "follow", tick: next?.tick ?? tick, reason: Reason.CronJobHeld, message };
+  }
+  const { count, text } = missedRuns(schedule, from, missed);
   const [reason, why] =
-    lost <= created
+    missed <= created
       ? [Reason.CronJobNotFound, "was deleted"]
       : [Reason.Superseded, "has started a later run while the operator was away"];
   return {
     do: "miss",
-    tick: lost,
+    tick: missed,
     count,
     reason,
     message: `${text} missed: CronJob ${name} ${why}`,
   };
+}
+
+/**
+ * The first time after `from` that the controller has a Job for, once the operator has had the CronJob.
+ * @returns `isSure`: a Job of an earlier open time would still be there, so there was none
+ */
+function nextOfController(
+  { s, owner, ledger }: PolicyInput,
+  from: number,
+  last: number,
+): { tick: number; isSure: boolean } | undefined {
+  const { cronJob, jobs = [] } = referenceOf(owner) ?? {};
+  const ticks = jobs.flatMap(({ tick = 0 }) => (from < tick && tick <= last ? [tick] : []));
+  const hadIt = owner.spec.fleet === undefined && ledger.lastLaunched !== undefined;
+  if (cronJob === undefined || !hadIt || !ticks.includes(last)) return undefined;
+  const isKept = (outcome: JobView["outcome"], limit: number): boolean =>
+    [...jobs, ...s.jobs].filter((job) => job.outcome === outcome && (job.tick ?? Infinity) > from)
+      .length < limit;
+  const { successfulJobsHistoryLimit = 3, failedJobsHistoryLimit = 1 } = cronJob.spec;
+  const isSure =
+    (cronJob.ttlSeconds ?? Infinity) * 1000 > s.now - from &&
+    isKept("Complete", successfulJobsHistoryLimit) &&
+    isKept("Failed", failedJobsHistoryLimit);
+  return { tick: Math.min(...ticks), isSure };
+}
+
+/** A run of the CronJob controller has ended since the reference was created, and the ledger does not have its result. */
+function decideRecord({ s, owner, ledger }: PolicyInput): Decision | undefined {
+  // In a fleet, the register has the runs.
+  if (owner.spec.fleet !== undefined) return undefined;
+  const { lastLaunched = 0, lastSuccess = 0, lastFailure = 0 } = ledger;
+  const isNew = ({ tick = Infinity, finishedAt = 0 }: JobView): boolean =>
+    tick <= ledger.lastTick &&
+    finishedAt > parseTime(owner.metadata.creationTimestamp) &&
+    (tick > lastLaunched || finishedAt > Math.max(lastSuccess, lastFailure));
+  const [job] = (referenceOf(owner)?.jobs ?? [])
+    .filter(isNew)
+    .toSorted((a, b) => (a.finishedAt ?? 0) - (b.finishedAt ?? 0) || (a.tick ?? 0) - (b.tick ?? 0));
+  if (job === undefined || !isOurTurn(s, `record ${job.uid}`)) return undefined;
+  const message = `${finishedText(job.name, job.outcome)}. The CronJob controller had started it`;
+  return { do: "recordOfCronJob", job, reason: Reason.JobFinished, message };
 }
 
 /** In a fleet, another cluster may have run the times that the CronJob left out before it was taken over. */

@@ -4,6 +4,7 @@ import { occasionOf } from "../job/build.ts";
 import { reasonOfPlaceholder, type JobView } from "../job/job.ts";
 import { hasUnsettled, type Run } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
+import { keepsResult } from "../takeover/jobs.ts";
 import { isClockWrong } from "./clock.ts";
 import { mayMove } from "./hand-over.ts";
 import { decideJobless } from "./jobless.ts";
@@ -93,7 +94,7 @@ function releaseJob(s: DecisionInput, run: Run, job: JobView | undefined): Decis
   if (job?.hasLaunchFinalizer !== true) return undefined;
   // It would be gone before a replica that is away could record its result.
   const mayHaveResult = job.outcome !== undefined || !job.deleting;
-  if (job.shortLived === true && run.ended !== true && mayHaveResult) return undefined;
+  if (keepsResult(s.owner, job) && run.ended !== true && mayHaveResult) return undefined;
   if (!isOurs(s, run, job)) return undefined;
   return dropFinalizer(s, job, false, "its launch is complete, nothing can create it again");
 }

@@ -126,6 +126,8 @@ export type Action =
   | { do: "rebase"; schedule: string }
   /** The times up to `tick` were those of the CronJob controller. */
   | { do: "follow"; tick: number }
+  /** The history gets the result of a run that the CronJob controller has started. */
+  | { do: "recordOfCronJob"; job: JobView }
   /** Deletes a Job that the CronJob owns. */
   | { do: "replaceJob"; job: JobView }
   | { do: "releaseLedger" }
@@ -267,7 +269,7 @@ export function warning(
 /** The run ends without a Job. A scheduled run counts as missed, unless its LockedCronJob is gone without a successor, or another cluster has it. */
 export function abandon(run: Run, reason: Reason, message: string): Decision {
   const isDeleted = reason === Reason.Deleted && run.formerOwner === undefined;
-  const isOver = isDeleted || reason === Reason.OtherCluster;
+  const isOver = isDeleted || reason === Reason.OtherCluster || reason === Reason.StartedByCronJob;
   const missed = !isOver && run.manual === undefined;
   return { do: "abandon", run, missed, reason, message };
 }

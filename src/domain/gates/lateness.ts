@@ -1,9 +1,9 @@
 /** Whether a run may still start after its scheduled time. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
-import { holdIn, SETTLE_MS } from "../takeover/hold.ts";
+import { settledOf } from "../takeover/guard.ts";
+import { SETTLE_MS } from "../takeover/hold.ts";
 import type { Ledger, Run } from "../ledger/ledger.ts";
-import { referenceOf } from "../takeover/reference.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
 
@@ -23,8 +23,7 @@ export function deadlineOf(s: Spec, tick: number): number {
   const seconds = s.owner?.spec.startingDeadlineSeconds;
   if (seconds === undefined) return Infinity;
   const deadline = dueAtOf(s, tick) + seconds * 1000;
-  const { cronJob } = referenceOf(s.owner) ?? {};
-  const { settled = 0 } = (cronJob && holdIn(cronJob)) ?? {};
+  const settled = settledOf(s.owner);
   // The operator was in time. Its wait for the CronJob controller must not cost the run.
   const waits = settled - SETTLE_MS <= deadline && tick < settled;
   return waits ? Math.max(deadline, settled + AFTER_SETTLING_MS) : deadline;

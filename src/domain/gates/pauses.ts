@@ -3,7 +3,7 @@ import { PAUSE_LEASE } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isPaused, pausedText, stoppedUntil } from "../suspend/pause.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
-import { expiryOf, holdOf } from "../takeover/hold.ts";
+import { isGuarded, settledOf, startedByController } from "../takeover/guard.ts";
 import { referenceOf } from "../takeover/reference.ts";
 import { staleAt } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
@@ -47,15 +47,14 @@ export function whileStopped({
 
 /** No time is decided while the CronJob controller may start it, and a time that it has started gets no Job. */
 export function cronJobHold({ source, claim }: Candidate, { owner, now }: GateInput): Answer {
-  const { cronJob, holder, name = "", lastStarted } = referenceOf(owner) ?? {};
+  const { cronJob, name = "" } = referenceOf(owner) ?? {};
   if (source !== "Schedule") return OPEN;
-  if (claim !== undefined) {
-    const message = `CronJob ${name} has started a Job for the same time`;
-    return claim.tick === lastStarted ? { is: "skip", reason: Reason.Superseded, message } : OPEN;
+  if (claim !== undefined && claim.tick <= startedByController(owner)) {
+    const message = `the controller of CronJob ${name} has started this time or a later one`;
+    return { is: "skip", reason: Reason.StartedByCronJob, message };
   }
   if (cronJob === undefined) return OPEN;
-  const hold = holder === owner.metadata.name ? holdOf(owner, cronJob) : undefined;
-  const settled = hold !== undefined && expiryOf(cronJob) > now ? hold.settled : Infinity;
+  const settled = isGuarded(owner, now) ? settledOf(owner) : Infinity;
   if (now >= settled) return OPEN;
   const on = { kind: "CronJob", name } as const;
   const message = notHeldText(name);

@@ -2,11 +2,13 @@
 import { isHeld } from "../../api/finalizer.ts";
 import {
   ATTEMPT_ANNOTATION,
+  KIND,
   LOCK_KEY_ANNOTATION,
   LOCK_TERMS_ANNOTATION,
   LOCK_VALUE_ANNOTATION,
   MANUAL_ANNOTATION,
   NAME_LABEL,
+  OWNER_UID_ANNOTATION,
   PENDING_BACKFILL_ANNOTATION,
   PLACEHOLDER_ANNOTATION,
   RUN_ID_ANNOTATION,
@@ -26,8 +28,10 @@ export interface JobView {
   namespace: string;
   name: string;
   uid: string;
-  /** uid of the controlling owner. */
+  /** uid of the LockedCronJob whose run it is. Of other Jobs, that of the controlling owner. */
   ownerUid: string | undefined;
+  /** uid of the CronJob that controls it. */
+  cronJobUid?: string;
   runId: string | undefined;
   /** The scheduled time, ms. */
   tick: number | undefined;
@@ -95,11 +99,13 @@ export function viewOf(job: Job): JobView {
   );
   const lock = parseTerms(noted(LOCK_TERMS_ANNOTATION));
   const finished = status?.completionTime ?? terminal?.lastTransitionTime;
+  const { kind, uid } = metadata.ownerReferences?.find((o) => o.controller === true) ?? {};
   return {
     namespace: metadata.namespace,
     name: metadata.name,
     uid: metadata.uid,
-    ownerUid: short(metadata.ownerReferences?.find((o) => o.controller === true)?.uid),
+    ownerUid: (kind === KIND ? undefined : noted(OWNER_UID_ANNOTATION)) ?? short(uid),
+    ...present({ cronJobUid: kind === "CronJob" ? short(uid) : undefined }),
     runId: noted(RUN_ID_ANNOTATION),
     tick: time(noted(TICK_ANNOTATION)),
     ...manualOf(noted(MANUAL_ANNOTATION)),

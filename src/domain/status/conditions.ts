@@ -81,7 +81,11 @@ export function conditions(
       : undefined;
   const stalled = [schedule, template, hopeless].find((v) => v?.ok === false);
   const trouble = o.ledgerTrouble && { ok: false, ...o.ledgerTrouble };
-  const taken = takenVerdict(o.owner, o.now);
+  const taken = takenVerdict(
+    o.owner,
+    { ...o, isClusterPaused: o.clusterPause !== undefined },
+    template,
+  );
   const untaken = taken?.ok === false ? taken : undefined;
   const known =
     trouble ?? refusal ?? stalled ?? untaken ?? waiting(o, lock, runs) ?? podsPending(o, runs);

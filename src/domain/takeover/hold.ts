@@ -1,7 +1,7 @@
 /**
- * The hold on a CronJob (docs/design/cronjobs.md#a-reference). Its controller starts no time up to status.lastScheduleTime. So the
- * operator writes each time there shortly before it is due. An annotation in the same write tells these times from those that the
- * controller has started. Pure.
+ * The hold on a CronJob (docs/design/cronjobs.md#a-reference). Its controller starts no time up to status.lastScheduleTime. The
+ * operator writes a time there after its Job exists, or shortly before it is due if the admission policy is not enough. An annotation
+ * in the same write tells these times from those that the controller has started. Pure.
  */
 import type { CronJob } from "../../api/cron-job.ts";
 import { HOLD_ANNOTATION } from "../../api/names.ts";
@@ -29,6 +29,8 @@ export interface Hold {
   lapsed: number;
   /** The write came late. No run starts before this time, so that a Job of the CronJob controller is seen first. */
   settled: number;
+  /** The admission policy keeps the controller from the times after `until`, so they are not written early. */
+  byPolicy: boolean;
 }
 
 /** As a replica keeps it. */
@@ -37,6 +39,8 @@ export interface HeldCronJob extends CronJob {
   lostHold?: Hold;
   /** Of its containers, separated by commas. */
   images?: string;
+  /** ttlSecondsAfterFinished of its Jobs. */
+  ttlSeconds?: number;
 }
 
 /** People may write the annotation, and so disturb only their own runs. */
@@ -61,12 +65,13 @@ export function holdIn({ metadata }: CronJob): Hold | undefined {
     after: time(after),
     lapsed: time(lapsed),
     settled: time(settled),
+    byPolicy: value.byPolicy === true,
   };
 }
 
 export const timeOrNone = (ms: number): string | undefined => (ms > 0 ? rfc3339(ms) : undefined);
 
-export const holdText = ({ by, uid, until, after, lapsed, settled }: Hold): string =>
+export const holdText = ({ by, uid, until, after, lapsed, settled, byPolicy }: Hold): string =>
   JSON.stringify(
     present({
       by,
@@ -75,6 +80,7 @@ export const holdText = ({ by, uid, until, after, lapsed, settled }: Hold): stri
       after: timeOrNone(after),
       lapsed: timeOrNone(lapsed),
       settled: timeOrNone(settled),
+      byPolicy: byPolicy || undefined,
     }),
   );
 
@@ -89,7 +95,7 @@ export function holdOf(owner: LockedCronJob, cronJob: CronJob): Hold | undefined
 const schedules = new WeakMap<CronJob["spec"], Schedule | undefined>();
 
 /** As the CronJob controller reads it. */
-function scheduleOf({ spec }: CronJob): Schedule | undefined {
+export function scheduleOf({ spec }: CronJob): Schedule | undefined {
   if (!schedules.has(spec)) {
     const { schedule, timeZone } = spec;
     const parsed = parseSpec(present({ schedule, timeZone, dstPolicy: "Kubernetes" as const }), "");
@@ -98,12 +104,29 @@ function scheduleOf({ spec }: CronJob): Schedule | undefined {
   return schedules.get(spec);
 }
 
-const countsFrom = (cronJob: CronJob): number =>
+export const countsFrom = (cronJob: CronJob): number =>
   lastTimeOf(cronJob) || parseTime(cronJob.metadata.creationTimestamp);
 
 /** From when the CronJob controller starts a run, if nothing is written until then. */
 export const expiryOf = (cronJob: CronJob): number =>
   scheduleOf(cronJob)?.next(countsFrom(cronJob)) ?? Infinity;
+
+/** The controller starts only times after this one: it has not done them, and their deadline has not passed. */
+export const startsAfter = (cronJob: CronJob, now: number): number => {
+  const { startingDeadlineSeconds: seconds } = cronJob.spec;
+  const isEvery = scheduleOf(cronJob)?.intervalSeconds !== null;
+  return seconds === undefined || isEvery
+    ? countsFrom(cronJob)
+    : Math.max(countsFrom(cronJob), now - seconds * 1000 - SETTLE_MS);
+};
+
+/** As `expiryOf`, without the times that are too late by now. */
+export const nextStartOf = (cronJob: CronJob, now: number): number =>
+  scheduleOf(cronJob)?.next(startsAfter(cronJob, now)) ?? Infinity;
+
+/** The newest time that the controller would start now or within LEAD_MS, if it were not suspended. */
+export const openTimeOf = (cronJob: CronJob, now: number): number | undefined =>
+  scheduleOf(cronJob)?.lastFire(startsAfter(cronJob, now), now + LEAD_MS) ?? undefined;
 
 /** The lastScheduleTime that opens the times after `now`. `@every` keeps the rhythm that it has at `beat`. */
 export function openAfter(cronJob: CronJob, now: number, beat: number): number {
@@ -123,18 +146,24 @@ export function nextHold(
   owner: LockedCronJob,
   cronJob: HeldCronJob,
   now: number,
+  byPolicy: boolean,
 ): Hold | undefined {
-  const expiry = expiryOf(cronJob);
-  if (holdOf(owner, cronJob) !== undefined && expiry > now + LEAD_MS) return undefined;
+  const expiry = byPolicy ? nextStartOf(cronJob, now) : expiryOf(cronJob);
+  const isCurrent = holdOf(owner, cronJob)?.byPolicy === byPolicy;
+  if (isCurrent && (byPolicy || expiry > now + LEAD_MS)) return undefined;
   const { name: by, uid } = owner.metadata;
   const last = lastTimeOf(cronJob);
   const old = [cronJob.lostHold, holdIn(cronJob)].find((hold) => hold?.uid === uid);
   const foreign = old?.until === last ? 0 : Math.min(last, now + LEAD_MS);
-  const settled = expiry <= now + SETTLE_MS ? now + SETTLE_MS : 0;
+  // If only the annotation was lost, the policy has refused the controller all the time.
+  const wasGuarded = byPolicy && old?.byPolicy === true && old.until === last;
+  const settled = expiry <= now + SETTLE_MS && !wasGuarded ? now + SETTLE_MS : 0;
+  const early = scheduleOf(cronJob)?.lastFire(countsFrom(cronJob), now + LEAD_MS) ?? last;
   return {
     by,
     uid,
-    until: scheduleOf(cronJob)?.lastFire(countsFrom(cronJob), now + LEAD_MS) ?? last,
+    byPolicy,
+    until: byPolicy ? last : early,
     after: Math.max(old?.after ?? 0, foreign),
     lapsed: (foreign > 0 ? old?.until : old?.lapsed) ?? 0,
     settled: settled || (old !== undefined && old.settled > now ? old.settled : 0),

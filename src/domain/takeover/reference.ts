@@ -5,6 +5,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { ReferenceStatus } from "../../api/status.ts";
 import type { FieldNameOf, LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import type { HeldCronJob } from "./hold.ts";
+import type { ControllerLease } from "./lease.ts";
 import type { JobView } from "../job/job.ts";
 import { present } from "../../base/present.ts";
 import type { ParseScheduleResult } from "../schedule/index.ts";
@@ -16,7 +17,9 @@ export interface Reference {
   cronJob?: HeldCronJob | undefined;
   /** The LockedCronJob that its Takeover names. */
   holder?: string | undefined;
-  /** The Jobs that it owns. */
+  /** undefined: the policy always refuses its controller. */
+  lease?: ControllerLease | undefined;
+  /** The Jobs that it owns, except the runs of the operator. */
   jobs: readonly JobView[];
   /** The newest scheduled time of such a Job, also of one that is gone, ms. */
   lastStarted?: number | undefined;
@@ -27,9 +30,17 @@ export interface Reference {
 }
 
 /** As the controller sees a LockedCronJob. With a reference, the spec has the fields of the CronJob. */
-export type Resolved = LockedCronJob & { reference?: Reference };
+export type Resolved = Shown & { reference?: Reference };
 
 export const referenceOf = (owner: Resolved | undefined): Reference | undefined => owner?.reference;
+
+/** The uid of the CronJob, if the operator has created this reference for a label. */
+export const labelledUidOf = ({ metadata }: LockedCronJob): string | undefined =>
+  metadata.ownerReferences?.find(({ kind, controller }) => kind === "CronJob" && controller)?.uid;
+
+/** A reference that goes with its CronJob starts no run of the next one with that name, because it is about to be deleted. */
+export const isMadeFor = (owner: LockedCronJob, { metadata }: CronJob): boolean =>
+  (labelledUidOf(owner) ?? metadata.uid) === metadata.uid;
 
 /** The spec that counts, without the template. */
 export function specWith(

@@ -1,7 +1,8 @@
 /** What the status says about the CronJob of a reference, and about a CronJob with the same name. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { expiryOf, holdOf } from "./hold.ts";
+import { isGuarded } from "./guard.ts";
+import { holdOf } from "./hold.ts";
 import {
   lastError,
   referenceOf,
@@ -9,11 +10,16 @@ import {
   type Reference,
   type Resolved,
 } from "./reference.ts";
+import { ownRuleOf, type RuleFacts } from "./rules.ts";
 import { isGoingBack } from "./takeover.ts";
 import type { Verdict } from "../status/verdict.ts";
 
 /** The condition CronJobTaken; undefined without a reference. */
-export function takenVerdict(owner: Resolved, now: number): Verdict | undefined {
+export function takenVerdict(
+  owner: Resolved,
+  facts: RuleFacts,
+  template: Verdict | undefined,
+): Verdict | undefined {
   const reference = referenceOf(owner);
   if (reference === undefined) return undefined;
   const { name, cronJob, holder, unreadable } = reference;
@@ -25,12 +31,24 @@ export function takenVerdict(owner: Resolved, now: number): Verdict | undefined 
   }
   const trouble = referenceTrouble(owner);
   if (trouble !== undefined) return trouble;
-  if (isHolder && cronJob !== undefined && hold !== undefined && expiryOf(cronJob) > now) {
-    const message = `the schedule and the template come from CronJob ${name}, whose controller starts no runs`;
+  if (isGuarded(owner, facts.now)) {
+    const message = `the schedule and the template come from CronJob ${name}, whose controller starts no runs${inOutage(owner, facts)}`;
     return { ok: true, reason: Reason.CronJobHeld, message };
+  }
+  if (!isHolder && template?.ok === false) {
+    const message = `CronJob ${name} is not taken over, and its controller goes on. The API server refuses the Job of the operator: ${template.message}`;
+    return { ok: false, reason: Reason.TemplateRejected, message };
   }
   const message = `no scheduled run starts until the operator has written the status of CronJob ${name}${lastError(reference)}`;
   return { ok: false, reason: Reason.CronJobNotHeld, message };
+}
+
+function inOutage(owner: Resolved, facts: RuleFacts): string {
+  if (owner.spec.cronJobRef?.fallback !== true) return "";
+  const rule = ownRuleOf(owner, facts);
+  return rule === undefined
+    ? " while the operator works"
+    : `. cronJobRef.fallback has no effect, because that controller would ignore ${rule}`;
 }
 
 /** @param twin the CronJob with the name of this LockedCronJob */

@@ -2,9 +2,10 @@
  * Stands in for the CronJob controller of Kubernetes 1.36, and for the admission policy of the chart. As the real one, it reads
  * from a cache, creates the Job before it writes the status, and repeats what has failed later and later.
  */
-import type { CronJob } from "../../../src/api/cron-job.ts";
+import type { CronJob, Takeover } from "../../../src/api/cron-job.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { parseSpec, type Schedule } from "../../../src/domain/schedule/index.ts";
+import { errorOfStatus } from "../../../src/kube/errors.ts";
 import { hasReason } from "../../../src/kube/index.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Stored } from "../world/api-server.ts";
@@ -49,8 +50,11 @@ export function jobOf({ metadata, spec }: CronJob, name: string, annotations: ob
 }
 
 const ownerOf = ({ metadata }: Job): string | undefined =>
-  metadata.ownerReferences?.find(({ kind }) => kind === "CronJob")?.name;
+  metadata.ownerReferences?.find(({ controller }) => controller)?.name;
 const isFinished = ({ status }: Job): boolean => status?.conditions !== undefined;
+
+const hasSucceeded = ({ status }: Job): boolean =>
+  status?.conditions?.some(({ type }) => type === "Complete") === true;
 
 const countsFrom = ({ metadata, status }: CronJob): number =>
   Date.parse(status?.lastScheduleTime ?? metadata.creationTimestamp);
@@ -63,7 +67,7 @@ export function startCronController(stage: Stage, lagMs: number, hasPolicy: bool
     string,
     { isBusy?: boolean; isDirty?: boolean; failures: number; at: number }
   >();
-  const takeovers = new Set<string>();
+  const takeovers = new Map<string, Takeover["spec"]>();
   const state = { hasPolicy, deafUntil: 0, refusals: [] as number[] };
   let heardAt = 0;
 
@@ -84,13 +88,62 @@ export function startCronController(stage: Stage, lagMs: number, hasPolicy: bool
     return schedule.next(schedule.lastFire(from, time.now) ?? from)! + AFTER_TIME_MS - time.now;
   }
 
-  function admit(cronJob: CronJob, job: Stored): Stored {
-    if (state.hasPolicy && takeovers.has(cronJob.metadata.name)) {
+  /** The API server gives an object its time of creation in whole seconds. */
+  const isPast = (text = ""): boolean => Date.parse(stamp(time.now)) >= Date.parse(text);
+
+  function check(job: Stored): void {
+    const { annotations = {}, labels = {} } = job.metadata;
+    const takeover = takeovers.get(ownerOf(job as Job) ?? "");
+    const isOfOperator = labels["lockedcron.io/name"] !== undefined;
+    const isLet = isPast(takeover?.until) && annotations["lockedcron.io/probe"] === undefined;
+    const isRefused = isOfOperator
+      ? isPast(annotations["lockedcron.io/create-before"])
+      : takeover !== undefined && !isLet;
+    if (!state.hasPolicy || !isRefused) return;
+    const why = isOfOperator ? "it is too late" : "LockedCronJob starts the runs of this CronJob";
+    throw errorOfStatus({ code: 403, reason: "Forbidden", message: why });
+  }
+  stage.admit = check;
+
+  function admit(job: Stored): Stored {
+    try {
+      check(job);
+    } catch (error) {
       say?.(`    the policy refuses Job ${job.metadata.name}`);
+      state.refusals.push(time.now);
+      throw error;
+    }
+    return api.create(resources.jobs, job);
+  }
+
+  function replace(cronJob: string, place: { namespace: string; name: string }): void {
+    const job = api.get("jobs", place) as Job;
+    const takeover = takeovers.get(cronJob);
+    const isOfOperator = job.metadata.labels?.["lockedcron.io/name"] !== undefined;
+    const isGuarded = takeover !== undefined && takeover.until === undefined;
+    if (state.hasPolicy && isGuarded && isOfOperator && !isFinished(job)) {
       state.refusals.push(time.now);
       throw new Error("denied");
     }
-    return api.create(resources.jobs, job);
+    api.delete("jobs", place);
+  }
+
+  /** By the name of their controlling owner, whatever its kind. */
+  async function prune({ metadata, spec }: CronJob): Promise<void> {
+    const ended = [...jobs.values()].filter(
+      (job) => ownerOf(job) === metadata.name && isFinished(job),
+    );
+    const beyond = (all: Job[], limit: number): Job[] =>
+      all.slice(0, Math.max(0, all.length - limit));
+    for (const job of [
+      ...beyond(ended.filter(hasSucceeded), spec.successfulJobsHistoryLimit ?? 3),
+      ...beyond(
+        ended.filter((one) => !hasSucceeded(one)),
+        spec.failedJobsHistoryLimit ?? 1,
+      ),
+    ]) {
+      await request(() => api.find("jobs", job.metadata) && api.delete("jobs", job.metadata));
+    }
   }
 
   /** Changes `status`. @returns whether to look again at the next time */
@@ -105,11 +158,11 @@ export function startCronController(stage: Stage, lagMs: number, hasPolicy: bool
     if (active.some(({ name }) => name === place.name)) return true;
     if (spec.concurrencyPolicy === "Forbid" && active.length > 0) return true;
     for (const { name } of spec.concurrencyPolicy === "Replace" ? active : []) {
-      await request(() => api.delete("jobs", { ...place, name }));
+      await request(() => replace(metadata.name, { ...place, name }));
       status.active = status.active!.filter((one) => one.name !== name);
     }
     const job = await request(() =>
-      admit(cronJob, jobOf(cronJob, place.name, { [SCHEDULED]: stamp(due) })),
+      admit(jobOf(cronJob, place.name, { [SCHEDULED]: stamp(due) })),
     ).catch((error: unknown) => {
       if (!hasReason(error, "AlreadyExists")) throw error;
       return request(() => api.get("jobs", place));
@@ -125,8 +178,10 @@ export function startCronController(stage: Stage, lagMs: number, hasPolicy: bool
     const cronJob = cronJobs.get(name);
     if (cronJob === undefined) return undefined;
     const status: Status = { ...cronJob.status };
+    await prune(cronJob);
     for (const one of status.active ?? []) {
-      const job = jobs.get(one.uid);
+      const known = jobs.get(one.uid);
+      const job = known && ownerOf(known) === name ? known : undefined;
       const place = { namespace: NAMESPACE, name: one.name };
       const isOver = job ? isFinished(job) : !(await request(() => api.find("jobs", place)));
       if (isOver) status.active = status.active!.filter((other) => other !== one);
@@ -186,16 +241,19 @@ export function startCronController(stage: Stage, lagMs: number, hasPolicy: bool
   api.on<Job>("jobs", ({ before, after }) => {
     const job = (after ?? before)!;
     const name = ownerOf(job);
-    if (name === undefined) return;
+    const owner = job.metadata.ownerReferences?.find(({ controller }) => controller);
     hear(() => {
       if (after === undefined) jobs.delete(job.metadata.uid);
       else jobs.set(job.metadata.uid, job);
-      void add(name);
+      if (name !== undefined && cronJobs.get(name)?.metadata.uid === owner?.uid) void add(name);
     });
   });
-  api.on<Stored>("takeovers", ({ before, after }) => {
+  api.on<Takeover>("takeovers", ({ before, after }) => {
     const { name } = (after ?? before)!.metadata;
-    time.after(POLICY_LAG_MS, () => void takeovers[after ? "add" : "delete"](name));
+    time.after(
+      POLICY_LAG_MS,
+      () => void (after ? takeovers.set(name, after.spec) : takeovers.delete(name)),
+    );
   });
 
   return {
@@ -204,7 +262,8 @@ export function startCronController(stage: Stage, lagMs: number, hasPolicy: bool
     restart(): void {
       const all = <T>(plural: string) => [...api.table(plural).objects.values()] as T[];
       for (const cache of [cronJobs, jobs, takeovers]) cache.clear();
-      for (const { metadata } of all<Stored>("takeovers")) takeovers.add(metadata.name);
+      for (const { metadata, spec } of all<Takeover>("takeovers"))
+        takeovers.set(metadata.name, spec);
       for (const job of all<Job>("jobs")) jobs.set(job.metadata.uid, job);
       for (const one of all<CronJob>("cronjobs")) cronJobs.set(one.metadata.name, one);
       for (const name of cronJobs.keys()) void add(name);

@@ -31,6 +31,8 @@ const IN_FLIGHT_MS = 240_000;
 const PATIENCE_MS = 35_000;
 /** In the time of rest, for each run and for the rest. */
 const MOST_WRITES = 20;
+/** The controller starts a time that the operator had announced within twice its head start. */
+const FALLBACK_MS = 45_000;
 
 interface Case extends TakeoverSeen {
   plan: TakeoverPlan;
@@ -57,7 +59,7 @@ export function judgeTakeover(plan: TakeoverPlan, seen: TakeoverSeen): Violation
       })),
   );
   const c = { ...seen, plan, excuses, blind: blindOf(faults), acts, uninstalledAt };
-  const rules = plan.expected ? [asExpected] : [lost, atRest];
+  const rules = plan.expected ? [asExpected] : [lost, atRest, fallsBack, trueStatus];
   return [
     ...seen.errors.map((text) => ({ kind: "error", at: seen.end, text })),
     ...[twice, wrongStart, overlap, cutShort, ...rules].flatMap((rule) => [...rule(c)]),
@@ -199,6 +201,23 @@ function* wrongStart(c: Case): Found {
   }
 }
 
+/** The CronJob controller waits only for what status.active has, and only by the policy of the CronJob. */
+function isUnlisted(c: Case, ours: Run, theirs: Run): boolean {
+  if (c.plan.cronJob.concurrencyPolicy !== "Forbid") {
+    const isBack = did(c, ours.createdAt, theirs.createdAt, "giveBack") && c.excuses.length === 0;
+    const isAlone =
+      !c.plan.hasPolicy ||
+      theirs.createdAt > c.uninstalledAt ||
+      did(c, ours.createdAt - NOTICE_MS, theirs.createdAt, "refer");
+    return isAlone && !(isBack && theirs.createdAt < c.uninstalledAt);
+  }
+  const wasListed = scenesIn(c.sites[ours.site]!, ours.createdAt, theirs.createdAt).some((scene) =>
+    cronJobIn(scene, ours.of)?.status?.active?.some(({ uid }) => uid === ours.uid),
+  );
+  const isAway = (at: number): boolean => covers(c.excuses, at) || at > c.uninstalledAt;
+  return !wasListed && isAway(ours.createdAt + NOTICE_MS) && isAway(theirs.createdAt);
+}
+
 function* overlap(c: Case): Found {
   const { plan } = c;
   if (plan.cronJob.concurrencyPolicy !== "Forbid" && plan.own.concurrencyPolicy === undefined)
@@ -210,14 +229,7 @@ function* overlap(c: Case): Found {
       if (one.site !== run.site) return one.by === "operator" && run.by === "operator";
       if (run.by === "operator")
         return !meets([...c.blind, ...c.excuses], one.createdAt, one.createdAt + NOTICE_MS);
-      // The runs of the CronJob controller obey only the CronJob. But a move back waits for the active run.
-      const isAlone =
-        !plan.hasPolicy || at > c.uninstalledAt || did(c, one.createdAt - NOTICE_MS, at, "refer");
-      return (
-        one.by === "operator" &&
-        (!isAlone ||
-          (did(c, one.createdAt, at, "giveBack") && at < c.uninstalledAt && c.excuses.length === 0))
-      );
+      return one.by === "operator" && !isUnlisted(c, one, run);
     });
     if (other !== undefined) {
       yield {
@@ -233,6 +245,11 @@ function* cutShort(c: Case): Found {
   if (c.plan.cronJob.concurrencyPolicy === "Replace") return;
   for (const run of c.runs.filter(({ isCut, hadPod }) => isCut === true && hadPod)) {
     if (did(c, 0, run.overAt, "delete", "deleteCronJob")) continue;
+    // The CronJob controller has repeated its own time, and prunes by name.
+    const isRepeat = c.runs.some(
+      (one) => one !== run && one.time === run.time && one.by === "cronjob",
+    );
+    if (run.by === "cronjob" && isRepeat) continue;
     yield { kind: "a run is cut short", at: run.overAt, text: textOf(run) };
   }
 }
@@ -371,6 +388,83 @@ function mayBeLost(c: Case, time: number, by: number): boolean {
   );
 }
 
+/** The CronJob has no rule that its controller would break. */
+const isPlain = ({ isFleet, own }: TakeoverPlan): boolean =>
+  isFleet !== true && Object.keys(own).length === 0;
+
+/** The status of the CronJob is true for a reference of the same name. */
+const mayBeTrue = (plan: TakeoverPlan): boolean =>
+  plan.hasPolicy &&
+  isPlain(plan) &&
+  !plan.jobsVanish &&
+  plan.cronJob.successfulJobsHistoryLimit !== 0;
+
+/** One reference that is not suspended has had the CronJob all the time. */
+const onlyReferenceIn = (c: Case, from: number, to: number): LockedCronJob | undefined => {
+  const scenes = scenesIn(c.sites[0]!, from, to);
+  const isSteady = scenes.every((scene) => {
+    const [first, second] = usersIn(scene, "payout");
+    return cronJobIn(scene, "payout") && first?.spec.cronJobRef && !first.spec.suspend && !second;
+  });
+  return from < to && isSteady && !c.acts.some(({ at }) => from <= at && at <= to)
+    ? usersIn(scenes[0]!, "payout")[0]
+    : undefined;
+};
+
+/** While no replica runs, the CronJob controller starts each time of a reference that falls back. */
+function* fallsBack(c: Case): Found {
+  const [outage, other] = c.sites[0]!.faults;
+  if (c.plan.fallsBack !== true || !isPlain(c.plan) || outage?.kind !== "outage" || other) return;
+  const { concurrencyPolicy, startingDeadlineSeconds: seconds = Infinity } = c.plan.cronJob;
+  const to = Math.min(outage.to, c.uninstalledAt);
+  for (let time = c.begin + 60_000; time + FALLBACK_MS < to; time += 60_000) {
+    const owner = onlyReferenceIn(c, outage.from - PATIENCE_MS, time + FALLBACK_MS);
+    const { spec } = cronJobIn(scenesIn(c.sites[0]!, time, time)[0]!, "payout") ?? {};
+    if (time < outage.from || !owner || !spec || spec.suspend === true) continue;
+    if (scheduleOf(spec).next(time - 1) !== time || did(c, 0, time, "editSchedule")) continue;
+    const isAnnounced = time - outage.from < LEAD_MS + STEP_MS;
+    const startsLate =
+      mayBeTrue(c.plan) && owner.metadata.name === "payout" && seconds * 1000 > FALLBACK_MS;
+    const isBusy = c.runs.some((run) => run.createdAt < time && run.overAt > time - LEAD_MS);
+    if ((isAnnounced && !startsLate) || (isBusy && concurrencyPolicy === "Forbid")) continue;
+    if (!c.runs.some((run) => run.time === time && run.createdAt < time + FALLBACK_MS)) {
+      yield { kind: "does not fall back", at: time + FALLBACK_MS, text: clock(time) };
+    }
+  }
+}
+
+/** At rest, the status of the CronJob has each run that is active, and no time before its Job. */
+function* trueStatus(c: Case): Found {
+  const { restsAt, end, sites } = c;
+  const owner = onlyReferenceIn(c, restsAt - PATIENCE_MS, end);
+  if (!owner || c.uninstalledAt < Infinity || meets(c.excuses, restsAt, end)) return;
+  const statusIn = (scene: Scene) => cronJobIn(scene, "payout")?.status;
+  for (const run of c.runs.filter(
+    ({ by, site, of }) => by === "operator" && site === 0 && of === "payout",
+  )) {
+    const at = run.createdAt + NOTICE_MS;
+    if (run.createdAt < restsAt || at > Math.min(run.overAt, end)) continue;
+    const { active = [], lastScheduleTime = "" } = statusIn(scenesIn(sites[0]!, at, at)[0]!) ?? {};
+    if (!active.some(({ uid }) => uid === run.uid) || !(Date.parse(lastScheduleTime) >= run.time)) {
+      yield { kind: "the status of the CronJob lacks a run", at, text: textOf(run) };
+    }
+  }
+  if (!mayBeTrue(c.plan) || owner.metadata.name !== "payout") return;
+  const scenes = scenesIn(sites[0]!, restsAt, end);
+  for (const scene of scenes) {
+    const text = statusIn(scene)?.lastScheduleTime;
+    const hasJob = c.runs.some(
+      (run) => run.createdAt <= scene.from && stamp(run.time || 0) === text,
+    );
+    if (text === statusIn(scenes[0]!)?.lastScheduleTime || hasJob) continue;
+    yield {
+      kind: "the status of the CronJob has a time without a Job",
+      at: scene.from,
+      text: text ?? "",
+    };
+  }
+}
+
 function* atRest(c: Case): Found {
   const { restsAt, end } = c;
   if (c.uninstalledAt < Infinity || meets(c.excuses, restsAt, end)) return;
@@ -379,7 +473,11 @@ function* atRest(c: Case): Found {
     const writes = site.writes.filter((at) => at > restsAt).length;
     if (writes > MOST_WRITES * (runs + 1))
       yield { kind: "writes at rest", at: end, text: `${writes} for ${runs} runs` };
-    if (!did(c, 0, end, "giveBack") && site.refusals.some((at) => at > restsAt)) {
+    if (
+      !did(c, 0, end, "giveBack") &&
+      !mayBeTrue(c.plan) &&
+      site.refusals.some((at) => at > restsAt)
+    ) {
       yield { kind: "the policy refuses at rest", at: end, text: "" };
     }
     for (const scene of scenesIn(site, restsAt, end)) {

@@ -21,6 +21,8 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
     ...plan.own,
   };
 
+  const refTo = (name: string) => ({ name, ...(plan.fallsBack === true && { fallback: true }) });
+
   /** The image tells whose template it is, and which version. */
   function templateOf(name: string): object {
     const containers = [{ name: "main", image: `${name}:${++versions}` }];
@@ -98,7 +100,7 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
     if (act.do === "delete") return api.delete("lockedcronjobs", metadata);
     if (act.do === "refer") {
       const gone = { schedule: null, jobTemplate: null, startingDeadlineSeconds: null };
-      return patch({ spec: { ...gone, ...own, cronJobRef: { name: to } } });
+      return patch({ spec: { ...gone, ...own, cronJobRef: refTo(to) } });
     }
     const annotations = act.do === "giveBack" ? { [DONE_UNTIL_ANNOTATION]: "back" } : {};
     return patch({ metadata: { annotations }, spec: { suspend: act.do !== "resume" } });
@@ -124,7 +126,7 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
     } else if (act.do === "namesake") {
       create(name, { ...own, ...plan.cronJob, jobTemplate: templateOf(name) });
     } else if (act.do === "refer" && owner === undefined) {
-      create(name, { ...own, cronJobRef: { name: to } });
+      create(name, { ...own, cronJobRef: refTo(to) });
     } else if (["refer", "suspend", "resume", "delete", "giveBack"].includes(act.do)) {
       const isLeaving = owner?.metadata.annotations?.[DONE_UNTIL_ANNOTATION] === "back";
       if (owner === undefined || (isLeaving && act.do !== "delete")) return false;

@@ -16,6 +16,8 @@ export interface TakeoverPlan {
   cronJob: Omit<CronJob["spec"], "jobTemplate">;
   /** And each reference with this. */
   own: Partial<LockedCronJobSpec>;
+  /** cronJobRef.fallback. */
+  fallsBack?: boolean;
   /** Jobs are deleted at their end, so their names protect nothing. */
   jobsVanish: boolean;
   work: Work[];
@@ -68,7 +70,7 @@ export function takeoverPlanOf(seed: number): TakeoverPlan {
   const dice = diceOf(seed + 0x5eed);
   const { pick, chance, between } = dice;
   const isFleet = chance(0.1);
-  const hasPolicy = isFleet || chance(0.5);
+  const hasPolicy = isFleet || chance(0.7);
   const replicas = isFleet ? 1 : pick(1, 2, 2, 3);
   const spanMs = 4 * MINUTE;
   const focus = MINUTE * pick(2, 2, 3);
@@ -86,7 +88,7 @@ export function takeoverPlanOf(seed: number): TakeoverPlan {
         { do: "deploy", at: isCopy || chance(0.85) ? 500 : later(frame, start) } as const,
         ...(isCopy
           ? copyOf(frame, start)
-          : [{ do: "refer", at: start, name: pick("payout", "pay") } as const]),
+          : [{ do: "refer", at: start, name: pick("payout", "payout", "pay") } as const]),
         ...some(pick(0, 0, 1, 1, 2), () => faultOf(frame)),
       ];
   const { name = "payout" } = (steps.find((step) => step.do === "refer") as Act) ?? {};
@@ -113,9 +115,11 @@ export function takeoverPlanOf(seed: number): TakeoverPlan {
       schedule: pick("* * * * *", ...SCHEDULES.slice(0, 2)),
       concurrencyPolicy: pick("Forbid", "Forbid", "Allow", "Replace"),
       ...(chance(0.15) && { startingDeadlineSeconds: pick(15, 100) }),
+      ...(chance(0.1) && { successfulJobsHistoryLimit: 0 }),
     },
     own: chance(0.15) ? { concurrencyPolicy: "Queue" } : {},
-    jobsVanish: chance(0.7),
+    fallsBack: chance(0.6),
+    jobsVanish: chance(0.5),
     work,
     steps: steps.sort((a, b) => a.at - b.at),
     lastsMs: Math.max(...steps.map(endOfStep)),

@@ -9,6 +9,7 @@ import type { Act } from "./plan.ts";
 
 export interface Run {
   site: number;
+  uid: string;
   /** The CronJob whose template it has. */
   of: string;
   by: "cronjob" | "operator" | "hand";
@@ -90,7 +91,7 @@ export function watchSite(stage: Stage, site: number, seen: SiteSeen, all: Run[]
         createdAt: time.now,
         overAt: Infinity,
       };
-      runs.set(uid, { site, of: image.split(":")[0]!, by, image, ...times, hadPod: false });
+      runs.set(uid, { site, uid, of: image.split(":")[0]!, by, image, ...times, hadPod: false });
       all.push(runs.get(uid)!);
     }
     const run = runs.get(uid);
@@ -130,6 +131,7 @@ function tell({ api }: Stage, say: (line: string) => void): void {
     });
   changes("cronjobs", ({ metadata, status }: CronJob) => [
     status?.lastScheduleTime,
+    status?.active?.map(({ name }) => name),
     ...Object.values(metadata.annotations ?? {}),
   ]);
   changes("takeovers", ({ spec }: Takeover) => spec);

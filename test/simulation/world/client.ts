@@ -103,6 +103,7 @@ export function createClient(
     function arrive(sentAt: number, isAnswered: boolean): void {
       try {
         const refusal = verb === "get" ? undefined : refusalOf(stage, verb, plural, object);
+        if (verb === "create" && plural === "jobs") stage.admit?.(object!);
         if (refusal !== undefined) throw refusal;
         const answer = serve(sentAt) as never;
         if (isAnswered) host.after(wayMs(), () => resolve(answer));

@@ -1,7 +1,7 @@
 /** What all parts of one simulated cluster share. */
 import { mulberry32 } from "../../builders/random.ts";
 import type { Disturbance } from "../plan.ts";
-import { createApiServer } from "./api-server.ts";
+import { createApiServer, type Stored } from "./api-server.ts";
 import { createTime } from "./time.ts";
 
 export type Stage = ReturnType<typeof createStage>;
@@ -47,6 +47,8 @@ export function createStage(seed: number, tell: Tell, time = createTime(), index
     /** How often the operator has sent each kind of request, as "verb plural". */
     requests: new Map<string, number>(),
     fault,
+    /** The admission policies of the chart. It throws the refusal of a Job. */
+    admit: undefined as ((job: Stored) => void) | undefined,
     say: tell && ((line: string): void => tell(time.now, line)),
     /** While the API server carries out a request of the operator: when that request left. */
     sentAt: undefined as number | undefined,

@@ -27,13 +27,14 @@ import {
   type Io,
 } from "../../framework/command.ts";
 import { objectList } from "./object-list.ts";
+import { uncoveredText } from "./uncovered.ts";
 import { findBlocks } from "../../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../../cluster/presence.ts";
 import { ALL_NAMESPACES, CLUSTER } from "../../framework/flags.ts";
 
 export const list: CommandSpec = {
   example: "lockedcron list --all-namespaces",
-  details: `Shows what is active, when the next run starts, and whether something is wrong. PROBLEM names what is wrong.
+  details: `Shows what is active, when the next run starts, and whether something is wrong. PROBLEM names what is wrong. A note below the table names the CronJobs that are not taken over.
 
 With -o wide, it also shows the whole schedule, the concurrency policy, the last success and the images. With json, yaml or name, it prints what kubectl get prints.`,
   flags: [
@@ -113,6 +114,11 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     const where = all ? alone.map(({ item }) => item) : [];
     io.error(absenceText(first.presence, "This list may be old.", where));
   }
+  const isOverview =
+    (output ?? "wide") === "wide" && !switches.has("problems") && !switches.has("not-ready");
+  const uncovered =
+    isOverview && (await uncoveredText(client, { namespace: within, labelSelector: selector }));
+  if (uncovered) io.error(uncovered);
   return 0;
 }
 

@@ -22,6 +22,7 @@ import {
   type Pair,
   type Step,
 } from "./state.ts";
+import { failIfRefused, tryJob } from "./trial.ts";
 
 /** The controller of CronJobs may just be starting a run. Nothing tells when it has seen that the CronJob is suspended. */
 const SETTLE_MS = 10_000;
@@ -74,8 +75,14 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
         await may(move, [...(existing ? [] : ["create"]), "patch", "update"], lockedCronJobs);
         if (!existing) await createFrom(move, cronJob, lockedCronJobs, { dryRun: true });
       },
+      trial: () => tryJob(move, cronJob, "copy"),
       async act() {
-        if (existing === undefined) await createFrom(move, cronJob, lockedCronJobs);
+        if (existing === undefined) {
+          await createFrom(move, cronJob, lockedCronJobs);
+          await failIfRefused(move, await isSuspended(move), true);
+        } else if (cronJob.spec.suspend !== true) {
+          await failIfRefused(move, await isSuspended(move), false);
+        }
         // It is suspended by the other field, too. An old time must not delay its first run.
         const spec = { suspendUntil: null };
         await edit(move, lockedCronJobs, { metadata: { annotations }, spec });

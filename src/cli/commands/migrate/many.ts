@@ -94,6 +94,7 @@ export async function showMany(
     try {
       const steps = await planOf({ client, namespace, name, io }, subject, wish);
       if (found.isInstalled) await checkAll(steps);
+      for (const { trial } of steps) await trial?.();
       change = changeOf(steps);
     } catch (error) {
       refused++;

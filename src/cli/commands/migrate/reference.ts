@@ -1,11 +1,12 @@
 /** From CronJob to a LockedCronJob that only names it, and back. The operator does the work; the steps ask for it, and wait. */
-import { API_VERSION, KIND } from "../../../api/names.ts";
+import { API_VERSION, KIND, TAKEOVER_LABEL } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { Condition, LockedCronJob } from "../../../api/types.ts";
 import { ConditionType, Reason } from "../../../api/reasons.ts";
 import { conditionOf } from "../../../domain/status/condition-of.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { isUnderWay, markOf, underWay } from "../../../domain/takeover/move.ts";
+import { labelledUidOf } from "../../../domain/takeover/reference.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/index.ts";
 import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../../cluster/cluster.ts";
@@ -14,6 +15,7 @@ import { asOther } from "./hand-over.ts";
 import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
 import { activeRunsOf, answerTo, haveEnded, isTrue, may, type Move, type Step } from "./state.ts";
+import { failIfRefused, tryJob } from "./trial.ts";
 
 export const REMOVE_FROM_GIT =
   "If a reference is in git or in a chart, remove it there. Otherwise it takes the CronJob over again.";
@@ -31,7 +33,12 @@ export function referenceTo(cronJob: CronJob): KubeObject & { spec: object } {
   const { name, namespace } = cronJob.metadata;
   const labels = unclaimedLabels(cronJob);
   const metadata = { name, namespace, ...(Object.keys(labels).length > 0 && { labels }) };
-  return { apiVersion: API_VERSION, kind: KIND, metadata, spec: { cronJobRef: { name } } };
+  return {
+    apiVersion: API_VERSION,
+    kind: KIND,
+    metadata,
+    spec: { cronJobRef: { name, fallback: true } },
+  };
 }
 
 export function refer(move: Move, cronJob: CronJob): Step[] {
@@ -54,11 +61,12 @@ export function refer(move: Move, cronJob: CronJob): Step[] {
         await may(move, ["create", "patch"], lockedCronJobs);
         await create(true);
       },
+      trial: () => tryJob(move, cronJob, "reference"),
       async act() {
         await releaseFields(move, lockedCronJobs, await create(false));
       },
     },
-    takeOver(move, name),
+    takeOver(move, name, true),
   ];
 }
 
@@ -67,19 +75,34 @@ export function referAgain(move: Move, locked: LockedCronJob): Step[] {
   // The operator may have given the CronJob back already.
   if (isUnderWay(locked)) throw new Error(underWay(locked));
   if (hasTaken(locked)) return [];
-  const step = takeOver({ ...move, name: locked.metadata.name }, move.name);
+  const step = takeOver({ ...move, name: locked.metadata.name }, move.name, false);
   return [{ ...step, effect: "wait for the operator" }];
 }
 
-const takeOver = (move: Move, cronJob: string): Step => ({
+/** @param isOurs this command creates the reference */
+const takeOver = (move: Move, cronJob: string, isOurs: boolean): Step => ({
   text: `Wait until the operator has taken CronJob ${cronJob} over. It continues after the last run of the CronJob.`,
-  act: () =>
-    answerTo(move, { type: TAKEN, isAnswer: isTrue, what: `take CronJob ${cronJob} over` }),
+  async act() {
+    const isAnswer = (taken: Condition): boolean =>
+      isTrue(taken) || taken.reason === Reason.TemplateRejected;
+    const locked = await answerTo(move, {
+      type: TAKEN,
+      isAnswer,
+      what: `take CronJob ${cronJob} over`,
+    });
+    if (!hasTaken(locked)) await failIfRefused(move, locked, isOurs);
+  },
 });
 
 export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | undefined): Step[] {
   const { name, uid } = locked.metadata;
   const move = { ...given, name };
+  if (labelledUidOf(locked) !== undefined && !isUnderWay(locked)) {
+    throw new Error(
+      `the label ${TAKEOVER_LABEL} has taken CronJob ${name} over, and would do it again. To give it back: ` +
+        `kubectl label --overwrite cronjob ${name} -n ${move.namespace} ${TAKEOVER_LABEL}=false`,
+    );
+  }
   const lost = lostByReference(locked.spec);
   // The CronJob belongs to another LockedCronJob, whose runs must go on.
   const isSecond = conditionOf(locked, TAKEN)?.reason === Reason.CronJobInUse;
@@ -108,7 +131,7 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
 }
 
 const remove = (move: Move, uid: string, ...notes: string[]): Step => ({
-  text: `Delete LockedCronJob ${move.name}, with its Jobs.`,
+  text: `Delete LockedCronJob ${move.name}.`,
   effect: "delete the LockedCronJob",
   notes: [...notes, REMOVE_FROM_GIT],
   check: () => may(move, ["delete"], lockedCronJobs),

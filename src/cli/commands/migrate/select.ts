@@ -1,4 +1,5 @@
 /** Finds the CronJobs and the LockedCronJobs that belong together. */
+import { isOfOperator } from "../../../api/cron-job.ts";
 import { keyOf, type Key } from "../../../api/names.ts";
 import type { LockedCronJob, ObjectMeta } from "../../../api/types.ts";
 import { markIn } from "../../../domain/takeover/move.ts";
@@ -77,11 +78,6 @@ export async function select(client: KubeClient, search: Search): Promise<Found>
   );
   return { subjects, isInstalled };
 }
-
-/** It renews the certificate of Redis. That must also work while the operator does not. */
-const isOfOperator = ({ metadata: { labels = {} } }: { metadata: ObjectMeta }): boolean =>
-  labels["app.kubernetes.io/part-of"] === "lockedcron" &&
-  labels["app.kubernetes.io/component"] === "credentials";
 
 /** By the key of their CronJob. Of several, the one that has it. */
 function referencesIn(all: readonly LockedCronJob[]): Map<Key, LockedCronJob> {

@@ -37,6 +37,8 @@ export interface Step {
   stopsRuns?: true;
   /** Throws what would keep the move from ending. All checks come before the first act, and change nothing. */
   check?(): Promise<unknown>;
+  /** Only for --dry-run: throws what the operator would probably find. */
+  trial?(): Promise<unknown>;
   act(): Promise<unknown>;
 }
 
@@ -86,7 +88,7 @@ export async function answerTo(
 export const isTrue = ({ status }: Condition): boolean => status === "True";
 
 /** Waits until no replica can start a run any more. */
-export const isSuspended = (move: Move): Promise<unknown> =>
+export const isSuspended = (move: Move): Promise<LockedCronJob> =>
   answerTo(move, {
     type: "Suspended",
     isAnswer: isTrue,
@@ -115,7 +117,9 @@ export async function activeJobsOf(
   const { items } = await client.list(jobs, { namespace });
   return items
     .map(viewOf)
-    .filter(({ ownerUid, outcome }) => ownerUid === cronJob.metadata.uid && outcome === undefined)
+    .filter(
+      ({ cronJobUid, outcome }) => cronJobUid === cronJob.metadata.uid && outcome === undefined,
+    )
     .map(({ name }) => name);
 }
 

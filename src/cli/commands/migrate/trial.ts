@@ -1,0 +1,79 @@
+/** Nothing is moved whose Jobs the API server refuses. */
+import type { CronJob } from "../../../api/cron-job.ts";
+import { ConditionType } from "../../../api/reasons.ts";
+import type { Job, LockedCronJob } from "../../../api/types.ts";
+import { trialJob } from "../../../domain/job/trial.ts";
+import { conditionOf } from "../../../domain/status/condition-of.ts";
+import { isAllowed } from "../../../kube/auth/rights.ts";
+import { refusalOfJob } from "../../../kube/dry-run.ts";
+import { undefinedIfGone } from "../../../kube/errors.ts";
+import { lockedCronJobs } from "../../cluster/cluster.ts";
+import type { Way } from "./plan.ts";
+import type { Move } from "./state.ts";
+
+/**
+ * For --dry-run, which has no operator: a dry run of the Job with the identity of the person.
+ * @throws the refusal
+ */
+export async function tryJob({ client, io }: Move, cronJob: CronJob, way: Way): Promise<void> {
+  const { metadata, spec } = cronJob;
+  const right = { namespace: metadata.namespace, verb: "create", group: "batch", resource: "jobs" };
+  if (!(await isAllowed(client, right))) return;
+  const reference = way === "reference" && {
+    reference: { name: metadata.name, cronJob, jobs: [] },
+  };
+  const owner = {
+    ...cronJob,
+    metadata: { ...metadata, annotations: {} },
+    spec,
+    status: {},
+    ...reference,
+  };
+  const job = trialJob(owner, io.now());
+  // In some clusters, only the operator may block the deletion of a LockedCronJob.
+  const ownerReferences = job.metadata.ownerReferences?.map((one) => ({
+    ...one,
+    blockOwnerDeletion: false,
+  }));
+  const refusal = await refusalOfJob(
+    client,
+    () => ({ ...job, metadata: { ...job.metadata, ownerReferences } }) as Job,
+  );
+  if (refusal === undefined) return;
+  throw new Error(
+    `the API server refuses a Job of CronJob ${metadata.name} as the operator would create it: ${refusal}. ` +
+      "This was tried with your identity. Without --dry-run the operator tries it with its own, and the CronJob goes on if that fails",
+  );
+}
+
+/** Why the API server refuses the Job of the operator, as the status of this version says. */
+export function refusalIn(locked: LockedCronJob): string | undefined {
+  const { status, message, observedGeneration } =
+    conditionOf(locked, ConditionType.TemplateAccepted) ?? {};
+  return status === "False" && observedGeneration === locked.metadata.generation
+    ? message
+    : undefined;
+}
+
+/**
+ * @param isOurs this command has created the LockedCronJob, and removes it again
+ * @throws if the API server refuses its Job
+ */
+export async function failIfRefused(
+  { client, namespace }: Move,
+  locked: LockedCronJob,
+  isOurs: boolean,
+): Promise<void> {
+  const refusal = refusalIn(locked);
+  if (refusal === undefined) return;
+  const { name, uid } = locked.metadata;
+  if (isOurs) {
+    await undefinedIfGone(
+      client.delete(lockedCronJobs, { namespace, name }, { preconditions: { uid } }),
+    );
+  }
+  throw new Error(
+    `the API server refuses the Job of the operator, so the CronJob was not moved: ${refusal}. ` +
+      "Allow such Jobs, and repeat this command",
+  );
+}

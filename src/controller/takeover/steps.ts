@@ -1,0 +1,159 @@
+/** The writes for a CronJob that is taken over. */
+import type { CronJob, Takeover } from "../../api/cron-job.ts";
+import { keyOf, splitKey, type Key } from "../../api/names.ts";
+import type { Job, LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
+import { isAlive } from "../../domain/decide/index.ts";
+import { trialJob } from "../../domain/job/trial.ts";
+import { holdIn, timeOrNone, type Hold } from "../../domain/takeover/hold.ts";
+import { ownership } from "../../domain/takeover/jobs.ts";
+import { leaseIn } from "../../domain/takeover/lease.ts";
+import { versionOf } from "../../domain/takeover/reference.ts";
+import {
+  endedHold,
+  isCopy,
+  isGoingBack,
+  isOrphan,
+  type TakeoverFacts,
+  type TakeoverStep,
+} from "../../domain/takeover/takeover.ts";
+import { statusPatch, type StatusNews } from "../../domain/takeover/true-status.ts";
+import { refusalOfJob } from "../../kube/dry-run.ts";
+import { undefinedIfGone, type KubeClient } from "../../kube/index.ts";
+import { resources } from "../../kube/kinds.ts";
+import type { Jobs, Ledgers } from "../interfaces.ts";
+import { referenceTo } from "../ledger/object.ts";
+import type { SharedOptions } from "../options.ts";
+import type { References } from "./references.ts";
+
+export type Write = Exclude<TakeoverStep, { do: "nothing" }>;
+
+export interface StepParts {
+  references: References;
+  ledgers: Pick<Ledgers, "cached" | "read">;
+  jobs: Pick<Jobs, "cached" | "read" | "delete">;
+}
+
+type StepOptions = Pick<SharedOptions, "client" | "correctedClock">;
+
+/** A cache that has a Job so young as running is right, ms. */
+const NEW_JOB_MS = 2_000;
+
+/** ORDER: before a CronJob changes hands. With an old copy, this replica would undo what another one has done. */
+export async function isUpToDate(
+  { client, correctedClock }: StepOptions,
+  { references, ledgers, jobs }: StepParts,
+  cronJob: Key,
+  step: Write,
+): Promise<boolean> {
+  const { namespace, name } = splitKey(cronJob);
+  if (step.do === "status" && !step.isNew) {
+    // The controller would remove a Job that has ended, and an old cache would add it again and again.
+    for (const job of step.news.active ?? []) {
+      if (correctedClock.now() - job.createdAt < NEW_JOB_MS) continue;
+      const live = await jobs.read(namespace, job.name);
+      if (live?.uid !== job.uid || live.outcome !== undefined) return false;
+    }
+    return true;
+  }
+  const hasLease = leaseIn(references.objectsOf(cronJob)?.takeover) !== undefined;
+  if (step.do === "wake" || (step.do === "lease" && step.lease && hasLease)) return true;
+  const key = keyOf(namespace, step.by);
+  const wishOf = (owner: LockedCronJob | undefined): string =>
+    isAlive(owner) ? `${versionOf(owner)} ${isCopy(owner)} ${isGoingBack(owner)}` : "";
+  const owner = references.unresolved.cached(key);
+  const version = ledgers.cached(key)?.resourceVersion;
+  const live = await references.unresolved.read(key);
+  if (wishOf(owner) !== wishOf(live)) return false;
+  if (step.do === "collect") {
+    // ORDER: the LockedCronJob first. It has this finalizer until its Takeover has lost its owner.
+    if (live?.metadata.finalizers?.includes("orphan") === true) return false;
+    const selection = { namespace, fieldSelector: `metadata.name=${name}` };
+    return !(await client.list(resources.takeovers, selection)).items.some(isOrphan);
+  }
+  if (!isAlive(owner) || step.do !== "release") return true;
+  return (await ledgers.read(key))?.resourceVersion === version;
+}
+
+function patchStatus(
+  client: KubeClient,
+  cronJob: CronJob,
+  news: StatusNews,
+  hold?: Hold | null,
+): Promise<unknown> {
+  const { namespace, name } = cronJob.metadata;
+  const patch = { type: "merge", body: statusPatch(cronJob, news, hold) } as const;
+  const how = { subresource: "status", metadataOnly: true } as const;
+  return client.patch(resources.cronJobs, { namespace, name }, patch, how);
+}
+
+/** @returns why the API server refuses the Jobs of a reference, which then takes nothing over */
+export async function carryOut(
+  o: StepOptions,
+  parts: StepParts,
+  key: Key,
+  f: TakeoverFacts,
+  step: Exclude<Write, { do: "probe" }>,
+): Promise<string | undefined> {
+  const [{ client }, place, cronJob] = [o, splitKey(key), f.cronJob as CronJob];
+  const { uid = "", resourceVersion = "" } = f.takeover?.metadata ?? {};
+  switch (step.do) {
+    case "take":
+      return take(o, parts, cronJob, step);
+    case "status":
+      await patchStatus(client, cronJob, step.news, step.hold);
+      break;
+    case "lease": {
+      const { until = 0, settled = 0 } = step.lease ?? {};
+      const spec = { until: timeOrNone(until) ?? null, settled: timeOrNone(settled) ?? null };
+      const body = { metadata: { resourceVersion }, spec };
+      await undefinedIfGone(client.patch(resources.takeovers, place, { type: "merge", body }));
+      break;
+    }
+    case "adopt": {
+      const { namespace, name, uid: job } = step.job;
+      const body = { metadata: { uid: job, ...ownership(step.owner, cronJob) } };
+      await undefinedIfGone(
+        client.patch(resources.jobs, { namespace, name }, { type: "merge", body }),
+      );
+      break;
+    }
+    case "collect":
+      // In the foreground, a Job stays in status.active until its pods are gone.
+      for (const job of step.jobs) await parts.jobs.delete(job, "Foreground");
+      break;
+    case "release":
+      await patchStatus(client, cronJob, { lastScheduleTime: step.until }, endedHold(step.by));
+      break;
+    case "drop":
+      await undefinedIfGone(
+        client.delete(resources.takeovers, place, { preconditions: { uid, resourceVersion } }),
+      );
+      break;
+    case "wake":
+      await patchStatus(client, cronJob, {}, null);
+  }
+  return undefined;
+}
+
+async function take(
+  { client, correctedClock }: StepOptions,
+  { references }: StepParts,
+  cronJob: CronJob,
+  { by, owner, lease }: Extract<Write, { do: "take" }>,
+): Promise<string | undefined> {
+  const { namespace, name } = cronJob.metadata;
+  const resolved = references.owners.cached(keyOf(namespace, by));
+  // A copy, and a reference that has only lost its Takeover, must be kept apart from the controller in any case.
+  if (resolved?.spec.cronJobRef !== undefined && holdIn(cronJob)?.uid !== owner.metadata.uid) {
+    const refusal = await refusalOfJob(
+      client,
+      () => trialJob(resolved, correctedClock.now()) as Job,
+    );
+    if (refusal !== undefined) return refusal;
+  }
+  const metadata = { namespace, name, ownerReferences: [referenceTo(owner)] };
+  const spec = present({ holder: by, until: lease && timeOrNone(lease.until) });
+  await client.create(resources.takeovers, { metadata, spec } as Takeover);
+  return undefined;
+}

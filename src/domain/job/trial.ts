@@ -1,0 +1,19 @@
+/** The Job of a dry run, which shows whether the API server would accept the Jobs of a LockedCronJob. Pure. */
+import { asJobOfCronJob } from "../takeover/jobs.ts";
+import type { Resolved } from "../takeover/reference.ts";
+import { buildJob, type NewJob } from "./build.ts";
+
+export function trialJob(owner: Resolved, now: number): NewJob {
+  const run = {
+    tick: now,
+    runId: "dry-run",
+    jobName: `${owner.metadata.name}-dry-run`,
+    token: 0,
+    lockKey: "",
+    lockValue: "",
+    attempts: [],
+    why: "",
+  };
+  const job = buildJob(owner, run, 0, { timestamp: new Date(now).toISOString(), names: [] });
+  return asJobOfCronJob(job, owner);
+}

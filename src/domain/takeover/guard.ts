@@ -1,0 +1,41 @@
+/** When the operator may create a scheduled Job of a reference, because the CronJob controller cannot. Pure. */
+import { expiryOf, holdIn, holdOf, LEAD_MS, nextStartOf } from "./hold.ts";
+import { referenceOf, type Resolved } from "./reference.ts";
+import { namesCollide } from "./rules.ts";
+
+/** A POST needs so much of a lease, ms. */
+const POST_MS = 2_000;
+
+/** From when the controller may create a Job, ms; 0 without a hold. */
+function guardedUntil(owner: Resolved, now: number): number {
+  const { cronJob, holder, lease } = referenceOf(owner) ?? {};
+  const hold = cronJob && holder === owner.metadata.name ? holdOf(owner, cronJob) : undefined;
+  if (cronJob === undefined || hold === undefined) return 0;
+  if (!hold.byPolicy || !namesCollide(owner, cronJob)) return expiryOf(cronJob);
+  return Math.max((lease?.until ?? Infinity) - POST_MS, nextStartOf(cronJob, now));
+}
+
+export const isGuarded = (owner: Resolved, now: number): boolean => guardedUntil(owner, now) > now;
+
+/** After a late write, no run starts before this time, ms. */
+export function settledOf(owner: Resolved | undefined): number {
+  const { cronJob, lease } = referenceOf(owner) ?? {};
+  const { settled = 0, byPolicy = false } = (cronJob && holdIn(cronJob)) ?? {};
+  return Math.max(settled, byPolicy ? (lease?.settled ?? 0) : 0);
+}
+
+/**
+ * The admission policy refuses a Job of the operator from this time on, ms. So a POST that is delayed cannot follow a run that the
+ * controller has started, finished and deleted meanwhile.
+ */
+export function createBeforeOf(owner: Resolved, now: number): number | undefined {
+  const { cronJob } = referenceOf(owner) ?? {};
+  if (cronJob === undefined || holdOf(owner, cronJob)?.byPolicy !== true) return undefined;
+  return Math.min(guardedUntil(owner, now) + POST_MS, now + LEAD_MS);
+}
+
+/** The newest time that the controller is known to have started, ms. */
+export function startedByController(owner: Resolved | undefined): number {
+  const { cronJob, lastStarted = 0 } = referenceOf(owner) ?? {};
+  return Math.max(lastStarted, (owner && cronJob && holdOf(owner, cronJob))?.after ?? 0);
+}

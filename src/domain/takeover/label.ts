@@ -1,0 +1,57 @@
+/** The references that the label lockedcron.io/takeover asks for (docs/design/cronjobs.md#the-label). Pure. */
+import { isToCover, type CronJob } from "../../api/cron-job.ts";
+import { RECEIVER_LABEL, SEVERITY_LABEL, TAKEOVER_LABEL } from "../../api/names.ts";
+import { ConditionType, Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { conditionOf } from "../status/condition-of.ts";
+import { suspensionOf } from "../suspend/suspension.ts";
+import { labelledUidOf } from "./reference.ts";
+import { isGoingBack } from "./takeover.ts";
+
+export interface LabelFacts {
+  cronJob: CronJob;
+  /** The LockedCronJobs that name it or have its name, also those that are being deleted. */
+  users: readonly LockedCronJob[];
+  /** Its namespace has the label with the value `true`. */
+  isNamespaceLabelled: boolean;
+  now: number;
+}
+
+export type LabelStep =
+  | { do: "create" }
+  /** null removes a label. */
+  | { do: "relabel"; reference: LockedCronJob; labels: Record<string, string | null> }
+  /** As `lockedcron migrate --back` does: the CronJob continues after the active run. */
+  | { do: "giveBack"; reference: LockedCronJob }
+  | { do: "delete"; reference: LockedCronJob };
+
+export const isAskedFor = (cronJob: CronJob, isNamespaceLabelled: boolean): boolean =>
+  isToCover(cronJob) &&
+  (isNamespaceLabelled || cronJob.metadata.labels?.[TAKEOVER_LABEL] === "true");
+
+/** No manifest has the reference, so it gets the labels of its alerts from the CronJob. */
+export const ALERT_LABELS = [SEVERITY_LABEL, RECEIVER_LABEL];
+
+export function decideLabel({
+  cronJob,
+  users,
+  isNamespaceLabelled,
+  now,
+}: LabelFacts): LabelStep | undefined {
+  const isWanted = isAskedFor(cronJob, isNamespaceLabelled);
+  const reference = users.find((one) => labelledUidOf(one) === cronJob.metadata.uid);
+  if (reference === undefined) return isWanted && users.length === 0 ? { do: "create" } : undefined;
+  if (reference.metadata.deletionTimestamp !== undefined) return undefined;
+  if (isGoingBack(reference)) {
+    const { reason, observedGeneration } = conditionOf(reference, ConditionType.CronJobTaken) ?? {};
+    const isFree = reason === Reason.CronJobGivenBack || reason === Reason.CronJobInUse;
+    const isOver = isFree && observedGeneration === reference.metadata.generation;
+    return isOver ? { do: "delete", reference } : undefined;
+  }
+  // The CronJob would start the runs that a person has suspended.
+  if (!isWanted) return suspensionOf(reference, now) ? undefined : { do: "giveBack", reference };
+  const [from = {}, to = {}] = [cronJob.metadata.labels, reference.metadata.labels];
+  const changed = ALERT_LABELS.filter((name) => from[name] !== to[name]);
+  const labels = Object.fromEntries(changed.map((name) => [name, from[name] ?? null]));
+  return changed.length > 0 ? { do: "relabel", reference, labels } : undefined;
+}

@@ -1,0 +1,52 @@
+/** What a start by the CronJob controller would do to a reference (docs/design/cronjobs.md#a-reference). Pure. */
+import type { CronJob } from "../../api/cron-job.ts";
+import { isNativePolicy } from "../../api/native-policy.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { isPaused } from "../suspend/pause.ts";
+import { suspensionOf } from "../suspend/suspension.ts";
+import { scheduleOf, type HeldCronJob } from "./hold.ts";
+import { asWritten } from "./reference.ts";
+
+export interface RuleFacts {
+  ledger: Ledger | undefined;
+  isClusterPaused: boolean;
+  now: number;
+}
+
+/** The first rule of this reference that the CronJob controller does not know; undefined if its starts would be right. */
+export function ownRuleOf(owner: LockedCronJob, facts: RuleFacts): string | undefined {
+  const { metadata, spec } = asWritten(owner);
+  const { lock = {}, concurrencyPolicy = "Forbid" } = spec;
+  const rules: [name: string, applies: boolean][] = [
+    ["spec.lock.mutexes", (lock.mutexes ?? []).length > 0],
+    ["spec.lock.atLeastSeconds", (lock.atLeastSeconds ?? 0) > 0],
+    ["spec.lock.onQuorumLoss", lock.onQuorumLoss === "Wait"],
+    ["spec.excludes", (spec.excludes ?? []).length > 0],
+    ["spec.notBefore", spec.notBefore !== undefined],
+    ["spec.notAfter", spec.notAfter !== undefined],
+    ["spec.fleet", spec.fleet !== undefined],
+    ["spec.concurrencyPolicy", !isNativePolicy(concurrencyPolicy)],
+    ["its suspension", suspensionOf({ metadata, spec }, facts.now) !== undefined],
+    ["its pause after failures", isPaused(spec, facts.ledger)],
+    ["the pause of the cluster", facts.isClusterPaused],
+  ];
+  return rules.find(([, applies]) => applies)?.[0];
+}
+
+/** The CronJob controller deletes a Job as soon as it has ended. */
+export const keepsNoHistory = ({ spec }: CronJob): boolean =>
+  spec.successfulJobsHistoryLimit === 0 || spec.failedJobsHistoryLimit === 0;
+
+/** A Job that is kept so long after its end outlasts each POST for the same time: see createBeforeOf. Seconds. */
+const KEPT_SECONDS = 30;
+
+/** Both controllers give the Job of a time the same name, and it stays long enough for the API server to refuse the second one. */
+export function namesCollide(owner: LockedCronJob, cronJob: HeldCronJob): boolean {
+  return (
+    owner.metadata.name === cronJob.metadata.name &&
+    scheduleOf(cronJob)?.intervalSeconds === null &&
+    (cronJob.ttlSeconds ?? Infinity) >= KEPT_SECONDS &&
+    !keepsNoHistory(cronJob)
+  );
+}
