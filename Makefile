@@ -97,7 +97,7 @@ bench-fair: setup ## how late a run is while another namespace has 10,000 due ru
 	@node bench/fair.ts $(BENCH)
 
 .PHONY: bench-migrate
-bench-migrate: setup ## how long lockedcron migrate takes for 200 idle CronJobs, both ways (bench/out/migrate.json)
+bench-migrate: setup ## how long lockedcron migrate and the takeover label take for 200 idle CronJobs, both ways (bench/out/migrate.json)
 	@node bench/migrate.ts $(BENCH)
 
 .PHONY: bench-footprint

@@ -1,11 +1,14 @@
 /**
- * How long `lockedcron migrate` takes for idle CronJobs, by reference and by copy, there and back.
+ * How long `lockedcron migrate` takes for idle CronJobs, by reference and by copy, there and back. And how long the label
+ * lockedcron.io/takeover on one namespace takes for as many.
  *
  *   node bench/migrate.ts [--count 200]
  *
  * It measures the whole process of the command, with three replicas and five Redis nodes. Writes bench/out/migrate.json.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { TAKEOVER_LABEL } from "../src/api/names.ts";
 import { conditionOf } from "../src/domain/status/condition-of.ts";
 import { resources } from "../src/kube/kinds.ts";
 import { run } from "../tools/cluster/run.ts";
@@ -18,10 +21,11 @@ import { setUp } from "./lib/setup.ts";
 const { values: flags } = parseArgs({ options: { count: { type: "string", default: "200" } } });
 const count = Number(flags.count);
 const GOAL_SECONDS = 120;
+const LABEL_GOAL_SECONDS = 60;
 const TEAMS = 30;
 const CLI = new URL("../src/cli/main.ts", import.meta.url).pathname;
 
-await using s = await setUp();
+await using s = await setUp({ flags: ["--takeover-by-label=true"] });
 await inParallel(TEAMS, 4, (i) => s.cluster.kubectl(["create", "namespace", `team-${i}`]));
 
 /** Fails unless all are moved. */
@@ -60,6 +64,44 @@ async function measure(way: string): Promise<{ over_s: number; back_s: number }>
   return { over_s: over, back_s: await secondsOf("-A", "-l", labelSelector, "--back") };
 }
 
+async function measureLabel(): Promise<{ over_s: number; back_s: number }> {
+  const namespace = "labelled";
+  await s.cluster.kubectl(["create", "namespace", namespace]);
+  await inParallel(count, 16, (i) => {
+    const object = manifest((m) => {
+      m.metadata = { name: `label-${i}` };
+      m.spec.schedule = WAITING;
+    });
+    return s.client.create(cronJobs, objectOf(cronJobs, object, namespace));
+  });
+  const secondsUntil = async (label: string, wanted: number): Promise<number> => {
+    const began = performance.now();
+    await s.cluster.kubectl(["label", "namespace", namespace, label]);
+    for (let isDone = false; !isDone; await sleep(500)) {
+      const { items } = await s.client.list(resources.lockedCronJobs, { namespace });
+      const taken = items.filter((one) => conditionOf(one, "CronJobTaken")?.status === "True");
+      isDone = items.length === wanted && taken.length === wanted;
+    }
+    const seconds = Number(((performance.now() - began) / 1000).toFixed(1));
+    say(`label ${label}: ${seconds} s`);
+    return seconds;
+  };
+  return {
+    over_s: await secondsUntil(`${TAKEOVER_LABEL}=true`, count),
+    back_s: await secondsUntil(`${TAKEOVER_LABEL}-`, 0),
+  };
+}
+
+const label = await measureLabel();
 const ways = { reference: await measure("reference"), copy: await measure("copy") };
-process.stdout.write(writeResult("migrate.json", { count, ...ways, goal_s: GOAL_SECONDS }));
+process.stdout.write(
+  writeResult("migrate.json", {
+    count,
+    ...ways,
+    goal_s: GOAL_SECONDS,
+    label,
+    label_goal_s: LABEL_GOAL_SECONDS,
+  }),
+);
 if (Object.values(ways).some(({ over_s }) => over_s > GOAL_SECONDS)) process.exitCode = 1;
+if (label.over_s > LABEL_GOAL_SECONDS) process.exitCode = 1;

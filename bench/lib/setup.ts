@@ -36,6 +36,8 @@ export interface SetupOptions {
   /** Each replica writes a CPU profile into bench/out when it ends. Chrome and VS Code open these files. */
   profile?: boolean;
   faults?: Faults;
+  /** Of each replica. */
+  flags?: readonly string[];
 }
 
 /**
@@ -44,7 +46,7 @@ export interface SetupOptions {
  * verifications of its chain.)
  */
 export async function setUp(options: SetupOptions = {}): Promise<Setup> {
-  const { mode = "control-plane", heapMb, profile = false, faults } = options;
+  const { mode = "control-plane", heapMb, profile = false, faults, flags = [] } = options;
   const removeBundle = await useBundle();
   mkdirSync(OUT, { recursive: true });
   const nodeOptions = [
@@ -72,6 +74,7 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
       name,
       kubeconfig,
       redis: redis.map((r) => r.url),
+      flags,
       env: { NODE_OPTIONS: nodeOptions },
       ...(faults && { faults }),
     });

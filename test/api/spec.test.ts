@@ -32,7 +32,9 @@ test("the type of a field follows from its schema", () => {
   expectTypeOf<ValueOf<typeof WINDOWS>>().toEqualTypeOf<
     readonly { name: string; hours?: number; mode?: "Open" | "Shut" }[]
   >();
-  expectTypeOf<LockedCronJobSpec["cronJobRef"]>().toEqualTypeOf<{ name: string; fallback?: boolean } | undefined>();
+  expectTypeOf<LockedCronJobSpec["cronJobRef"]>().toEqualTypeOf<
+    { name: string; fallback?: boolean } | undefined
+  >();
 });
 
 test("lint applies the rule of a list item to each item, and names those that break it", () => {

@@ -129,6 +129,7 @@ export const MATRIX: Readonly<Record<string, object>> = {
     service: { enabled: false },
     podDisruptionBudget: { enabled: false },
     uninstallHook: { enabled: false },
+    takeoverByLabel: true,
     rbac: { create: false, aggregate: false },
     serviceAccount: { create: false, name: "there-already" },
     lock: { backend: "kubernetes" },

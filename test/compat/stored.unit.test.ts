@@ -336,6 +336,9 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
         users: [owner],
         lives: () => true,
         ledgerOf: () => ledger,
+        jobsOf: () => [],
+        isPolicyInForce: () => false,
+        isClusterPaused: false,
         calendarOf: () => expect.unreachable(),
         now: Math.min(now, ledger.lastTick),
       });

@@ -1,5 +1,10 @@
 /** The rights that the chart gives the operator, one by one; and a world in which every one of them is needed. */
-import { LAUNCH_FINALIZER, NAME_LABEL, RUN_ID_ANNOTATION } from "../../src/api/names.ts";
+import {
+  HOLD_ANNOTATION,
+  LAUNCH_FINALIZER,
+  NAME_LABEL,
+  RUN_ID_ANNOTATION,
+} from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { leaseFor } from "../../src/controller/membership/lease.ts";
@@ -122,10 +127,10 @@ async function makeTakeover(client: KubeClient, namespace: string): Promise<void
   const { jobTemplate } = lockedCronJob("taken", namespace, FAR).spec;
   await client.create(resources.cronJobs, {
     metadata,
-    spec: { schedule: FAR, jobTemplate },
+    spec: { schedule: "@every 5s", jobTemplate },
   } as never);
   await client.create(resources.takeovers, { metadata, spec: { holder: "gone" } } as never);
-  const spec = { cronJobRef: { name: "taken" } };
+  const spec = { cronJobRef: { name: "taken", fallback: true } };
   await client.create(resources.lockedCronJobs, { metadata, spec } as never);
 }
 
@@ -164,10 +169,16 @@ async function makeFailedJob(
   await client.patch(resources.pods, key, { type: "merge", body }, { subresource: "status" });
 }
 
-/** What only an uninstallation looks for: a Job whose launch was not complete, and a mutex that is held. */
+/** What only an uninstallation looks for: a Job whose launch was not complete, a CronJob with a hold, and a mutex that is held. */
 export async function makeHeld(client: KubeClient, namespace: string): Promise<void> {
   const held = { namespace, finalizers: [LAUNCH_FINALIZER] };
   const labels = { [NAME_LABEL]: "held" };
+  const annotations = { [HOLD_ANNOTATION]: JSON.stringify({ by: "held", uid: "gone" }) };
+  const { jobTemplate } = lockedCronJob("held", namespace, FAR).spec;
+  await client.create(resources.cronJobs, {
+    metadata: { name: "held", namespace, annotations },
+    spec: { schedule: FAR, jobTemplate },
+  } as never);
   await makeJob(client, { ...held, name: "held-1", labels }, { suspend: true });
   await client.create(resources.mutexes, {
     apiVersion: resources.mutexes.apiVersion,

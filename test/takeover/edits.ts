@@ -3,11 +3,10 @@ import { expect } from "vitest";
 import { HOLD_ANNOTATION } from "../../src/api/names.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
-import { cronJob, everyStep, reference, templateOf, twice, type Site } from "./site.ts";
+import { cronJob, everyStep, NEVER, reference, templateOf, twice, type Site } from "./site.ts";
 
 /** Its Jobs never end. */
 const LASTING = { jobTemplate: templateOf("app:1", { suspend: true }) };
-const NEVER = "0 0 1 1 *";
 
 async function taken(site: Site, name: string, spec: object = {}, own: object = {}) {
   await site.create(cronJob(name, spec), reference(name, own));
@@ -145,8 +144,10 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
       name: "deleted",
     });
     expect(await site.next("deleted", held - 1)).toMatchObject({ by: "CronJob", time: held });
-    const { metadata } = await cronJobOf(site, "deleted");
-    expect(metadata.annotations?.[HOLD_ANNOTATION]).toBeUndefined();
+    await until("the hold is gone", async () => {
+      const { metadata } = await cronJobOf(site, "deleted");
+      return metadata.annotations?.[HOLD_ANNOTATION] === undefined;
+    });
     expect(twice(site.jobsOf("deleted"))).toEqual([]);
   },
 

@@ -1,6 +1,10 @@
 /** Namespaces with an operator that has the rights of the chart, and a witness of every Job that was ever created in them. */
 import { inject } from "vitest";
-import { SCHEDULED_TIMESTAMP_ANNOTATION } from "../../src/api/names.ts";
+import {
+  NAME_LABEL,
+  RUN_ID_ANNOTATION,
+  SCHEDULED_TIMESTAMP_ANNOTATION,
+} from "../../src/api/names.ts";
 import type { Job, LockedCronJob } from "../../src/api/types.ts";
 import { conditionOf } from "../../src/domain/status/condition-of.ts";
 import { createReflector } from "../../src/kube/index.ts";
@@ -9,14 +13,16 @@ import { clientOf } from "../../tools/lab/lab.ts";
 import { openHelm, render } from "../../tools/chart/helm.ts";
 import { call } from "../../tools/lab/call.ts";
 import { openCluster } from "../../tools/cluster/cluster.ts";
-import { startReplica, type Replica } from "../../tools/lab/replica.ts";
+import { startReplica, type Replica, type ReplicaOptions } from "../../tools/lab/replica.ts";
 import { until } from "../../tools/until.ts";
 
 export interface SeenJob {
   name: string;
-  /** The kind and the name of its owner. */
+  /** The kind and the name of what has started it. */
   by: string;
   owner: string;
+  /** The kinds of its owners. */
+  ownedBy: string[];
   /** NaN: it is no scheduled run. */
   time: number;
   image: string;
@@ -34,6 +40,12 @@ export const templateOf = (image: string, job: object = BRIEF) => ({
     template: { spec: { restartPolicy: "Never", containers: [{ name: "main", image }] } },
   },
 });
+
+/** Its Jobs stay active, because no node takes their pods. */
+export const LASTING = { jobTemplate: templateOf("app:1", {}) };
+/** Its Jobs succeed at once, and stay. */
+export const SUCCEEDING = { jobTemplate: templateOf("app:1", { completions: 0 }) };
+export const NEVER = "0 0 1 1 *";
 
 export const cronJob = (name: string, spec: object = {}) => ({
   apiVersion: "batch/v1",
@@ -86,9 +98,12 @@ export async function openSite(namespace: string, values: object = {}) {
       kubectl("create -f -", { apiVersion: "v1", kind: "List", items }),
     command: (...argv: string[]) =>
       call([...argv, "--kubeconfig", kubeconfig, "-n", namespace], "", Date.now),
-    async replica(name: string) {
+    cronJob: (name: string) => client.get(resources.cronJobs, { namespace, name }),
+    async replica(name: string, more: Partial<ReplicaOptions> = {}) {
       const flags = [`--watch-namespaces=${namespace}`, `--cluster-id=${namespace}`, ...PATIENT];
-      const replica = await startReplica({ name, kubeconfig: path, redis: [], namespace, flags });
+      if ("takeoverByLabel" in values) flags.push("--takeover-by-label=true");
+      const options = { name, kubeconfig: path, redis: [], namespace, flags, ...more };
+      const replica = await startReplica(options);
       replicas.push(replica);
       await replica.ready();
       return replica;
@@ -131,8 +146,9 @@ function seenOf({ metadata, spec }: Job): SeenJob {
   const { template } = spec as { template: { spec: { containers: { image: string }[] } } };
   return {
     name: metadata.name,
-    by: kind,
-    owner: name,
+    by: metadata.annotations?.[RUN_ID_ANNOTATION] === undefined ? kind : "LockedCronJob",
+    owner: metadata.labels?.[NAME_LABEL] ?? name,
+    ownedBy: metadata.ownerReferences?.map((one) => one.kind) ?? [],
     time: Date.parse(metadata.annotations?.[SCHEDULED_TIMESTAMP_ANNOTATION] ?? ""),
     image: template.spec.containers[0]?.image ?? "",
     created: Date.parse(metadata.creationTimestamp),

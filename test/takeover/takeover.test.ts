@@ -5,16 +5,22 @@ import { HELMS } from "../../tools/chart/helm.ts";
 import { EDITS } from "./edits.ts";
 import * as guards from "./guards.ts";
 import { lifeOfRelease } from "./helm.ts";
+import { lifeOfLabel } from "./label.ts";
+import { OWNERSHIP } from "./ownership.ts";
 import { openSite, type Site } from "./site.ts";
 
 const NO_POLICY = { admissionPolicy: { enabled: false } };
 const VALUES = {
   guarded: {},
+  labelled: { takeoverByLabel: true },
   neighbour: {},
   bare: NO_POLICY,
   outage: NO_POLICY,
   rightless: { rbac: { takeover: false } },
 };
+const QUICK_SITES = ["guarded", "labelled"];
+const ON_GUARDED = { ...EDITS, ...OWNERSHIP };
+const LABEL = "one label takes over a namespace, and gives it back";
 type Sites = Record<keyof typeof VALUES, Site>;
 const sites = {} as Sites;
 
@@ -38,14 +44,17 @@ const CASES = IS_QUICK ? [] : Object.entries(ALL_CASES);
 const results = new Map<string, Promise<unknown>>();
 
 beforeAll(async () => {
-  for (const [name, values] of variants(Object.entries(VALUES), ([one]) => one === "guarded")) {
+  for (const [name, values] of variants(Object.entries(VALUES), ([one]) =>
+    QUICK_SITES.includes(one),
+  )) {
     sites[name as keyof Sites] = await openSite(`takeover-${name}`, values);
   }
   const { guarded, bare, neighbour } = sites;
   await Promise.all([guarded.replica("a"), guarded.replica("b")]);
   if (!IS_QUICK) await Promise.all([bare.replica("a"), neighbour.replica("a")]);
   for (const [name, play] of CASES) results.set(name, play(sites));
-  for (const [name, play] of Object.entries(EDITS)) results.set(name, play(guarded));
+  for (const [name, play] of Object.entries(ON_GUARDED)) results.set(name, play(guarded));
+  results.set(LABEL, lifeOfLabel(sites.labelled));
   // Each test awaits its result. Until then, a failure must not end the process.
   void Promise.allSettled(results.values());
 });
@@ -54,6 +63,9 @@ afterAll(async () => {
   await Promise.all(Object.values(sites).map((site) => site.close()));
 });
 
-test.each([...Object.keys(EDITS), ...CASES.map(([name]) => name)])("%s", async (name) => {
-  await expect(results.get(name)).resolves.toBeUndefined();
-});
+test.each([...Object.keys(ON_GUARDED), LABEL, ...CASES.map(([name]) => name)])(
+  "%s",
+  async (name) => {
+    await expect(results.get(name)).resolves.toBeUndefined();
+  },
+);

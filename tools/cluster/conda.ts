@@ -11,14 +11,22 @@ import { SOURCES, type Source } from "./sources.ts";
  * They need nothing but the C library of the machine, so their dependencies are left out, and the environment is removed.
  */
 export async function installPackaged(family: string, binaries: readonly Binary[]): Promise<void> {
-  const root = join(cacheDir(), "conda", family);
-  const prefix = join(root, "environment");
   const wanted = binaries.flatMap(({ tool, file }) => {
     const { conda }: Source = SOURCES[tool];
     if (conda === undefined) return [];
     const { name, version, program = tool } = conda;
-    return { spec: `${name}==${version}`, from: join(prefix, "bin", program), file };
+    return { spec: `${name}==${version}`, program, file };
   });
+  await installPrograms(family, wanted);
+}
+
+/** @param wanted `spec` is a package as micromamba takes it, and `file` the place in the cache */
+export async function installPrograms(
+  family: string,
+  wanted: readonly { spec: string; program: string; file: string }[],
+): Promise<void> {
+  const root = join(cacheDir(), "conda", family);
+  const prefix = join(root, "environment");
   const remove = (): Promise<void> => rm(root, { recursive: true, force: true });
   await remove(); // what an interrupted run left
   await mkdir(root, { recursive: true });
@@ -36,9 +44,9 @@ export async function installPackaged(family: string, binaries: readonly Binary[
       ...from,
       ...specs,
     ]);
-    for (const { from: program, file } of wanted) {
+    for (const { program, file } of wanted) {
       await mkdir(dirname(file), { recursive: true });
-      await rename(program, file);
+      await rename(join(prefix, "bin", program), file);
     }
   } finally {
     await remove();

@@ -109,7 +109,84 @@ const NO_WATCH = {
 const YEARLY = { cronJob: { schedule: "0 0 1 1 *" } };
 const TWIN = { runs: [], ready: "CronJobActive" };
 
+/** The status of its CronJob is true. */
+const TRUE = { hasPolicy: true, jobsVanish: false };
+const FALLS_BACK = { ...TRUE, fallsBack: true };
+const outage = (minutes: number, seconds: number, forSeconds = 120) =>
+  ({ do: "outage", ...at(minutes, seconds), forMs: forSeconds * SECOND }) as const;
+
 export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
+  "fallback-outage": plan(
+    5,
+    [REFER, outage(2, 30)],
+    { runs: runs("1c 2o 3c 4c 5o"), missed: 0 },
+    FALLS_BACK,
+  ),
+  "fallback-announced": plan(
+    5,
+    [REFER, outage(2, 50, 100)],
+    { runs: runs("1c 2o 3c 4c 5o"), missed: 0 },
+    FALLS_BACK,
+  ),
+  "fallback-held-early": plan(
+    5,
+    [REFER, outage(2, 50, 100)],
+    { runs: runs("1c 2o 4c 5o"), missed: 1 },
+    { ...FALLS_BACK, jobsVanish: true },
+  ),
+  "fallback-behind-a-run": plan(
+    5,
+    [REFER, outage(2, 30, 130)],
+    { runs: runs("1c 2o 4c 5o"), missed: 1 },
+    { ...FALLS_BACK, work: lasting(2, 130, 2, 2) },
+  ),
+  "fallback-waits-for-excludes": plan(
+    5,
+    [REFER, outage(2, 20, 140)],
+    { runs: runs("1c 2o 5o") },
+    { ...FALLS_BACK, ...EXCLUDED },
+  ),
+  "fallback-waits-while-suspended": plan(
+    4,
+    [REFER, { do: "suspend", ...at(2, 10) }, outage(2, 20, 120)],
+    { runs: runs("1c 2o") },
+    FALLS_BACK,
+  ),
+  "fallback-when-refused": plan(
+    4,
+    [REFER, { do: "webhookRefuses", ...at(2, 30), forMs: 80 * SECOND }],
+    { runs: runs("1c 2o 3c 4o"), missed: 0 },
+    FALLS_BACK,
+  ),
+  "fallback-late-post": plan(
+    4,
+    [
+      REFER,
+      { do: "lateRequests", ...at(2, 59), forMs: 2 * SECOND, delayMs: 80 * SECOND, only: "jobs" },
+      outage(3, 1, 85),
+    ],
+    { runs: runs("1c 2o 3c 4c") },
+    { ...FALLS_BACK, cronJob: { schedule: "* * * * *", successfulJobsHistoryLimit: 1 } },
+  ),
+  "stored-waits": plan(5, [REFER, outage(2, 30)], { runs: runs("1c 2o 4o 5o"), missed: 1 }, TRUE),
+  "ref-wakes-the-controller": plan(
+    9,
+    [REFER, outage(2, 30, 350), { do: "delete", ...at(8, 10) }],
+    { runs: runs("1c 2o 8c 9c") },
+    TRUE,
+  ),
+  "ref-deleted-after-its-start": plan(
+    3,
+    [REFER, { do: "delete", ...at(2, 0.1) }],
+    { runs: runs("1c 2o 3c") },
+    { ...TRUE, lagMs: 2_000 },
+  ),
+  "ref-not-taken-while-refused": plan(
+    4,
+    [{ do: "webhookRefuses", ...at(1, 10), forMs: 2 * MINUTE }, REFER],
+    { runs: runs("1c 2c 3c 4o"), missed: 0 },
+    TRUE,
+  ),
   "ref-spring": plan(40, YESTERDAY, { runs: ["01:00:00 operator"] }, SPRING),
   "ref-autumn": plan(64, YESTERDAY, { runs: ["00:30:00 operator"], missed: 0 }, AUTUMN),
   "ref-autumn-between": plan(
