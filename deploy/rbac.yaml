@@ -65,7 +65,7 @@ rules:
     verbs: [patch]
   - apiGroups: [lockedcron.io]
     resources: [takeovers]
-    verbs: [list, watch, create, delete]
+    verbs: [list, watch, create, patch, delete]
   # Only for an upgrade from release 75173a8, which keeps ledgers and mutexes in Leases (docs/upgrade.md).
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

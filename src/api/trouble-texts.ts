@@ -48,7 +48,7 @@ export const TROUBLE: Rows = {
     "Create the CronJob again, or delete the LockedCronJob.",
   ],
   CronJobNotHeld: [
-    "The operator has not yet [told the CronJob controller](../cronjob-ref.md#how-it-works) to leave out the next time. The run waits.",
+    "The operator has not yet [kept the CronJob controller](../cronjob-ref.md#how-it-works) from the next time. The run waits.",
     "This takes seconds. If it stays, correct what the message names. Often a right or a CRD is missing.",
   ],
   FailedCreate: [

@@ -171,7 +171,7 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
   "stored-waits": plan(5, [REFER, outage(2, 30)], { runs: runs("1c 2o 4o 5o"), missed: 1 }, TRUE),
   "ref-wakes-the-controller": plan(
     9,
-    [REFER, outage(2, 30, 350), { do: "delete", ...at(8, 10) }],
+    [REFER, outage(2, 30, 350), { do: "giveBack", ...at(8, 10) }],
     { runs: runs("1c 2o 8c 9c") },
     TRUE,
   ),
