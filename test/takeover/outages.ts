@@ -1,6 +1,7 @@
 /** What the real CronJob controller does with a reference while no replica runs. Each case has a site of its own. */
 import { join } from "node:path";
 import { expect } from "vitest";
+import { call } from "../../tools/lab/call.ts";
 import type { StepFault } from "../../tools/lab/faults.ts";
 import { until } from "../../tools/until.ts";
 import { sourceOf } from "../lock/stored/source.ts";
@@ -100,7 +101,9 @@ export const OUTAGES: Record<string, (site: Site) => Promise<void>> = {
     const names = ["", "-late", "-replace"].map((part) => `${site.namespace}-takeover${part}`);
     await site.cluster.kubectl(["delete", "validatingadmissionpolicybindings", ...names]);
     await until("the policy is gone", async () => (await answerToController(site, "kept")) === "");
-    const hook = await site.command("release-finalizers", `--operator-namespace=${site.namespace}`);
+    const where = ["namespace", "operator-namespace"].map((flag) => `--${flag}=${site.namespace}`);
+    const argv = ["release-finalizers", ...where, "--kubeconfig", site.kubeconfig];
+    const hook = await call(argv, "", Date.now);
     expect(hook).toMatchObject({ code: 0, out: expect.stringContaining("CronJob takeover-") });
     // Without the write of the hook, it would look again only after the next time.
     expect(await site.next("kept", time)).toMatchObject({ by: "CronJob", time: time + MINUTE });

@@ -169,11 +169,16 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { ...FALLS_BACK, cronJob: { schedule: "* * * * *", successfulJobsHistoryLimit: 1 } },
   ),
   "stored-waits": plan(5, [REFER, outage(2, 30)], { runs: runs("1c 2o 4o 5o"), missed: 1 }, TRUE),
+  // The edit skips 12:05, which the policy then refuses for seven minutes.
   "ref-wakes-the-controller": plan(
-    9,
-    [REFER, outage(2, 30, 350), { do: "giveBack", ...at(8, 10) }],
-    { runs: runs("1c 2o 8c 9c") },
-    TRUE,
+    13,
+    [
+      REFER,
+      { do: "editSchedule", ...at(6), schedule: "5,30 * * * *" },
+      { do: "delete", ...at(13) },
+    ],
+    { runs: runs("5c") },
+    { ...TRUE, ...YEARLY },
   ),
   "ref-deleted-after-its-start": plan(
     3,
