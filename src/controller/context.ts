@@ -53,7 +53,7 @@ export interface Context {
   marks: Marks;
   /** Only in a fleet. */
   fleet?: Fleet | undefined;
-  takeovers?: PostHooks | undefined;
+  beforePost?: BeforePost | undefined;
   onStep: StepHook;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;
@@ -67,13 +67,16 @@ export interface Context {
   sharedMutexNamespaces: readonly string[];
 }
 
-/** What the CronJob of a reference needs around the POST of a Job. Both do nothing for other LockedCronJobs, and never reject. */
-export interface PostHooks {
-  /** @returns why the POST must not leave now */
-  beforePost(key: Key, run: Run): Promise<string | undefined>;
+/** Prepares the CronJob of a reference for the POST of a Job. It does nothing for other LockedCronJobs. Nothing here rejects. */
+export type BeforePost = (
+  key: Key,
+  run: Run,
+) => Promise<{
+  /** Why the POST must not leave now. */
+  wait?: string;
   /** Writes the new Job into the status of the CronJob. */
-  afterPost(key: Key): Promise<void>;
-}
+  afterPost?(): Promise<void>;
+}>;
 
 /** One LockedCronJob as an effect finds it. */
 export interface StepInput {

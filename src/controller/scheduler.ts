@@ -209,7 +209,7 @@ function contextOf(
     mutexes: caches.mutexes,
     calendars: caches.calendars,
     marks: caches.marks,
-    takeovers: caches.takeovers,
+    beforePost: caches.takeovers.beforePost,
     clusterPause: caches.clusterPause,
     declaredAt: caches.declaredAt,
     members,

@@ -141,6 +141,11 @@ export const MATRIX: Readonly<Record<string, object>> = {
 /** Refused, with what the message must say. */
 export const REFUSED: readonly [what: string, values: object, says: RegExp][] = [
   ["an even number of nodes", { redis: { nodes: 4 } }, /redis\/nodes.*3, 5|redis\.nodes/s],
+  [
+    "the label without rights",
+    { takeoverByLabel: true, rbac: { takeover: false } },
+    /rbac\.takeover: true/,
+  ],
   ["no replica", { replicas: 0 }, /replicas/],
   ["a number in words", { replicas: "three" }, /replicas.*integer/s],
   ["a value that is misspelt", { replica: 3 }, /replica\b/],

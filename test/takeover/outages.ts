@@ -74,14 +74,20 @@ export const OUTAGES: Record<string, (site: Site) => Promise<void>> = {
     expect(await historyOf(site, "claimed")).not.toContain("Missed");
   },
 
-  async "the controller finds the Job of a replica that died before it wrote the status"(site) {
+  async "no run starts beside the Job of a replica that died before it wrote the status"(site) {
     const first = await site.replica("a", killedAfter("created"));
     await taken(site, "found", LASTING, true);
     await first.exited;
     const { name, time } = await site.next("found", 0);
-    await isListed(site, "found", name);
-    await past(time + MINUTE + 5_000);
+    // The controller tries again after 82 s.
+    await past(time + MINUTE + 30_000);
     expect(site.jobsOf("found")).toHaveLength(1);
+    const second = await site.replica("b");
+    await isListed(site, "found", name);
+    await until("it falls back again", async () =>
+      (await site.kubectl("get takeover found -o json")).includes('"until"'),
+    );
+    await second.stop();
     await end(site, name);
     expect((await site.next("found", time)).by).toBe("CronJob");
   },

@@ -11,6 +11,9 @@
 {{- if and $v.redis.enabled $v.externalRedis.nodes -}}
 {{- fail "redis.enabled and externalRedis.nodes are both set. To use your own Redis nodes, set redis.enabled: false. To use those of the chart, leave externalRedis.nodes empty" -}}
 {{- end -}}
+{{- if and $v.takeoverByLabel (eq (toString $v.rbac.takeover) "false") -}}
+{{- fail "takeoverByLabel: true needs the rights for CronJobs. Set rbac.takeover: true, or takeoverByLabel: false" -}}
+{{- end -}}
 {{- if eq $v.lock.backend "kubernetes" -}}
 {{- if or $v.redis.enabled $external -}}
 {{- fail "lock.backend: kubernetes uses no Redis. Set redis.enabled: false, and leave externalRedis.nodes and externalRedis.configSecret empty. To use Redis, set lock.backend: redis" -}}

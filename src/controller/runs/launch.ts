@@ -221,7 +221,7 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
     if (!isKubeError(error)) throw error;
     return createFailed(c, s, run, n, error);
   }
-  const wait = await c.takeovers?.beforePost(s.key, run);
+  const { wait, afterPost } = (await c.beforePost?.(s.key, run)) ?? {};
   if (wait !== undefined) return againIn(c, CRON_JOB_RETRY_MS, wait);
   if (await hasLostClaim(c, s)) return decideAgain("the ledger has changed");
   // The claim may have taken long. Kubernetes would delete the Job at once, and a successor would lose the time.
@@ -260,7 +260,7 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
   });
   // CRASH WINDOW created -> started: the finalizer keeps the Job, and any replica records it.
   await c.onStep("created", s.key);
-  await c.takeovers?.afterPost(s.key);
+  await afterPost?.();
   return { next: "followUp", outcome: "created" };
 }
 

@@ -2,11 +2,11 @@
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
 import type { Watches } from "../caches/watches.ts";
-import type { PostHooks } from "../context.ts";
+import type { BeforePost } from "../context.ts";
 import type { SharedOptions } from "../options.ts";
-import { whyNoPost } from "./before-post.ts";
 import { createKeeper, type KeeperParts } from "./keeper.ts";
 import { createLabelTakeovers } from "./labels.ts";
+import { createBeforePost } from "./post-hooks.ts";
 import { createReferences } from "./references.ts";
 import { createTwinSearch } from "./twins.ts";
 
@@ -22,13 +22,14 @@ type TakeoverOptions = Pick<
   | "takeoverByLabel"
 >;
 
-export interface Takeovers extends PostHooks {
+export interface Takeovers {
   /** The same watches, with resolved references. */
   watches: Watches;
   ownerChanged(key: Key): void;
   ledgerChanged(key: Key): void;
   jobChanged(key: Key): void;
   clusterPaused(): void;
+  beforePost: BeforePost;
   /** How many CronJobs no LockedCronJob has taken over. */
   uncovered(): number;
   twinOf(key: Key): Reference | undefined;
@@ -88,13 +89,9 @@ export function createTakeovers(
     clusterPaused: () =>
       [...watches.owners.keys()].filter(refers).map(cronJobOf).forEach(keeper.changed),
     uncovered: () => twins.uncovered() + references.uncovered(),
-    async beforePost(key, run) {
-      const owner = refers(key) ? references.owners.cached(key) : undefined;
-      return owner && whyNoPost(o, owner, run);
-    },
-    async afterPost(key) {
-      if (refers(key)) await keeper.writeStatus(cronJobOf(key));
-    },
+    beforePost: createBeforePost(o, references, keeper, (key) =>
+      refers(key) ? cronJobOf(key) : undefined,
+    ),
     twinOf: references.twinOf,
     isLoading: (key) => references.isLoading(key),
     start: () => [keeper, labels].forEach((part) => part?.start()),

@@ -16,8 +16,8 @@ import { carryOut, isUpToDate, type StepParts, type Write } from "./steps.ts";
 
 export interface Keeper {
   changed(cronJob: Key): void;
-  /** Writes the status at once, whatever the rank of this replica. Never rejects. */
-  writeStatus(cronJob: Key): Promise<void>;
+  /** Writes the status at once, whatever the rank of this replica. Never rejects. @returns whether it has done so */
+  writeStatus(cronJob: Key): Promise<boolean>;
   /** From now on it writes. */
   start(): void;
   /** Once a second. */
@@ -85,7 +85,7 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
     if (isClockWrong({ clockSkewMs: correctedClock.skewMs() })) return again(now + RETRY_MS);
     const at = turns.at(key, step, now);
     if (now < at) return again(at);
-    const pauseMs = await attempt(key, facts, step);
+    const { pauseMs } = await attempt(key, facts, step);
     return again(correctedClock.now() + pauseMs);
   }
 
@@ -103,7 +103,8 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
     async writeStatus(key) {
       const facts = factsOf(parts, probe, key, correctedClock.now());
       const step = facts && decideTakeover(facts);
-      if (facts !== undefined && step?.do === "status") await attempt(key, facts, step);
+      if (facts === undefined || step?.do !== "status") return false;
+      return (await attempt(key, facts, step)).isDone && !step.isNew;
     },
     start() {
       isStarted = true;
@@ -114,29 +115,42 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
   };
 }
 
-/** @returns what tries one step, and says how long to wait for the next look, ms */
-function createAttempts(o: KeeperOptions, parts: KeeperParts, probe: PolicyProbe) {
-  /** The versions of CronJobs that this replica has written over, or is writing over. Another write would only conflict. */
-  const replaced = new WeakSet<object>();
+interface Tried {
+  isDone: boolean;
+  /** Until the next look. */
+  pauseMs: number;
+}
 
-  return async (key: Key, facts: TakeoverFacts, step: Write): Promise<number> => {
-    const version = step.do === "status" ? facts.cronJob : undefined;
-    if (version !== undefined && replaced.has(version)) return AGAIN_MS;
+function createAttempts(o: KeeperOptions, parts: KeeperParts, probe: PolicyProbe) {
+  /** By the version of the CronJob that they write over. A second write would only conflict. */
+  const statusWrites = new WeakMap<object, Promise<Tried>>();
+  const notDone = (pauseMs: number): Tried => ({ isDone: false, pauseMs });
+
+  async function attempt(key: Key, facts: TakeoverFacts, step: Write): Promise<Tried> {
     try {
-      if (step.do === "probe") return (await probe.ask(key, facts, step.time)) ? 0 : AGAIN_MS;
-      if (!(await isUpToDate(o, parts, key, step))) return AGAIN_MS;
-      if (version !== undefined) replaced.add(version);
+      if (step.do === "probe")
+        return notDone((await probe.ask(key, facts, step.time)) ? 0 : AGAIN_MS);
+      if (!(await isUpToDate(o, parts, key, step))) return notDone(AGAIN_MS);
       const refusal = await carryOut(o, parts, key, facts, step);
-      if (refusal === undefined) return AGAIN_MS;
+      if (refusal === undefined) return { isDone: true, pauseMs: AGAIN_MS };
       parts.references.noteError(key, refusal);
-      return REFUSED_MS;
+      return notDone(REFUSED_MS);
     } catch (error) {
-      if (version !== undefined) replaced.delete(version);
-      if (hasReason(error, "Conflict", "AlreadyExists")) return AGAIN_MS;
+      if (hasReason(error, "Conflict", "AlreadyExists")) return notDone(AGAIN_MS);
       parts.references.noteError(key, messageOf(error));
       o.hooks.takeoverFailed?.(key, error);
-      return RETRY_MS;
+      return notDone(RETRY_MS);
     }
+  }
+
+  return async (key: Key, facts: TakeoverFacts, step: Write): Promise<Tried> => {
+    const version = step.do === "status" ? facts.cronJob : undefined;
+    if (version === undefined) return attempt(key, facts, step);
+    const write = statusWrites.get(version) ?? attempt(key, facts, step);
+    statusWrites.set(version, write);
+    const tried = await write;
+    if (!tried.isDone) statusWrites.delete(version);
+    return tried;
   };
 }
 

@@ -7,7 +7,7 @@ import { isAlive } from "../../domain/decide/index.ts";
 import { trialJob } from "../../domain/job/trial.ts";
 import { holdIn, timeOrNone, type Hold } from "../../domain/takeover/hold.ts";
 import { ownership } from "../../domain/takeover/jobs.ts";
-import { leaseIn } from "../../domain/takeover/lease.ts";
+import { leaseIn, type ControllerLease } from "../../domain/takeover/lease.ts";
 import { versionOf } from "../../domain/takeover/reference.ts";
 import {
   endedHold,
@@ -21,6 +21,7 @@ import { statusPatch, type StatusNews } from "../../domain/takeover/true-status.
 import { refusalOfJob } from "../../kube/dry-run.ts";
 import { undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
+import type { ObjectKey } from "../../kube/resources.ts";
 import type { Jobs, Ledgers } from "../interfaces.ts";
 import { referenceTo } from "../ledger/object.ts";
 import type { SharedOptions } from "../options.ts";
@@ -71,7 +72,7 @@ export async function isUpToDate(
     const selection = { namespace, fieldSelector: `metadata.name=${name}` };
     return !(await client.list(resources.takeovers, selection)).items.some(isOrphan);
   }
-  if (!isAlive(owner) || step.do !== "release") return true;
+  if (!isAlive(owner) || (step.do !== "release" && step.do !== "lease")) return true;
   return (await ledgers.read(key))?.resourceVersion === version;
 }
 
@@ -85,6 +86,19 @@ function patchStatus(
   const patch = { type: "merge", body: statusPatch(cronJob, news, hold) } as const;
   const how = { subresource: "status", metadataOnly: true } as const;
   return client.patch(resources.cronJobs, { namespace, name }, patch, how);
+}
+
+/** @param lease undefined: the policy refuses the controller without an end */
+export function patchLease(
+  client: KubeClient,
+  place: ObjectKey,
+  lease: ControllerLease | undefined,
+  resourceVersion?: string,
+): Promise<Takeover> {
+  const { until = 0, settled = 0 } = lease ?? {};
+  const spec = { until: timeOrNone(until) ?? null, settled: timeOrNone(settled) ?? null };
+  const body = { metadata: present({ resourceVersion }), spec };
+  return client.patch(resources.takeovers, place, { type: "merge", body });
 }
 
 /** @returns why the API server refuses the Jobs of a reference, which then takes nothing over */
@@ -103,13 +117,9 @@ export async function carryOut(
     case "status":
       await patchStatus(client, cronJob, step.news, step.hold);
       break;
-    case "lease": {
-      const { until = 0, settled = 0 } = step.lease ?? {};
-      const spec = { until: timeOrNone(until) ?? null, settled: timeOrNone(settled) ?? null };
-      const body = { metadata: { resourceVersion }, spec };
-      await undefinedIfGone(client.patch(resources.takeovers, place, { type: "merge", body }));
+    case "lease":
+      await undefinedIfGone(patchLease(client, place, step.lease, resourceVersion));
       break;
-    }
     case "adopt": {
       const { namespace, name, uid: job } = step.job;
       const body = { metadata: { uid: job, ...ownership(step.owner, cronJob) } };

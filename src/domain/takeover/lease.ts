@@ -41,8 +41,8 @@ export function nextLease(
   // Where no name refuses a second Job, a controller whose cache is behind must not get at this time.
   const endOf = (time: number): number =>
     namesCollide(owner, cronJob) ? time + HEAD_START_MS : Math.min(next, time + LONGEST_MS);
-  const needed = open === undefined ? 0 : Math.max(endOf(open), now + RENEW_MS + 1);
-  if (lease !== undefined && lease.until >= needed) return undefined;
+  const needed = Math.max(endOf(open ?? now), now + RENEW_MS + 1);
+  if (lease !== undefined && (open === undefined || lease.until >= needed)) return undefined;
   // The longer a time has waited, the longer the lease. It does not delay the start of the next time.
   const longest = Math.min(now + Math.min((now - (open ?? now)) / 2, LONGEST_MS), next);
   const until = wholeSeconds(Math.max(needed, now + 2 * RENEW_MS, longest));
@@ -50,6 +50,16 @@ export function nextLease(
   const isLate = lease.until <= now && nextStartOf(cronJob, now) <= now + SETTLE_MS;
   return { until, settled: isLate ? wholeSeconds(now + SETTLE_MS) : lease.settled };
 }
+
+/** The lease that leaves this time to the controller after the head start of the operator. */
+export const leaseFor = (time: number): ControllerLease => ({
+  until: wholeSeconds(time + HEAD_START_MS),
+  settled: 0,
+});
+
+/** The controller must not come in while a Job is missing from status.active, because its runs must not overlap. */
+export const mustListFirst = ({ spec }: LockedCronJob, cronJob: CronJob): boolean =>
+  spec.cronJobRef?.fallback === true && (cronJob.spec.concurrencyPolicy ?? "Allow") !== "Allow";
 
 /** When the next scheduled time comes within LEAD_MS. */
 export const nextLeadOf = (cronJob: CronJob, now: number): number =>

@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import type { JobView } from "../job/job.ts";
 import { backlogOf, handOverAt } from "../ledger/backlog.ts";
-import { activeRuns, type Ledger } from "../ledger/ledger.ts";
+import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger/ledger.ts";
 import { parseSpec, type CalendarOf } from "../schedule/index.ts";
 import {
   expiryOf,
@@ -20,11 +20,19 @@ import {
   timeUpTo,
   type Hold,
 } from "./hold.ts";
-import { leaseIn, nextLeadOf, nextLease, RENEW_MS, type ControllerLease } from "./lease.ts";
+import {
+  leaseFor,
+  leaseIn,
+  mustListFirst,
+  nextLeadOf,
+  nextLease,
+  RENEW_MS,
+  type ControllerLease,
+} from "./lease.ts";
 import { markIn } from "./move.ts";
 import { isMadeFor, specWith } from "./reference.ts";
 import { namesCollide, ownRuleOf } from "./rules.ts";
-import { statusNews, type StatusNews } from "./true-status.ts";
+import { isListed, statusNews, type StatusNews } from "./true-status.ts";
 
 export interface TakeoverFacts {
   name: string;
@@ -187,9 +195,16 @@ function leaseStep(
   if (!fallsBack(f, owner))
     return lease === undefined ? idle : { do: "lease", by, lease: undefined };
   const open = openTimeOf(cronJob, f.now);
+  const ledger = f.ledgerOf(owner);
+  const runs = ledger === undefined ? [] : activeRuns(ledger);
+  const isUnlisted = (run: Run): boolean =>
+    (run.jobUID !== undefined || hasUnsettled(run)) && !isListed(cronJob, f.jobsOf(by), run);
+  if (lease === undefined && mustListFirst(owner, cronJob) && runs.some(isUnlisted)) return idle;
   // The API server may take the Job of the controller, although it refuses ours.
-  const isRefused = f.ledgerOf(owner)?.runs.some((run) => run.tick === open && run.refusal);
-  if (lease !== undefined && (open === undefined || isRefused === true)) return idle;
+  if (open !== undefined && runs.some(({ tick, refusal }) => tick === open && refusal)) {
+    return lease === undefined ? { do: "lease", by, lease: leaseFor(open) } : idle;
+  }
+  if (lease !== undefined && open === undefined) return idle;
   const next = nextLease(owner, cronJob, lease, f.now);
   if (next !== undefined) return { do: "lease", by, lease: next };
   return { do: "nothing", at: (lease?.until ?? Infinity) - RENEW_MS };

@@ -3,7 +3,8 @@ import type { CronJob } from "../../api/cron-job.ts";
 import { HOLD_ANNOTATION } from "../../api/names.ts";
 import { orNone, present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
-import type { JobView } from "../job/job.ts";
+import { jobOf, type JobView } from "../job/job.ts";
+import type { Run } from "../ledger/ledger.ts";
 import { countsFrom, holdText, LEAD_MS, timeOrNone, type Hold } from "./hold.ts";
 
 /** All times are in ms. */
@@ -41,6 +42,15 @@ export function statusNews(
     active: orNone(active),
   });
   return Object.keys(news).length > 0 ? news : undefined;
+}
+
+/** The controller waits for the Job of this run, or need not. */
+export function isListed({ status }: CronJob, jobs: readonly JobView[], { runId }: Run): boolean {
+  const job = jobOf(jobs, runId);
+  return (
+    job !== undefined &&
+    (job.outcome !== undefined || status?.active?.some(({ uid }) => uid === job.uid) === true)
+  );
 }
 
 /**

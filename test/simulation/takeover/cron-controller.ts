@@ -1,5 +1,5 @@
 /**
- * Stands in for the CronJob controller of Kubernetes 1.36, and for the admission policy of the chart. As the real one, it reads
+ * Stands in for the CronJob controller of Kubernetes 1.36 or 1.37, and for the admission policy of the chart. As the real one, it reads
  * from a cache, creates the Job before it writes the status, and repeats what has failed later and later.
  */
 import type { CronJob, Takeover } from "../../../src/api/cron-job.ts";
@@ -11,6 +11,7 @@ import { resources } from "../../../src/kube/kinds.ts";
 import type { Stored } from "../world/api-server.ts";
 import type { Stage } from "../world/stage.ts";
 import { stamp } from "../world/time.ts";
+import type { TakeoverPlan } from "./plan.ts";
 
 export const SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 export const NAMESPACE = "team";
@@ -59,7 +60,8 @@ const hasSucceeded = ({ status }: Job): boolean =>
 const countsFrom = ({ metadata, status }: CronJob): number =>
   Date.parse(status?.lastScheduleTime ?? metadata.creationTimestamp);
 
-export function startCronController(stage: Stage, lagMs: number, hasPolicy: boolean) {
+export function startCronController(stage: Stage, plan: TakeoverPlan) {
+  const { lagMs, hasPolicy, findsJobs = false } = plan;
   const { time, api, say, fault } = stage;
   const cronJobs = new Map<string, CronJob>();
   const jobs = new Map<string, Job>();
@@ -164,7 +166,7 @@ export function startCronController(stage: Stage, lagMs: number, hasPolicy: bool
     const job = await request(() =>
       admit(jobOf(cronJob, place.name, { [SCHEDULED]: stamp(due) })),
     ).catch((error: unknown) => {
-      if (!hasReason(error, "AlreadyExists")) throw error;
+      if (!hasReason(error, "AlreadyExists") || !findsJobs) throw error;
       return request(() => api.get("jobs", place));
     });
     if (job.metadata.ownerReferences?.[0]?.uid !== metadata.uid) return false;

@@ -215,7 +215,10 @@ function isUnlisted(c: Case, ours: Run, theirs: Run): boolean {
     cronJobIn(scene, ours.of)?.status?.active?.some(({ uid }) => uid === ours.uid),
   );
   const isAway = (at: number): boolean => covers(c.excuses, at) || at > c.uninstalledAt;
-  return !wasListed && isAway(ours.createdAt + NOTICE_MS) && isAway(theirs.createdAt);
+  const isLetGo =
+    !c.plan.hasPolicy ||
+    did(c, ours.createdAt - NOTICE_MS, theirs.createdAt, "delete", "uninstall");
+  return !wasListed && isLetGo && isAway(ours.createdAt + NOTICE_MS) && isAway(theirs.createdAt);
 }
 
 function* overlap(c: Case): Found {

@@ -16,6 +16,8 @@ export interface TakeoverPlan {
   cronJob: Omit<CronJob["spec"], "jobTemplate">;
   /** And each reference with this. */
   own: Partial<LockedCronJobSpec>;
+  /** As from Kubernetes 1.37: the controller notes its CronJob's Job that has the name of its own. Before, it fails and backs off. */
+  findsJobs?: boolean;
   /** cronJobRef.fallback. */
   fallsBack?: boolean;
   /** Jobs are deleted at their end, so their names protect nothing. */
@@ -119,6 +121,7 @@ export function takeoverPlanOf(seed: number): TakeoverPlan {
     },
     own: chance(0.15) ? { concurrencyPolicy: "Queue" } : {},
     fallsBack: chance(0.6),
+    findsJobs: chance(0.5),
     jobsVanish: chance(0.5),
     work,
     steps: steps.sort((a, b) => a.at - b.at),
@@ -142,6 +145,10 @@ function faultOf(f: Setting): TakeoverStep[] {
   const only = pick("cronjobs", "cronjobs", "takeovers", "jobs", "ledgers", "lockedcronjobs");
   const crash = crashOf(f);
   const point = pick("write cronjobs", "write takeovers");
+  if (crash.point !== undefined && chance(0.3)) {
+    // No replica comes back soon from a crash in a launch.
+    return [{ ...crash, backMs: between(40_000, 150_000) }];
+  }
   return [
     pick<TakeoverStep>(
       crash.point !== undefined && chance(0.5) ? { ...crash, point } : crash,

@@ -72,7 +72,7 @@ export async function playTakeover(plan: TakeoverPlan, tell?: Tell): Promise<Tak
 function openSite(plan: TakeoverPlan, cluster: Cluster, all: TakeoverSeen) {
   const { stage, replicas } = cluster;
   const { time, say, requests } = stage;
-  const controller = startCronController(stage, plan.lagMs, plan.hasPolicy);
+  const controller = startCronController(stage, plan);
   const { state } = controller;
   const { faults } = cluster.seen;
   const seen: SiteSeen = {
