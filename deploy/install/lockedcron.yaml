@@ -1115,7 +1115,7 @@ spec:
     - name: scheduled
       expression: has(object.metadata.ownerReferences) && has(object.metadata.annotations) && 'batch.kubernetes.io/cronjob-scheduled-timestamp' in object.metadata.annotations
   validations:
-    - expression: "!object.metadata.ownerReferences.exists(owner, owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name) || (has(params.spec.until) && !('lockedcron.io/probe' in object.metadata.annotations) && timestamp(object.metadata.creationTimestamp) >= timestamp(params.spec.until))"
+    - expression: "!has(params.metadata.ownerReferences) || !object.metadata.ownerReferences.exists(owner, owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name) || (has(params.spec.until) && !('lockedcron.io/probe' in object.metadata.annotations) && timestamp(object.metadata.creationTimestamp) >= timestamp(params.spec.until))"
       messageExpression: "'LockedCronJob ' + params.spec.holder + ' starts the runs of this CronJob. If it does not exist, delete Takeover ' + params.metadata.name"
       reason: Forbidden
 ---
@@ -1196,7 +1196,7 @@ spec:
     - name: active
       expression: has(oldObject.metadata.ownerReferences) && !(has(oldObject.status.conditions) && oldObject.status.conditions.exists(c, c.type in ['Complete', 'Failed'] && c.status == 'True'))
   validations:
-    - expression: has(params.spec.until) || !oldObject.metadata.ownerReferences.exists(owner, owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name)
+    - expression: has(params.spec.until) || !has(params.metadata.ownerReferences) || !oldObject.metadata.ownerReferences.exists(owner, owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name)
       messageExpression: "'LockedCronJob ' + params.spec.holder + ' replaces the runs of this CronJob'"
       reason: Forbidden
 ---

@@ -36,6 +36,9 @@ export interface Takeover extends KubeObject {
 /** The refusal of the admission policy contains these words. */
 export const POLICY_REFUSAL = "starts the runs of this CronJob";
 
+/** In the history, in the place of a replica. */
+export const CRON_JOB_CONTROLLER = "cronjob-controller";
+
 /** It renews the certificate of Redis. That must also work while the operator does not. */
 export const isOfOperator = ({ metadata: { labels = {} } }: KubeObject): boolean =>
   labels["app.kubernetes.io/part-of"] === "lockedcron" &&

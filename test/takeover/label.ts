@@ -47,9 +47,20 @@ export async function lifeOfLabel(site: Site): Promise<void> {
 
   const job = await triggered(site, "plain");
   await site.kubectl(`label namespace ${site.namespace} ${LABEL}-`);
-  await site.says("plain", "Suspended", "Suspended");
-  expect(await exists(site, "takeover", "plain")).toBe(true);
-  await site.kubectl(`patch job ${job} -p {"spec":{"activeDeadlineSeconds":1}}`);
   await Promise.all([isGone(site, "lcj", "plain"), isGivenBack(site, "plain")]);
-  expect([await exists(site, "job", job), await exists(site, "lcj", "in")]).toEqual([true, true]);
+  expect((await site.cronJob("plain")).status?.active).toMatchObject([{ name: job }]);
+  expect(await site.kubectl(`get job ${job} -o json`)).not.toContain("deletionTimestamp");
+
+  // A mutex is held until the run has ended.
+  await site.kubectl('patch lcj in --type=merge -p {"spec":{"lock":{"mutexes":["db"]}}}');
+  const locked = await triggered(site, "in");
+  await site.kubectl(`label --overwrite cronjob in ${LABEL}=false`);
+  await site.says("in", "Suspended", "Suspended");
+  expect(await site.command("suspend", "in")).toMatchObject({
+    code: 1,
+    error: expect.stringContaining("suspend the CronJob"),
+  });
+  expect(await exists(site, "takeover", "in")).toBe(true);
+  await site.kubectl(`patch job ${locked} -p {"spec":{"activeDeadlineSeconds":1}}`);
+  await Promise.all([isGone(site, "lcj", "in"), isGivenBack(site, "in")]);
 }

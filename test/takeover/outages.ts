@@ -62,10 +62,13 @@ export const OUTAGES: Record<string, (site: Site) => Promise<void>> = {
     const native = await until("the controller starts a run", () =>
       site.jobsOf("claimed").find(({ by }) => by === "CronJob"),
     );
+    await site.kubectl('patch cronjob claimed -p {"spec":{"suspend":true}}');
     await site.replica("b");
     await until("the history has it", async () =>
       (await historyOf(site, "claimed")).includes(`cronjob-controller,${native.name}`),
     );
+    expect((await site.command("logs", "claimed")).error).toContain(native.name);
+    await site.kubectl('patch cronjob claimed -p {"spec":{"suspend":false}}');
     await until("the operator starts one again", () =>
       site.jobsOf("claimed").some(({ by, time }) => by === "LockedCronJob" && time > native.time),
     );
@@ -113,6 +116,14 @@ export const OUTAGES: Record<string, (site: Site) => Promise<void>> = {
     expect(hook).toMatchObject({ code: 0, out: expect.stringContaining("CronJob takeover-") });
     // Without the write of the hook, it would look again only after the next time.
     expect(await site.next("kept", time)).toMatchObject({ by: "CronJob", time: time + MINUTE });
+  },
+
+  async "a reference that is deleted as an orphan blocks nothing"(site) {
+    const first = await site.replica("a");
+    await taken(site, "orphan", SUCCEEDING, false);
+    await first.stop();
+    await site.kubectl("delete lcj orphan --cascade=orphan");
+    expect((await site.next("orphan")).by).toBe("CronJob");
   },
 
   async "with a history limit of 0, the result of a run outlasts an outage"(site) {

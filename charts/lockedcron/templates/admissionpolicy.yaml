@@ -27,7 +27,9 @@ spec:
         'batch.kubernetes.io/cronjob-scheduled-timestamp' in object.metadata.annotations
   validations:
     # The API server has set creationTimestamp by now. So the Takeover of a reference that falls back expires without the operator.
+    # A Takeover without an owner is left from a deletion with --cascade=orphan.
     - expression: >-
+        !has(params.metadata.ownerReferences) ||
         !object.metadata.ownerReferences.exists(owner,
         owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name) ||
         (has(params.spec.until) && !('lockedcron.io/probe' in object.metadata.annotations) &&
@@ -83,7 +85,8 @@ spec:
         oldObject.status.conditions.exists(c, c.type in ['Complete', 'Failed'] && c.status == 'True'))
   validations:
     - expression: >-
-        has(params.spec.until) || !oldObject.metadata.ownerReferences.exists(owner,
+        has(params.spec.until) || !has(params.metadata.ownerReferences) ||
+        !oldObject.metadata.ownerReferences.exists(owner,
         owner.apiVersion == 'batch/v1' && owner.kind == 'CronJob' && owner.name == params.metadata.name)
       messageExpression: >-
         'LockedCronJob ' + params.spec.holder + ' replaces the runs of this CronJob'

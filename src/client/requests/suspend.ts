@@ -21,6 +21,10 @@ export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
 
 /** What is suspended for as long already stays as it is. So its note still says why, and it can be resumed by it. */
 export function suspended(object: LockedCronJob, wanted: Suspension, now: number): Change {
+  // The CronJob continues in a moment, whatever this reference says.
+  if (isUnderWay(object) && object.spec.cronJobRef !== undefined) {
+    throw new Refusal(`${object.metadata.name}: ${underWay(object)}`);
+  }
   const before = suspensionOf(asWritten(object), now);
   if (before !== undefined && before.until >= wanted.until) {
     return { text: parts(`already suspended${untilAndWhy(before)}`, withoutUs(object)) };

@@ -3,6 +3,7 @@ import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere, missedAt } from "../../domain/status/last-runs.ts";
 import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
+import { ownRuleOf } from "../../domain/takeover/rules.ts";
 import { podTrouble, type Found } from "../../domain/job/pods.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { overdueSince } from "./problem.ts";
@@ -20,9 +21,11 @@ export function stateOf(
   const [ready, mutexes] = [conditionOf(object, "Ready"), conditionOf(object, "MutexesAvailable")];
   const since = overdueSince(object, now);
   if (since !== undefined) {
-    return `overdue since ${since} (${ago(since, now)}): ${whyOverdue(object, presence)}`;
+    return `overdue since ${since} (${ago(since, now)}): ${whyOverdue(object, presence)}${fallback(object, now)}`;
   }
-  if (presence === "absent") return `${NO_REPLICA}, so no run starts${here(object)}`;
+  if (presence === "absent") {
+    return `${NO_REPLICA}${fallback(object, now) || `, so no run starts${here(object)}`}`;
+  }
   if (presence === "unanswered") return NO_ANSWER;
   // These have the last error of the operator, and no pod explains them.
   const active = hasError(ready) ? [] : (object.status?.active ?? []);
@@ -39,6 +42,14 @@ export function stateOf(
   };
   const isSaid = failures === 0 || reason === Reason.PausedAfterFailures || endsElsewhere(object);
   return `${message}${isSaid ? "" : failed}${missed}${overdueSuccess(object)}${restored(object)}${otherClusters(object, message)}`;
+}
+
+/** Without a replica, the status of a LockedCronJob does not have the runs of the CronJob controller. */
+function fallback(object: LockedCronJob, now: number): string {
+  const { name, fallback: isWanted } = object.spec.cronJobRef ?? {};
+  const facts = { ledger: undefined, isClusterPaused: false, now };
+  if (isWanted !== true || ownRuleOf(object, facts) !== undefined) return "";
+  return `. With cronJobRef.fallback, the CronJob controller starts the runs: see kubectl get cronjob ${name}`;
 }
 
 function overdueSuccess(object: LockedCronJob): string {

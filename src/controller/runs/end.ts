@@ -1,4 +1,5 @@
 /** How a run ends: its Job finished or was deleted. abandon.ts has the runs that never got one. */
+import { CRON_JOB_CONTROLLER } from "../../api/cron-job.ts";
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { finishedText, reasonOfPlaceholder, type JobView } from "../../domain/job/job.ts";
@@ -229,7 +230,7 @@ export async function recordOfCronJob(
     tick,
     outcome: isSuccess ? "Succeeded" : "Failed",
     reason: failure,
-    replica: "cronjob-controller",
+    replica: CRON_JOB_CONTROLLER,
     startedAt,
     seconds: Math.max(0, Math.round((at - startedAt) / 1000)),
     job: name,

@@ -73,6 +73,7 @@ function nextOfController(
       .length < limit;
   const { successfulJobsHistoryLimit = 3, failedJobsHistoryLimit = 1 } = cronJob.spec;
   const isSure =
+    cronJob.spec.concurrencyPolicy !== "Replace" &&
     (cronJob.ttlSeconds ?? Infinity) * 1000 > s.now - from &&
     isKept("Complete", successfulJobsHistoryLimit) &&
     isKept("Failed", failedJobsHistoryLimit);

@@ -1,7 +1,7 @@
 /** What a start by the CronJob controller would do to a reference (docs/design/cronjobs.md#a-reference). Pure. */
 import type { CronJob } from "../../api/cron-job.ts";
 import { isNativePolicy } from "../../api/native-policy.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
@@ -14,11 +14,26 @@ export interface RuleFacts {
   now: number;
 }
 
+type Rule = [name: string, applies: boolean];
+
+const firstOf = (rules: readonly Rule[]): string | undefined =>
+  rules.find(([, applies]) => applies)?.[0];
+
 /** The first rule of this reference that the CronJob controller does not know; undefined if its starts would be right. */
 export function ownRuleOf(owner: LockedCronJob, facts: RuleFacts): string | undefined {
   const { metadata, spec } = asWritten(owner);
+  const pauses: Rule[] = [
+    ["its suspension", suspensionOf({ metadata, spec }, facts.now) !== undefined],
+    ["its pause after failures", isPaused(spec, facts.ledger)],
+    ["the pause of the cluster", facts.isClusterPaused],
+  ];
+  return lastingRuleOf(spec) ?? firstOf(pauses);
+}
+
+/** The same without pauses. */
+export function lastingRuleOf(spec: LockedCronJobSpec): string | undefined {
   const { lock = {}, concurrencyPolicy = "Forbid" } = spec;
-  const rules: [name: string, applies: boolean][] = [
+  const rules: Rule[] = [
     ["spec.lock.mutexes", (lock.mutexes ?? []).length > 0],
     ["spec.lock.atLeastSeconds", (lock.atLeastSeconds ?? 0) > 0],
     ["spec.lock.onQuorumLoss", lock.onQuorumLoss === "Wait"],
@@ -27,11 +42,8 @@ export function ownRuleOf(owner: LockedCronJob, facts: RuleFacts): string | unde
     ["spec.notAfter", spec.notAfter !== undefined],
     ["spec.fleet", spec.fleet !== undefined],
     ["spec.concurrencyPolicy", !isNativePolicy(concurrencyPolicy)],
-    ["its suspension", suspensionOf({ metadata, spec }, facts.now) !== undefined],
-    ["its pause after failures", isPaused(spec, facts.ledger)],
-    ["the pause of the cluster", facts.isClusterPaused],
   ];
-  return rules.find(([, applies]) => applies)?.[0];
+  return firstOf(rules);
 }
 
 /** The CronJob controller deletes a Job as soon as it has ended. */

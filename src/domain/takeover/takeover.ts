@@ -31,7 +31,7 @@ import {
 } from "./lease.ts";
 import { markIn } from "./move.ts";
 import { isMadeFor, specWith } from "./reference.ts";
-import { namesCollide, ownRuleOf } from "./rules.ts";
+import { lastingRuleOf, namesCollide, ownRuleOf } from "./rules.ts";
 import { isListed, statusNews, type StatusNews } from "./true-status.ts";
 
 export interface TakeoverFacts {
@@ -266,7 +266,14 @@ export const isGoingBack = (owner: LockedCronJob): boolean => markIn(owner) === 
 function atRest(f: TakeoverFacts, owner: LockedCronJob): Ledger | undefined {
   if (!isGoingBack(owner) || owner.spec.suspend !== true) return undefined;
   const ledger = f.ledgerOf(owner);
-  return ledger?.suspended === true && activeRuns(ledger).length === 0 ? ledger : undefined;
+  if (ledger?.suspended !== true) return undefined;
+  // The controller deals with a Job in its status by the policy of the CronJob. A rule of the reference holds until the run ends.
+  const isHandedOver = (run: Run): boolean =>
+    f.cronJob !== undefined &&
+    lastingRuleOf(owner.spec) === undefined &&
+    !hasUnsettled(run) &&
+    isListed(f.cronJob, f.jobsOf(owner.metadata.name), run);
+  return activeRuns(ledger).every(isHandedOver) ? ledger : undefined;
 }
 
 /** `lockedcron migrate` has copied the CronJob of its name. */

@@ -180,6 +180,22 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("5c") },
     { ...TRUE, ...YEARLY },
   ),
+  "ref-back-beside-a-run": plan(
+    4,
+    [REFER, { do: "giveBack", ...at(2, 10) }],
+    { runs: runs("1c 2o 3c 4c") },
+    { ...TRUE, cronJob: { schedule: "* * * * *" }, work: lasting(2, 200, 2, 2) },
+  ),
+  "fallback-replace": plan(
+    5,
+    [REFER, outage(2, 30)],
+    { runs: runs("1c 2o 3c 4c 5o"), missed: 0 },
+    {
+      ...FALLS_BACK,
+      cronJob: { schedule: "* * * * *", concurrencyPolicy: "Replace" },
+      work: lasting(90),
+    },
+  ),
   "ref-deleted-after-its-start": plan(
     3,
     [REFER, { do: "delete", ...at(2, 0.1) }],

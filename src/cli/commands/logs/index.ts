@@ -1,5 +1,6 @@
 /** `lockedcron logs`: what the containers of one run have written. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { CRON_JOB_CONTROLLER } from "../../../api/cron-job.ts";
 import { NAME_LABEL } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts";
@@ -153,7 +154,16 @@ async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<
     .map(viewOf)) {
     runs.set(job, { job, tick, token, outcome, endedAt: finishedAt, hasJob: true });
   }
-  return { object, past, logs, runs: [...runs.values()].toSorted((a, b) => a.token - b.token) };
+  // A run of the CronJob controller has no token. It follows the runs of earlier times.
+  const native = new Set(
+    past.flatMap((run) => (run.replica === CRON_JOB_CONTROLLER ? [run.job] : [])),
+  );
+  const all = [...runs.values()];
+  const orderOf = ({ job, tick = 0, token }: Run): number =>
+    native.has(job)
+      ? Math.max(0, ...all.map((one) => ((one.tick ?? 0) < tick ? one.token : 0))) + 0.5
+      : token;
+  return { object, past, logs, runs: all.toSorted((a, b) => orderOf(a) - orderOf(b)) };
 }
 
 /** If no run is active: the Job of one that has been requested or claimed. */

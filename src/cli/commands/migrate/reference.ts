@@ -97,7 +97,8 @@ const takeOver = (move: Move, cronJob: string, isOurs: boolean): Step => ({
 export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | undefined): Step[] {
   const { name, uid } = locked.metadata;
   const move = { ...given, name };
-  if (labelledUidOf(locked) !== undefined && !isUnderWay(locked)) {
+  if (labelledUidOf(locked) !== undefined) {
+    if (isUnderWay(locked)) return [];
     throw new Error(
       `the label ${TAKEOVER_LABEL} has taken CronJob ${name} over, and would do it again. To give it back: ` +
         `kubectl label --overwrite cronjob ${name} -n ${move.namespace} ${TAKEOVER_LABEL}=false`,
@@ -116,7 +117,7 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
       text:
         cronJob === undefined
           ? `CronJob ${referenceIn(locked)} is gone. Suspend LockedCronJob ${name}, and wait until its last run has ended.`
-          : `Suspend LockedCronJob ${name}, and wait until its last run has ended. Then CronJob ${cronJob.metadata.name} continues after it.`,
+          : `Suspend LockedCronJob ${name}, and wait until its last run has ended. CronJob ${cronJob.metadata.name} continues after its last time.`,
       notes: lost,
       lost,
       check: () => may(move, ["patch"], lockedCronJobs),
