@@ -47,7 +47,7 @@ export function createTakeovers(
   { ledgers, jobs, members, calendars, clusterPause }: Omit<KeeperParts, "references">,
   changed: (owner: Key) => void,
 ): Takeovers {
-  const references = createReferences(o, watches.owners, {
+  const references = createReferences(o, watches.owners, jobs, {
     ownerChanged: changed,
     cronJobChanged: (key) => [keeper, labels].forEach((part) => part?.changed(key)),
   });

@@ -13,6 +13,7 @@ import { undefinedIfGone } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Watches } from "../caches/watches.ts";
 import { keptOfCronJob, withTemplateOf } from "../caches/kept.ts";
+import type { Jobs } from "../interfaces.ts";
 import type { SharedOptions } from "../options.ts";
 import { createCronJobWatches, type CronJobWatches } from "./watches.ts";
 
@@ -59,6 +60,7 @@ const TWIN_SIGNS: readonly unknown[] = [Reason.CronJobActive, Reason.ForeignJob]
 export function createReferences(
   o: ReferenceOptions,
   raw: Watches["owners"],
+  runs: Pick<Jobs, "cached">,
   on: Hooks,
 ): References {
   const users = createUsers(raw);
@@ -90,7 +92,7 @@ export function createReferences(
 
   const watches = all.flatMap(({ cronJobs, takeovers, jobs }) => [cronJobs, takeovers, jobs]);
   return {
-    owners: resolving(o, raw, referenceTo),
+    owners: resolving(o, raw, (key, owner) => withRunsOfOthers(referenceTo(key), owner, runs)),
     unresolved: raw,
     observe(key) {
       const owner = raw.cached(key);
@@ -121,6 +123,20 @@ export function createReferences(
     },
     stop: () => Promise.all(watches.map((watch) => watch.stop())),
   };
+}
+
+/** An earlier reference of another name may have left a run with the CronJob. The watch of foreign Jobs does not have it. */
+function withRunsOfOthers(
+  reference: Reference,
+  { metadata }: LockedCronJob,
+  runs: Pick<Jobs, "cached">,
+): Reference {
+  const left = (reference.cronJob?.status?.active ?? []).flatMap(({ name, uid }) => {
+    const by = name.slice(0, name.lastIndexOf("-"));
+    const jobs = by === metadata.name ? [] : runs.cached(keyOf(metadata.namespace, by));
+    return jobs.filter((job) => job.uid === uid && job.outcome === undefined);
+  });
+  return left.length === 0 ? reference : { ...reference, jobs: [...reference.jobs, ...left] };
 }
 
 function withoutTakeover({ cronJobs, takeovers }: CronJobWatches): CronJob[] {
@@ -194,7 +210,7 @@ function createUsers(raw: Watches["owners"]) {
 function resolving(
   { client }: ReferenceOptions,
   raw: Watches["owners"],
-  referenceTo: (cronJob: Key) => Reference,
+  referenceTo: (cronJob: Key, owner: LockedCronJob) => Reference,
 ): Watches["owners"] {
   /** A spec stays the same object until one of the two is edited. Caches rely on that. */
   const specs = new WeakMap<LockedCronJobSpec, { of: object; spec: LockedCronJobSpec }>();
@@ -213,17 +229,18 @@ function resolving(
     cached(key) {
       const owner = raw.cached(key);
       const target = targetOf(owner);
-      return owner && target !== undefined ? resolve(owner, referenceTo(target)) : owner;
+      return owner && target !== undefined ? resolve(owner, referenceTo(target, owner)) : owner;
     },
     async read(key) {
       const owner = await raw.read(key);
       const target = targetOf(owner);
       if (!isAlive(owner) || target === undefined) return owner;
       // A missing right must stop only this LockedCronJob. A refused step would make the replica unready.
-      if (referenceTo(target).unreadable !== undefined) return resolve(owner, referenceTo(target));
+      if (referenceTo(target, owner).unreadable !== undefined)
+        return resolve(owner, referenceTo(target, owner));
       const live = await undefinedIfGone(client.get(resources.cronJobs, splitKey(target)));
       return resolve(owner, {
-        ...referenceTo(target),
+        ...referenceTo(target, owner),
         cronJob: living(live && keptOfCronJob(live)),
       });
     },

@@ -27,7 +27,9 @@ export function suspension({ source, claim }: Candidate, input: GateInput): Answ
     claim !== undefined &&
     (claim.waiting ?? claim.refusal) === undefined &&
     input.now <= staleAt(input, claim);
-  return isStarting ? OPEN : whileStopped(input);
+  // The next gate gives it up.
+  const isDone = claim !== undefined && claim.tick <= startedByController(input.owner);
+  return isStarting || isDone ? OPEN : whileStopped(input);
 }
 
 /** The wait for the end of a suspension, or of a pause after failures. */

@@ -19,7 +19,7 @@ export interface Reference {
   holder?: string | undefined;
   /** undefined: the policy always refuses its controller. */
   lease?: ControllerLease | undefined;
-  /** The Jobs that it owns, except the runs of the operator. */
+  /** The Jobs that it owns, except the runs of this LockedCronJob. */
   jobs: readonly JobView[];
   /** The newest scheduled time of such a Job, also of one that is gone, ms. */
   lastStarted?: number | undefined;

@@ -166,7 +166,11 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
     const job = await request(() =>
       admit(jobOf(cronJob, place.name, { [SCHEDULED]: stamp(due) })),
     ).catch((error: unknown) => {
-      if (!hasReason(error, "AlreadyExists") || !findsJobs) throw error;
+      if (!hasReason(error, "AlreadyExists")) throw error;
+      if (!findsJobs) {
+        state.refusals.push(time.now);
+        throw error;
+      }
       return request(() => api.get("jobs", place));
     });
     if (job.metadata.ownerReferences?.[0]?.uid !== metadata.uid) return false;

@@ -52,7 +52,7 @@ export function judgeTakeover(plan: TakeoverPlan, seen: TakeoverSeen): Violation
   const uninstalledAt = acts.find((act) => act.do === "uninstall")?.at ?? Infinity;
   const excuses = excusesOf(
     faults
-      .filter(({ from }) => from < uninstalledAt)
+      .filter(({ from, kind }) => from < uninstalledAt || kind === "apiAway")
       .map((one) => ({
         ...one,
         to: one.to > uninstalledAt && one.kind === "outage" ? uninstalledAt : one.to,

@@ -132,7 +132,7 @@ export function takeoverPlanOf(seed: number): TakeoverPlan {
 const endOfStep = (step: TakeoverStep): number =>
   step.do === "restore" || "backMs" in step
     ? endOf(step)
-    : step.at + ("forMs" in step ? step.forMs : 0);
+    : step.at + ("forMs" in step ? step.forMs : 0) + ("delayMs" in step ? (step.delayMs ?? 0) : 0);
 
 type Setting = Frame & { hasPolicy: boolean };
 
@@ -145,7 +145,7 @@ function faultOf(f: Setting): TakeoverStep[] {
   const only = pick("cronjobs", "cronjobs", "takeovers", "jobs", "ledgers", "lockedcronjobs");
   const crash = crashOf(f);
   const point = pick("write cronjobs", "write takeovers");
-  if (crash.point !== undefined && chance(0.3)) {
+  if (crash.do === "kill" && crash.point !== undefined && chance(0.4)) {
     // No replica comes back soon from a crash in a launch.
     return [{ ...crash, backMs: between(40_000, 150_000) }];
   }

@@ -186,6 +186,12 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 3c 4c") },
     { ...TRUE, cronJob: { schedule: "* * * * *" }, work: lasting(2, 200, 2, 2) },
   ),
+  "ref-second-behind-a-run": plan(
+    4,
+    [REFER, { ...REFER, ...at(1, 30), name: "second" }, { do: "giveBack", ...at(2, 10) }],
+    { runs: runs("1c 2o 4o") },
+    { ...TRUE, work: lasting(2, 130, 2) },
+  ),
   "fallback-replace": plan(
     5,
     [REFER, outage(2, 30)],

@@ -35,7 +35,7 @@ export interface SiteSeen {
   scenes: Scene[];
   acts: Act[];
   faults: Fault[];
-  /** When the policy has refused a Job. */
+  /** When the API server has refused a Job of the controller. */
   refusals: number[];
   /** When an object was written that is no Job, pod or Lease. */
   writes: number[];
