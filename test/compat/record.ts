@@ -107,11 +107,11 @@ function stageOf(name: string): Stage {
   return {
     create: async (...parts) =>
       void (await client.create(lockedCronJobs, manifestOf(name, ...parts))),
-    async takeOver(schedule) {
+    async takeOver(schedule, more) {
       const { metadata, spec, ...type } = manifestOf(name);
       const own = { schedule, concurrencyPolicy: "Forbid", jobTemplate: spec.jobTemplate };
       await client.create(resources.cronJobs, { metadata, spec: own } as CronJob);
-      await client.create(lockedCronJobs, { ...type, metadata, spec: { cronJobRef: { name } } });
+      await client.create(lockedCronJobs, { ...type, metadata, spec: { cronJobRef: { name, ...more } } });
     },
     async backUp() {
       const { spec } = await client.get(resources.ledgers, key);

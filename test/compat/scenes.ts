@@ -11,7 +11,7 @@ export interface Stage {
   /** By default it is not due for years, and its Jobs never end. */
   create(spec?: object, job?: object, container?: object): Promise<void>;
   /** Creates a CronJob with its name, and itself with a reference to that. */
-  takeOver(schedule: string): Promise<void>;
+  takeOver(schedule: string, more?: object): Promise<void>;
   /** Copies its Ledger. The result puts the copy back. */
   backUp(): Promise<() => Promise<void>>;
   edit(spec: object): Promise<void>;
@@ -196,6 +196,14 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     needs: "cronJobRef",
     async play(s) {
       await s.takeOver("@every 30s");
+      await s.ledgerHas(STARTED);
+    },
+  },
+  // Its Takeover has a lease, and the CronJob owns its Job.
+  "falls-back": {
+    needs: "fallback",
+    async play(s) {
+      await s.takeOver("* * * * *", { fallback: true });
       await s.ledgerHas(STARTED);
     },
   },

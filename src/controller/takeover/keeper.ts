@@ -2,8 +2,9 @@
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { messageOf } from "../../base/text.ts";
 import { isAlive, isClockWrong, ledgerOf } from "../../domain/decide/index.ts";
+import type { TakeoverFacts } from "../../domain/takeover/facts.ts";
 import { holdIn } from "../../domain/takeover/hold.ts";
-import { decideTakeover, type TakeoverFacts } from "../../domain/takeover/takeover.ts";
+import { decideTakeover } from "../../domain/takeover/takeover.ts";
 import { hasReason } from "../../kube/index.ts";
 import type { Calendars } from "../caches/calendars.ts";
 import type { Context } from "../context.ts";

@@ -8,7 +8,7 @@ import type { Job } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { holdIn } from "../../domain/takeover/hold.ts";
 import { policyProbe } from "../../domain/takeover/jobs.ts";
-import type { TakeoverFacts } from "../../domain/takeover/takeover.ts";
+import type { TakeoverFacts } from "../../domain/takeover/facts.ts";
 import { refusalOfJob } from "../../kube/dry-run.ts";
 import type { SharedOptions } from "../options.ts";
 

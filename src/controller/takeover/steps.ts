@@ -5,18 +5,12 @@ import type { Job, LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { isAlive } from "../../domain/decide/index.ts";
 import { trialJob } from "../../domain/job/trial.ts";
+import type { TakeoverFacts, TakeoverStep } from "../../domain/takeover/facts.ts";
 import { holdIn, timeOrNone, type Hold } from "../../domain/takeover/hold.ts";
 import { ownership } from "../../domain/takeover/jobs.ts";
 import { leaseIn, type ControllerLease } from "../../domain/takeover/lease.ts";
 import { versionOf } from "../../domain/takeover/reference.ts";
-import {
-  endedHold,
-  isCopy,
-  isGoingBack,
-  isOrphan,
-  type TakeoverFacts,
-  type TakeoverStep,
-} from "../../domain/takeover/takeover.ts";
+import { endedHold, isCopy, isGoingBack, isOrphan } from "../../domain/takeover/takeover.ts";
 import { statusPatch, type StatusNews } from "../../domain/takeover/true-status.ts";
 import { refusalOfJob } from "../../kube/dry-run.ts";
 import { undefinedIfGone, type KubeClient } from "../../kube/index.ts";

@@ -1,0 +1,53 @@
+/** What a decision about one CronJob knows, and the steps that it can choose. */
+import type { CronJob, Takeover } from "../../api/cron-job.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import type { JobView } from "../job/job.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import type { CalendarOf } from "../schedule/index.ts";
+import type { Hold } from "./hold.ts";
+import type { ControllerLease } from "./lease.ts";
+import { isMadeFor } from "./reference.ts";
+import type { StatusNews } from "./true-status.ts";
+
+export interface TakeoverFacts {
+  name: string;
+  cronJob: CronJob | undefined;
+  takeover: Takeover | undefined;
+  /** The LockedCronJobs that name it or have its name, and are not being deleted. Their references are not resolved. */
+  users: readonly LockedCronJob[];
+  /** Whether this LockedCronJob lives, whatever it names. */
+  lives(name: string, uid: string): boolean;
+  ledgerOf(owner: LockedCronJob): Ledger | undefined;
+  /** The Jobs of the LockedCronJob with this name, also of a deleted one. */
+  jobsOf(name: string): readonly JobView[];
+  /** Whether the admission policy is in force for this scheduled time; undefined until a dry run has told. */
+  isPolicyInForce(time: number): boolean | undefined;
+  isClusterPaused: boolean;
+  calendarOf: CalendarOf;
+  now: number;
+}
+
+/** `by` is the LockedCronJob that the step is for. */
+export type TakeoverStep =
+  | { do: "nothing"; at: number }
+  /** Creates the Takeover. */
+  | { do: "take"; by: string; owner: LockedCronJob; lease: ControllerLease | undefined }
+  /** Asks whether the admission policy is in force for this time. */
+  | { do: "probe"; by: string; time: number }
+  /** Writes the status, and the hold with it. `isNew`: it renews none. */
+  | { do: "status"; by: string; news: StatusNews; hold: Hold | undefined; isNew: boolean }
+  /** undefined: the policy refuses the controller without an end. */
+  | { do: "lease"; by: string; lease: ControllerLease | undefined }
+  /** Makes the CronJob the owner of a Job from before the reference, or of an older release. */
+  | { do: "adopt"; by: string; owner: LockedCronJob; job: JobView }
+  /** Deletes the Jobs of a deleted reference. The garbage collector does not, because the CronJob owns them. */
+  | { do: "collect"; by: string; jobs: JobView[] }
+  /** Ends the hold. The CronJob controller continues after `until`, ms. */
+  | { do: "release"; by: string; until: number }
+  /** Deletes the Takeover. */
+  | { do: "drop"; by: string }
+  /** Removes the ended hold. This write wakes a controller that backs off after refusals. */
+  | { do: "wake"; by: string };
+
+export const refers = ({ name, cronJob }: TakeoverFacts, owner: LockedCronJob): boolean =>
+  owner.spec.cronJobRef?.name === name && (cronJob === undefined || isMadeFor(owner, cronJob));

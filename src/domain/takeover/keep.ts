@@ -1,0 +1,124 @@
+/** While a LockedCronJob has a CronJob: its status, its hold and its lease (docs/design/cronjobs.md#a-reference). Pure. */
+import type { CronJob } from "../../api/cron-job.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import type { JobView } from "../job/job.ts";
+import { handOverAt } from "../ledger/backlog.ts";
+import { activeRuns, hasUnsettled, type Run } from "../ledger/ledger.ts";
+import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
+import {
+  expiryOf,
+  holdOf,
+  lastTimeOf,
+  LEAD_MS,
+  nextHold,
+  openTimeOf,
+  timeUpTo,
+  type Hold,
+} from "./hold.ts";
+import { leaseFor, leaseIn, mustListFirst, nextLeadOf, nextLease, RENEW_MS } from "./lease.ts";
+import { namesCollide, ownRuleOf } from "./rules.ts";
+import { isListed, statusNews, type StatusNews } from "./true-status.ts";
+
+/** A start by the CronJob controller would break no rule. */
+const isPlain = (f: TakeoverFacts, owner: LockedCronJob): boolean =>
+  refers(f, owner) && ownRuleOf(owner, { ...f, ledger: f.ledgerOf(owner) }) === undefined;
+
+export const fallsBack = (f: TakeoverFacts, owner: LockedCronJob): boolean =>
+  owner.spec.cronJobRef?.fallback === true && isPlain(f, owner);
+
+/** The next step for the LockedCronJob that has the CronJob. */
+export function keep(f: TakeoverFacts, owner: LockedCronJob, cronJob: CronJob): TakeoverStep {
+  const by = owner.metadata.name;
+  const current = holdOf(owner, cronJob);
+  const news = statusNews(
+    cronJob,
+    refers(f, owner) ? f.jobsOf(by) : [],
+    knownTimes(f, owner, cronJob),
+  );
+  // ORDER: first. Until the status has a new Job, the controller would start the next time beside it.
+  if (current !== undefined && news !== undefined) return statusStep(cronJob, current, news);
+  // ORDER: before the hold, whose write wakes the controller.
+  const lease = leaseStep(f, owner, cronJob);
+  if (lease.do !== "nothing") return lease;
+  const byPolicy = isPolicyEnough(f, owner, cronJob);
+  if (byPolicy === undefined) return { do: "probe", by, time: openTimeOf(cronJob, f.now) ?? 0 };
+  const hold = nextHold(owner, cronJob, f.now, byPolicy);
+  if (hold !== undefined) {
+    return { do: "status", by, news: { lastScheduleTime: hold.until }, hold, isNew: !current };
+  }
+  const job = refers(f, owner) ? f.jobsOf(by).find((one) => isToAdopt(one, owner)) : undefined;
+  if (job !== undefined) return { do: "adopt", by, owner, job };
+  return { do: "nothing", at: Math.min(lease.at, nextLeadOf(cronJob, f.now)) };
+}
+
+/** Whether the next time needs no early hold; undefined until a dry run has told. */
+function isPolicyEnough(
+  f: TakeoverFacts,
+  owner: LockedCronJob,
+  cronJob: CronJob,
+): boolean | undefined {
+  if (!isPlain(f, owner) || !namesCollide(owner, cronJob)) return false;
+  const open = openTimeOf(cronJob, f.now);
+  if (open !== undefined) return f.isPolicyInForce(open);
+  // A time whose deadline has passed needs neither.
+  return holdOf(owner, cronJob)?.byPolicy === true || expiryOf(cronJob) <= f.now + LEAD_MS;
+}
+
+function knownTimes(f: TakeoverFacts, owner: LockedCronJob, cronJob: CronJob): StatusNews {
+  const ledger = refers(f, owner) ? f.ledgerOf(owner) : undefined;
+  const { concurrencyPolicy } = cronJob.spec;
+  // For a time that the operator has skipped, the controller would delete the active Job, and only then be refused.
+  const isAtRisk =
+    concurrencyPolicy === "Replace" &&
+    ledger !== undefined &&
+    ledger.runs.length > 0 &&
+    ledger.runs.every(({ jobUID }) => jobUID !== undefined);
+  const skipped = isAtRisk ? timeUpTo(cronJob, handOverAt(ledger)) : 0;
+  return {
+    lastScheduleTime: Math.max(ledger?.lastLaunched ?? 0, skipped),
+    lastSuccessfulTime: parseTime(owner.status?.lastSuccessfulTime),
+  };
+}
+
+/** The hold moves with the status, unless the controller has written that since. */
+export function statusStep(
+  cronJob: CronJob,
+  before: Hold,
+  news: StatusNews,
+): Extract<TakeoverStep, { do: "status" }> {
+  const { lastScheduleTime: until } = news;
+  const moves = until !== undefined && before.until === lastTimeOf(cronJob);
+  const hold = moves ? { ...before, until } : undefined;
+  return { do: "status", by: before.by, news, hold, isNew: false };
+}
+
+function leaseStep(
+  f: TakeoverFacts,
+  owner: LockedCronJob,
+  cronJob: CronJob,
+): Extract<TakeoverStep, { do: "lease" | "nothing" }> {
+  const [by, lease] = [owner.metadata.name, leaseIn(f.takeover)];
+  const idle = { do: "nothing", at: Infinity } as const;
+  if (!fallsBack(f, owner))
+    return lease === undefined ? idle : { do: "lease", by, lease: undefined };
+  const open = openTimeOf(cronJob, f.now);
+  const ledger = f.ledgerOf(owner);
+  const runs = ledger === undefined ? [] : activeRuns(ledger);
+  const isUnlisted = (run: Run): boolean =>
+    (run.jobUID !== undefined || hasUnsettled(run)) && !isListed(cronJob, f.jobsOf(by), run);
+  if (lease === undefined && mustListFirst(owner, cronJob) && runs.some(isUnlisted)) return idle;
+  // The API server may take the Job of the controller, although it refuses ours.
+  if (open !== undefined && runs.some(({ tick, refusal }) => tick === open && refusal)) {
+    return lease === undefined ? { do: "lease", by, lease: leaseFor(open) } : idle;
+  }
+  if (lease !== undefined && open === undefined) return idle;
+  const next = nextLease(owner, cronJob, lease, f.now);
+  if (next !== undefined) return { do: "lease", by, lease: next };
+  return { do: "nothing", at: (lease?.until ?? Infinity) - RENEW_MS };
+}
+
+const isToAdopt = (job: JobView, { metadata }: LockedCronJob): boolean =>
+  job.ownerUid === metadata.uid &&
+  (job.cronJobUid ?? job.outcome ?? job.placeholder) === undefined &&
+  !job.deleting;
