@@ -111,7 +111,11 @@ function stageOf(name: string): Stage {
       const { metadata, spec, ...type } = manifestOf(name);
       const own = { schedule, concurrencyPolicy: "Forbid", jobTemplate: spec.jobTemplate };
       await client.create(resources.cronJobs, { metadata, spec: own } as CronJob);
-      await client.create(lockedCronJobs, { ...type, metadata, spec: { cronJobRef: { name, ...more } } });
+      await client.create(lockedCronJobs, {
+        ...type,
+        metadata,
+        spec: { cronJobRef: { name, ...more } },
+      });
     },
     async backUp() {
       const { spec } = await client.get(resources.ledgers, key);

@@ -63,6 +63,9 @@ export async function isUpToDate(
   if (step.do === "collect") {
     // ORDER: the LockedCronJob first. It has this finalizer until its Takeover has lost its owner.
     if (live?.metadata.finalizers?.includes("orphan") === true) return false;
+    // A reference that has given the CronJob back leaves its Jobs there.
+    const { uid } = holdIn(await client.get(resources.cronJobs, { namespace, name })) ?? {};
+    if (step.jobs.some(({ ownerUid }) => ownerUid !== uid)) return false;
     const selection = { namespace, fieldSelector: `metadata.name=${name}` };
     return !(await client.list(resources.takeovers, selection)).items.some(isOrphan);
   }

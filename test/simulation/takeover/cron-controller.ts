@@ -8,6 +8,7 @@ import { parseSpec, type Schedule } from "../../../src/domain/schedule/index.ts"
 import { errorOfStatus } from "../../../src/kube/errors.ts";
 import { hasReason } from "../../../src/kube/index.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import type { Span } from "../judge/faults.ts";
 import type { Stored } from "../world/api-server.ts";
 import type { Stage } from "../world/stage.ts";
 import { stamp } from "../world/time.ts";
@@ -70,7 +71,7 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
     { isBusy?: boolean; isDirty?: boolean; failures: number; at: number }
   >();
   const takeovers = new Map<string, Takeover["spec"]>();
-  const state = { hasPolicy, deafUntil: 0, refusals: [] as number[] };
+  const state = { hasPolicy, deafUntil: 0, refusals: [] as number[], collisions: [] as Span[] };
   let heardAt = 0;
 
   function hear(update: () => void): void {
@@ -166,11 +167,7 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
     const job = await request(() =>
       admit(jobOf(cronJob, place.name, { [SCHEDULED]: stamp(due) })),
     ).catch((error: unknown) => {
-      if (!hasReason(error, "AlreadyExists")) throw error;
-      if (!findsJobs) {
-        state.refusals.push(time.now);
-        throw error;
-      }
+      if (!hasReason(error, "AlreadyExists") || !findsJobs) throw error;
       return request(() => api.get("jobs", place));
     });
     if (job.metadata.ownerReferences?.[0]?.uid !== metadata.uid) return false;
@@ -228,8 +225,11 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
         const ms = await sync(name);
         if (ms !== undefined) queue.failures = 0;
         if (ms !== undefined) addAfter(name, ms);
-      } catch {
-        addAfter(name, Math.min(BACK_OFF.firstMs * 2 ** queue.failures++, BACK_OFF.lastMs));
+      } catch (error) {
+        const ms = Math.min(BACK_OFF.firstMs * 2 ** queue.failures++, BACK_OFF.lastMs);
+        if (hasReason(error, "AlreadyExists"))
+          state.collisions.push({ from: time.now, to: time.now + ms });
+        addAfter(name, ms);
       }
       queue.isBusy = false;
     }

@@ -149,7 +149,13 @@ function isForgotten(c: Case, first: Run, run: Run): boolean {
     "delete",
     "giveBack",
   );
-  return first.by === "cronjob" || run.by === "cronjob" || isMoved;
+  // docs/backup-and-restore.md#what-cannot-be-known: no replica and no Redis node has a mark.
+  const hasNoMark =
+    c.plan.steps.some(
+      (step) =>
+        step.do === "redisAway" && step.expires === true && c.begin + step.at > first.createdAt,
+    ) && c.plan.steps.some((step) => step.do === "restore" && step.restarts);
+  return first.by === "cronjob" || run.by === "cronjob" || isMoved || hasNoMark;
 }
 
 /** A CronJob that is not taken over knows nothing of the fleet, nor the fleet of it. */
@@ -232,7 +238,7 @@ function* overlap(c: Case): Found {
       if (one.site !== run.site) return one.by === "operator" && run.by === "operator";
       if (run.by === "operator")
         return !meets([...c.blind, ...c.excuses], one.createdAt, one.createdAt + NOTICE_MS);
-      return one.by === "operator" && !isUnlisted(c, one, run);
+      return one.by === "operator" && !isUnlisted(c, one, run) && !isBeyondLimits(c, one, run);
     });
     if (other !== undefined) {
       yield {
@@ -298,6 +304,7 @@ function* lost(c: Case): Found {
       ...busy,
       ...backOffOf(c),
       ...doubtsOf(c),
+      ...ownCollisionsOf(c),
     ].sort((a, b) => a.from - b.from);
     for (let time = c.begin + 60_000; time < c.end - PATIENCE_MS; time += 60_000) {
       const specs = c.sites
@@ -351,6 +358,12 @@ const backOffOf = (c: Case): Span[] =>
         ? [{ from: at, to: at + 5 * 2 ** Math.min(i, 17) }]
         : [],
     ),
+  );
+
+/** Up to Kubernetes 1.36, the controller backs off after it has failed to write its own Job into the status. */
+const ownCollisionsOf = (c: Case): Span[] =>
+  c.sites[0]!.collisions.filter(
+    ({ from }) => c.runs.findLast(({ createdAt }) => createdAt <= from)?.by === "cronjob",
   );
 
 /** @param by when it should have started */

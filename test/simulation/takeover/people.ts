@@ -1,7 +1,7 @@
 /** What people and their tools do with a CronJob and its references. */
 import type { CronJob } from "../../../src/api/cron-job.ts";
 import { DONE_UNTIL_ANNOTATION } from "../../../src/api/names.ts";
-import type { LockedCronJob } from "../../../src/api/types.ts";
+import type { Job, LockedCronJob } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Stored } from "../world/api-server.ts";
 import type { Stage } from "../world/stage.ts";
@@ -58,10 +58,10 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
     api.patch("cronjobs", metadata, { spec: { suspend: true } });
     create(metadata.name, { ...spec, ...plan.own, suspend: true }, mark("over"));
     function finish(): void {
-      const { status } = api.get("cronjobs", metadata) as {
-        status: CronJob["status"] & { active?: [] };
-      };
-      if ((status.active?.length ?? 0) > 0) return void time.after(STEP_MS, finish);
+      const isActive = ([...api.table("jobs").objects.values()] as Job[]).some(
+        (job) => job.metadata.ownerReferences?.[0]?.uid === metadata.uid && !job.status?.conditions,
+      );
+      if (isActive) return void time.after(STEP_MS, finish);
       const jobs = api
         .table("jobs")
         .changes.map(({ after }) => after?.metadata.annotations?.[SCHEDULED]);

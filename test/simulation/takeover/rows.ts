@@ -418,6 +418,14 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
       {},
     ),
   ),
+  ...withOldReplica("ref-back-keeps-its-run", (slot) =>
+    plan(
+      3,
+      [REFER, { ...OLD, ...at(2, 5), only: "cronjobs", slot }, { do: "giveBack", ...at(2, 6) }],
+      {},
+      { ...TRUE, work: lasting(2, 70) },
+    ),
+  ),
   ...withOldReplica("ref-elsewhere", (slot) =>
     plan(
       3,

@@ -2,6 +2,7 @@
 import type { CronJob, Takeover } from "../../../src/api/cron-job.ts";
 import { PLACEHOLDER_ANNOTATION, TICK_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
+import type { Span } from "../judge/faults.ts";
 import type { Fault } from "../judge/seen.ts";
 import type { Stage } from "../world/stage.ts";
 import { SCHEDULED } from "./cron-controller.ts";
@@ -35,8 +36,10 @@ export interface SiteSeen {
   scenes: Scene[];
   acts: Act[];
   faults: Fault[];
-  /** When the API server has refused a Job of the controller. */
+  /** When the policy has refused a Job. */
   refusals: number[];
+  /** When the controller backs off, because it has met a Job of its name. */
+  collisions: Span[];
   /** When an object was written that is no Job, pod or Lease. */
   writes: number[];
   /** So many times are recorded as missed. */

@@ -80,6 +80,7 @@ function openSite(plan: TakeoverPlan, cluster: Cluster, all: TakeoverSeen) {
     acts: [],
     faults,
     refusals: state.refusals,
+    collisions: state.collisions,
     writes: [],
     missed: 0,
     requests,
