@@ -77,7 +77,7 @@ export const WELL: Rows = {
   Backfill: ["You asked for this time with a backfill, which starts it."],
   CaughtUp: ["A missed run starts now."],
   StartedByCronJob: [
-    "The CronJob controller has started this time or a later one, so the operator creates no Job for it.",
+    "The CronJob controller has started this time, so the operator creates no Job for it.",
   ],
   CronJobHeld: ["The operator starts the runs of the CronJob in `cronJobRef`."],
   NotOverdue: ["No success is overdue. Single runs may have failed."],

@@ -49,11 +49,14 @@ export function whileStopped({
 
 /** No time is decided while the CronJob controller may start it, and a time that it has started gets no Job. */
 export function cronJobHold({ source, claim }: Candidate, { owner, now }: GateInput): Answer {
-  const { cronJob, name = "" } = referenceOf(owner) ?? {};
+  const { cronJob, name = "", jobs = [] } = referenceOf(owner) ?? {};
   if (source !== "Schedule") return OPEN;
   if (claim !== undefined && claim.tick <= startedByController(owner)) {
-    const message = `the controller of CronJob ${name} has started this time or a later one`;
-    return { is: "skip", reason: Reason.StartedByCronJob, message };
+    const isSame = [startedByController(owner), ...jobs.map(({ tick }) => tick)].includes(
+      claim.tick,
+    );
+    const message = `the controller of CronJob ${name} has started ${isSame ? "this time" : "a later time"}`;
+    return { is: "skip", reason: isSame ? Reason.StartedByCronJob : Reason.Superseded, message };
   }
   if (cronJob === undefined) return OPEN;
   const settled = isGuarded(owner, now) ? settledOf(owner) : Infinity;

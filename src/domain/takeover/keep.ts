@@ -71,6 +71,7 @@ function knownTimes(f: TakeoverFacts, owner: LockedCronJob, cronJob: CronJob): S
   // For a time that the operator has skipped, the controller would delete the active Job, and only then be refused.
   const isAtRisk =
     concurrencyPolicy === "Replace" &&
+    holdOf(owner, cronJob)?.byPolicy === true &&
     ledger !== undefined &&
     ledger.runs.length > 0 &&
     ledger.runs.every(({ jobUID }) => jobUID !== undefined);

@@ -34,7 +34,8 @@ export function statusNews(
   const times = jobs.flatMap(({ tick = 0, manual, createdAt }) =>
     manual === undefined && tick <= createdAt + LEAD_MS ? [tick] : [],
   );
-  const last = Math.max(known.lastScheduleTime ?? 0, ...times);
+  // The status has whole seconds.
+  const last = Math.floor(Math.max(known.lastScheduleTime ?? 0, ...times) / 1000) * 1000;
   const success = known.lastSuccessfulTime ?? 0;
   const news = present({
     lastScheduleTime: last > countsFrom(cronJob) ? last : undefined,

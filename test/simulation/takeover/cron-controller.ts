@@ -227,7 +227,7 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
         if (ms !== undefined) addAfter(name, ms);
       } catch (error) {
         const ms = Math.min(BACK_OFF.firstMs * 2 ** queue.failures++, BACK_OFF.lastMs);
-        if (hasReason(error, "AlreadyExists"))
+        if (hasReason(error, "AlreadyExists", "Conflict"))
           state.collisions.push({ from: time.now, to: time.now + ms });
         addAfter(name, ms);
       }

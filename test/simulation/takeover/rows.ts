@@ -134,6 +134,12 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 4c 5o"), missed: 1 },
     { ...FALLS_BACK, jobsVanish: true },
   ),
+  "fallback-claimed-and-held-early": plan(
+    6,
+    [REFER, { do: "kill", ...at(2, 50), point: "claimed", backMs: 90 * SECOND, podGoes: true }],
+    { runs: runs("1c 2o 4c 5o 6o"), missed: 1 },
+    { ...FALLS_BACK, jobsVanish: true },
+  ),
   "fallback-behind-a-run": plan(
     5,
     [REFER, outage(2, 30, 130)],
