@@ -73,10 +73,13 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
   const takeovers = new Map<string, Takeover["spec"]>();
   const state = { hasPolicy, deafUntil: 0, refusals: [] as number[], collisions: [] as Span[] };
   let heardAt = 0;
+  /** A controller that has started again hears nothing of the cluster before the restore. */
+  let restarts = 0;
 
   function hear(update: () => void): void {
     heardAt = Math.max(heardAt, time.now + lagMs, state.deafUntil);
-    time.after(heardAt - time.now, update);
+    const before = restarts;
+    time.after(heardAt - time.now, () => restarts === before && update());
   }
 
   async function request<T>(serve: () => T): Promise<T> {
@@ -227,7 +230,7 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
         if (ms !== undefined) addAfter(name, ms);
       } catch (error) {
         const ms = Math.min(BACK_OFF.firstMs * 2 ** queue.failures++, BACK_OFF.lastMs);
-        if (hasReason(error, "AlreadyExists", "Conflict"))
+        if (hasReason(error, "AlreadyExists"))
           state.collisions.push({ from: time.now, to: time.now + ms });
         addAfter(name, ms);
       }
@@ -266,6 +269,7 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
     state,
     /** The control plane starts again after a restore. */
     restart(): void {
+      restarts++;
       const all = <T>(plural: string) => [...api.table(plural).objects.values()] as T[];
       for (const cache of [cronJobs, jobs, takeovers]) cache.clear();
       for (const { metadata, spec } of all<Takeover>("takeovers"))

@@ -360,7 +360,7 @@ const backOffOf = (c: Case): Span[] =>
     ),
   );
 
-/** The controller backs off after it has failed to write its own Job into the status. */
+/** Up to Kubernetes 1.36, the controller backs off after it has failed to write its own Job into the status. */
 const ownCollisionsOf = (c: Case): Span[] =>
   c.sites[0]!.collisions.filter(
     ({ from }) => c.runs.findLast(({ createdAt }) => createdAt <= from)?.by === "cronjob",

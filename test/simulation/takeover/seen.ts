@@ -38,7 +38,7 @@ export interface SiteSeen {
   faults: Fault[];
   /** When the policy has refused a Job. */
   refusals: number[];
-  /** When the controller backs off, because it has met a Job of its name, or a newer status. */
+  /** When the controller backs off, because it has met a Job of its name. */
   collisions: Span[];
   /** When an object was written that is no Job, pod or Lease. */
   writes: number[];
