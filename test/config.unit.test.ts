@@ -54,6 +54,7 @@ describe("defaults", () => {
       membershipLeaseSeconds: 15,
       kubeTimeoutMs: 10_000,
       keepFailedLogs: 0,
+      takeoverByLabel: "false",
       shutdownGraceSeconds: 20,
       lockPrefix: "lockedcron",
     });

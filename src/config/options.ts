@@ -149,7 +149,7 @@ export const OPTIONS = {
     help: "Of how many failed or stopped runs to keep the last lines of the log, for each LockedCronJob. Logs can contain secrets. See docs/daily-use.md.",
   }),
   takeoverByLabel: oneOf({
-    values: ["true", "false"],
+    values: ["false", "true"],
     fallback: "false",
     help: "Whether the label lockedcron.io/takeover on a namespace or a CronJob creates references. It needs more rights. See docs/cronjob-ref.md.",
   }),

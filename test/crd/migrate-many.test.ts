@@ -89,7 +89,7 @@ describe.concurrent("migrate", () => {
       suspend: false,
     });
     const reference = await locked("all-of-helm");
-    expect(reference?.spec.cronJobRef).toEqual({ name: "all-of-helm" });
+    expect(reference?.spec.cronJobRef).toEqual({ name: "all-of-helm", fallback: true });
     expect(reference?.metadata.labels).toEqual(team);
     expect((await site.admin.get(resources.takeovers, keyOf("all-of-helm"))).spec.holder).toBe(
       "all-of-helm",
@@ -124,7 +124,7 @@ describe.concurrent("migrate", () => {
         apiVersion: lockedCronJobs.apiVersion,
         kind: lockedCronJobs.kind,
         metadata: { ...keyOf("git"), labels: { team: "git", answer: "no" } },
-        spec: { cronJobRef: { name: "git" } },
+        spec: { cronJobRef: { name: "git", fallback: true } },
       },
     ]);
     await migrate("git", "--by=reference");

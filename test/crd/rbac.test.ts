@@ -96,7 +96,7 @@ test.each([
   ["work", "batch/jobs/status", ""],
   ["work", "batch/cronjobs", "get list watch"],
   ["work", "batch/cronjobs/status", "patch"],
-  ["work", "lockedcron.io/takeovers", "list watch create delete"],
+  ["work", "lockedcron.io/takeovers", "list watch create patch delete"],
   ["work", "/secrets", ""],
   ["lockedcron-system", "/secrets", ""],
   ["work", "/configmaps", ""],

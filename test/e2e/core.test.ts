@@ -220,6 +220,8 @@ const USED_ELSEWHERE = [
   "list lockedcron.io/takeovers",
   // When a CronJob is given back: test/takeover.
   "delete lockedcron.io/takeovers",
+  // For cronJobRef.fallback: test/takeover.
+  "patch lockedcron.io/takeovers",
   // No LockedCronJob here has mutexes: test/chaos/mutexes.test.ts.
   "create lockedcron.io/mutexes",
   "update lockedcron.io/mutexes",

@@ -5,8 +5,12 @@ import { messageOf } from "../../base/text.ts";
 import type { Run } from "../../domain/ledger/ledger.ts";
 import { isGuarded } from "../../domain/takeover/guard.ts";
 import { holdOf, lastTimeOf } from "../../domain/takeover/hold.ts";
-import { mustListFirst, type ControllerLease } from "../../domain/takeover/lease.ts";
-import { referenceOf, type Resolved } from "../../domain/takeover/reference.ts";
+import { mustListFirst } from "../../domain/takeover/lease.ts";
+import {
+  referenceOf,
+  type ControllerLease,
+  type Resolved,
+} from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { BeforePost } from "../context.ts";
 import type { SharedOptions } from "../options.ts";

@@ -5,8 +5,7 @@ import type { JobView } from "../job/job.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { CalendarOf } from "../schedule/index.ts";
 import type { Hold } from "./hold.ts";
-import type { ControllerLease } from "./lease.ts";
-import { isMadeFor } from "./reference.ts";
+import { isMadeFor, type ControllerLease } from "./reference.ts";
 import type { StatusNews } from "./true-status.ts";
 
 export interface TakeoverFacts {

@@ -6,14 +6,8 @@ import type { CronJob, Takeover } from "../../api/cron-job.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { LEAD_MS, nextStartOf, openTimeOf, scheduleOf, SETTLE_MS, startsAfter } from "./hold.ts";
+import type { ControllerLease } from "./reference.ts";
 import { namesCollide } from "./rules.ts";
-
-/** Both in ms. */
-export interface ControllerLease {
-  until: number;
-  /** As in a hold. */
-  settled: number;
-}
 
 /** A time is the operator's for so long. The refused controller tries again after 20.5 s, ms. */
 const HEAD_START_MS = 20_000;

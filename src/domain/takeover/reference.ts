@@ -5,10 +5,16 @@ import { Reason } from "../../api/reasons.ts";
 import type { ReferenceStatus } from "../../api/status.ts";
 import type { FieldNameOf, LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import type { HeldCronJob } from "./hold.ts";
-import type { ControllerLease } from "./lease.ts";
 import type { JobView } from "../job/job.ts";
 import { present } from "../../base/present.ts";
 import type { ParseScheduleResult } from "../schedule/index.ts";
+
+/** Until when the admission policy refuses the CronJob controller: see lease.ts. Both in ms. */
+export interface ControllerLease {
+  until: number;
+  /** As in a hold. */
+  settled: number;
+}
 
 /** What the operator knows of a CronJob. */
 export interface Reference {

@@ -8,14 +8,17 @@ import { isAllowed } from "../../../kube/auth/rights.ts";
 import { refusalOfJob } from "../../../kube/dry-run.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { lockedCronJobs } from "../../cluster/cluster.ts";
-import type { Way } from "./plan.ts";
 import type { Move } from "./state.ts";
 
 /**
  * For --dry-run, which has no operator: a dry run of the Job with the identity of the person.
  * @throws the refusal
  */
-export async function tryJob({ client, io }: Move, cronJob: CronJob, way: Way): Promise<void> {
+export async function tryJob(
+  { client, io }: Move,
+  cronJob: CronJob,
+  way: "reference" | "copy",
+): Promise<void> {
   const { metadata, spec } = cronJob;
   const right = { namespace: metadata.namespace, verb: "create", group: "batch", resource: "jobs" };
   if (!(await isAllowed(client, right))) return;
