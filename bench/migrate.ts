@@ -26,6 +26,27 @@ const TEAMS = 30;
 const CLI = new URL("../src/cli/main.ts", import.meta.url).pathname;
 
 await using s = await setUp({ flags: ["--takeover-by-label=true"] });
+// deploy/rbac.yaml lacks what the chart adds for takeoverByLabel.
+for (const [verbs, resource] of [
+  ["list,watch", "namespaces"],
+  ["create,delete", "lockedcronjobs"],
+]) {
+  const [name, account] = [`label-${resource}`, "lockedcron-system:lockedcron"];
+  await s.cluster.kubectl([
+    "create",
+    "clusterrole",
+    name,
+    `--verb=${verbs}`,
+    `--resource=${resource}`,
+  ]);
+  await s.cluster.kubectl([
+    "create",
+    "clusterrolebinding",
+    name,
+    `--clusterrole=${name}`,
+    `--serviceaccount=${account}`,
+  ]);
+}
 await inParallel(TEAMS, 4, (i) => s.cluster.kubectl(["create", "namespace", `team-${i}`]));
 
 /** Fails unless all are moved. */
@@ -74,6 +95,8 @@ async function measureLabel(): Promise<{ over_s: number; back_s: number }> {
     });
     return s.client.create(cronJobs, objectOf(cronJobs, object, namespace));
   });
+  // The replicas have asked for namespaces before they had the right, and try again within five seconds.
+  await sleep(6_000);
   const secondsUntil = async (label: string, wanted: number): Promise<number> => {
     const began = performance.now();
     await s.cluster.kubectl(["label", "namespace", namespace, label]);

@@ -323,7 +323,9 @@ test.each(HELPERS)(
       if (missing === undefined) {
         return said.code === 0 ? [] : [`all rights: exit code ${said.code}, ${said.error}`];
       }
-      return said.code === 1 && tells(said.error, missing)
+      // A role with rbac.takeover: false, or of an older release, lacks it. The command goes on, and says so.
+      const code = missing.resource === "cronjobs" ? 0 : 1;
+      return said.code === code && tells(said.error, missing)
         ? []
         : [`${nameOf(missing)}: exit code ${said.code}, ${said.error}`];
     });
