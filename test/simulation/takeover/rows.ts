@@ -383,6 +383,12 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 4c") },
     { hasPolicy: true },
   ),
+  "ref-uninstall-reopens": plan(
+    3,
+    [REFER, { do: "uninstall", ...at(2, 42) }],
+    { runs: runs("1c 2o 3c") },
+    { hasPolicy: true },
+  ),
   "copy-resumed": plan(
     3,
     [

@@ -10,6 +10,7 @@ import { startCronController } from "./cron-controller.ts";
 import { createPeople } from "./people.ts";
 import type { Act, TakeoverPlan, TakeoverStep } from "./plan.ts";
 import { watchSite, type SiteSeen, type TakeoverSeen } from "./seen.ts";
+import { startUninstallHook } from "./uninstall-hook.ts";
 
 type Cluster = ReturnType<typeof createCluster>;
 
@@ -95,6 +96,7 @@ function openSite(plan: TakeoverPlan, cluster: Cluster, all: TakeoverSeen) {
     if (step.do === "uninstall") {
       isInstalled = state.hasPolicy = false;
       replicas.killAll(true);
+      startUninstallHook(stage);
     } else if (!carryOut(step)) return;
     seen.acts.push({ ...step, at: time.now });
   }
