@@ -47,8 +47,11 @@ const definitionOf = (kind: string) => ({
 
 async function configure(site: Site): Promise<void> {
   await site.create(definitionOf("Application"), definitionOf("AppProject"));
-  await site.kubectl(
-    "wait --for=condition=Established crd/applications.argoproj.io crd/appprojects.argoproj.io",
+  await until("the API server knows both kinds", () =>
+    site.kubectl("get applications,appprojects").then(
+      () => true,
+      () => false,
+    ),
   );
   const named = (name: string) => ({ name, labels: { "app.kubernetes.io/part-of": "argocd" } });
   const anywhere = { sourceRepos: ["*"], destinations: [{ server: "*", namespace: "*" }] };
