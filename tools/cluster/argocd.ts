@@ -1,8 +1,8 @@
 /** Argo CD for tests. Its one program is also its controller and its repo server. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { makeOnce } from "./binaries.ts";
 import { installPrograms } from "./conda.ts";
-import { withFileLock } from "./flock.ts";
 import { findProgram } from "./packages.ts";
 import { cacheDir } from "./paths.ts";
 
@@ -14,10 +14,11 @@ export async function findArgoCd(): Promise<string | undefined> {
   if (existsSync(file)) return file;
   if ((await findProgram("micromamba")) === undefined) return findProgram("argocd");
   const wanted = [{ spec: `argocd-cli==${VERSION}`, program: "argocd", file }];
-  await withFileLock(
-    join(cacheDir(), "locks", "argocd.lock"),
-    async () => (existsSync(file) ? undefined : installPrograms("argocd", wanted)),
+  await makeOnce(
+    "argocd",
+    wanted,
     () => undefined,
+    () => installPrograms("argocd", wanted),
   );
   return file;
 }

@@ -16,7 +16,7 @@ export interface Binary {
   readonly file: string;
 }
 
-export const isCached = ({ file }: Binary): boolean => existsSync(file);
+export const isCached = ({ file }: Pick<Binary, "file">): boolean => existsSync(file);
 
 const binaryOf = (tool: Tool, version: string, variant: string): Binary => ({
   tool,
@@ -56,7 +56,7 @@ export function packagedBinary(tool: Tool): Binary | undefined {
 /** Runs `make` under the lock `name`, unless another run has made all `binaries` meanwhile. */
 export function makeOnce(
   name: string,
-  binaries: readonly Binary[],
+  binaries: readonly Pick<Binary, "file">[],
   log: (line: string) => void,
   make: () => Promise<void>,
 ): Promise<void> {

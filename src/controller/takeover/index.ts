@@ -83,8 +83,8 @@ export function createTakeovers(
       if (refers(key)) references.observe(key);
     },
     jobChanged(key) {
-      if (references.objectsOf(cronJobOf(key))?.cronJob !== undefined)
-        keeper.changed(cronJobOf(key));
+      const cronJob = cronJobOf(key);
+      if (references.objectsOf(cronJob)?.cronJob !== undefined) keeper.changed(cronJob);
     },
     clusterPaused: () =>
       [...watches.owners.keys()].filter(refers).map(cronJobOf).forEach(keeper.changed),

@@ -11,8 +11,9 @@ import type { Context } from "../context.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { SharedOptions } from "../options.ts";
 import { createAgenda } from "../queue/agenda.ts";
-import { again, createWorkQueue, done, type Outcome } from "../queue/workqueue.ts";
+import { again, done, type Outcome } from "../queue/workqueue.ts";
 import { createPolicyProbe, type PolicyProbe } from "./policy-probe.ts";
+import { createCronJobQueue } from "./queue.ts";
 import { carryOut, isUpToDate, type StepParts, type Write } from "./steps.ts";
 
 export interface Keeper {
@@ -36,7 +37,6 @@ export interface KeeperParts extends StepParts, Pick<Context, "clusterPause"> {
   calendars: Pick<Calendars, "of">;
 }
 
-const WORKERS = 8;
 /** Each of the first ranks has this time. The last of them still writes a hold in time, ms. */
 const HEAD_START_MS = 3_000;
 const RANKS = 3;
@@ -65,10 +65,9 @@ function createTurns(members: KeeperParts["members"]) {
 }
 
 export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
-  const { correctedClock, timers, random } = o;
+  const { correctedClock } = o;
   const [agenda, turns, probe] = [createAgenda(), createTurns(parts.members), createPolicyProbe(o)];
   const attempt = createAttempts(o, parts, probe);
-  let isStarted = false;
 
   async function reconcile(key: Key): Promise<Outcome> {
     const now = correctedClock.now();
@@ -90,27 +89,16 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
     return again(correctedClock.now() + pauseMs);
   }
 
-  const floor = (): number => (isStarted ? -Infinity : Infinity);
-  const queue = createWorkQueue({
-    correctedClock,
-    timers,
-    random,
-    reconcile,
-    floor,
-    concurrency: WORKERS,
-  });
+  const queue = createCronJobQueue(o, reconcile);
   return {
-    changed: (key) => queue.add(key),
+    changed: queue.add,
     async writeStatus(key) {
       const facts = factsOf(parts, probe, key, correctedClock.now());
       const step = facts && decideTakeover(facts);
       if (facts === undefined || step?.do !== "status") return false;
       return (await attempt(key, facts, step)).isDone && !step.isNew;
     },
-    start() {
-      isStarted = true;
-      queue.resume();
-    },
+    start: queue.start,
     beat: () => agenda.due(correctedClock.now()).forEach((key) => queue.add(key)),
     stop: queue.drain,
   };

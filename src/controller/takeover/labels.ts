@@ -16,7 +16,8 @@ import { namespaces as NAMESPACES } from "../../kube/resources.ts";
 import { keptOfPod } from "../caches/kept.ts";
 import type { Membership } from "../membership/membership.ts";
 import type { SharedOptions } from "../options.ts";
-import { again, createWorkQueue, done, type Outcome } from "../queue/workqueue.ts";
+import { again, done, type Outcome } from "../queue/workqueue.ts";
+import { createCronJobQueue } from "./queue.ts";
 import type { References } from "./references.ts";
 import { lazily, type Watch } from "./watches.ts";
 
@@ -31,7 +32,6 @@ type LabelOptions = Pick<
   "client" | "localClock" | "correctedClock" | "timers" | "random" | "watchNamespaces" | "hooks"
 >;
 
-const WORKERS = 8;
 /** Only the first replica in rank acts. The others look so often whether they have become the first, ms. */
 const AGAIN_MS = 5_000;
 /** After a failure, such as a quota, ms. */
@@ -42,14 +42,13 @@ export function createLabelTakeovers(
   references: References,
   members: Pick<Membership, "rank">,
 ): LabelTakeovers {
-  const { client, correctedClock, timers, random } = o;
+  const { client, correctedClock } = o;
   const namespaces = watchNamespaces(o, (namespace) =>
     references
       .cronJobKeys()
       .filter((key) => (namespace ?? splitKey(key).namespace) === splitKey(key).namespace)
       .forEach((key) => queue.add(key)),
   );
-  let isStarted = false;
 
   async function reconcile(key: Key): Promise<Outcome> {
     const { cronJob } = references.objectsOf(key) ?? {};
@@ -69,23 +68,14 @@ export function createLabelTakeovers(
     return again(now + AGAIN_MS);
   }
 
-  const floor = (): number => (isStarted ? -Infinity : Infinity);
-  const queue = createWorkQueue({
-    correctedClock,
-    timers,
-    random,
-    reconcile,
-    floor,
-    concurrency: WORKERS,
-  });
+  const queue = createCronJobQueue(o, reconcile);
   return {
-    changed: (key) => queue.add(key),
+    changed: queue.add,
     start() {
-      isStarted = true;
       const scopes = o.watchNamespaces.length === 0 ? [""] : o.watchNamespaces;
       for (const namespace of scopes) references.watchTwin(keyOf(namespace, ""));
       for (const watch of namespaces.all) watch.start();
-      queue.resume();
+      queue.start();
     },
     stop: () => Promise.all([queue.drain(0), ...namespaces.all.map((watch) => watch.stop())]),
   };

@@ -235,9 +235,9 @@ function resolving(
       const owner = await raw.read(key);
       const target = targetOf(owner);
       if (!isAlive(owner) || target === undefined) return owner;
+      const reference = referenceTo(target, owner);
       // A missing right must stop only this LockedCronJob. A refused step would make the replica unready.
-      if (referenceTo(target, owner).unreadable !== undefined)
-        return resolve(owner, referenceTo(target, owner));
+      if (reference.unreadable !== undefined) return resolve(owner, reference);
       const live = await undefinedIfGone(client.get(resources.cronJobs, splitKey(target)));
       return resolve(owner, {
         ...referenceTo(target, owner),

@@ -21,11 +21,11 @@ export type LabelStep =
   | { do: "create" }
   /** null removes a label. */
   | { do: "relabel"; reference: LockedCronJob; labels: Record<string, string | null> }
-  /** As `lockedcron migrate --back` does: the CronJob continues after the active run. */
+  /** As `lockedcron migrate --back` does. */
   | { do: "giveBack"; reference: LockedCronJob }
   | { do: "delete"; reference: LockedCronJob };
 
-export const isAskedFor = (cronJob: CronJob, isNamespaceLabelled: boolean): boolean =>
+const isAskedFor = (cronJob: CronJob, isNamespaceLabelled: boolean): boolean =>
   isToCover(cronJob) &&
   (isNamespaceLabelled || cronJob.metadata.labels?.[TAKEOVER_LABEL] === "true");
 

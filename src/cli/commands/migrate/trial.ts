@@ -50,7 +50,7 @@ export async function tryJob(
 }
 
 /** Why the API server refuses the Job of the operator, as the status of this version says. */
-export function refusalIn(locked: LockedCronJob): string | undefined {
+function refusalIn(locked: LockedCronJob): string | undefined {
   const { status, message, observedGeneration } =
     conditionOf(locked, ConditionType.TemplateAccepted) ?? {};
   return status === "False" && observedGeneration === locked.metadata.generation
