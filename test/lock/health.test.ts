@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { deferred } from "../../src/lock/deferred.ts";
 import { createQuorumLock, describeHealth, type LockHealth } from "../../src/lock/index.ts";
 import { scripts } from "../../src/lock/scripts.ts";
@@ -206,9 +206,27 @@ describe("close", () => {
     const attempt = lock.tryAcquire(key, freshValue(), LEASE_MS);
     await lock.close();
     expect((await attempt).outcome).toBe("noQuorum");
-    // The servers have read what was sent before the connections ended.
-    await bed.all("CLIENT", "LIST");
     await bed.everywhere(key, null);
+  });
+
+  it("keeps a connection until its node has executed the release", async () => {
+    const [first, last, gate] = [await bed.proxy(0), await bed.proxy(2), deferred()];
+    const lock = await bed.lock({ nodes: [first.url, bed.servers[1]!.url, last.url] });
+    await allUp(lock);
+    const [key, value] = [freshKey(), freshValue()];
+    await lock.tryAcquire(key, value, LEASE_MS);
+    await bed.everywhere(key, value);
+    last.faults.holdRequests = gate.promise;
+    expect((await lock.release(key, value)).outcome).toBe("released");
+    // The limit of the wait must not pass on a slow machine.
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const closed = lock.close();
+    await until("the node that has answered is left", () => first.connections === 0);
+    expect(await bed.values(key)).toEqual([null, null, value]);
+    gate.resolve();
+    await closed;
+    expect(await bed.values(key)).toEqual([null, null, null]);
   });
 
   it("while one of two keys is undecided leaves no vote for the other one", async () => {

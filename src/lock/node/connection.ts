@@ -19,6 +19,9 @@ export interface ConnectionEnd extends NodeFailure {
 
 const RELEASED: NodeFailure = { reason: "PENDING", message: "released before it was asked" };
 
+/** A node that hangs delays `close` of the lock by at most so long, ms. */
+const LINGER_MS = 1_000;
+
 const isConnectionError = (error: unknown) => error instanceof Error && error.name !== "ReplyError";
 
 /** One TCP connection to one server process. A class, because its functions share so much state. */
@@ -135,10 +138,33 @@ export class Connection {
   /** All operations without an answer settle as unknown. */
   close(failure: NodeFailure): void {
     if (this.#closed !== undefined) return;
+    discard(this.#ready.client);
+    this.#end(failure);
+  }
+
+  /**
+   * As `close`, but the socket stays until the server has executed the deletes that are on their way. A socket that is closed
+   * before its answers are read is reset, and the server then drops the commands that it has not read.
+   */
+  async closeAfterDeletes(): Promise<void> {
+    if (this.#closed !== undefined) return;
+    const { client } = this.#ready;
+    const mustWait =
+      !this.#silence.silent && this.#inflight.some(({ script }) => script === "release");
+    this.#end(CLOSED);
+    if (mustWait) {
+      const over = deferred();
+      const timer = setTimeout(over.resolve, Math.min(this.#context.nodeTimeoutMs, LINGER_MS));
+      await Promise.race([client.ping().catch(() => undefined), over.promise]);
+      clearTimeout(timer);
+    }
+    discard(client);
+  }
+
+  #end(failure: NodeFailure): void {
     this.#closed = failure;
     this.#endHeartbeat();
     this.#silence.stop();
-    discard(this.#ready.client);
     // ORDER: first. A verdict below may send what waits, and this connection would never answer it.
     const unsent = this.#batcher.drain();
     const orphans: NodeOp[] = [];

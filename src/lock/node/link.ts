@@ -125,9 +125,9 @@ export function keepConnected(
     },
     async close() {
       closing.abort();
-      current.connection?.close(CLOSED);
+      const closed = current.connection?.closeAfterDeletes();
       locator.close();
-      await running;
+      await Promise.all([closed, running]);
       current.refresh?.resolve();
       tried.resolve();
     },
