@@ -65,14 +65,18 @@ async function secondsOf(...argv: string[]): Promise<number> {
   return seconds;
 }
 
-async function measure(way: string): Promise<{ over_s: number; back_s: number }> {
+async function createCronJobs(way: string, namespaceOf: (i: number) => string): Promise<void> {
   await inParallel(count, 16, (i) => {
     const object = manifest((m) => {
       m.metadata = { name: `${way}-${i}`, labels: { way } };
       m.spec.schedule = WAITING;
     });
-    return s.client.create(cronJobs, objectOf(cronJobs, object, `team-${i % TEAMS}`));
+    return s.client.create(cronJobs, objectOf(cronJobs, object, namespaceOf(i)));
   });
+}
+
+async function measure(way: string): Promise<{ over_s: number; back_s: number }> {
+  await createCronJobs(way, (i) => `team-${i % TEAMS}`);
   const labelSelector = `way=${way}`;
   const over = await secondsOf("-A", "-l", labelSelector, "--by", way);
   const { items } = await s.client.list(resources.lockedCronJobs, { labelSelector });
@@ -88,13 +92,7 @@ async function measure(way: string): Promise<{ over_s: number; back_s: number }>
 async function measureLabel(): Promise<{ over_s: number; back_s: number }> {
   const namespace = "labelled";
   await s.cluster.kubectl(["create", "namespace", namespace]);
-  await inParallel(count, 16, (i) => {
-    const object = manifest((m) => {
-      m.metadata = { name: `label-${i}` };
-      m.spec.schedule = WAITING;
-    });
-    return s.client.create(cronJobs, objectOf(cronJobs, object, namespace));
-  });
+  await createCronJobs("label", () => namespace);
   // The replicas have asked for namespaces before they had the right, and try again within five seconds.
   await sleep(6_000);
   const secondsUntil = async (label: string, wanted: number): Promise<number> => {

@@ -7,7 +7,7 @@ import { judgeFleet } from "./judge/fleet/judge.ts";
 import { findingsIn, isViolation } from "./judge/judge.ts";
 import type { Seen, Violation } from "./judge/seen.ts";
 import type { Plan } from "./plan.ts";
-import { judgeTakeover } from "./takeover/judge.ts";
+import { judgeTakeover } from "./takeover/judge/index.ts";
 import type { TakeoverPlan } from "./takeover/plan.ts";
 import { playTakeover } from "./takeover/world.ts";
 import type { Tell } from "./world/stage.ts";
