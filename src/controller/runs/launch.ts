@@ -54,8 +54,8 @@ const HELD_PAUSE_MS = 600;
 const HELD_LONG_MS = 60_000;
 /** Between looks for a quorum when the policy is to wait for it, ms. */
 const QUORUM_RETRY_MS = 1_000;
-/** Between looks at a CronJob that has changed, ms. */
-const CRON_JOB_RETRY_MS = 250;
+/** Between looks at a CronJob that has changed or cannot be read. The pause grows with the delay of the run. */
+const CRON_JOB_RETRY = { minMs: 250, maxMs: 5_000 };
 
 /** A run is due, and the policy allows it: elect a replica, claim the run, create its Job. */
 export async function launch(
@@ -222,7 +222,11 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
     return createFailed(c, s, run, n, error);
   }
   const { wait, afterPost } = (await c.beforePost?.(s.key, run)) ?? {};
-  if (wait !== undefined) return againIn(c, CRON_JOB_RETRY_MS, wait);
+  const dueAt = run.manual === undefined ? schedule.dueAt(run.tick) : run.tick;
+  if (wait !== undefined) {
+    const { minMs, maxMs } = CRON_JOB_RETRY;
+    return againIn(c, pauseWhenLateMs(c.correctedClock.now() - dueAt, minMs, maxMs), wait);
+  }
   if (await hasLostClaim(c, s)) return decideAgain("the ledger has changed");
   // The claim may have taken long. Kubernetes would delete the Job at once, and a successor would lose the time.
   const current = c.owners.cached(s.key);
@@ -247,7 +251,6 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
   }
   postArrived(c, s, run, n);
   c.metrics.jobCreate({ outcome: "created" });
-  const dueAt = run.manual === undefined ? schedule.dueAt(run.tick) : run.tick;
   c.observe.launched({
     key: s.key,
     tick: run.tick,

@@ -166,3 +166,16 @@ it.each(["run", "suspend"] as const)(
     expect([outcome, posts.length]).toEqual(["the ledger has changed", 0]);
   },
 );
+
+it.each([
+  [0, 250],
+  [8_000, 1_000],
+  [3_600_000, 5_000],
+])("a claim that waits %i ms for its CronJob asks again after %i ms", async (lateMs, pauseMs) => {
+  const context = { ...aContext({}), beforePost: async () => ({ wait: "it cannot be read" }) };
+  const { clocks } = aMachine(NOON + lateMs);
+  expect(await send({ ...context, ...clocks }, claimed, aRun(), 1)).toMatchObject({
+    next: "again",
+    at: NOON + lateMs + pauseMs,
+  });
+});
