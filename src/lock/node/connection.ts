@@ -11,6 +11,7 @@ import { CLOSED, ENDED, endsConnection, type NodeFailure } from "./reasons.ts";
 import { type Silence, watchSilence } from "./silence.ts";
 import type { NodeState } from "./state.ts";
 import { createVerdicts, type Verdicts } from "./verdicts.ts";
+import { within } from "./within.ts";
 
 export interface ConnectionEnd extends NodeFailure {
   /** Sets without an answer. The server may still execute them, because its socket buffer outlives ours. */
@@ -152,12 +153,8 @@ export class Connection {
     const mustWait =
       !this.#silence.silent && this.#inflight.some(({ script }) => script === "release");
     this.#end(CLOSED);
-    if (mustWait) {
-      const over = deferred();
-      const timer = setTimeout(over.resolve, Math.min(this.#context.nodeTimeoutMs, LINGER_MS));
-      await Promise.race([client.ping().catch(() => undefined), over.promise]);
-      clearTimeout(timer);
-    }
+    const timeoutMs = Math.min(this.#context.nodeTimeoutMs, LINGER_MS);
+    if (mustWait) await within(client.ping(), { timeoutMs }).catch(() => undefined);
     discard(client);
   }
 

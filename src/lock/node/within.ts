@@ -14,19 +14,19 @@ export function afterReading(judge: () => void): void {
 /** The result of `work`. @throws NodeError as soon as the signal aborts; `late()` when the time is over */
 export async function within<T>(
   work: Promise<T>,
-  { timeoutMs, signal }: Limit,
+  { timeoutMs, signal }: Pick<Limit, "timeoutMs"> & Partial<Limit>,
   late = (): NodeError => new NodeError("TIMEOUT", `no answer within ${timeoutMs} ms`),
 ): Promise<T> {
   const over = deferred<never>();
   const onAbort = (): void => over.reject(new NodeError(CLOSED.reason, CLOSED.message));
   const onTimeout = (): void => over.reject(late());
   const timer = setTimeout(() => afterReading(onTimeout), timeoutMs);
-  signal.addEventListener("abort", onAbort);
-  if (signal.aborted) onAbort();
+  signal?.addEventListener("abort", onAbort);
+  if (signal?.aborted === true) onAbort();
   try {
     return await Promise.race([work, over.promise]);
   } finally {
     clearTimeout(timer);
-    signal.removeEventListener("abort", onAbort);
+    signal?.removeEventListener("abort", onAbort);
   }
 }
