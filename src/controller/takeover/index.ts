@@ -89,9 +89,7 @@ export function createTakeovers(
     clusterPaused: () =>
       [...watches.owners.keys()].filter(refers).map(cronJobOf).forEach(keeper.changed),
     uncovered: () => twins.uncovered() + references.uncovered(),
-    beforePost: createBeforePost(o, references, keeper, (key) =>
-      refers(key) ? cronJobOf(key) : undefined,
-    ),
+    beforePost: createBeforePost(o, references, keeper),
     twinOf: references.twinOf,
     isLoading: (key) => references.isLoading(key),
     start: () => [keeper, labels].forEach((part) => part?.start()),

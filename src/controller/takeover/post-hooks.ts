@@ -1,6 +1,6 @@
 /** What the CronJob of a reference needs right before and after the POST of a Job (docs/design/cronjobs.md#falling-back). */
 import type { CronJob } from "../../api/cron-job.ts";
-import { splitKey, type Key } from "../../api/names.ts";
+import { keyOf } from "../../api/names.ts";
 import { messageOf } from "../../base/text.ts";
 import type { Run } from "../../domain/ledger/ledger.ts";
 import { isGuarded } from "../../domain/takeover/guard.ts";
@@ -30,35 +30,35 @@ export function createBeforePost(
   o: HookOptions,
   references: Pick<References, "owners">,
   keeper: Pick<Keeper, "writeStatus">,
-  cronJobOf: (key: Key) => Key | undefined,
 ): BeforePost {
   return async (key, run) => {
-    const target = cronJobOf(key);
-    const owner = target === undefined ? undefined : references.owners.cached(key);
+    const owner = references.owners.cached(key);
     const { cronJob, lease } = referenceOf(owner) ?? {};
-    if (target === undefined || owner === undefined || cronJob === undefined) return {};
+    if (owner === undefined || cronJob === undefined) return {};
+    const { namespace, name } = cronJob.metadata;
+    const place = { namespace, name };
     let removed: Removed | undefined;
     try {
       if (!(await isOurs(o, owner, cronJob, run))) {
-        return { wait: `the controller of CronJob ${cronJob.metadata.name} may start a run` };
+        return { wait: `the controller of CronJob ${name} may start a run` };
       }
       // ORDER: before the POST. After a crash the controller would not know of the Job, and start the next time beside it.
       if (lease !== undefined && mustListFirst(owner, cronJob)) {
-        const { metadata } = await patchLease(o.client, splitKey(target), undefined);
+        const { metadata } = await patchLease(o.client, place, undefined);
         removed = { lease, resourceVersion: metadata.resourceVersion };
       }
     } catch (error) {
-      return { wait: `CronJob ${cronJob.metadata.name}: ${messageOf(error)}` };
+      return { wait: `CronJob ${name}: ${messageOf(error)}` };
     }
     // CRASH WINDOW lease removed -> lease restored: the CronJob waits until a replica is back.
-    async function afterPost(place: Key): Promise<void> {
-      if (!(await keeper.writeStatus(place)) || removed === undefined) return;
+    async function afterPost(): Promise<void> {
+      if (!(await keeper.writeStatus(keyOf(namespace, name))) || removed === undefined) return;
       // If this fails, the keeper writes a lease.
-      await patchLease(o.client, splitKey(place), removed.lease, removed.resourceVersion).catch(
+      await patchLease(o.client, place, removed.lease, removed.resourceVersion).catch(
         () => undefined,
       );
     }
-    return { afterPost: () => afterPost(target) };
+    return { afterPost };
   };
 }
 
