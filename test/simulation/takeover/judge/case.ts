@@ -4,17 +4,12 @@ import type { LockedCronJob } from "../../../../src/api/types.ts";
 import type { Span } from "../../judge/faults.ts";
 import { clock, type Violation } from "../../judge/seen.ts";
 import type { Act, TakeoverPlan } from "../plan.ts";
-import { type Run, type Scene, type SiteSeen, type TakeoverSeen } from "../seen.ts";
+import type { Run, Scene, SiteSeen, TakeoverSeen } from "../seen.ts";
 
 export const LEAD_MS = 20_000;
 export const SETTLE_MS = 10_000;
-export const IN_FLIGHT_MS = 240_000;
 /** For a change of hands, and the wait after a late hold. */
 export const PATIENCE_MS = 35_000;
-/** In the time of rest, for each run and for the rest. */
-export const MOST_WRITES = 20;
-/** The controller starts a time that the operator had announced within twice its head start. */
-export const FALLBACK_MS = 45_000;
 
 export interface Case extends TakeoverSeen {
   plan: TakeoverPlan;

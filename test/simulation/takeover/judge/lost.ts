@@ -1,12 +1,10 @@
 /** Each time gets a run. */
-import { afterClear, covers, meets, NOTICE_MS, STEP_MS } from "../../judge/faults.ts";
-import type { Span } from "../../judge/faults.ts";
+import { afterClear, covers, meets, NOTICE_MS, STEP_MS, type Span } from "../../judge/faults.ts";
 import { clock } from "../../judge/seen.ts";
 import { scheduleOf } from "../cron-controller.ts";
 import {
   LEAD_MS,
   SETTLE_MS,
-  IN_FLIGHT_MS,
   PATIENCE_MS,
   type Case,
   type Found,
@@ -16,6 +14,8 @@ import {
   isBack,
   did,
 } from "./case.ts";
+
+const IN_FLIGHT_MS = 240_000;
 
 /** When nothing may start for a reason that people have given. */
 function pausesOf(c: Case, name: string): Span[] {

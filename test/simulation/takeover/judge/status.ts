@@ -9,8 +9,6 @@ import { readyOf, type Scene } from "../seen.ts";
 import {
   LEAD_MS,
   PATIENCE_MS,
-  MOST_WRITES,
-  FALLBACK_MS,
   type Case,
   type Found,
   scenesIn,
@@ -20,6 +18,11 @@ import {
   did,
   textOf,
 } from "./case.ts";
+
+/** In the time of rest, for each run and for the rest. */
+const MOST_WRITES = 20;
+/** The controller starts a time that the operator had announced within twice its head start. */
+const FALLBACK_MS = 45_000;
 
 /** The CronJob has no rule that its controller would break. */
 const isPlain = ({ isFleet, own }: TakeoverPlan): boolean =>
