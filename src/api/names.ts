@@ -96,7 +96,7 @@ export const CREATE_BEFORE_ANNOTATION = `${GROUP}/create-before`;
 export const PROBE_ANNOTATION = `${GROUP}/probe`;
 /** On a namespace or a CronJob, set by people: `true` asks for a reference, and `false` on a CronJob declines it. */
 export const TAKEOVER_LABEL = `${GROUP}/takeover`;
-/** On Jobs and pods of manual runs: `trigger` or `backfill`, and its id. */
+/** On Jobs and pods of manual runs: `trigger`, `backfill` or `retry`, and its id. */
 export const MANUAL_ANNOTATION = `${GROUP}/manual`;
 /** On the Job of a scheduled run: the id of a backfill that had asked for the same time before. */
 export const PENDING_BACKFILL_ANNOTATION = `${GROUP}/pending-backfill`;
@@ -112,6 +112,7 @@ export const LAUNCH_FINALIZER = `${GROUP}/launch`;
 export const TOKEN_ENV = "LOCKEDCRON_TOKEN";
 export const RUN_ID_ENV = "LOCKEDCRON_RUN_ID";
 export const SCHEDULED_TIME_ENV = "LOCKEDCRON_SCHEDULED_TIME";
+export const TRY_ENV = "LOCKEDCRON_TRY";
 export const LOCK_KEY_ENV = "LOCKEDCRON_LOCK_KEY";
 export const SCHEDULE_NAMES_ENV = "LOCKEDCRON_SCHEDULE_NAMES";
 

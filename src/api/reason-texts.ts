@@ -33,7 +33,7 @@ export const LATE: Rows = {
     "The message says why.",
   ],
   MutexBusy: [
-    "Another run held the mutex. A run waits for `lock.waitSeconds`, then it is missed.",
+    "Another run held the mutex, or others held all slots of the semaphore. A run waits for `lock.waitSeconds`, then it is missed.",
     "Start one of the jobs at another time, or raise `lock.waitSeconds`.",
   ],
   NoQuorum: [
@@ -47,6 +47,14 @@ export const LATE: Rows = {
   QueueFull: [
     "More runs waited than `queueLimit` allows. The oldest do not start.",
     "Run less often, or raise `queueLimit`.",
+  ],
+  RetryCancelled: [
+    "The next try of a failed run does not start. A newer time is due, `retry` was removed, or the job was restored or created again.",
+    "To run the time again: `lockedcron retry NAME`.",
+  ],
+  RetryDelay: [
+    "The run has failed, and its next try waits for the delay of `retry`.",
+    "To cancel the try: `lockedcron stop NAME`.",
   ],
   RunWaiting: [
     "A run has begun to wait. `status.waiting` has the same reason.",
@@ -66,6 +74,15 @@ export const LATE: Rows = {
     "It could not start within `startingDeadlineSeconds`.",
     "To let runs start later, raise `startingDeadlineSeconds`.",
   ],
+  UpstreamFailed: [
+    "A job in `after` has failed or missed this time. The run waits for a repair, and then it is missed.",
+    "Repair that job with `lockedcron retry` or `lockedcron backfill`. If this run was missed already, do the same for it.",
+  ],
+  UpstreamPending: [
+    "A job in `after` has still to start, finish or retry this time. The run waits.",
+    "Look at the status of the job that the message names.",
+  ],
+  UpstreamSkipped: ["A job in `after` has left out this time, as its own policy says.", "Nothing."],
 };
 
 export const WELL: Rows = {
@@ -98,6 +115,9 @@ export const WELL: Rows = {
   "LedgerMissing LedgerOfNamesake": [
     "The operator creates the records for a new LockedCronJob, or repairs them. A manual run that was missed for this reason had no Job when its Ledger was deleted.",
   ],
+  LedgerVersion: [
+    "The operator records whether the job has fields that replicas of an older release would ignore.",
+  ],
   LockAcquired: [
     "The run holds its lock in Redis. You see this event only with `--log-level=debug`.",
   ],
@@ -105,6 +125,7 @@ export const WELL: Rows = {
   MutexesFree: ["The run has its mutexes."],
   NotDue: ["There is nothing to do before the next run."],
   "NotSuspended Scheduled": ["Runs start as scheduled."],
+  OnRequest: ["The schedule is `@manual`, so only a trigger starts a run."],
   OtherCluster: [
     "Another cluster of the fleet goes first, or this cluster begins or ends its turn.",
   ],
@@ -114,9 +135,12 @@ export const WELL: Rows = {
     "This trigger or backfill was carried out before. Its annotation is a copy, so no run starts.",
   ],
   Resumed: ["The job is not paused any more."],
+  Retry: ["The run has failed before, and `retry` starts another try."],
   RetryAfterRefusal: ["The API server refused the Job before. The operator tries again."],
+  RunsOnce: ["The schedule is `@at`, and its time has passed. The message says whether it ran."],
   RunsUnaffected: ["No clock change skips or repeats a run in the next year."],
   ScheduleParsed: ["The schedule is valid."],
+  SlotsAgree: ["All jobs of a semaphore give it the same number of slots."],
   StandBy: ["Another replica does it."],
   StopRequested: ["A person stopped the run."],
   SuccessfulDelete: ["An old Job was deleted, as the history limits say."],

@@ -56,6 +56,7 @@ export const EventReason = {
   CronJobNotFound: "CronJobNotFound",
   CronJobInUse: "CronJobInUse",
   CronJobActive: "CronJobActive",
+  SlotsDiffer: "SlotsDiffer",
 } as const;
 export type EventReason = (typeof EventReason)[keyof typeof EventReason];
 
@@ -75,6 +76,8 @@ export const ConditionType = {
   /** kstatus: the operator retries. */
   Reconciling: "Reconciling",
   MutexesAvailable: "MutexesAvailable",
+  /** Only with spec.lock.semaphores. */
+  SemaphoresInSync: "SemaphoresInSync",
   /** Only while a person has something to review after a restore. */
   Restored: "Restored",
   /** Only with spec.fleet. */
@@ -129,6 +132,22 @@ export const Reason = {
   MutexNotAllowed: "MutexNotAllowed",
   MutexHolderUnknown: "MutexHolderUnknown",
 
+  // Jobs that work together.
+  UpstreamPending: "UpstreamPending",
+  UpstreamFailed: "UpstreamFailed",
+  UpstreamSkipped: "UpstreamSkipped",
+  UpstreamNotFound: "UpstreamNotFound",
+  UpstreamCycle: "UpstreamCycle",
+  UpstreamUnusable: "UpstreamUnusable",
+  Retry: "Retry",
+  RetryDelay: "RetryDelay",
+  RetryCancelled: "RetryCancelled",
+  SlotsAgree: "SlotsAgree",
+  SlotsDiffer: "SlotsDiffer",
+  FieldsPruned: "FieldsPruned",
+  OnRequest: "OnRequest",
+  RunsOnce: "RunsOnce",
+
   // Fleets.
   OtherCluster: "OtherCluster",
   VotesLost: "VotesLost",
@@ -171,6 +190,7 @@ export const Reason = {
   MigrationFailed: "MigrationFailed",
   LedgerBlocked: "LedgerBlocked",
   ScheduleChanged: "ScheduleChanged",
+  LedgerVersion: "LedgerVersion",
   Resumed: "Resumed",
   AttemptSettled: "AttemptSettled",
   FinalizerPending: "FinalizerPending",

@@ -30,7 +30,7 @@ export interface ActiveJobReference {
 export interface LockStatus {
   key?: string;
   holder?: string;
-  /** Mutexes that the run holds or waits for, `namespace/name`. */
+  /** Mutexes that the run holds or waits for, and the slots that it holds, `namespace/name`. */
   mutexes?: string[];
   /** A live replica that renews it. */
   renewedBy?: string;
@@ -78,8 +78,8 @@ export interface FleetStatus {
   passedOn?: { trigger: string; cluster: string };
 }
 
-/** What asks for a run. A retry is a backfill of one time. */
-export const RUN_SOURCES = ["Schedule", "Trigger", "Backfill"] as const;
+/** What asks for a run. `Retry` is spec.retry; `lockedcron retry` asks for a backfill of one time. */
+export const RUN_SOURCES = ["Schedule", "Trigger", "Backfill", "Retry"] as const;
 export type RunSource = (typeof RUN_SOURCES)[number];
 
 /** One entry of status.waiting: a run that has no Job yet, and why. Times are RFC 3339. */
@@ -87,7 +87,7 @@ export interface WaitingStatus {
   source: RunSource;
   /** Absent for a trigger that is not claimed yet. */
   scheduledTime?: string;
-  /** The id of the trigger or the backfill. */
+  /** The id of the trigger, the backfill or the retry. */
   request?: string;
   /** The name that its Job will have. */
   job?: string;
@@ -95,10 +95,24 @@ export interface WaitingStatus {
   /** Stands behind "the run waits:". */
   message: string;
   on: {
-    kind: "Job" | "Mutex" | "LockedCronJob" | "CronJob" | "Lease" | "Cluster" | "Redis";
+    kind:
+      | "Job"
+      | "Mutex"
+      | "Semaphore"
+      | "LockedCronJob"
+      | "CronJob"
+      | "Lease"
+      | "Cluster"
+      | "Redis";
     name: string;
   };
   /** The latest end of this wait. Absent: there is no limit. */
   until?: string;
-  endsWhen: "JobEnds" | "MutexIsFree" | "TimePasses" | "BackendAnswers" | "UserActs";
+  endsWhen:
+    | "JobEnds"
+    | "MutexIsFree"
+    | "UpstreamSucceeds"
+    | "TimePasses"
+    | "BackendAnswers"
+    | "UserActs";
 }

@@ -56,6 +56,10 @@ export const TROUBLE: Rows = {
     "Read the message. The operator tries again.",
   ],
   FailedDelete: ["An old Job could not be deleted.", "Read the message. The operator tries again."],
+  FieldsPruned: [
+    "The job had `after`, `retry`, `maxActiveRuns` or `lock.semaphores`, and the CRD of an older release has dropped them. No run starts.",
+    "Upgrade the chart and its CRDs, then apply the manifest again. To go on without these fields, edit anything in `spec`.",
+  ],
   FinalizerStuck: [
     "The API server refuses to remove the finalizer of the operator from a Job. Runs go on, but this Job cannot be deleted.",
     "Correct what the message names. Often it is a webhook that changes Jobs on each update.",
@@ -184,6 +188,10 @@ export const TROUBLE: Rows = {
     "The clusters of the fleet have different schedules for this job. Only one counts. A cluster with another one starts no scheduled runs.",
     "Give all clusters the same manifest. During a rollout, this ends by itself.",
   ],
+  SlotsDiffer: [
+    "Jobs give one semaphore different numbers of slots. The smallest number counts.",
+    "Write the same `slots` into each job that the message names.",
+  ],
   TemplateRejected: [
     "The API server would refuse the Job. The operator has tried it without creating it.",
     "Correct the Job template before the next run.",
@@ -207,6 +215,18 @@ export const TROUBLE: Rows = {
   UnparseableSchedule: [
     "`schedule` is not valid. No run starts.",
     "The message says what is wrong.",
+  ],
+  UpstreamCycle: [
+    "Jobs name each other in `after`, so none of them starts a scheduled run.",
+    "Remove one step of the cycle that the message shows.",
+  ],
+  UpstreamNotFound: [
+    "`after` names a LockedCronJob that is not in this namespace. No scheduled run starts.",
+    "Create that job, or correct the name.",
+  ],
+  UpstreamUnusable: [
+    "A job in `after` has `fleet`, or more than 100 jobs come before this one. No scheduled run starts.",
+    "See the [limits](../coordinate-jobs.md#limits).",
   ],
   VotesLost: [
     "Most API servers that decide for the fleet do not answer. No run of the fleet starts.",

@@ -2,12 +2,13 @@
 import type { Key } from "../api/names.ts";
 import type { EventReason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
+import type { Upstreams } from "../domain/after/upstream.ts";
 import type { AttemptFate, Decision } from "../domain/decide/index.ts";
 import type { Attempt, Ledger, Run } from "../domain/ledger/ledger.ts";
 import type { Wait } from "../domain/gates/types.ts";
 import type { MutexQueues } from "../domain/ledger/mutex-queue.ts";
 import type { Mark } from "../domain/restore/mark.ts";
-import type { Schedule } from "../domain/schedule/index.ts";
+import type { ParseScheduleResult, Schedule } from "../domain/schedule/index.ts";
 import type { Suspension } from "../domain/suspend/suspension.ts";
 import type { Metrics } from "../telemetry/index.ts";
 import type { Calendars } from "./caches/calendars.ts";
@@ -51,6 +52,7 @@ export interface Context {
   metrics: Metrics;
   history: HistoryBook;
   marks: Marks;
+  relations?: Relations | undefined;
   /** Only in a fleet. */
   fleet?: Fleet | undefined;
   beforePost?: BeforePost | undefined;
@@ -65,6 +67,16 @@ export interface Context {
   lockPrefix: string;
   /** Namespaces whose mutexes may be used from any other. */
   sharedMutexNamespaces: readonly string[];
+}
+
+/** What other LockedCronJobs mean for one; see relations/. */
+export interface Relations {
+  /** undefined without spec.after. */
+  upstreamOf(key: Key): Upstreams | undefined;
+  /** The scheduled times of the first job in spec.after; undefined without that field. */
+  timesFor(key: Key): Schedule | undefined;
+  /** How other jobs disagree with it on the slots of a semaphore. */
+  disagreementOf(key: Key): string | undefined;
 }
 
 /** Prepares the CronJob of a reference for the POST of a Job. It does nothing for other LockedCronJobs. Nothing here rejects. */
@@ -86,6 +98,8 @@ export interface StepInput {
   record: LedgerRecord;
   /** What `record` contains. */
   ledger: Ledger;
+  /** The schedule that the decision has seen. */
+  calendar?: ParseScheduleResult | undefined;
   /** When the step began. */
   begunAt: Instant;
 }
@@ -138,10 +152,12 @@ export interface MutexBook {
   readonly records: MutexRecords;
   /** By the caches alone; undefined when no run of this ledger waits for mutexes. */
   queuesFor(ledger: Ledger | undefined): MutexQueues | undefined;
-  /** The caches know the holder's run, and not that it is over. */
-  livesByCache(holder: string): boolean;
+  /** The same for all runs. */
+  queues(): MutexQueues;
+  /** The caches know the holder's run, and not that it is over. With `mutex`: and it has no other slot in place of this one. */
+  livesByCache(holder: string, mutex?: string): boolean;
   /** Linearizable. ORDER: after the mutex that names the holder was read. */
-  isOver(holder: string): Promise<boolean>;
+  isOver(holder: string, mutex?: string): Promise<boolean>;
   /**
    * Frees this very version, and the lock that its holder left in Redis; rejects with Conflict when the mutex has changed.
    * ORDER: only after isOver() said so.

@@ -14,6 +14,7 @@ import { againIn, decideAgain, type Context, type StepResult, type StepInput } f
 import { fleetStep } from "./fleet/index.ts";
 import {
   follow,
+  noteCoordinated,
   noteSuspend,
   rebase,
   recordMiss,
@@ -22,7 +23,7 @@ import {
   resume,
 } from "./ledger/change.ts";
 import { initLedger } from "./ledger/make.ts";
-import { dropRequest } from "./ledger/requests.ts";
+import { dropRequest, skipRun } from "./ledger/requests.ts";
 import { inheritJob, mayBeRestored, passRequest, restore } from "./ledger/restore.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
@@ -42,7 +43,7 @@ export interface ReconcileInput {
 }
 
 /** These record times as missed. `launch` asks together with its election. */
-const NEEDS_MARK: readonly Decision["do"][] = ["miss", "rebase", "resume", "follow"];
+const NEEDS_MARK: readonly Decision["do"][] = ["miss", "rebase", "resume", "follow", "skipRun"];
 
 /** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
 function timeInDoubt(d: Decision, ledger: Ledger): number | undefined {
@@ -52,8 +53,13 @@ function timeInDoubt(d: Decision, ledger: Ledger): number | undefined {
   const claim = withClaims(ledger).find(
     (run) => run.jobUID === undefined && run.runId !== recorded,
   );
-  if (claim === undefined && !NEEDS_MARK.includes(d.do)) return undefined;
-  return Math.min(claim?.tick ?? Infinity, d.do === "miss" ? d.tick : Infinity);
+  // ORDER: before a failure stores the next try. The run may have succeeded in a version that a restore has lost.
+  const mayRetry = (d.do === "finish" || d.do === "lookForJob") && d.run.mayRetry === true;
+  if (claim === undefined && !mayRetry && !NEEDS_MARK.includes(d.do)) return undefined;
+  return Math.min(
+    claim?.tick ?? Infinity,
+    d.do === "miss" ? d.tick : mayRetry ? d.run.tick : Infinity,
+  );
 }
 
 export async function carryOut(
@@ -72,7 +78,14 @@ export async function carryOut(
       ? fleetStep(c, input, undefined, d.do)
       : decideAgain("the ledger is gone");
   }
-  const s: StepInput = { key, owner, record, ledger, begunAt: instantOf(c.localClock) };
+  const s: StepInput = {
+    key,
+    owner,
+    record,
+    ledger,
+    calendar: snapshot.schedule,
+    begunAt: instantOf(c.localClock),
+  };
   const dueAt = owner === undefined ? undefined : timeInDoubt(d, ledger);
   if (dueAt !== undefined) {
     await c.marks.recall(key);
@@ -104,6 +117,10 @@ function withLedger(
       return passRequest(c, s, d);
     case "dropRequest":
       return dropRequest(c, s, d);
+    case "skipRun":
+      return skipRun(c, s, d);
+    case "noteCoordinated":
+      return noteCoordinated(c, s);
     case "launch":
     case "send":
     case "takeOver":

@@ -10,7 +10,7 @@ import { createWatchdog } from "./locks/watchdog.ts";
 import type { Controller, ControllerStats, InstanceOptions, SharedOptions } from "./options.ts";
 import { watchProgress } from "./health/progress.ts";
 import { PRIORITY, startPulse } from "./queue/sweeper.ts";
-import { createScheduleCache } from "./caches/schedules.ts";
+import { createScheduleCache, type ScheduleCache } from "./caches/schedules.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import { createStatusReports } from "./status/index.ts";
 
@@ -24,11 +24,14 @@ type Phase = "starting" | "running" | "stopping";
 type Parts = ReturnType<typeof createParts>;
 
 function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase) {
-  const schedules = createScheduleCache((name) => calendars.of(name));
+  const schedules: ScheduleCache = createScheduleCache(
+    (name) => calendars.of(name),
+    (key) => caches.relations.timesFor(key),
+  );
   /** The replica that ranks first for the key looks at once. The others look later, and once for all changes until then. */
   const changed = (key: Key): void =>
     scheduler.add(key, PRIORITY.watch, members.rank(key) * o.rankDelayMs);
-  const caches = createCaches(o, own, {
+  const caches: Caches = createCaches(o, own, schedules, {
     changed,
     jobChanged(key) {
       burst.served(key);
@@ -107,7 +110,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     },
     async stop(graceMs) {
       phase = "stopping";
-      calendars.close();
+      [calendars, caches.relations].forEach((part) => part.close());
       markSweep.stop();
       await stopPulse();
       const until = o.localClock.monotonic() + graceMs;
@@ -125,7 +128,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     abandon() {
       phase = "stopping";
       caches.marks.keep(caches.ledgers);
-      calendars.close();
+      [calendars, caches.relations].forEach((part) => part.close());
       markSweep.stop();
       scheduler.close();
       const ends = [members, watches, watchdog, mutexSweep].map((part) =>

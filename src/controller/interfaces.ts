@@ -146,6 +146,7 @@ export interface MutexRecord {
 export interface MutexRecords {
   /** The newest version that this process has seen. */
   cached(mutex: string): MutexRecord | undefined;
+  all(): Iterable<[string, MutexRecord]>;
   /** Linearizable. */
   read(mutex: string): Promise<MutexRecord | undefined>;
   /** Creates it (record undefined), or writes holder and token into this very version. */

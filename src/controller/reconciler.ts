@@ -205,7 +205,8 @@ function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): R
     fateOf: c.attempts.fateOf,
     oursAt: (run: Run, pauseMs?: number) => o.standBy.oursAt(key, run, standBy, pauseMs),
     askedForMs: (request: string) => o.standBy.askedForMs(key, request),
-    ...(owner?.spec.lock?.mutexes === undefined
+    upstream: c.relations?.upstreamOf(key),
+    ...(owner?.spec.lock === undefined
       ? {}
       : { mutexes: mutexesOf(owner, c.sharedMutexNamespaces) }),
     mutexQueues: c.mutexes.queuesFor(present),

@@ -208,6 +208,7 @@ function contextOf(
     jobs: caches.jobs,
     mutexes: caches.mutexes,
     calendars: caches.calendars,
+    relations: caches.relations,
     marks: caches.marks,
     beforePost: caches.takeovers.beforePost,
     clusterPause: caches.clusterPause,

@@ -59,7 +59,7 @@ function addTo(frame: Frame, part: Part): void {
   }
 }
 
-function faultsOf(frame: Frame, isOneCrash: boolean): Step[] {
+export function faultsOf(frame: Frame, isOneCrash: boolean): Step[] {
   const { pick, chance, between, moment, replicas } = frame;
   if (isOneCrash) return [crashOf(frame)];
   const faults: Step[] = Array.from({ length: pick(0, 0, 1, 1, 2, 2, 3, 4) }, () =>

@@ -6,7 +6,7 @@ import { smallerTakeover } from "./takeover/plan.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 
 /** The rules that each job has. */
-const REQUIRED = new Set(["policy", "catchUp", "onResume"]);
+const REQUIRED = new Set(["policy", "catchUp", "onResume", "after", "times"]);
 const OPTIONAL = [
   "isInterval",
   "isList",
@@ -31,7 +31,8 @@ function* smallerCluster(plan: Plan): Iterable<Plan> {
     if (count > 0 && count < jobs.length && !isNamed) yield { ...plan, jobs: jobs.slice(0, count) };
   }
   for (const [i, job] of jobs.entries()) {
-    for (const field of OPTIONAL.filter((name) => name in job)) {
+    // A plan that has to come to rest needs the end of its schedules.
+    for (const field of OPTIONAL.filter((name) => name in job && plan.isCoordinated !== true)) {
       yield { ...plan, jobs: jobs.with(i, without(job, field)) };
     }
   }

@@ -34,7 +34,7 @@ export type Reason =
   | { testedIn: string };
 
 /** A field with properties needs an entry for each of them, except for these, which one entry covers. */
-type Whole = "jobTemplate" | "cronJobRef" | "fleet";
+type Whole = "jobTemplate" | "cronJobRef" | "fleet" | "retry";
 type Field = Exclude<FieldPath, `${Whole}.${string}` | "lock" | "catchUp" | "manualRuns">;
 
 /** An act without its moment and its job. */
@@ -158,6 +158,11 @@ export const FIELDS: Record<Field, Generator | Reason> = {
     rules: { waitsForRedis: true },
     steps: [{ do: "redisAway", at: f.moment(), forMs: aWhile(f), expires: f.chance(0.5) }],
   }),
+
+  "lock.semaphores": { playedBy: "--coordination" },
+  after: { playedBy: "--coordination" },
+  maxActiveRuns: { playedBy: "--coordination" },
+  retry: { playedBy: "--coordination" },
 
   fleet: { playedBy: "--fleet" },
 };

@@ -2,6 +2,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { parseArgs } from "node:util";
+import { COORDINATION_RARE, coordinationPlanOf } from "./coordination/plan.ts";
 import { COST_ROWS } from "./costs.ts";
 import { burstPlanOf, planOf } from "./draw.ts";
 import { shrink, timelineOf } from "./explain.ts";
@@ -22,6 +23,7 @@ interface Family {
 const FAMILIES: Family[] = [
   { flags: ["--takeover"], draw: takeoverPlanOf, fixed: TAKEOVER_ROWS },
   { flags: ["--fleet"], draw: fleetPlanOf, fixed: { ...FLEET_ROWS, ...FLEET_RARE } },
+  { flags: ["--coordination"], draw: coordinationPlanOf, fixed: COORDINATION_RARE },
   { flags: ["--burst"], draw: burstPlanOf, fixed: {} },
   { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE } },
 ];
@@ -38,6 +40,7 @@ const ALL_ROWS: Record<string, AnyPlan> = {
 const USAGE = `node test/simulation/main.ts [options]
   --fleet            plans of fleets, and not of one cluster
   --takeover         plans of CronJobs that are taken over
+  --coordination     plans with after, semaphores, maxActiveRuns and retry
   --burst            plans with many jobs that are due at once
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
@@ -176,6 +179,7 @@ async function main(): Promise<boolean> {
       fleet: flag,
       takeover: flag,
       burst: flag,
+      coordination: flag,
       brief: flag,
       rare: flag,
       plan: flag,

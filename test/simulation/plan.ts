@@ -15,6 +15,8 @@ export interface Plan {
   lingersMs?: number;
   /** A plan whose requests are counted ends at a fixed moment. */
   endsMs?: number;
+  /** Its schedules end, and it goes on until nothing happens any more. coordination/judge.ts judges it. */
+  isCoordinated?: boolean;
 }
 
 export interface JobPlan {
@@ -105,6 +107,7 @@ export interface Disturbance {
 
 export type Act = { at: number; job: number } & (
   | { do: "editSchedule"; every: number }
+  | { do: "editSlots"; slots: number }
   | { do: "editNoTime" | "stopRuns" | "breakImage" | "fixImage" | "suspendJobs" | "resumeJobs" }
   | { do: "retry" | "deleteLedger" | "resumeCluster" }
   /** With `forMs`, the pause ends by itself. */

@@ -1,5 +1,6 @@
 /** Plays the plan of a cluster or of a fleet, and puts it before the judge. */
 import "./world/stand-ins.ts";
+import { holdsWithMaxActive, judgeCoordination } from "./coordination/judge.ts";
 import type { FleetPlan } from "./fleet/plan.ts";
 import { playFleet } from "./fleet/world.ts";
 import type { Exemption } from "./judge/exemptions.ts";
@@ -32,14 +33,16 @@ export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
   }
   if ("sites" in plan) {
     const seen = await playFleet(plan, tell);
+    const isLimited = plan.jobs.some(({ rules }) => rules.maxActive !== undefined);
     return {
-      ...verdictOf(judgeFleet(seen)),
+      ...verdictOf(judgeFleet(seen).filter((one) => !isLimited || holdsWithMaxActive(one))),
       runs: runsIn(seen.sites),
       virtualMs: seen.end - BEGIN,
     };
   }
   const seen = await play(plan, tell);
-  return { ...verdictOf(findingsIn(seen)), runs: runsIn([seen]), virtualMs: seen.end - BEGIN };
+  const found = plan.isCoordinated === true ? judgeCoordination(seen) : findingsIn(seen);
+  return { ...verdictOf(found), runs: runsIn([seen]), virtualMs: seen.end - BEGIN };
 }
 
 const verdictOf = (found: Violation[]): Pick<Verdict, "violations" | "exemptions"> => ({

@@ -60,7 +60,8 @@ export function statusFields(document: OpenApiDocument): Fields {
       key: text("Its key in Redis."),
       holder: text("The id of the run."),
       mutexes: {
-        description: "The mutexes that the run holds or waits for, as namespace/name.",
+        description:
+          "The mutexes that the run holds or waits for, and its slots, as namespace/name.",
         type: "array",
         items: { type: "string" },
         "x-kubernetes-list-type": "atomic",
@@ -127,22 +128,29 @@ function waitingField(): Field {
       "The runs that have no Job yet, and why. Of each source it has the first claimed run, and the next one. Absent when no run waits.",
     type: "array",
     items: object("One run that waits.", {
-      source: { ...text("Schedule, Trigger or Backfill. A retry is a backfill."), mandatory: true },
+      source: {
+        ...text("Schedule, Trigger, Backfill or Retry. lockedcron retry is a Backfill."),
+        mandatory: true,
+      },
       scheduledTime: time(
         "Its scheduled time. During a suspension, the oldest one. Absent for a trigger that is not claimed.",
       ),
-      request: text("The id of the trigger or the backfill."),
+      request: text("The id of the trigger, the backfill or the retry."),
       job: text(
         "The name that its Job will have. Absent for a scheduled time that is not claimed.",
       ),
       reason: { ...text("Why, in one word."), mandatory: true },
       message: text("Why, in a sentence."),
       on: object("What it waits for.", {
-        kind: text("Job, Mutex, LockedCronJob, CronJob, Lease, Cluster or Redis."),
-        name: text("Its name. A mutex has namespace/name, and a lock in Redis its key."),
+        kind: text("Job, Mutex, Semaphore, LockedCronJob, CronJob, Lease, Cluster or Redis."),
+        name: text(
+          "Its name. A mutex or a semaphore has namespace/name, and a lock in Redis its key.",
+        ),
       }),
       until: time("The latest end of this wait. Absent when there is no limit."),
-      endsWhen: text("JobEnds, MutexIsFree, TimePasses, BackendAnswers or UserActs."),
+      endsWhen: text(
+        "JobEnds, MutexIsFree, UpstreamSucceeds, TimePasses, BackendAnswers or UserActs.",
+      ),
     }),
     "x-kubernetes-list-type": "atomic",
   };

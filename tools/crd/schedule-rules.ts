@@ -85,7 +85,7 @@ export function scheduleRules(): ValidationRule[] {
       rule: `self.matches(${celString(shapePattern())})`,
       message:
         "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of " +
-        `${MACROS.map((macro) => `@${macro}`).join(", ")}, or @every and a duration such as 1h30m`,
+        `${MACROS.map((macro) => `@${macro}`).join(", ")}, @every and a duration such as 1h30m, @at and a time such as 2027-01-04T06:00:00Z, or @manual`,
     },
     ...FIELDS.map((field, i) => ({ rule: matches(fieldPattern(i)), message: fieldMessage(field) })),
     ...FIELDS.map((field, i) => ({
@@ -111,7 +111,7 @@ export function scheduleItemRules(): ValidationRule[] {
       rule: `self.matches(${celString(shape)})`,
       message:
         "expected 5 fields, or 6 with the second first, each *, H, or numbers and ranges within its bounds separated by " +
-        "commas, with an optional /step",
+        "commas, with an optional /step. @at and @manual work only in spec.schedule",
     },
     {
       rule: "!self.matches('^@every')",
@@ -174,7 +174,11 @@ function fieldMessage({ name, min, max, names, also }: Field): string {
   return `${name}: expected *, H, or numbers and ranges within ${range} separated by commas, each with an optional /step${more}`;
 }
 
-/** A macro, `@every` with a Go duration, or five words. */
+/** RFC 3339 in whole seconds. The operator finds a day that its month lacks. */
+const INSTANT =
+  "[0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])T(?:[01][0-9]|2[0-3])(?::[0-5][0-9]){2}(?:Z|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])";
+
+/** A macro, `@every` with a Go duration, `@at` with a time, or five words. */
 export function shapePattern(): string {
   const amounts = Object.entries(DURATION_DIGITS).map(
     ([unit, digits]) => `(?:0*[0-9]{1,${digits}}(?:\\.[0-9]*)?|\\.[0-9]+)${unit}`,
@@ -183,7 +187,7 @@ export function shapePattern(): string {
   // Text that begins with @ is a macro, but not after a blank.
   const firstWord = `(?:[^@${BLANK}]${NO_BLANK}*|${BLANKS}${WORD})`;
   const words = `${firstWord}(?:${BLANKS}${WORD}){4,5}[${BLANK}]*`;
-  return `^(?:${TZ_PREFIX}${ANYTHING}|@(?:${MACROS.join("|")}|every ${duration})|${words})$`;
+  return `^(?:${TZ_PREFIX}${ANYTHING}|@(?:${MACROS.join("|")}|every ${duration}|at ${INSTANT}|manual)|${words})$`;
 }
 
 /** Matches when the field is valid, and when it is absent, which `shapePattern` checks. */

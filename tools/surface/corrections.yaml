@@ -32,3 +32,7 @@
   entries:
     - "v1alpha1 LockedCronJob column Schedule = .spec.schedule"
     - "v1alpha1 LockedCronJob column Timezone = .spec.timeZone"
+- why: A job with `after` needs no schedule, and the schedule may be `@at` or `@manual`. All that was accepted still is.
+  entries:
+    - 'v1alpha1 LockedCronJob.spec rule = "has(self.schedule) || has(self.schedules) || has(self.cronJobRef)"'
+    - 'v1alpha1 LockedCronJob.spec.schedule rule = "self.matches(''^(?:(?:CRON_)?TZ=[\\\\s\\\\S]*|@(?:yearly|ann…#4d31e935'

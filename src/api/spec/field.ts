@@ -8,6 +8,7 @@ export const GROUPS = [
   "Overlap and late runs",
   "Manual runs",
   "Locks",
+  "Coordination",
   "Several clusters",
   "Monitoring",
   "Old Jobs",

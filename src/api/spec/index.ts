@@ -9,6 +9,7 @@
  *
  * The operator and the page import only types from this folder, through ../types.ts. So their bundles have no descriptions.
  */
+import { COORDINATION_FIELDS, COORDINATION_RULES } from "./coordination.ts";
 import type { Field, SpecOf } from "./field.ts";
 import { FLEET_FIELDS } from "./fleet.ts";
 import { JOB_FIELDS, JOB_RULES } from "./job.ts";
@@ -22,6 +23,7 @@ const FIELDS = {
   ...RUN_FIELDS,
   ...JOB_FIELDS,
   ...LOCK_FIELDS,
+  ...COORDINATION_FIELDS,
   ...FLEET_FIELDS,
 };
 
@@ -86,6 +88,7 @@ export const SPEC: Schema<LockedCronJobSpec> = {
     ...SCHEDULE_RULES,
     ...RUN_RULES,
     ...JOB_RULES,
+    ...COORDINATION_RULES,
     // The errors about cronJobRef begin with the template, which it replaces.
     ...FROM_CRON_JOB.filter(({ name }) => name === "jobTemplate").map(refusedWithCronJobRef),
     ...FROM_CRON_JOB.filter(({ name }) => name !== "jobTemplate").map(refusedWithCronJobRef),

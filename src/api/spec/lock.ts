@@ -1,9 +1,30 @@
 /** spec.lock */
 import { DNS_LABEL } from "../names.ts";
 import { ownField } from "./field.ts";
-import { choice, integer, list, object, textItems, type ValueOf } from "./schema.ts";
+import { choice, integer, list, object, required, text, textItems } from "./schema.ts";
+import { uniqueNames, type ValueOf } from "./schema.ts";
 
 const SECONDS_PER_DAY = 86_400;
+
+const SHARED_NAME = { maxLength: 127, pattern: `^(${DNS_LABEL}/)?${DNS_LABEL}$` };
+
+const SEMAPHORE = object({
+  description: "One semaphore.",
+  properties: {
+    name: required(
+      text({ description: "It is shared as the name of a mutex is.", ...SHARED_NAME }),
+    ),
+    slots: required(
+      integer({
+        description:
+          "How many runs may hold it at once. If jobs disagree, the smallest number counts.",
+        format: "int32",
+        minimum: 1,
+        maximum: 100,
+      }),
+    ),
+  },
+});
 
 const LOCK = object({
   description: "How a run excludes other runs. A change applies from the next run on.",
@@ -15,11 +36,18 @@ const LOCK = object({
         "--shared-mutex-namespaces.",
       maxItems: 8,
       isSet: true,
-      items: textItems({ maxLength: 127, pattern: `^(${DNS_LABEL}/)?${DNS_LABEL}$` }),
+      items: textItems(SHARED_NAME),
+    }),
+    semaphores: list({
+      description:
+        "Limits that several LockedCronJobs share. A run takes one slot of each, and the run that has waited longest goes first.",
+      maxItems: 8,
+      items: SEMAPHORE,
+      rules: [uniqueNames()],
     }),
     waitSeconds: integer({
       description:
-        "How long a run waits for a mutex that another run holds. After that the run is recorded as missed.",
+        "How long a run waits for a mutex or a slot that another run holds. After that the run is recorded as missed.",
       format: "int32",
       minimum: 0,
       maximum: SECONDS_PER_DAY,

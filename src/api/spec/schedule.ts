@@ -1,7 +1,7 @@
 /** The fields that give the scheduled times. A change of one of them is a new schedule. */
 import { nativeField, ownField, translatedField, type SpecOf } from "./field.ts";
 import { choice, integer, list, object, required, text, textItems, time } from "./schema.ts";
-import type { Rule, Schema, ValueOf } from "./schema.ts";
+import { uniqueNames, type Rule, type Schema, type ValueOf } from "./schema.ts";
 
 const DATE = "\\d{4}-[01]\\d-[0-3]\\d";
 
@@ -16,7 +16,7 @@ const ONE_SCHEDULE = object({
   properties: {
     schedule: required(
       text({
-        description: "When to run, in cron format. @every is not possible here.",
+        description: "When to run, in cron format. @every, @at and @manual are not possible here.",
         maxLength: 256,
         generated: "cronInList",
       }),
@@ -88,8 +88,8 @@ export const SCHEDULE_FIELDS = {
       description:
         "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is the " +
         "second. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a " +
-        "fixed number that is made from the name, so that many jobs do not start together. One of schedule, schedules and " +
-        "cronJobRef is required.",
+        "fixed number that is made from the name, so that many jobs do not start together. @manual runs only on request, and " +
+        "@at 2027-01-04T06:00:00Z once. One of schedule, schedules, after and cronJobRef is required.",
       maxLength: 512, // bounds the estimated cost of the rules
       generated: "cron",
     }),
@@ -104,16 +104,7 @@ export const SCHEDULE_FIELDS = {
       minItems: 1,
       maxItems: 16,
       items: ONE_SCHEDULE,
-      rules: [
-        {
-          rule: "self.all(a, !has(a.name) || self.exists_one(b, has(b.name) && b.name == a.name))",
-          message: "names must be unique",
-          isBroken: (schedules) => {
-            const names = schedules.flatMap(({ name }) => name ?? []);
-            return new Set(names).size < names.length;
-          },
-        },
-      ],
+      rules: [uniqueNames()],
       generated: "cronList",
     }),
   }),
@@ -198,13 +189,16 @@ export const SCHEDULE_FIELDS = {
 export interface ScheduleSpec extends SpecOf<typeof SCHEDULE_FIELDS> {}
 export type DstPolicy = NonNullable<ScheduleSpec["dstPolicy"]>;
 
-export const SCHEDULE_RULES: readonly Rule<ScheduleSpec & { cronJobRef?: object }>[] = [
+export const SCHEDULE_RULES: readonly Rule<
+  ScheduleSpec & { cronJobRef?: object; after?: object }
+>[] = [
   {
-    rule: "has(self.schedule) || has(self.schedules) || has(self.cronJobRef)",
+    rule: "has(self.schedule) || has(self.schedules) || has(self.cronJobRef) || has(self.after)",
     message: "set schedule, or schedules when there are several",
     reason: "FieldValueRequired",
     fieldPath: ".schedule",
-    isBroken: (spec) => (spec.schedule ?? spec.schedules ?? spec.cronJobRef) === undefined,
+    isBroken: (spec) =>
+      (spec.schedule ?? spec.schedules ?? spec.cronJobRef ?? spec.after) === undefined,
   },
   {
     rule: "!has(self.schedule) || !has(self.schedules)",

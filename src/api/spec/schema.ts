@@ -134,6 +134,16 @@ export function object<P extends Properties>(
   return { ...options, type: "object" };
 }
 
+/** For a list of objects, of which some or all have a name. */
+export const uniqueNames = (): Rule<readonly { name?: string }[]> => ({
+  rule: "self.all(a, !has(a.name) || self.exists_one(b, has(b.name) && b.name == a.name))",
+  message: "names must be unique",
+  isBroken: (items) => {
+    const names = items.flatMap(({ name }) => name ?? []);
+    return new Set(names).size < names.length;
+  },
+});
+
 export function required<T>(schema: Schema<T>): Schema<T> & { readonly isRequired: true } {
   return { ...schema, isRequired: true };
 }

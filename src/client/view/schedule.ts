@@ -1,11 +1,16 @@
 /** A schedule in words. */
 import cronstrue from "cronstrue";
 import { parseExpression, type CronFields } from "../../domain/schedule/index.ts";
-import { duration } from "../../base/text.ts";
+import { duration, rfc3339 } from "../../base/text.ts";
 
 /** @param expression valid, and with a number for each H */
 export function inWords(expression: string): string {
-  const { fields, intervalSeconds } = parseExpression(expression, "auto");
+  const parsed = parseExpression(expression, "auto");
+  if ("times" in parsed) {
+    const [time] = parsed.times;
+    return time === undefined ? "Only on request" : `Once, at ${rfc3339(1_000 * time)}`;
+  }
+  const { fields, intervalSeconds } = parsed;
   if (fields === null) return `Every ${duration(1_000 * intervalSeconds)}`;
   // The library reads some forms in another way, such as a step of 90 minutes. So it gets the values that match here.
   const plain = plainFields(fields);

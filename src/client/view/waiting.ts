@@ -1,8 +1,9 @@
 /** Which runs wait, and why. The operator says why in status.waiting. */
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { RunSource, WaitingStatus } from "../../api/status.ts";
+import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { sourceOf } from "../../domain/gates/candidates.ts";
 import { openTriggers } from "../../domain/ledger/requests-done.ts";
 import {
   manualKindOf,
@@ -32,8 +33,6 @@ export function wasTaken({ metadata, status }: LockedCronJob, id: string): boole
   );
 }
 
-const SOURCES = { trigger: "Trigger", backfill: "Backfill" } as const;
-
 /**
  * The wait of a run. Runs of one source stand in line, so one that is not listed has the wait of the run before it.
  * @param job the name of its Job. Default: the scheduled time that is due
@@ -42,8 +41,7 @@ export function waitOf(
   { metadata, status }: LockedCronJob,
   job?: string,
 ): WaitingStatus | undefined {
-  const kind = manualKindOf(metadata.name, job ?? "");
-  const source: RunSource = kind === undefined ? "Schedule" : SOURCES[kind];
+  const source = sourceOf(manualKindOf(metadata.name, job ?? ""));
   const waits = status?.waiting?.filter((one) => one.source === source) ?? [];
   return waits.find((one) => one.job === job) ?? waits.at(-1);
 }

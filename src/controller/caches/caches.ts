@@ -1,9 +1,11 @@
 /** What one replica knows: ledgers, Jobs, mutexes, the other replicas, and the watches that keep all of it up to date. */
 import type { Key } from "../../api/names.ts";
 import { withClaims, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
+import { anySlotOf } from "../../domain/ledger/slots.ts";
 import { pauseOf, type Suspension } from "../../domain/suspend/suspension.ts";
 import { createMutexStore, type MutexStore } from "../mutexes/store.ts";
 import { calendarUsers, createCalendars, type Calendars } from "./calendars.ts";
+import type { ScheduleCache } from "./schedules.ts";
 import { createWatches, type Watches } from "./watches.ts";
 import type { MutexBook } from "../context.ts";
 import { createLedgerStore, type LedgerStore } from "../ledger/store.ts";
@@ -16,6 +18,7 @@ import { createMutexBook } from "../mutexes/holders.ts";
 import { createMutexSweep, type MutexSweep } from "../mutexes/sweep.ts";
 import { createWaiters } from "../mutexes/waiters.ts";
 import type { InstanceOptions, SharedOptions } from "../options.ts";
+import { createRelations, type RelationCache } from "../relations/index.ts";
 import { createJobStore, type JobStore } from "../runs/jobs.ts";
 import { createTakeovers, type Takeovers } from "../takeover/index.ts";
 
@@ -30,6 +33,7 @@ export interface Caches {
   calendars: Calendars;
   watches: Watches;
   takeovers: Takeovers;
+  relations: RelationCache;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;
   /** When an administrator has last declared a restore, ms. */
@@ -50,34 +54,44 @@ interface CacheHooks {
   restoreDeclared(): void;
 }
 
-export function createCaches(o: SharedOptions, own: InstanceOptions, on: CacheHooks): Caches {
-  const { client, localClock, correctedClock, timers, namespace, sharedMutexNamespaces } = o;
-  const owners = (): Watches["owners"] => watches.owners;
+export function createCaches(
+  o: SharedOptions,
+  own: InstanceOptions,
+  schedules: ScheduleCache,
+  on: CacheHooks,
+): Caches {
+  const { correctedClock, timers } = o;
+  const owners = (): Watches["owners"] => takeovers.watches.owners;
   const waiters = createWaiters(
-    () => ({ ledgers, records, mutexes, owners: owners(), sharedMutexNamespaces }),
+    () => ({ ledgers, mutexes, now: correctedClock.now() }),
     on.changed,
   );
   const { marks, ledgers } = ledgersOf(o, own, on, owners, (key) => {
     on.changed(key);
-    waiters.ledgerChanged(key);
-    takeovers.ledgerChanged(key);
+    [waiters, relations, takeovers].forEach((part) => part.ledgerChanged(key));
   });
+  const relations = createRelations(
+    o,
+    { owners, ledgers, schedules },
+    { changed: on.changed, slotsChanged: (name) => waiters.mutexChanged(anySlotOf(name)) },
+  );
+  const ownerChanged = (key: Key): void =>
+    [relations, on].forEach((part) => part.ownerChanged(key));
   const jobs = createJobStore({
-    client,
+    client: o.client,
     onChange: (key) => [on, takeovers].forEach((part) => part.jobChanged(key)),
   });
   const members = membersOf(o, own, ledgers, on.changed);
-  const { records, mutexes } = mutexPartsOf(o, own, { ledgers, jobs }, waiters.mutexChanged);
+  const { records, mutexes } = mutexPartsOf(
+    o,
+    own,
+    { ledgers, jobs, relations },
+    waiters.mutexChanged,
+  );
   const mutexSweep = createMutexSweep({ replica: o.replica, timers, records, mutexes, members });
   const { memory } = own;
-  const markSweep = createMarkSweep({
-    timers,
-    memory,
-    marks,
-    ledgers,
-    records,
-    onAhead: on.changed,
-  });
+  const stores = { memory, marks, ledgers, records };
+  const markSweep = createMarkSweep({ timers, ...stores, onAhead: on.changed });
   const orders = createOrders(members, {
     clusterPaused: () => [on, takeovers].forEach((part) => part.clusterPaused()),
     restoreDeclared: on.restoreDeclared,
@@ -85,16 +99,10 @@ export function createCaches(o: SharedOptions, own: InstanceOptions, on: CacheHo
   const clusterPause = (): Suspension | undefined => pauseOf(orders.pause(), correctedClock.now());
   const calendars = calendarsOf(o, owners, on.changed);
   const unresolved = createWatches({
-    client,
-    localClock,
-    timers,
-    random: o.random,
-    namespace,
-    watchNamespaces: o.watchNamespaces,
-    sharedMutexNamespaces,
+    ...watchOptionsOf(o, own),
     ownerChanged(key) {
       takeovers.ownerChanged(key);
-      on.ownerChanged(key);
+      ownerChanged(key);
     },
     jobs,
     ledgers,
@@ -103,30 +111,23 @@ export function createCaches(o: SharedOptions, own: InstanceOptions, on: CacheHo
     calendars,
     podGone: on.changed,
     batchMs: on.batchMs,
-    onHealth: own.onWatchHealth,
-    onRewound: own.onRewound,
   });
   const takeovers: Takeovers = createTakeovers(
     o,
     unresolved,
     { ledgers, jobs, members, calendars, clusterPause },
-    on.ownerChanged,
+    ownerChanged,
   );
   const { watches } = takeovers;
-  return {
-    takeovers,
-    ledgers,
-    jobs,
-    members,
-    mutexes,
-    mutexSweep,
-    marks,
-    markSweep,
-    calendars,
-    watches,
-    clusterPause,
-    declaredAt: orders.declaredAt,
-  };
+  const kept = { ledgers, jobs, members, mutexes, marks, calendars, takeovers, relations };
+  return { ...kept, mutexSweep, markSweep, watches, clusterPause, declaredAt: orders.declaredAt };
+}
+
+function watchOptionsOf(o: SharedOptions, { onWatchHealth: onHealth, onRewound }: InstanceOptions) {
+  const { client, localClock, timers, random, namespace, watchNamespaces, sharedMutexNamespaces } =
+    o;
+  const places = { namespace, watchNamespaces, sharedMutexNamespaces };
+  return { client, localClock, timers, random, ...places, onHealth, onRewound };
 }
 
 /** The ledgers and their marks know each other. */
@@ -161,7 +162,7 @@ function ledgersOf(
 function mutexPartsOf(
   o: SharedOptions,
   own: InstanceOptions,
-  { ledgers, jobs }: Pick<Caches, "ledgers" | "jobs">,
+  { ledgers, jobs, relations }: Pick<Caches, "ledgers" | "jobs" | "relations">,
   onChange: (mutex: string) => void,
 ): { records: MutexStore; mutexes: MutexBook } {
   const records = createMutexStore({
@@ -173,7 +174,9 @@ function mutexPartsOf(
     onRewound: own.onRewound,
   });
   const { locks, lockPrefix } = o;
-  return { records, mutexes: createMutexBook({ locks, lockPrefix, records, ledgers, jobs }) };
+  const version = (): number => records.version() + ledgers.version() + relations.version();
+  const parts = { records, ledgers, jobs, slotsOf: relations.slotsOf, version };
+  return { records, mutexes: createMutexBook({ locks, lockPrefix, ...parts }) };
 }
 
 function membersOf(

@@ -11,6 +11,8 @@ import { createDeletions, isDeletedWith, isNewer } from "./latest.ts";
 export interface RecordStore<T> {
   cached(key: Key): T | undefined;
   all(): Iterable<[Key, T]>;
+  /** Rises whenever `all` changes. */
+  version(): number;
   /** Linearizable. */
   read(key: Key): Promise<T | undefined>;
   /** Learns from the answer to a write. @returns the version that was written, also if a newer one is known by now */
@@ -34,6 +36,7 @@ export function createRecordStore<T extends { uid: string; resourceVersion: stri
 }): RecordStore<T> {
   const known = new Map<Key, T>();
   const deleted = createDeletions();
+  let version = 0;
 
   const keyIn = ({ metadata }: StoredRecord): Key => keyOf(metadata.namespace, metadata.name);
 
@@ -45,24 +48,30 @@ export function createRecordStore<T extends { uid: string; resourceVersion: stri
     const news = o.recordOf(object, key);
     if (deleted.has(uid)) return news;
     known.set(key, news);
+    version++;
     o.onNews?.(key, news);
     return news;
   }
 
+  function drop(key: Key): void {
+    if (known.delete(key)) version++;
+  }
+
   function forget(object: StoredRecord): void {
     const key = keyIn(object);
-    if (known.get(key)?.uid === object.metadata.uid) known.delete(key);
+    if (known.get(key)?.uid === object.metadata.uid) drop(key);
   }
 
   return {
     cached: (key) => known.get(key),
     all: () => known,
+    version: () => version,
     async read(key) {
       const { resourceVersion: before = "" } = known.get(key) ?? {};
       const object = await undefinedIfGone(o.client.get(o.type, splitKey(key)));
       if (object !== undefined && isNewer(before, object.metadata.resourceVersion)) o.onRewound?.();
       if (object !== undefined) return learn(object);
-      known.delete(key);
+      drop(key);
       return undefined;
     },
     async written(answer) {

@@ -1,5 +1,6 @@
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { referenceTrouble } from "../../domain/takeover/reference.ts";
 import {
   parseSpec,
@@ -7,6 +8,7 @@ import {
   type CalendarOf,
   type CalendarResult,
   type ParseScheduleResult,
+  type Schedule,
 } from "../../domain/schedule/index.ts";
 
 export interface ScheduleCache {
@@ -30,8 +32,14 @@ const HASHED = /H|jitter/;
 /** Of so many schedules, the next LockedCronJob with the same one gets what is parsed already. */
 const SHARED = 2_000;
 
-/** Each schedule is parsed once, not on each look. Equal ones are kept once, because each needs some kilobytes. */
-export function createScheduleCache(calendarOf?: CalendarOf): ScheduleCache {
+/**
+ * Each schedule is parsed once, not on each look. Equal ones are kept once, because each needs some kilobytes.
+ * @param timesFor the times of a job that has them from spec.after
+ */
+export function createScheduleCache(
+  calendarOf?: CalendarOf,
+  timesFor?: (key: Key) => Schedule | undefined,
+): ScheduleCache {
   const known = new Map<Key, { spec: object; parsed: Parsed }>();
   const shared = new Map<string, Parsed>();
 
@@ -62,6 +70,8 @@ export function createScheduleCache(calendarOf?: CalendarOf): ScheduleCache {
       const trouble = referenceTrouble(owner);
       if (trouble !== undefined) return trouble;
       const { spec } = owner;
+      const followed = timesFrom(spec) === undefined ? undefined : timesFor?.(key);
+      if (followed !== undefined) return { ok: true, schedule: followed };
       const last = known.get(key);
       const current = last !== undefined && isCurrent(last.parsed) ? last : undefined;
       // The usual case: the object has not changed, and no text is needed.

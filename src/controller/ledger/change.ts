@@ -1,9 +1,10 @@
 /** Changes of a ledger that belong to no single run: schedule edits, suspension, missed runs, deletion. */
-import { DONE_UNTIL_ANNOTATION, type Key } from "../../api/names.ts";
+import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
 import { remember } from "../../domain/ledger/claim.ts";
+import { withCoordinated } from "../../domain/ledger/coordinated.ts";
 import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/index.ts";
 import { missedText } from "../../domain/decide/missed.ts";
 import { apartFromBackfill } from "../../domain/gates/backfill.ts";
@@ -99,6 +100,10 @@ export function withoutMissingCalendars(
   key: Key,
   spec: Parameters<typeof parseSpec>[0],
 ): { parsed: ParseScheduleResult; isKnown: boolean } {
+  const hasOwn =
+    (spec.schedule ?? spec.schedules ?? c.owners.cached(key)?.spec.cronJobRef) !== undefined;
+  const followed = hasOwn ? undefined : c.relations?.timesFor(key);
+  if (followed !== undefined) return { parsed: { ok: true, schedule: followed }, isKnown: true };
   let isKnown = true;
   const parsed = parseSpec(spec, key, (name) => {
     const calendar = c.calendars.of(name);
@@ -141,6 +146,14 @@ export async function noteSuspend(
     recordEvent(c, s, "Warning", EventReason.PausedAfterFailures, message);
   }
   return decideAgain("suspended");
+}
+
+export async function noteCoordinated(c: Context, s: StepInput): Promise<StepResult> {
+  // ORDER: with an old copy this replica would open the ledger to older releases again.
+  const owner = await liveOwner(c, s);
+  if (owner === undefined || owner.metadata.generation !== s.owner?.metadata.generation)
+    return againIn(c, 1_000, STALE);
+  return (await writeLedger(c, s, withCoordinated(s.ledger, owner))).lost ?? decideAgain("noted");
 }
 
 /** A person has asked to go on after failures. They count from now on. */
@@ -199,7 +212,20 @@ export async function recordMiss(
   if (live?.outcome !== undefined && live.uid === behind?.uid) {
     return againIn(c, 1_000, "the Job has ended, and the cache is behind");
   }
+  if (await isUpstreamNewer(c, s, missed.upstream)) return decideAgain("the other job has changed");
   return (await writeMissed(c, s, s.ledger, missed)) ?? decideAgain("missed");
+}
+
+/** By a live read: the ledger of this job in spec.after has changed since the decision. */
+export async function isUpstreamNewer(
+  { ledgers }: Context,
+  { key }: StepInput,
+  name: string | undefined,
+): Promise<boolean> {
+  if (name === undefined) return false;
+  const other = keyOf(splitKey(key).namespace, name);
+  const known = ledgers.cached(other)?.resourceVersion;
+  return (await ledgers.read(other))?.resourceVersion !== known;
 }
 
 /** Writes `ledger` with these runs as missed, and tells of them. @returns what to do instead if the ledger has changed */

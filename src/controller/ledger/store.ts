@@ -22,7 +22,9 @@ interface CachedLedger extends LedgerRecord {
 }
 
 export interface LedgerStore
-  extends Ledgers, Pick<RecordStore<LedgerRecord>, "all" | "observe" | "observeDeleted"> {
+  extends
+    Ledgers,
+    Pick<RecordStore<LedgerRecord>, "all" | "version" | "observe" | "observeDeleted"> {
   last(key: Key): (Version & { uid: string }) | undefined;
   /** The ledgers that have an open run, or a claim ahead of time. */
   inUse(): Iterable<[Key, Ledger]>;

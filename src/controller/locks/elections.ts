@@ -7,6 +7,7 @@
 import { jobName, runIdOf, keyOf, type Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Timers } from "../../base/clock.ts";
+import { activeLimit } from "../../domain/ledger/ledger.ts";
 import { runLockKey } from "../../domain/ledger/lock-terms.ts";
 import { manualJobName } from "../../domain/manual/manual.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
@@ -125,5 +126,5 @@ function separateLock(
   job: string,
 ): string | undefined {
   if (manual !== undefined) return beside === true ? job : undefined;
-  return spec.concurrencyPolicy === "Allow" ? String(tick / 1000) : undefined;
+  return activeLimit(spec) > 1 ? String(tick / 1000) : undefined;
 }

@@ -5,6 +5,9 @@
  * RULE: a mutex is freed only when the holder's ledger, read after the mutex, says that the run is over. If the ledger
  * does not have the run, no running Job and no live pod of it may exist either. Such a run never comes back: each claim has its
  * own lock value, and is in the ledger before it takes its first mutex.
+ *
+ * Two replicas may take two slots of a semaphore for one run. The write that gives the run its first attempt names one of them,
+ * and from then on the run counts as over for the other.
  */
 import { splitKey, type Key } from "../../api/names.ts";
 import {
@@ -16,7 +19,7 @@ import {
   type Holder,
 } from "../../domain/ledger/lock-terms.ts";
 import { isOver as runIsOver, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
-import { waitersIn, type MutexQueues, type MutexState } from "../../domain/ledger/mutex-queue.ts";
+import { semaphoreOf } from "../../domain/ledger/slots.ts";
 import type { MutexBook } from "../context.ts";
 import type {
   Jobs,
@@ -26,8 +29,9 @@ import type {
   MutexRecords,
   MutexRecord,
 } from "../interfaces.ts";
+import { createQueues, type QueueParts } from "./queues.ts";
 
-interface MutexParts {
+interface MutexParts extends QueueParts {
   records: MutexRecords;
   ledgers: Pick<Ledgers, "cached" | "read"> & { inUse(): Iterable<[Key, Ledger]> };
   jobs: Pick<Jobs, "read" | "hasLivePodsNamed">;
@@ -39,14 +43,16 @@ export function createMutexBook(o: MutexParts): MutexBook {
   const { records } = o;
   const lockKey = (mutex: string): string => mutexLockKey(o.lockPrefix, mutex);
 
-  async function isOver(holder: string): Promise<boolean> {
+  const queues = createQueues(o, (holder, mutex) => liveRun(o, holder, mutex));
+
+  async function isOver(holder: string, mutex = ""): Promise<boolean> {
     const parsed = parseHolder(holder);
     // No operator wrote this name, so its meaning is unknown.
     if (parsed === undefined) return false;
     const record = await o.ledgers.read(parsed.key);
     if (record?.contents.state === "newer") return false;
     const run = runIn(record, parsed);
-    if (run !== undefined) return runIsOver(run);
+    if (run !== undefined) return !needs(run, mutex);
     // It is over; or its ledger was deleted or lost while its pods are still running.
     const { namespace } = splitKey(parsed.key);
     const job = await o.jobs.read(namespace, parsed.jobName);
@@ -65,10 +71,11 @@ export function createMutexBook(o: MutexParts): MutexBook {
 
   return {
     records,
-    livesByCache: (holder) => liveRun(o, holder) !== undefined,
+    livesByCache: (holder, mutex = "") => liveRun(o, holder, mutex) !== undefined,
     isOver,
     lockKey,
-    queuesFor: (ledger) => queuesFor(o, ledger),
+    queues,
+    queuesFor: (ledger) => (ledger?.runs.some(({ waiting }) => waiting) ? queues() : undefined),
     async free(record) {
       // The replica that ended the run died before it freed the mutex, so the lock in Redis is left as well.
       // ORDER: first. Afterwards nothing knows its value any more.
@@ -101,19 +108,15 @@ function runIn(record: LedgerRecord | undefined, { lockValue }: Holder): Run | u
   return contents.ledger.runs.find((r) => r.lockValue === lockValue);
 }
 
-function liveRun({ ledgers }: MutexParts, holder = ""): Run | undefined {
-  const parsed = parseHolder(holder);
-  const run = parsed && runIn(ledgers.cached(parsed.key), parsed);
-  return run === undefined || runIsOver(run) ? undefined : run;
+function needs(run: Run, mutex: string): boolean {
+  const { semaphores = [], mutexes = [] } = run.lock ?? {};
+  const isOfSemaphore = semaphores.some(({ name }) => name === semaphoreOf(mutex));
+  const isSpare = isOfSemaphore && run.waiting === undefined && !mutexes.includes(mutex);
+  return !runIsOver(run) && !isSpare;
 }
 
-function queuesFor(parts: MutexParts, ledger: Ledger | undefined): MutexQueues | undefined {
-  if (ledger?.runs.some(({ waiting }) => waiting) !== true) return undefined;
-  const waiters = waitersIn(parts.ledgers.inUse());
-  const states = new Map<string, MutexState>();
-  for (const mutex of new Set(waiters.flatMap(({ mutexes }) => mutexes))) {
-    const { holder, token = 0 } = parts.records.cached(mutex) ?? {};
-    states.set(mutex, { holder, token, run: liveRun(parts, holder) });
-  }
-  return { waiters, states };
+function liveRun({ ledgers }: MutexParts, holder = "", mutex: string): Run | undefined {
+  const parsed = parseHolder(holder);
+  const run = parsed && runIn(ledgers.cached(parsed.key), parsed);
+  return run !== undefined && needs(run, mutex) ? run : undefined;
 }

@@ -35,13 +35,13 @@ export function createMutexSweep(o: {
     // A copy: a mutex that is freed leaves the store during the loop.
     for (const [mutex, record] of Array.from(o.records.all())) {
       const { holder, resourceVersion } = record;
-      if (holder === undefined || o.mutexes.livesByCache(holder)) continue;
+      if (holder === undefined || o.mutexes.livesByCache(holder, mutex)) continue;
       const id = `${mutex} ${resourceVersion}`;
       const rounds = suspects.get(id) ?? 0;
       seen.set(id, rounds + 1);
       if (rounds < rankOf(o.replica, o.members.live(splitKey(mutex).namespace), mutex)) continue;
       try {
-        if (await o.mutexes.isOver(holder)) await o.mutexes.free(record);
+        if (await o.mutexes.isOver(holder, mutex)) await o.mutexes.free(record);
       } catch {
         // The API server is away, or another replica was first: the next round looks again.
         continue;

@@ -7,11 +7,11 @@
  * the ledger says that the run is over, and from then on the run gets no attempt. Any replica may repeat each step, because a
  * mutex names the run, not the replica.
  */
-import { EventReason, Reason } from "../../api/reasons.ts";
+import { EventReason } from "../../api/reasons.ts";
 import { deadlineOf, lastStartOf } from "../../domain/gates/lateness.ts";
 import { findRun, grant, keepWaiting, type Run } from "../../domain/ledger/ledger.ts";
 import { holderOf, type Busy, leaseMsOf, type Waiting } from "../../domain/ledger/lock-terms.ts";
-import { heldBy } from "../../domain/ledger/mutex-queue.ts";
+import { lockText } from "../../domain/ledger/slots.ts";
 import { leap } from "../../domain/restore/mark.ts";
 import {
   againIn,
@@ -23,14 +23,11 @@ import {
   type StepResult,
 } from "../context.ts";
 import { takeFleetMutexes } from "../fleet/index.ts";
-import { entryOf, isRefused, readAgain, writeLedger } from "../ledger/cas.ts";
+import { entryOf, readAgain, writeLedger } from "../ledger/cas.ts";
 import type { MutexRecord } from "../interfaces.ts";
-import { acquire } from "../locks/left-over.ts";
 import { abandon } from "../runs/abandon.ts";
 import { send } from "../runs/launch.ts";
-
-/** Other programs may use the mutex as well, and write what they like. */
-const MAX_HOLDER = 100;
+import { freeInCluster, lockInRedis, unlockInRedis } from "./choose.ts";
 
 export async function lockMutexes(
   c: Context,
@@ -39,22 +36,32 @@ export async function lockMutexes(
 ): Promise<StepResult> {
   const { waiting } = run;
   if (waiting === undefined) return decideAgain("it waits no more");
-  const here = (await busyInCluster(c, s, run)) ?? queue;
-  const others = here === undefined ? await takeFleetMutexes(c, s, run) : undefined;
-  const external =
-    here === undefined ? (others?.busy ?? (await lockInRedis(c, s, run))) : undefined;
-  const busy = external === undefined ? here : { ...external, isExternal: true as const };
-  if (busy !== undefined) return keptWaiting(c, s, run, waiting, busy);
+  const choices = await freeInCluster(c, s, run);
+  if (!Array.isArray(choices)) return keptWaiting(c, s, run, waiting, choices);
+  if (queue !== undefined) return keptWaiting(c, s, run, waiting, queue);
+  const others = await takeFleetMutexes(c, s, run);
+  const mutexes = others.busy ?? (await lockInRedis(c, s, run, choices));
+  if (!Array.isArray(mutexes))
+    return keptWaiting(c, s, run, waiting, { ...mutexes, isExternal: true });
 
-  let token: number;
+  let token: number | undefined;
   try {
-    token = await takeRecords(c, s, run, others?.token ?? 0);
+    token = await takeRecords(c, s, run, mutexes, others.token);
   } catch (error) {
-    return recordLost(c, s, run, error);
+    const failed = await readAgain(error, "a mutex", async () => {
+      for (const mutex of mutexes) await c.mutexes.records.read(mutex);
+    });
+    return recordLost(c, s, run, mutexes, failed);
   }
+  if (token === undefined) return recordLost(c, s, run, mutexes);
   // CRASH WINDOW taken -> granted: the mutexes name the run, and any replica continues it or gives it up.
   await c.onStep("mutexesTaken", s.key);
-  const granted = grant(s.ledger, run.runId, { by: c.process, token, now: c.correctedClock.now() });
+  const granted = grant(s.ledger, run.runId, {
+    by: c.process,
+    token,
+    now: c.correctedClock.now(),
+    mutexes,
+  });
   const { written, lost } = await writeLedger(c, s, granted);
   if (written === undefined) return lost;
   c.observe.mutexWait({ key: s.key, outcome: "taken", ms: c.correctedClock.now() - waiting.since });
@@ -66,78 +73,29 @@ export async function lockMutexes(
   return send(c, written, findRun(granted, run.runId) as Run, 1);
 }
 
-/** Looks before it takes anything, so that a run which waits for one mutex does not block another. */
-async function busyInCluster(c: Context, s: LaunchInput, run: Run): Promise<Busy | undefined> {
-  const own = holderOf(s.key, run.lockValue);
-  const { records } = c.mutexes;
-  for (const mutex of run.lock?.mutexes ?? []) {
-    const cached = records.cached(mutex);
-    const free = cached !== undefined && (cached.holder ?? own) === own;
-    const record = free ? cached : await records.read(mutex);
-    if (record?.holder === undefined || record.holder === own) continue;
-    if (!(await c.mutexes.isOver(record.holder))) return heldBy(mutex, record.holder);
-    // The run is over, but the replica that ended it died before it freed the mutex.
-    try {
-      await c.mutexes.free(record);
-    } catch (error) {
-      // Another replica may be first. Any other error has to be reported.
-      if (!isRefused(error)) throw error;
-    }
-  }
-  return undefined;
-}
-
-/** All or none. In Redis the mutexes also exclude other programs that use them, such as scripts and other clusters. */
-async function lockInRedis(c: Context, s: LaunchInput, run: Run): Promise<Busy | undefined> {
-  const leaseMs = leaseMsOf(run.lock);
-  const mutexes = run.lock?.mutexes ?? [];
-  const attempts = await Promise.all(
-    mutexes.map((mutex) => acquire(c, s.key, c.mutexes.lockKey(mutex), run.lockValue, leaseMs)),
-  );
-  const heldAt = attempts.findIndex(({ outcome }) => outcome === "held");
-  const held = mutexes[heldAt];
-  const unknown = mutexes[attempts.findIndex(({ outcome }) => outcome === "noQuorum")];
-  let busy: Busy | undefined;
-  if (held !== undefined) {
-    const by = attempts[heldAt]?.holder?.split("#")[0]?.slice(0, MAX_HOLDER);
-    const message = `mutex ${held} is held in Redis${by === undefined ? "" : ` by ${by}`}`;
-    busy = { mutex: held, reason: Reason.MutexBusy, message };
-  } else if (unknown !== undefined && s.owner.spec.lock?.onQuorumLoss === "Wait") {
-    const message = `no majority of Redis nodes for mutex ${unknown}, and lock.onQuorumLoss is Wait`;
-    busy = { mutex: unknown, reason: Reason.NoQuorum, message };
-  }
-  if (busy !== undefined) unlockInRedis(c, run);
-  return busy;
-}
-
-function unlockInRedis(c: Context, run: Run, mutexes = run.lock?.mutexes ?? []): void {
-  for (const mutex of mutexes) {
-    void c.locks.release(c.mutexes.lockKey(mutex), run.lockValue, leaseMsOf(run.lock));
-  }
-}
-
 /**
  * Takes each mutex, in the order that all runs obey, and returns the run's token. It is higher than any token of
  * this LockedCronJob and of any of its mutexes, and all of them have it before the run gets it. (The ticket of a Lamport
  * clock; L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978.)
+ * @returns undefined when another run has one of them
  */
 async function takeRecords(
   c: Context,
   { key, ledger }: LaunchInput,
   run: Run,
+  mutexes: readonly string[],
   above: number,
-): Promise<number> {
+): Promise<number | undefined> {
   const holder = holderOf(key, run.lockValue);
   const { records } = c.mutexes;
   const base = Math.max(run.token === ledger.token ? run.token : ledger.token + 1, above + 1);
-  const mutexes = run.lock?.mutexes ?? [];
   const marks = await Promise.all(mutexes.map(c.marks.tokenOf));
   const taken: MutexRecord[] = [];
   for (const [i, mutex] of mutexes.entries()) {
     const record = records.cached(mutex);
     if (record?.holder === holder) taken.push(record);
     // Another run was first, between the look and the taking.
-    else if (record?.holder !== undefined) throw new Error(`mutex ${mutex} was taken`);
+    else if (record?.holder !== undefined) return undefined;
     else {
       // A Mutex that is missing may have been deleted, and one that is behind its mark was restored.
       const mark = marks[i] ?? 0;
@@ -157,17 +115,14 @@ async function takeRecords(
   return token;
 }
 
-async function recordLost(
+function recordLost(
   c: Context,
   { key }: LaunchInput,
   run: Run,
-  error: unknown,
-): Promise<StepResult> {
+  mutexes: readonly string[],
+  failed?: StepResult,
+): StepResult {
   const { records } = c.mutexes;
-  const mutexes = run.lock?.mutexes ?? [];
-  const failed = await readAgain(error, "a mutex", async () => {
-    for (const mutex of mutexes) await records.read(mutex);
-  });
   // Another replica may have taken them for this same run, and needs them.
   const own = holderOf(key, run.lockValue);
   const others = mutexes.filter((mutex) => records.cached(mutex)?.holder !== own);
@@ -214,5 +169,5 @@ async function keptWaiting(
     recordEvent(c, s, "Normal", EventReason.MutexBusy, message);
   }
   const pauseMs = Math.max(1, Math.min(waiting.retryMs, waiting.until - now));
-  return againIn(c, pauseMs, `waits for mutex ${mutex}`);
+  return againIn(c, pauseMs, `waits for ${lockText(mutex)}`);
 }

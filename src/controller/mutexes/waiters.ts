@@ -1,44 +1,51 @@
-/** Wakes the runs that wait for a mutex. While a live run holds it, they do not look by themselves. */
+/** Wakes the runs that wait for a mutex or a slot. They do not look by themselves, and only those at the front of a queue are woken. */
 import type { Key } from "../../api/names.ts";
-import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import { activeRuns } from "../../domain/ledger/ledger.ts";
+import { queuesOf } from "../../domain/ledger/lock-terms.ts";
+import { frontOf } from "../../domain/ledger/mutex-queue.ts";
+import { queueOf } from "../../domain/ledger/slots.ts";
 import type { MutexBook } from "../context.ts";
-import type { Owners } from "../interfaces.ts";
-import type { LedgerStore } from "../ledger/store.ts";
-import type { MutexStore } from "./store.ts";
+import type { Ledgers } from "../interfaces.ts";
 
 export interface Waiters {
   mutexChanged(mutex: string): void;
-  /** A run may have ended, and its replica may die before it frees the mutex. */
+  /** A waiter may have given up. Or a run has ended, and its replica may die before it frees the mutex. */
   ledgerChanged(key: Key): void;
 }
 
 interface WaiterParts {
-  ledgers: Pick<LedgerStore, "inUse">;
-  records: Pick<MutexStore, "all" | "cached">;
-  mutexes: Pick<MutexBook, "livesByCache">;
-  owners: Pick<Owners, "cached">;
-  sharedMutexNamespaces: readonly string[];
+  ledgers: Pick<Ledgers, "cached">;
+  mutexes: Pick<MutexBook, "queues">;
+  now: number;
 }
 
 export function createWaiters(known: () => WaiterParts, wake: (key: Key) => void): Waiters {
-  function mutexChanged(mutex: string): void {
-    for (const [key, { runs }] of known().ledgers.inUse()) {
-      if (runs.some((run) => run.waiting && run.lock?.mutexes?.includes(mutex))) wake(key);
-    }
+  /** The runs of each ledger that hold or want something, and the queues of that. */
+  const parties = new Map<Key, { runs: string; queues: string[] }>();
+
+  function changed(names: readonly string[]): void {
+    const { mutexes, now } = known();
+    const queues = mutexes.queues();
+    const front = (of: Iterable<string>) =>
+      [...new Set(of)].flatMap((name) => frontOf(name, queues, now));
+    // A waiter may now be idle, and then the runs behind it in its other queues may pass it.
+    const all = front([...names, ...front(names).flatMap((waiter) => waiter.mutexes)]);
+    new Set(all.map(({ key }) => key)).forEach((key) => wake(key));
   }
 
   return {
-    mutexChanged,
+    mutexChanged: (mutex) => changed([queueOf(mutex)]),
     ledgerChanged(key) {
-      const { owners, records, mutexes, sharedMutexNamespaces } = known();
-      const owner = owners.cached(key);
-      const own = owner && mutexesOf(owner, sharedMutexNamespaces);
-      const names =
-        own === undefined ? Array.from(records.all(), ([name]) => name) : own.ok ? own.mutexes : [];
-      for (const mutex of names) {
-        const { holder = "" } = records.cached(mutex) ?? {};
-        if (holder.startsWith(`${key}/`) && !mutexes.livesByCache(holder)) mutexChanged(mutex);
-      }
+      const { contents } = known().ledgers.cached(key) ?? {};
+      const active = contents?.state === "present" ? activeRuns(contents.ledger) : [];
+      const locking = active.filter(({ lock }) => queuesOf(lock).length > 0);
+      const runs = locking.map(({ lockValue, waiting }) => `${lockValue} ${waiting?.since}`).join();
+      const before = parties.get(key) ?? { runs: "", queues: [] };
+      if (runs === before.runs) return;
+      const queues = locking.flatMap(({ lock }) => queuesOf(lock));
+      if (runs === "") parties.delete(key);
+      else parties.set(key, { runs, queues });
+      changed([...before.queues, ...queues]);
     },
   };
 }

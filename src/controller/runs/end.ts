@@ -2,6 +2,8 @@
 import { CRON_JOB_CONTROLLER } from "../../api/cron-job.ts";
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
+import { isAlive } from "../../domain/decide/index.ts";
+import { afterFailure } from "../../domain/gates/retries.ts";
 import { finishedText, reasonOfPlaceholder, type JobView } from "../../domain/job/job.ts";
 import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger/end.ts";
 import { stopRun, type Run } from "../../domain/ledger/ledger.ts";
@@ -56,8 +58,9 @@ export async function runEnded(
   const started = run.jobUID !== undefined;
   const keptUntil = started ? keptUntilOf(c, run) : undefined;
   const what = started ? "Finished" : (ended.again ?? ended.later) === true ? "Waiting" : "Missed";
-  const entry = entryOf(c, run.tick, what, ended);
-  const next = endRun(s.ledger, run.runId, { ...rest, entry, ...present({ keptUntil }) });
+  const { retry, note } = whatFollows(s, run, ended);
+  const entry = entryOf(c, run.tick, what, { reason, message: message + note });
+  const next = endRun(s.ledger, run.runId, { ...rest, entry, retry, ...present({ keptUntil }) });
   const { lost } = await writeLedger(c, s, next);
   if (lost !== undefined) return lost;
   const { past } = ended;
@@ -74,9 +77,20 @@ export async function runEnded(
     recordEvent(c, s, "Warning", EventReason.MissSchedule, message);
   }
   if (past?.outcome === "Failed") {
-    recordEvent(c, s, "Warning", EventReason.RunFailed, failureText(run, past));
+    recordEvent(c, s, "Warning", EventReason.RunFailed, failureText(run, past) + note);
   }
   return undefined;
+}
+
+/** The pod of a Job that was ended for a time limit may have done the whole work. */
+function whatFollows(
+  { owner, ledger, calendar: schedule }: StepInput,
+  run: Run,
+  { failure, past }: Ended,
+): ReturnType<typeof afterFailure> {
+  return failure === undefined || past?.exitCode === 0 || !isAlive(owner)
+    ? { note: "" }
+    : afterFailure({ owner, ledger, schedule }, run, failure);
 }
 
 function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun): string {

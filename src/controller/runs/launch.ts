@@ -105,6 +105,7 @@ export async function launch(
       count: due.superseded.count,
     },
     manual: due.manual,
+    hasRetry: s.owner.spec.retry !== undefined,
     locks: locksOf(s.owner, mutexes.mutexes, {
       lastStart: lastStartOf({ owner: s.owner, schedule: { ok: true, schedule: s.schedule } }, due),
       now: c.correctedClock.now(),
@@ -254,8 +255,7 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
   c.observe.launched({
     key: s.key,
     tick: run.tick,
-    // A past run that runs again is late on purpose.
-    latencyMs: run.manual?.kind === "backfill" ? undefined : c.correctedClock.now() - dueAt,
+    latencyMs: isLateOnPurpose(owner, run) ? undefined : c.correctedClock.now() - dueAt,
     rank: s.rank,
     runId: run.runId,
     token: run.token,
@@ -266,6 +266,10 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
   await afterPost?.();
   return { next: "followUp", outcome: "created" };
 }
+
+/** A past time that runs again, or one that has waited for other jobs. */
+const isLateOnPurpose = ({ spec }: LaunchInput["owner"], { manual }: Run): boolean =>
+  manual === undefined ? spec.after !== undefined : manual.kind !== "trigger";
 
 /** An attempt that was claimed in an earlier step, and not sent yet. */
 export async function sendClaimed(

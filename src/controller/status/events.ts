@@ -9,6 +9,7 @@ const DOUBTS = [
   EventReason.CalendarRunsOut,
   EventReason.CalendarDoubtful,
   EventReason.ScheduleDoubtful,
+  EventReason.SlotsDiffer,
   EventReason.NoRecentSuccess,
   EventReason.SuccessDeadlineMissed,
 ];
@@ -28,7 +29,12 @@ export function warnOfDoubts(
 }
 
 /** People want a scheduled run to wait for these, and a CronJob has no event for them either. */
-const WANTED: readonly string[] = [Reason.Suspended, Reason.ClusterPaused, Reason.Replaced];
+const WANTED: readonly string[] = [
+  Reason.Suspended,
+  Reason.ClusterPaused,
+  Reason.Replaced,
+  Reason.UpstreamPending,
+];
 
 /** Once for each request and reason. Some waits of scheduled and claimed runs have an event of their own. */
 export function tellOfWaits(

@@ -59,6 +59,7 @@ export function createStatusReports(
     clusterPause: context.clusterPause,
     hasPods: context.hasPods,
     fleet: context.fleet,
+    relations: context.relations,
     events: context.events,
     onStep: context.onStep,
     schedules: more.schedules,

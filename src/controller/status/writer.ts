@@ -58,6 +58,7 @@ export interface StatusWriterOptions {
   correctedClock: CorrectedClock;
   clusterPause: Context["clusterPause"];
   fleet?: Context["fleet"];
+  relations?: Context["relations"];
   replica: string;
   sharedMutexNamespaces: readonly string[];
   schedules: ScheduleCache;
@@ -207,6 +208,8 @@ function factsOf(
     lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? o.lockBackend(),
     hasPods: o.hasPods(key),
     setback: o.setbacks.of(key),
+    upstream: o.relations?.upstreamOf(key),
+    disagreement: o.relations?.disagreementOf(key),
     mutexQueues: o.mutexes.queuesFor(known.ledger),
     electionWait: (rank > 0 ? electionInStatus(owner) : undefined) ?? o.setbacks.electionWait(key),
     twin: o.takeovers?.twinOf(key),

@@ -11,6 +11,7 @@ import { specWith, type Reference, type Resolved } from "../../domain/takeover/r
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import { undefinedIfGone } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
+import { createUsers } from "../caches/users.ts";
 import type { Watches } from "../caches/watches.ts";
 import { keptOfCronJob, withTemplateOf } from "../caches/kept.ts";
 import type { Jobs } from "../interfaces.ts";
@@ -63,7 +64,7 @@ export function createReferences(
   runs: Pick<Jobs, "cached">,
   on: Hooks,
 ): References {
-  const users = createUsers(raw);
+  const users = createNamers(raw);
   const errors = new Map<Key, string>();
   const changed = (key: Key): void => {
     users.of(key).forEach(on.ownerChanged);
@@ -184,26 +185,18 @@ function createAreas(o: ReferenceOptions, changed: (key: Key) => void, named: ()
 }
 
 /** Which LockedCronJobs name a CronJob, or have its name. */
-function createUsers(raw: Watches["owners"]) {
-  const targets = new Map<Key, Key>();
-  const naming = new Map<Key, Set<Key>>();
+function createNamers(raw: Watches["owners"]) {
+  const naming = createUsers<true>();
   return {
-    cronJobs: (): Iterable<Key> => naming.keys(),
+    cronJobs: naming.names,
     of: (key: Key): Key[] => [
-      ...new Set([...(naming.get(key) ?? []), ...(raw.cached(key) ? [key] : [])]),
+      ...new Set([...naming.of(key).keys(), ...(raw.cached(key) ? [key] : [])]),
     ],
     /** @returns the CronJob that it named before */
-    move(owner: Key, target: Key | undefined): Key | undefined {
-      const before = targets.get(owner);
-      if (before === target) return undefined;
-      if (before !== undefined) naming.get(before)?.delete(owner);
-      if (before !== undefined && naming.get(before)?.size === 0) naming.delete(before);
-      targets.delete(owner);
-      if (target === undefined) return before;
-      targets.set(owner, target);
-      naming.set(target, (naming.get(target) ?? new Set<Key>()).add(owner));
-      return before;
-    },
+    move: (owner: Key, target: Key | undefined): Key | undefined =>
+      naming
+        .set(owner, new Map(target === undefined ? [] : [[target, true]]))
+        .find((name) => name !== target),
   };
 }
 

@@ -62,7 +62,9 @@ const DROP_TURN = stepOf(
 /** @param alone what this cluster would do if it was alone */
 export function inTurn(known: PolicyInput, alone: (known: PolicyInput) => Decision): Decision {
   const { s, owner, ledger } = known;
-  const { fleet, concurrencyPolicy } = owner.spec;
+  const { fleet, maxActiveRuns } = owner.spec;
+  // Only the cluster that has the turn can count the active runs.
+  const concurrencyPolicy = maxActiveRuns === undefined ? owner.spec.concurrencyPolicy : undefined;
   if (fleet === undefined && ledger.turn === undefined) return alone(known);
   const sight = s.fleet;
   if (sight === undefined) {

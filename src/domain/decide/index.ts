@@ -14,7 +14,9 @@ import { decideInherit, decideRestore } from "./restore.ts";
 import { afterTimeLimit } from "./rescue.ts";
 import { decideRun } from "./runs.ts";
 import { decideStrays } from "./strays.ts";
+import { coordinatedOf, isPruned } from "../ledger/coordinated.ts";
 import { isFromVelero } from "../ledger/first.ts";
+import type { Ledger } from "../ledger/ledger.ts";
 import { specText } from "../schedule/index.ts";
 import {
   isGone,
@@ -99,7 +101,7 @@ function decideNow(s: DecisionInput): Decision {
     const { reason, message } = trouble;
     return giveUpTurn(s, ledger) ?? warning(s, reason, EventReason.LedgerBlocked, message);
   }
-  const inherited = decideInherit(s, ledger);
+  const inherited = decideCoordinated(owner, ledger) ?? decideInherit(s, ledger);
   if (inherited !== undefined) return inherited;
   if (!schedule.ok) {
     const { reason, message } = schedule;
@@ -108,6 +110,13 @@ function decideNow(s: DecisionInput): Decision {
   }
   const known = { s, owner, ledger, schedule: schedule.schedule };
   return inTurn(known, decideTick);
+}
+
+/** No rank waits for another, because a replica of an older release may rank first. */
+function decideCoordinated(owner: LockedCronJob, ledger: Ledger): Decision | undefined {
+  if (coordinatedOf(owner) === ledger.coordinated || isPruned(owner, ledger)) return undefined;
+  const message = "the ledger has to show whether replicas of an older release may start runs";
+  return { do: "noteCoordinated", reason: Reason.LedgerVersion, message };
 }
 
 /** What is wrong with a ledger that only a person can fix, and what to do. */

@@ -1,7 +1,8 @@
 import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Run } from "../ledger/ledger.ts";
-import type { Waiting } from "../ledger/lock-terms.ts";
+import { queuesOf, type Waiting } from "../ledger/lock-terms.ts";
+import { lockText } from "../ledger/slots.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
 import { isClockWrong } from "./clock.ts";
 import { handOver, leavesLater, mayPutBack, overruled, runsElsewhere } from "./hand-over.ts";
@@ -19,8 +20,6 @@ import {
 
 /** An older waiter that could take its mutexes, and has not for so long, holds up no other run, ms. */
 const IDLE_MS = 15_000;
-/** Between two looks at the queue of a mutex that is free, ms. */
-const QUEUE_MS = 1_000;
 
 /** How a run ends that gets no Job any more; undefined when it may get one. */
 export function endWithoutJob(s: DecisionInput, run: Run): Decision | undefined {
@@ -86,13 +85,14 @@ export function decideWaiting(
   if (answer.is === "wait" && answer.isRetried !== true) return lookSoon(s);
   const { namespace = "", name = "" } = s.owner?.metadata ?? {};
   const busy = blockerOf(keyOf(namespace, name), run, s.mutexQueues, s.now);
-  const isPassing = busy?.idle !== undefined && s.askedForMs(`queue ${busy.idle}`) >= IDLE_MS;
+  const idleMs = busy?.idle === undefined ? -Infinity : s.askedForMs(`queue ${busy.idle}`);
+  const isPassing = isTime(s, s.now + IDLE_MS - idleMs);
   const queue = isPassing ? undefined : busy?.queue;
   // The ledger has the wait, and the caches show when it is over. So there is nothing to ask now.
   const isBlocked = busy !== undefined && (busy.isHeld || queue?.mutex === busy.mutex);
   const isKnown = isBlocked && answer.is !== "skip" && busy.mutex === on?.mutex && s.now <= until;
-  // No watch of the mutex reports that an older waiter has given up.
-  if (isKnown && !busy.isHeld) s.wait(s.now + QUEUE_MS);
+  // The time of an older waiter may end without a write.
+  if (isKnown) s.wait(busy.shortensAt);
   if (!isTime(s, Math.max(s.oursAt(run), isKnown ? until + 1 : 0))) return undefined;
   if (s.schedule?.ok !== true) {
     // No Job can be built. The run still gives up in time, so that others get its mutexes.
@@ -106,7 +106,7 @@ export function decideWaiting(
   if (answer.is === "skip" && !isMutexLate) return abandon(run, answer.reason, answer.message);
   const [reason, message] =
     busy === undefined
-      ? [Reason.Due, `Job ${run.jobName} needs ${run.lock?.mutexes?.join(", ")}`]
-      : [Reason.MutexBusy, `Job ${run.jobName} finds mutex ${busy.mutex} busy`];
+      ? [Reason.Due, `Job ${run.jobName} needs ${queuesOf(run.lock).join(", ")}`]
+      : [Reason.MutexBusy, `Job ${run.jobName} finds ${lockText(busy.mutex)} busy`];
   return { do: "lockMutexes", run, ...(queue && { queue }), reason, message };
 }

@@ -1,15 +1,16 @@
 /** Turns the answers of the gates into the next step: start a run, skip it, or make room for it. */
 import { EventReason, Reason } from "../../api/reasons.ts";
+import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { ONLY_LATEST } from "../gates/backfill.ts";
-import { backfilledRun, scheduledRun, triggeredRun } from "../gates/candidates.ts";
+import { backfilledRun, retriedRuns, scheduledRun, triggeredRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
 import { whileStopped } from "../gates/pauses.ts";
 import { runText } from "../gates/texts.ts";
 import type { Answer, Candidate, Due, Gate } from "../gates/types.ts";
 import { isSkipped, runOfLine } from "../history/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { manualJobName, manualKindOf } from "../manual/manual.ts";
+import { manualKindOf } from "../manual/manual.ts";
 import { withRequested } from "../manual/requested.ts";
 import { missedRuns, missedText } from "./missed.ts";
 import { decideRequests } from "./requests.ts";
@@ -32,13 +33,18 @@ export function decideNextRun(known: PolicyInput): Decision {
   const manual = [triggeredRun(known, s.now, known.trigger), backfilledRun(known)];
   // ORDER: all of them, so that the head start of other replicas passes while another run goes first.
   const [trigger, backfill] = manual.map((run) => run && decideCandidate(known, run));
+  const retry = retriedRuns(known)
+    .map((run) => decideCandidate(known, run))
+    .find((step) => step.do !== "nothing");
   const stopped = whileStopped({ ...known, now: s.now });
   const idle = stopped.is === "wait" ? nothing(stopped.reason, stopped.message) : standsBack;
-  const due = idle === undefined ? scheduledRun(known, s.now) : undefined;
+  const due =
+    idle === undefined ? scheduledRun({ ...known, upstream: s.upstream }, s.now) : undefined;
   const scheduled = idle ?? byCalendar(known, due);
   const requests = decideRequests(known);
   const isTriggerFirst = trigger !== undefined && isScheduleBehind(known, due?.due);
-  const inOrder = [requests, isTriggerFirst ? trigger : undefined, scheduled];
+  // A try is older than the times that are due, and there are only so many.
+  const inOrder = [requests, retry, isTriggerFirst ? trigger : undefined, scheduled];
   // While another replica starts the scheduled run, this one must not start a manual one in its place.
   if (scheduled.reason !== Reason.StandBy) inOrder.push(trigger, backfill);
   const next = inOrder.find((one) => one !== undefined && one.do !== "nothing");
@@ -78,10 +84,13 @@ export function decideCandidate(
   gates?: readonly Gate[],
 ): Decision {
   const { s } = known;
-  const { due, request } = run;
+  const { due, request, retry } = run;
   const answer = checkGates(run, gateInput(known), gates);
   if (answer.is !== "skip" && (answer.until ?? 0) > s.now) s.wait(answer.until ?? Infinity);
   const step = stepFor(known, run, answer);
+  if (retry !== undefined) {
+    return step.do === "launch" ? (standBy(s, retry.at, `decides ${runText(run)}`) ?? step) : step;
+  }
   // Of a request, only this replica knows when it was first seen. Only progress restarts that time, and no further request.
   const { triggers, backfill } = known.ledger;
   const asked = `${request?.kind} after ${JSON.stringify(run.source === "Trigger" ? triggers?.at(-1) : backfill)}`;
@@ -98,9 +107,8 @@ function stepFor(known: PolicyInput, run: Candidate, answer: Answer): Decision {
   const { reason, message } = answer;
   if (answer.is === "skip") {
     if (run.due !== undefined) return miss(run, run.due, answer);
-    const request = run.request ?? { id: "", kind: "trigger" };
-    const job = manualJobName(known.owner.metadata.name, request, run.tick);
-    return { do: "dropRequest", request, jobName: job, tick: run.tick, count: 1, reason, message };
+    const { request = { id: "", kind: "trigger" }, tick } = run;
+    return { do: "skipRun", request, tick, upstream: answer.upstream, reason, message };
   }
   const { job, run: replaced } = answer.replaces ?? {};
   if (job !== undefined) {
@@ -134,10 +142,17 @@ function alreadyActive({ policy, due }: Candidate): NonNullable<Decision["event"
 }
 
 function miss(run: Candidate, due: Due, answer: Extract<Answer, { is: "skip" }>): Decision {
-  const { reason, tick = due.latest, behind } = answer;
+  const { reason, tick = due.latest, behind, upstream } = answer;
   const { count, text } = missedRuns(due.schedule, due.from, tick);
   const message = missedText(text, reason, answer.message);
-  const missed = { do: "miss", tick, count, reason, message, ...(behind && { behind }) } as const;
+  const missed = {
+    do: "miss",
+    tick,
+    count,
+    reason,
+    message,
+    ...present({ behind, upstream }),
+  } as const;
   if (!isSkipped(reason)) return missed;
   // People want these times to be skipped, so the event is no warning.
   const isActive = reason === Reason.JobAlreadyActive;
@@ -145,22 +160,24 @@ function miss(run: Candidate, due: Due, answer: Extract<Answer, { is: "skip" }>)
   return { ...missed, event: isActive ? event : { ...event, reason: EventReason.MissSchedule } };
 }
 
+const REASONS = { trigger: Reason.Triggered, backfill: Reason.Backfill, retry: Reason.Retry };
+
 function launch({ s, owner }: PolicyInput, run: Candidate): Decision {
-  const { tick, request, due, policy } = run;
+  const { tick, request, due, limit } = run;
   if (due === undefined) {
     const manual = request && withRequested(owner, request);
-    const reason = run.source === "Trigger" ? Reason.Triggered : Reason.Backfill;
+    const reason = REASONS[request?.kind ?? "trigger"];
     const message = `${runText(run)} starts`;
     return {
       do: "launch",
       tick,
       ...(manual && { manual }),
-      beside: policy === "Allow",
+      beside: limit > 1,
       reason,
       message,
     };
   }
-  const isLate = s.now - due.schedule.dueAt(tick) > LATE_MS;
+  const isLate = s.upstream === undefined && s.now - due.schedule.dueAt(tick) > LATE_MS;
   const before = due.schedule.lastFire(due.from, tick - 1);
   return {
     do: "launch",

@@ -8,7 +8,7 @@ import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { holdOf, SETTLE_MS } from "../takeover/hold.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
-import { jobInTheWay, referenceOf } from "../takeover/reference.ts";
+import { jobsInTheWay, referenceOf } from "../takeover/reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { missedRuns } from "./missed.ts";
@@ -100,7 +100,7 @@ function decideRecord({ s, owner, ledger }: PolicyInput): Decision | undefined {
 /** In a fleet, another cluster may have run the times that the CronJob left out before it was taken over. */
 function hasStoodBy({ owner, ledger, schedule }: PolicyInput, last: number): boolean {
   if (owner.spec.fleet === undefined || last > ticksFrom(ledger)) return false;
-  if (jobInTheWay(owner) !== undefined) return false;
+  if (jobsInTheWay(owner).length > 0) return false;
   const open = schedule.next(last) ?? Infinity;
   return open < parseTime(owner.metadata.creationTimestamp) - SETTLE_MS;
 }

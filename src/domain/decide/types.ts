@@ -1,5 +1,6 @@
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import type { Upstreams } from "../after/upstream.ts";
 import type { Sight } from "../fleet/sight.ts";
 import { claimedRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
@@ -92,6 +93,8 @@ export interface Snapshot {
   mutexes?: Mutexes | undefined;
   /** Only while a run of it waits for mutexes. */
   mutexQueues?: MutexQueues | undefined;
+  /** Only with spec.after. */
+  upstream?: Upstreams | undefined;
   /** Only if this cluster is in a fleet. */
   fleet?: Sight | undefined;
 }
@@ -124,6 +127,10 @@ export type Action =
   /** `count` runs of the request, up to `tick`, never start. `jobName`: the name that the next one would have had. */
   | { do: "dropRequest"; request: Manual; jobName: string; tick: number; count: number }
   | { do: "rebase"; schedule: string }
+  /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
+  | { do: "noteCoordinated" }
+  /** The next run of the backfill, or this try, never starts. Later ones may. `upstream`: as in `miss`. */
+  | { do: "skipRun"; request: Manual; tick: number; upstream?: string | undefined }
   /** The times up to `tick` were those of the CronJob controller. */
   | { do: "follow"; tick: number }
   /** The history gets the result of a run that the CronJob controller has started. */
@@ -148,8 +155,8 @@ export type Action =
   /** A claim ahead of time becomes this run. */
   | { do: "adopt"; run: Run }
   | { do: FleetStep }
-  /** `behind`: the Job that the times are skipped for, which runs by the cache. */
-  | { do: "miss"; tick: number; count: number; behind?: JobView }
+  /** `behind`: the Job that the times are skipped for, which runs by the cache. `upstream`: the same of a job in spec.after. */
+  | { do: "miss"; tick: number; count: number; behind?: JobView; upstream?: string }
   | { do: "send"; run: Run; n: number }
   /** `probes`: only if a dry run shows that the API server takes the Job now. */
   | { do: "takeOver"; run: Run; probes?: true }
@@ -223,12 +230,23 @@ export interface PolicyInput {
 }
 
 export function gateInput({ s, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
-  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues } = s;
+  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues, upstream } = s;
   const skips = owner.spec.concurrencyPolicy === "Skip";
   const lingering = skips
     ? new Set(ledger.runs.filter((run) => hasPodLeft(s, run)).map(({ runId }) => runId))
     : undefined;
-  return { now, owner, schedule, ledger, jobs, clusterPause, mutexes, mutexQueues, lingering };
+  return {
+    now,
+    owner,
+    schedule,
+    ledger,
+    jobs,
+    clusterPause,
+    mutexes,
+    mutexQueues,
+    upstream,
+    lingering,
+  };
 }
 
 /** Each rank records the end of a Job in this time after the one before, unless its pods still run, ms. */

@@ -1,8 +1,9 @@
-/** concurrencyPolicy: what a run does about the runs of its LockedCronJob that are active. */
+/** concurrencyPolicy and maxActiveRuns: what a run does about the runs of its LockedCronJob that are active. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { activeRuns as activeIn, MAX_RUNS, type Run } from "../ledger/ledger.ts";
-import { jobInTheWay } from "../takeover/reference.ts";
+import type { JobView } from "../job/job.ts";
+import { jobsInTheWay } from "../takeover/reference.ts";
 import { holdsBack } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
 
@@ -16,27 +17,38 @@ const onJob = (name: string, reason: Reason, state: string): Wait => ({
 export function activeRuns(run: Candidate, input: GateInput): Answer {
   if (run.claim !== undefined) return OPEN;
   const active = activeIn(input.ledger);
-  if (run.policy === "Allow") return beside(run, active, input);
+  const [oldest] = active;
+  if (oldest === undefined || active.length < run.limit) return beside(run, active, input);
+  if (run.policy === "Allow" && active.length >= MAX_RUNS) return tooMany(active, input);
+  const waitBehind = (blocker: Run): Wait => withLimit(waitFor(blocker, input), run);
+  const waits: Answer = { is: "wait", ...waitBehind(oldest) };
+  if (run.policy === "Replace") return replace(active, run.limit, input) ?? waits;
   // A manual run costs no scheduled time, so Skip waits for it.
-  const scheduled = active.find(({ manual }) => manual === undefined);
-  const blocker = (run.policy === "Skip" ? scheduled : undefined) ?? active[0];
-  if (blocker === undefined) return behindCronJob(run, input);
-  const wait = waitFor(blocker, input);
-  if (run.policy === "Replace") return replace(active, input) ?? { is: "wait", ...wait };
-  // A run whose Job is being created may still be given up. One that is over may lack only its record.
-  const isSure =
-    (wait.reason !== Reason.LaunchInProgress || blocker.waiting !== undefined) &&
-    input.now < (wait.until ?? Infinity);
-  if (run.policy !== "Skip" || blocker !== scheduled || !isSure) return { is: "wait", ...wait };
+  const scheduled = active.filter(({ manual }) => manual === undefined).slice(0, run.limit);
+  const [blocker] = scheduled;
+  if (run.policy !== "Skip" || blocker === undefined || scheduled.length < run.limit) return waits;
+  const unsure = scheduled.find((one) => !isSure(one, input));
+  if (unsure !== undefined) return { is: "wait", ...waitBehind(unsure) };
   const behind = blocker.ended
     ? undefined
     : input.jobs.find(({ name, outcome }) => name === blocker.jobName && !outcome);
-  return { is: "skip", reason: Reason.JobAlreadyActive, message: wait.message, behind };
+  const { message } = waitBehind(blocker);
+  return { is: "skip", reason: Reason.JobAlreadyActive, message, behind };
 }
 
+/** A run whose Job is being created may still be given up. One that is over may lack only its record. */
+function isSure(run: Run, input: GateInput): boolean {
+  const { reason, until = Infinity } = waitFor(run, input);
+  return (reason !== Reason.LaunchInProgress || run.waiting !== undefined) && input.now < until;
+}
+
+const withLimit = (wait: Wait, { limit }: Candidate): Wait =>
+  limit === 1 ? wait : { ...wait, message: `maxActiveRuns is ${limit}, and ${wait.message}` };
+
 /** Why the first active run is in the way of this one; undefined when none is. */
-export function activeText({ policy }: Candidate, input: GateInput): string | undefined {
-  const [first] = policy === "Allow" ? [] : activeIn(input.ledger);
+export function activeText({ limit }: Candidate, input: GateInput): string | undefined {
+  const active = activeIn(input.ledger);
+  const [first] = active.length < limit ? [] : active;
   return first && waitFor(first, input).message;
 }
 
@@ -73,32 +85,43 @@ export function waitFor(run: Run, { jobs, lingering }: GateInput): Wait {
     : onJob(jobName, Reason.LaunchInProgress, `${end}, and its end is being recorded`);
 }
 
-/** The active runs are stopped one by one. The new run starts when their pods are gone. */
-function replace(active: readonly Run[], { jobs }: GateInput): Answer | undefined {
-  for (const run of active) {
-    const job = jobs.find(({ uid }) => uid === run.jobUID);
-    if (run.stop !== undefined || run.ended === true || job === undefined || job.outcome) continue;
+/** The oldest runs are stopped one by one, until there will be room. The new run starts when their pods are gone. */
+function replace(active: readonly Run[], limit: number, { jobs }: GateInput): Answer | undefined {
+  const jobOf = (run: Run): JobView | undefined => jobs.find(({ uid }) => uid === run.jobUID);
+  const staying = active.filter(
+    (run) => (run.stop ?? run.ended ?? jobOf(run)?.outcome) === undefined,
+  );
+  for (const run of staying.length < limit ? [] : staying) {
+    const job = jobOf(run);
+    if (job === undefined) continue;
     const wait = onJob(job.name, Reason.Replaced, "is being stopped");
     return { is: "wait", ...wait, replaces: { job, run } };
   }
   return undefined;
 }
 
-function beside({ source }: Candidate, active: readonly Run[], input: GateInput): Answer {
-  const refused = source === "Schedule" ? active.find((run) => holdsBack(input, run)) : undefined;
+/** The limit leaves room for the run. */
+function beside(run: Candidate, active: readonly Run[], input: GateInput): Answer {
+  const refused =
+    run.source === "Schedule" ? active.find((one) => holdsBack(input, one)) : undefined;
   if (refused !== undefined) {
     const state = "of an earlier run is refused by Kubernetes";
     return { is: "wait", ...onJob(refused.jobName, Reason.LaunchInProgress, state) };
   }
-  if (active.length < MAX_RUNS) return OPEN;
+  return active.length + jobsInTheWay(input.owner).length < run.limit
+    ? OPEN
+    : behindCronJob(run, input);
+}
+
+function tooMany(active: readonly Run[], { owner }: GateInput): Answer {
   const message = `${active.length} Jobs are active, and one LockedCronJob may not have more`;
-  const on = { kind: "LockedCronJob", name: input.owner.metadata.name } as const;
+  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
   return { is: "wait", reason: Reason.TooManyRuns, message, on, endsWhen: "JobEnds" };
 }
 
 /** A Job that the CronJob owns is active like a run. */
 function behindCronJob({ policy }: Candidate, { owner }: GateInput): Answer {
-  const job = jobInTheWay(owner);
+  const [job] = jobsInTheWay(owner);
   if (job === undefined) return OPEN;
   const wait = onJob(job.name, Reason.JobAlreadyActive, "of the CronJob is still active");
   if (policy === "Skip")

@@ -2,7 +2,10 @@
 import type { RunSource } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import type { Ledger, Run } from "../ledger/ledger.ts";
+import { newestReady, type Upstreams } from "../after/upstream.ts";
+import { activeLimit, MAX_RUNS, type Ledger, type Run } from "../ledger/ledger.ts";
+import { requestOf } from "../ledger/retries.ts";
+import type { Manual } from "../manual/manual.ts";
 import { nextBackfill, nextTrigger } from "../ledger/requests-done.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
@@ -12,18 +15,22 @@ interface Sources {
   owner: LockedCronJob;
   ledger: Ledger;
   schedule: Schedule;
+  upstream?: Upstreams | undefined;
 }
 
 export function scheduledRun(
-  { owner, ledger, ...own }: Sources,
+  { owner, ledger, upstream, ...own }: Sources,
   now: number,
 ): Candidate | undefined {
   const { from, schedule } = backlogOf(ledger, own.schedule);
   const latest = schedule.lastDue(from, now);
   if (latest === null) return undefined;
-  const tick = (catchUpOf(owner.spec) === "All" ? schedule.next(from) : null) ?? latest;
+  const due = { schedule, from, latest };
+  // With spec.after, the latest time may never be ready, because the other job is always at work on it.
+  const newest = catchUpOf(owner.spec) === "All" ? undefined : newestReady(upstream, due);
+  const tick = newest ?? schedule.next(from) ?? latest;
   const policy = owner.spec.concurrencyPolicy ?? "Forbid";
-  return { source: "Schedule", tick, policy, due: { schedule, from, latest } };
+  return { source: "Schedule", tick, policy, limit: activeLimit(owner.spec), due };
 }
 
 /** A person wants this run, so it is never skipped for an active one. */
@@ -40,6 +47,7 @@ export function triggeredRun(
     source: "Trigger",
     tick: Math.floor(now / 1000) * 1000,
     policy: trigger.policy === "Override" ? "Allow" : obeyed,
+    limit: trigger.policy === "Override" ? MAX_RUNS : activeLimit(owner.spec),
     request: { id, kind: "trigger", ...(changes && { changes }) },
   };
 }
@@ -47,11 +55,32 @@ export function triggeredRun(
 export function backfilledRun({ owner, ledger, schedule }: Sources): Candidate | undefined {
   const { id = "", next, policy = "Forbid" } = nextBackfill(owner, ledger, schedule) ?? {};
   if (next === undefined) return undefined;
-  return { source: "Backfill", tick: next, policy, request: { id, kind: "backfill" } };
+  const limit = activeLimit(owner.spec, policy);
+  return { source: "Backfill", tick: next, policy, limit, request: { id, kind: "backfill" } };
 }
+
+/** A try stops no other run, and is not skipped for one. */
+export function retriedRuns({ owner, ledger }: Sources): Candidate[] {
+  const limit = activeLimit(owner.spec);
+  const policy = owner.spec.concurrencyPolicy === "Allow" ? "Allow" : "Forbid";
+  return (ledger.retries ?? []).map((retry) => {
+    return { source: "Retry", tick: retry.tick, policy, limit, request: requestOf(retry), retry };
+  });
+}
+
+export const sourceOf = (kind: Manual["kind"] | undefined): RunSource =>
+  kind === undefined ? "Schedule" : SOURCES[kind];
+
+const SOURCES = { trigger: "Trigger", backfill: "Backfill", retry: "Retry" } as const;
 
 export function claimedRun(claim: Run): Candidate {
   const { tick, manual: request } = claim;
-  const kind: RunSource = request?.kind === "trigger" ? "Trigger" : "Backfill";
-  return { source: request ? kind : "Schedule", tick, policy: "Allow", request, claim };
+  return {
+    source: sourceOf(request?.kind),
+    tick,
+    policy: "Allow",
+    limit: MAX_RUNS,
+    request,
+    claim,
+  };
 }

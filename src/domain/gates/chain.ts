@@ -1,13 +1,15 @@
 /**
- * Whether a run may get its Job now (docs/design/launch.md#gates). Scheduled times, triggers and backfills pass the same gates:
+ * Whether a run may get its Job now (docs/design/launch.md#gates). Scheduled times, triggers, backfills and retries pass the same gates:
  * before the claim, and again before each attempt. `decide` acts on the answer, and the status publishes it. Pure.
  */
 import { isSkipped } from "../history/past-run.ts";
 import { activeRuns } from "./active-runs.ts";
+import { upstreamSucceeded } from "./after.ts";
 import { apartFromBackfill, backfillAfterSchedule, scheduleAfterBackfill } from "./backfill.ts";
 import { mutexesAllowed, mutexesFree, refusedJob } from "./claims.ts";
 import { backlogLimit, deadline, newerRun } from "./limits.ts";
-import { clusterPause, cronJobHold, suspension } from "./pauses.ts";
+import { clusterPause, cronJobHold, prunedFields, suspension } from "./pauses.ts";
+import { retryDelay, retryWanted } from "./retries.ts";
 import type { Answer, Candidate, Gate, GateInput } from "./types.ts";
 
 /** ORDER: limits come before waits for other runs, so that a run can expire while it waits. Waits that are retried come last. */
@@ -18,6 +20,8 @@ export const POLICY_GATES: readonly Gate[] = [
   newerRun,
   scheduleAfterBackfill,
   backfillAfterSchedule,
+  retryDelay,
+  upstreamSucceeded,
   activeRuns,
   mutexesAllowed,
   mutexesFree,
@@ -25,7 +29,13 @@ export const POLICY_GATES: readonly Gate[] = [
 ];
 
 /** ORDER: pauses come first, because no run is recorded as missed during them. */
-export const GATES: readonly Gate[] = [clusterPause, suspension, ...POLICY_GATES];
+export const GATES: readonly Gate[] = [
+  clusterPause,
+  prunedFields,
+  retryWanted,
+  suspension,
+  ...POLICY_GATES,
+];
 
 /** The first answer that is not `open` counts. Its `until` is the earliest one of the gates up to there. */
 export function checkGates(run: Candidate, input: GateInput, gates = GATES): Answer {
@@ -33,8 +43,9 @@ export function checkGates(run: Candidate, input: GateInput, gates = GATES): Ans
   for (const gate of gates) {
     const answer = gate(run, input);
     if (answer.is === "skip") {
-      if (run.due === undefined || isSkipped(answer.reason)) return answer;
-      const { tick = run.due.latest } = answer;
+      if (run.due === undefined) return answer;
+      const { tick = input.upstream === undefined ? run.due.latest : run.tick } = answer;
+      if (isSkipped(answer.reason)) return { ...answer, tick };
       return { ...answer, ...apartFromBackfill({ ...answer, tick }, run.due, input) };
     }
     until = Math.min(until, answer.until ?? Infinity);

@@ -2,9 +2,10 @@
 import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
+import { semaphoreOf } from "../ledger/slots.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
 
-/** No run is claimed while spec.lock.mutexes names a mutex that this namespace may not use. */
+/** No run is claimed while spec.lock names a mutex or a semaphore that this namespace may not use. */
 export function mutexesAllowed({ claim }: Candidate, { owner, mutexes }: GateInput): Answer {
   if (claim !== undefined || mutexes?.ok !== false) return OPEN;
   const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
@@ -18,13 +19,14 @@ export function mutexesFree({ claim }: Candidate, { owner, mutexQueues, now }: G
   const busy = blockerOf(key, claim, mutexQueues, now) ?? (found?.isExternal && found);
   if (busy === undefined) return OPEN;
   const { mutex: name, message } = busy;
+  const semaphore = semaphoreOf(name);
   const reason = busy.reason as Reason;
   const endsWhen = ENDS[reason] ?? "MutexIsFree";
   return {
     is: "wait",
     reason,
     message,
-    on: { kind: "Mutex", name },
+    on: semaphore === undefined ? { kind: "Mutex", name } : { kind: "Semaphore", name: semaphore },
     until: until + 1,
     endsWhen,
     isRetried: true,

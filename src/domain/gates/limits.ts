@@ -1,8 +1,10 @@
 /** Gates that skip a run because it is too late, whatever it has waited for. */
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf, hasTime } from "../ledger/backlog.ts";
+import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { activeText } from "./active-runs.ts";
+import { upstreamText } from "./after.ts";
 import {
   catchUpOf,
   currentOf,
@@ -27,7 +29,8 @@ export function deadline(run: Candidate, input: GateInput): Answer {
   const last = deadlineOf(input, tick);
   const onTime = catchUpOf(owner.spec) === "None" ? dueAtOf(input, tick) + ON_TIME_MS : Infinity;
   if (now <= Math.min(last, onTime)) return { is: "open", until: Math.min(last, onTime) + 1 };
-  const cause = claim === undefined ? activeText(run, input) : whyJobless(claim);
+  const cause =
+    claim === undefined ? (upstreamText(run, input) ?? activeText(run, input)) : whyJobless(claim);
   const and = cause === undefined ? "" : `, and ${cause}`;
   if (now <= last) {
     const message = `catchUp.policy is None, so a run starts within a minute or not at all${and}`;
@@ -64,14 +67,15 @@ export function newerRun({ claim }: Candidate, input: GateInput): Answer {
       : { is: "skip", reason, message: `${whyJobless(claim)}, and ${why}` };
   if (schedule === undefined) return OPEN;
   if (manual !== undefined) {
-    const blocks = owner.spec.concurrencyPolicy !== "Allow" || lock?.mutexes !== undefined;
+    const blocks = activeLimit(owner.spec) < MAX_RUNS || lock?.mutexes !== undefined;
     if (refusal === undefined || !blocks || isStopped(owner, ledger, now)) return OPEN;
     const isAwaited = ledger.runs.some((run) => run.waiting !== undefined && !run.manual);
     const at = isAwaited ? 0 : nextDue(input, backlogOf(ledger, schedule).from);
     return skipAt(at, Reason.CreateRefused, "a scheduled run is due");
   }
   if (refusal === undefined) {
-    if (catchUpOf(owner.spec) === "All") return OPEN;
+    // With spec.after, the newer time may never get a run.
+    if (catchUpOf(owner.spec) === "All" || owner.spec.after !== undefined) return OPEN;
     return skipAt(Math.max(nextDue(input, tick), staleAt(input, claim)), Reason.Superseded);
   }
   if (tick <= ledger.anchor && !hasTime(schedule, tick)) {

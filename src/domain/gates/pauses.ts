@@ -1,6 +1,7 @@
 /** Gates that hold runs back without losing them. */
 import { PAUSE_LEASE } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
+import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 import { isPaused, pausedText, stoppedUntil } from "../suspend/pause.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
 import { isGuarded, settledOf, startedByController } from "../takeover/guard.ts";
@@ -20,9 +21,22 @@ export function clusterPause(_: Candidate, { clusterPause: pause }: GateInput): 
   return { is: "wait", reason: Reason.ClusterPaused, message, on, ...endOf(pause.until) };
 }
 
-/** Manual runs pass. So does a run that was claimed a moment before the suspension, as it would without a crash. */
-export function suspension({ source, claim }: Candidate, input: GateInput): Answer {
-  if (source !== "Schedule") return OPEN;
+/** Without the fields that a rollback has removed, a run could start against them. */
+export function prunedFields(_: Candidate, { owner, ledger }: GateInput): Answer {
+  if (!isPruned(owner, ledger)) return OPEN;
+  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
+  return {
+    is: "wait",
+    reason: Reason.FieldsPruned,
+    message: PRUNED_TEXT,
+    on,
+    endsWhen: "UserActs",
+  };
+}
+
+/** Manual runs pass, and tries that are claimed. So does a run that was claimed a moment before the suspension, as it would without a crash. */
+export function suspension({ source, claim, retry }: Candidate, input: GateInput): Answer {
+  if (source !== "Schedule" && retry === undefined) return OPEN;
   const isStarting =
     claim !== undefined &&
     (claim.waiting ?? claim.refusal) === undefined &&

@@ -1,10 +1,12 @@
 import { rfc3339 } from "../../base/text.ts";
 import type { Run } from "../ledger/ledger.ts";
+import { tryOf } from "../ledger/retries.ts";
 import type { Candidate } from "./types.ts";
 
 /** Names a run in a message. */
 export function runText({ source, tick, request }: Candidate): string {
   if (request === undefined) return `run ${rfc3339(tick)}`;
+  if (request.kind === "retry") return `try ${tryOf(request)} of run ${rfc3339(tick)}`;
   const time = source === "Trigger" ? "the run" : `run ${rfc3339(tick)}`;
   return `${time} of ${request.kind} ${request.id}`;
 }

@@ -5,6 +5,8 @@ import type { JobView } from "../job/job.ts";
 import type { Ledger, Run } from "../ledger/ledger.ts";
 import type { Mutexes } from "../ledger/lock-terms.ts";
 import type { MutexQueues } from "../ledger/mutex-queue.ts";
+import type { Retry } from "../ledger/retries.ts";
+import type { Upstreams } from "../after/upstream.ts";
 import type { Manual } from "../manual/manual.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
@@ -23,9 +25,13 @@ export interface Candidate {
   tick: number;
   /** What the run does about active runs. A claimed run has passed them. */
   policy: ConcurrencyPolicy;
+  /** The policy applies when so many runs are active. */
+  limit: number;
   request?: Manual | undefined;
   /** Only for a scheduled run that is not claimed. */
   due?: Due;
+  /** Only for a try that is not claimed. */
+  retry?: Retry;
   claim?: Run;
 }
 
@@ -39,6 +45,8 @@ export interface GateInput {
   clusterPause?: Suspension | undefined;
   mutexes?: Mutexes | undefined;
   mutexQueues?: MutexQueues | undefined;
+  /** Only with spec.after. */
+  upstream?: Upstreams | undefined;
   /** The runs whose Job has ended or is deleted, and that are known to have a pod left. */
   lingering?: ReadonlySet<string> | undefined;
 }
@@ -65,10 +73,12 @@ export type Answer =
       message: string;
       /** Since when the run is to be skipped, ms. */
       since?: number;
-      /** The last of the due times that are skipped. Default: the latest one. */
+      /** The last of the due times that are skipped. Default: that of the run if a job in spec.after has chosen it, else the latest one. */
       tick?: number;
       /** The Job that the times are skipped for, which runs by the cache. */
       behind?: JobView | undefined;
+      /** The job in spec.after that the times are skipped for. */
+      upstream?: string;
     };
 
 export type Gate = (run: Candidate, input: GateInput) => Answer;

@@ -48,9 +48,11 @@ export interface Requested {
 export const OUTCOMES = ["Succeeded", "Failed", "Stopped", "Missed", "Skipped"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
-/** The policy wants no run beside an active one, or a backfill starts the time. */
+/** The policy wants no run beside an active one, a backfill starts the time, or a job in spec.after has left it out. */
 export const isSkipped = (reason: string): boolean =>
-  reason === Reason.JobAlreadyActive || reason === Reason.Backfill;
+  reason === Reason.JobAlreadyActive ||
+  reason === Reason.Backfill ||
+  reason === Reason.UpstreamSkipped;
 
 /** What the history has of scheduled times that did not run. */
 export function missedRun(

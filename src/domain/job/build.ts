@@ -22,6 +22,7 @@ import {
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
   TOKEN_ENV,
+  TRY_ENV,
   splitKey,
   type Key,
 } from "../../api/names.ts";
@@ -36,6 +37,7 @@ import type {
 } from "../../api/types.ts";
 import { withValues } from "./container-changes.ts";
 import type { Run } from "../ledger/ledger.ts";
+import { tryOf } from "../ledger/retries.ts";
 import { backfillOf, type Annotated } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
 
@@ -179,6 +181,9 @@ function runEnv(run: Run, names: readonly string[]): EnvVar[] {
     { name: TOKEN_ENV, value: String(run.token) },
     { name: SCHEDULED_TIME_ENV, value: new Date(run.tick).toISOString() },
     { name: LOCK_KEY_ENV, value: run.lockKey },
+    ...(run.mayRetry === true || run.manual?.kind === "retry"
+      ? [{ name: TRY_ENV, value: String(tryOf(run.manual)) }]
+      : []),
     ...(names.length === 0 ? [] : [{ name: SCHEDULE_NAMES_ENV, value: names.join() }]),
   ];
 }

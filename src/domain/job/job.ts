@@ -20,7 +20,7 @@ import type { Job } from "../../api/types.ts";
 import { conditionOf } from "../status/condition-of.ts";
 import { parseTerms } from "../ledger/json.ts";
 import type { LockTerms } from "../ledger/lock-terms.ts";
-import type { Manual } from "../manual/manual.ts";
+import { MANUAL_KINDS, type Manual } from "../manual/manual.ts";
 import { present } from "../../base/present.ts";
 
 /** What the operator needs to know of a Job; small, so that a cache can hold many. */
@@ -182,8 +182,8 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
 
 function manualOf(text = ""): { manual?: Manual } {
   const slash = text.indexOf("/");
-  const [kind, id] = [text.slice(0, slash), text.slice(slash + 1)];
-  return kind === "trigger" || kind === "backfill" ? { manual: { id, kind } } : {};
+  const kind = MANUAL_KINDS.find((one) => one === text.slice(0, slash));
+  return kind === undefined ? {} : { manual: { id: text.slice(slash + 1), kind } };
 }
 
 const short = (text: string | undefined): string | undefined =>

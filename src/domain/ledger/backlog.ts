@@ -21,7 +21,7 @@ export function backlogOf(ledger: Ledger, schedule: Schedule): Backlog {
   const [first] = open;
   return first === undefined
     ? { from: ticksFrom(ledger), schedule }
-    : { from: first - 1, schedule: after(open, anchor, schedule) };
+    : { from: first - 1, schedule: withListed(open, anchor, schedule) };
 }
 
 /** `@every` has no fixed times. It has each one that no limit or exclusion takes away. */
@@ -31,9 +31,13 @@ export function hasTime(schedule: Schedule, tick: number): boolean {
 }
 
 /** The times of the list, and then those of the schedule after `anchor`. */
-function after(list: readonly number[], anchor: number, schedule: Schedule): Schedule {
+export function withListed(list: readonly number[], anchor: number, schedule: Schedule): Schedule {
   const listed = (from: number, to: number): number[] => list.filter((t) => from < t && t <= to);
-  const rest = (from: number): number => Math.max(from, anchor);
+  // The times of `@every` follow from where its chain begins.
+  const rest = (from: number): number =>
+    schedule.intervalSeconds === null
+      ? Math.max(from, anchor)
+      : (schedule.lastFire(anchor, from) ?? anchor);
   return {
     ...schedule,
     next: (from) => list.find((tick) => tick > from) ?? schedule.next(rest(from)),

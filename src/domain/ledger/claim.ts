@@ -1,7 +1,9 @@
 /** The claim of a run: from then on its scheduled time, or its manual request, is decided. */
 import { addMissed, MAX_REQUESTS, type Entry, type Ledger, type Run } from "./ledger.ts";
 import type { Manual } from "../manual/manual.ts";
+import { present } from "../../base/present.ts";
 import { cursorOf, withRequest } from "./requests-done.ts";
+import { withoutRetries } from "./retries.ts";
 
 export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
   [...old, added].slice(-MAX_REQUESTS);
@@ -15,15 +17,24 @@ export interface Claim extends Names {
   /** How the run is locked. With mutexes (`waiting`) it gets no attempt before it holds them. */
   locks?: Pick<Run, "lock" | "waiting" | "lockedAt">;
   manual?: Manual | undefined;
+  /** The LockedCronJob has spec.retry. */
+  hasRetry?: boolean;
 }
 
 /** THE COMMIT POINT: adds the run with its first attempt, marks its scheduled time as decided, and gives it the next token. */
 export function claim(ledger: Ledger, claimed: Claim): Ledger {
-  const { by, superseded, locks, manual, ...names } = claimed;
+  const { by, superseded, locks, manual, hasRetry, ...names } = claimed;
   const token = ledger.token + 1;
   const attempts = locks?.waiting === undefined ? [{ n: 1, by, settled: false }] : [];
-  const run: Run = { ...names, token, attempts, ...locks, ...(manual && { manual }) };
-  const told = superseded ? addMissed(ledger, superseded.entry, superseded.count) : ledger;
+  // The ledger does not keep the changes of a trigger, so no further try could have them.
+  const mayRetry = hasRetry === true && manual?.changes === undefined ? (true as const) : undefined;
+  const run: Run = { ...names, token, attempts, ...locks, ...present({ manual, mayRetry }) };
+  if (manual?.kind === "retry" && !ledger.retries?.some(({ id }) => id === manual.id)) {
+    throw new Error(`try ${manual.id} is decided already`);
+  }
+  // Any run of a time takes the place of its next try.
+  const open = withoutRetries(ledger, ({ tick }) => tick === names.tick);
+  const told = superseded ? addMissed(open, superseded.entry, superseded.count) : open;
   return {
     ...(manual ? carriedOut(told, manual, names.tick) : { ...told, ...decided(told, names.tick) }),
     token,
@@ -40,6 +51,7 @@ function decided({ lastTick }: Ledger, tick: number): Pick<Ledger, "lastTick"> {
 /** Each request is carried out once, and changes no scheduled run. */
 function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
   const { id, kind } = manual;
+  if (kind === "retry") return ledger;
   if (kind === "trigger" && ledger.triggers?.includes(id) === true) {
     throw new Error(`trigger ${id} is carried out already`);
   }

@@ -15,6 +15,7 @@ import {
   type Run,
 } from "./ledger.ts";
 import { withoutChanges } from "../manual/manual.ts";
+import { countLastFailure, withRetry, type Retry } from "./retries.ts";
 import { addPast, type PastRun } from "../history/past-run.ts";
 
 /** How a run ended. */
@@ -23,6 +24,8 @@ export interface Ending {
   /** When its Job succeeded or failed, ms. */
   success?: number;
   failure?: number;
+  /** It has failed, and this try follows. */
+  retry?: Retry | undefined;
   /** It never started, and counts as missed. */
   missed?: boolean;
   /** It never started, and another cluster of the fleet starts it. */
@@ -40,26 +43,32 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const run = findRun(before, runId);
   const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
   const ledger = withStart(isOpen ? putBack(before, run.tick) : before, run, ending);
-  const { past, success, failure } = ending;
+  const { past } = ending;
   const entry = withResult(ending.entry, past);
   const told: Ledger = {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
     ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
-    ...(success === undefined
-      ? {}
-      : { lastSuccess: Math.max(success, ledger.lastSuccess ?? 0), consecutiveFailures: 0 }),
-    ...(failure === undefined
-      ? {}
-      : {
-          lastFailure: Math.max(failure, ledger.lastFailure ?? 0),
-          consecutiveFailures: (ledger.consecutiveFailures ?? 0) + 1,
-        }),
   };
+  const counted = withOutcome(told, run, ending);
   const kept = ending.keptUntil === undefined ? undefined : { keptUntil: ending.keptUntil };
   const stays = run !== undefined && (hasUnsettled(run) || kept !== undefined);
   return withoutTurn(
-    stays ? replaceRun(told, { ...run, ...kept, ended: true }) : closeRun(told, runId),
+    stays ? replaceRun(counted, { ...run, ...kept, ended: true }) : closeRun(counted, runId),
   );
+}
+
+function withOutcome(ledger: Ledger, run: Run | undefined, ending: Ending): Ledger {
+  const { success, failure, retry } = ending;
+  const { lastSuccess = 0, lastFailure = 0, consecutiveFailures = 0 } = ledger;
+  if (success !== undefined) {
+    return { ...ledger, lastSuccess: Math.max(success, lastSuccess), consecutiveFailures: 0 };
+  }
+  if (failure === undefined)
+    return run?.manual?.kind === "retry" ? countLastFailure(ledger) : ledger;
+  const failed = { ...ledger, lastFailure: Math.max(failure, lastFailure) };
+  return retry === undefined
+    ? { ...failed, consecutiveFailures: consecutiveFailures + 1 }
+    : withRetry(failed, retry);
 }
 
 /** The entry says what the history says. */

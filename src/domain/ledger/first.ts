@@ -1,6 +1,9 @@
 /** The ledger of a LockedCronJob that has none: it is new, continues a namesake, was restored, or has lost its ledger. Pure. */
 import { GROUP, VELERO_LABEL } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { Reason } from "../../api/reasons.ts";
+import { withCoordinated } from "./coordinated.ts";
+import { cancelRetry, withoutFurtherTry } from "./retries.ts";
 import { recordLostRequests } from "./lost-requests.ts";
 import { rebuildLedger, type Remains } from "./rebuild.ts";
 import type { Ledger } from "./ledger.ts";
@@ -75,7 +78,18 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
   if (isRestored && o.namesake === undefined && (o.isCopy || mark === undefined)) {
     ledger = asRestored(ledger, scene, withoutLedger(owner, o.isCopy));
   }
+  ledger = withCoordinated(withoutTries(ledger, scene), owner);
   return { ...ledger, token: leap(ledger.token, Math.max(now, declaredAt)) };
+}
+
+/** What remains of a ledger may be older than a try that has run. */
+function withoutTries(ledger: Ledger, { owner, now: at, replica }: Scene): Ledger {
+  const message = "the LockedCronJob or its Ledger was created again, which cancels further tries";
+  const why = { at, replica, reason: Reason.RetryCancelled, message };
+  return (ledger.retries ?? []).reduce(
+    (next, retry) => cancelRetry(next, owner.metadata.name, retry, why),
+    { ...ledger, runs: ledger.runs.map(withoutFurtherTry) },
+  );
 }
 
 function predecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledger | undefined {

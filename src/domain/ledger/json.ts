@@ -11,6 +11,8 @@ import { anyName, fits, integer, number, openObject, text, texts } from "../stor
 import { parseJson, problemIn, type Schema } from "../stored.ts";
 import { LEDGER_VERSION, type Attempt, type Entry, type Ledger, type Run } from "./ledger.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
+import type { Semaphore } from "./slots.ts";
+import type { Retry } from "./retries.ts";
 
 export type ParsedLedger =
   | { ok: true; ledger: Ledger }
@@ -44,14 +46,17 @@ export function parseLedger(json: string | undefined): ParsedLedger {
 
 /** In the lowest version that has all its fields, so that replicas of the last release can read it during an upgrade. */
 export function serializeLedger(ledger: Ledger): string {
-  // A replica that does not know of fleets must not start their runs.
-  const version = Math.max(ledger.turn === undefined ? 1 : 4, ...ledger.runs.map(versionFor));
+  // A replica that does not know of fleets or of coordination must not start their runs.
+  const least = (ledger.coordinated ?? ledger.retries) === undefined ? 1 : 5;
+  const ofFleet = ledger.turn === undefined ? 1 : 4;
+  const version = Math.max(least, ofFleet, ...ledger.runs.map(versionFor));
   // A run that is put back may need them until a later one is decided.
   const carried = ledger.lastTick > ledger.anchor ? undefined : ledger.carried;
   return JSON.stringify({ ...ledger, version, runs: ledger.runs.map(toJson), carried });
 }
 
-function versionFor({ manual, waiting, keptUntil }: Run): number {
+function versionFor({ manual, waiting, keptUntil, lock }: Run): number {
+  if (manual?.kind === "retry" || lock?.semaphores !== undefined) return 5;
   if (manual?.changes !== undefined) return 3;
   return (waiting ?? keptUntil) === undefined ? 1 : 2;
 }
@@ -72,8 +77,10 @@ function fromJson(run: StoredRun): Run {
 }
 
 const DAY = 86_400;
-const MAX_MUTEXES = 8;
-const MUTEX = new RegExp(`^${DNS_LABEL}/${DNS_LABEL}$`);
+const MAX_NAMES = 8;
+const SEMAPHORE = new RegExp(`^${DNS_LABEL}/${DNS_LABEL}$`);
+/** Or a slot of a semaphore. */
+const MUTEX = new RegExp(`^${DNS_LABEL}/${DNS_LABEL}(\\.\\d{1,3})?$`);
 
 /** We write only `true`. A `false` means the same as no field, and is no reason to rebuild a ledger. */
 const flag = v.boolean() as Schema<boolean> as Schema<true>;
@@ -84,7 +91,15 @@ const TERMS = openObject<LockTerms>()({
   atLeastSeconds: v.optional(integer(0, DAY)),
   atMostSeconds: v.optional(integer(1, 7 * DAY)),
   onLost: v.optional(v.picklist(["Suspend", "Delete"])),
-  mutexes: v.optional(v.pipe(v.array(v.pipe(text, v.regex(MUTEX))), v.maxLength(MAX_MUTEXES))),
+  mutexes: v.optional(v.pipe(v.array(v.pipe(text, v.regex(MUTEX))), v.maxLength(2 * MAX_NAMES))),
+  semaphores: v.optional(
+    v.pipe(
+      v.array(
+        openObject<Semaphore>()({ name: v.pipe(text, v.regex(SEMAPHORE)), slots: integer(1, 100) }),
+      ),
+      v.maxLength(MAX_NAMES),
+    ),
+  ),
 });
 
 const WAITING = openObject<Waiting>()({
@@ -111,7 +126,7 @@ const REQUESTED = openObject<Requested>()({
 
 const MANUAL = openObject<Manual>()({
   id: text,
-  kind: v.picklist(["trigger", "backfill"]),
+  kind: v.picklist(["trigger", "backfill", "retry"]),
   changes: v.optional(v.custom<Changes>(areChanges)),
   requested: v.optional(REQUESTED),
 });
@@ -142,6 +157,7 @@ const RUN = openObject<StoredRun>()({
   ended: v.optional(v.boolean()),
   overruled: v.optional(flag),
   manual: v.optional(MANUAL),
+  mayRetry: v.optional(flag),
   stop: v.optional(openObject<Run["stop"]>()({ reason: anyName<Reason>(), message: text })),
   pending: v.optional(text),
   keptUntil: v.optional(number),
@@ -187,6 +203,8 @@ const LEDGER = openObject<Ledger>()({
   runs: v.array(v.pipe(RUN, hasAttemptOrWaits)),
   carried: v.optional(v.array(number)),
   ahead: v.optional(RUN),
+  retries: v.optional(v.array(openObject<Retry>()({ id: text, tick: number, at: number }))),
+  coordinated: v.optional(number),
   decisions: v.array(ENTRY),
   past: v.optional(openObject<Past>()({ count: number, lines: v.pipe(texts, v.readonly()) })),
   lastLaunched: v.optional(number),

@@ -9,16 +9,18 @@
  */
 import type { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
+import type { LockedCronJobSpec } from "../../api/types.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
+import type { Retry } from "./retries.ts";
 import type { FleetPart } from "../fleet/turn.ts";
 
 /**
  * Version of its JSON (json.ts). The second version has runs that wait for mutexes or keep their locks. The third one has
- * the changes of a trigger, and the fourth one belongs to a fleet.
+ * the changes of a trigger, and the fourth one belongs to a fleet. The fifth one is `coordinated`.
  */
-export const LEDGER_VERSION = 4;
+export const LEDGER_VERSION = 5;
 
 /** Older entries are dropped. The ledger has to stay small, because each run writes it. */
 export const MAX_DECISIONS = 10;
@@ -30,6 +32,12 @@ export const MAX_REQUESTS = 20;
  * ledger, so it has to stay small.
  */
 export const MAX_RUNS = 250;
+
+/** How many runs may be active before a run with this policy has to wait, replace one, or be skipped. */
+export const activeLimit = (
+  { maxActiveRuns, concurrencyPolicy }: LockedCronJobSpec,
+  policy = concurrencyPolicy,
+): number => maxActiveRuns ?? (policy === "Allow" ? MAX_RUNS : 1);
 
 export interface Attempt {
   /** 1, 2, … */
@@ -68,6 +76,8 @@ export interface Run {
   overruled?: true;
   /** A manual run: `tick` is when it was claimed, or the scheduled time that runs again. */
   manual?: Manual;
+  /** It was claimed with spec.retry, and nothing about it has been lost since. */
+  mayRetry?: true;
   /** Why the operator stops it. Set before its Job is deleted. */
   stop?: { reason: Reason; message: string };
   /** Why its pods do not start. */
@@ -110,6 +120,10 @@ export interface Ledger extends FleetPart {
   carried?: number[];
   /** The next run, which a replica of release d0ec88d has claimed ahead of its time: see ahead.ts. */
   ahead?: Run;
+  /** The tries that follow failed runs: see retries.ts. */
+  retries?: Retry[];
+  /** The newest generation of the LockedCronJob, if that has fields which coordinate runs: see coordinated.ts. */
+  coordinated?: number;
   decisions: Entry[];
   /** Runs that are over. */
   past?: Past;
@@ -297,14 +311,14 @@ export function withEntry(ledger: Ledger, entry: Entry): Ledger {
 }
 
 /**
- * The run holds all its mutexes: it gets its first attempt, and the token that all mutexes have.
+ * The run holds all its mutexes: it gets its first attempt, and the token that all mutexes have. `mutexes` has its slots, too.
  * ORDER: only after every mutex was seen to name the run, and on the version in which the run waits. A mutex is freed only
  * after the ledger says that the run is over, and from then on this write is refused.
  */
 export function grant(
   ledger: Ledger,
   runId: string,
-  { by, token, now }: { by: string; token: number; now: number },
+  { by, token, now, mutexes }: { by: string; token: number; now: number; mutexes?: string[] },
 ): Ledger {
   const run = findRun(ledger, runId);
   if (run?.waiting === undefined || token <= 0 || token < run.token) {
@@ -313,7 +327,14 @@ export function grant(
   const { waiting: _, ...rest } = run;
   // lock.atLeastSeconds count from now on.
   const lockedAt = run.lockedAt === undefined ? {} : { lockedAt: now };
-  const granted = { ...rest, ...lockedAt, token, attempts: [{ n: 1, by, settled: false }] };
+  const lock = mutexes && { lock: { ...run.lock, mutexes } };
+  const granted = {
+    ...rest,
+    ...lockedAt,
+    ...lock,
+    token,
+    attempts: [{ n: 1, by, settled: false }],
+  };
   return { ...replaceRun(ledger, granted), token: Math.max(ledger.token, token) };
 }
 

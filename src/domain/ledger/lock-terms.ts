@@ -1,8 +1,9 @@
 /** spec.lock as one run has it, and the names of mutexes. Pure. */
-import { splitKey } from "../../api/names.ts";
+import { keyOf, splitKey } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, OnLost } from "../../api/types.ts";
-import { present } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
+import { anySlotOf, queueOf, type Semaphore } from "./slots.ts";
 
 /**
  * spec.lock as it was when the run was claimed. An edit applies to the next run. Defaults are left out, because each run writes
@@ -15,7 +16,15 @@ export interface LockTerms {
   onLost?: Exclude<OnLost, "Continue">;
   /** `namespace/name`, sorted: every run takes them in this order, so two runs never wait for each other. */
   mutexes?: string[];
+  /** When the run gets its first attempt, its slot of each is added to `mutexes`. */
+  semaphores?: Semaphore[];
 }
+
+/** The queues in which a run with these terms waits, in the order of `mutexes`. */
+export const queuesOf = ({ mutexes = [], semaphores = [] }: LockTerms = {}): string[] =>
+  [
+    ...new Set([...mutexes.map(queueOf), ...semaphores.map(({ name }) => anySlotOf(name))]),
+  ].toSorted();
 
 /** A run that waits for its mutexes. Any replica may continue it. */
 export interface Waiting {
@@ -63,12 +72,13 @@ export function locksOf(
     atLeastSeconds: atLeastSeconds === 0 ? undefined : atLeastSeconds,
     atMostSeconds,
     onLost: onLost === "Continue" ? undefined : onLost,
-    mutexes: mutexes.length === 0 ? undefined : mutexes,
+    mutexes: orNone(mutexes),
+    semaphores: orNone(semaphoresOf(owner)),
   });
   return present({
     lock: Object.keys(lock).length === 0 ? undefined : lock,
     lockedAt: lock.atLeastSeconds === undefined ? undefined : now,
-    waiting: mutexes.length === 0 ? undefined : waitingOf(owner, { lastStart, now, by }),
+    waiting: queuesOf(lock).length === 0 ? undefined : waitingOf(owner, { lastStart, now, by }),
   });
 }
 
@@ -95,32 +105,49 @@ export function mayUse(namespace: string, mutex: string, shared: readonly string
   return home === namespace || shared.includes(home);
 }
 
+/** A name without a namespace belongs to the namespace of the LockedCronJob. */
+export const fullName = (namespace: string, name: string): string =>
+  name.includes("/") ? name : keyOf(namespace, name);
+
 export const mutexNames = ({ metadata, spec }: LockedCronJob): string[] =>
-  (spec.lock?.mutexes ?? []).map((name) =>
-    name.includes("/") ? name : `${metadata.namespace}/${name}`,
+  (spec.lock?.mutexes ?? []).map((name) => fullName(metadata.namespace, name));
+
+/** With their full names, each once. */
+export function semaphoresOf({ metadata, spec }: LockedCronJob): Semaphore[] {
+  const all = Map.groupBy(spec.lock?.semaphores ?? [], ({ name }) =>
+    fullName(metadata.namespace, name),
   );
+  return Array.from(all, ([name, same]) => ({
+    name,
+    slots: Math.min(...same.map(({ slots }) => slots)),
+  }));
+}
 
 export type Mutexes =
   | { ok: true; mutexes: string[] }
   | { ok: false; reason: typeof Reason.MutexNotAllowed; message: string };
 
 /**
- * The mutexes of a LockedCronJob by their full names. A name without a namespace belongs to the namespace of the LockedCronJob.
- * The administrator of the operator has to allow any other, because a run that holds a mutex stops other runs.
+ * The mutexes of a LockedCronJob by their full names. The administrator of the operator has to allow a mutex or a semaphore
+ * of another namespace, because a run that holds it stops other runs.
  *
  * @param shared namespaces whose mutexes may be used from any other
  */
 export function mutexesOf(owner: LockedCronJob, shared: readonly string[]): Mutexes {
   const own = owner.metadata.namespace;
   const names = mutexNames(owner);
-  const refused = names.find((name) => !mayUse(own, name, shared));
+  const semaphores = semaphoresOf(owner).map(({ name }) => name);
+  const refused = [...names, ...semaphores].find((name) => !mayUse(own, name, shared));
   if (refused !== undefined) {
+    const [field, kind] = names.includes(refused)
+      ? ["mutexes", "mutex"]
+      : ["semaphores", "semaphore"];
     return {
       ok: false,
       reason: Reason.MutexNotAllowed,
       message:
-        `spec.lock.mutexes: ${refused} belongs to another namespace, and that namespace does not share its mutexes. ` +
-        `Use a mutex of ${own}, or start the operator with --shared-mutex-namespaces=${splitKey(refused).namespace}`,
+        `spec.lock.${field}: ${refused} belongs to another namespace, and that namespace does not share its ${field}. ` +
+        `Use a ${kind} of ${own}, or start the operator with --shared-mutex-namespaces=${splitKey(refused).namespace}`,
     };
   }
   return { ok: true, mutexes: [...new Set(names)].toSorted() };

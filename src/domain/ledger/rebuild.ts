@@ -3,6 +3,7 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import { keyOf, runIdOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
+import { timesFrom } from "../after/graph.ts";
 import { MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
 import type { JobView } from "../job/job.ts";
 import type { Mark } from "../restore/mark.ts";
@@ -58,7 +59,8 @@ export function rebuildLedger(remains: Remains): Ledger {
     newLedger({
       owner: owner.metadata.uid,
       schedule: specText(owner.spec),
-      anchor: Date.parse(owner.metadata.creationTimestamp),
+      // The job whose times it has may be triggered in the second of the creation.
+      anchor: Date.parse(owner.metadata.creationTimestamp) - (timesFrom(owner.spec) ? 1 : 0),
       ...outcomesIn(status),
       decisions: entriesIn(status),
       // Else an old request would end a pause.

@@ -13,11 +13,11 @@ import { isRecord } from "../../base/is-record.ts";
 import type { Requested } from "../history/past-run.ts";
 import { parseInstant } from "../schedule/index.ts";
 
-/** The request that a manual run belongs to. It changes no scheduled run. */
+/** The request that a manual run belongs to, or a further try of a run (ledger/retries.ts). It changes no scheduled run. */
 export interface Manual {
   /** Of the trigger or the backfill. Each id is carried out once. */
   id: string;
-  kind: "trigger" | "backfill";
+  kind: "trigger" | "backfill" | "retry";
   /** Until the Job exists. */
   changes?: Changes;
   requested?: Requested;
@@ -170,23 +170,26 @@ function wrong<T>(annotation: string, value: string, want: string): Parsed<T> {
   return { ok: false, message: `annotation ${annotation} "${value}": write ${want}` };
 }
 
+const LETTERS = { trigger: "m", backfill: "b", retry: "r" } as const;
+export const MANUAL_KINDS = Object.keys(LETTERS) as readonly Manual["kind"][];
+
 /** The Job of the run that a trigger starts. */
 export const triggeredJob = (name: string, id: string): string =>
   manualJobName(name, { id, kind: "trigger" }, 0);
 
 /**
- * The name of a manual run's Job: `<name>-m…` or `<name>-b…` with nine characters of a hash. It is not longer than the name of a
+ * The name of a manual run's Job: `<name>-m…`, `<name>-b…` or `<name>-r…` with nine characters of a hash. It is not longer than the name of a
  * scheduled Job. Every replica finds the same name for the same request.
  */
 export function manualJobName(name: string, { id, kind }: Manual, tick: number): string {
   const what = kind === "trigger" ? id : `${id}@${tick}`;
   const bits = (BigInt(hash32(`${what}|1`)) << 32n) | BigInt(hash32(`${what}|2`));
   const digits = bits.toString(36).padStart(13, "0").slice(-9);
-  return `${name}-${kind === "trigger" ? "m" : "b"}${digits}`;
+  return `${name}-${LETTERS[kind]}${digits}`;
 }
 
 /** What a Job of this name was requested by; undefined for the run of a scheduled time. */
 export function manualKindOf(name: string, job: string): Manual["kind"] | undefined {
-  const [, letter] = /^-([mb])[0-9a-z]{9}$/.exec(job.slice(name.length)) ?? [];
-  return letter === undefined ? undefined : letter === "m" ? "trigger" : "backfill";
+  const [, letter] = /^-([a-z])[0-9a-z]{9}$/.exec(job.slice(name.length)) ?? [];
+  return MANUAL_KINDS.find((kind) => LETTERS[kind] === letter);
 }

@@ -33,7 +33,8 @@ export function userAnnotations(
 ): Record<string, string | null> {
   const named: Record<string, string | null> = {};
   for (const { kind, id } of requestsOf(patch)) {
-    if (patch.metadata.annotations?.[ANNOTATIONS[kind].request] === undefined) continue;
+    if (kind === "retry" || patch.metadata.annotations?.[ANNOTATIONS[kind].request] === undefined)
+      continue;
     named[ANNOTATIONS[kind].by] =
       user === undefined ? null : JSON.stringify({ id, user: short(user) });
   }
@@ -51,6 +52,7 @@ export function userAnnotations(
 /** undefined when nothing is known. */
 export function requestedOf(owner: Annotated, manual: Manual): Requested | undefined {
   const { kind, id, changes } = manual;
+  if (kind === "retry") return undefined;
   const { annotation: own } =
     (kind === "trigger" &&
       queuedTriggers(owner).find(({ trigger }) => trigger.ok && trigger.value.id === id)) ||

@@ -9,7 +9,7 @@ import { isRecord } from "../../base/is-record.ts";
 import { hasUnsettled, ticksFrom, withClaims, type Ledger, type Run } from "../ledger/ledger.ts";
 import type { Manual } from "../manual/manual.ts";
 import type { Past } from "../history/past-run.ts";
-import { present } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
 import { digestOf } from "../ledger/requests-done.ts";
 import { fits, integer, number, openObject, parseJson, text, texts } from "../stored.ts";
 
@@ -40,6 +40,8 @@ export interface Mark extends Position {
   done: string[];
   /** The newest backfill, which may go on. */
   backfill?: { digest: string; cursor: number };
+  /** The ids of the tries that had still to get their first POST. Any other one may have run. */
+  retries?: string[];
   /** When the ledger was deleted, ms. Only such a mark shows that nothing came after it. */
   endedAt?: number;
   /** Only in the memory of a replica. */
@@ -87,6 +89,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     failures: ledger.consecutiveFailures ?? 0,
     done: doneIn(ledger, unsent),
     ...present({ succeeded: ledger.lastSuccess, suspended: ledger.suspended }),
+    ...present({ retries: orNone(retriesIn(ledger, unsent)) }),
     ...(backfill && { backfill: progressOf(backfill, unsent) }),
   };
 }
@@ -101,6 +104,11 @@ function doneIn({ done = [], triggers = [], backfills = [] }: Ledger, unsent: Ru
   ];
   return [...done, ...requests.map(digestOf)];
 }
+
+const retriesIn = ({ retries = [] }: Ledger, unsent: Run[]): string[] => [
+  ...retries.map(({ id }) => id),
+  ...unsent.flatMap(({ manual }) => (manual?.kind === "retry" ? [manual.id] : [])),
+];
 
 function progressOf({ id, cursor }: NonNullable<Ledger["backfill"]>, unsent: Run[]) {
   const isUnsent = unsent.some(({ manual, tick }) => manual?.id === id && tick === cursor);
@@ -154,6 +162,7 @@ const MARK = openObject<Omit<Mark, "past" | "isHere">>()({
   suspended: v.optional(v.boolean()),
   done: texts,
   backfill: v.optional(openObject<Mark["backfill"]>()({ digest: text, cursor: number })),
+  retries: v.optional(texts),
   endedAt: v.optional(count),
 });
 

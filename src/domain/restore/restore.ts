@@ -9,12 +9,15 @@ import { jobOf, type JobView } from "../job/job.ts";
 import { timesInLedger } from "../ledger/decided.ts";
 import {
   addMissed,
+  replaceRun,
   ticksFrom,
   withEntry,
   type Entry,
   type Ledger,
   type Run,
 } from "../ledger/ledger.ts";
+import { cancelRetry, requestOf, tryOf, withoutFurtherTry, type Retry } from "../ledger/retries.ts";
+import { timesFrom } from "../after/graph.ts";
 import { backfillOf, type Manual } from "../manual/manual.ts";
 import { shortSchedule, type Loss, type Mark } from "./mark.ts";
 import { addPast, missedRun, type MayHaveRun } from "../history/past-run.ts";
@@ -60,6 +63,11 @@ export function moveForward(before: Ledger, { mark, unknownUntil }: Loss, scene:
     const isJobless = run.jobUID === undefined && jobOf(scene.jobs, run.runId) === undefined;
     const why = isJobless ? whyNot(run, { mark, unknownUntil }) : undefined;
     if (why !== undefined) ledger = withoutRun(ledger, run, why, scene);
+    if (!isJobless) ledger = replaceRun(ledger, withoutFurtherTry(run));
+  }
+  for (const retry of ledger.retries ?? []) {
+    const why = whyNot({ ...retry, manual: requestOf(retry) }, { mark, unknownUntil });
+    if (why !== undefined) ledger = holdRetry(ledger, retry, scene);
   }
   if (mark !== undefined) {
     ledger = passOver(ledger, (s, from) => s.lastFire(from, mark.settled), Reason.Restored, scene);
@@ -68,7 +76,23 @@ export function moveForward(before: Ledger, { mark, unknownUntil }: Loss, scene:
     ledger = withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
   }
   if (unknownUntil === undefined) return ledger;
-  return passOver(ledger, (s, from) => s.lastDue(from, unknownUntil), Reason.MayHaveRun, scene);
+  const held = passOver(
+    ledger,
+    (s, from) => s.lastDue(from, unknownUntil),
+    Reason.MayHaveRun,
+    scene,
+  );
+  // The job whose times this one has may be restored later, and bring further times.
+  const anchor = timesFrom(scene.owner.spec) === undefined ? 0 : unknownUntil;
+  return { ...held, anchor: Math.max(held.anchor, anchor) };
+}
+
+function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: Scene): Ledger {
+  const { owner } = scene;
+  const what = `try ${tryOf(requestOf(retry))} of run ${rfc3339(retry.tick)} was`;
+  const entry = entryFor(retry.tick, Reason.MayHaveRun, what, scene);
+  const problem = `Run ${rfc3339(retry.tick)} waited for its next try in the backup, and may have had it since. To run it again: ${commandFor(owner, "retry")}`;
+  return asRestored(cancelRetry(ledger, owner.metadata.name, retry, entry), scene, problem);
 }
 
 /** The mark has decided times after one that still waited, such as those that policy Skip has skipped. They stay decided. */
@@ -101,10 +125,15 @@ function withRhythm(ledger: Ledger, mark: Mark, { schedule }: Scene): Ledger {
 }
 
 /** Why a claim without a Job must not get one; undefined when it still waited at the mark. */
-function whyNot({ tick, manual }: Run, { mark, unknownUntil }: Loss): Why | undefined {
+function whyNot(
+  { tick, manual }: Pick<Run, "tick" | "manual">,
+  { mark, unknownUntil }: Loss,
+): Why | undefined {
   if (manual === undefined && tick <= (mark?.settled ?? 0)) return Reason.Restored;
   if (mark === undefined || unknownUntil !== undefined) return Reason.MayHaveRun;
   if (manual === undefined) return tick <= mark.tried ? Reason.MayHaveRun : undefined;
+  if (manual.kind === "retry")
+    return mark.retries?.includes(manual.id) ? undefined : Reason.MayHaveRun;
   const digest = digestOf(manual);
   const isPassed = mark.backfill?.digest === digest && tick <= mark.backfill.cursor;
   return isPassed || mark.done.includes(digest) ? Reason.MayHaveRun : undefined;
@@ -113,6 +142,7 @@ function whyNot({ tick, manual }: Run, { mark, unknownUntil }: Loss): Why | unde
 function withoutRun(ledger: Ledger, run: Run, why: Why, scene: Scene): Ledger {
   const { tick, jobName, manual } = run;
   const rest = { ...ledger, runs: ledger.runs.filter((other) => other !== run) };
+  if (manual?.kind === "retry") return holdRetry(rest, { ...manual, tick }, scene);
   const entry = entryFor(tick, why, `Job ${jobName} was`, scene);
   if (manual === undefined) return record(rest, entry, { first: tick, count: 1 }, scene);
   const past = addPast(rest.past, { ...missedRun(entry, 1), job: jobName }, manual.requested);

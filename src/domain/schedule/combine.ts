@@ -11,7 +11,7 @@ const MAX_UNION_COUNT = 10_000;
 export function unionOf(sources: readonly TickSource[]): TickSource {
   function firstOnes(from: number, to: number, count: number): number[] {
     const lists = sources.map((source) => source.firstOnes(from, to, count));
-    return lists.reduce((a, b) => merge(a, b, count, 1));
+    return lists.reduce((a, b) => merge(a, b, count, 1), []);
   }
   return {
     firstFrom(from) {
@@ -21,7 +21,7 @@ export function unionOf(sources: readonly TickSource[]): TickSource {
     firstOnes,
     lastOnes(from, to, count) {
       const lists = sources.map((source) => source.lastOnes(from, to, count));
-      return lists.reduce((a, b) => merge(a, b, count, -1));
+      return lists.reduce((a, b) => merge(a, b, count, -1), []);
     },
     countBetween: (from, to, limit) => firstOnes(from, to, Math.min(limit, MAX_UNION_COUNT)).length,
   };

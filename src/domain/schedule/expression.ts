@@ -5,9 +5,10 @@
  *   - Numbers may have a plus sign and leading zeros. Unicode spaces separate fields.
  *   - Macros and `@every` must be in lower case.
  *
- * `L` (the last day of the month) and `FRI#3` (the third Friday) are not in robfig/cron.
+ * `L` (the last day of the month) and `FRI#3` (the third Friday) are not in robfig/cron, nor are `@at` and `@manual`.
  */
 import { delaySeconds, parseGoDuration } from "./duration.ts";
+import { parseInstant } from "./rfc3339.ts";
 
 /** The numbers that match, in order. */
 export interface CronFields {
@@ -29,10 +30,11 @@ export interface CronFields {
   readonly eitherDay: boolean;
 }
 
-/** Fields, or the interval of `@every`. `subMinute`: two runs can be in the same minute. */
+/** Fields, the interval of `@every`, or the times of `@at` and `@manual` in seconds. `subMinute`: two runs can be in the same minute. */
 export type Expression =
   | { fields: CronFields; intervalSeconds: null; subMinute: boolean }
-  | { fields: null; intervalSeconds: number; subMinute: boolean };
+  | { fields: null; intervalSeconds: number; subMinute: boolean }
+  | { fields: null; intervalSeconds: null; subMinute: boolean; times: readonly number[] };
 
 /** true: six fields, seconds first. false: five fields. "auto": both are allowed. */
 export type SecondsField = boolean | "auto";
@@ -74,6 +76,8 @@ const MACROS: ReadonlyMap<string, string> = new Map([
   ["@hourly", "0 * * * *"],
 ]);
 const EVERY = "@every ";
+const AT = "@at ";
+export const MANUAL = "@manual";
 
 /** More than any sensible expression needs. It limits the work for a hostile one. */
 const MAX_LENGTH = 4096;
@@ -126,15 +130,27 @@ function readDescriptor(text: string): Expression {
   if (macro !== undefined) {
     return { fields: readFields(macro.split(" "), false), intervalSeconds: null, subMinute: false };
   }
+  if (text === MANUAL) return { fields: null, intervalSeconds: null, subMinute: false, times: [] };
+  if (text.startsWith(AT)) return readAt(text);
   if (!text.startsWith(EVERY)) {
     throw new Refused(
-      `unrecognized descriptor ${quote(text)} (known: ${[...MACROS.keys()].join(", ")}, @every <duration>)`,
+      `unrecognized descriptor ${quote(text)} (known: ${[...MACROS.keys()].join(", ")}, @every <duration>, @at <time>, ${MANUAL})`,
     );
   }
   const duration = parseGoDuration(text.slice(EVERY.length));
   if (!duration.ok) throw new Refused(`duration of ${quote(text)} ${duration.message}`);
   const intervalSeconds = delaySeconds(duration.nanos);
   return { fields: null, intervalSeconds, subMinute: intervalSeconds < 60 };
+}
+
+function readAt(text: string): Expression {
+  const second = (parseInstant(text.slice(AT.length)) ?? NaN) / 1000;
+  if (!Number.isInteger(second)) {
+    throw new Refused(
+      `${quote(text)} has no valid time. Write whole seconds and an offset, such as @at 2027-01-04T06:00:00+01:00`,
+    );
+  }
+  return { fields: null, intervalSeconds: null, subMinute: second % 60 !== 0, times: [second] };
 }
 
 function readFields(parts: readonly string[], withSeconds: boolean): CronFields {

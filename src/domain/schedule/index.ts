@@ -27,7 +27,7 @@ export { readExclude, type CalendarOf, type CalendarResult, type CalendarUse } f
 export { parseExpression, type CronFields } from "./expression.ts";
 export { DST_POLICIES } from "./member.ts";
 export { formatInstant, parseInstant } from "./rfc3339.ts";
-export { parseSchedule, type ParseScheduleResult, type Schedule } from "./schedule.ts";
-export { parseSpec, specOfText, specText } from "./spec.ts";
+export { NO_TIMES, parseSchedule, type ParseScheduleResult, type Schedule } from "./schedule.ts";
+export { isManual, parseSpec, specOfText, specText } from "./spec.ts";
 export { tzdataVersion } from "./tz-table.ts";
 export { loadZone, zoneFrom, type Zone } from "./zone.ts";

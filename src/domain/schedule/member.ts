@@ -13,6 +13,7 @@ import {
   type SecondsField,
 } from "./expression.ts";
 import { resolveHashed } from "./hashed.ts";
+import { listedTicks } from "./listed.ts";
 import { readingTicks } from "./readings.ts";
 import { loadZone, type Zone } from "./zone.ts";
 
@@ -79,11 +80,10 @@ export function readMember(expression: string, options: ReadOptions): MemberResu
   try {
     const resolved = resolveHashed(expression, seed, seconds);
     const parsed = parseExpression(resolved, seconds);
-    const { fields, intervalSeconds } = parsed;
-    const withExcluded =
-      fields === null ? everyTicks(intervalSeconds) : cronTicksOf(fields, zone, dstPolicy);
+    const withExcluded = ticksOf(parsed, zone, dstPolicy);
+    const isChained = parsed.intervalSeconds !== null;
     const ticks =
-      excluded.length === 0 ? withExcluded : without(withExcluded, excluded, zone, fields === null);
+      excluded.length === 0 ? withExcluded : without(withExcluded, excluded, zone, isChained);
     const member = { ...parsed, name, resolved, timeZone, zone, dstPolicy, ticks, withExcluded };
     return { ok: true, member };
   } catch (error) {
@@ -91,6 +91,13 @@ export function readMember(expression: string, options: ReadOptions): MemberResu
     const message = withAdvice(expression, error.message);
     return { ok: false, reason: "UnparseableSchedule", message };
   }
+}
+
+function ticksOf(parsed: Expression, zone: Zone, dstPolicy: DstPolicy): TickSource {
+  if ("times" in parsed) return listedTicks(parsed.times);
+  return parsed.fields === null
+    ? everyTicks(parsed.intervalSeconds)
+    : cronTicksOf(parsed.fields, zone, dstPolicy);
 }
 
 export function cronTicksOf(fields: CronFields, zone: Zone, dstPolicy: DstPolicy): TickSource {

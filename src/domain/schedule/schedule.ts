@@ -41,6 +41,8 @@ export interface Schedule {
   readonly resolved: readonly ResolvedSchedule[];
   /** The interval of `@every` in seconds, at least 1; null for cron expressions. */
   readonly intervalSeconds: number | null;
+  /** All its ticks, if the expression lists them: one for `@at`, none for `@manual`. */
+  readonly listed?: readonly number[];
   /** Whether two ticks can be in the same minute. Then the name of a Job must have the second. */
   readonly subMinute: boolean;
   /** Whether it has `L` or `n#k`, which a CronJob cannot have. */
@@ -127,6 +129,7 @@ export function scheduleOf(members: readonly Member[], limits: ScheduleLimits): 
       ...(name === undefined ? {} : { name }),
     })),
     intervalSeconds,
+    ...(only !== undefined && "times" in only && { listed: only.times.map((time) => time * 1000) }),
     subMinute: members.some((member) => member.subMinute),
     hasLastOrNth: members.some(
       ({ fields }) => fields !== null && (fields.lastDay || fields.nthWeekdays.length > 0),
@@ -236,3 +239,6 @@ function inRange(second: number): boolean {
 function toMilliseconds(second: number | null): number | null {
   return second === null || second > MAX_SECOND ? null : second * 1000;
 }
+
+/** A schedule that is never due. */
+export const NO_TIMES: Schedule = scheduleOf([], {});

@@ -1,6 +1,7 @@
 /** The schedule in the spec of a LockedCronJob. */
 import type { ScheduleSpec } from "../../api/types.ts";
 import { readExcludes, type CalendarOf } from "./excludes.ts";
+import { MANUAL } from "./expression.ts";
 import { readMember, type Member } from "./member.ts";
 import { parseInstant } from "./rfc3339.ts";
 import { scheduleOf, type ParseScheduleResult } from "./schedule.ts";
@@ -51,9 +52,9 @@ export function parseSpec(
     });
     const where = spec.schedules === undefined ? "" : `schedules[${i}]: `;
     if (!read.ok) return { ...read, message: `${where}${read.message}` };
-    if (spec.schedules !== undefined && read.member.intervalSeconds !== null) {
+    if (spec.schedules !== undefined && read.member.fields === null) {
       return refused(
-        `${where}@every works only in spec.schedule; write it as fields here, such as 0 */6 * * *`,
+        `${where}${entry.schedule.split(" ")[0]} works only in spec.schedule; write it as fields here, such as 0 */6 * * *`,
       );
     }
     members.push(read.member);
@@ -69,6 +70,8 @@ export function parseSpec(
   const schedule = scheduleOf(members, { notBefore, notAfter, jitterSeconds, seed });
   return { ok: true, schedule, ...(excludes.uses.length > 0 && { calendars: excludes.uses }) };
 }
+
+export const isManual = ({ schedule }: ScheduleSpec): boolean => schedule === MANUAL;
 
 function refused(message: string): ParseScheduleResult {
   return { ok: false, reason: "UnparseableSchedule", message };

@@ -7,8 +7,9 @@ import type { Condition } from "../../api/types.ts";
 import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf } from "./condition-of.ts";
 import { NO_FLEET_TEXT } from "../fleet/standing.ts";
-import { MAX_RUNS, type Run } from "../ledger/ledger.ts";
-import type { Mutexes } from "../ledger/lock-terms.ts";
+import { activeLimit, MAX_RUNS, type Run } from "../ledger/ledger.ts";
+import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
+import { withoutNextTime } from "./no-next-time.ts";
 import { resumedAt } from "./last-runs.ts";
 import { awaitedRun, OVERDUE_MS, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "../suspend/pause.ts";
@@ -54,6 +55,8 @@ export interface StatusFacts extends WaitFacts {
   /** The live replicas that run it. */
   replicas?: readonly string[];
   setback?: Setback | undefined;
+  /** How other jobs disagree with it on the slots of a semaphore. */
+  disagreement?: string | undefined;
   /** The CronJob with the same name. */
   twin?: Reference | undefined;
   /** Another replica ranks first, and its words for the same trouble stay. */
@@ -73,13 +76,19 @@ export function conditions(
     : no(Reason.QuorumLost, o.lock.message);
   const template = templateOf(o);
   const refusal = refusalOf(runs);
-  const mutexes = mutexVerdict(o.mutexes, waits);
+  const mutexes = mutexVerdict(o, waits);
   // A run can wait for a busy mutex. A mutex that it can never get needs a fix.
   const hopeless =
     mutexes?.reason === Reason.MutexNotAllowed || mutexes?.reason === Reason.MutexHolderUnknown
       ? mutexes
       : undefined;
-  const stalled = [schedule, template, hopeless].find((v) => v?.ok === false);
+  const stalled = [
+    prunedOf(o),
+    schedule,
+    template,
+    hopeless,
+    o.upstream?.ok === false ? o.upstream : undefined,
+  ].find((v) => v?.ok === false);
   const trouble = o.ledgerTrouble && { ok: false, ...o.ledgerTrouble };
   const taken = takenVerdict(
     o.owner,
@@ -111,6 +120,7 @@ export function conditions(
     ...(calendars ? [toCondition(o, ConditionType.CalendarsHealthy, calendars)] : []),
     toCondition(o, ConditionType.LockBackendAvailable, lock),
     ...(mutexes === undefined ? [] : [toCondition(o, ConditionType.MutexesAvailable, mutexes)]),
+    ...(hasSemaphores(o) ? [toCondition(o, ConditionType.SemaphoresInSync, slotsVerdict(o))] : []),
     ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),
     ...(taken === undefined ? [] : [toCondition(o, ConditionType.CronJobTaken, taken)]),
     toCondition(o, ConditionType.Suspended, suspended(o)),
@@ -140,9 +150,11 @@ function toCondition(o: StatusFacts, type: ConditionType, v: Verdict | SuccessCh
   };
 }
 
-function valid(schedule: Schedule, { owner, now }: StatusFacts): Verdict {
+function valid(schedule: Schedule, o: StatusFacts): Verdict {
+  const { owner, now } = o;
   if (schedule.next(now) === null) {
-    return yes(Reason.NeverFires, "the schedule is valid, but has no time in the next five years");
+    const never = "the schedule is valid, but has no time in the next five years";
+    return withoutNextTime(o, schedule) ?? yes(Reason.NeverFires, never);
   }
   const doubts = doubtsIn(owner.spec).map(({ message }) => message);
   return doubts.length > 0
@@ -165,16 +177,29 @@ function templateOf({ template }: StatusFacts): Verdict | undefined {
 }
 
 /** The mutex that the oldest waiting run waits for; undefined without mutexes. */
-function mutexVerdict(
-  mutexes: Mutexes | undefined,
-  waits: readonly WaitingRun[],
-): Verdict | undefined {
-  const { wait } = waits.find(({ wait: { on } }) => on.kind === "Mutex") ?? {};
+function mutexVerdict(o: StatusFacts, waits: readonly WaitingRun[]): Verdict | undefined {
+  const { mutexes } = o;
+  const { wait } =
+    waits.find(({ wait: { on } }) => on.kind === "Mutex" || on.kind === "Semaphore") ?? {};
   if (mutexes?.ok === false) return mutexes;
   if (wait !== undefined) return no(wait.reason, wait.message);
+  if (hasSemaphores(o)) return yes(Reason.MutexesFree, "no run waits for a mutex or a slot");
   if (mutexes === undefined || mutexes.mutexes.length === 0) return undefined;
   return yes(Reason.MutexesFree, "no run waits for a mutex");
 }
+
+const hasSemaphores = ({ owner }: StatusFacts): boolean =>
+  owner.spec.lock?.semaphores?.[0] !== undefined;
+
+const slotsVerdict = ({ disagreement }: StatusFacts): Verdict =>
+  disagreement === undefined
+    ? yes(Reason.SlotsAgree, "all jobs of its semaphores agree on the slots")
+    : no(Reason.SlotsDiffer, disagreement);
+
+const prunedOf = ({ owner, ledger }: StatusFacts): Verdict | undefined =>
+  ledger !== undefined && isPruned(owner, ledger)
+    ? no(Reason.FieldsPruned, PRUNED_TEXT)
+    : undefined;
 
 /** True only when the ledger has the mark. Then no replica can start a run any more, whatever copy of the spec it has. */
 function suspended({ owner, ledger, now }: StatusFacts): Verdict {
@@ -267,7 +292,7 @@ function asScheduled(
   o: WaitFacts,
   runs: readonly Run[],
   waits: readonly WaitingRun[],
-  { reason }: Verdict,
+  schedule: Verdict,
 ): Verdict {
   const { owner, ledger, now, clusterPause } = o;
   const suspension = suspensionOf(owner, now);
@@ -280,7 +305,8 @@ function asScheduled(
   }
   const behind = leftToOthers(o) ?? behindActive(o, runs, waits);
   if (behind !== undefined) return behind;
-  return reason === Reason.NeverFires
+  if (schedule.reason === Reason.OnRequest || schedule.reason === Reason.RunsOnce) return schedule;
+  return schedule.reason === Reason.NeverFires
     ? yes(Reason.NeverFires, "never runs: the schedule has no time in the next five years")
     : yes(Reason.Scheduled, "runs start as scheduled");
 }
@@ -294,22 +320,24 @@ function leftToOthers({ owner, ledger, schedule, fleet, now }: WaitFacts): Verdi
 /** A scheduled run waits, or was missed while the active run went on. */
 function behindActive(
   o: WaitFacts,
-  [active]: readonly Run[],
+  runs: readonly Run[],
   waits: readonly WaitingRun[],
 ): Verdict | undefined {
+  const [active] = runs;
   // Alerts and people know a wait for an earlier run as JobAlreadyActive, whatever that run does.
   const told = ({ reason, on }: Wait, message: string): Verdict =>
     yes(
       on.kind === "Job" && reason !== Reason.AtLeastKept ? Reason.JobAlreadyActive : reason,
       message,
     );
-  const { run, wait } = waits.find((one) => one.run.due !== undefined) ?? {};
+  const { run, wait } = waits.find((one) => (one.run.due ?? one.run.retry) !== undefined) ?? {};
   if (run !== undefined && wait !== undefined)
     return told(wait, `${runText(run)} waits: ${wait.message}`);
   const input = gateInputOf(o);
   const last = input?.ledger.decisions.at(-1);
   if (input === undefined || active === undefined || active.manual !== undefined) return undefined;
-  if (["Allow", "Replace"].includes(o.owner.spec.concurrencyPolicy ?? "")) return undefined;
+  const { spec } = o.owner;
+  if (spec.concurrencyPolicy === "Replace" || runs.length < activeLimit(spec)) return undefined;
   // Runs up to the anchor were missed for another reason, for example while it was suspended.
   const isMissed =
     last?.decision === "Missed" &&

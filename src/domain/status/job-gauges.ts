@@ -12,7 +12,7 @@ import {
   startOf,
   usualRunSecondsOf,
 } from "./last-runs.ts";
-import { activeRuns, ticksFrom, type Run } from "../ledger/ledger.ts";
+import { activeLimit, activeRuns, ticksFrom, type Run } from "../ledger/ledger.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { checkSuccess } from "./success.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
@@ -32,7 +32,7 @@ export interface JobGauge {
 export const JOB_GAUGES: readonly JobGauge[] = [
   {
     name: "next_run_timestamp_seconds",
-    help: "When the next run is due. If this is in the past, the run is late. Absent while the job or the cluster is suspended, and while a run waits for an earlier one. Also absent while another cluster of the fleet has the turn.",
+    help: "When the next run is due. If this is in the past, the run is late. Absent while the job or the cluster is suspended, and while a run waits for an earlier one or for a job in `after`. Also absent while another cluster of the fleet has the turn.",
     of: (job) => seconds(nextOrOverdue(job)),
   },
   {
@@ -158,8 +158,10 @@ function nextRun({
   const isClaimed = active.some((run) => !run.jobUID && !run.manual && !run.waiting);
   const next = dueAfter(ledger === undefined ? created : ticksFrom(ledger));
   if (!isClaimed && (next === undefined || next > now)) return next;
+  // It starts when other jobs have succeeded. If it does not, Ready is false.
+  if (owner.spec.after !== undefined) return undefined;
   if (fleet?.elsewhere?.ok === true) return undefined;
-  const waits = !isClaimed && active.length > 0 && owner.spec.concurrencyPolicy !== "Allow";
+  const waits = !isClaimed && active.length >= activeLimit(owner.spec);
   return waits ? undefined : dueAfter(Math.max(lastLaunched, anchor));
 }
 

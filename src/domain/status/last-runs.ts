@@ -76,7 +76,9 @@ export function startOf({ ledger, jobs }: Facts, run: Run): number | undefined {
     ({ decision, tick }) => decision === "Launched" && tick === run.tick,
   );
   // The scheduled time of a backfill can be long ago. Its launch was before all decisions that are left.
-  return launch?.at ?? (run.manual?.kind === "backfill" ? decisions[0]?.at : run.tick);
+  return (
+    launch?.at ?? ((run.manual?.kind ?? "trigger") === "trigger" ? run.tick : decisions[0]?.at)
+  );
 }
 
 /**
@@ -99,6 +101,7 @@ const WANTED: readonly string[] = [
   Reason.Backfill,
   Reason.ScheduleChanged,
   Reason.StopRequested,
+  Reason.UpstreamSkipped,
 ];
 
 /** When a run was missed that a person wanted; undefined when a later run has started, or any has succeeded since. */

@@ -7,11 +7,13 @@ import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import type { Standing } from "../fleet/standing.ts";
 import { jobOf, type JobView } from "../job/job.ts";
-import { activeRuns, MAX_RUNS, type Ledger, type Run } from "../ledger/ledger.ts";
-import type { MutexQueues } from "../ledger/mutex-queue.ts";
+import { newestReady, obstaclesOf, type Upstreams } from "../after/upstream.ts";
+import { activeLimit, activeRuns, MAX_RUNS, type Ledger, type Run } from "../ledger/ledger.ts";
+import { queuesOf } from "../ledger/lock-terms.ts";
+import { roomIn, type MutexQueues } from "../ledger/mutex-queue.ts";
 import { nextBackfill, nextTrigger } from "../ledger/requests-done.ts";
 import { isStopped } from "../suspend/pause.ts";
-import { jobInTheWay } from "../takeover/reference.ts";
+import { jobsInTheWay } from "../takeover/reference.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -40,6 +42,7 @@ export interface RunFacts {
   /** What `awaitedRequest` names, and since when it does, ms. */
   request?: { name: string; since: number } | undefined;
   mutexQueues?: MutexQueues | undefined;
+  upstream?: Upstreams | undefined;
   now: number;
 }
 
@@ -56,36 +59,67 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
   return (left?.at ?? Infinity) < (here?.at ?? Infinity) ? left : here;
 }
 
-/** Names a run that has to get a Job, and of which nothing stored shows since when: a request, or a run whose mutexes are free. */
+/** Names a run that has to get a Job, and of which nothing stored shows since when: a request, a try, or a run whose wait for others is over. */
 export function awaitedRequest(o: RunFacts): string | undefined {
   const { owner, ledger, schedule, fleet } = o;
   if (ledger === undefined || !schedule.ok || o.clusterPause !== undefined) return undefined;
   if (fleet?.elsewhere !== undefined || fleet?.status.drained === true) return undefined;
   const active = activeRuns(ledger);
-  const unblocked = active.find((run) => waitsForNothing(o, run));
+  const unblocked = active.find(
+    (run) => waitsForNothing(o, run) || (isJobless(o, run) && !isTimed(o, run)),
+  );
   if (unblocked !== undefined) return `the run of Job ${unblocked.jobName}`;
   const trigger = nextTrigger(owner, ledger);
-  const policy = trigger?.policy === "Override" ? "Allow" : owner.spec.concurrencyPolicy;
-  if (trigger !== undefined && !isHeldBack(o, active, policy))
+  const policy = owner.spec.concurrencyPolicy;
+  const isBeside = trigger?.policy === "Override" && active.length < MAX_RUNS;
+  if (trigger !== undefined && (isBeside || !isHeldBack(o, active, policy)))
     return `the run of trigger ${trigger.id}`;
+  const own = isStopped(owner, ledger, o.now)
+    ? undefined
+    : awaitedByOwnRule(o, ledger, schedule.schedule);
+  if (own !== undefined) return own;
   const backfill = nextBackfill(owner, ledger, schedule.schedule);
   if (backfill === undefined || isHeldBack(o, active, backfill.policy)) return undefined;
   const isClaimed = active.some(
     (run) => run.tick === backfill.next && (run.manual ?? run.jobUID) === undefined,
   );
   const isDecided = !isClaimed && backfill.next <= backlogOf(ledger, schedule.schedule).from;
-  return isDecided ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
+  const isAwaited = isDecided && isReady(o, backfill.next);
+  return isAwaited ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
 }
 
-/** It is the first waiter of its mutexes, and all of them are free. */
+/** A try whose delay is over, or a time for which the jobs in spec.after have succeeded. */
+function awaitedByOwnRule(o: RunFacts, ledger: Ledger, own: Schedule): string | undefined {
+  const { owner, upstream, now } = o;
+  const { concurrencyPolicy: policy, catchUp } = owner.spec;
+  const active = activeRuns(ledger);
+  const retry = ledger.retries?.find(({ at }) => at <= now);
+  if (retry !== undefined && !isHeldBack(o, active, policy === "Allow" ? policy : "Forbid"))
+    return `the next try of run ${rfc3339(retry.tick)}`;
+  const { from, schedule } = backlogOf(ledger, own);
+  const latest = upstream === undefined ? null : schedule.lastDue(from, now);
+  if (latest === null || isHeldBack(o, active, policy)) return undefined;
+  const isInOrder = policy === "Queue" || catchUp?.policy === "All";
+  const tick = newestReady(upstream, {
+    from,
+    schedule,
+    latest: isInOrder ? (schedule.next(from) ?? latest) : latest,
+  });
+  return tick === undefined ? undefined : `run ${rfc3339(tick)}`;
+}
+
+const isReady = ({ upstream, now }: RunFacts, tick: number): boolean =>
+  upstream === undefined || (upstream.ok && obstaclesOf(upstream.jobs, tick, now).length === 0);
+
+/** It is the first waiter of its mutexes, and each of them, or a slot, is free. */
 function waitsForNothing({ mutexQueues }: RunFacts, { waiting, lock, lockValue }: Run): boolean {
   if (waiting?.on === undefined || waiting.on.isExternal === true || mutexQueues === undefined)
     return false;
-  const { waiters, states } = mutexQueues;
-  const isFree = (mutex: string): boolean =>
-    states.get(mutex)?.holder === undefined &&
-    waiters.find(({ mutexes }) => mutexes.includes(mutex))?.holder.endsWith(lockValue) === true;
-  return (lock?.mutexes ?? []).every(isFree);
+  return queuesOf(lock).every((queue) => {
+    const { size, holders } = roomIn(queue, mutexQueues);
+    const first = mutexQueues.waiters.find(({ mutexes }) => mutexes.includes(queue));
+    return holders.length < size && first?.holder.endsWith(lockValue) === true;
+  });
 }
 
 /** A cluster could not start it. It is awaited in all of them, whichever has the turn. */
@@ -109,15 +143,18 @@ function awaitedHere(o: RunFacts): Awaited | undefined {
   const { schedule } = o.schedule;
   const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
   const active = ledger === undefined ? [] : activeRuns(ledger);
-  const claimed = active.find((run) => isJobless(o, run) && (!isOff || isAwaitedInSuspension(run)));
+  const claimed = active.find(
+    (run) => isJobless(o, run) && isTimed(o, run) && (!isOff || isAwaitedInSuspension(run)),
+  );
   const mayStart =
     !isOff &&
+    owner.spec.after === undefined &&
     !isHeldBack(o, active, owner.spec.concurrencyPolicy) &&
     o.fleet?.elsewhere === undefined;
   const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
   if (tick === null) return undefined;
   // It may have waited for long behind the run before it.
-  const kind = owner.spec.concurrencyPolicy === "Allow" ? "Launched" : "Finished";
+  const kind = activeLimit(owner.spec) === MAX_RUNS ? "Launched" : "Finished";
   const before = ledger?.decisions.findLast(({ decision }) => decision === kind);
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
   const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : (before?.at ?? 0));
@@ -133,6 +170,10 @@ function wantedSince(ledger: Ledger | undefined, schedule: Schedule, tick: numbe
   const isReplaced = refused !== undefined && refused.at >= dueAt;
   return isReplaced ? Math.min(dueAt, schedule.dueAt(refused.tick)) : dueAt;
 }
+
+/** Its scheduled time tells since when it is late. A try, and a run that waits for other jobs, start much later. */
+const isTimed = ({ owner }: RunFacts, { manual }: Run): boolean =>
+  owner.spec.after === undefined && manual?.kind !== "retry";
 
 /** By a person, or by the runs that need its mutexes. */
 const isAwaitedInSuspension = ({ manual, lock }: Run): boolean =>
@@ -160,13 +201,17 @@ function isHeldBack(
   active: readonly Run[],
   policy: ConcurrencyPolicy | undefined,
 ): boolean {
-  if (policy === "Allow") return active.length >= MAX_RUNS;
-  if (jobInTheWay(owner) !== undefined && policy !== "Replace") return true;
-  return active.some(({ runId, waiting, keptUntil }) => {
+  const limit = activeLimit(owner.spec, policy);
+  if (limit === MAX_RUNS) return active.length >= limit;
+  const counting = active.filter(({ runId, waiting, keptUntil }) => {
     if (keptUntil !== undefined) return now < keptUntil + OVERDUE_MS;
     if (waiting !== undefined) return true;
     const job = jobOf(jobs, runId);
     const goesOn = job !== undefined && job.outcome === undefined && !job.deleting;
     return goesOn ? policy !== "Replace" : hasPods === true;
   });
+  const ofCronJob = policy === "Replace" ? 0 : jobsInTheWay(owner).length;
+  // With Replace, one run that is being stopped makes the room.
+  const needed = policy === "Replace" && active.length >= limit ? 1 : limit;
+  return counting.length + ofCronJob >= needed;
 }

@@ -3,7 +3,13 @@ import { Reason } from "../../api/reasons.ts";
 import { RUN_SOURCES, type WaitingStatus } from "../../api/status.ts";
 import { present } from "../../base/present.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
-import { backfilledRun, claimedRun, scheduledRun, triggeredRun } from "../gates/candidates.ts";
+import {
+  backfilledRun,
+  claimedRun,
+  retriedRuns,
+  scheduledRun,
+  triggeredRun,
+} from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
 import { currentOf, nextDue } from "../gates/lateness.ts";
 import type { Candidate, GateInput, Wait } from "../gates/types.ts";
@@ -48,8 +54,14 @@ export function waitingRuns(facts: WaitFacts): WaitingRun[] {
   );
   const schedule = currentOf(input);
   if (schedule === undefined) return claimed;
-  const sources = { owner, ledger, schedule };
-  const next = [scheduledRun(sources, now), triggeredRun(sources, now), backfilledRun(sources)];
+  const sources = { owner, ledger, schedule, upstream: input.upstream };
+  const [retry] = retriedRuns(sources);
+  const next = [
+    scheduledRun(sources, now),
+    triggeredRun(sources, now),
+    backfilledRun(sources),
+    retry,
+  ];
   return [...claimed, ...next.flatMap(waitOf)];
 }
 

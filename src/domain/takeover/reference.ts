@@ -136,7 +136,7 @@ export function referenceTrouble(owner: Resolved): Trouble | undefined {
   return { ok: false, reason: Reason.CronJobInUse, message };
 }
 
-/** The Job of the CronJob that runs have to wait for: one by hand, or the last one of its controller. */
-export function jobInTheWay(owner: Resolved): JobView | undefined {
-  return referenceOf(owner)?.jobs.find(({ outcome }) => outcome === undefined);
+/** The Jobs of the CronJob that runs have to wait for: one by hand, or the last one of its controller. */
+export function jobsInTheWay(owner: Resolved): JobView[] {
+  return referenceOf(owner)?.jobs.filter(({ outcome }) => outcome === undefined) ?? [];
 }

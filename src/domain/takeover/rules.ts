@@ -35,6 +35,9 @@ export function lastingRuleOf(spec: LockedCronJobSpec): string | undefined {
   const { lock = {}, concurrencyPolicy = "Forbid" } = spec;
   const rules: Rule[] = [
     ["spec.lock.mutexes", (lock.mutexes ?? []).length > 0],
+    ["spec.lock.semaphores", (lock.semaphores ?? []).length > 0],
+    ["spec.after", spec.after !== undefined],
+    ["spec.maxActiveRuns", spec.maxActiveRuns !== undefined],
     ["spec.lock.atLeastSeconds", (lock.atLeastSeconds ?? 0) > 0],
     ["spec.lock.onQuorumLoss", lock.onQuorumLoss === "Wait"],
     ["spec.excludes", (spec.excludes ?? []).length > 0],

@@ -51,6 +51,7 @@ function aBook(o: {
   const all = o.fences ?? [];
   const book = createMutexBook({
     records: {
+      all: () => all.map((one) => [one.mutex, one]),
       cached: (mutex) => all.find((f) => f.mutex === mutex),
       read: async (mutex) => all.find((f) => f.mutex === mutex),
       async write(mutex, old, { holder, token }) {
@@ -190,6 +191,7 @@ it("a replica that comes second for a run leaves the mutexes of that run in Redi
   const released: string[] = [];
   let db = aFence({ holder: undefined });
   const records = {
+    all: () => [],
     cached: (mutex: string) => (mutex === "team/db" ? db : undefined),
     read: async () => undefined,
     write() {

@@ -79,7 +79,7 @@ export const isMiss = ({ outcome }: Entry): boolean =>
   outcome === "Missed" || outcome === "Skipped";
 
 /** "The Jobs of backfill and retry are called report-b…, and those of trigger are called report-m…." */
-export const isManual = ({ job }: { job: string }): boolean => /-[mb][0-9a-z]{9}$/.test(job);
+export const isManual = ({ job }: { job: string }): boolean => /-[mbr][0-9a-z]{9}$/.test(job);
 
 export const failurePausesOf = ({ failures, rules }: Subject): Span[] =>
   failures.flatMap(({ at, count }, i) =>

@@ -92,6 +92,8 @@ export interface Subject {
   waits: { at: number; entries: Wait[] }[];
   /** Each value of `consecutiveFailures`. */
   failures: { at: number; count: number }[];
+  /** When a person gave each of its semaphores another number of slots. */
+  slotEdits?: { at: number; slots: number }[];
   /** When its Ledger was deleted. */
   ledgerDeletions?: number[];
   /** When a person ended a pause after failures. */
@@ -151,6 +153,13 @@ export interface Rules {
   /** onScheduleChange is CatchUp. */
   catchesUpEdits?: boolean;
   pauseAfter?: number;
+  /** Only coordination/judge.ts knows these, and maxActive in noOverlap. */
+  maxActive?: number;
+  semaphores?: { name: string; slots: number }[];
+  retry?: { limit: number; delaySeconds: number };
+  after?: { name: string; waitSeconds?: number }[];
+  /** `after`: it has the times of the first job there. `at`: it has only its first time. */
+  times?: "after" | "manual" | "at";
 }
 
 export interface Spec {

@@ -69,13 +69,20 @@ export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
       if (a === b || at === Infinity || at < a.run.podAt || at >= a.run.podOverAt) continue;
 
       if (a.run.site !== b.run.site && apartFrom(a.run, b.run) <= at) continue;
-      const { policy } = a.subject.rules;
+      const { policy, maxActive = policy === "Allow" ? Infinity : 1 } = a.subject.rules;
       const isOwn = a.subject === b.subject;
       const text = `${b.run.job} runs beside ${a.run.job}`;
       if (sharesMutex(a.subject, b.subject)) {
         yield { kind: "overlap in a mutex", at, text };
-      } else if (isOwn && policy !== "Allow" && !isBeside(a) && !isBeside(b)) {
-        yield { kind: "overlap", at, text };
+      } else if (isOwn && !isBeside(a) && !isBeside(b)) {
+        const live = a.subject.runs.filter(
+          (run) =>
+            run.podAt <= at &&
+            at < run.podOverAt &&
+            !isBeside({ subject: a.subject, run }) &&
+            (run.site === b.run.site || at < apartFrom(run, b.run)),
+        );
+        if (new Set([...live, b.run]).size > maxActive) yield { kind: "overlap", at, text };
       }
     }
   }

@@ -90,7 +90,10 @@ export function createPeople(stage: Stage, seen: Seen, plans: readonly JobPlan[]
 
   /** The runs that the status shows, as `lockedcron stop` names them. */
   function stop(subject: Subject, { metadata, status }: LockedCronJob): object {
-    for (const { name: job } of status?.active ?? []) {
+    const tries = status?.waiting?.flatMap(({ source, job }) =>
+      source === "Retry" && job ? { name: job } : [],
+    );
+    for (const { name: job } of [...(status?.active ?? []), ...(tries ?? [])]) {
       const number = Number(job.slice(subject.name.length + 1));
       const scheduled = number * (number * 1000 < BEGIN / 2 ? 60_000 : 1000);
       subject.stops.push({ at: time.now, job, time: scheduled });
@@ -150,6 +153,13 @@ export function createPeople(stage: Stage, seen: Seen, plans: readonly JobPlan[]
           isEdited: true,
         });
         return edit(scheduleOf({ ...plan, every: step.every, isInterval: false }));
+      case "editSlots": {
+        const { slots } = step;
+        (subject.slotEdits ??= []).push({ at: time.now, slots });
+        return edit({
+          lock: { semaphores: plan.rules.semaphores?.map(({ name }) => ({ name, slots })) },
+        });
+      }
       case "editNoTime":
         return edit(
           plan.notAfterMs === undefined

@@ -12,7 +12,10 @@ export const podSpecWith = (image: string) => ({
   containers: [{ name: "main", image }],
 });
 
-export function scheduleOf({ every, isInterval, isList }: JobPlan): LockedCronJobSpec {
+export function scheduleOf({ every, isInterval, isList, rules }: JobPlan): LockedCronJobSpec {
+  if (rules.times === "after") return {};
+  if (rules.times === "manual") return { schedule: "@manual" };
+  if (rules.times === "at") return { schedule: `@at ${stamp(BEGIN + every * 1000)}` };
   if (isInterval === true) return { schedule: `@every ${every}s` };
   if (isList !== true) return { schedule: cronOf(every) };
   return { schedules: [{ schedule: cronOf(every) }, { schedule: "0 * * * *" }] };
@@ -41,6 +44,9 @@ export function specOf(plan: JobPlan, suspend: boolean): LockedCronJobSpec {
     notAfter: stampOf(plan.notAfterMs),
     excludes: excludesMs && [{ from: stampOf(excludesMs[0]), to: stampOf(excludesMs[1]) }],
     fleet,
+    after: rules.after,
+    retry: rules.retry,
+    maxActiveRuns: rules.maxActive,
     pauseAfterFailures: rules.pauseAfter,
     concurrencyPolicy: policy,
     ...(policy === "Queue" ? { queueLimit: limit } : { catchUp: { policy: catchUp, limit } }),
@@ -55,6 +61,7 @@ export function specOf(plan: JobPlan, suspend: boolean): LockedCronJobSpec {
     lock: {
       leaseSeconds: 30,
       mutexes,
+      semaphores: rules.semaphores,
       waitSeconds,
       atLeastSeconds,
       atMostSeconds,

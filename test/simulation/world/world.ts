@@ -2,7 +2,7 @@
 import { lendTime } from "./stand-ins.ts";
 import { mulberry32 } from "../../builders/random.ts";
 import { calmAt, NOTICE_MS, STEP_MS } from "../judge/faults.ts";
-import type { Fault, Seen } from "../judge/seen.ts";
+import { activeSpan, type Fault, type Seen } from "../judge/seen.ts";
 import type { JobPlan, Plan } from "../plan.ts";
 import { createCluster } from "./cluster.ts";
 import { createStage, type Tell } from "./stage.ts";
@@ -21,6 +21,18 @@ export function endOfHistory(now: number, faults: readonly Fault[], { every }: J
     NOTICE_MS
   );
 }
+
+/** Longer than each delay of a try, and each limited wait for a repair. */
+const QUIET_MS = 26_000;
+/** A history that does not come to rest by then has a run that waits for ever. */
+const LONGEST_REST_MS = 1_200_000;
+
+const isAtRest = ({ subjects }: Seen, now: number): boolean =>
+  subjects.every(
+    ({ runs, claims, entries }) =>
+      [...runs.map(activeSpan), ...claims].every(({ to }) => to + QUIET_MS < now) &&
+      entries.every(({ at }) => at + STEP_MS < now),
+  );
 
 export async function play(plan: Plan, tell?: Tell): Promise<Seen> {
   const stage = createStage(plan.seed, tell);
@@ -43,6 +55,10 @@ export async function play(plan: Plan, tell?: Tell): Promise<Seen> {
     await time.runUntil(
       endsMs === undefined ? Math.max(end, time.now + lingersMs) : BEGIN + endsMs,
     );
+    const last = time.now + LONGEST_REST_MS;
+    while (plan.isCoordinated === true && !isAtRest(seen, time.now) && time.now < last) {
+      await time.runUntil(time.now + STEP_MS);
+    }
   });
   giveBack();
   seen.end = time.now;

@@ -53,7 +53,7 @@ spec:
         description: What to run, and when to run it.
         type: object
         x-kubernetes-validations:
-         - rule: has(self.schedule) || has(self.schedules) || has(self.cronJobRef)
+         - rule: has(self.schedule) || has(self.schedules) || has(self.cronJobRef) || has(self.after)
            message: set schedule, or schedules when there are several
            reason: FieldValueRequired
            fieldPath: .schedule
@@ -80,6 +80,22 @@ spec:
            message: set jobTemplate, or cronJobRef to take over a CronJob
            reason: FieldValueRequired
            fieldPath: .jobTemplate
+         - rule: "!has(self.fleet) || !has(self.after)"
+           message: cannot be set together with fleet, because clusters do not share the result of each time. Remove one of the two
+           reason: FieldValueForbidden
+           fieldPath: .after
+         - rule: "!has(self.fleet) || !has(self.retry)"
+           message: cannot be set together with fleet, because clusters do not share tries. Remove one of the two
+           reason: FieldValueForbidden
+           fieldPath: .retry
+         - rule: "!has(self.fleet) || !has(self.lock) || !has(self.lock.semaphores)"
+           message: cannot be set together with fleet, because each cluster would count its own slots. Remove one of the two
+           reason: FieldValueForbidden
+           fieldPath: .lock.semaphores
+         - rule: "!has(self.after) || has(self.schedule) || has(self.schedules) || has(self.cronJobRef) || !(has(self.timeZone) || has(self.jitterSeconds) || has(self.notBefore) || has(self.notAfter) || has(self.excludes))"
+           message: without a schedule, the times are those of the first job in after. Remove timeZone, jitterSeconds, notBefore, notAfter, excludes, or set schedule
+           reason: FieldValueForbidden
+           fieldPath: .after
          - rule: "!has(self.cronJobRef) || !(has(self.jobTemplate))"
            message: "remove jobTemplate: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
@@ -114,14 +130,14 @@ spec:
            fieldPath: .failedJobsHistoryLimit
         properties:
          schedule:
-          description: "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is the second. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a fixed number that is made from the name, so that many jobs do not start together. One of schedule, schedules and cronJobRef is required."
+          description: "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is the second. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a fixed number that is made from the name, so that many jobs do not start together. @manual runs only on request, and @at 2027-01-04T06:00:00Z once. One of schedule, schedules, after and cronJobRef is required."
           type: string
           maxLength: 512
           x-kubernetes-validations:
            - rule: "!self.contains('TZ')"
              message: cannot use TZ or CRON_TZ in schedule, use timeZone field instead
-           - rule: self.matches('^(?:(?:CRON_)?TZ=[\\s\\S]*|@(?:yearly|annually|monthly|weekly|daily|midnight|hourly|every [+-]?(?:0|(?:(?:0*[0-9]{1,7}(?:\\.[0-9]*)?|\\.[0-9]+)h|(?:0*[0-9]{1,9}(?:\\.[0-9]*)?|\\.[0-9]+)m|(?:0*[0-9]{1,10}(?:\\.[0-9]*)?|\\.[0-9]+)s|(?:0*[0-9]{1,13}(?:\\.[0-9]*)?|\\.[0-9]+)ms|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)us|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)\u00b5s|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)\u03bcs|(?:0*[0-9]{1,19}(?:\\.[0-9]*)?|\\.[0-9]+)ns)+))|(?:[^@\\t-\\r\u0085\\p{Z}][^\\t-\\r\u0085\\p{Z}]*|[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+)(?:[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+){4,5}[\\t-\\r\u0085\\p{Z}]*)$')
-             message: expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of @yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, or @every and a duration such as 1h30m
+           - rule: self.matches('^(?:(?:CRON_)?TZ=[\\s\\S]*|@(?:yearly|annually|monthly|weekly|daily|midnight|hourly|every [+-]?(?:0|(?:(?:0*[0-9]{1,7}(?:\\.[0-9]*)?|\\.[0-9]+)h|(?:0*[0-9]{1,9}(?:\\.[0-9]*)?|\\.[0-9]+)m|(?:0*[0-9]{1,10}(?:\\.[0-9]*)?|\\.[0-9]+)s|(?:0*[0-9]{1,13}(?:\\.[0-9]*)?|\\.[0-9]+)ms|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)us|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)\u00b5s|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)\u03bcs|(?:0*[0-9]{1,19}(?:\\.[0-9]*)?|\\.[0-9]+)ns)+)|at [0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])T(?:[01][0-9]|2[0-3])(?::[0-5][0-9]){2}(?:Z|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])|manual)|(?:[^@\\t-\\r\u0085\\p{Z}][^\\t-\\r\u0085\\p{Z}]*|[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+)(?:[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+){4,5}[\\t-\\r\u0085\\p{Z}]*)$')
+             message: expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of @yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, @at and a time such as 2027-01-04T06:00:00Z, or @manual
            - rule: "(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]') ? self : 'TZ ' + self).matches('^(?:TZ |TZ @|(?:TZ )?(?:CRON_)?TZ=|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}]+|$)){0,0}$|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:,|(?:[*?](?:-[^,/\\\\t-\\\\r\\u0085\\\\p{Z}]*)?|H(?:\\\\(\\\\+?0*(?:[0-9]|[1-5][0-9])-\\\\+?0*(?:[0-9]|[1-5][0-9])\\\\))?|\\\\+?0*(?:[0-9]|[1-5][0-9])(?:-\\\\+?0*(?:[0-9]|[1-5][0-9]))?)(?:/\\\\+?0*[1-9][0-9]{0,18})?(?:,|[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*|$))+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*)?$)')"
              message: "second: expected *, H, or numbers and ranges within 0-59 separated by commas, each with an optional /step"
            - rule: "(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]') ? self : 'TZ ' + self).matches('^(?:TZ @|(?:TZ )?(?:CRON_)?TZ=|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}]+|$)){0,1}$|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){1}(?:,|(?:[*?](?:-[^,/\\\\t-\\\\r\\u0085\\\\p{Z}]*)?|H(?:\\\\(\\\\+?0*(?:[0-9]|[1-5][0-9])-\\\\+?0*(?:[0-9]|[1-5][0-9])\\\\))?|\\\\+?0*(?:[0-9]|[1-5][0-9])(?:-\\\\+?0*(?:[0-9]|[1-5][0-9]))?)(?:/\\\\+?0*[1-9][0-9]{0,18})?(?:,|[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*|$))+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*)?$)')"
@@ -165,14 +181,14 @@ spec:
            required: [schedule]
            properties:
             schedule:
-             description: When to run, in cron format. @every is not possible here.
+             description: When to run, in cron format. @every, @at and @manual are not possible here.
              type: string
              maxLength: 256
              x-kubernetes-validations:
               - rule: "!self.contains('TZ')"
                 message: cannot use TZ or CRON_TZ in schedule, use timeZone field instead
               - rule: self.matches('^(?:@(?:yearly|annually|monthly|weekly|daily|midnight|hourly|every[\\s\\S]*)|(?:CRON_)?TZ=[\\s\\S]*|[\\t-\\r\u0085\\p{Z}]*(?:(?:,*(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\(\\+?0*(?:[0-9]|[1-5][0-9])-\\+?0*(?:[0-9]|[1-5][0-9])\\))?|\\+?0*(?:[0-9]|[1-5][0-9])(?:-\\+?0*(?:[0-9]|[1-5][0-9]))?)(?:/\\+?0*[1-9][0-9]{0,18})?(?:,+(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\(\\+?0*(?:[0-9]|[1-5][0-9])-\\+?0*(?:[0-9]|[1-5][0-9])\\))?|\\+?0*(?:[0-9]|[1-5][0-9])(?:-\\+?0*(?:[0-9]|[1-5][0-9]))?)(?:/\\+?0*[1-9][0-9]{0,18})?)*,*|,+)[\\t-\\r\u0085\\p{Z}]+)?(?:,*(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\(\\+?0*(?:[0-9]|[1-5][0-9])-\\+?0*(?:[0-9]|[1-5][0-9])\\))?|\\+?0*(?:[0-9]|[1-5][0-9])(?:-\\+?0*(?:[0-9]|[1-5][0-9]))?)(?:/\\+?0*[1-9][0-9]{0,18})?(?:,+(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\(\\+?0*(?:[0-9]|[1-5][0-9])-\\+?0*(?:[0-9]|[1-5][0-9])\\))?|\\+?0*(?:[0-9]|[1-5][0-9])(?:-\\+?0*(?:[0-9]|[1-5][0-9]))?)(?:/\\+?0*[1-9][0-9]{0,18})?)*,*|,+)[\\t-\\r\u0085\\p{Z}]+(?:,*(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\(\\+?0*(?:[0-9]|1[0-9]|2[0-3])-\\+?0*(?:[0-9]|1[0-9]|2[0-3])\\))?|\\+?0*(?:[0-9]|1[0-9]|2[0-3])(?:-\\+?0*(?:[0-9]|1[0-9]|2[0-3]))?)(?:/\\+?0*[1-9][0-9]{0,18})?(?:,+(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\(\\+?0*(?:[0-9]|1[0-9]|2[0-3])-\\+?0*(?:[0-9]|1[0-9]|2[0-3])\\))?|\\+?0*(?:[0-9]|1[0-9]|2[0-3])(?:-\\+?0*(?:[0-9]|1[0-9]|2[0-3]))?)(?:/\\+?0*[1-9][0-9]{0,18})?)*,*|,+)[\\t-\\r\u0085\\p{Z}]+(?:,*(?:(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\(\\+?0*(?:[1-9]|[12][0-9]|3[01])-\\+?0*(?:[1-9]|[12][0-9]|3[01])\\))?|\\+?0*(?:[1-9]|[12][0-9]|3[01])(?:-\\+?0*(?:[1-9]|[12][0-9]|3[01]))?)(?:/\\+?0*[1-9][0-9]{0,18})?|L)(?:,+(?:(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\(\\+?0*(?:[1-9]|[12][0-9]|3[01])-\\+?0*(?:[1-9]|[12][0-9]|3[01])\\))?|\\+?0*(?:[1-9]|[12][0-9]|3[01])(?:-\\+?0*(?:[1-9]|[12][0-9]|3[01]))?)(?:/\\+?0*[1-9][0-9]{0,18})?|L))*,*|,+)[\\t-\\r\u0085\\p{Z}]+(?:,*(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\((?:\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])-(?:\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])\\))?|(?:\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])(?:-(?:\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc]))?)(?:/\\+?0*[1-9][0-9]{0,18})?(?:,+(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\((?:\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])-(?:\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])\\))?|(?:\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])(?:-(?:\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc]))?)(?:/\\+?0*[1-9][0-9]{0,18})?)*,*|,+)[\\t-\\r\u0085\\p{Z}]+(?:,*(?:(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\((?:\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\u0130]|[Ss][Aa][Tt])-(?:\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\u0130]|[Ss][Aa][Tt])\\))?)(?:/\\+?0*[1-9][0-9]{0,18})?|(?:\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\u0130]|[Ss][Aa][Tt])(?:#[1-5]|(?:-(?:\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\u0130]|[Ss][Aa][Tt]))?(?:/\\+?0*[1-9][0-9]{0,18})?))(?:,+(?:(?:[*?](?:-[^,/\\t-\\r\u0085\\p{Z}]*)?|H(?:\\((?:\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\u0130]|[Ss][Aa][Tt])-(?:\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\u0130]|[Ss][Aa][Tt])\\))?)(?:/\\+?0*[1-9][0-9]{0,18})?|(?:\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\u0130]|[Ss][Aa][Tt])(?:#[1-5]|(?:-(?:\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\u0130]|[Ss][Aa][Tt]))?(?:/\\+?0*[1-9][0-9]{0,18})?)))*,*|,+)[\\t-\\r\u0085\\p{Z}]*)$')
-                message: expected 5 fields, or 6 with the second first, each *, H, or numbers and ranges within its bounds separated by commas, with an optional /step
+                message: expected 5 fields, or 6 with the second first, each *, H, or numbers and ranges within its bounds separated by commas, with an optional /step. @at and @manual work only in spec.schedule
               - rule: "!self.matches('^@every')"
                 message: "@every works only in spec.schedule; write it as fields here, such as 0 */6 * * *"
               - rule: "!self.matches('/\\\\+?0*[1-9][0-9]{18}') || self.matches('^(?:[^/]|/\\\\+?0*(?:[1-9][0-9]{0,17}|[1-8][0-9]{18}|9[01][0-9]{17}|92[01][0-9]{16}|922[0-2][0-9]{15}|9223[0-2][0-9]{14}|92233[0-6][0-9]{13}|922337[01][0-9]{12}|92233720[0-2][0-9]{10}|922337203[0-5][0-9]{9}|9223372036[0-7][0-9]{8}|92233720368[0-4][0-9]{7}|922337203685[0-3][0-9]{6}|9223372036854[0-6][0-9]{5}|92233720368547[0-6][0-9]{4}|922337203685477[0-4][0-9]{3}|9223372036854775[0-7][0-9]{2}|922337203685477580[0-6]|9223372036854775807)(?:[^0-9]|$))*$')"
@@ -2784,7 +2800,22 @@ spec:
             maxItems: 8
             items: {type: string, maxLength: 127, pattern: "^([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?/)?[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$"}
             x-kubernetes-list-type: set
-           waitSeconds: {description: "How long a run waits for a mutex that another run holds. After that the run is recorded as missed. Default: 86400.", type: integer, format: int32, minimum: 0, maximum: 86400, default: 86400}
+           semaphores:
+            description: Limits that several LockedCronJobs share. A run takes one slot of each, and the run that has waited longest goes first.
+            type: array
+            maxItems: 8
+            items:
+             description: One semaphore.
+             type: object
+             required: [name, slots]
+             properties:
+              name: {description: It is shared as the name of a mutex is., type: string, maxLength: 127, pattern: "^([a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?/)?[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$"}
+              slots: {description: "How many runs may hold it at once. If jobs disagree, the smallest number counts.", type: integer, format: int32, minimum: 1, maximum: 100}
+            x-kubernetes-list-type: atomic
+            x-kubernetes-validations:
+             - rule: self.all(a, !has(a.name) || self.exists_one(b, has(b.name) && b.name == a.name))
+               message: names must be unique
+           waitSeconds: {description: "How long a run waits for a mutex or a slot that another run holds. After that the run is recorded as missed. Default: 86400.", type: integer, format: int32, minimum: 0, maximum: 86400, default: 86400}
            retryIntervalSeconds: {description: "How often a waiting run looks whether its mutexes are free. The end of another run is noticed at once. Default: 1.", type: integer, format: int32, minimum: 1, maximum: 3600, default: 1}
            leaseSeconds: {description: "How long the locks of a run last in Redis without renewal. The operator renews them while the run has pods. After a crash of all replicas, other users of the locks wait this long. Default: 30.", type: integer, format: int32, minimum: 5, maximum: 3600, default: 30}
            atLeastSeconds: {description: "The shortest time that a run keeps its locks, even when it ends sooner. The next run waits until then. Default: 0.", type: integer, format: int32, minimum: 0, maximum: 86400, default: 0}
@@ -2807,6 +2838,31 @@ spec:
              Default: Proceed.
             type: string
             enum: [Proceed, Wait]
+         after:
+          description: A run starts when each of these jobs has succeeded for its latest scheduled time at or before that of the run. Without a schedule, this job has the scheduled times of the first one. A trigger does not wait for them.
+          type: array
+          minItems: 1
+          maxItems: 16
+          items:
+           description: One job that has to succeed first.
+           type: object
+           required: [name]
+           properties:
+            name: {description: A LockedCronJob of this namespace., type: string, maxLength: 52, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"}
+            waitSeconds: {description: "How long a run waits for a repair after that job has failed or missed the time. Unless catchUp.policy is All, the wait also ends at the next scheduled time. Default: 86400.", type: integer, format: int32, minimum: 0, maximum: 604800}
+          x-kubernetes-list-type: atomic
+          x-kubernetes-validations:
+           - rule: self.all(a, !has(a.name) || self.exists_one(b, has(b.name) && b.name == a.name))
+             message: names must be unique
+         maxActiveRuns: {description: "How many runs may be active at once, also those of a backfill. concurrencyPolicy applies when so many are active. With Allow, further runs wait. Default: 1, and 250 with concurrencyPolicy Allow.", type: integer, format: int32, minimum: 1, maximum: 250}
+         retry:
+          description: Starts another Job for the same scheduled time after a run has failed. A run that was stopped, or may have run, is not retried.
+          type: object
+          required: [limit]
+          properties:
+           limit: {description: How many tries may follow the first one., type: integer, format: int32, minimum: 1, maximum: 100}
+           delaySeconds: {description: "From the first failure to the second try. Each further delay is twice as long. Default: 60.", type: integer, format: int32, minimum: 1, maximum: 604800}
+           maxDelaySeconds: {description: "No delay grows beyond this. For equal delays, set it to delaySeconds. Default: 86400.", type: integer, format: int32, minimum: 1, maximum: 604800}
          fleet:
           description: Several clusters have this LockedCronJob, and each run starts in one of them. Write {} to use it. See docs/fleet.md.
           type: object
@@ -2860,9 +2916,9 @@ spec:
            type: object
            required: [reason, source]
            properties:
-            source: {description: "Schedule, Trigger or Backfill. A retry is a backfill.", type: string}
+            source: {description: "Schedule, Trigger, Backfill or Retry. lockedcron retry is a Backfill.", type: string}
             scheduledTime: {description: "Its scheduled time. During a suspension, the oldest one. Absent for a trigger that is not claimed.", type: string, format: date-time}
-            request: {description: The id of the trigger or the backfill., type: string}
+            request: {description: "The id of the trigger, the backfill or the retry.", type: string}
             job: {description: The name that its Job will have. Absent for a scheduled time that is not claimed., type: string}
             reason: {description: "Why, in one word.", type: string}
             message: {description: "Why, in a sentence.", type: string}
@@ -2870,10 +2926,10 @@ spec:
              description: What it waits for.
              type: object
              properties:
-              kind: {description: "Job, Mutex, LockedCronJob, CronJob, Lease, Cluster or Redis.", type: string}
-              name: {description: "Its name. A mutex has namespace/name, and a lock in Redis its key.", type: string}
+              kind: {description: "Job, Mutex, Semaphore, LockedCronJob, CronJob, Lease, Cluster or Redis.", type: string}
+              name: {description: "Its name. A mutex or a semaphore has namespace/name, and a lock in Redis its key.", type: string}
             until: {description: The latest end of this wait. Absent when there is no limit., type: string, format: date-time}
-            endsWhen: {description: "JobEnds, MutexIsFree, TimePasses, BackendAnswers or UserActs.", type: string}
+            endsWhen: {description: "JobEnds, MutexIsFree, UpstreamSucceeds, TimePasses, BackendAnswers or UserActs.", type: string}
           x-kubernetes-list-type: atomic
          lastScheduleTime: {description: The latest scheduled time that has started., type: string, format: date-time}
          lastSuccessfulTime: {description: When a run last succeeded., type: string, format: date-time}
@@ -2923,7 +2979,7 @@ spec:
            key: {description: Its key in Redis., type: string}
            holder: {description: The id of the run., type: string}
            mutexes:
-            description: The mutexes that the run holds or waits for, as namespace/name.
+            description: The mutexes that the run holds or waits for, and its slots, as namespace/name.
             type: array
             items: {type: string}
             x-kubernetes-list-type: atomic

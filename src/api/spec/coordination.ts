@@ -1,0 +1,134 @@
+/** The fields that relate a run to other runs: those of other jobs, its own further ones, and its earlier tries. */
+import { valueAt } from "../../base/is-record.ts";
+import { ownField, type SpecOf } from "./field.ts";
+import type { FLEET_FIELDS } from "./fleet.ts";
+import type { LOCK_FIELDS } from "./lock.ts";
+import type { ScheduleSpec } from "./schedule.ts";
+import { integer, list, object, required, text, uniqueNames } from "./schema.ts";
+import type { Rule, ValueOf } from "./schema.ts";
+
+const SECONDS_PER_WEEK = 604_800;
+
+const AFTER = object({
+  description: "One job that has to succeed first.",
+  properties: {
+    name: required(
+      text({
+        description: "A LockedCronJob of this namespace.",
+        maxLength: 52,
+        pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$",
+      }),
+    ),
+    waitSeconds: integer({
+      description:
+        "How long a run waits for a repair after that job has failed or missed the time. Unless catchUp.policy is All, the " +
+        "wait also ends at the next scheduled time.",
+      format: "int32",
+      minimum: 0,
+      maximum: SECONDS_PER_WEEK,
+      absent: "86400",
+    }),
+  },
+});
+
+const RETRY = object({
+  description:
+    "Starts another Job for the same scheduled time after a run has failed. A run that was stopped, or may have run, is not retried.",
+  properties: {
+    limit: required(
+      integer({
+        description: "How many tries may follow the first one.",
+        format: "int32",
+        minimum: 1,
+        maximum: 100,
+      }),
+    ),
+    delaySeconds: integer({
+      description: "From the first failure to the second try. Each further delay is twice as long.",
+      format: "int32",
+      minimum: 1,
+      maximum: SECONDS_PER_WEEK,
+      absent: "60",
+    }),
+    maxDelaySeconds: integer({
+      description: "No delay grows beyond this. For equal delays, set it to delaySeconds.",
+      format: "int32",
+      minimum: 1,
+      maximum: SECONDS_PER_WEEK,
+      absent: "86400",
+    }),
+  },
+});
+
+export const COORDINATION_FIELDS = {
+  after: ownField({
+    group: "Coordination",
+    lost: "a CronJob does not wait for other jobs",
+    schema: list({
+      description:
+        "A run starts when each of these jobs has succeeded for its latest scheduled time at or before that of the run. " +
+        "Without a schedule, this job has the scheduled times of the first one. A trigger does not wait for them.",
+      minItems: 1,
+      maxItems: 16,
+      items: AFTER,
+      rules: [uniqueNames()],
+    }),
+  }),
+
+  maxActiveRuns: ownField({
+    group: "Coordination",
+    lost: "a CronJob has one active run, or any number with concurrencyPolicy Allow",
+    schema: integer({
+      description:
+        "How many runs may be active at once, also those of a backfill. concurrencyPolicy applies when so many are active. " +
+        "With Allow, further runs wait.",
+      format: "int32",
+      minimum: 1,
+      maximum: 250,
+      absent: "1, and 250 with concurrencyPolicy Allow",
+    }),
+  }),
+
+  retry: ownField({
+    group: "Coordination",
+    lost: "a CronJob starts no second Job for a time that has failed",
+    schema: RETRY,
+  }),
+};
+
+export interface AfterSpec extends ValueOf<typeof AFTER> {}
+export interface RetrySpec extends ValueOf<typeof RETRY> {}
+
+type Spec = SpecOf<typeof COORDINATION_FIELDS & typeof LOCK_FIELDS & typeof FLEET_FIELDS> &
+  ScheduleSpec & { cronJobRef?: object };
+
+function notInFleet(path: readonly string[], why: string): Rule<Spec> {
+  const absent = path.map((_, i) => `!has(self.${path.slice(0, i + 1).join(".")})`);
+  return {
+    rule: ["!has(self.fleet)", ...absent].join(" || "),
+    message: `cannot be set together with fleet, because ${why}. Remove one of the two`,
+    reason: "FieldValueForbidden",
+    fieldPath: `.${path.join(".")}`,
+    isBroken: (spec) => spec.fleet !== undefined && valueAt(spec, path.join(".")) !== undefined,
+  };
+}
+
+const OF_A_SCHEDULE = ["timeZone", "jitterSeconds", "notBefore", "notAfter", "excludes"] as const;
+
+export const COORDINATION_RULES: readonly Rule<Spec>[] = [
+  notInFleet(["after"], "clusters do not share the result of each time"),
+  notInFleet(["retry"], "clusters do not share tries"),
+  notInFleet(["lock", "semaphores"], "each cluster would count its own slots"),
+  {
+    rule:
+      "!has(self.after) || has(self.schedule) || has(self.schedules) || has(self.cronJobRef) || " +
+      `!(${OF_A_SCHEDULE.map((name) => `has(self.${name})`).join(" || ")})`,
+    message: `without a schedule, the times are those of the first job in after. Remove ${OF_A_SCHEDULE.join(", ")}, or set schedule`,
+    reason: "FieldValueForbidden",
+    fieldPath: ".after",
+    isBroken: (spec) =>
+      spec.after !== undefined &&
+      (spec.schedule ?? spec.schedules ?? spec.cronJobRef) === undefined &&
+      OF_A_SCHEDULE.some((name) => spec[name] !== undefined),
+  },
+];

@@ -1,0 +1,100 @@
+/**
+ * The past runs of the jobs that others come after. A ledger has only the newest ones. So the History of such a job is read once, and
+ * again only when the watch has passed over lines.
+ */
+import { splitKey, type Key } from "../../api/names.ts";
+import { backoffMs } from "../../base/backoff.ts";
+import { MAX_PAST_RUNS } from "../../domain/history/history.ts";
+import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { historyIn } from "../../kube/history.ts";
+import { undefinedIfGone } from "../../kube/index.ts";
+import { resources } from "../../kube/kinds.ts";
+import type { SharedOptions } from "../options.ts";
+
+export interface PastLines {
+  /** Oldest first. The same list until something is added. */
+  lines: readonly string[];
+  /** Older lines may still come. */
+  isLoading: boolean;
+}
+
+export interface Pasts {
+  of(key: Key, ledger: Ledger | undefined): PastLines;
+  forget(key: Key): void;
+  close(): void;
+}
+
+interface Known extends PastLines {
+  owner: string;
+  count: number;
+  /** Those that the ledger had first. A History with one of them leaves no gap. */
+  first: readonly string[];
+  cancel?: () => void;
+}
+
+/** A History may be a few seconds behind its ledger. So many reads delay the decisions, and so many are made in all. */
+const [AWAITED_READS, MOST_READS] = [3, 10];
+const PAUSE = { baseMs: 1_000, maxMs: 60_000 };
+
+const joined = (older: readonly string[], newer: readonly string[]): string[] =>
+  [...new Set([...older, ...newer])].slice(-MAX_PAST_RUNS);
+
+/** @param loaded the lines of this job have changed */
+export function createPasts(
+  { client, timers }: Pick<SharedOptions, "client" | "timers">,
+  loaded: (key: Key) => void,
+): Pasts {
+  const all = new Map<Key, Known>();
+  let isClosed = false;
+
+  async function load(key: Key, known: Known, reads: number): Promise<void> {
+    const { runs } = await undefinedIfGone(client.get(resources.histories, splitKey(key)))
+      .then(historyIn)
+      .catch(() => ({ runs: [] as readonly string[] }));
+    if (all.get(key) !== known) return;
+    const isWhole = runs.some((line) => known.first.includes(line));
+    known.lines = joined(runs, known.lines);
+    known.isLoading = !isWhole && reads < AWAITED_READS;
+    if (!isWhole && reads < MOST_READS) {
+      const pauseMs = backoffMs(reads, PAUSE.baseMs, PAUSE.maxMs);
+      known.cancel = timers.after(pauseMs, () => void load(key, known, reads + 1));
+    }
+    loaded(key);
+  }
+
+  function forget(key: Key): void {
+    all.get(key)?.cancel?.();
+    all.delete(key);
+  }
+
+  return {
+    of(key, ledger) {
+      if (ledger === undefined || isClosed) return { lines: NO_LINES, isLoading: false };
+      const { count = 0, lines = NO_LINES } = ledger.past ?? {};
+      const known = all.get(key);
+      const added = known?.owner === ledger.owner ? count - known.count : -1;
+      if (known !== undefined && added >= 0 && added <= lines.length) {
+        if (added > 0) Object.assign(known, { count, lines: joined(known.lines, lines) });
+        return known;
+      }
+      forget(key);
+      const next = {
+        owner: ledger.owner,
+        count,
+        lines,
+        first: lines,
+        isLoading: count > lines.length,
+      };
+      all.set(key, next);
+      if (next.isLoading) void load(key, next, 1);
+      return next;
+    },
+    forget,
+    close() {
+      isClosed = true;
+      for (const key of all.keys()) forget(key);
+    },
+  };
+}
+
+const NO_LINES: readonly string[] = [];

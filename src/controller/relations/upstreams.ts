@@ -1,0 +1,127 @@
+/** What the jobs in spec.after have done, by the caches. Their changes wake the jobs after them, so nothing polls. */
+import { keyOf, splitKey, type Key } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { graphTrouble, namesAfter, originOf, type SpecOf } from "../../domain/after/graph.ts";
+import { resultsOf, type Results } from "../../domain/after/results.ts";
+import { DEFAULT_WAIT_SECONDS, type Upstreams } from "../../domain/after/upstream.ts";
+import { isAlive, ledgerOf } from "../../domain/decide/index.ts";
+import { NO_TIMES } from "../../domain/schedule/index.ts";
+import { versionOf } from "../../domain/takeover/reference.ts";
+import type { ScheduleCache } from "../caches/schedules.ts";
+import type { Relations } from "../context.ts";
+import type { Ledgers, Owners } from "../interfaces.ts";
+import { ledgerFor } from "../ledger/make.ts";
+import type { SharedOptions } from "../options.ts";
+import { createPasts, type Pasts } from "./past.ts";
+import { createUsers } from "../caches/users.ts";
+
+export interface UpstreamParts {
+  owners(): Pick<Owners, "cached">;
+  ledgers: Pick<Ledgers, "cached">;
+  schedules: Pick<ScheduleCache, "of">;
+}
+
+export interface UpstreamCache extends Pick<Relations, "upstreamOf" | "timesFor"> {
+  ownerChanged(key: Key): void;
+  ledgerChanged(key: Key): void;
+  close(): void;
+}
+
+export function createUpstreams(
+  o: Pick<SharedOptions, "client" | "timers">,
+  parts: UpstreamParts,
+  wake: (key: Key) => void,
+): UpstreamCache {
+  const followers = createUsers<true>();
+  const pasts = createPasts(o, (key) => wakeAfter(key, true));
+  const known = createResults(parts, pasts);
+  /** What the times of a job, and its place in the graph, follow from. */
+  const shapes = new Map<Key, string>();
+
+  function living(key: Key): LockedCronJob | undefined {
+    const owner = parts.owners().cached(key);
+    return isAlive(owner) ? owner : undefined;
+  }
+
+  function wakeAfter(key: Key, isDeep: boolean): void {
+    const keys = new Set(followers.of(key).keys());
+    // A Set also visits what is added during the loop.
+    for (const one of isDeep ? keys : [])
+      for (const next of followers.of(one).keys()) keys.add(next);
+    keys.forEach((one) => wake(one));
+  }
+
+  function changed(key: Key): void {
+    if (followers.of(key).size === 0) return;
+    const owner = living(key);
+    if (owner === undefined) known.forget(key);
+    // At each change, so that no line of its ledger passes unseen.
+    const { ledger } = (owner && known.of(key, owner)) ?? {};
+    const shape = `${versionOf(owner)} ${ledger?.schedule}`;
+    wakeAfter(key, shapes.get(key) !== shape);
+    shapes.set(key, shape);
+  }
+
+  /** @param most so many of the jobs that it names */
+  function upstreamOf(key: Key, most = Infinity): Upstreams | undefined {
+    const after = living(key)?.spec.after;
+    if (after === undefined) return undefined;
+    const { namespace, name } = splitKey(key);
+    const specOf: SpecOf = (other) => living(keyOf(namespace, other))?.spec;
+    const trouble = graphTrouble(name, specOf);
+    if (trouble !== undefined) return { ok: false, ...trouble };
+    const jobs = after.slice(0, most).map(({ name: other, waitSeconds = DEFAULT_WAIT_SECONDS }) => {
+      const place = keyOf(namespace, other);
+      const hasSameTimes = originOf(other, specOf) === originOf(name, specOf);
+      const results = known.of(place, living(place) as LockedCronJob);
+      return { ...results, name: other, waitMs: waitSeconds * 1000, hasSameTimes };
+    });
+    return { ok: true, jobs };
+  }
+
+  return {
+    upstreamOf,
+    timesFor(key) {
+      const upstream = upstreamOf(key, 1);
+      return upstream && ((upstream.ok ? upstream.jobs[0]?.times : undefined) ?? NO_TIMES);
+    },
+    ownerChanged(key) {
+      const { namespace } = splitKey(key);
+      const named = namesAfter(living(key)?.spec).map((name) => keyOf(namespace, name));
+      for (const other of followers.set(key, new Map(named.map((one) => [one, true])))) {
+        if (followers.of(other).size > 0) continue;
+        known.forget(other);
+        shapes.delete(other);
+      }
+      changed(key);
+    },
+    ledgerChanged: changed,
+    close: pasts.close,
+  };
+}
+
+/** The results of each job stay the same until its ledger or its schedule changes. */
+function createResults({ ledgers, schedules }: UpstreamParts, pasts: Pasts) {
+  const known = new Map<Key, { sources: unknown[]; results: Results }>();
+  return {
+    of(key: Key, owner: LockedCronJob): Results {
+      const own = ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key), []) });
+      const { lines, isLoading } = pasts.of(key, own);
+      // With only some of its times, a job after it would pass over the others.
+      const ledger = isLoading ? undefined : own;
+      const parsed = schedules.of(key, owner);
+      const schedule = parsed.ok ? parsed.schedule : undefined;
+      const [last, sources] = [known.get(key), [owner.spec, ledger, schedule, lines]];
+      const isSame = last?.sources.every((source, i) => source === sources[i]) === true;
+      const results = isSame
+        ? { ...last.results, owner }
+        : resultsOf(owner, ledger, schedule, lines);
+      known.set(key, { sources, results });
+      return results;
+    },
+    forget(key: Key): void {
+      known.delete(key);
+      pasts.forget(key);
+    },
+  };
+}

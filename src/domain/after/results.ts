@@ -1,0 +1,68 @@
+/** What a job has recorded of its scheduled times, for the jobs that come after it (docs/design/coordination.md#after). Pure. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { runOfLine, type PastRun } from "../history/past-run.ts";
+import { withListed } from "../ledger/backlog.ts";
+import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { manualKindOf, type Manual } from "../manual/manual.ts";
+import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
+
+export interface Results {
+  owner: LockedCronJob;
+  /** undefined while it has none, or its older results are being read. */
+  ledger: Ledger | undefined;
+  /** undefined while it is not valid, or the ledger belongs to another one. */
+  schedule: Schedule | undefined;
+  /** For each time that is over, the line that counts. */
+  lines: ReadonlyMap<number, PastRun>;
+  /** The times that it has had, whatever its schedule was then, and those that it will have. */
+  times: Schedule;
+}
+
+/** A triggered run has the time of its claim. That is a time of the job only if it has no others. */
+export const counts = ({ spec }: LockedCronJob, kind: Manual["kind"] | undefined): boolean =>
+  kind !== "trigger" || isManual(spec);
+
+/** @param past of its history and its ledger, oldest first */
+export function resultsOf(
+  owner: LockedCronJob,
+  ledger: Ledger | undefined,
+  own: Schedule | undefined,
+  past: readonly string[],
+): Results {
+  const lines = new Map<number, PastRun>();
+  for (const run of past.flatMap((line) => runOfLine(line) ?? [])) {
+    const kind = manualKindOf(owner.metadata.name, run.job ?? "");
+    const before = lines.get(run.tick);
+    // A try has the time of its first Job, which may have been a trigger.
+    if (!counts(owner, kind) || (kind === "retry" && before === undefined)) continue;
+    if (hasStarted(run) || before === undefined || !hasStarted(before)) lines.set(run.tick, run);
+  }
+  const schedule = ledger?.schedule === specText(owner.spec) ? own : undefined;
+  const { runs = [], carried = [], lastTick = 0 } = ledger ?? {};
+  const claimed = runs.filter(
+    ({ manual }) => manual?.kind !== "retry" && counts(owner, manual?.kind),
+  );
+  const known = new Set([
+    ...lines.keys(),
+    ...claimed.map(({ tick }) => tick),
+    ...carried.filter((tick) => tick > lastTick),
+  ]);
+  const until =
+    ledger === undefined ? 0 : Math.max(ticksFrom(ledger), ...(isManual(owner.spec) ? known : []));
+  const listed = [...known].filter((tick) => tick <= until).toSorted((a, b) => a - b);
+  const { next, lastFire, lastDue, countFires } = withListed(listed, until, schedule ?? NO_TIMES);
+  // Times of different schedules may share a minute, and so would the names of their Jobs.
+  const times = {
+    ...(own ?? NO_TIMES),
+    next,
+    lastFire,
+    lastDue,
+    countFires,
+    intervalSeconds: null,
+    subMinute: true,
+  };
+  return { owner, ledger, schedule, lines, times };
+}
+
+/** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */
+const hasStarted = ({ outcome }: PastRun): boolean => outcome !== "Missed" && outcome !== "Skipped";

@@ -1,0 +1,81 @@
+/** spec.after: a run waits before its claim, so it holds nothing meanwhile. A trigger passes, and a try has passed before. */
+import { Reason } from "../../api/reasons.ts";
+import { obstaclesOf, type Progress, type Upstream } from "../after/upstream.ts";
+import { catchUpOf } from "./lateness.ts";
+import { OPEN, type Answer, type Candidate, type Due, type GateInput } from "./types.ts";
+
+/** So many times are skipped with one write. */
+const MOST_SKIPPED = 1_000;
+
+const hasToWait = ({ source, claim }: Candidate): boolean =>
+  claim === undefined && (source === "Schedule" || source === "Backfill");
+
+export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
+  const { upstream, owner } = input;
+  if (upstream === undefined || !hasToWait(run)) return OPEN;
+  if (!upstream.ok) {
+    const { reason, message, path } = upstream;
+    const on = { kind: "LockedCronJob", name: path.at(-1) ?? owner.metadata.name } as const;
+    return { is: "wait", reason, message, on, endsWhen: "UserActs" };
+  }
+  const lost = run.due && lostTimes(upstream.jobs, run.due, input);
+  if (lost !== undefined) return lost;
+  const obstacle = obstacleOf(upstream.jobs, run.tick, run.due, input);
+  if (obstacle === undefined) return OPEN;
+  const { is, text: message, until } = obstacle;
+  const { name } = obstacle.upstream;
+  if (until <= input.now) return { is: "skip", reason: REASONS[is], message, upstream: name };
+  const on = { kind: "LockedCronJob", name } as const;
+  return { is: "wait", reason: REASONS[is], message, on, until, endsWhen: "UpstreamSucceeds" };
+}
+
+const REASONS = {
+  succeeded: Reason.Due,
+  pending: Reason.UpstreamPending,
+  failed: Reason.UpstreamFailed,
+  skipped: Reason.UpstreamSkipped,
+};
+
+/** The oldest due times, as far as they have waited in vain for the same reason. */
+function lostTimes(jobs: readonly Upstream[], due: Due, input: GateInput): Answer | undefined {
+  let skip: Extract<Answer, { is: "skip" }> | undefined;
+  let tick = due.schedule.next(due.from);
+  for (let count = 0; tick !== null && tick <= due.latest && count < MOST_SKIPPED; count++) {
+    const obstacle = obstacleOf(jobs, tick, due, input);
+    if (obstacle === undefined || obstacle.until > input.now) break;
+    const [reason, upstream] = [REASONS[obstacle.is], obstacle.upstream.name];
+    if (skip !== undefined && (skip.reason !== reason || skip.upstream !== upstream)) break;
+    skip = { is: "skip", reason, message: obstacle.text, since: obstacle.until, tick, upstream };
+    tick = due.schedule.next(tick);
+  }
+  return skip;
+}
+
+/**
+ * Of the jobs that have not succeeded, the one that ends the wait first.
+ * @param due undefined for a backfill, which waits only for a repair that is under way
+ */
+function obstacleOf(
+  jobs: readonly Upstream[],
+  tick: number,
+  due: Due | undefined,
+  { owner, now }: GateInput,
+): (Progress & { until: number }) | undefined {
+  function untilOf({ is, endedAt, upstream }: Progress): number {
+    if (is === "pending") return Infinity;
+    if (due === undefined) return 0;
+    const end = Math.max(endedAt, due.schedule.dueAt(tick)) + upstream.waitMs;
+    const holdsLaterTimes = is === "failed" && catchUpOf(owner.spec) === "All";
+    const next = holdsLaterTimes ? null : due.schedule.next(tick);
+    return next === null ? end : Math.min(end, due.schedule.dueAt(next));
+  }
+  return obstaclesOf(jobs, tick, now)
+    .map((obstacle) => ({ ...obstacle, until: untilOf(obstacle) }))
+    .toSorted((a, b) => Math.sign(a.until - b.until) || 0)[0];
+}
+
+/** Why a job in spec.after is in the way of this run; undefined when none is. */
+export function upstreamText(run: Candidate, { upstream, now }: GateInput): string | undefined {
+  if (upstream === undefined || !hasToWait(run)) return undefined;
+  return upstream.ok ? obstaclesOf(upstream.jobs, run.tick, now)[0]?.text : upstream.message;
+}

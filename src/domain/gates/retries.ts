@@ -1,0 +1,70 @@
+/** spec.retry: whether a failed run gets another try, and when that may start. */
+import { Reason } from "../../api/reasons.ts";
+import { rfc3339 } from "../../base/text.ts";
+import type { Run } from "../ledger/ledger.ts";
+import { isOfSchedule, MAX_RETRIES, nextTry, tryOf, type Retry } from "../ledger/retries.ts";
+import { jobsToStop, manualJobName } from "../manual/manual.ts";
+import { catchUpOf, nextDue } from "./lateness.ts";
+import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+
+type Facts = Pick<GateInput, "owner" | "ledger" | "schedule">;
+
+/** A newer scheduled time takes the place of a try, unless every time is to run. @returns ms */
+function replacedAt(facts: Facts, retry: Retry): number {
+  if (!isOfSchedule(retry) || catchUpOf(facts.owner.spec) === "All") return Infinity;
+  // An edit of the schedule may have removed the newer time, after it has run.
+  return (facts.ledger.lastLaunched ?? 0) > retry.tick ? 0 : nextDue(facts, retry.tick);
+}
+
+/** What follows a failure. `note` tells people of it, and is empty without spec.retry. */
+export function afterFailure(
+  facts: Facts,
+  run: Run,
+  failedAt: number,
+): { retry?: Retry; note: string } {
+  const { owner, ledger } = facts;
+  if (owner.spec.retry === undefined) return { note: "" };
+  const none = (why: string): { note: string } => ({ note: `. No try follows, because ${why}` });
+  const retry = nextTry(owner, run, failedAt);
+  if (retry === undefined) return none(`retry.limit is ${owner.spec.retry.limit}`);
+  if (run.mayRetry !== true || run.formerOwner !== undefined) {
+    return none("the run had changes of a trigger, or began before retry was set or a restore");
+  }
+  if (ledger.runs.some((other) => other !== run && other.tick === run.tick && !other.ended)) {
+    return none("another run has the same time");
+  }
+  if ((ledger.retries ?? []).length >= MAX_RETRIES) return none(`${MAX_RETRIES} tries wait`);
+  if (replacedAt(facts, retry) <= retry.at) return none("a newer run is due first");
+  return { retry, note: `. Try ${tryOf(run.manual) + 1} follows at ${rfc3339(retry.at)}` };
+}
+
+/** A try that a person does not want any more goes at once, also during a suspension. */
+export function retryWanted({ retry, request, tick }: Candidate, { owner }: GateInput): Answer {
+  if (retry === undefined || request === undefined) return OPEN;
+  const job = manualJobName(owner.metadata.name, request, tick);
+  if (jobsToStop(owner).includes(job)) {
+    return { is: "skip", reason: Reason.StopRequested, message: `a person stopped Job ${job}` };
+  }
+  if (tryOf(request) - 1 <= (owner.spec.retry?.limit ?? 0)) return OPEN;
+  const message = "retry was removed, or its limit was lowered";
+  return { is: "skip", reason: Reason.RetryCancelled, message };
+}
+
+export function retryDelay({ retry }: Candidate, input: GateInput): Answer {
+  if (retry === undefined) return OPEN;
+  const { owner, now } = input;
+  const last = replacedAt(input, retry);
+  if (now >= last) {
+    const message = "a newer run is due. To keep such tries, set catchUp.policy to All";
+    return { is: "skip", reason: Reason.RetryCancelled, message };
+  }
+  if (now >= retry.at) return { is: "open", until: last };
+  return {
+    is: "wait",
+    reason: Reason.RetryDelay,
+    message: `the try before it has failed, and this one starts at ${rfc3339(retry.at)}`,
+    on: { kind: "LockedCronJob", name: owner.metadata.name },
+    until: Math.min(retry.at, last),
+    endsWhen: "TimePasses",
+  };
+}

@@ -1,0 +1,96 @@
+/**
+ * spec.retry. The write that records a failure also stores the next try. A try is claimed like a manual run, so it changes nothing
+ * that is decided about scheduled times (docs/design/coordination.md#retries). Pure.
+ */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { backoffMs } from "../../base/backoff.ts";
+import { orNone, present } from "../../base/present.ts";
+import { addPast, missedRun } from "../history/past-run.ts";
+import { manualJobName, type Manual } from "../manual/manual.ts";
+import { withEntry, type Entry, type Ledger, type Run } from "./ledger.ts";
+
+/** A try that is not claimed yet. */
+export interface Retry {
+  /** The end of the name of the first Job, and the number of this try: `29975040-2`. */
+  id: string;
+  tick: number;
+  /** When it may start, ms. */
+  at: number;
+}
+
+/** Each run writes the ledger, so it has to stay small. */
+export const MAX_RETRIES = 100;
+const DEFAULT_DELAY_SECONDS = 60;
+const DEFAULT_MAX_DELAY_SECONDS = 86_400;
+
+export const requestOf = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
+
+/** The first Job of a run is try 1. */
+export const tryOf = (request: Manual | undefined): number =>
+  request?.kind === "retry" ? Number(request.id.slice(request.id.lastIndexOf("-") + 1)) : 1;
+
+/** The first try was a run of the schedule, whose Job has digits there. */
+export const isOfSchedule = ({ id }: Pick<Retry, "id">): boolean => /^\d/.test(id);
+
+/** The try that follows when this run has failed at `failedAt`; undefined when it was the last one. */
+export function nextTry(
+  { metadata, spec }: LockedCronJob,
+  { tick, jobName, manual }: Run,
+  failedAt: number,
+): Retry | undefined {
+  const { limit = 0, delaySeconds = DEFAULT_DELAY_SECONDS } = spec.retry ?? {};
+  const { maxDelaySeconds = Math.max(DEFAULT_MAX_DELAY_SECONDS, delaySeconds) } = spec.retry ?? {};
+  const failed = tryOf(manual);
+  if (failed > limit) return undefined;
+  const first =
+    manual?.kind === "retry"
+      ? manual.id.slice(0, manual.id.lastIndexOf("-"))
+      : jobName.slice(metadata.name.length + 1);
+  const at = failedAt + 1000 * backoffMs(failed, delaySeconds, maxDelaySeconds);
+  return { id: `${first}-${failed + 1}`, tick, at };
+}
+
+/** In the order in which they may start. */
+export const withRetry = (ledger: Ledger, retry: Retry): Ledger => ({
+  ...ledger,
+  retries: [...(ledger.retries ?? []), retry].toSorted((a, b) => a.at - b.at),
+});
+
+export function withoutRetries(ledger: Ledger, isMeant: (retry: Retry) => boolean): Ledger {
+  const { retries = [], ...rest } = ledger;
+  return { ...rest, ...present({ retries: orNone(retries.filter((one) => !isMeant(one))) }) };
+}
+
+/** Only the last failure of a time counts for pauseAfterFailures. When a try has no result, the one before it was the last. */
+export function countLastFailure(ledger: Ledger): Ledger {
+  const { lastFailure = 0, lastSuccess = 0, consecutiveFailures = 0 } = ledger;
+  return lastSuccess > lastFailure
+    ? ledger
+    : { ...ledger, consecutiveFailures: consecutiveFailures + 1 };
+}
+
+/**
+ * The try never starts, and the history says why.
+ * @param name of the LockedCronJob
+ */
+export function cancelRetry(
+  ledger: Ledger,
+  name: string,
+  { id, tick }: Pick<Retry, "id" | "tick">,
+  why: Pick<Entry, "at" | "reason" | "message" | "replica">,
+): Ledger {
+  const job = manualJobName(name, requestOf({ id }), tick);
+  const entry: Entry = { ...why, tick, decision: "Missed", job };
+  const rest = withoutRetries(ledger, (one) => one.id === id);
+  const past = addPast(ledger.past, { ...missedRun(entry, 1), job });
+  // The try may have succeeded.
+  const counted = why.reason === Reason.MayHaveRun ? rest : countLastFailure(rest);
+  return { ...withEntry(counted, entry), past };
+}
+
+/** In a lost version of the ledger, this run may have succeeded, or have had its next try. */
+export function withoutFurtherTry(run: Run): Run {
+  const { mayRetry: _, ...rest } = run;
+  return rest;
+}

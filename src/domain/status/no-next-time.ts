@@ -1,0 +1,32 @@
+/** What the conditions say of `@manual`, and of `@at` after its time. People want no next run there. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { timesFrom } from "../after/graph.ts";
+import { commandFor } from "../manual/change.ts";
+import type { Schedule } from "../schedule/index.ts";
+import type { RunFacts } from "./overdue.ts";
+import { yes, type Verdict } from "./verdict.ts";
+
+/** undefined for any other schedule. */
+export function withoutNextTime(
+  { owner, ledger }: RunFacts,
+  { listed }: Schedule,
+): Verdict | undefined {
+  if (listed === undefined) return undefined;
+  const [time] = listed;
+  const trigger = commandFor(owner, "trigger");
+  const first = timesFrom(owner.spec);
+  if (time === undefined) {
+    return yes(
+      Reason.OnRequest,
+      `runs only on request: ${first === undefined ? trigger : `after a run of ${first}`}`,
+    );
+  }
+  const { lastLaunched = 0, lastTick = 0, anchor = 0, runs = [] } = ledger ?? {};
+  const once = `its only scheduled time is ${rfc3339(time)}`;
+  if (lastLaunched >= time) return yes(Reason.RunsOnce, `${once}, and that run has started`);
+  const isOpen = time > Math.max(lastTick, anchor) || runs.some(({ tick }) => tick === time);
+  if (isOpen) return yes(Reason.RunsOnce, `${once}, and that run is due`);
+  const why = time > lastTick ? "which had passed when the schedule was set" : "which was missed";
+  return yes(Reason.RunsOnce, `${once}, ${why}. To start a run now: ${trigger}`);
+}

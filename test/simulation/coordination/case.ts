@@ -1,0 +1,64 @@
+/** What the rules of docs/coordinate-jobs.md need to know of a history. */
+import { excusesOf, joined, type Span } from "../judge/faults.ts";
+import { has, modelOf, type Model } from "../judge/model.ts";
+import type { Entry, Run, Seen } from "../judge/seen.ts";
+import { withSuccessors } from "../judge/successors.ts";
+import { BEGIN } from "../world/time.ts";
+
+export interface Case {
+  seen: Seen;
+  jobs: Model[];
+  /** Faults with the time to recover, and the gaps of all jobs: one job waits for another. */
+  excuses: Span[];
+  /** The end of the last restore; 0 without one. Progress is judged only after it. */
+  restoredAt: number;
+}
+
+export function caseOf(all: Seen): Case {
+  const seen = { ...all, subjects: withSuccessors(all) };
+  const jobs = seen.subjects.map((subject) => modelOf(seen, subject));
+  const excuses = joined([...excusesOf(seen.faults), ...jobs.flatMap(({ gaps = [] }) => gaps)]);
+  const restoredAt = Math.max(
+    0,
+    ...seen.faults.filter(({ kind }) => kind === "restore").map(({ to }) => to),
+  );
+  return { seen, jobs, excuses, restoredAt };
+}
+
+export const jobNamed = ({ jobs }: Case, name: string): Model =>
+  jobs.findLast((job) => job.name === name)!;
+
+/** "The Jobs of further tries are called report-r…." */
+export const isTry = ({ job }: Run | Entry): boolean => /-r[0-9a-z]{9}$/.test(job);
+export const isTrigger = ({ job }: Run | Entry): boolean => /-m[0-9a-z]{9}$/.test(job);
+export const isScheduled = ({ request }: Run): boolean => request === undefined;
+
+/** The name of the first Job of a run, and the number of this try. */
+export function tryOf({ name }: Model, run: Run): { first: string; n: number } {
+  const [, first, n] = /^(.*)-(\d+)$/.exec(isTry(run) ? run.request! : "") ?? [];
+  return first === undefined
+    ? { first: run.job, n: 1 }
+    : { first: `${name}-${first}`, n: Number(n) };
+}
+
+export const limitOf = ({ rules }: Model): number =>
+  rules.maxActive ?? (rules.policy === "Allow" ? Infinity : 1);
+
+/** The runs that count for the jobs after it. */
+export const countedRuns = (job: Model): Run[] =>
+  job.runs.filter((run) => job.rules.times === "manual" || !isTrigger(run));
+
+/** The scheduled times that the job has for sure. Those of a job without a schedule depend on results. */
+export function sureTimes(job: Model): number[] {
+  const { times } = job.rules;
+  if (times === "after" || times === "manual") return [];
+  const once = BEGIN + job.specs[0]!.every * 1000;
+  return job.times
+    .filter(({ isSure, time }) => isSure && (times !== "at" || time === once))
+    .filter(({ time }) => job.versions.every((spec) => spec.to <= time || has(spec, time)))
+    .map(({ time }) => time);
+}
+
+/** A person has deleted it or its Ledger, which loses tries and some results. */
+export const hasLostRecords = ({ gaps = [], ledgerDeletions = [] }: Model): boolean =>
+  gaps.length + ledgerDeletions.length > 0;

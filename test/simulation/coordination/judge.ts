@@ -1,0 +1,41 @@
+/** Says whether jobs that work together did what docs/coordinate-jobs.md promises. It knows nothing of the code of the operator. */
+import { risingTokens } from "../judge/restores.ts";
+import type { Seen, Violation } from "../judge/seen.ts";
+import { neverTwice, noOverlap } from "../judge/starts.ts";
+import { caseOf } from "./case.ts";
+import {
+  allTimesDecided,
+  noDeadlock,
+  oncePerSuccess,
+  slotsInTurn,
+  triesFollow,
+  trueStatus,
+} from "./progress.ts";
+import { neverMoreThanSlots, onlyAfterSuccess, onlyAllowedTries, onlyOwnTimes } from "./safety.ts";
+
+export function judgeCoordination(all: Seen): Violation[] {
+  const c = caseOf(all);
+  const { seen } = c;
+  return [
+    ...seen.errors.map((text) => ({ kind: "exception", at: seen.end, text })),
+    ...neverTwice(seen),
+    ...risingTokens(seen),
+    ...noOverlap(seen),
+    ...neverMoreThanSlots(c),
+    ...c.jobs.flatMap((job) => [
+      ...onlyOwnTimes(job),
+      ...onlyAllowedTries(job),
+      ...onlyAfterSuccess(c, job),
+      ...noDeadlock(c, job),
+      ...slotsInTurn(c, job),
+      ...allTimesDecided(c, job),
+      ...oncePerSuccess(c, job),
+      ...triesFollow(c, job),
+      ...trueStatus(c, job),
+    ]),
+  ].sort((a, b) => a.at - b.at);
+}
+
+/** The other rules of the judge of fleets expect one active run, or any number. */
+export const holdsWithMaxActive = ({ kind }: Violation): boolean =>
+  /^(exception|twice|overlap|a token falls)/.test(kind);

@@ -1,0 +1,335 @@
+/** Each run that is to start does start, in its turn, and without a needless wait. */
+import {
+  afterClear,
+  covers,
+  meets,
+  NOTICE_MS,
+  STATUS_MS,
+  STEP_MS,
+  type Span,
+} from "../judge/faults.ts";
+import { isMiss, type Model } from "../judge/model.ts";
+import {
+  activeSpan,
+  clock,
+  overAt,
+  type Claim,
+  type Entry,
+  type Run,
+  type Violation,
+} from "../judge/seen.ts";
+import {
+  countedRuns,
+  hasLostRecords,
+  isScheduled,
+  isTrigger,
+  isTry,
+  jobNamed,
+  limitOf,
+  sureTimes,
+  tryOf,
+  type Case,
+} from "./case.ts";
+import { slotsAt } from "./safety.ts";
+
+const namesOf = ({ rules }: Model): string[] => [
+  ...(rules.mutexes ?? []).map((name) => `mutex ${name}`),
+  ...(rules.semaphores ?? []).map(({ name }) => name),
+];
+
+/** The history goes on until it is at rest. */
+export function* noDeadlock({ seen }: Case, job: Model): Iterable<Violation> {
+  for (const claim of job.claims.filter(
+    ({ to }) => to === Infinity && job.deletedAt === Infinity,
+  )) {
+    yield { kind: "waits for ever", at: seen.end, text: claim.job };
+  }
+}
+
+/** When the job could claim nothing: a fault, a pause, or its own runs and claims. */
+function busySpans(c: Case, job: Model): Span[] {
+  const own = [...job.runs.map(activeSpan), ...job.claims];
+  const moments = own.flatMap(({ from, to }) => [from, to]).sort((a, b) => a - b);
+  const full = moments.flatMap((from, i) =>
+    own.filter((span) => covers([span], from)).length >= limitOf(job)
+      ? [{ from, to: moments[i + 1] ?? Infinity }]
+      : [],
+  );
+  return [...c.excuses, ...job.pauses, ...job.holds, ...full].filter(({ from, to }) => from < to);
+}
+
+/** The oldest claim of its queues takes its slots as soon as each has room. No younger one passes it where there is room for one. */
+export function* slotsInTurn(c: Case, job: Model): Iterable<Violation> {
+  const names = namesOf(job);
+  const usersOf = (name: string): Model[] =>
+    c.jobs.filter((other) => namesOf(other).includes(name));
+  const roomAt = (name: string, at: number): { least: number; most: number } => {
+    const { least, most } = name.startsWith("mutex ")
+      ? { least: 1, most: 1 }
+      : slotsAt(c, name, at);
+    const held = usersOf(name)
+      .flatMap(({ runs }) => runs.map(activeSpan))
+      .filter((span) => covers([span], at)).length;
+    return { least: least - held, most: most - held };
+  };
+  const olderAt = (name: string, own: Claim, at: number, slackMs: number): Claim[] =>
+    usersOf(name)
+      .flatMap(({ claims }) => claims)
+      .filter((claim) => claim !== own && claim.from < own.from + slackMs && covers([claim], at));
+  const ends = c.jobs.flatMap(({ runs, claims }) =>
+    [...runs.map(activeSpan), ...claims].map(({ to }) => to),
+  );
+  const blocked = [...c.excuses, ...job.holds];
+  for (const claim of names.length === 0
+    ? []
+    : job.claims.filter(({ from }) => from > c.restoredAt)) {
+    const mayGo = (at: number): boolean =>
+      names.every((name) => roomAt(name, at).least > olderAt(name, claim, at, NOTICE_MS).length);
+    for (const from of [claim.from, ...ends].filter((at) => covers([claim], at) && mayGo(at))) {
+      const to = from + STEP_MS;
+      const isLasting = [1, 2, 3, 4, 5].every((n) => mayGo(from + (n * STEP_MS) / 5));
+      if (to < claim.to && isLasting && !meets(blocked, from, to))
+        yield {
+          kind: "a slot stays free",
+          at: to,
+          text: `${claim.job} could start from ${clock(from)}`,
+        };
+    }
+    const run = job.runs.find((one) => one.createdAt === claim.to);
+    if (run === undefined || meets(blocked, claim.from, claim.to)) continue;
+    // An older one may have had its slot already, and get its Job a moment later.
+    const at = run.createdAt - 1;
+    for (const name of names) {
+      const passed = olderAt(name, claim, at, -NOTICE_MS).filter(({ to }) => to > at + STEP_MS);
+      if (passed.length > 0 && passed.length >= roomAt(name, at).most)
+        yield {
+          kind: "passes an older waiter",
+          at,
+          text: `${claim.job} starts before ${passed[0]!.job}`,
+        };
+    }
+  }
+}
+
+const hasRecord = ({ entries }: Model, time: number): boolean =>
+  entries.some(
+    (one) => !isTrigger(one) && (one.time === time || (one.count > 1 && one.time > time)),
+  );
+
+export function* allTimesDecided(c: Case, job: Model): Iterable<Violation> {
+  if (job.rules.after !== undefined || hasLostRecords(job)) return;
+  for (const time of sureTimes(job).filter(
+    (one) => one > c.restoredAt && !covers(job.pauses, c.seen.end - 1),
+  )) {
+    if (!hasRecord(job, time))
+      yield { kind: "unrecorded time", at: c.seen.end, text: `${job.name} ${clock(time)}` };
+  }
+}
+
+/** From when the newest run of this time is a success, for good; Infinity if it is none. */
+function succeededAt(job: Model, time: number): number {
+  const runs = countedRuns(job).filter((run) => run.time === time);
+  const lines = job.entries.filter(
+    (one) => runs.some((run) => run.job === one.job) && !isMiss(one),
+  );
+  const last = lines.at(-1);
+  const asked = job.requests.filter((request) => request.runs.some((run) => run.time === time));
+  const isOver = lines.length >= runs.length && last?.outcome === "Succeeded";
+  // A backfill of the time holds the next job back until it has run, or is replaced.
+  return isOver && asked.every(({ id }) => runs.some(({ request }) => request === id))
+    ? last.at
+    : Infinity;
+}
+
+/** The times of a job with `after`, and from when each is ready. */
+function readyTimes(c: Case, job: Model): { time: number; at: number }[] {
+  const before = job.rules.after!.map(({ name }) => jobNamed(c, name));
+  const first = before[0]!;
+  if (job.rules.times === "after") {
+    const times = new Set(
+      countedRuns(first)
+        .filter((run) => isScheduled(run) || first.rules.times === "manual")
+        .map(({ time }) => time),
+    );
+    return [...times].map((time) => ({
+      time,
+      at: Math.max(...before.map((one) => succeededAt(one, time))),
+    }));
+  }
+  return sureTimes(job).flatMap((time) => {
+    const needed = first.times.findLast((due) => due.time <= time);
+    const isSure =
+      needed !== undefined &&
+      sureTimes(first).includes(needed.time) &&
+      !first.specs.some(({ isEdited }) => isEdited);
+    return isSure ? [{ time, at: Math.max(time, succeededAt(first, needed.time)) }] : [];
+  });
+}
+
+/** Why the job may leave out a time for which the others have succeeded. */
+function isRightMiss(c: Case, job: Model, time: number, { reason, at }: Entry): boolean {
+  const { catchUp, policy, after = [] } = job.rules;
+  const hadNoSuccess = after.some(({ name }) =>
+    jobNamed(c, name).entries.some(
+      (one) =>
+        one.outcome !== "Succeeded" &&
+        one.at <= at &&
+        (job.rules.times === "after"
+          ? one.time === time || (one.count > 1 && one.time > time)
+          : one.time <= time),
+    ),
+  );
+  if (reason === "UpstreamFailed" || reason === "UpstreamSkipped") return hadNoSuccess;
+  if (reason === "Superseded") return catchUp !== "All";
+  if (reason === "JobAlreadyActive") return policy === "Skip";
+  if (reason === "CreateRefused") return c.seen.faults.some(({ kind }) => kind === "createFails");
+  if (reason === "Backfill") return job.requests.some(({ kind }) => kind === "backfill");
+  if (reason === "Suspended") return job.pauses.length > 0;
+  return reason === "StopRequested" && job.stops.length > 0;
+}
+
+/** When a time that has failed stops to hold the later ones back; Infinity if that is a day away. */
+function heldUntil(c: Case, job: Model, time: number): number {
+  if (job.rules.catchUp !== "All") return 0;
+  const waits = job.waits.flatMap(({ entries }, i) =>
+    entries.some(
+      (one) =>
+        one.source === "Schedule" &&
+        one.reason.startsWith("Upstream") &&
+        Date.parse(one.scheduledTime!) < time,
+    )
+      ? [job.waits[i + 1]?.at ?? c.seen.end]
+      : [],
+  );
+  const decided = [
+    ...job.entries.filter((one) => isMiss(one) && one.time < time).map(({ at }) => at),
+    ...job.claims
+      .filter((claim) => job.runs.some((run) => run.job === claim.job && run.time < time))
+      .map(({ from }) => from),
+  ];
+  return Math.max(0, ...waits, ...decided);
+}
+
+export function* oncePerSuccess(c: Case, job: Model): Iterable<Violation> {
+  if (job.rules.after === undefined || c.jobs.some(hasLostRecords)) return;
+  for (const { time, at } of readyTimes(c, job).filter(
+    (one) => one.at < Infinity && one.time > c.restoredAt,
+  )) {
+    const run = job.runs.find((one) => isScheduled(one) && one.time === time);
+    const lines = job.entries.filter((one) => isMiss(one) && one.job === "");
+    const miss = run
+      ? undefined
+      : (lines.find((one) => one.time === time) ??
+        lines.find((one) => one.time > time && one.count > 1));
+    const text = `${job.name} ${clock(time)}, ready since ${clock(at)}`;
+    if (miss !== undefined && !isRightMiss(c, job, time, miss))
+      yield { kind: `missed as ${miss.reason} after a success`, at: miss.at, text };
+    const claimedAt = job.claims.find((claim) => claim.job === run?.job)?.from;
+    const decidedAt = Math.min(
+      claimedAt ?? miss?.at ?? Infinity,
+      ...(job.stops.length > 0 ? job.stops.map((stop) => stop.at) : []),
+    );
+    const dueAt = afterClear(busySpans(c, job), Math.max(at, heldUntil(c, job, time)), STEP_MS);
+    if (dueAt < Math.min(decidedAt, c.seen.end))
+      yield {
+        kind: decidedAt === Infinity ? "no run after a success" : "late after a success",
+        at: dueAt,
+        text,
+      };
+  }
+}
+
+/** The manual names each of these as a reason why no try follows. */
+function mayLackTry(job: Model, run: Run, dueAt: number): boolean {
+  const hasOther = job.runs.some(
+    (one) =>
+      one !== run && one.time === run.time && tryOf(job, one).first !== tryOf(job, run).first,
+  );
+  const isClaimedAgain = job.requests.some((request) =>
+    request.runs.some((one) => one.time === run.time && one.job !== tryOf(job, run).first),
+  );
+  const isOfSchedule = /-\d+$/.test(tryOf(job, run).first);
+  const isEdited = job.specs.some(({ isEdited: edited }) => edited);
+  const hasNewer =
+    job.rules.times === "after" ||
+    isEdited ||
+    job.times.some(({ time }) => run.time < time && time <= dueAt);
+  return (
+    hasOther ||
+    isClaimedAgain ||
+    job.stops.length > 0 ||
+    (isOfSchedule && job.rules.catchUp !== "All" && hasNewer)
+  );
+}
+
+export function* triesFollow(c: Case, job: Model): Iterable<Violation> {
+  const { limit = 0, delaySeconds = 0 } = job.rules.retry ?? {};
+  if (hasLostRecords(job)) return;
+  for (const run of job.runs.filter(({ createdAt }) => createdAt > c.restoredAt)) {
+    const { first, n } = tryOf(job, run);
+    const line = job.entries.find((one) => one.job === run.job && one.outcome === "Failed");
+    if (line === undefined || n > limit || (c.restoredAt > 0 && run.time < c.restoredAt)) continue;
+    const next = job.runs.find(
+      (one) => tryOf(job, one).first === first && tryOf(job, one).n === n + 1,
+    );
+    const dueAt = afterClear(
+      busySpans(c, job),
+      Math.max(overAt(run), run.endedAt + 1000 * delaySeconds * 2 ** (n - 1)),
+      STEP_MS,
+    );
+    const given = job.entries.find(
+      (one) => isTry(one) && one.time === run.time && one.reason === "CreateRefused",
+    );
+    const claimedAt =
+      job.claims.find((claim) => claim.job === (next ?? given)?.job)?.from ?? Infinity;
+    if (
+      dueAt < Math.min(claimedAt, c.seen.end) &&
+      (next !== undefined || !mayLackTry(job, run, dueAt))
+    )
+      yield { kind: next ? "a try is late" : "no try follows", at: dueAt, text: run.job };
+  }
+}
+
+/** Without a fault, a job that waits for others is Ready. At rest, it waits only for a job that has not succeeded. */
+export function* trueStatus(c: Case, job: Model): Iterable<Violation> {
+  const troubles = [
+    ...c.excuses,
+    ...c.seen.faults.map(({ from }) => ({ from, to: from + STEP_MS })),
+  ];
+  for (const [i, { at, ready, reason, message }] of job.statuses.entries()) {
+    const calmAt = afterClear(
+      troubles,
+      at,
+      reason === "TemplateRejected" ? 60_000 + STATUS_MS : STATUS_MS,
+    );
+    const isUnprovoked =
+      reason === "RunOverdue" &&
+      c.seen.faults.every(({ from }) => from > at || from < job.specs[0]!.from);
+    if (!ready && (isUnprovoked || calmAt < (job.statuses[i + 1]?.at ?? job.end)))
+      yield {
+        kind: `not Ready for ${reason} while all is well`,
+        at,
+        text: `${job.name}: ${message}`,
+      };
+  }
+  for (const { reason, on, scheduledTime = "", source } of job.deletedAt < Infinity
+    ? []
+    : (job.waits.at(-1)?.entries ?? [])) {
+    const time = Date.parse(scheduledTime);
+    const other = reason.startsWith("Upstream") ? jobNamed(c, on.name) : undefined;
+    const isUnready =
+      other !== undefined &&
+      (job.rules.times !== "after" ||
+        succeededAt(other, time) === Infinity ||
+        time < c.restoredAt ||
+        hasLostRecords(other));
+    const isPaused = covers([...job.pauses, ...job.holds], c.seen.end - 1);
+    const isBehind = source === "Backfill" && job.waits.at(-1)!.entries.length > 1;
+    if (!isUnready && !isPaused && !isBehind)
+      yield {
+        kind: `false wait ${reason} at rest`,
+        at: c.seen.end,
+        text: `${job.name} ${clock(time)}`,
+      };
+  }
+}
