@@ -82,7 +82,10 @@ export const LATE: Rows = {
     "A job in `after` has still to start, finish or retry this time. The run waits.",
     "Look at the status of the job that the message names.",
   ],
-  UpstreamSkipped: ["A job in `after` has left out this time, as its own policy says.", "Nothing."],
+  UpstreamSkipped: [
+    "A job in `after` has left out this time, as its own policy says, or did not exist yet.",
+    "Nothing.",
+  ],
 };
 
 export const WELL: Rows = {

@@ -206,7 +206,8 @@ function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): R
     oursAt: (run: Run, pauseMs?: number) => o.standBy.oursAt(key, run, standBy, pauseMs),
     askedForMs: (request: string) => o.standBy.askedForMs(key, request),
     upstream: c.relations?.upstreamOf(key),
-    ...(owner?.spec.lock === undefined
+    ...(owner === undefined ||
+    (owner.spec.lock?.mutexes ?? owner.spec.lock?.semaphores) === undefined
       ? {}
       : { mutexes: mutexesOf(owner, c.sharedMutexNamespaces) }),
     mutexQueues: c.mutexes.queuesFor(present),

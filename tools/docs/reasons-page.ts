@@ -64,8 +64,12 @@ const CONDITIONS = {
     "They do not. Jobs still run, with few exceptions.",
   ],
   MutexesAvailable: [
-    "No run waits for a mutex. Only there if the job has mutexes.",
+    "No run waits for a mutex or a slot. Only there if the job has mutexes or semaphores.",
     "A run waits.",
+  ],
+  SemaphoresInSync: [
+    "All jobs of its semaphores give them the same `slots`. Only there if the job has semaphores.",
+    "They do not, and the smallest number counts. Runs start.",
   ],
   FleetInSync: [
     "The clusters of the fleet agree on this job. Only there with `spec.fleet`.",

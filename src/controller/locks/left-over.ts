@@ -3,8 +3,13 @@
  * wait for it, nor take it for the lock of another program.
  */
 import { keyOf, runIdOf, splitKey, type Key } from "../../api/names.ts";
-import { activeRuns } from "../../domain/ledger/ledger.ts";
-import { holderOf, LONGEST_LEASE_MS, parseHolder } from "../../domain/ledger/lock-terms.ts";
+import { activeRuns, needs } from "../../domain/ledger/ledger.ts";
+import {
+  holderOf,
+  LONGEST_LEASE_MS,
+  mutexOfKey,
+  parseHolder,
+} from "../../domain/ledger/lock-terms.ts";
 import type { Ledgers, LockAttempt, Locks, Owners } from "../interfaces.ts";
 
 export interface LeftOverParts {
@@ -27,7 +32,7 @@ export async function acquire(
 }
 
 /**
- * Releases the lock if a run of the namespace of `key` holds it, and is over. Never rejects.
+ * Releases the lock if a run of the namespace of `key` holds it, and is over or has another slot. Never rejects.
  * @returns whether it did
  */
 export async function releaseLeftOver(
@@ -44,7 +49,9 @@ export async function releaseLeftOver(
   if (uid === undefined || runId !== runIdOf(jobName, uid)) return false;
   const isOverIn = (record: ReturnType<Ledgers["cached"]>): boolean =>
     record?.contents.state === "present" &&
-    !activeRuns(record.contents.ledger).some(({ lockValue }) => lockValue === holder);
+    !activeRuns(record.contents.ledger).some(
+      (run) => run.lockValue === holder && needs(run, mutexOfKey(lockKey)),
+    );
   // ORDER: only the ledger as it is now shows that no live run has this lock.
   const isOver =
     isOverIn(ledgers.cached(its)) && (await ledgers.read(its).then(isOverIn, () => false));

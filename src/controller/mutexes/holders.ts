@@ -18,8 +18,7 @@ import {
   parseHolder,
   type Holder,
 } from "../../domain/ledger/lock-terms.ts";
-import { isOver as runIsOver, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
-import { semaphoreOf } from "../../domain/ledger/slots.ts";
+import { needs, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
 import type { MutexBook } from "../context.ts";
 import type {
   Jobs,
@@ -45,7 +44,7 @@ export function createMutexBook(o: MutexParts): MutexBook {
 
   const queues = createQueues(o, (holder, mutex) => liveRun(o, holder, mutex));
 
-  async function isOver(holder: string, mutex = ""): Promise<boolean> {
+  async function isOver(holder: string, mutex?: string): Promise<boolean> {
     const parsed = parseHolder(holder);
     // No operator wrote this name, so its meaning is unknown.
     if (parsed === undefined) return false;
@@ -71,7 +70,7 @@ export function createMutexBook(o: MutexParts): MutexBook {
 
   return {
     records,
-    livesByCache: (holder, mutex = "") => liveRun(o, holder, mutex) !== undefined,
+    livesByCache: (holder, mutex) => liveRun(o, holder, mutex) !== undefined,
     isOver,
     lockKey,
     queues,
@@ -108,14 +107,7 @@ function runIn(record: LedgerRecord | undefined, { lockValue }: Holder): Run | u
   return contents.ledger.runs.find((r) => r.lockValue === lockValue);
 }
 
-function needs(run: Run, mutex: string): boolean {
-  const { semaphores = [], mutexes = [] } = run.lock ?? {};
-  const isOfSemaphore = semaphores.some(({ name }) => name === semaphoreOf(mutex));
-  const isSpare = isOfSemaphore && run.waiting === undefined && !mutexes.includes(mutex);
-  return !runIsOver(run) && !isSpare;
-}
-
-function liveRun({ ledgers }: MutexParts, holder = "", mutex: string): Run | undefined {
+function liveRun({ ledgers }: MutexParts, holder = "", mutex?: string): Run | undefined {
   const parsed = parseHolder(holder);
   const run = parsed && runIn(ledgers.cached(parsed.key), parsed);
   return run !== undefined && needs(run, mutex) ? run : undefined;

@@ -82,15 +82,14 @@ export async function runEnded(
   return undefined;
 }
 
-/** The pod of a Job that was ended for a time limit may have done the whole work. */
 function whatFollows(
   { owner, ledger, calendar: schedule }: StepInput,
   run: Run,
   { failure, past }: Ended,
 ): ReturnType<typeof afterFailure> {
-  return failure === undefined || past?.exitCode === 0 || !isAlive(owner)
+  return failure === undefined || !isAlive(owner)
     ? { note: "" }
-    : afterFailure({ owner, ledger, schedule }, run, failure);
+    : afterFailure({ owner, ledger, schedule }, run, { ...past, at: failure });
 }
 
 function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun): string {

@@ -1,11 +1,10 @@
 /** How far the jobs in spec.after are with what one scheduled time needs of them. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { isSkipped, type PastRun } from "../history/past-run.ts";
+import { endOf, isSkipped, type PastRun } from "../history/past-run.ts";
 import { backlogOf, type Backlog } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
-import { endOf } from "../status/last-runs.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { jobsInTheWay } from "../takeover/reference.ts";
 import type { GraphTrouble } from "./graph.ts";
@@ -25,7 +24,7 @@ export const DEFAULT_WAIT_SECONDS = 86_400;
 
 export interface Progress {
   upstream: Upstream;
-  /** `skipped`: by the policy of that job. `failed` is each other end without a success. */
+  /** `skipped`: by the policy of that job, or because it did not exist yet. `failed` is each other end without a success. */
   is: "succeeded" | "pending" | "failed" | "skipped";
   /** Its own scheduled time, ms. */
   time: number;
@@ -98,9 +97,11 @@ export function progressOf(upstream: Upstream, tick: number, now: number): Progr
   });
   const pending = pendingText(upstream, time, now);
   if (pending !== undefined) return progress("pending", pending);
-  if (needed === null) return progress("failed", `has had no run until ${rfc3339(tick)}`);
   const run = `run ${rfc3339(time)}`;
   const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
+  const isNew = needed === null || time <= Date.parse(upstream.owner.metadata.creationTimestamp);
+  if (line === undefined && isNew)
+    return progress("skipped", `has had no run until ${rfc3339(tick)}`);
   if (line === undefined) return progress("failed", `has no result of ${run}`);
   const { outcome, reason } = line;
   if (outcome === "Succeeded") return progress("succeeded", `has succeeded in ${run}`, endOf(line));

@@ -1,8 +1,9 @@
 /** spec.retry: whether a failed run gets another try, and when that may start. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import type { Run } from "../ledger/ledger.ts";
-import { isOfSchedule, MAX_RETRIES, nextTry, tryOf, type Retry } from "../ledger/retries.ts";
+import type { PastRun } from "../history/past-run.ts";
+import type { Retry, Run } from "../ledger/ledger.ts";
+import { isOfSchedule, MAX_RETRIES, nextTry, tryOf } from "../ledger/retries.ts";
 import { jobsToStop, manualJobName } from "../manual/manual.ts";
 import { catchUpOf, nextDue } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
@@ -20,13 +21,16 @@ function replacedAt(facts: Facts, retry: Retry): number {
 export function afterFailure(
   facts: Facts,
   run: Run,
-  failedAt: number,
+  { at, exitCode, exitReason }: Pick<PastRun, "exitCode" | "exitReason"> & { at: number },
 ): { retry?: Retry; note: string } {
   const { owner, ledger } = facts;
   if (owner.spec.retry === undefined) return { note: "" };
   const none = (why: string): { note: string } => ({ note: `. No try follows, because ${why}` });
-  const retry = nextTry(owner, run, failedAt);
+  const retry = nextTry(owner, run, at);
   if (retry === undefined) return none(`retry.limit is ${owner.spec.retry.limit}`);
+  // A pod may outlive its Job. And the kubelet gives this reason for a container that it has lost, as after a restore.
+  if (exitCode === 0 || exitReason === "ContainerStatusUnknown")
+    return none("its pod may have done the work");
   if (run.mayRetry !== true || run.formerOwner !== undefined) {
     return none("the run had changes of a trigger, or began before retry was set or a restore");
   }

@@ -63,6 +63,10 @@ export function missedRun(
   return { tick, outcome, reason, replica, ...(count > 1 ? { count } : {}) };
 }
 
+/** When a run ended, ms. Without a known start, this is its scheduled time. */
+export const endOf = ({ tick, startedAt = tick, seconds = 0 }: PastRun): number =>
+  startedAt + seconds * 1000;
+
 /** Scheduled times that may have run between a backup and its restore. They do not start by themselves. */
 export interface MayHaveRun {
   first: number;

@@ -12,10 +12,11 @@ import {
   withEntry,
   type Entry,
   type Ledger,
+  type Retry,
   type Run,
 } from "./ledger.ts";
 import { withoutChanges } from "../manual/manual.ts";
-import { countLastFailure, withRetry, type Retry } from "./retries.ts";
+import { countLastFailure, withRetry } from "./retries.ts";
 import { addPast, type PastRun } from "../history/past-run.ts";
 
 /** How a run ended. */

@@ -9,10 +9,16 @@ import { areChanges, type Changes } from "../job/container-changes.ts";
 import type { Manual } from "../manual/manual.ts";
 import { anyName, fits, integer, number, openObject, text, texts } from "../stored.ts";
 import { parseJson, problemIn, type Schema } from "../stored.ts";
-import { LEDGER_VERSION, type Attempt, type Entry, type Ledger, type Run } from "./ledger.ts";
+import {
+  LEDGER_VERSION,
+  type Attempt,
+  type Entry,
+  type Ledger,
+  type Retry,
+  type Run,
+} from "./ledger.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import type { Semaphore } from "./slots.ts";
-import type { Retry } from "./retries.ts";
 
 export type ParsedLedger =
   | { ok: true; ledger: Ledger }

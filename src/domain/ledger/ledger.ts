@@ -13,7 +13,7 @@ import type { LockedCronJobSpec } from "../../api/types.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
-import type { Retry } from "./retries.ts";
+import { semaphoreOf } from "./slots.ts";
 import type { FleetPart } from "../fleet/turn.ts";
 
 /**
@@ -86,6 +86,15 @@ export interface Run {
   keptUntil?: number;
   /** Set when the API server refused the last attempt; the next one waits until `retryAt` (wall clock, ms). */
   refusal?: { reason: string; message: string; at?: number; retryAt: number; count: number };
+}
+
+/** A try that is not claimed yet. */
+export interface Retry {
+  /** The end of the name of the first Job, and the number of this try: `29975040-2`. */
+  id: string;
+  tick: number;
+  /** When it may start, ms. */
+  at: number;
 }
 
 /** One entry of status.decisions. */
@@ -295,6 +304,13 @@ export function activeRuns(ledger: Ledger): Run[] {
 /** It excludes no other run: its pods are gone, and lock.atLeastSeconds does not keep its locks. */
 export function isOver(run: Run): boolean {
   return run.ended === true && run.keptUntil === undefined;
+}
+
+/** It is not over, and has no other slot of the same semaphore in place of this mutex. */
+export function needs(run: Run, mutex = ""): boolean {
+  const { semaphores = [], mutexes = [] } = run.lock ?? {};
+  const isSlot = semaphores.some(({ name }) => name === semaphoreOf(mutex));
+  return !isOver(run) && (!isSlot || run.waiting !== undefined || mutexes.includes(mutex));
 }
 
 export function changeRun(ledger: Ledger, runId: string, change: (run: Run) => Run): Ledger {

@@ -171,6 +171,10 @@ export function mutexLockKey(prefix: string, mutex: string): string {
   return `${prefix}:mutex:${mutex}`;
 }
 
+/** undefined for the key of a run. */
+export const mutexOfKey = (lockKey: string): string | undefined =>
+  /:mutex:([^:]*)$/.exec(lockKey)?.[1];
+
 /**
  * The holder of a mutex, as it is stored: `namespace/name/<lock value>`. Each claim has its own lock value (run id and
  * nonce). A run that is claimed again, after its ledger was lost, is another holder.

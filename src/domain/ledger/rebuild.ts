@@ -18,7 +18,7 @@ import {
   type Ledger,
   type Run,
 } from "./ledger.ts";
-import { mayUse, runLockKey, type LockTerms } from "./lock-terms.ts";
+import { mayUse, queuesOf, runLockKey, type LockTerms } from "./lock-terms.ts";
 import { resumeOf } from "../suspend/pause.ts";
 import { present } from "../../base/present.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
@@ -229,5 +229,5 @@ function allowedTerms(
 ): LockTerms | undefined {
   const { namespace } = owner.metadata;
   const isAllowed = (mutex: string): boolean => mayUse(namespace, mutex, sharedMutexNamespaces);
-  return terms?.mutexes?.every(isAllowed) === false ? undefined : terms;
+  return queuesOf(terms).every(isAllowed) ? terms : undefined;
 }

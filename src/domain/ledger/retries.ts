@@ -8,16 +8,7 @@ import { backoffMs } from "../../base/backoff.ts";
 import { orNone, present } from "../../base/present.ts";
 import { addPast, missedRun } from "../history/past-run.ts";
 import { manualJobName, type Manual } from "../manual/manual.ts";
-import { withEntry, type Entry, type Ledger, type Run } from "./ledger.ts";
-
-/** A try that is not claimed yet. */
-export interface Retry {
-  /** The end of the name of the first Job, and the number of this try: `29975040-2`. */
-  id: string;
-  tick: number;
-  /** When it may start, ms. */
-  at: number;
-}
+import { withEntry, type Entry, type Ledger, type Retry, type Run } from "./ledger.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_RETRIES = 100;

@@ -14,9 +14,10 @@ import {
   withEntry,
   type Entry,
   type Ledger,
+  type Retry,
   type Run,
 } from "../ledger/ledger.ts";
-import { cancelRetry, requestOf, tryOf, withoutFurtherTry, type Retry } from "../ledger/retries.ts";
+import { cancelRetry, requestOf, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
 import { timesFrom } from "../after/graph.ts";
 import { backfillOf, type Manual } from "../manual/manual.ts";
 import { shortSchedule, type Loss, type Mark } from "./mark.ts";

@@ -29,10 +29,6 @@ export const isNewerThan = (instant: number, stored: string | undefined): boolea
 export const pastRunsOf = (ledger: Ledger | undefined): PastRun[] =>
   ledger?.past?.lines.flatMap((line) => runOfLine(line) ?? []) ?? [];
 
-/** When a run ended, ms. Without a known start, this is its scheduled time. */
-export const endOf = ({ tick, startedAt = tick, seconds = 0 }: PastRun): number =>
-  startedAt + seconds * 1000;
-
 /** How the newest run that had a Job has ended. */
 export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["lastResult"] {
   const stored = owner.status ?? {};

@@ -7,6 +7,7 @@
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
+import { endOf } from "../history/past-run.ts";
 import { lastResult } from "../fleet/state.ts";
 import { lastClusterOf } from "../fleet/turns.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
@@ -14,7 +15,6 @@ import { specText, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
 import {
-  endOf,
   isNewerThan,
   lastSuccessOf,
   pastRunsOf,

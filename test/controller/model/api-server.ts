@@ -5,6 +5,7 @@
  */
 import {
   LAUNCH_FINALIZER,
+  MANUAL_ANNOTATION,
   NAME_LABEL,
   PLACEHOLDER_ANNOTATION,
   RUN_ID_ANNOTATION,
@@ -14,13 +15,13 @@ import {
 } from "../../../src/api/names.ts";
 import type { Job, StoredRecord, LockedCronJob, ObjectMeta } from "../../../src/api/types.ts";
 import { withClaims } from "../../../src/domain/ledger/ledger.ts";
-import { at, HOUR, MINUTE } from "../../../tools/samples/objects.ts";
+import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";
 import { withRecords } from "./records.ts";
 import { raise } from "./redis.ts";
 import { brokenByRival, podsNamed, rivalLedger } from "./rival.ts";
-import type { Answer, Failure, Redis, Request, WatchEvent, Cluster } from "./types.ts";
+import type { Answer, Created, Failure, Redis, Request, WatchEvent, Cluster } from "./types.ts";
 
 type Served = { cluster: Cluster; answer: Answer };
 
@@ -45,7 +46,7 @@ export function serve(cluster: Cluster, request: Request): Served {
     case "get":
       if (request.of === "owner") return found(cluster, cluster.owner);
       if (request.of === "record") return found(cluster, cluster.record);
-      if (request.of === "fence") return found(cluster, cluster.fence);
+      if (request.of === "fence") return found(cluster, fenceNamed(cluster, request.name));
       if (request.of === "rival") return found(cluster, rivalLedger(cluster));
       return found(cluster, jobNamed(cluster, request.name));
     case "list":
@@ -94,8 +95,8 @@ function podOf({ created }: Cluster, jobUid: string): object {
     ownerUid = "",
     tick = 0,
     token = 0,
+    job = "",
   } = created[Number(jobUid.slice("job-".length)) - 1] ?? {};
-  const job = `report-${tick / MINUTE}`;
   const labels = {
     "batch.kubernetes.io/job-name": job,
     "batch.kubernetes.io/controller-uid": jobUid,
@@ -107,6 +108,9 @@ function podOf({ created }: Cluster, jobUid: string): object {
   };
   return { metadata: { namespace: "team", labels, annotations } };
 }
+
+export const fenceNamed = ({ fences }: Cluster, name: string): StoredRecord | undefined =>
+  fences.find(({ metadata }) => metadata.name === name);
 
 export function jobNamed(cluster: Cluster, name: string): Job | undefined {
   return cluster.jobs.find((j) => j.metadata.name === name);
@@ -166,7 +170,7 @@ export function writeFence(
   body: StoredRecord,
   verb: "create" | "update",
 ): Served {
-  const { fence } = cluster;
+  const fence = fenceNamed(cluster, body.metadata.name);
   if (verb === "create" && fence !== undefined) return failed(cluster, "AlreadyExists");
   const { uid, resourceVersion } = body.metadata as Partial<ObjectMeta>;
   if (verb === "update") {
@@ -179,16 +183,20 @@ export function writeFence(
   const fenceWrites = cluster.fenceWrites + 1;
   const next = once(body, `fence ${verb} ${fenceWrites}`, () => {
     const { since: _, ...spec } = body.spec;
-    const metadata = { ...body.metadata, uid: "fence", resourceVersion: String(fenceWrites) };
+    const metadata = {
+      ...body.metadata,
+      uid: `fence ${body.metadata.name}`,
+      resourceVersion: String(fenceWrites),
+    };
     return { ...body, spec, metadata };
   });
+  const fences = [...cluster.fences.filter((one) => one !== fence), next].toSorted((a, b) =>
+    a.metadata.name.localeCompare(b.metadata.name),
+  );
   const back = (next.spec.token ?? 0) < (fence?.spec.token ?? 0);
   const judged = back ? { ...cluster, broken: "the token of a mutex went back" } : cluster;
   return {
-    cluster: tell(
-      { ...judged, fenceWrites, fence: next },
-      { of: "fence", gone: false, object: next },
-    ),
+    cluster: tell({ ...judged, fenceWrites, fences }, { of: "fence", gone: false, object: next }),
     answer: ok(next),
   };
 }
@@ -237,12 +245,14 @@ function createJob(cluster: Cluster, body: Job): Served {
   const tick = Date.parse(annotations[TICK_ANNOTATION] ?? "");
   const token = Number(annotations[TOKEN_ANNOTATION]);
   const uid = `job-${cluster.created.length + 1}`;
+  const [, n] = /^retry\/.*-(\d+)$/.exec(annotations[MANUAL_ANNOTATION] ?? "") ?? [];
+  const run = { ownerUid, tick, token, job: body.metadata.name, ...(n && { n: Number(n) }) };
   const made: Cluster = {
     ...cluster,
-    created: [...cluster.created, { ownerUid, tick, token }],
+    created: [...cluster.created, run],
     pods: [...cluster.pods, { jobUid: uid, ownerUid }],
   };
-  const broken = brokenBy(cluster, { ownerUid, tick, token });
+  const broken = brokenBy(cluster, run);
   return store(broken === undefined ? made : { ...made, broken }, uid);
 }
 
@@ -254,17 +264,39 @@ function brokenBy(cluster: Cluster, made: Cluster["created"][number]): string | 
     return "a run started after the ledger had the suspension";
   }
   // Of each LockedCronJob that has had the name, and from before each restore.
-  const before = cluster.created.filter((c) => c.inWindow !== true || c.tick !== made.tick);
-  if (before.some((c) => c.tick === made.tick)) return "a second Job was made for the tick";
+  const before = cluster.created.filter((c) => c.inWindow !== true || c.job !== made.job);
+  const tries = before.filter((c) => c.tick === made.tick);
+  if (tries.some((c) => c.n === made.n)) return "a second Job was made for the tick";
+  const wrongTry = made.n === undefined ? undefined : brokenByTry(cluster, made, tries);
+  if (wrongTry !== undefined) return wrongTry;
   if (cluster.recorded.includes(made.tick)) return "a run started that was recorded as missed";
   // With policy Allow an older tick's Job may be made later; its token is older, too.
-  if (before.some((c) => c.tick < made.tick !== c.token < made.token)) {
+  // A try, and a run that has waited for its slot, get their token later.
+  const ordered =
+    cluster.slots === undefined && made.n === undefined
+      ? before.filter((c) => c.n === undefined)
+      : [];
+  if (ordered.some((c) => c.tick < made.tick !== c.token < made.token)) {
     return "the fencing token did not grow";
   }
-  if (cluster.forbid && cluster.pods.length > 0) {
+  if (cluster.pods.length >= cluster.mostActive) {
     return "two runs are active at once though the policy forbids it";
   }
   return brokenByRival(cluster, made.token);
+}
+
+export const RETRIED_SUCCESS = "a try follows a run that has not failed";
+
+function brokenByTry(
+  { owner }: Cluster,
+  { n = 1, token }: Created,
+  tries: readonly Created[],
+): string | undefined {
+  if (n > (owner?.spec.retry?.limit ?? Infinity) + 1) return "more tries than retry.limit allows";
+  const last = tries.find((c) => (c.n ?? 1) === n - 1);
+  if (last?.outcome !== "Failed" || tries.some((c) => c.outcome === "Complete"))
+    return RETRIED_SUCCESS;
+  return tries.some((c) => c.token >= token) ? "the fencing token did not grow" : undefined;
 }
 
 export function setJob(

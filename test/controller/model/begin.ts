@@ -2,6 +2,8 @@ import { API_VERSION, LAUNCH_FINALIZER, LEDGER_KIND } from "../../../src/api/nam
 import type { Job, LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
 import { buildJob } from "../../../src/domain/job/build.ts";
 import { serializeLedger } from "../../../src/domain/ledger/json.ts";
+import { withCoordinated } from "../../../src/domain/ledger/coordinated.ts";
+import { activeLimit } from "../../../src/domain/ledger/ledger.ts";
 import { aJob, aLedger, anAttempt, aRun } from "../../../tools/samples/objects.ts";
 import { serve } from "./api-server.ts";
 import { backupOf, listedIn } from "./restore.ts";
@@ -15,7 +17,7 @@ export function begin(scenario: Scenario): World {
     owner,
     ownersMade: 1,
     record: undefined,
-    fence: undefined,
+    fences: [],
     fenceWrites: 0,
     rival: undefined,
     jobs: scenario.foreignJob === true ? [foreignJob()] : [],
@@ -32,7 +34,8 @@ export function begin(scenario: Scenario): World {
     dead: scenario.ahead === true ? [OLD] : [],
     past: [],
     faults: Object.fromEntries(FAULTS.map((f) => [f, 0])) as Cluster["faults"],
-    forbid: owner.spec.concurrencyPolicy !== "Allow",
+    mostActive: activeLimit(owner.spec),
+    slots: owner.spec.lock?.semaphores?.[0]?.slots,
     everyVersion: scenario.everyVersion === true,
     remembers: scenario.remembers === true,
   };
@@ -65,7 +68,8 @@ function oldPost(owner: LockedCronJob): Request {
   return { verb: "create", of: "job", body: body as Job };
 }
 
-function newRecord({ metadata, spec }: LockedCronJob, { ahead = false }: Scenario): StoredRecord {
+function newRecord(owner: LockedCronJob, { ahead = false }: Scenario): StoredRecord {
+  const { metadata, spec } = owner;
   const ledger = aLedger({
     ...(ahead && { ahead: AHEAD }),
     owner: metadata.uid,
@@ -84,7 +88,7 @@ function newRecord({ metadata, spec }: LockedCronJob, { ahead = false }: Scenari
       ...(ahead && { finalizers: [LAUNCH_FINALIZER] }),
       ownerReferences: [{ apiVersion: "", kind: "LockedCronJob", name, uid }],
     },
-    spec: { token: 0, contents: serializeLedger(ledger) },
+    spec: { token: 0, contents: serializeLedger(withCoordinated(ledger, owner)) },
   };
 }
 

@@ -2,7 +2,7 @@
 import { PLACEHOLDER_ANNOTATION, RUN_ID_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { hasUnsettled, withClaims } from "../../../src/domain/ledger/ledger.ts";
-import { at } from "../../../tools/samples/objects.ts";
+import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { deleteJob, deleteRecord, setJob, setOwner } from "./api-server.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";
@@ -28,6 +28,8 @@ function isOurs(job: Job): boolean {
   return job.metadata.annotations?.[RUN_ID_ANNOTATION] !== undefined;
 }
 
+const OUTCOMES = ["Complete", "Failed"] as const;
+
 function jobMoves(cluster: Cluster, scenario: Scenario, job: Job): Move[] {
   const { uid, deletionTimestamp } = job.metadata;
   if (!isOurs(job)) {
@@ -42,15 +44,21 @@ function jobMoves(cluster: Cluster, scenario: Scenario, job: Job): Move[] {
       ? [fair(`TTL deletes ${uid}`, deleteJob(cluster, job))]
       : [];
   }
-  const time = at(cluster.now);
-  const status = {
-    completionTime: time,
-    conditions: [{ type: "Complete", status: "True", lastTransitionTime: time }],
-  };
-  const finished = setJob(cluster, job, `finish ${time}`, () => ({ status })).cluster;
-  const list = [
-    fair(`${uid} finishes`, scenario.slowPods === true ? finished : withoutPods(finished, uid)),
-  ];
+  const mayFail = scenario.fails === true && deletionTimestamp === undefined;
+  const list = (mayFail ? OUTCOMES : OUTCOMES.slice(0, 1)).map((type) => {
+    // Before each deletion, which has a time long ago. So its next try is due at once.
+    const time = at(type === "Complete" ? cluster.now : cluster.now - HOUR);
+    const conditions = [{ type, status: "True", lastTransitionTime: time }];
+    const status = { ...(type === "Complete" && { completionTime: time }), conditions };
+    const ended = setJob(cluster, job, `${type} ${time}`, () => ({ status })).cluster;
+    // A success from before a restore stays one.
+    const created = ended.created.map((one, i) =>
+      uid === `job-${i + 1}` && one.outcome !== "Complete" ? { ...one, outcome: type } : one,
+    );
+    const finished = scenario.fails === true ? { ...ended, created } : ended;
+    const label = `${uid} ${type === "Complete" ? "finishes" : "fails"}`;
+    return fair(label, scenario.slowPods === true ? finished : withoutPods(finished, uid));
+  });
   if (deletionTimestamp === undefined && may(cluster, scenario, "killed")) {
     const next = blame(deleteJob(cluster, job), "killed");
     list.push(fault(`a person deletes ${uid}, which runs`, next));

@@ -89,14 +89,14 @@ export function createIdentities(twins?: readonly [string, string]): Identities 
         values.length,
         ...values.map(side).toSorted((a, b) => a - b),
       ];
-      const { owner, record, fence, rival, dead, past, created } = c;
+      const { owner, record, fences, rival, dead, past, created } = c;
       return numberOf(
         write([
           Math.floor(c.now / 1000),
           c.ownersMade,
           Math.floor((c.declaredAt ?? 0) / 1000),
           ...FAULTS.map((fault) => c.faults[fault]),
-          ...[owner, record, fence, rival, dead, past, created].map(side),
+          ...[owner, record, fences, rival, dead, past, created].map(side),
           ...[c.recorded, c.forgotten, c.owed, c.ended, c.redis, c.backup].map(side),
           ...[c.jobs, c.pods, c.flights].flatMap(set),
           ...c.watches.flatMap((queue = []) => [queue.length, ...queue.map(side)]),

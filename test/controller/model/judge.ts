@@ -1,6 +1,7 @@
 /** What must hold in the end, judged on a state. What must never happen is judged where it would, in api-server.ts. */
 import { LAUNCH_FINALIZER } from "../../../src/api/names.ts";
 import type { ObjectMeta } from "../../../src/api/types.ts";
+import { runOfLine } from "../../../src/domain/history/past-run.ts";
 import { hasUnsettled, type Run } from "../../../src/domain/ledger/ledger.ts";
 import { holderOf } from "../../../src/domain/ledger/lock-terms.ts";
 import { HOUR, NOON } from "../../../tools/samples/objects.ts";
@@ -21,6 +22,7 @@ export function isDecided(cluster: Cluster): boolean {
   const { uid, creationTimestamp } = owner.metadata;
   const ledger = ledgerOf(cluster.record);
   if (ledger?.owner === uid && ledger.runs.some((r) => waits(r, now))) return true;
+  if (ledger?.retries?.some(({ at }) => at <= now) === true || lacksTry(cluster)) return false;
   const since = owed.owner === uid ? owed.since : Date.parse(creationTimestamp);
   for (let tick = NOON; tick <= now; tick += HOUR) {
     if (tick <= since || recorded.includes(tick)) continue;
@@ -29,15 +31,32 @@ export function isDecided(cluster: Cluster): boolean {
   return true;
 }
 
+/** A failed run has its next try, or that waits, or is recorded as one that will not run. A restore or a deletion may cancel it. */
+function lacksTry({ owner, created, recorded, record, faults }: Cluster): boolean {
+  const { limit = 0 } = owner?.spec.retry ?? {};
+  const { runs = [], retries = [], past } = ledgerOf(record) ?? {};
+  if (faults.restored + faults.ledgerDeleted > 0) return false;
+  // A Job that is deleted before a replica has seen its end counts as stopped.
+  const failed =
+    past?.lines.map(runOfLine).flatMap((run) => (run?.outcome === "Failed" ? run.job : [])) ?? [];
+  return created.some(
+    ({ tick, job, n = 1 }) =>
+      failed.includes(job) &&
+      n <= limit &&
+      !recorded.includes(tick) &&
+      ![...runs, ...retries].some((one) => one.tick === tick) &&
+      !created.some((next) => next.tick === tick && next.n === n + 1),
+  );
+}
+
 /** Nothing bears our finalizer and no run is open, or only until a refused Job is tried again. */
 export function isClean(cluster: Cluster): boolean {
   const holds = ({ finalizers = [] }: ObjectMeta): boolean => finalizers.includes(LAUNCH_FINALIZER);
   if (cluster.jobs.some((j) => holds(j.metadata))) return false;
   const runs = ledgerOf(cluster.record)?.runs ?? [];
-  const holder = cluster.fence?.spec.holder ?? "";
-  if (holder.startsWith(KEY) && !runs.some((r) => holderOf(KEY, r.lockValue) === holder)) {
-    return false;
-  }
+  const isLeft = (holder = ""): boolean =>
+    holder.startsWith(KEY) && !runs.some((r) => holderOf(KEY, r.lockValue) === holder);
+  if (cluster.fences.some(({ spec }) => isLeft(spec.holder))) return false;
   if (cluster.record === undefined) return true;
   if (!runs.every((run) => waits(run, cluster.now))) return false;
   if (!holds(cluster.record.metadata) || runs.some(hasUnsettled)) return true;

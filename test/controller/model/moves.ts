@@ -2,7 +2,7 @@
 import { ATTEMPT_ANNOTATION, RUN_ID_ANNOTATION, NAME_LABEL } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
 import { withClaims } from "../../../src/domain/ledger/ledger.ts";
-import { serve } from "./api-server.ts";
+import { fenceNamed, serve } from "./api-server.ts";
 import { describe, ledgerOf } from "./describe.ts";
 import { clockMoves, clusterMoves } from "./cluster-moves.ts";
 import type { Identities } from "./identity.ts";
@@ -75,7 +75,7 @@ async function nextSteps(place: Place, rules: Rules): Promise<Move[]> {
   const moves: Move[] = [];
   const programs: (Program | undefined)[] = [undefined];
   if (process.busy === undefined) {
-    if (process.known.fence?.spec.holder !== undefined) programs.push("sweep");
+    if (process.known.fences?.some(({ spec }) => spec.holder !== undefined)) programs.push("sweep");
     if (rules.scenario.markSweep === true) programs.push("markSweep");
   }
   for (const program of programs) {
@@ -196,11 +196,11 @@ function newsFor({ known }: Process, cluster: Cluster): WatchEvent[] {
     if (record !== undefined) news.push(event("record", record, false));
     else if (known.record) news.push(event("record", known.record, true));
   }
-  const { fence } = cluster;
-  if (known.fence !== fence) {
-    if (fence !== undefined) news.push(event("fence", fence, false));
-    else if (known.fence) news.push(event("fence", known.fence, true));
-  }
+  // One watch tells of all of them, in the order of their writes.
+  const fences = cluster.fences.filter((fence) => !known.fences?.includes(fence));
+  const versionOf = ({ metadata }: StoredRecord): number => Number(metadata.resourceVersion);
+  for (const fence of fences.toSorted((a, b) => versionOf(a) - versionOf(b)))
+    news.push(event("fence", fence, false));
   for (const job of jobs) {
     const labelled = job.metadata.labels?.[NAME_LABEL] !== undefined;
     if (labelled && !known.jobs.includes(job)) news.push(event("job", job, false));
@@ -344,7 +344,7 @@ export function withoutLameFlights(cluster: Cluster): Cluster {
   const flights = cluster.flights.filter(({ request }) => {
     if (request.verb === "update" && request.of === "fence") {
       const { uid, resourceVersion } = request.body.metadata;
-      const { metadata } = cluster.fence ?? {};
+      const { metadata } = fenceNamed(cluster, request.body.metadata.name) ?? {};
       return uid === metadata?.uid && resourceVersion === metadata?.resourceVersion;
     }
     if (request.verb === "update") {

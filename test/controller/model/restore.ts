@@ -5,7 +5,7 @@
 import { NAME_LABEL } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
 import { hasUnsettled, withClaims } from "../../../src/domain/ledger/ledger.ts";
-import { isLater, type Position } from "../../../src/domain/restore/mark.ts";
+import { isLater, parseMark, type Position } from "../../../src/domain/restore/mark.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";
 import { aSecondLater, blame, may, type Move } from "./move.ts";
@@ -53,13 +53,13 @@ export function restoreMoves(cluster: Cluster, scenario: Scenario, tamper: Tampe
 }
 
 export function backupOf(cluster: Cluster): Backup {
-  const { owner, record, fence, rival, jobs, pods, recorded, owed } = cluster;
+  const { owner, record, fences, rival, jobs, pods, recorded, owed } = cluster;
   const { recordWrites, fenceWrites, jobWrites, created } = cluster;
   const writes = { recordWrites, fenceWrites, jobWrites };
   return {
     owner,
     record,
-    fence,
+    fences,
     rival,
     jobs,
     pods,
@@ -77,6 +77,11 @@ function restored(cluster: Cluster, backup: Backup, scenario: Scenario, tamper: 
     tamper.noWindow !== true && isInWindow(job, cluster, backup, scenario)
       ? { ...job, lost: true, inWindow: true }
       : { ...job, lost: true };
+  // A success that no mark knows of looks like a run whose pod is lost. The reason of its exit tells them apart, which the model lacks.
+  const isRecognised =
+    scenario.declared === true || parseMark(cluster.redis?.mark ?? "")?.succeeded !== undefined;
+  const withKnownOutcome = ({ outcome, ...job }: Created): Created =>
+    outcome === undefined || (outcome === "Complete" && !isRecognised) ? job : { ...job, outcome };
   const senders = withClaims(ledgerOf(backup.record)).flatMap(({ attempts }) =>
     attempts.flatMap(({ by, settled }) => (settled || cluster.past.includes(by) ? [] : [by])),
   );
@@ -84,7 +89,7 @@ function restored(cluster: Cluster, backup: Backup, scenario: Scenario, tamper: 
     ...later,
     ...stored,
     rival: rivalAfter(cluster, backup),
-    created: cluster.created.map((job, i) => (i < made ? job : lose(job))),
+    created: cluster.created.map((job, i) => (i < made ? withKnownOutcome(job) : lose(job))),
     forgotten: union(cluster.forgotten, cluster.recorded),
     backup: undefined,
     ended: undefined,
@@ -102,13 +107,13 @@ function restored(cluster: Cluster, backup: Backup, scenario: Scenario, tamper: 
  * A later version lacks its mark only while its writer is about to raise it, or if that one died or lost the answer.
  */
 function isInWindow(
-  { tick }: Created,
+  { job }: Created,
   cluster: Cluster,
   backup: Backup,
   scenario: Scenario,
 ): boolean {
   if (scenario.declared === true) return false;
-  const run = withClaims(ledgerOf(backup.record)).find((one) => one.tick === tick);
+  const run = withClaims(ledgerOf(backup.record)).find((one) => one.jobName === job);
   if (run === undefined || run.jobUID !== undefined || !hasUnsettled(run)) return false;
   const { redis, record, faults } = cluster;
   const [then, now] = [positionIn(backup.record), positionIn(record)];
@@ -142,13 +147,13 @@ const NOTHING: Remembered = {};
 
 /** What a process knows that has just listed everything. */
 export function listedIn(cluster: Cluster, memory = NOTHING): Known {
-  const { owner, record, fence, jobs, remembers, now } = cluster;
+  const { owner, record, fences, jobs, remembers, now } = cluster;
   const labelled = jobs.filter((job) => job.metadata.labels?.[NAME_LABEL] !== undefined);
   const known = {
     owner,
     record: undefined,
     jobs: labelled,
-    ...(fence && { fence }),
+    ...(fences.length > 0 && { fences }),
     ...(remembers && { memory }),
   };
   const events: WatchEvent[] =

@@ -1,8 +1,9 @@
 /** What the other LockedCronJob does that shares the mutex. */
 import { API_VERSION, LAUNCH_FINALIZER, MUTEX_KIND } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
+import { slotsOf } from "../../../src/domain/ledger/slots.ts";
 import { leap, parseToken, tokenText } from "../../../src/domain/restore/mark.ts";
-import { writeFence } from "./api-server.ts";
+import { fenceNamed, writeFence } from "./api-server.ts";
 import { once } from "./memo.ts";
 import { blame, may, type Move } from "./move.ts";
 import { raise } from "./redis.ts";
@@ -20,10 +21,15 @@ export function rivalMoves(cluster: Cluster, scenario: Scenario): Move[] {
   }
   switch (rival.phase) {
     case "claimed": {
-      if (cluster.fence?.spec.holder !== undefined) return [];
-      const { fenced, token } = take(cluster, rival);
-      const next = { ...fenced, rival: same({ ...rival, phase: "fenced", token }) };
-      return [move("the rival takes the fence", next)];
+      const { slots } = cluster;
+      const names = slots === undefined ? ["db"] : slotsOf({ name: "db", slots });
+      return names
+        .filter((name) => fenceNamed(cluster, name)?.spec.holder === undefined)
+        .map((name) => {
+          const { fenced, token } = take(cluster, rival, name);
+          const next = { ...fenced, rival: same({ ...rival, phase: "fenced", token }) };
+          return move(`the rival takes the fence ${name}`, next);
+        });
     }
     case "fenced": {
       const broken = brokenByUs(cluster, rival.token);
@@ -65,36 +71,37 @@ function to(cluster: Cluster, rival: Rival, phase: Rival["phase"]): Cluster {
   return { ...cluster, rival: same({ ...rival, phase }) };
 }
 
-function take(cluster: Cluster, rival: Rival): { fenced: Cluster; token: number } {
-  const last = cluster.fence?.spec.token ?? 0;
+function take(cluster: Cluster, rival: Rival, name: string): { fenced: Cluster; token: number } {
+  const last = fenceNamed(cluster, name)?.spec.token ?? 0;
   const mark = parseToken(cluster.redis?.mutexMark ?? "");
   // Its own ledger has leapt at a restore that was declared.
   const token = Math.max(last < mark ? leap(mark, cluster.now) : last + 1, cluster.declaredAt ?? 0);
-  const fenced = put(cluster, rivalHolder(rival), token, [LAUNCH_FINALIZER]);
+  const fenced = put(cluster, name, rivalHolder(rival), token, [LAUNCH_FINALIZER]);
   return { fenced: raise(fenced, { of: "mutexMark", text: tokenText(token) }), token };
 }
 
 function free(cluster: Cluster, rival: Rival): Cluster {
-  const { spec } = cluster.fence ?? {};
-  if (spec?.holder !== rivalHolder(rival)) return cluster;
-  return put(cluster, undefined, spec.token ?? 0, []);
+  const fence = cluster.fences.find(({ spec }) => spec.holder === rivalHolder(rival));
+  return fence ? put(cluster, fence.metadata.name, undefined, fence.spec.token ?? 0, []) : cluster;
 }
 
 function put(
   cluster: Cluster,
+  name: string,
   holder: string | undefined,
   token: number,
   finalizers: string[],
 ): Cluster {
-  const { fence } = cluster;
-  const body = once(fence ?? ROOT, `${holder} ${token}`, () =>
-    fenceOf(fence, holder, token, finalizers),
+  const fence = fenceNamed(cluster, name);
+  const body = once(fence ?? ROOT, `${name} ${holder} ${token}`, () =>
+    fenceOf(fence, name, holder, token, finalizers),
   );
   return writeFence(cluster, body, fence === undefined ? "create" : "update").cluster;
 }
 
 function fenceOf(
   old: StoredRecord | undefined,
+  name: string,
   holder: string | undefined,
   token: number,
   finalizers: string[],
@@ -107,7 +114,7 @@ function fenceOf(
       resourceVersion: "",
       creationTimestamp: "",
       ...old?.metadata,
-      name: "db",
+      name,
       namespace: "team",
       finalizers,
     },

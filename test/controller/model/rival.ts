@@ -3,7 +3,7 @@ import { API_VERSION, LEDGER_KIND } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
 import { holderOf } from "../../../src/domain/ledger/lock-terms.ts";
 import { serializeLedger } from "../../../src/domain/ledger/json.ts";
-import { aLedger, aStartedRun, MINUTE } from "../../../tools/samples/objects.ts";
+import { aLedger, aStartedRun } from "../../../tools/samples/objects.ts";
 import { once } from "./memo.ts";
 import type { Rival, Cluster } from "./types.ts";
 
@@ -43,21 +43,26 @@ export function podsNamed({ rival, pods, created }: Cluster, jobName: string): o
   if (rival?.phase === "running" && jobName === `rival-${rival.run}`) return [rival];
   return pods.filter(({ jobUid }) => {
     const made = created[Number(jobUid.slice("job-".length)) - 1];
-    return made !== undefined && jobName === `report-${made.tick / MINUTE}`;
+    return made !== undefined && jobName === made.job;
   });
 }
 
 export const TOGETHER = "two runs that share a mutex are active at once";
 
+export const TOO_MANY = "more runs are active than the semaphore has slots";
+
 /** Judged when a Job of ours is made. */
-export function brokenByRival({ rival }: Cluster, token: number): string | undefined {
+export function brokenByRival({ rival, pods, slots }: Cluster, token: number): string | undefined {
+  if (slots !== undefined)
+    return pods.length + Number(rival?.phase === "running") >= slots ? TOO_MANY : undefined;
   if (rival?.phase === "running") return TOGETHER;
   if (rival !== undefined && token <= rival.token) return "the token of a mutex did not grow";
   return undefined;
 }
 
 /** Judged when the rival's pods start. */
-export function brokenByUs({ pods, created }: Cluster, token: number): string | undefined {
+export function brokenByUs({ pods, created, slots }: Cluster, token: number): string | undefined {
+  if (slots !== undefined) return pods.length >= slots ? TOO_MANY : undefined;
   if (pods.length > 0) return TOGETHER;
   return created.some((c) => c.token >= token) ? "the token of a mutex did not grow" : undefined;
 }

@@ -134,6 +134,12 @@ export const attemptBeforeMutexes: Tamper = onLedger((ledger) =>
   ),
 );
 
+/** A try that is claimed still waits for its claim. */
+export const tryStays: Tamper = onLedger((ledger) => {
+  const { manual, tick = 0 } = ledger.runs.find((run) => run.manual?.kind === "retry") ?? {};
+  return manual === undefined ? ledger : { ...ledger, retries: [{ id: manual.id, tick, at: 0 }] };
+});
+
 /** Nobody is ever found to be over. */
 export const noHolderOver: Tamper = { holderOver: () => false };
 

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { explore } from "./explore.ts";
 import { PREVENTED } from "./records.ts";
-import { TOGETHER } from "./rival.ts";
+import { TOGETHER, TOO_MANY } from "./rival.ts";
 import * as safeguards from "./safeguards.ts";
-import { ofMarks, ofOne, ofTwo } from "./scenarios.ts";
+import { ofCoordination, ofMarks, ofOne, ofTwo } from "./scenarios.ts";
 import type { Scenario, Tamper } from "./types.ts";
 
 const TWICE = "a second Job was made for the tick";
@@ -90,6 +90,19 @@ describe("runs that share a mutex meet, or get a token that is too low, without"
       safeguards.noRecallOfMutex,
       LOW,
     ],
+  ])("%s", async (name, scenario, tamper, says) => {
+    const violation = await violationOf(name, scenario, tamper);
+    expect(violation?.what).toBe(says);
+  });
+});
+
+describe("a semaphore has too many runs, or a try is one too many, without", () => {
+  const { slotsAlone, retryAlone, retryRestored } = ofCoordination;
+  it.each<[safeguard: string, scenario: Scenario, tamper: Tamper, says: string]>([
+    ["asking whether a holder is over", slotsAlone, safeguards.everyHolderOver, TOO_MANY],
+    ["a slot before the first attempt", slotsAlone, safeguards.attemptBeforeMutexes, TOO_MANY],
+    ["a claim that removes its try", retryAlone, safeguards.tryStays, TWICE],
+    ["the mark, after a restore", retryRestored, safeguards.noRecall, TWICE],
   ])("%s", async (name, scenario, tamper, says) => {
     const violation = await violationOf(name, scenario, tamper);
     expect(violation?.what).toBe(says);

@@ -198,7 +198,40 @@ export const ofMarks = {
   declaredWithoutLedger: { ...declared, noLedger: true, faults: { restored: 1, lost: 1 } },
 } satisfies Record<string, Scenario>;
 
-/** The same with wider bounds. */
+const slots = (count: number, spec: Partial<LockedCronJobSpec> = {}): Scenario["owner"] =>
+  owners({ lock: { semaphores: [{ name: "db", slots: count }], waitSeconds: 300 }, ...spec });
+
+/** Two ticks are due at once, and both may run. */
+const TWO_RUNS: Partial<LockedCronJobSpec> = { maxActiveRuns: 2, catchUp: { policy: "All" } };
+
+const retried = {
+  owner: owners({ retry: { limit: 1, delaySeconds: 60 } }),
+  fails: true,
+};
+
+/** With slots, and with tries. */
+export const ofCoordination = {
+  /** Two runs and the rival want two slots. */
+  slotsAlone: {
+    ...oneAttempt,
+    processes: ONE,
+    owner: slots(2, TWO_RUNS),
+    times: minutes(60),
+    rivalRuns: 1,
+  },
+  oneSlotAlone: { ...ofOne.mutexAlone, owner: slots(1) },
+  /** Each replica may take another slot for the same run. */
+  slots: { ...oneAttempt, owner: slots(2), rivalRuns: 1 },
+  retryAlone: { ...alone, ...retried, faults: { lost: 1, killed: 1 } },
+  retry: { ...oneAttempt, ...retried },
+  /** The next tick cancels the try, at any moment. */
+  retryNextTick: { ...oneAttempt, ...retried, processes: ONE, times: minutes(0, 60) },
+  retryLedgerDeleted: { ...oneAttempt, ...retried, processes: ONE, faults: { ledgerDeleted: 1 } },
+  retryRestored: { ...restored, ...retried, maxAttempts: 1, allForget: true },
+  retryDeclared: { ...declared, ...retried, maxAttempts: 1 },
+} satisfies Record<string, Scenario>;
+
+/** Those with marks, with wider bounds. */
 export const wideMarks = {
   marksUnneeded: { ...ofMarks.marksUnneeded, markSweep: true, faults: { lost: 1, buried: 1 } },
   restoredAlone: { ...restored, markSweep: true, faults: { restored: 1, lost: 1 } },
@@ -336,6 +369,17 @@ export const walks = {
     owner: owners({ lock: { mutexes: ["db"], waitSeconds: 3600 } }),
     rivalRuns: 8,
     faults: { ...anything.faults, rivalCrashed: 3, rivalDeleted: 1 },
+  },
+  slots: {
+    ...anything,
+    owner: slots(2, { maxActiveRuns: 3, catchUp: { policy: "All" } }),
+    rivalRuns: 8,
+    faults: { ...anything.faults, rivalCrashed: 3, rivalDeleted: 1 },
+  },
+  tries: {
+    ...anything,
+    owner: owners({ retry: { limit: 2, delaySeconds: 30 }, catchUp: { policy: "All" } }),
+    fails: true,
   },
   restores: { ...withMarks, faults: RESTORES },
   restoresAllowed: {

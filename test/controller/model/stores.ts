@@ -75,7 +75,7 @@ export function openStores(before: Known, clock: Clock, ask: Ask, hasRedis: bool
   isWatching = true;
   if (last !== undefined) ledgers.observeDeleted(last);
   if (before.record !== undefined) ledgers.observe(before.record);
-  if (before.fence !== undefined) fences.observe(before.fence);
+  for (const fence of before.fences ?? []) fences.observe(fence);
   for (const job of before.jobs) jobs.observe(job);
   isWatching = false;
   // ORDER: last. To fill the stores is no news for the memory.
@@ -121,12 +121,13 @@ export function openStores(before: Known, clock: Clock, ask: Ask, hasRedis: bool
     },
     known(): Known {
       const record = recordIn(ledgers.cached(KEY));
-      const fence = (fences.cached(MUTEX) as { object: StoredRecord } | undefined)?.object;
+      const all = [...fences.all()].toSorted(([a], [b]) => a.localeCompare(b));
+      const objects = all.map(([, one]) => (one as unknown as { object: StoredRecord }).object);
       return {
         owner,
         record,
         jobs: jobs.cached(KEY).map(inFull),
-        ...(fence && { fence }),
+        ...(objects.length > 0 && { fences: objects }),
         ...(before.memory && { memory: remembered() }),
       };
     },
@@ -174,7 +175,9 @@ function clientOf(ask: Ask, seen: (job: Job) => void): KubeClient {
     get: (type: { plural: string }, { name }: { name: string }) =>
       type.plural === "jobs"
         ? askForJob({ verb: "get", of: "job", name })
-        : ask({ verb: "get", of: name === RIVAL ? "rival" : kindOf(type) }),
+        : kindOf(type) === "fence"
+          ? ask({ verb: "get", of: "fence", name })
+          : ask({ verb: "get", of: name === RIVAL ? "rival" : "record" }),
     async list(type: { plural: string }, { labelSelector = "" }: { labelSelector?: string }) {
       if (type.plural === "pods") {
         const [label = "", value = ""] = labelSelector.split("=");

@@ -11,7 +11,7 @@ export type Request =
   | { verb: "raise"; of: keyof Redis; text: string; replaces?: string | undefined }
   | { verb: "get"; of: "owner" }
   | { verb: "get"; of: "record" }
-  | { verb: "get"; of: "fence" }
+  | { verb: "get"; of: "fence"; name: string }
   /** The ledger of the other LockedCronJob that uses the mutex. */
   | { verb: "get"; of: "rival" }
   | { verb: "get"; of: "job"; name: string }
@@ -52,7 +52,8 @@ export interface Redis {
 export interface Known {
   owner: LockedCronJob | undefined;
   record: StoredRecord | undefined;
-  fence?: StoredRecord;
+  /** By name. */
+  fences?: readonly StoredRecord[];
   jobs: readonly Job[];
   /** Only if the scenario `remembers`. */
   memory?: Remembered;
@@ -132,6 +133,11 @@ export interface Created {
   ownerUid: string;
   tick: number;
   token: number;
+  job: string;
+  /** Of a further try: its number. */
+  n?: number;
+  /** How it ended. Only in a scenario in which Jobs may fail. */
+  outcome?: "Complete" | "Failed";
   /** A restore has taken it away. */
   lost?: true;
   /** And nothing can know that it was made: see `isInWindow` in restore.ts. */
@@ -143,7 +149,7 @@ export type Backup = Pick<
   Cluster,
   | "owner"
   | "record"
-  | "fence"
+  | "fences"
   | "rival"
   | "jobs"
   | "pods"
@@ -188,7 +194,8 @@ export interface Cluster {
   owner: LockedCronJob | undefined;
   ownersMade: number;
   record: StoredRecord | undefined;
-  fence: StoredRecord | undefined;
+  /** The mutex, or the slots of the semaphore, by name. */
+  fences: readonly StoredRecord[];
   fenceWrites: number;
   rival: Rival | undefined;
   jobs: readonly Job[];
@@ -221,8 +228,10 @@ export interface Cluster {
   /** Processes proven dead for longer than a request of theirs can be on its way. */
   past: readonly string[];
   faults: Readonly<Record<Fault, number>>;
-  /** The policy forbids two runs at once. */
-  forbid: boolean;
+  /** So many runs of the LockedCronJob may have pods at once. */
+  mostActive: number;
+  /** Of its semaphore; undefined: it shares a mutex with the rival. */
+  slots: number | undefined;
   /** Watches tell every version of an object; else they may skip to the newest. */
   everyVersion: boolean;
   /** As in the scenario. */
@@ -263,6 +272,8 @@ export interface Scenario {
   everyVersion?: boolean;
   /** What a watch tells may overtake an answer. */
   slowAnswers?: boolean;
+  /** A Job may fail. */
+  fails?: boolean;
   /** Runs of a rival for the mutex. */
   rivalRuns?: number;
   /** Marks are kept in Redis, and outlive a restore. It needs `remembers`: one step recalls, and the next one obeys. */

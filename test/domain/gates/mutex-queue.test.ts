@@ -94,7 +94,7 @@ describe("an older waiter that does not take its free mutexes", () => {
     });
 
   it("is passed after 15 seconds", () => {
-    expect(stepAfter(14_999)).toMatchObject({ do: "nothing", at: NOON + 2_000 });
+    expect(stepAfter(14_999)).toMatchObject({ do: "nothing", at: NOON + 1_001 });
     expect(stepAfter(15_000)).toMatchObject({ do: "lockMutexes" });
     expect(stepAfter(15_000)).not.toHaveProperty("queue");
   });

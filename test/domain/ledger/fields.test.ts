@@ -127,8 +127,8 @@ describe("a stored ledger", () => {
     expect(parseLedger(storedWith("runs.0.waiting", waiting))).toMatchObject(corrupt);
   });
 
-  it("is newer from version 5 on", () => {
-    expect(parseLedger(storedWith("version", 5))).toMatchObject({ reason: "newer" });
+  it("is newer from version 6 on", () => {
+    expect(parseLedger(storedWith("version", 6))).toMatchObject({ reason: "newer" });
   });
 
   it("calls the former owner of a run `of`, as older releases do", () => {

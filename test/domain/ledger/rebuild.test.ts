@@ -99,7 +99,9 @@ describe("an annotation of a Job that the operator cannot have written counts as
 
   it.each([
     [{ mutexes: ["team/db"] }, true],
-    [{ mutexes: Array(9).fill("team/db") }, false],
+    [{ mutexes: Array(17).fill("team/db") }, false],
+    [{ mutexes: ["team/db.2"], semaphores: [{ name: "team/db", slots: 2 }] }, true],
+    [{ mutexes: ["team/db.*"] }, false],
     [{ mutexes: [`team/${"x".repeat(64)}`] }, false],
     [{ mutexes: ["team/db/x"] }, false],
     [{ leaseSeconds: -1 }, false],

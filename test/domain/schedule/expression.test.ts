@@ -52,7 +52,10 @@ describe("a schedule that cannot be read says what and where", () => {
       "99999999999999999999 * * * *",
       '"99999999999999999999" is too large in minute (0-59): "99999999999999999999"',
     ],
-    ["@reboot", /^unrecognized descriptor "@reboot" \(known: @yearly, .*@every <duration>\)$/],
+    [
+      "@reboot",
+      /^unrecognized descriptor "@reboot" \(known: @yearly, .*@every <duration>, @at <time>, @manual\)$/,
+    ],
     ["@every", /^unrecognized descriptor/],
     ["@every 5", 'duration of "@every 5" has no unit after "5" (ns, us, ms, s, m or h)'],
     ["@every 1d", 'duration of "@every 1d" has the unknown unit "d" (ns, us, ms, s, m or h)'],

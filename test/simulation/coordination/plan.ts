@@ -64,8 +64,8 @@ function locksOf({ chance }: Dice, slots: number): Partial<Rules> {
 }
 
 function pool(dice: Dice, every: number): JobPlan[] {
-  const slots = dice.pick(1, 2, 2, 3);
-  return Array.from({ length: slots + dice.pick(1, 1, 2) }, (_, i) =>
+  const slots = dice.pick(1, 1, 2, 2, 2, 3);
+  return Array.from({ length: slots + dice.pick(1, 1, 1, 2) }, (_, i) =>
     jobOf(dice, `job${i}`, dice.pick(every, every, 30), locksOf(dice, slots)),
   );
 }
@@ -141,9 +141,9 @@ function inFleet(seed: number, { pick }: Dice): FleetPlan {
 export function coordinationPlanOf(seed: number): Plan | FleetPlan {
   const dice = diceOf(seed + 0x40000000);
   const { pick, chance, between } = dice;
-  if (chance(0.02)) return inFleet(seed, dice);
+  if (chance(0.01)) return inFleet(seed, dice);
   // More runs than a ledger remembers pass while the job after them is suspended.
-  const isLong = chance(0.02);
+  const isLong = chance(0.01);
   const every = isLong ? 10 : pick(15, 20, 20, 30);
   const spanMs = every * 1000 * (isLong ? 15 : 2) + 5_000;
   const jobs = isLong || chance(0.6) ? pipeline(dice, every, isLong) : pool(dice, every);

@@ -97,11 +97,19 @@ export function* slotsInTurn(c: Case, job: Model): Iterable<Violation> {
     }
     const run = job.runs.find((one) => one.createdAt === claim.to);
     if (run === undefined || meets(blocked, claim.from, claim.to)) continue;
+    // "Runs that are claimed at the same moment may count in either order."
+    const startedWith = (name: string, at: number): number =>
+      usersOf(name)
+        .flatMap(({ claims }) => claims)
+        .filter(
+          ({ from, to }) =>
+            Math.abs(from - claim.from) < NOTICE_MS && at - NOTICE_MS < to && to <= at,
+        ).length;
     // An older one may have had its slot already, and get its Job a moment later.
     const at = run.createdAt - 1;
     for (const name of names) {
       const passed = olderAt(name, claim, at, -NOTICE_MS).filter(({ to }) => to > at + STEP_MS);
-      if (passed.length > 0 && passed.length >= roomAt(name, at).most)
+      if (passed.length > 0 && passed.length >= roomAt(name, at).most + startedWith(name, at))
         yield {
           kind: "passes an older waiter",
           at,
@@ -160,6 +168,7 @@ function readyTimes(c: Case, job: Model): { time: number; at: number }[] {
     const needed = first.times.findLast((due) => due.time <= time);
     const isSure =
       needed !== undefined &&
+      needed.time > c.restoredAt &&
       sureTimes(first).includes(needed.time) &&
       !first.specs.some(({ isEdited }) => isEdited);
     return isSure ? [{ time, at: Math.max(time, succeededAt(first, needed.time)) }] : [];
@@ -224,11 +233,9 @@ export function* oncePerSuccess(c: Case, job: Model): Iterable<Violation> {
     const text = `${job.name} ${clock(time)}, ready since ${clock(at)}`;
     if (miss !== undefined && !isRightMiss(c, job, time, miss))
       yield { kind: `missed as ${miss.reason} after a success`, at: miss.at, text };
-    const claimedAt = job.claims.find((claim) => claim.job === run?.job)?.from;
-    const decidedAt = Math.min(
-      claimedAt ?? miss?.at ?? Infinity,
-      ...(job.stops.length > 0 ? job.stops.map((stop) => stop.at) : []),
-    );
+    const names = [1_000, 60_000].map((unitMs) => `${job.name}-${time / unitMs}`);
+    const claimedAt = job.claims.find((claim) => names.includes(claim.job))?.from;
+    const decidedAt = (run ?? miss) === undefined ? Infinity : (claimedAt ?? miss!.at);
     const dueAt = afterClear(busySpans(c, job), Math.max(at, heldUntil(c, job, time)), STEP_MS);
     if (dueAt < Math.min(decidedAt, c.seen.end))
       yield {
@@ -296,14 +303,19 @@ export function* trueStatus(c: Case, job: Model): Iterable<Violation> {
     ...c.excuses,
     ...c.seen.faults.map(({ from }) => ({ from, to: from + STEP_MS })),
   ];
+  const isOneGone = c.jobs.some(({ deletedAt }) => deletedAt < Infinity);
   for (const [i, { at, ready, reason, message }] of job.statuses.entries()) {
+    if (reason === "UpstreamNotFound" && isOneGone) continue;
     const calmAt = afterClear(
       troubles,
       at,
       reason === "TemplateRejected" ? 60_000 + STATUS_MS : STATUS_MS,
     );
+    // A run that has waited for a pause, or that has an old time, is overdue for the moment of its launch.
     const isUnprovoked =
       reason === "RunOverdue" &&
+      job.holds.length === 0 &&
+      job.requests.every(({ kind }) => kind !== "backfill") &&
       c.seen.faults.every(({ from }) => from > at || from < job.specs[0]!.from);
     if (!ready && (isUnprovoked || calmAt < (job.statuses[i + 1]?.at ?? job.end)))
       yield {

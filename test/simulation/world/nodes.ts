@@ -116,8 +116,11 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
     });
   }
 
-  function exit(pod: Stored, exitCode: number): void {
-    const reason = exitCode === 0 ? "Completed" : "Error";
+  function exit(
+    pod: Stored,
+    exitCode: number,
+    reason = exitCode === 0 ? "Completed" : "Error",
+  ): void {
     const state = { terminated: { exitCode, reason, finishedAt: stamp(time.now) } };
     const phase = exitCode === 0 ? "Succeeded" : "Failed";
     setStatus("pods", pod, { phase, containerStatuses: [{ name: "main", state }] });
@@ -197,7 +200,8 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
         ...api.table(plural).objects.values(),
       ]);
       time.after(LOST_MS, () => {
-        for (const pod of pods!) if (pod.metadata.ownerReferences !== undefined) exit(pod, 137);
+        for (const pod of pods!)
+          if (pod.metadata.ownerReferences !== undefined) exit(pod, 137, "ContainerStatusUnknown");
         for (const job of jobs as Job[]) {
           const now = current("jobs", job);
           if (now !== undefined && now.status?.conditions === undefined) finish(now, true);

@@ -1,0 +1,12 @@
+/** The launch protocol as a model over the real code: the slots of a semaphore, and further tries of a run. */
+import { testExplorations } from "./explorations.ts";
+import { ofCoordination } from "./scenarios.ts";
+
+testExplorations(ofCoordination, [
+  "slots",
+  "slotsAlone",
+  "retry",
+  "retryNextTick",
+  "retryLedgerDeleted",
+  "retryDeclared",
+]);
