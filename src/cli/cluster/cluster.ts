@@ -1,4 +1,5 @@
 /** What the commands for a cluster share: the client, lists, writes that may meet others, and tables. */
+import { timesFrom } from "../../domain/after/graph.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { systemClock } from "../../base/clock.ts";
 import { messageOf } from "../../base/text.ts";
@@ -138,5 +139,7 @@ export function table(texts: readonly (readonly string[])[]): string {
 
 /** All schedules in one cell. */
 export function scheduleText({ spec }: LockedCronJob): string {
+  const first = timesFrom(spec);
+  if (first !== undefined) return `after ${first}`;
   return spec.schedule ?? (spec.schedules ?? []).map((one) => one.schedule).join("; ");
 }

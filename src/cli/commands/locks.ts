@@ -9,12 +9,13 @@ import { isLive, namespacesOf, REPLICAS, runsIn } from "../../domain/replicas/re
 import type { Inspection, NodeVerdict } from "../../lock/index.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { leases, ledgers, listIn, mutexes, table } from "../cluster/cluster.ts";
+import { slotRows, SLOTS_HEAD, slotsOfRecords } from "../cluster/slots.ts";
 import { flagsOfReplica, IN_REPLICA, namesRedis } from "../framework/replica-flags.ts";
 import { withSettings, type View } from "../framework/settings-command.ts";
 
 export const locks: CommandSpec = {
   example: "lockedcron locks",
-  details: `Shows each lock of each active run: what Redis says, the seconds left on each Redis node, and the replica that renews it. The last column shows who holds a mutex in the cluster.
+  details: `Shows each lock of each active run: what Redis says, the seconds left on each Redis node, and the replica that renews it. The last column shows who holds a mutex in the cluster. A second table shows who holds the slots of each semaphore, and who is next.
 
 Without the address of Redis, it shows what the cluster knows. A replica has all settings, and can ask Redis too: ${IN_REPLICA} locks`,
   flags: "settings",
@@ -43,6 +44,8 @@ const show = withSettings("locks", async (view, io) => {
   );
   const head = ["LOCK", "RUN", "REDIS", "REMAINING", "RENEWED BY", "MUTEX"];
   await io.out(rows.length === 0 ? "No run is active.\n" : table([head, ...rows]));
+  const slots = slotsOfRecords(records).flatMap((one) => slotRows(one));
+  if (slots.length > 0) await io.out(`\n${table([SLOTS_HEAD, ...slots])}`);
   return 0;
 });
 

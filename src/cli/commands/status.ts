@@ -1,18 +1,19 @@
 /** `lockedcron status`: one LockedCronJob in full: next times, lock, conditions, runs, decisions. */
 import { decisionsOf } from "../../api/deprecated.ts";
-import { keyOf, NAME_LABEL } from "../../api/names.ts";
+import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { isRun, openBackfill } from "../../client/view/runs.ts";
+import { isRun, openBackfill, parseWritten, waitingTries } from "../../client/view/runs.ts";
 import { commandFor } from "../../domain/manual/change.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
-import { doubtsIn, parseSpec } from "../../domain/schedule/index.ts";
+import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords } from "../../client/view/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf } from "../../client/view/state.ts";
@@ -35,6 +36,7 @@ import {
   type Cluster,
 } from "../cluster/cluster.ts";
 import { onClocks } from "./next/index.ts";
+import { readSlotRows, SLOTS_HEAD } from "../cluster/slots.ts";
 import { podsOf, warningsIn } from "../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
@@ -52,7 +54,7 @@ const OPERATOR: Readonly<Record<Presence, string>> = {
 export const status: CommandSpec = {
   example: "lockedcron status report --namespace team",
   details:
-    "Shows the next five scheduled times, the lock, the conditions and the last runs. The decisions say why the operator started a run or did not.",
+    "Shows the next five scheduled times, the lock, the conditions, the last runs, and who holds the slots of its semaphores. The decisions say why the operator started a run or did not.",
   operand: NAME,
   flags: [
     {
@@ -77,14 +79,15 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     await io.out(`${JSON.stringify(object.status ?? {}, null, 2)}\n`);
     return 0;
   }
-  const [ofJobs, ofPods, warnings] = await Promise.all([
+  const [ofJobs, ofPods, warnings, slots] = await Promise.all([
     client.list(jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }),
     podsOf(client, namespace, name),
     warningsIn(client, namespace),
+    readSlotRows(client, object),
   ]);
   const found = { jobs: ofJobs.items.filter(isRun), pods: ofPods, warnings };
   const starts = mayLag(object, io.now()) ? startsOfJobs(object, found.jobs) : [];
-  await io.out(describe(withStarts(object, starts), found, io.now(), presence));
+  await io.out(describe(withStarts(object, starts), found, io.now(), presence, slots));
   return 0;
 }
 
@@ -93,6 +96,7 @@ export function describe(
   found: Found,
   now: number,
   presence: Presence = "unknown",
+  slots: readonly string[][] = [],
 ): string {
   const { metadata, spec, status: s = {} } = object;
   const resolved = (s.resolvedSchedules ?? []).map(
@@ -104,11 +108,15 @@ export function describe(
     ["Name:", `${metadata.namespace}/${metadata.name}`],
     ["State:", stateOf(object, found, now, presence)],
     ...(members === undefined ? [] : [["Fleet:", members]]),
-    ["Schedule:", `${scheduleText(object)} (${spec.timeZone ?? "UTC"})`],
+    [
+      "Schedule:",
+      `${scheduleText(object)}${timesFrom(spec) ? "" : ` (${spec.timeZone ?? "UTC"})`}`,
+    ],
     ...(resolved.length > 0 ? [["Resolved:", resolved.join("; ")]] : []),
     ...wordRows(object),
     ["Suspended:", suspendedText(object, now)],
     ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
+    ...coordinationRows(spec),
     ["Start deadline:", secondsOf(spec.startingDeadlineSeconds)],
     ...templateRows(spec),
     ["Images:", imagesOf(object) || "-"],
@@ -137,6 +145,7 @@ export function describe(
     section("Runs", runRows(object, found, now), ["NAME", "STATE", "CREATED", "WHY"]),
     (s.active ?? []).length > 0 ? `  To stop a run: ${commandFor(object, "stop")}\n` : "",
     others === undefined ? "" : `  ${others}.\n`,
+    slots.length === 0 ? "" : section("Slots", slots, SLOTS_HEAD),
     section(
       "Decisions",
       decisionsOf(s)
@@ -148,14 +157,33 @@ export function describe(
 }
 
 /** From the spec, so they are right also before the operator has seen an edit. */
-function wordRows({ spec, metadata }: LockedCronJob): string[][] {
-  const parsed = parseSpec(spec, keyOf(metadata.namespace, metadata.name));
-  if (!parsed.ok) return [];
+function wordRows(object: LockedCronJob): string[][] {
+  const { spec } = object;
+  const parsed = parseWritten(object);
+  if (!parsed.ok || (timesFrom(spec) && !object.status?.resolvedSchedules?.length)) return [];
   const words = parsed.schedule.resolved.map(({ schedule }) => inWords(schedule));
   return [
     ["In words:", words.join("; ")],
     ...doubtsIn(spec).map(({ message }) => ["Warning:", message]),
   ];
+}
+
+function coordinationRows({
+  after,
+  maxActiveRuns,
+  retry,
+  lock,
+}: LockedCronJob["spec"]): string[][] {
+  const rows = [
+    ["After:", after?.map(({ name }) => name).join(", ")],
+    ["Active runs:", maxActiveRuns && `at most ${maxActiveRuns}`],
+    ["Retry:", retry && `up to ${retry.limit + 1} tries`],
+    [
+      "Semaphores:",
+      lock?.semaphores?.map(({ name, slots }) => `${name} (slots: ${slots})`).join(", "),
+    ],
+  ];
+  return rows.filter((row): row is string[] => Boolean(row[1]));
 }
 
 function lockText(object: LockedCronJob): string {
@@ -190,6 +218,9 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
   const due = status?.waiting?.find(({ job }) => job === undefined);
   const again = openBackfill({ object }, now);
   return [
+    ...waitingTries({ object }).map(({ job, tick }) =>
+      waiting(job, `tries ${rfc3339(tick)} again`),
+    ),
     ...(again === undefined ? [] : [waiting(again.job, `runs ${rfc3339(again.next)} again`)]),
     ...waitingTriggers({ object })
       .toReversed()
@@ -246,9 +277,9 @@ function section(
   return `\n${title}:\n${body.replaceAll(/^/gm, "  ").trimEnd()}\n`;
 }
 
-function nextRows({ spec, metadata, status }: LockedCronJob, now: number): string[][] {
-  const parsed = parseSpec(spec, keyOf(metadata.namespace, metadata.name));
-  return (status?.nextScheduleTimes ?? []).map((time) => [
+function nextRows(object: LockedCronJob, now: number): string[][] {
+  const parsed = parseWritten(object);
+  return (object.status?.nextScheduleTimes ?? []).map((time) => [
     ...(parsed.ok ? onClocks(parsed.schedule, Date.parse(time)) : [time]),
     ago(time, now),
   ]);

@@ -2,7 +2,6 @@
 import { shellWord } from "../../base/text.ts";
 import {
   BACKFILL_ANNOTATION,
-  keyOf,
   QUEUED_TRIGGER_PREFIX,
   TRIGGER_ANNOTATION,
   TRIGGER_POLICY_ANNOTATION,
@@ -20,8 +19,10 @@ import {
   type Backfill,
 } from "../../domain/manual/manual.ts";
 import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
-import { hasCalendar } from "../view/runs.ts";
-import { formatInstant, parseSpec, type Schedule } from "../../domain/schedule/index.ts";
+import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
+import { activeLimit, MAX_RUNS } from "../../domain/ledger/ledger.ts";
+import { hasCalendar, hasHiddenTimes, parseWritten } from "../view/runs.ts";
+import { formatInstant, type Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
 import { waitingTriggers, wasTaken } from "../view/waiting.ts";
 import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
@@ -86,18 +87,20 @@ export function backfillAnnotations({ id, from, to, policy }: Backfill): Annotat
 
 /** What a new run means for others. */
 export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[] {
-  const { concurrencyPolicy: policy } = object.spec;
-  const [active] = object.status?.active ?? [];
-  const isAlone = active === undefined || wanted.override || policy === "Allow";
+  const { concurrencyPolicy: policy, after } = object.spec;
+  const { active: all = [] } = object.status ?? {};
+  const [active] = all;
+  const isAlone = wanted.override || all.length < activeLimit(object.spec);
   const first = policy === "Replace" ? `It stops Job ${active?.name} first.` : AFTER_OTHERS;
-  return [...(isAlone ? [] : [first]), ...inFleet(object, wanted)];
+  const passes = after === undefined ? [] : ["It does not wait for the jobs in spec.after."];
+  return [...(isAlone ? [] : [first]), ...passes, ...inFleet(object, wanted)];
 }
 
 export const AFTER_OTHERS = "It starts after the runs before it.";
 
 /** The living cluster whose run is in the way. With Allow, none is. */
 const inTheWay = (object: LockedCronJob): string | undefined =>
-  object.spec.concurrencyPolicy === "Allow" || silence(object) !== undefined
+  activeLimit(object.spec) === MAX_RUNS || silence(object) !== undefined
     ? undefined
     : activeIn(object);
 
@@ -130,12 +133,14 @@ export function backfillRequested(
   const { id, from, to } = wanted;
   const first = firstIn(object, from, to, now);
   refuseToCancel(object, id, now);
-  const annotations = backfillAnnotations({ ...wanted, from: beginFor(scheduleOf(object), from) });
+  const annotations = backfillAnnotations({ ...wanted, from: fromFor(object, from) });
   const text = `backfill requested for the runs ${onwards(object, first)} (id ${id})`;
   const body = { annotations, isExact: true } as const;
   const { count = 0 } = timesIn(object, from, to) ?? {};
   const size = `That is ${count}${count < MANY_TIMES ? "" : " or more"} runs. To cancel them: ${cancelBackfill(object)}`;
-  const notes = [count > LARGE_BACKFILL && size, waitsForTurn(object)];
+  const names = namesAfter(object.spec).join(", ");
+  const needs = `A time starts only if ${names} has succeeded for it, or has a backfill of it under way.`;
+  const notes = [count > LARGE_BACKFILL && size, names !== "" && needs, waitsForTurn(object)];
   return { text: [text, ...notes].filter(Boolean).join("\n"), body };
 }
 
@@ -169,7 +174,7 @@ function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
   if (earlier?.ok !== true || earlier.value.id === id) return;
   // Only the operator knows which times a calendar excludes.
   const isWaiting = object.status?.waiting?.some(({ request }) => request === earlier.value.id);
-  if (hasCalendar(object) && isWaiting !== true) return;
+  if (hasHiddenTimes(object) && isWaiting !== true) return;
   const { from, to, id: other } = earlier.value;
   const { id: newest, cursor = "" } = object.status?.backfill ?? {};
   const next = scheduleOf(object).next(newest === other ? Date.parse(cursor) : from - 1);
@@ -206,9 +211,13 @@ export function beginFor({ intervalSeconds }: Schedule, first: number): number {
   return intervalSeconds === null ? first : first - (intervalSeconds - 1) * 1_000;
 }
 
+/** `from` of the annotation. A job that has its times from another one knows their rhythm. */
+export const fromFor = (object: LockedCronJob, first: number): number =>
+  timesFrom(object.spec) === undefined ? beginFor(scheduleOf(object), first) : first;
+
 /** Also with the times that a calendar excludes: only administrators can read calendars. */
-export function scheduleOf({ metadata, spec }: LockedCronJob): Schedule {
-  const parsed = parseSpec(spec, keyOf(metadata.namespace, metadata.name));
+export function scheduleOf(object: LockedCronJob): Schedule {
+  const parsed = parseWritten(object);
   if (!parsed.ok) throw new Refusal(parsed.message);
   return parsed.schedule;
 }

@@ -2,6 +2,7 @@
 import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsToStop, manualJobName, manualKindOf } from "../../domain/manual/manual.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
@@ -10,15 +11,14 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
-import { hasCalendar, openBackfill, openRuns } from "../view/runs.ts";
+import { hasCalendar, openBackfill, openRuns, waitingTries } from "../view/runs.ts";
 import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
 import {
   AFTER_OTHERS,
   backfillAnnotations,
-  beginFor,
   cancelBackfill,
+  fromFor,
   refuseStuck,
-  scheduleOf,
   timesIn,
 } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
@@ -59,7 +59,7 @@ export function retryRequested(records: Records, { id, run: wanted }: Retry, now
   for (const one of same) refuseTwice(object, one);
   refuseListed(records, tick);
   refuseLost(records, same.at(-1) ?? run);
-  if (timesIn(object, tick, tick) === undefined) {
+  if (timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined) {
     throw new Refusal(
       `${rfc3339(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object, "trigger")}`,
     );
@@ -78,12 +78,15 @@ export function retryRequested(records: Records, { id, run: wanted }: Retry, now
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
   const isBeside =
     object.spec.concurrencyPolicy === "Allow" && !same.some(({ outcome }) => outcome === "Ending");
-  const from = beginFor(scheduleOf(object), tick);
+  const from = fromFor(object, tick);
   const policy = isBeside ? "Allow" : "Forbid";
   const job = jobOf(id);
   const text = [
     `retry requested for the run of ${rfc3339(tick)}, which ${ENDS[run.outcome]}. Its Job is ${job}`,
     ...(isBeside || openRuns(records).length === 0 ? [] : [AFTER_OTHERS]),
+    ...(waitingTries(records).some((one) => one.tick === tick)
+      ? ["It takes the place of the next try of spec.retry."]
+      : []),
     ...notesOn(object, run, now),
   ].join("\n");
   const annotations = backfillAnnotations({ id, from, to: tick, policy });

@@ -4,13 +4,20 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
-import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import { activeLimit, MAX_RUNS, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { jobsToStop, triggeredJob } from "../../domain/manual/manual.ts";
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { openBackfill, openRuns, writtenTimes, type OpenRun, type Seen } from "../view/runs.ts";
+import {
+  openBackfill,
+  openRuns,
+  waitingTries,
+  writtenTimes,
+  type OpenRun,
+  type Seen,
+} from "../view/runs.ts";
 import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
 import { waitingTriggers, waitOf } from "../view/waiting.ts";
 import { cancelBackfill } from "./manual-runs.ts";
@@ -38,7 +45,7 @@ export function stopRequested(seen: Seen, wanted: Stop, now: number): Change & {
   const queued = waitingTriggers(seen)
     .map(({ id }) => ({ job: triggeredJob(seen.object.metadata.name, id) }))
     .filter(({ job }) => job === wanted.run || before.includes(job));
-  const open = [...openRuns(seen), ...queued];
+  const open = [...openRuns(seen), ...waitingTries(seen), ...queued];
   const jobs = choose(seen.object, open, wanted).map(({ job }) => job);
   const names = open
     .map(({ job }) => job)
@@ -76,7 +83,7 @@ function choose(object: LockedCronJob, open: readonly OpenRun[], { run, all }: S
 
 /** With Allow, a cluster keeps no turn for its active runs. So any cluster may have some. */
 const mayRunBeside = (object: LockedCronJob): boolean =>
-  isInFleet(object) && object.spec.concurrencyPolicy === "Allow";
+  isInFleet(object) && activeLimit(object.spec) === MAX_RUNS;
 
 function elsewhere(object: LockedCronJob): string {
   const hasTurn = (activeIn(object) ?? outsider(object)) !== undefined;
@@ -96,7 +103,8 @@ function few(names: readonly string[]): string {
 
 /** Whether a scheduled time has come, and is not decided. */
 function isDue({ object, ledger }: Seen, now: number): boolean {
-  if (ledger === undefined) return waitOf(object) !== undefined;
+  if (ledger === undefined || object.spec.after !== undefined)
+    return (waitOf(object)?.endsWhen ?? "UpstreamSucceeds") !== "UpstreamSucceeds";
   return typeof writtenTimes(object)?.lastDue(ticksFrom(ledger), now) === "number";
 }
 

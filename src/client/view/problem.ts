@@ -41,10 +41,14 @@ export function problemOf(
   if (ready.status !== "True") return ready.reason;
   if (block !== undefined) return block;
   const mutexes = conditionOf(object, "MutexesAvailable");
-  if (mutexes?.status === "False") return mutexes.reason;
+  // To wait for a slot is what a semaphore is for.
+  const isSlot = object.status?.waiting?.some(({ on }) => on.kind === "Semaphore") === true;
+  if (mutexes?.status === "False" && !(isSlot && mutexes.reason === Reason.MutexBusy))
+    return mutexes.reason;
   // The run that is due waits for a person.
   const paused: readonly string[] = [Reason.PausedAfterFailures, Reason.ClusterPaused];
   if (paused.includes(ready.reason)) return ready.reason;
+  if (ready.reason === Reason.UpstreamFailed) return ready.reason;
   const restored = conditionOf(object, "Restored");
   if (restored !== undefined) return restored.reason;
   // After spec.notAfter, people want no runs.
@@ -55,5 +59,7 @@ export function problemOf(
   if (success?.status === "True") return success.reason;
   // An older operator does not say whether the active run is within its usual time.
   if (success === undefined && ready.reason === Reason.JobAlreadyActive) return ready.reason;
-  return missedAt(object) === undefined ? disagreement(object)?.reason : "Missed";
+  if (missedAt(object) !== undefined) return "Missed";
+  const slots = conditionOf(object, "SemaphoresInSync");
+  return slots?.status === "False" ? slots.reason : disagreement(object)?.reason;
 }

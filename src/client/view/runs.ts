@@ -1,10 +1,12 @@
 /** The runs that are active, and the requests that wait. The status tells of them seconds later than the ledger. */
 import { keyOf, PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
-import type { Job, LockedCronJob } from "../../api/types.ts";
+import type { Job, LockedCronJob, ScheduleSpec } from "../../api/types.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
+import { requestOf } from "../../domain/ledger/retries.ts";
 import { cursorOf } from "../../domain/ledger/requests-done.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import { backfillOf, manualJobName, type Backfill } from "../../domain/manual/manual.ts";
-import { parseSpec, type Schedule } from "../../domain/schedule/index.ts";
+import { parseSpec, type ParseScheduleResult, type Schedule } from "../../domain/schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
 
 export interface Seen {
@@ -47,6 +49,13 @@ export function openBackfill({ object, ledger }: Seen, now = 0): OpenBackfill | 
   const backfill = backfillOf(object);
   if (backfill?.ok !== true) return undefined;
   const { id, from, to } = backfill.value;
+  if (timesFrom(object.spec) !== undefined) {
+    const { scheduledTime, job } =
+      object.status?.waiting?.findLast(({ request }) => request === id) ?? {};
+    return job === undefined
+      ? undefined
+      : { ...backfill.value, next: parseTime(scheduledTime), job };
+  }
   const { backfill: told, lastScheduleTime } = object.status ?? {};
   const ofStatus = told?.id === id ? parseTime(told.cursor) : undefined;
   const cursor = ledger === undefined ? ofStatus : cursorOf(ledger, id);
@@ -60,11 +69,41 @@ export function openBackfill({ object, ledger }: Seen, now = 0): OpenBackfill | 
   return { ...backfill.value, next, job };
 }
 
+/** The fields that give its times. Of a job that has them from spec.after, only the status tells, and only the expressions. */
+export function scheduleSpecOf({ spec, status }: LockedCronJob): ScheduleSpec {
+  if (timesFrom(spec) === undefined) return spec;
+  const all = status?.resolvedSchedules ?? [];
+  return all.length > 1 ? { schedules: all } : (all[0] ?? { schedule: "@manual" });
+}
+
 /** Also with the times that a calendar excludes: only administrators can read calendars. */
-export function writtenTimes({ metadata, spec }: LockedCronJob): Schedule | undefined {
-  const parsed = parseSpec(spec, keyOf(metadata.namespace, metadata.name));
+export const parseWritten = (object: LockedCronJob): ParseScheduleResult =>
+  parseSpec(scheduleSpecOf(object), keyOf(object.metadata.namespace, object.metadata.name));
+
+export function writtenTimes(object: LockedCronJob): Schedule | undefined {
+  const parsed = parseWritten(object);
   return parsed.ok ? parsed.schedule : undefined;
 }
 
 export const hasCalendar = ({ spec: { excludes = [] } }: LockedCronJob): boolean =>
   excludes.some(({ calendar }) => calendar !== undefined);
+
+/** Only the operator knows each of its times. */
+export const hasHiddenTimes = (object: LockedCronJob): boolean =>
+  hasCalendar(object) || timesFrom(object.spec) !== undefined;
+
+/** The tries that wait for their delay, or for other runs. Without the ledger, only the first one is known. */
+export function waitingTries({ object, ledger }: Seen): Required<Pick<OpenRun, "job" | "tick">>[] {
+  const { metadata, status } = object;
+  if (ledger !== undefined) {
+    return (ledger.retries ?? []).map((retry) => ({
+      job: manualJobName(metadata.name, requestOf(retry), retry.tick),
+      tick: retry.tick,
+    }));
+  }
+  return (status?.waiting ?? []).flatMap(({ source, job = "", scheduledTime }) =>
+    source === "Retry" && !status?.active?.some(({ name }) => name === job)
+      ? [{ job, tick: parseTime(scheduledTime) }]
+      : [],
+  );
+}

@@ -1,5 +1,5 @@
 /** What the jobs in spec.after have done, by the caches. Their changes wake the jobs after them, so nothing polls. */
-import { keyOf, splitKey, type Key } from "../../api/names.ts";
+import { BACKFILL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { graphTrouble, namesAfter, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
@@ -111,7 +111,8 @@ function createResults({ ledgers, schedules }: UpstreamParts, pasts: Pasts) {
       const ledger = isLoading ? undefined : own;
       const parsed = schedules.of(key, owner);
       const schedule = parsed.ok ? parsed.schedule : undefined;
-      const [last, sources] = [known.get(key), [owner.spec, ledger, schedule, lines]];
+      const backfill = owner.metadata.annotations?.[BACKFILL_ANNOTATION];
+      const [last, sources] = [known.get(key), [owner.spec, backfill, ledger, schedule, lines]];
       const isSame = last?.sources.every((source, i) => source === sources[i]) === true;
       const results = isSame
         ? { ...last.results, owner }

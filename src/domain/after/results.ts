@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { runOfLine, type PastRun } from "../history/past-run.ts";
 import { withListed } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { nextBackfill } from "../ledger/requests-done.ts";
 import { manualKindOf, type Manual } from "../manual/manual.ts";
 import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
 
@@ -46,6 +47,7 @@ export function resultsOf(
     ...lines.keys(),
     ...claimed.map(({ tick }) => tick),
     ...carried.filter((tick) => tick > lastTick),
+    ...(ledger && schedule ? timesOfBackfill(owner, ledger, schedule) : []),
   ]);
   const until =
     ledger === undefined ? 0 : Math.max(ticksFrom(ledger), ...(isManual(owner.spec) ? known : []));
@@ -62,6 +64,22 @@ export function resultsOf(
     subMinute: true,
   };
   return { owner, ledger, schedule, lines, times };
+}
+
+/** So many times of a backfill are known ahead. */
+const MOST_AHEAD = 1_000;
+
+/** A backfill of the next job would pass over them, to a later time that has a line. */
+function timesOfBackfill(owner: LockedCronJob, ledger: Ledger, schedule: Schedule): number[] {
+  const { next = null, to = 0 } = nextBackfill(owner, ledger, schedule) ?? {};
+  const times: number[] = [];
+  for (
+    let tick = next;
+    tick !== null && tick <= to && times.length < MOST_AHEAD;
+    tick = schedule.next(tick)
+  )
+    times.push(tick);
+  return times;
 }
 
 /** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */

@@ -24,12 +24,15 @@ export interface Field {
 const APPLIES: { readonly [Path in FieldPath]?: (spec: LockedCronJobSpec) => boolean } = {
   queueLimit: ({ concurrencyPolicy }) => concurrencyPolicy === "Queue",
   "catchUp.limit": (spec) => catchUpOf(spec) === "All",
+  maxActiveRuns: ({ maxActiveRuns }) => maxActiveRuns !== undefined,
+  "retry.delaySeconds": ({ retry }) => retry !== undefined,
+  "retry.maxDelaySeconds": ({ retry }) => retry !== undefined,
   "lock.waitSeconds": hasMutexes,
   "lock.retryIntervalSeconds": hasMutexes,
 };
 
 function hasMutexes({ lock }: LockedCronJobSpec): boolean {
-  return (lock?.mutexes ?? []).length > 0;
+  return (lock?.mutexes ?? []).length + (lock?.semaphores ?? []).length > 0;
 }
 
 /** Fields without an effect are left out, and those that have neither a value nor a default. */

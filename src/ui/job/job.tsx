@@ -2,6 +2,7 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { addRuns, EMPTY } from "../../domain/history/history.ts";
+import { semaphoresOf } from "../../domain/ledger/lock-terms.ts";
 import type { Presence } from "../../client/view/presence.ts";
 import { problemOf } from "../../client/view/problem.ts";
 import { stateOf } from "../../client/view/state.ts";
@@ -10,6 +11,7 @@ import { activeIn, isInFleet, membersText } from "../../client/view/fleet.ts";
 import { JobActions } from "../actions/actions.tsx";
 import { to } from "../address.ts";
 import { currentOf, useCluster } from "../cluster/cluster.ts";
+import { Slots } from "../locks/slots.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { sentence } from "../parts/message.ts";
 import { Text } from "../parts/text.tsx";
@@ -20,6 +22,7 @@ import { useRecords, useRuns } from "../runs/use-runs.ts";
 import { Calendar } from "./calendar.tsx";
 import { Cells } from "./cells.tsx";
 import { DurationChart } from "./duration-chart.tsx";
+import { Related } from "./pipeline.tsx";
 import { RunTable } from "./run-table.tsx";
 import { Spec } from "./spec.tsx";
 import { troublesOf } from "./troubles.ts";
@@ -38,6 +41,10 @@ export function Job({ object }: { object: LockedCronJob }) {
     <div class="job">
       <Head object={current} />
       <When object={current} />
+      <Related key={object.metadata.uid} object={object} />
+      {object.spec.lock?.semaphores && (
+        <Slots only={semaphoresOf(object).map(({ name }) => name)} />
+      )}
       <LastRuns object={object} />
       <DurationChart lines={runs} />
       <Calendar object={object} days={days} />

@@ -83,6 +83,7 @@ function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
 /** Such as `Manual run, requested by alice (unverified) with lockedcron-cli. Changed: arguments.` */
 function requestText({ manual, requested }: Run): string {
   const [who, changes] = [requesterText(requested), changesText(requested)];
-  const what = manual === "trigger" ? "Manual run" : "Repeated run";
+  const what =
+    manual === "trigger" ? "Manual run" : manual === "retry" ? "Further try" : "Repeated run";
   return `${what}${who && `, requested by ${who}`}.${changes && ` Changed: ${changes}.`}`;
 }

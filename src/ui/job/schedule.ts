@@ -2,6 +2,7 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseSchedule, type Schedule } from "../../domain/schedule/index.ts";
+import { scheduleSpecOf } from "../../client/view/runs.ts";
 import { inWords } from "../../client/view/schedule.ts";
 import { cityOf, dayAndTime, here, midnightOf, type OffsetAt } from "../parts/clock.ts";
 
@@ -17,7 +18,8 @@ export interface Part {
   readonly schedule: Schedule | undefined;
 }
 
-export function partsOf({ metadata, spec }: LockedCronJob): Part[] {
+export function partsOf(object: LockedCronJob): Part[] {
+  const [{ metadata }, spec] = [object, scheduleSpecOf(object)];
   const { dstPolicy, hashSeed: seed = keyOf(metadata.namespace, metadata.name) } = spec;
   const entries =
     spec.schedules ?? (spec.schedule === undefined ? [] : [{ schedule: spec.schedule }]);

@@ -2,6 +2,7 @@ import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { ago } from "../../base/text.ts";
 import { here, standsBack } from "../../client/view/fleet.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
 import { partsOf, timeInWords, type Part } from "./schedule.ts";
@@ -9,9 +10,11 @@ import { partsOf, timeInWords, type Part } from "./schedule.ts";
 /** Its schedules in words, and the next times. */
 export function When({ object }: { object: LockedCronJob }) {
   const parts = useMemo(() => partsOf(object), [object]);
+  const first = timesFrom(object.spec);
   return (
     <section>
       <h2>When it runs</h2>
+      {first !== undefined && <p>After {first}, with its scheduled times:</p>}
       {parts.length === 0 && <p class="quiet">It has no schedule.</p>}
       <ul class="schedules">
         {parts.map(({ name, expression, words, timeZone }, i) => (

@@ -8,6 +8,7 @@ import { stuckText } from "./answer.ts";
 import { installationsIn, lockBackendText, verdictOf } from "./operator.ts";
 import { partiesOf } from "./parties.ts";
 import { HeldLocks, OperatorParts } from "./tables.tsx";
+import { Slots } from "./slots.tsx";
 import { Queues } from "./queues.tsx";
 
 export function Locks() {
@@ -38,6 +39,7 @@ export function Locks() {
       {hasNoMutexes && (
         <p class="quiet">You may not read the Mutexes. So the page does not know who holds them.</p>
       )}
+      <Slots />
       <Queues first={parties.first} now={time} />
       <OperatorParts installations={installations} backend={lockBackendText(all)} now={time} />
       <HeldLocks all={parties.all} now={time} />

@@ -6,6 +6,7 @@ import { conditionOf } from "../../domain/status/condition-of.ts";
 import { EMPTY } from "../../domain/history/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
 import { holderOf, holderText, parseHolder } from "../../domain/ledger/lock-terms.ts";
+import { queueOf } from "../../domain/ledger/slots.ts";
 import { runsOf, type Run } from "../runs/runs.ts";
 
 /** A LockedCronJob with active runs. */
@@ -64,15 +65,18 @@ export function partiesOf(
   now: number,
 ): Parties {
   const all = new Map(Array.from(active).flatMap((one) => runsIn(one, now)));
+  /** By the queue. Of a semaphore it is one of the holders. */
+  const holders = new Map<string, string>();
   for (const [name, { spec, metadata }] of mutexes) {
     if (spec.holder === undefined) continue;
+    holders.set(queueOf(name), spec.holder);
     const holder = all.get(spec.holder) ?? strangerOf(spec.holder);
     all.set(holder.id, holder);
     holder.holds.push({ name, since: Date.parse(spec.since ?? metadata.creationTimestamp) });
   }
   const blockerOf = ({ id, key, wait }: Party): Party | undefined => {
     if (wait === undefined) return undefined;
-    const holder = wait.mutex === undefined ? undefined : mutexes.get(wait.mutex)?.spec.holder;
+    const holder = holders.get(wait.mutex ?? "");
     // Runs of one LockedCronJob go one after the other.
     const before = [...all.values()].find((one) => one.key === key);
     const found = holder === undefined ? before : all.get(holder);

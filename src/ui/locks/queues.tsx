@@ -1,5 +1,6 @@
 /** Each run that blocks others, with those that wait for it below. */
 import { splitKey } from "../../api/names.ts";
+import { lockText } from "../../domain/ledger/slots.ts";
 import { to } from "../address.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";
@@ -61,8 +62,9 @@ function Waits({ wait, now, isFirst }: { wait: Wait; now: number; isFirst?: bool
     <>
       has waited {forText(since, now)}
       {mutex !== undefined
-        ? ` for mutex ${mutex}`
-        : isFirst !== true && " for the run before it"}.{" "}
+        ? ` for ${lockText(mutex)}`
+        : isFirst !== true && " for the run before it"}
+      .{" "}
       <span class="quiet">
         {isFirst === true && message !== "" && `${message}. `}
         {until !== undefined && (
@@ -79,7 +81,8 @@ function Waits({ wait, now, isFirst }: { wait: Wait; now: number; isFirst?: bool
 function Holds({ party, now }: { party: Party; now: number }) {
   const { run, key, keptUntil, holds } = party;
   const since = sinceOf(party);
-  const mutexes = holds.length === 0 ? "" : ` mutex ${holds.map(({ name }) => name).join(", ")}`;
+  const mutexes =
+    holds.length === 0 ? "" : ` ${holds.map(({ name }) => lockText(name)).join(", ")}`;
   if (keptUntil !== undefined) {
     return (
       <>

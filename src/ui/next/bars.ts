@@ -63,11 +63,13 @@ export function barsOf(
 ): Bar[] {
   const { concurrencyPolicy: policy = "Forbid" } = spec;
   const catchUp = catchUpOf(spec);
+  const limit = spec.maxActiveRuns ?? (policy === "Allow" ? Infinity : 1);
   const bars: Bar[] = [];
   let end = free;
   for (const [i, { from, to, runs }] of dues.entries()) {
     let begin = from;
-    if (from < end && policy !== "Allow" && runs === 1) {
+    const isFull = bars.filter((bar) => from < bar.to).length + Number(from < free) >= limit;
+    if (from < end && isFull && runs === 1) {
       if (policy === "Skip" || catchUp === "None") continue;
       if (policy === "Replace") {
         const last = bars.pop();
@@ -80,7 +82,7 @@ export function barsOf(
     }
     end = Math.max(begin, to) + length;
     const gap = (to - from) / Math.max(1, runs - 1);
-    const atOnce = policy === "Allow" && runs > 1 ? Math.max(1, Math.ceil(length / gap)) : 1;
+    const atOnce = runs > 1 ? Math.min(limit, Math.max(1, Math.ceil(length / gap))) : 1;
     bars.push({ from: begin, to: end, runs, atOnce });
   }
   return bars;

@@ -12,7 +12,7 @@ import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { present } from "../../base/present.ts";
 import { requestedOf } from "../../domain/manual/requested.ts";
 import { waitingTriggers, waitOf, whyWaiting } from "../../client/view/waiting.ts";
-import { hasCalendar, openBackfill } from "../../client/view/runs.ts";
+import { hasCalendar, openBackfill, waitingTries } from "../../client/view/runs.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { lastIn, passedTo, standsBack } from "../../client/view/fleet.ts";
 import { runsOfStatus } from "./from-status.ts";
@@ -46,7 +46,11 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
   const active = (ledger === undefined ? [] : activeRuns(ledger))
     .filter(({ ended }) => ended !== true)
     .map((run) => activeRun(object, run));
-  const requested = [...requestedRuns(object, ledger, now), ...repeatedRun(object, ledger, now)];
+  const requested = [
+    ...requestedRuns(object, ledger, now),
+    ...repeatedRun(object, ledger, now),
+    ...nextTries(object, ledger),
+  ];
   const coming = comingRuns(object, ledger, now);
   const here = [...known, ...active];
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
@@ -145,13 +149,23 @@ function repeatedRun(object: LockedCronJob, ledger: Ledger | undefined, now: num
   ];
 }
 
+const nextTries = (object: LockedCronJob, ledger: Ledger | undefined): Run[] =>
+  waitingTries({ object, ledger }).map((run) => ({
+    ...run,
+    state: "Waiting",
+    manual: "retry",
+    ...waitsFor(object, run.job),
+  }));
+
 /** The run that is due and has not begun, and the next one. */
 function comingRuns(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {
   const parsed = scheduleOf(object);
   const told = Date.parse(object.status?.nextScheduleTime ?? "");
   if (ledger === undefined || parsed === undefined) {
-    if (Number.isNaN(told)) return [];
-    return [told > now ? planned(told) : dueRun(object, told)];
+    const { scheduledTime = "", job } = (object.spec.after && waitOf(object)) ?? {};
+    const waiting = job === undefined ? Date.parse(scheduledTime) : NaN;
+    const ticks = [...new Set([waiting, told])].filter((tick) => !Number.isNaN(tick));
+    return ticks.map((tick) => (tick > now ? planned(tick) : dueRun(object, tick)));
   }
   const { from, schedule } = backlogOf(ledger, parsed);
   const stopped = stoppedUntil(object, ledger, now);

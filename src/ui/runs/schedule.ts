@@ -1,6 +1,7 @@
 /** The calendar of a LockedCronJob, as far as the page can know it. */
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { hasHiddenTimes, scheduleSpecOf } from "../../client/view/runs.ts";
 import { parseSpec, type Schedule } from "../../domain/schedule/index.ts";
 
 /** Its schedule, and the same without spec.excludes. */
@@ -9,7 +10,8 @@ type Read = { ok: true; schedule: Schedule; all: Schedule } | { ok: false; messa
 const schedules = new WeakMap<LockedCronJob["spec"], Read>();
 
 /** Each version of a spec is parsed once. */
-export function readSchedules({ metadata, spec }: LockedCronJob): Read {
+export function readSchedules(object: LockedCronJob): Read {
+  const [{ metadata }, spec] = [object, scheduleSpecOf(object)];
   const known = schedules.get(spec);
   if (known !== undefined) return known;
   const key = keyOf(metadata.namespace, metadata.name);
@@ -27,10 +29,9 @@ export function writtenSchedule(object: LockedCronJob): Schedule | undefined {
   return read.ok ? read.schedule : undefined;
 }
 
-/** undefined: it is not valid, or a calendar of the operator decides. */
+/** undefined: it is not valid, or only the operator knows each time. */
 export function scheduleOf(object: LockedCronJob): Schedule | undefined {
-  const hasCalendar = object.spec.excludes?.some(({ calendar }) => calendar !== undefined) === true;
-  return hasCalendar ? undefined : writtenSchedule(object);
+  return hasHiddenTimes(object) ? undefined : writtenSchedule(object);
 }
 
 /** When a run is due. spec.jitterSeconds may move it behind its scheduled time. */

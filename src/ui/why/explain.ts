@@ -93,6 +93,7 @@ function subjectOf({ run, timeZone }: Asked): string {
   const time = timeText(tick, timeZone);
   if (count > 1) return `${count} runs up to ${time}`;
   if (manual === "trigger") return `The run requested on ${time}`;
+  if (manual === "retry") return `A further try of ${time}`;
   return manual === "backfill" ? `The backfill of ${time}` : `The run of ${time}`;
 }
 

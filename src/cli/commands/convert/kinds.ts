@@ -1,4 +1,5 @@
 /** A CronJob as a LockedCronJob, and the other way round. */
+import { timesFrom } from "../../../domain/after/graph.ts";
 import {
   API_VERSION,
   BACKFILL_ANNOTATION,
@@ -154,12 +155,25 @@ interface Part {
 
 function scheduleOver({ metadata }: Fields, spec: LockedCronJobSpec): Part {
   const { namespace = "default", name = "" } = isRecord(metadata) ? metadata : {};
+  if (timesFrom(spec) !== undefined) {
+    return {
+      fields: {},
+      lost: ["spec.schedule: a CronJob needs one. Add that of the first job in spec.after"],
+    };
+  }
   const parsed = parseSpec(spec, `${String(namespace)}/${String(name)}`);
   if (!parsed.ok) {
     return { fields: {}, lost: [`spec.schedule was not converted: ${parsed.message}`] };
   }
   const [first, ...more] = parsed.schedule.resolved;
   if (first === undefined) return { fields: {}, lost: [] };
+  if (parsed.schedule.listed !== undefined) {
+    const wayOut = "Give it a schedule, set suspend, and start it with kubectl create job --from";
+    return {
+      fields: {},
+      lost: [`spec.schedule: Kubernetes refuses ${first.schedule} in a CronJob. ${wayOut}`],
+    };
+  }
   // The CronJob gets only the first one.
   const only = parseSchedule(first.schedule, { seconds: "auto" });
   const { subMinute, intervalSeconds, hasLastOrNth } = only.ok ? only.schedule : parsed.schedule;

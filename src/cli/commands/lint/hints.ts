@@ -35,7 +35,8 @@ export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
     );
   }
   const { concurrencyPolicy = "Forbid", lock } = spec;
-  const blocks = !["Allow", "Replace"].includes(concurrencyPolicy);
+  const blocks =
+    !["Allow", "Replace"].includes(concurrencyPolicy) && spec.maxActiveRuns === undefined;
   if (blocks && (job.activeDeadlineSeconds ?? lock?.atMostSeconds) === undefined) {
     hint(
       JOB,

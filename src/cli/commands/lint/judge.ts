@@ -13,6 +13,7 @@ import {
   judgeCalendar,
   type CalendarUse,
 } from "./calendars.ts";
+import { relationFindings, relationsOf, type Relations } from "./coordination.ts";
 import type { Finding } from "./finding.ts";
 import { checkHints, explainSchedules } from "./hints.ts";
 import { checkJob } from "./job.ts";
@@ -33,7 +34,7 @@ const NO_MANIFEST = "is not a manifest. To check it: lockedcron next --schedule 
 interface Judged {
   /** Of files, and of documents that are no manifests. */
   problems: (Problem & Pick<Finding, "severity">)[];
-  lockedCronJobs: { file: string; findings: Finding[]; use: MutexUse }[];
+  lockedCronJobs: { file: string; findings: Finding[]; use: MutexUse; relations: Relations }[];
   calendars: Manifest[];
   calendarUses: CalendarUse[];
   skipped: number;
@@ -62,10 +63,13 @@ export async function lintFiles({ operands, switches }: Call, io: Io): Promise<E
   };
   for (const { place, severity, message } of problems) await print(place, severity, message);
   const ofMutexes = mixedMutexes(lockedCronJobs.map(({ use }) => use));
-  for (const { file, findings, use } of lockedCronJobs) {
+  const ofRelations = relationFindings(lockedCronJobs.map(({ relations }) => relations));
+  for (const { file, findings, use, relations } of lockedCronJobs) {
     await printAll(
       file,
-      [...findings, ...ofMutexes(use)].toSorted((a, b) => a.line - b.line),
+      [...findings, ...ofMutexes(use), ...ofRelations(relations)].toSorted(
+        (a, b) => a.line - b.line,
+      ),
     );
   }
   for (const manifest of calendars) {
@@ -91,8 +95,11 @@ function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judge
     for (const problem of document.doubts) warnings.push(problem);
     for (const manifest of document.manifests) {
       if (isOurs(manifest)) {
-        const findings = judge(manifest, now);
-        judged.lockedCronJobs.push({ file: name, findings, use: mutexUseOf(manifest) });
+        judged.lockedCronJobs.push({
+          file: name,
+          ...judge(manifest, now),
+          use: mutexUseOf(manifest),
+        });
         judged.calendarUses.push(...calendarUsesOf(manifest));
       } else if (isCalendar(manifest)) judged.calendars.push(manifest);
       else {
@@ -119,7 +126,7 @@ function isOurs({ value }: Manifest): boolean {
   return value.kind === KIND || String(value.apiVersion).startsWith(`${GROUP}/`);
 }
 
-function judge(manifest: Manifest, now: number): Finding[] {
+function judge(manifest: Manifest, now: number): { findings: Finding[]; relations: Relations } {
   const findings: Finding[] = [];
   const reporter =
     (severity: Finding["severity"]): Report =>
@@ -145,13 +152,9 @@ function judge(manifest: Manifest, now: number): Finding[] {
   checkMetadata(value.metadata, error);
   checkRepeated(manifest.node, [], reporter("warning"));
   // The rules rely on the types of the fields.
+  const spec = isSound ? (withoutNulls(value.spec) as LockedCronJobSpec) : {};
+  const subject = { name, namespace, spec, isStored: "uid" in metadata };
   if (isSound) {
-    const subject = {
-      name,
-      namespace,
-      spec: withoutNulls(value.spec) as LockedCronJobSpec,
-      isStored: "uid" in metadata,
-    };
     checkRules(subject, error);
     if (subject.spec.jobTemplate !== undefined) checkJob(subject.spec.jobTemplate, error);
     checkDoubts(subject, now, reporter("warning"));
@@ -169,7 +172,7 @@ function judge(manifest: Manifest, now: number): Finding[] {
       );
     }
   }
-  return findings;
+  return { findings, relations: relationsOf(subject, manifest) };
 }
 
 function count(n: number, what: string): string {

@@ -8,6 +8,7 @@ import { valueAt } from "../../../base/is-record.ts";
 import {
   describeClockChange,
   doubtsIn,
+  isManual,
   parseInstant,
   parseSpec,
   readExclude,
@@ -172,7 +173,13 @@ export function checkDoubts(
   for (const { isMistake, index, message } of doubtsIn(spec)) {
     if (!isMistake) warn(schedulePath(index), message);
   }
-  if (schedule.next(now) === null) warn(where, "has no scheduled time in the next five years");
+  if (schedule.next(now) === null && !isManual(spec) && !(isStored && schedule.listed)) {
+    const never = "has no scheduled time in the next five years";
+    warn(
+      where,
+      schedule.listed ? "its time has passed or is excluded, so a new job does not run" : never,
+    );
+  }
   if (schedule.intervalSeconds === 1 && spec.schedule?.trim() !== "@every 1s") {
     warn(where, "runs each second. An interval below one second counts as one second");
   }

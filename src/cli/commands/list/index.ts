@@ -194,6 +194,12 @@ function noteOf(item: LockedCronJob, now: number): string {
     suspension && untilAndWhy(suspension).trim(),
     suspension && goesOnElsewhere(item) && withoutUs(item),
     other && `active in cluster ${other}`,
+    ...(item.status?.waiting ?? []).map(({ reason, on, until }) => {
+      if (reason === Reason.RetryDelay) return `next try in ${ago(until, now)}`;
+      return on.kind === "Semaphore" || reason === Reason.UpstreamPending
+        ? `waits for ${on.name}`
+        : undefined;
+    }),
   ]
     .filter(Boolean)
     .join("; ");
@@ -203,6 +209,7 @@ function nextOf(item: LockedCronJob, now: number): string {
   if (suspensionOf(item, now) !== undefined) return "suspended";
   if (isPaused(item.spec, item.status)) return "paused";
   if (conditionOf(item, "Ready")?.reason === Reason.NeverFires) return "never";
+  if (conditionOf(item, "ScheduleValid")?.reason === Reason.OnRequest) return "on request";
   if (standsBack(item) !== undefined) return "not here";
   const next = item.status?.nextScheduleTime;
   const isPast = Date.parse(next ?? "") <= now;
