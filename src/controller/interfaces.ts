@@ -83,10 +83,10 @@ export interface Jobs {
   podsOf(job: JobView): Promise<Pod[]>;
   /** The warnings about a Job or a pod, oldest first. Never rejects. */
   warningsAbout(namespace: string, name: string): Promise<Event[]>;
-  /** A pod that has outlived this Job, and has succeeded. Never rejects. */
-  successOf(namespace: string, jobUid: string): Promise<Exit | undefined>;
-  /** How the newest failed container of this Job ended, if a pod still tells. Never rejects. */
-  exitOf(namespace: string, jobUid: string): Promise<Exit | undefined>;
+  /** A pod that has outlived this Job, and has succeeded. Rejects only with `isNeeded`. */
+  successOf(namespace: string, jobUid: string, isNeeded?: boolean): Promise<Exit | undefined>;
+  /** How the newest failed container of this Job ended, if a pod still tells. Rejects only with `isNeeded`. */
+  exitOf(namespace: string, jobUid: string, isNeeded?: boolean): Promise<Exit | undefined>;
 }
 
 export interface Owners {

@@ -109,6 +109,17 @@ describe("a fleet on virtual time", () => {
   );
 });
 
+describe("jobs that work together, on virtual time", () => {
+  it("do what the docs say in rare histories", async () => {
+    const { ok, output } = await simulate("--coordination", "--rare");
+    expect(ok ? "" : output).toBe("");
+  });
+
+  it("do what the docs say in random histories", async () => {
+    expect(await faultsIn(IS_QUICK ? 12 : 200, "--coordination")).toBe("");
+  });
+});
+
 describe("a CronJob that is taken over, on virtual time", () => {
   it("does what the docs say in the fixed plans", async () => {
     const { ok, output } = await simulate("--takeover", "--rare");

@@ -220,7 +220,10 @@ export async function finish(
   if (await hasLivePods(c, job.namespace, run, job.uid)) {
     return againIn(c, PODS_POLL_MS, "pods of the finished Job are still running");
   }
-  const exit = job.outcome === "Failed" ? await c.jobs.exitOf(job.namespace, job.uid) : undefined;
+  const exit =
+    job.outcome === "Failed"
+      ? await c.jobs.exitOf(job.namespace, job.uid, run.mayRetry)
+      : undefined;
   const at = job.finishedAt ?? c.correctedClock.now();
   const { outcome, why, ...told } = howItEnded(run, job, at);
   const past = pastOf(run, { outcome, reason: why, startedAt: job.startedAt, endedAt: at, exit });
@@ -289,7 +292,8 @@ export async function lookForJob(
   if (job?.placeholder !== undefined) return neverHadJob(c, s, run, job.placeholder);
   const endedAt = c.correctedClock.now();
   const { outcome, why, ...told } = howItStopped(run, endedAt);
-  const exit = why === Reason.Replaced ? undefined : await c.jobs.successOf(namespace, jobUID);
+  const exit =
+    why === Reason.Replaced ? undefined : await c.jobs.successOf(namespace, jobUID, run.mayRetry);
   const past = pastOf(run, {
     outcome,
     reason: why,

@@ -112,8 +112,8 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
     livePods: (key) => livePods(o.client, key),
     podsOf: ({ namespace, uid }) => podsOf(o.client, namespace, uid),
     warningsAbout: (namespace, name) => warningsAbout(o.client, namespace, name),
-    successOf: (namespace, jobUid) => successOf(o.client, namespace, jobUid),
-    exitOf: (namespace, jobUid) => exitOf(o.client, namespace, jobUid),
+    successOf: (...job) => successOf(o.client, ...job),
+    exitOf: (...job) => exitOf(o.client, ...job),
   };
 
   function told(key: Key | undefined): void {

@@ -85,8 +85,9 @@ export async function successOf(
   client: Client,
   namespace: string,
   jobUid: string,
+  isNeeded = false,
 ): Promise<Exit | undefined> {
-  const pods = await endedPods(client, namespace, jobUid, "Succeeded");
+  const pods = await endedPods(client, namespace, jobUid, "Succeeded", isNeeded);
   // A program that is told to stop may end with 0 as well.
   const pod = pods.find(({ metadata }) => metadata.deletionTimestamp === undefined);
   return pod && { pod: pod.metadata.name, container: "", exitCode: 0, exitReason: "Completed" };
@@ -97,18 +98,20 @@ export async function exitOf(
   client: Client,
   namespace: string,
   jobUid: string,
+  isNeeded = false,
 ): Promise<Exit | undefined> {
-  const pods = await endedPods(client, namespace, jobUid, "Failed");
+  const pods = await endedPods(client, namespace, jobUid, "Failed", isNeeded);
   // The first failure ends a pod. Kubernetes stops its sidecars last, and they often fail then.
   return byTime(pods.flatMap((pod) => byTime(exitsIn(pod)).slice(0, 1))).at(-1)?.exit;
 }
 
-/** No run depends on them, so every error counts as "none". */
+/** @param isNeeded whether a try follows depends on them. Otherwise every error counts as "none". */
 async function endedPods(
   client: Client,
   namespace: string,
   jobUid: string,
   phase: "Succeeded" | "Failed",
+  isNeeded: boolean,
 ): Promise<Pod[]> {
   try {
     const { items } = await client.list(resources.pods, {
@@ -116,10 +119,11 @@ async function endedPods(
       labelSelector: `batch.kubernetes.io/controller-uid=${jobUid}`,
       fieldSelector: `status.phase=${phase}`,
       atMost: phase === "Failed" ? FAILED_PODS : 1,
-      timeoutMs: EXIT_TIMEOUT_MS,
+      ...(isNeeded ? {} : { timeoutMs: EXIT_TIMEOUT_MS }),
     });
     return items;
-  } catch {
+  } catch (error) {
+    if (isNeeded) throw error;
     return [];
   }
 }

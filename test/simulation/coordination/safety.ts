@@ -67,7 +67,8 @@ function whyNoTry(job: Model, run: Run): string | undefined {
   const before = job.runs.find(
     (one) => tryOf(job, one).first === first && tryOf(job, one).n === n - 1,
   );
-  if (before?.outcome !== "Failed") return "without a failure";
+  if (before === undefined || !(before.outcome === "Failed" || before.programFailed))
+    return "without a failure";
   if (before.deletedAt < before.endedAt) return "after a stop";
   if (run.sentAt < overAt(before)) return "beside the try before it";
   // The end of a Job has whole seconds.

@@ -227,6 +227,8 @@ export interface Run {
   /** When the Job got its outcome. */
   endedAt: number;
   outcome?: "Succeeded" | "Failed";
+  /** In any pod of the Job. Kubernetes may start a restored Job again, whatever its first outcome was. */
+  programFailed?: true;
   deletedAt: number;
   deletedByOperator?: boolean;
 }

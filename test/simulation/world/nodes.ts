@@ -199,12 +199,16 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
       const [jobs, pods] = ["jobs", "pods"].map((plural) => [
         ...api.table(plural).objects.values(),
       ]);
+      // The Job controller has not seen these yet, so it gives them a pod.
+      const unseen = (jobs as Job[]).filter(({ status }) => status?.startTime === undefined);
+      for (const job of unseen) time.after(SYNC_MS, () => createPod(job));
       time.after(LOST_MS, () => {
         for (const pod of pods!)
           if (pod.metadata.ownerReferences !== undefined) exit(pod, 137, "ContainerStatusUnknown");
         for (const job of jobs as Job[]) {
           const now = current("jobs", job);
-          if (now !== undefined && now.status?.conditions === undefined) finish(now, true);
+          if (now === undefined || unseen.includes(job)) continue;
+          if (now.status?.conditions === undefined) finish(now, true);
         }
       });
     },

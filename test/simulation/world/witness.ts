@@ -106,7 +106,9 @@ export function startWitness(stage: Scene, seen: Seen) {
 
   api.on<Pod>("pods", ({ before, after }) => {
     const run = runs.get((after ?? before)!.metadata.ownerReferences?.[0]?.uid ?? "");
-    if (run === undefined || run.podOverAt < Infinity) return;
+    if (run === undefined) return;
+    if (JSON.stringify(after?.status ?? {}).includes('"exitCode":1,')) run.programFailed = true;
+    if (run.podOverAt < Infinity) return;
     const phase = after?.status?.phase;
     run.podAt = Math.min(run.podAt, time.now);
     if (phase === "Running") run.runningAt = Math.min(run.runningAt, time.now);
