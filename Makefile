@@ -78,7 +78,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-whole-life bench-tick bench-marks bench-fair bench-migrate bench-lock ## all of them, one after the other (about two hours; results in bench/out)
+bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-whole-life bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-lock ## all of them, one after the other (about two hours; results in bench/out)
 
 .PHONY: bench-whole-life
 bench-whole-life: setup ## the main benchmark: what a run costs over its whole life, beside CronJob (bench/out/whole-life.json)
@@ -91,6 +91,10 @@ bench-tick: setup ## tick to Job, beside native CronJob on the same cluster
 .PHONY: bench-marks
 bench-marks: setup ## tick to Job, with and without the marks in Redis (bench/out/marks.json)
 	@node bench/marks.ts $(BENCH)
+
+.PHONY: bench-coordination
+bench-coordination: setup ## from the end of a job or a free slot to the next Job, and requests with 1,000 waiters (bench/out/coordination.json)
+	@node bench/coordination.ts $(BENCH)
 
 .PHONY: bench-fair
 bench-fair: setup ## how late a run is while another namespace has 10,000 due runs or broken objects (bench/out/fair.json)

@@ -296,12 +296,16 @@ describe("back to a CronJob", () => {
       successDeadlineSeconds: 3600,
       manualRuns: { args: true },
       lock: { mutexes: ["db"] },
-      fleet: { prefer: ["east"] },
+      after: [{ name: "import" }],
+      maxActiveRuns: 2,
+      retry: { limit: 1 },
     };
     const others = Object.keys(schema.properties.spec.properties).filter(
       (field) => !isNativeField(field) && !(field in own),
     );
-    expect(others.toSorted()).toEqual(["cronJobRef", "hashSeed", "schedules"]);
+    expect(others.toSorted()).toEqual(["cronJobRef", "fleet", "hashSeed", "schedules"]);
+    // It cannot be set beside after and retry.
+    expect((await back("schedule: 0 3 * * *", "fleet: {}")).error).toContain(": spec.fleet");
     const lines = Object.entries(own).map(([field, value]) => `${field}: ${JSON.stringify(value)}`);
     const { code, out, error } = await back("schedule: 0 3 * * *", ...lines);
     expect(code).toBe(1);

@@ -37,6 +37,27 @@ describe("lockedcron lint", () => {
     expect(await beside(job("backup", "db"))).toEqual([]);
   });
 
+  test("finds a cycle, an unknown name, and jobs that disagree on slots", async () => {
+    const among = (jobs: Record<string, string>) =>
+      findings(
+        Object.entries(jobs)
+          .map(([name, line]) => lockedCronJob("schedule: 0 9 * * *", line).replace("report", name))
+          .join("---\n"),
+      );
+    const after = (name: string): string => `after: [{name: ${name}}]`;
+    const slots = (count: number): string => `lock: {semaphores: [{name: db, slots: ${count}}]}`;
+    expect(await among({ a: after("b"), b: after("a"), c: after("a") })).toEqual([
+      expect.stringMatching(/^8: error: .*a .*b .*a/),
+      expect.stringMatching(/^25: error: .*b .*a .*b/),
+    ]);
+    expect(await among({ a: after("b") })).toEqual([
+      expect.stringMatching(/^8: warning: spec.after\[0\].name: .* no LockedCronJob b /),
+    ]);
+    const differs = expect.stringMatching(/warning: spec.lock.semaphores\[0\]: .*team\/a.*team\/b/);
+    expect(await among({ a: slots(2), b: slots(3) })).toEqual([differs, differs]);
+    expect(await among({ a: slots(2), b: slots(2), c: after("a") })).toEqual([]);
+  });
+
   test("has nothing to say of a good manifest", async () => {
     const good = withJob(sound, "backoffLimit: 0", "activeDeadlineSeconds: 3600");
     expect(await lint(good)).toEqual({
@@ -411,5 +432,5 @@ test("every CEL rule of the CRD has its counterpart", async () => {
     message.replace(/^(?:Invalid value|Required value|Forbidden): /, ""),
   );
   const others = [...MISTAKES.map(({ message }) => message), "must be no more than 52 characters"];
-  expect([...new Set(messages)].toSorted()).toEqual([...ours, ...others].toSorted());
+  expect([...new Set(messages)].toSorted()).toEqual([...new Set([...ours, ...others])].toSorted());
 });

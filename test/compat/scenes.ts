@@ -192,6 +192,18 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"suspendedUntil"');
     },
   },
+  coordinated: {
+    needs: "maxActiveRuns",
+    async play(s) {
+      const lock = { semaphores: [{ name: "pool", slots: 2 }] };
+      const retry = { limit: 1, delaySeconds: DAY };
+      await s.create({ lock, retry, maxActiveRuns: 2 }, { backoffLimit: 0 });
+      await trigger(s, "a", STARTED);
+      await s.failPod();
+      await s.ledgerHas('"retries"');
+      await trigger(s, "b", '"semaphores"');
+    },
+  },
   "taken-over": {
     needs: "cronJobRef",
     async play(s) {

@@ -18,7 +18,7 @@ const descends = (expression: string): boolean =>
 const refusals = (expression: string): string[] =>
   rules
     .filter(({ rule }) => !evaluate(rule, expression))
-    .map(({ message }) => message!.split(":")[0]!);
+    .map(({ message }) => message!.split(": ")[0]!);
 
 /** What admission leaves to the operator: sums of durations, and the range and step of H. */
 const KNOWN_TO_PASS = /^@every |H[(/]/;
@@ -86,7 +86,7 @@ describe("each mistake is named once, by the rule for it", () => {
     [
       "0 4 * *",
       [
-        "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of @yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, or @every and a duration such as 1h30m",
+        "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of @yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, @at and a time such as 2027-01-04T06:00:00Z, or @manual",
       ],
     ],
     ["0 0 0 4 * * *", [expect.stringContaining("expected exactly 5 fields")]],

@@ -9,6 +9,7 @@ import { disruptions } from "./disruptions.ts";
 import { failedLogs } from "./failed-logs.ts";
 import { neverStarts } from "./never-starts.ts";
 import { nodesLost } from "./nodes-lost.ts";
+import { pipeline } from "./pipeline.ts";
 import {
   held as heldIn,
   LAST,
@@ -195,5 +196,6 @@ describe.concurrent("the lock of a run", () => {
 
 failedLogs(() => scene);
 neverStarts(() => scene);
+pipeline(() => scene);
 disruptions(() => scene);
 nodesLost(() => scene);

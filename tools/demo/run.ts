@@ -6,6 +6,7 @@ import { openBoard, type Board, type Row } from "./board.ts";
 import type { Failover } from "./failover.ts";
 import type { DemoOptions } from "./flags.ts";
 import { playOut, runFrame, type Ended } from "./frame.ts";
+import { openPipeline } from "./pipeline.ts";
 import { openBackup, type Backup } from "./restore.ts";
 import { wrap, type Screen, type Terminal } from "./screen.ts";
 import { perform } from "./script.ts";
@@ -43,6 +44,10 @@ export function runDemo(o: {
           const opened = await openBackup(stage);
           return [opened, opened.text];
         });
+        await using pipeline = await step("pipeline", async () => [
+          await openPipeline(stage),
+          "kubectl apply -f examples/nightly/, with the import moved to now",
+        ]);
         // The table ends before the restore, which takes the ends of some runs away.
         let last = Infinity;
         const rows = (): Row[] => board.rows().filter(({ tick }) => tick <= last);
@@ -59,6 +64,7 @@ export function runDemo(o: {
           signal,
           async perform() {
             failover = await perform({ stage, board, show, short });
+            await pipeline.tell(show);
             await show.when("each sample was due", () => samples.every(isDue));
           },
         });

@@ -204,8 +204,9 @@ function said({ object, run, timeZone }: Asked): string {
 function meaningOf(reason: string, { spec }: LockedCronJob): string | undefined {
   const meaning = textOf(reason)?.[0];
   if (meaning === undefined) return undefined;
-  const { mutexes = [] } = spec.lock ?? {};
+  const { mutexes = [], semaphores } = spec.lock ?? {};
   const text = meaning
+    .replace(/, or others held all slots[^.]*/, semaphores === undefined ? "" : "$&")
     .replace(/(?<=held )the mutex/, mutexes.length === 1 ? `mutex ${mutexes[0]}` : "$&")
     .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1")
     .replaceAll(/`([\w.]+)`/g, (code, path: string) => {

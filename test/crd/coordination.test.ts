@@ -1,0 +1,208 @@
+/** Jobs that work together, without Redis and with the rights of the chart. A Job stays active here, unless it needs no pod. */
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { call } from "../../tools/lab/call.ts";
+import { until } from "../../tools/until.ts";
+import { describeInAll } from "../harness/long.ts";
+import { sourceOf } from "../lock/stored/source.ts";
+import {
+  cronJob,
+  LASTING,
+  locked,
+  NEVER,
+  openSite,
+  reference,
+  SUCCEEDING,
+  templateOf,
+  type Site,
+} from "../takeover/site.ts";
+
+let site: Site;
+beforeAll(async () => {
+  site = await openSite("coordination");
+  await site.replica("a");
+});
+afterAll(() => site?.close());
+
+const FAILING = { jobTemplate: templateOf("app:1", { activeDeadlineSeconds: 1 }) };
+const MANUAL = { schedule: "@manual" };
+const after = (...names: string[]) => ({ after: names.map((name) => ({ name })) });
+const slots = (name: string, count: number) => ({ lock: { semaphores: [{ name, slots: count }] } });
+const at = (ms: number) => `@at ${new Date(Date.now() + ms).toISOString().replace(/\.\d+/, "")}`;
+const patch = (name: string, spec: object, on = site) =>
+  on.kubectl(`patch lcj ${name} --type=merge -p ${JSON.stringify({ spec })}`);
+const jobs = (name: string, count: number, on = site) =>
+  until(
+    `${name} has ${count} Jobs`,
+    () => on.jobsOf(name),
+    ({ length }) => length >= count,
+  );
+const waits = (name: string, reason: string) =>
+  until(`${name} waits for ${reason}`, async () =>
+    (await site.get(name)).status?.waiting?.find((one) => one.reason === reason),
+  );
+const outcomes = async (name: string): Promise<string[]> =>
+  JSON.parse((await site.command("history", name, "-o", "json")).out).map(
+    ({ outcome }: { outcome: string }) => outcome,
+  );
+
+describe.concurrent("jobs that work together", () => {
+  it("a follower names the job that has failed, and starts when a try has repaired it", async () => {
+    const retry = { limit: 100, delaySeconds: 1, maxDelaySeconds: 1 };
+    await site.create(
+      locked("import", { ...MANUAL, ...FAILING }),
+      locked("report", { ...after("import"), ...SUCCEEDING }),
+    );
+    await site.says("report", "Ready", "OnRequest");
+    await site.command("trigger", "import");
+    expect(await waits("report", "UpstreamFailed")).toMatchObject({ on: { name: "import" } });
+    expect(site.jobsOf("report")).toEqual([]);
+
+    await patch("import", { retry });
+    await site.command("trigger", "import");
+    await jobs("import", 3);
+    const jobTemplate = { spec: { activeDeadlineSeconds: null, completions: 0 } };
+    await patch("import", { jobTemplate });
+    await until("the report has run", async () => (await outcomes("report")).includes("Succeeded"));
+    expect(site.jobsOf("report")).toHaveLength(1);
+  });
+
+  it("slots are given in the order of the claims, and the commands say who is next", async () => {
+    const names = ["one", "two", "three", "four"];
+    await site.create(
+      ...names.map((name) => locked(name, { ...MANUAL, ...slots("db", 2), ...LASTING })),
+    );
+    for (const name of names) {
+      await site.command("trigger", name);
+      await (names.indexOf(name) < 2 ? jobs(name, 1) : waits(name, "MutexBusy"));
+    }
+    const { out } = await call(
+      ["locks", `--kubeconfig=${site.kubeconfig}`, `--watch-namespaces=${site.namespace}`],
+      "",
+      Date.now,
+    );
+    expect(out).toMatch(/db +holds slot \d +(one|two)-[^]*next +three-[^]*place 2 +four-/);
+    expect((await site.command("status", "four")).out).toMatch(/Slots[^]*next .*three-/);
+    await site.command("stop", "one");
+    await jobs("three", 1);
+    expect(site.jobsOf("four")).toEqual([]);
+  });
+
+  it("a cycle, an unknown name and a disagreement on slots show in conditions", async () => {
+    await site.create(
+      locked("hen", { ...after("egg"), ...SUCCEEDING }),
+      locked("egg", { ...after("hen"), ...SUCCEEDING }),
+      locked("orphan", { ...after("nobody"), ...SUCCEEDING }),
+      locked("few", { ...MANUAL, ...slots("pool", 1), ...SUCCEEDING }),
+      locked("many", { ...MANUAL, ...slots("pool", 9), ...SUCCEEDING }),
+    );
+    expect(await site.says("hen", "Ready", "UpstreamCycle")).toMatch(/hen.*egg.*hen/);
+    expect(await site.says("orphan", "Ready", "UpstreamNotFound")).toContain("nobody");
+    expect(await site.says("many", "SemaphoresInSync", "SlotsDiffer")).toMatch(/few.*many/);
+    await site.create(locked("nobody", { ...MANUAL, ...SUCCEEDING }));
+    await site.says("orphan", "Ready", "OnRequest");
+  });
+
+  it.each([
+    ["after", after("import")],
+    ["retry", { retry: { limit: 1 } }],
+    ["lock.semaphores", slots("db", 1)],
+  ])("the CRD refuses %s in a fleet", async (field, spec) => {
+    const object = locked("far", { schedule: NEVER, fleet: {}, ...spec, ...SUCCEEDING });
+    await expect(site.create(object)).rejects.toThrow(
+      `spec.${field}: Forbidden: cannot be set together with fleet`,
+    );
+  });
+});
+
+describeInAll("with other features", () => {
+  it("@at runs once, also when it is applied or created again", async () => {
+    const object = locked("once", { schedule: at(4_000), ...SUCCEEDING });
+    await site.kubectl("apply -f -", object);
+    await until("it has run", async () => (await outcomes("once")).includes("Succeeded"));
+    await site.kubectl("apply -f -", {
+      ...object,
+      spec: { ...object.spec, failedJobsHistoryLimit: 3 },
+    });
+    await site.kubectl("delete lcj once --cascade=foreground");
+    await site.kubectl("apply -f -", object);
+    await site.says("once", "Ready", "RunsOnce");
+    // A later run shows that the operator has passed the old time.
+    await site.command("trigger", "once", "--wait");
+    expect(site.jobsOf("once")).toHaveLength(2);
+  });
+
+  it("maxActiveRuns bounds a backfill", async () => {
+    const spec = { schedule: "0 0 * * *", suspend: true, concurrencyPolicy: "Allow" };
+    await site.create(locked("days", { ...spec, maxActiveRuns: 3, ...LASTING }));
+    const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-09T00:00:00Z"];
+    expect((await site.command("backfill", "days", ...range)).code).toBe(0);
+    const [first] = await jobs("days", 3);
+    await waits("days", "JobAlreadyActive");
+    expect(site.jobsOf("days")).toHaveLength(3);
+    await site.kubectl(`delete job ${first!.name}`);
+    await jobs("days", 4);
+  });
+
+  it("a CronJob that is taken over has tries and slots, and comes before and after others", async () => {
+    const own = { ...slots("shared", 1), retry: { limit: 1, delaySeconds: 1 } };
+    await site.create(
+      cronJob("source", SUCCEEDING),
+      reference("source", own),
+      cronJob("sink", { ...FAILING, schedule: "@every 20s" }),
+      reference("sink", { ...own, ...after("source") }),
+      locked("copy", { ...after("source"), ...SUCCEEDING }),
+    );
+    const copies = await jobs("copy", 2);
+    const times = site.jobsOf("source").map(({ time }) => time);
+    expect(times).toEqual(expect.arrayContaining(copies.map(({ time }) => time)));
+    await until("a try of sink", () => site.jobsOf("sink").some(({ name }) => /-r/.test(name)));
+    await site.kubectl("delete lcj source sink copy");
+  });
+
+  it("replicas of 3fed74e7 start no run of such a job, during a rollout and after a rollback", async () => {
+    const mixed = await openSite("coordination-mixed");
+    try {
+      using source = sourceOf("3fed74e7");
+      await mixed.replica("old", { program: join(source.dir, "src/main.ts") });
+      const current = await mixed.replica("new");
+      const often = { schedule: "@every 1s", suspend: true, concurrencyPolicy: "Allow" };
+      const fields = {
+        follows: after("never"),
+        shares: slots("db", 1),
+        bounded: { maxActiveRuns: 1 },
+        tries: { retry: { limit: 1 } },
+      };
+      const names = Object.keys(fields);
+      await mixed.create(
+        locked("never", { ...MANUAL, ...SUCCEEDING }),
+        locked("plain", { schedule: "@every 1s", ...SUCCEEDING }),
+        ...Object.entries(fields).map(([name, spec]) =>
+          locked(name, { ...often, ...spec, ...LASTING }),
+        ),
+      );
+      for (const name of names) {
+        await until(`${name} has its ledger`, async () =>
+          (await mixed.kubectl(`get ledgers -o json`)).includes(`"name": "${name}"`),
+        );
+        await patch(name, { suspend: false }, mixed);
+      }
+      const counts = () => names.map((name) => mixed.jobsOf(name).length);
+      await Promise.all(["shares", "bounded", "tries"].map((name) => jobs(name, 1, mixed)));
+      await mixed.next("plain", Date.now() + 5_000);
+      expect(counts().slice(0, 3)).toEqual([0, 1, 1]);
+
+      await current.stop();
+      await mixed.next("plain");
+      const before = counts();
+      await mixed.next("plain", Date.now() + 8_000);
+      expect(counts()).toEqual(before);
+
+      await mixed.replica("again");
+      await mixed.next("tries");
+      expect(counts().slice(0, 3)).toEqual([0, 1, 1]);
+    } finally {
+      await mixed.close();
+    }
+  });
+});
