@@ -3,12 +3,12 @@
  *
  *   node bench/coordination.ts [--rounds 60] [--waiters 100,1000]
  *
- * Three replicas, five Redis nodes, and Jobs that end at once without a pod. One watch takes all times. Writes
- * bench/out/coordination.json.
+ * Three replicas, five Redis nodes, and Jobs without pods. One watch takes all times. Writes bench/out/coordination.json.
  */
 import { parseArgs } from "node:util";
 import { NAME_LABEL, TICK_ANNOTATION } from "../src/api/names.ts";
 import type { Job, KubeObject } from "../src/api/types.ts";
+import { undefinedIfGone } from "../src/kube/index.ts";
 import { resources } from "../src/kube/kinds.ts";
 import { openStream } from "../tools/lab/stream.ts";
 import { until as untilTrue } from "../tools/until.ts";
@@ -24,8 +24,12 @@ const { values: flags } = parseArgs({
     waiters: { type: "string", default: "100,1000" },
   },
 });
+const STATUS = { subresource: "status" } as const;
 const SLOTS = 10;
-const ROUND_SECONDS = 3;
+const ROUND_SECONDS = 4;
+/** So long a Job lasts whose end is measured. By then its launch is recorded, and the next run waits. */
+const LASTS_MS = 600;
+const MANAGER = "lockedcron.io/bench";
 /** The first runs of a new process are slower. */
 const WARM_UP_ROUNDS = 8;
 
@@ -45,6 +49,8 @@ const stream = await openStream<Job>(s.client, resources.jobs, "default", (_, jo
   const tick = Date.parse(annotations[TICK_ANNOTATION] ?? "");
   const seen = jobs.get(name) ?? { owner: labels[NAME_LABEL] ?? "", tick, createdAt: Date.now() };
   if (job.status?.conditions?.some(({ type }) => type === "Complete")) seen.endedAt ??= Date.now();
+  const isOurs = (job.spec as { managedBy?: string }).managedBy === MANAGER;
+  if (isOurs && !jobs.has(name)) setTimeout(() => void succeed(name), LASTS_MS);
   jobs.set(name, seen);
 });
 const jobsOf = (prefix: string): Seen[] =>
@@ -52,11 +58,19 @@ const jobsOf = (prefix: string): Seen[] =>
 const remove = (name: string): Promise<void> =>
   s.client.delete(KINDS.ours, { namespace: "default", name });
 
-function create(name: string, spec: object, lasts = false): Promise<KubeObject> {
+/** In the place of the Job controller. At the end of the rounds, the Job may be gone. */
+function succeed(name: string): Promise<unknown> {
+  const now = new Date().toISOString();
+  const conditions = ["SuccessCriteriaMet", "Complete"].map((type) => ({ type, status: "True" }));
+  const body = { status: { startTime: now, completionTime: now, conditions } };
+  const key = { namespace: "default", name };
+  return undefinedIfGone(s.client.patch(resources.jobs, key, { type: "merge", body }, STATUS));
+}
+
+function create(name: string, spec: object, job: object): Promise<KubeObject> {
   const object = cron("ours", name, "default", "");
   Object.assign(object.spec, { concurrencyPolicy: "Forbid", schedule: undefined }, spec);
-  const atOnce = { suspend: false, completions: 0, parallelism: 0 };
-  if (!lasts) Object.assign(object.spec.jobTemplate.spec, atOnce);
+  Object.assign(object.spec.jobTemplate.spec, { suspend: false }, job);
   return s.client.create(KINDS.ours, object);
 }
 
@@ -71,7 +85,8 @@ async function latencies(rounds: number): Promise<Record<"plain" | "after" | "sl
     "slot-a": { schedule: inSecond(2), lock },
     "slot-b": { schedule: inSecond(2), lock },
   };
-  for (const [name, spec] of Object.entries(specs)) await create(name, spec);
+  for (const [name, spec] of Object.entries(specs))
+    await create(name, spec, { managedBy: MANAGER });
   const from = Date.now() + WARM_UP_ROUNDS * ROUND_SECONDS * 1_000;
   const to = from + rounds * ROUND_SECONDS * 1_000;
   await until(to + 2_000);
@@ -113,10 +128,12 @@ async function requestsPerRun(count: number): Promise<number> {
     lock,
   });
   const [holder, waiter] = [`holder-${count}-`, `waiter-${count}-`];
-  await inParallel(SLOTS, SLOTS, (i) => create(holder + i, once(soon(3_000)), true));
+  await inParallel(SLOTS, SLOTS, (i) => create(holder + i, once(soon(3_000)), { suspend: true }));
   await untilTrue("the slots are held", () => jobsOf(holder).length === SLOTS);
   const due = soon(10_000 + 40 * count);
-  await inParallel(count, 16, (i) => create(waiter + i, once(due)));
+  await inParallel(count, 16, (i) =>
+    create(waiter + i, once(due), { completions: 0, parallelism: 0 }),
+  );
   await until(due - 500);
   const before = await requestsOfReplicas();
   const waiting = async (): Promise<boolean> =>

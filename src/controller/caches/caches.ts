@@ -64,6 +64,7 @@ export function createCaches(
   const owners = (): Watches["owners"] => takeovers.watches.owners;
   const waiters = createWaiters(
     () => ({ ledgers, mutexes, now: correctedClock.now() }),
+    timers,
     on.changed,
   );
   const { marks, ledgers } = ledgersOf(o, own, on, owners, (key) => {
