@@ -7,7 +7,7 @@
  */
 import { parseArgs } from "node:util";
 import { NAME_LABEL, TICK_ANNOTATION } from "../src/api/names.ts";
-import type { Job, KubeObject } from "../src/api/types.ts";
+import type { Job } from "../src/api/types.ts";
 import { undefinedIfGone } from "../src/kube/index.ts";
 import { resources } from "../src/kube/kinds.ts";
 import { openStream } from "../tools/lab/stream.ts";
@@ -67,7 +67,7 @@ function succeed(name: string): Promise<unknown> {
   return undefinedIfGone(s.client.patch(resources.jobs, key, { type: "merge", body }, STATUS));
 }
 
-function create(name: string, spec: object, job: object): Promise<KubeObject> {
+function create(name: string, spec: object, job: object): Promise<unknown> {
   const object = cron("ours", name, "default", "");
   Object.assign(object.spec, { concurrencyPolicy: "Forbid", schedule: undefined }, spec);
   Object.assign(object.spec.jobTemplate.spec, { suspend: false }, job);

@@ -51,7 +51,8 @@ export async function startNightly(
     get changes() {
       return [...changes.values()];
     },
-    isOver: () => changes.values().some(({ name, is }) => name === "summary" && is !== "starts"),
+    isOver: () =>
+      [...changes.values()].some(({ name, is }) => name === "summary" && is !== "starts"),
     [Symbol.asyncDispose]: () => stream.close(),
   };
 }

@@ -15,7 +15,7 @@ import {
 } from "../plan.ts";
 import rare from "./rare.json" with { type: "json" };
 
-export const COORDINATION_RARE = rare as Record<string, Plan>;
+export const COORDINATION_RARE = rare as unknown as Record<string, Plan>;
 
 function jobOf(
   { pick, chance, between }: Dice,

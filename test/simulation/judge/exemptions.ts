@@ -70,12 +70,12 @@ export const EXEMPTIONS = {
   },
   stuckWaiter: {
     what: "a run passes an older waiter that does not take its mutexes",
-    page: "never-twice.md#two-jobs-that-never-run-together",
+    page: "coordinate-jobs.md#two-jobs-that-never-run-together",
     limit: 0.001,
   },
   causeInOtherStatus: {
     what: "a job is Ready while it waits for the mutex of a job that is not",
-    page: "never-twice.md#two-jobs-that-never-run-together",
+    page: "coordinate-jobs.md#two-jobs-that-never-run-together",
     limit: 0.001,
   },
 } as const satisfies Record<string, Allowance>;
