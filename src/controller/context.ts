@@ -75,6 +75,8 @@ export interface Relations {
   upstreamOf(key: Key): Upstreams | undefined;
   /** The scheduled times of the first job in spec.after; undefined without that field. */
   timesFor(key: Key): Schedule | undefined;
+  /** The scheduled times of this job itself, with those that only its History has. */
+  readTimes(key: Key): Promise<Schedule>;
   /** How other jobs disagree with it on the slots of a semaphore. */
   disagreementOf(key: Key): string | undefined;
 }

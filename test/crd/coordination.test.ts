@@ -1,6 +1,7 @@
 /** Jobs that work together, without Redis and with the rights of the chart. A Job stays active here, unless it needs no pod. */
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { resources } from "../../src/kube/kinds.ts";
 import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
 import { describeInAll } from "../harness/long.ts";
@@ -30,7 +31,11 @@ const after = (...names: string[]) => ({ after: names.map((name) => ({ name })) 
 const slots = (name: string, count: number) => ({ lock: { semaphores: [{ name, slots: count }] } });
 const at = (ms: number) => `@at ${new Date(Date.now() + ms).toISOString().replace(/\.\d+/, "")}`;
 const patch = (name: string, spec: object, on = site) =>
-  on.kubectl(`patch lcj ${name} --type=merge -p ${JSON.stringify({ spec })}`);
+  on.client.patch(
+    resources.lockedCronJobs,
+    { namespace: on.namespace, name },
+    { type: "merge", body: { spec } },
+  );
 const jobs = (name: string, count: number, on = site) =>
   until(
     `${name} has ${count} Jobs`,
@@ -130,6 +135,46 @@ describeInAll("with other features", () => {
     // A later run shows that the operator has passed the old time.
     await site.command("trigger", "once", "--wait");
     expect(site.jobsOf("once")).toHaveLength(2);
+  });
+
+  it("a trigger that has failed holds no later time back, because it cannot be repaired", async () => {
+    await site.create(
+      locked("asked", { ...MANUAL, ...FAILING }),
+      locked("each", { ...after("asked"), concurrencyPolicy: "Queue", ...SUCCEEDING }),
+    );
+    await site.command("trigger", "asked");
+    expect((await waits("each", "UpstreamFailed")).message).not.toContain("To repair");
+    await patch("asked", {
+      jobTemplate: { spec: { activeDeadlineSeconds: null, completions: 0 } },
+    });
+    await site.command("trigger", "asked");
+    await until("it has run", async () => (await outcomes("each")).includes("Succeeded"));
+    expect((await outcomes("each")).toSorted()).toEqual(["Missed", "Succeeded"]);
+  });
+
+  it.each([
+    ["same", { after: null, schedule: "*/2 * * * * *" }, "Succeeded"],
+    ["other", { after: null, schedule: NEVER }, "Missed"],
+    ["twin", after("good-twin"), "Succeeded"],
+    ["new", after("missing"), "Missed"],
+  ])("an edit of a follower starts or records the time that waits: %s", async (name, edit, end) => {
+    const schedule = "*/2 * * * * *";
+    await site.create(
+      locked(`good-${name}`, { schedule, suspend: name !== "twin", ...SUCCEEDING }),
+    );
+    await site.create(
+      locked(`bad-${name}`, { schedule, concurrencyPolicy: "Allow", ...FAILING }),
+      locked(name, { ...after(`bad-${name}`), concurrencyPolicy: "Queue", ...SUCCEEDING }),
+    );
+    const { scheduledTime = "", message } = await waits(name, "UpstreamFailed");
+    expect(message).toMatch(
+      new RegExp(`gives up at .* retry bad-${name} .*--run ${scheduledTime}`),
+    );
+    await patch(name, edit);
+    await until("it is recorded", async () => (await outcomes(name)).includes(end));
+    const times = site.jobsOf(name).map(({ time }) => time);
+    expect(times.includes(Date.parse(scheduledTime))).toBe(end === "Succeeded");
+    await site.kubectl(`delete lcj ${name} good-${name} bad-${name}`);
   });
 
   it("maxActiveRuns bounds a backfill", async () => {

@@ -13,7 +13,9 @@ export function pipeline(scene: () => Scene): void {
       const slots = async () => {
         const prefix = await lockPrefix(own.client);
         const keys = (await own.redis[0]!.command("KEYS", `${prefix}*nightly/db.*`)) as string[];
-        return (await Promise.all(keys.map((key) => own.inRedis(key)))).filter(Boolean);
+        const values = await Promise.all(keys.map((key) => own.inRedis(key)));
+        // The other keys are marks.
+        return values.filter((value) => value?.startsWith("report-"));
       };
       await until("Redis has both slots", slots, (holders) => new Set(holders).size === 2);
       await until("the summary has ended", () => nightly.isOver());

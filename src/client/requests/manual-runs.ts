@@ -140,7 +140,14 @@ export function backfillRequested(
   const size = `That is ${count}${count < MANY_TIMES ? "" : " or more"} runs. To cancel them: ${cancelBackfill(object)}`;
   const names = namesAfter(object.spec).join(", ");
   const needs = `A time starts only if ${names} has succeeded for it, or has a backfill of it under way.`;
-  const notes = [count > LARGE_BACKFILL && size, names !== "" && needs, waitsForTurn(object)];
+  const origin = timesFrom(object.spec);
+  const notes = [
+    count > LARGE_BACKFILL && size,
+    names !== "" && needs,
+    origin !== undefined &&
+      `A time that is not in the history of ${origin} is no time of this job, and gets no record.`,
+    waitsForTurn(object),
+  ];
   return { text: [text, ...notes].filter(Boolean).join("\n"), body };
 }
 

@@ -2,6 +2,7 @@
 import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { timesFrom, type TimesSpec } from "../../domain/after/graph.ts";
 import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
 import { remember } from "../../domain/ledger/claim.ts";
 import { withCoordinated } from "../../domain/ledger/coordinated.ts";
@@ -52,7 +53,7 @@ export async function rebase(
   if (ledger.suspended === true && isMoved) {
     return (await writeLedger(c, s, edited)).lost ?? decideAgain("rebased");
   }
-  const { ledger: fromNow, dropped } = editOf(c, s, owner, calendar.schedule);
+  const { ledger: fromNow, dropped } = await editOf(c, s, owner, calendar.schedule);
   const catchesUp = owner.spec.onScheduleChange === "CatchUp";
   const next = catchesUp ? edited : fromNow;
   const written = decideAgain(catchesUp ? "rebased" : "runs count from now on");
@@ -74,24 +75,32 @@ export async function rebase(
   return (await writeMissed(c, s, next, missed, decided)) ?? written;
 }
 
-function editOf(
+async function editOf(
   c: Context,
   { key, ledger }: StepInput,
   { spec }: LockedCronJob,
   edited: Schedule,
-): Edit {
-  // Often a missing calendar is why the schedule was edited.
-  const { parsed: old, isKnown } = withoutMissingCalendars(
-    c,
-    key,
-    specOfText(ledger.schedule) ?? {},
+): Promise<Edit> {
+  const before = specOfText(ledger.schedule) ?? {};
+  const [followed, follows] = await Promise.all(
+    [before, spec].map((one) => readFollowed(c, key, one)),
   );
+  // Often a missing calendar is why the schedule was edited.
+  const { parsed: old, isKnown } = withoutMissingCalendars(c, key, before, followed);
   const now = c.correctedClock.now();
   const next = { ...ledger, schedule: specText(spec) };
   if (!old.ok)
     return { ledger: { ...next, anchor: Math.max(now, ledger.anchor) }, dropped: undefined };
   const isWanted = (tick: number): boolean => isKnown || tick <= ledger.anchor;
-  return carryOver(next, old.schedule, edited, now, isWanted);
+  return carryOver(next, old.schedule, follows ?? edited, now, isWanted);
+}
+
+/** The caches have the times of a job only while another one names it, and only a moment after that. */
+async function readFollowed(c: Context, key: Key, spec: TimesSpec): Promise<Schedule | undefined> {
+  const name = timesFrom(spec);
+  return name === undefined
+    ? undefined
+    : c.relations?.readTimes(keyOf(splitKey(key).namespace, name));
 }
 
 /** @returns `isKnown` is false if a calendar is missing. Then any time of the schedule may have been a holiday */
@@ -99,10 +108,8 @@ export function withoutMissingCalendars(
   c: Context,
   key: Key,
   spec: Parameters<typeof parseSpec>[0],
+  followed = timesFrom(spec) === undefined ? undefined : c.relations?.timesFor(key),
 ): { parsed: ParseScheduleResult; isKnown: boolean } {
-  const hasOwn =
-    (spec.schedule ?? spec.schedules ?? c.owners.cached(key)?.spec.cronJobRef) !== undefined;
-  const followed = hasOwn ? undefined : c.relations?.timesFor(key);
   if (followed !== undefined) return { parsed: { ok: true, schedule: followed }, isKnown: true };
   let isKnown = true;
   const parsed = parseSpec(spec, key, (name) => {

@@ -39,6 +39,14 @@ const PAUSE = { baseMs: 1_000, maxMs: 60_000 };
 const joined = (older: readonly string[], newer: readonly string[]): string[] =>
   [...new Set([...older, ...newer])].slice(-MAX_PAST_RUNS);
 
+export async function readHistory(
+  client: SharedOptions["client"],
+  key: Key,
+): Promise<readonly string[]> {
+  const object = await undefinedIfGone(client.get(resources.histories, splitKey(key)));
+  return (await historyIn(object)).runs;
+}
+
 /** @param loaded the lines of this job have changed */
 export function createPasts(
   { client, timers }: Pick<SharedOptions, "client" | "timers">,
@@ -48,9 +56,7 @@ export function createPasts(
   let isClosed = false;
 
   async function load(key: Key, known: Known, reads: number): Promise<void> {
-    const { runs } = await undefinedIfGone(client.get(resources.histories, splitKey(key)))
-      .then(historyIn)
-      .catch(() => ({ runs: [] as readonly string[] }));
+    const runs = await readHistory(client, key).catch(() => NO_LINES);
     if (all.get(key) !== known) return;
     const isWhole = runs.some((line) => known.first.includes(line));
     known.lines = joined(runs, known.lines);

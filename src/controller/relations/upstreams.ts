@@ -12,7 +12,7 @@ import type { Relations } from "../context.ts";
 import type { Ledgers, Owners } from "../interfaces.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { SharedOptions } from "../options.ts";
-import { createPasts, type Pasts } from "./past.ts";
+import { createPasts, readHistory, type Pasts } from "./past.ts";
 import { createUsers } from "../caches/users.ts";
 
 export interface UpstreamParts {
@@ -21,7 +21,7 @@ export interface UpstreamParts {
   schedules: Pick<ScheduleCache, "of">;
 }
 
-export interface UpstreamCache extends Pick<Relations, "upstreamOf" | "timesFor"> {
+export interface UpstreamCache extends Pick<Relations, "upstreamOf" | "timesFor" | "readTimes"> {
   ownerChanged(key: Key): void;
   ledgerChanged(key: Key): void;
   close(): void;
@@ -85,6 +85,13 @@ export function createUpstreams(
       const upstream = upstreamOf(key, 1);
       return upstream && ((upstream.ok ? upstream.jobs[0]?.times : undefined) ?? NO_TIMES);
     },
+    async readTimes(key) {
+      const older = await readHistory(o.client, key);
+      const owner = living(key);
+      if (owner === undefined) return NO_TIMES;
+      const { ledger, schedule } = sourcesOf(parts, key, owner);
+      return resultsOf(owner, ledger, schedule, [...older, ...(ledger?.past?.lines ?? [])]).times;
+    },
     ownerChanged(key) {
       const { namespace } = splitKey(key);
       const named = namesAfter(living(key)?.spec).map((name) => keyOf(namespace, name));
@@ -100,17 +107,25 @@ export function createUpstreams(
   };
 }
 
+function sourcesOf(
+  { ledgers, schedules }: UpstreamParts,
+  key: Key,
+  owner: LockedCronJob,
+): Pick<Results, "ledger" | "schedule"> {
+  const parsed = schedules.of(key, owner);
+  const ledger = ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key), []) });
+  return { ledger, schedule: parsed.ok ? parsed.schedule : undefined };
+}
+
 /** The results of each job stay the same until its ledger or its schedule changes. */
-function createResults({ ledgers, schedules }: UpstreamParts, pasts: Pasts) {
+function createResults(parts: UpstreamParts, pasts: Pasts) {
   const known = new Map<Key, { sources: unknown[]; results: Results }>();
   return {
     of(key: Key, owner: LockedCronJob): Results {
-      const own = ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key), []) });
+      const { ledger: own, schedule } = sourcesOf(parts, key, owner);
       const { lines, isLoading } = pasts.of(key, own);
       // With only some of its times, a job after it would pass over the others.
       const ledger = isLoading ? undefined : own;
-      const parsed = schedules.of(key, owner);
-      const schedule = parsed.ok ? parsed.schedule : undefined;
       const backfill = owner.metadata.annotations?.[BACKFILL_ANNOTATION];
       const [last, sources] = [known.get(key), [owner.spec, backfill, ledger, schedule, lines]];
       const isSame = last?.sources.every((source, i) => source === sources[i]) === true;

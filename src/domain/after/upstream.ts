@@ -101,7 +101,7 @@ export function progressOf(upstream: Upstream, tick: number, now: number): Progr
   const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
   const isNew = needed === null || time <= Date.parse(upstream.owner.metadata.creationTimestamp);
   if (line === undefined && isNew)
-    return progress("skipped", `has had no run until ${rfc3339(tick)}`);
+    return progress("skipped", `has no run at or before ${rfc3339(tick)}`);
   if (line === undefined) return progress("failed", `has no result of ${run}`);
   const { outcome, reason } = line;
   if (outcome === "Succeeded") return progress("succeeded", `has succeeded in ${run}`, endOf(line));

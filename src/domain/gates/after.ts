@@ -1,6 +1,9 @@
 /** spec.after: a run waits before its claim, so it holds nothing meanwhile. A trigger passes, and a try has passed before. */
 import { Reason } from "../../api/reasons.ts";
+import { rfc3339 } from "../../base/text.ts";
 import { obstaclesOf, type Progress, type Upstream } from "../after/upstream.ts";
+import { hasTime } from "../ledger/backlog.ts";
+import { commandFor } from "../manual/change.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type Due, type GateInput } from "./types.ts";
 
@@ -26,8 +29,24 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   const { name } = obstacle.upstream;
   if (until <= input.now) return { is: "skip", reason: REASONS[is], message, upstream: name };
   const on = { kind: "LockedCronJob", name } as const;
-  return { is: "wait", reason: REASONS[is], message, on, until, endsWhen: "UpstreamSucceeds" };
+  const repair = canBeRepaired(obstacle)
+    ? `. To repair it: ${commandFor(obstacle.upstream.owner, "retry", `--run ${rfc3339(obstacle.time)}`)}`
+    : "";
+  const text =
+    until === Infinity ? message : `${message}. This run gives up at ${rfc3339(until)}${repair}`;
+  return {
+    is: "wait",
+    reason: REASONS[is],
+    message: text,
+    on,
+    until,
+    endsWhen: "UpstreamSucceeds",
+  };
 }
+
+/** Only a time of its present schedule can run again. So a trigger cannot. */
+const canBeRepaired = ({ is, time, upstream: { schedule } }: Progress): boolean =>
+  is === "failed" && (schedule === undefined || hasTime(schedule, time));
 
 const REASONS = {
   succeeded: Reason.Due,
@@ -61,11 +80,12 @@ function obstacleOf(
   due: Due | undefined,
   { owner, now }: GateInput,
 ): (Progress & { until: number }) | undefined {
-  function untilOf({ is, endedAt, upstream }: Progress): number {
+  function untilOf(progress: Progress): number {
+    const { is, endedAt, upstream } = progress;
     if (is === "pending") return Infinity;
     if (due === undefined) return 0;
     const end = Math.max(endedAt, due.schedule.dueAt(tick)) + upstream.waitMs;
-    const holdsLaterTimes = is === "failed" && catchUpOf(owner.spec) === "All";
+    const holdsLaterTimes = canBeRepaired(progress) && catchUpOf(owner.spec) === "All";
     const next = holdsLaterTimes ? null : due.schedule.next(tick);
     return next === null ? end : Math.min(end, due.schedule.dueAt(next));
   }

@@ -1,4 +1,5 @@
 /** The schedule in the spec of a LockedCronJob. */
+import { timesFrom } from "../after/graph.ts";
 import type { ScheduleSpec } from "../../api/types.ts";
 import { readExcludes, type CalendarOf } from "./excludes.ts";
 import { MANUAL } from "./expression.ts";
@@ -86,6 +87,8 @@ function quote(text: string | undefined): string {
  * look as if the spec had changed.
  */
 export function specText(spec: ScheduleSpec): string {
+  const name = timesFrom(spec);
+  if (name !== undefined) return JSON.stringify({ after: [{ name }] });
   const plain = FIELDS.every(
     (field) => field === "schedule" || field === "timeZone" || spec[field] === undefined,
   );

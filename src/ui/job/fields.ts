@@ -1,5 +1,6 @@
 /** The fields of a spec that decide what happens, with the defaults that apply. */
 import type { FieldPath, LockedCronJobSpec } from "../../api/types.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { isRecord, valueAt } from "../../base/is-record.ts";
 import { duration } from "../../base/text.ts";
@@ -22,6 +23,12 @@ export interface Field {
 
 /** Whether a field has an effect on this spec. All others have. */
 const APPLIES: { readonly [Path in FieldPath]?: (spec: LockedCronJobSpec) => boolean } = {
+  timeZone: hasSchedule,
+  dstPolicy: hasSchedule,
+  hashSeed: hasSchedule,
+  jitterSeconds: hasSchedule,
+  notBefore: hasSchedule,
+  notAfter: hasSchedule,
   queueLimit: ({ concurrencyPolicy }) => concurrencyPolicy === "Queue",
   "catchUp.limit": (spec) => catchUpOf(spec) === "All",
   maxActiveRuns: ({ maxActiveRuns }) => maxActiveRuns !== undefined,
@@ -30,6 +37,10 @@ const APPLIES: { readonly [Path in FieldPath]?: (spec: LockedCronJobSpec) => boo
   "lock.waitSeconds": hasMutexes,
   "lock.retryIntervalSeconds": hasMutexes,
 };
+
+function hasSchedule(spec: LockedCronJobSpec): boolean {
+  return timesFrom(spec) === undefined;
+}
 
 function hasMutexes({ lock }: LockedCronJobSpec): boolean {
   return (lock?.mutexes ?? []).length + (lock?.semaphores ?? []).length > 0;

@@ -5,6 +5,7 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { conditionOf } from "../../../domain/status/condition-of.ts";
 import { isPaused } from "../../../domain/suspend/pause.ts";
 import { blocksOf } from "../../../domain/job/pods.ts";
+import { scheduleSpecOf } from "../../../client/view/runs.ts";
 import { problemOf } from "../../../client/view/problem.ts";
 import { suspensionOf, untilAndWhy } from "../../../domain/suspend/suspension.ts";
 import { ago, messageOf } from "../../../base/text.ts";
@@ -162,13 +163,13 @@ function soonestFirst(a: LockedCronJob, b: LockedCronJob): number {
 /** A column that says the same in each row is left out, so that the rows fit on a screen. */
 function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: number): string {
   const isWide = values.output === "wide";
-  const hasZones = listed.some(({ item }) => zoneOf(item.spec) !== "UTC");
+  const hasZones = listed.some(({ item }) => zoneOf(item) !== "UTC");
   const hasNotes = listed.some(({ item }) => noteOf(item, now) !== "");
   const columns: [head: string, isShown: boolean, cellOf: (one: Listed) => string][] = [
     ["NAMESPACE", switches.has("all-namespaces"), ({ item }) => item.metadata.namespace],
     ["NAME", true, ({ item }) => item.metadata.name],
     ["SCHEDULE", true, ({ item }) => (isWide ? scheduleText(item) : short(scheduleText(item)))],
-    ["TIMEZONE", isWide || hasZones, ({ item }) => zoneOf(item.spec)],
+    ["TIMEZONE", isWide || hasZones, ({ item }) => zoneOf(item)],
     ["ACTIVE", true, ({ item }) => String(item.status?.activeCount ?? 0)],
     ["LAST", true, ({ item }) => ago(item.status?.lastScheduleTime, now)],
     ["NEXT", true, ({ item }) => nextOf(item, now)],
@@ -216,4 +217,4 @@ function nextOf(item: LockedCronJob, now: number): string {
   return `${ago(next, now)}${isPast ? " ago" : ""}`;
 }
 
-const zoneOf = ({ timeZone = "UTC" }: LockedCronJob["spec"]): string => timeZone;
+const zoneOf = (item: LockedCronJob): string => scheduleSpecOf(item).timeZone ?? "UTC";

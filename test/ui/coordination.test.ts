@@ -1,0 +1,64 @@
+/** A pipeline on the page. This cluster has no nodes: a Job stays active, unless it needs no pod. */
+import { beforeAll, expect, inject, it } from "vitest";
+import { manifest, NEVER_FINISHES, type SpecChange } from "../../tools/lab/lab.ts";
+import { resources } from "../../src/kube/kinds.ts";
+import { until } from "../../tools/until.ts";
+import { operatorIn } from "../crd/operated.ts";
+import { barriersOf, excessOf, pagesWith, PHONE } from "./pages.ts";
+
+const SPACE = "ui-pipeline";
+const REPORTS = ["sales", "stock", "taxes", "fees"];
+const site = operatorIn(SPACE);
+
+beforeAll(async () => {
+  const create = (name: string, spec: SpecChange) => {
+    const object = manifest(SPACE, name, spec);
+    if (spec.after !== undefined) delete object.spec.schedule;
+    return site.admin.create(resources.lockedCronJobs, object);
+  };
+  const lock = { semaphores: [{ name: "db", slots: 2 }] };
+  await create("import", { schedule: "@manual" });
+  for (const name of REPORTS) {
+    await create(name, { after: [{ name: "import" }], lock, job: NEVER_FINISHES });
+  }
+  await create("summary", { after: REPORTS.map((name) => ({ name })) });
+  await site.command("trigger", "import", "-n", SPACE);
+});
+const pages = pagesWith(() => [
+  `--kubeconfig=${inject("cluster").kubeconfigPath}`,
+  `--namespace=${SPACE}`,
+]);
+
+it("draws the jobs before and after a job, with their state for one time", async () => {
+  const page = await pages.open(`/jobs/${SPACE}/sales`);
+  const boxes = await until(
+    "the states",
+    () => page.locator(".pipeline li").allInnerTexts(),
+    (texts) =>
+      /import\s+Succeeded.*sales\s+(Running|Waiting).*summary\s+Waiting/s.test(texts.join()),
+  );
+  expect(boxes).toHaveLength(3);
+  await page.locator(".pipeline").getByRole("link", { name: "summary" }).click();
+  await until(
+    "all jobs",
+    () => page.locator(".pipeline li").count(),
+    (count) => count === 6,
+  );
+  expect(await page.locator(".pipeline path").count()).toBe(8);
+  expect(await barriersOf(page)).toEqual([]);
+  await page.setViewportSize(PHONE);
+  expect(await excessOf(page)).toBe(0);
+});
+
+it("shows who holds a slot, and who is next", async () => {
+  const page = await pages.open("/locks");
+  const lines = await until(
+    "four runs",
+    () => page.locator(".slots li").allInnerTexts(),
+    (texts) => /holds.*holds.*next.*place 2/s.test(texts.join()),
+  );
+  expect(lines.map((line) => /\/(\w+)/.exec(line)?.[1] ?? "").toSorted()).toEqual(
+    REPORTS.toSorted(),
+  );
+  expect(await barriersOf(page)).toEqual([]);
+});
