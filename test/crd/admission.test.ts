@@ -24,7 +24,8 @@ async function fieldsThatLintRefuses(m: Manifest): Promise<Set<string | undefine
 const POD = "spec.jobTemplate.spec.template.spec";
 const FIVE_FIELDS =
   "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of " +
-  "@yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, or @every and a duration such as 1h30m";
+  "@yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, " +
+  "@at and a time such as 2027-01-04T06:00:00Z, or @manual";
 
 describe("an invalid manifest is refused, naming the field and what is wrong", () => {
   const schedule =
@@ -64,7 +65,7 @@ describe("an invalid manifest is refused, naming the field and what is wrong", (
           { schedule: "@daily", timeZone: "local" },
         ];
       },
-      'spec.schedules[0].schedule: Invalid value: "0 25 * * *": expected 5 fields, or 6 with the second first, each *, H, or numbers and ranges within its bounds separated by commas, with an optional /step',
+      'spec.schedules[0].schedule: Invalid value: "0 25 * * *": expected 5 fields, or 6 with the second first, each *, H, or numbers and ranges within its bounds separated by commas, with an optional /step. @at and @manual work only in spec.schedule',
       'spec.schedules[1].schedule: Invalid value: "@every 1h": @every works only in spec.schedule; write it as fields here, such as 0 */6 * * *',
       'spec.schedules[2].timeZone: Invalid value: "local": timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones',
     ],
