@@ -17,11 +17,17 @@ function replacedAt(facts: Facts, retry: Retry): number {
   return (facts.ledger.lastLaunched ?? 0) > retry.tick ? 0 : nextDue(facts, retry.tick);
 }
 
+interface Failure extends Pick<PastRun, "exitCode" | "exitReason"> {
+  at: number;
+  /** The Job was deleted with its pods, before they were read. */
+  lostItsPods?: boolean | undefined;
+}
+
 /** What follows a failure. `note` tells people of it, and is empty without spec.retry. */
 export function afterFailure(
   facts: Facts,
   run: Run,
-  { at, exitCode, exitReason }: Pick<PastRun, "exitCode" | "exitReason"> & { at: number },
+  { at, exitCode, exitReason, lostItsPods }: Failure,
 ): { retry?: Retry; note: string } {
   const { owner, ledger } = facts;
   if (owner.spec.retry === undefined) return { note: "" };
@@ -31,6 +37,8 @@ export function afterFailure(
   // A pod may outlive its Job. And the kubelet gives this reason for a container that it has lost, as after a restore.
   if (exitCode === 0 || exitReason === "ContainerStatusUnknown")
     return none("its pod may have done the work");
+  if (lostItsPods === true)
+    return none("the Job was deleted before its pods showed how they ended");
   if (run.mayRetry !== true || run.formerOwner !== undefined) {
     return none("the run had changes of a trigger, or began before retry was set or a restore");
   }

@@ -114,8 +114,23 @@ export function buildJob(
       ],
       finalizers: [LAUNCH_FINALIZER],
     },
-    spec: { ...spec, ...deadlineOf(spec, run), template: withRun(spec.template, name, run, names) },
+    spec: {
+      ...spec,
+      ...deadlineOf(spec, run),
+      ...ttlOf(spec, run),
+      template: withRun(spec.template, name, run, names),
+    },
   };
+}
+
+/** So long the pods of a failed Job stay at least, because they decide whether a try follows. */
+const LEAST_TTL_SECONDS = 300;
+
+function ttlOf(spec: Record<string, unknown>, { mayRetry }: Run): object {
+  const ttl = spec.ttlSecondsAfterFinished;
+  return mayRetry === true && typeof ttl === "number" && ttl < LEAST_TTL_SECONDS
+    ? { ttlSecondsAfterFinished: LEAST_TTL_SECONDS }
+    : {};
 }
 
 /**

@@ -43,6 +43,11 @@ describe("retry", () => {
       expect(after(end)).toEqual({ note: expect.stringContaining("may have done the work") }),
   );
 
+  it("does not follow a Job that was deleted before its pods were read", () => {
+    expect(after({ lostItsPods: true }).retry).toBeUndefined();
+    expect(after({ lostItsPods: false }).retry).toBeDefined();
+  });
+
   it("does not follow a run that began before the field was set", () => {
     expect(after({ exitCode: 1 }, aStartedRun({ tick: NOON })).retry).toBeUndefined();
   });

@@ -24,7 +24,7 @@ export function judgeCoordination(all: Seen): Violation[] {
     ...neverMoreThanSlots(c),
     ...c.jobs.flatMap((job) => [
       ...onlyOwnTimes(job),
-      ...onlyAllowedTries(job),
+      ...onlyAllowedTries(c, job),
       ...onlyAfterSuccess(c, job),
       ...noDeadlock(c, job),
       ...slotsInTurn(c, job),

@@ -58,6 +58,16 @@ function busySpans(c: Case, job: Model): Span[] {
   return [...c.excuses, ...job.pauses, ...job.holds, ...full].filter(({ from, to }) => from < to);
 }
 
+/** To record the end of a run is one step, and to start the next run is another. `at` itself, if no run has ended then. */
+function recordedAt({ jobs }: Case, at: number): number {
+  const records = jobs.flatMap(({ runs, entries }) =>
+    runs
+      .filter((run) => activeSpan(run).to === at)
+      .map((run) => entries.find((entry) => entry.job === run.job)?.at ?? Infinity),
+  );
+  return Math.max(at, ...records);
+}
+
 /** The oldest claim of its queues takes its slots as soon as each has room. No younger one passes it where there is room for one. */
 export function* slotsInTurn(c: Case, job: Model): Iterable<Violation> {
   const names = namesOf(job);
@@ -86,8 +96,8 @@ export function* slotsInTurn(c: Case, job: Model): Iterable<Violation> {
     const mayGo = (at: number): boolean =>
       names.every((name) => roomAt(name, at).least > olderAt(name, claim, at, NOTICE_MS).length);
     for (const from of [claim.from, ...ends].filter((at) => covers([claim], at) && mayGo(at))) {
-      const to = from + STEP_MS;
-      const isLasting = [1, 2, 3, 4, 5].every((n) => mayGo(from + (n * STEP_MS) / 5));
+      const to = Math.min(recordedAt(c, from), from + STEP_MS) + STEP_MS;
+      const isLasting = [1, 2, 3, 4, 5].every((n) => mayGo(from + (n * (to - from)) / 5));
       if (to < claim.to && isLasting && !meets(blocked, from, to))
         yield {
           kind: "a slot stays free",

@@ -53,23 +53,28 @@ export function* neverMoreThanSlots(c: Case): Iterable<Violation> {
   }
 }
 
-export function* onlyAllowedTries(job: Model): Iterable<Violation> {
+export function* onlyAllowedTries(c: Case, job: Model): Iterable<Violation> {
   for (const run of job.runs.filter(isTry)) {
-    const why = whyNoTry(job, run);
+    const why = whyNoTry(c, job, run);
     if (why !== undefined) yield { kind: `a try starts ${why}`, at: run.createdAt, text: run.job };
   }
 }
 
-function whyNoTry(job: Model, run: Run): string | undefined {
+/** "A Job in the snapshot: Kubernetes may start its pods again." Then its first end is not its only one. */
+const isRestored = ({ restoredAt }: Case, { createdAt }: Run): boolean => createdAt < restoredAt;
+
+function whyNoTry(c: Case, job: Model, run: Run): string | undefined {
   const { first, n } = tryOf(job, run);
   const { limit = 0, delaySeconds = 0 } = job.rules.retry ?? {};
   if (n > limit + 1) return "beyond the limit";
   const before = job.runs.find(
     (one) => tryOf(job, one).first === first && tryOf(job, one).n === n - 1,
   );
-  if (before === undefined || !(before.outcome === "Failed" || before.programFailed))
-    return "without a failure";
-  if (before.deletedAt < before.endedAt) return "after a stop";
+  if (before === undefined) return "without a failure";
+  if (!isRestored(c, before) || before.programFailed !== true) {
+    if (before.outcome !== "Failed") return "without a failure";
+    if (before.deletedAt < before.endedAt) return "after a stop";
+  }
   if (run.sentAt < overAt(before)) return "beside the try before it";
   // The end of a Job has whole seconds.
   if (run.sentAt < before.endedAt + 1000 * delaySeconds * 2 ** (n - 2) - 1000) return "early";
@@ -90,6 +95,11 @@ function whyNoTry(job: Model, run: Run): string | undefined {
 const isClaimedAfter = ({ claims }: Model, run: Run, other: Run): boolean =>
   (claims.findLast(({ job }) => job === run.job)?.from ?? 0) > other.createdAt;
 
+function succeededAt(c: Case, run: Run): number {
+  if (run.outcome === "Succeeded") return run.endedAt;
+  return (isRestored(c, run) ? run.programSucceededAt : undefined) ?? Infinity;
+}
+
 export function* onlyAfterSuccess(c: Case, job: Model): Iterable<Violation> {
   for (const run of job.runs.filter((one) => !isTry(one) && !isTrigger(one))) {
     for (const { name } of job.rules.after ?? []) {
@@ -102,10 +112,7 @@ export function* onlyAfterSuccess(c: Case, job: Model): Iterable<Violation> {
       const hasSucceeded = c.jobs
         .filter((one) => one.name === name)
         .flatMap(countedRuns)
-        .some(
-          ({ time, outcome, endedAt }) =>
-            outcome === "Succeeded" && endedAt <= run.sentAt && isNeeded(time),
-        );
+        .some((one) => succeededAt(c, one) <= run.sentAt && isNeeded(one.time));
       const text = `${run.job} for ${clock(run.time)} does not wait for ${name}`;
       if (!hasSucceeded) yield { kind: "starts without a success", at: run.createdAt, text };
     }

@@ -229,6 +229,7 @@ export interface Run {
   outcome?: "Succeeded" | "Failed";
   /** In any pod of the Job. Kubernetes may start a restored Job again, whatever its first outcome was. */
   programFailed?: true;
+  programSucceededAt?: number;
   deletedAt: number;
   deletedByOperator?: boolean;
 }

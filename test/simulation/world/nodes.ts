@@ -110,7 +110,8 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
     setStatus("pods", pod, { phase: "Running", containerStatuses });
     setStatus("jobs", job, { ready: 1 });
     time.after(work.lastsMs, () => {
-      if (!isWanted(pod)) return;
+      // The phase of a pod whose container was lost in a restore is final.
+      if (!isWanted(pod) || current("pods", pod as Pod)?.status?.phase === "Failed") return;
       exit(pod, work.fails ? 1 : 0);
       time.after(SYNC_MS, () => finish(job, work.fails));
     });

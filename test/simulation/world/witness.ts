@@ -107,7 +107,9 @@ export function startWitness(stage: Scene, seen: Seen) {
   api.on<Pod>("pods", ({ before, after }) => {
     const run = runs.get((after ?? before)!.metadata.ownerReferences?.[0]?.uid ?? "");
     if (run === undefined) return;
-    if (JSON.stringify(after?.status ?? {}).includes('"exitCode":1,')) run.programFailed = true;
+    const code = after?.status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
+    if (code === 1) run.programFailed = true;
+    if (code === 0) run.programSucceededAt ??= time.now;
     if (run.podOverAt < Infinity) return;
     const phase = after?.status?.phase;
     run.podAt = Math.min(run.podAt, time.now);
