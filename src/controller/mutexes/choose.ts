@@ -30,9 +30,12 @@ export async function freeInCluster(c: Context, s: LaunchInput, run: Run): Promi
     }
     const held = holders.find(({ holder }) => holder === own);
     if (held === undefined && holders.length >= size) return heldByAll(queue, holders);
-    const all = name === undefined ? [queue] : inOwnOrder(slotsOf({ name, slots: size }), own);
-    const free = all.filter((mutex) => !holders.some((one) => one.mutex === mutex));
-    choices.push({ queue, mutexes: held === undefined ? free : [held.mutex] });
+    const all = name === undefined ? [queue] : slotsOf({ name, slots: size });
+    // A run may hold a slot from the time of a higher number. For each such run, all others leave out the same free slot.
+    const free = all
+      .filter((mutex) => !holders.some((one) => one.mutex === mutex))
+      .slice(0, size - holders.length);
+    choices.push({ queue, mutexes: held === undefined ? inOwnOrder(free, own) : [held.mutex] });
   }
   return choices;
 }

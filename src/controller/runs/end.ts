@@ -37,7 +37,7 @@ interface Ended extends Pick<Ending, "success" | "failure" | "missed" | "again" 
   past?: PastRun;
   /** Of the container whose log tells why it failed. */
   exit?: Exit | undefined;
-  lostItsPods?: boolean;
+  isDeleted?: boolean;
 }
 
 /**
@@ -55,7 +55,7 @@ export async function runEnded(
   run: Run,
   ended: Ended,
 ): Promise<StepResult | undefined> {
-  const { reason, message, exit, lostItsPods: _, ...rest } = ended;
+  const { reason, message, exit, isDeleted: _, ...rest } = ended;
   const started = run.jobUID !== undefined;
   const keptUntil = started ? keptUntilOf(c, run) : undefined;
   const what = started ? "Finished" : (ended.again ?? ended.later) === true ? "Waiting" : "Missed";
@@ -86,11 +86,11 @@ export async function runEnded(
 function whatFollows(
   { owner, ledger, calendar: schedule }: StepInput,
   run: Run,
-  { failure, past, lostItsPods }: Ended,
+  { failure, past, isDeleted }: Ended,
 ): ReturnType<typeof afterFailure> {
   return failure === undefined || !isAlive(owner)
     ? { note: "" }
-    : afterFailure({ owner, ledger, schedule }, run, { ...past, lostItsPods, at: failure });
+    : afterFailure({ owner, ledger, schedule }, run, { ...past, isDeleted, at: failure });
 }
 
 function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun): string {
@@ -228,8 +228,8 @@ export async function finish(
   const at = job.finishedAt ?? c.correctedClock.now();
   const { outcome, why, ...told } = howItEnded(run, job, at);
   const past = pastOf(run, { outcome, reason: why, startedAt: job.startedAt, endedAt: at, exit });
-  const lostItsPods = exit === undefined && job.deleting && !TIME_LIMITS.includes(why);
-  const lost = await runEnded(c, s, run, { ...told, past, exit, lostItsPods });
+  const isDeleted = job.deleting && run.stop === undefined;
+  const lost = await runEnded(c, s, run, { ...told, past, exit, isDeleted });
   if (lost !== undefined) return lost;
   const message = `Saw completed job: ${job.name}, condition: ${job.outcome}`;
   recordEvent(c, s, "Normal", EventReason.SawCompletedJob, message);

@@ -19,15 +19,15 @@ function replacedAt(facts: Facts, retry: Retry): number {
 
 interface Failure extends Pick<PastRun, "exitCode" | "exitReason"> {
   at: number;
-  /** The Job was deleted with its pods, before they were read. */
-  lostItsPods?: boolean | undefined;
+  /** By a person, who may have meant to stop it. Or by its TTL, and its pods with it. */
+  isDeleted?: boolean | undefined;
 }
 
 /** What follows a failure. `note` tells people of it, and is empty without spec.retry. */
 export function afterFailure(
   facts: Facts,
   run: Run,
-  { at, exitCode, exitReason, lostItsPods }: Failure,
+  { at, exitCode, exitReason, isDeleted }: Failure,
 ): { retry?: Retry; note: string } {
   const { owner, ledger } = facts;
   if (owner.spec.retry === undefined) return { note: "" };
@@ -37,8 +37,7 @@ export function afterFailure(
   // A pod may outlive its Job. And the kubelet gives this reason for a container that it has lost, as after a restore.
   if (exitCode === 0 || exitReason === "ContainerStatusUnknown")
     return none("its pod may have done the work");
-  if (lostItsPods === true)
-    return none("the Job was deleted before its pods showed how they ended");
+  if (isDeleted === true) return none("its Job was deleted");
   if (run.mayRetry !== true || run.formerOwner !== undefined) {
     return none("the run had changes of a trigger, or began before retry was set or a restore");
   }

@@ -43,9 +43,9 @@ describe("retry", () => {
       expect(after(end)).toEqual({ note: expect.stringContaining("may have done the work") }),
   );
 
-  it("does not follow a Job that was deleted before its pods were read", () => {
-    expect(after({ lostItsPods: true }).retry).toBeUndefined();
-    expect(after({ lostItsPods: false }).retry).toBeDefined();
+  it("does not follow a Job that was deleted before its end was recorded", () => {
+    expect(after({ isDeleted: true }).retry).toBeUndefined();
+    expect(after({ isDeleted: false }).retry).toBeDefined();
   });
 
   it("does not follow a run that began before the field was set", () => {

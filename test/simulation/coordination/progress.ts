@@ -136,6 +136,10 @@ const hasRecord = ({ entries }: Model, time: number): boolean =>
 
 export function* allTimesDecided(c: Case, job: Model): Iterable<Violation> {
   if (job.rules.after !== undefined || hasLostRecords(job)) return;
+  // `@every` counts from the last scheduled time, and that may be one of an edit that a restore has lost.
+  const hasOtherTimes =
+    c.restoredAt > 0 && job.specs[0]!.offsetMs !== 0 && job.specs.some(({ isEdited }) => isEdited);
+  if (hasOtherTimes) return;
   for (const time of sureTimes(job).filter(
     (one) => one > c.restoredAt && !covers(job.pauses, c.seen.end - 1),
   )) {
@@ -271,7 +275,9 @@ function mayLackTry(job: Model, run: Run, dueAt: number): boolean {
     job.rules.times === "after" ||
     isEdited ||
     job.times.some(({ time }) => run.time < time && time <= dueAt);
+  const recorded = job.entries.find((one) => one.job === run.job)?.at ?? Infinity;
   return (
+    (run.deletedAt <= recorded && run.deletedByOperator !== true) ||
     hasOther ||
     isClaimedAgain ||
     job.stops.length > 0 ||
@@ -326,7 +332,8 @@ export function* trueStatus(c: Case, job: Model): Iterable<Violation> {
       reason === "RunOverdue" &&
       job.holds.length === 0 &&
       job.requests.every(({ kind }) => kind !== "backfill") &&
-      c.seen.faults.every(({ from }) => from > at || from < job.specs[0]!.from);
+      !job.ledgerDeletions?.some((deletedAt) => deletedAt <= at && at < deletedAt + STEP_MS) &&
+      c.seen.faults.every(({ from, to }) => from > at || to < job.specs[0]!.from);
     if (!ready && (isUnprovoked || calmAt < (job.statuses[i + 1]?.at ?? job.end)))
       yield {
         kind: `not Ready for ${reason} while all is well`,

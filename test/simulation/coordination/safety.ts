@@ -45,7 +45,9 @@ export function* neverMoreThanSlots(c: Case): Iterable<Violation> {
         users.flatMap(({ claims }) => claims).findLast(({ job }) => job === run.job)?.from ?? 0;
       const hasCrash = c.seen.faults.some(({ from }) => from <= run.sentAt);
       const most = Math.max(
-        ...[run.sentAt, ...(hasCrash ? [claimedAt] : [])].map((at) => slotsAt(c, name, at).most),
+        ...[run.sentAt, run.podAt, ...(hasCrash ? [claimedAt] : [])].map(
+          (at) => slotsAt(c, name, at).most,
+        ),
       );
       const text = `${live.map(({ job }) => job).join(", ")} hold ${name}, which has ${most} slots`;
       if (live.length > most) yield { kind: "more runs than slots", at: run.podAt, text };

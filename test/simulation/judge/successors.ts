@@ -34,6 +34,7 @@ export function withSuccessors({ subjects, faults }: Seen): Subject[] {
       waits: [...old.waits, { at: from, entries: [] }, ...next.waits],
       failures: [...old.failures, ...next.failures],
       ledgerDeletions: [...(old.ledgerDeletions ?? []), ...(next.ledgerDeletions ?? [])],
+      slotEdits: [...(old.slotEdits ?? []), ...(next.slotEdits ?? [])],
       resumes: [...(old.resumes ?? []), ...(next.resumes ?? [])],
     });
   }
