@@ -1,7 +1,7 @@
 /**
  * What after and semaphores cost, beside a plain launch in the same run.
  *
- *   node bench/coordination.ts [--rounds 60] [--waiters 100,1000]
+ *   node bench/coordination.ts [--rounds 30] [--waiters 100,1000]
  *
  * Three replicas, five Redis nodes, and Jobs without pods. One watch takes all times. Writes bench/out/coordination.json.
  */
@@ -20,7 +20,7 @@ import { quantile, round } from "./lib/stats.ts";
 
 const { values: flags } = parseArgs({
   options: {
-    rounds: { type: "string", default: "60" },
+    rounds: { type: "string", default: "30" },
     waiters: { type: "string", default: "100,1000" },
   },
 });

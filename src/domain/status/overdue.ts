@@ -171,9 +171,9 @@ function wantedSince(ledger: Ledger | undefined, schedule: Schedule, tick: numbe
   return isReplaced ? Math.min(dueAt, schedule.dueAt(refused.tick)) : dueAt;
 }
 
-/** Its scheduled time tells since when it is late. A try, and a run that waits for other jobs, start much later. */
-const isTimed = ({ owner }: RunFacts, { manual }: Run): boolean =>
-  owner.spec.after === undefined && manual?.kind !== "retry";
+/** Its scheduled time tells since when it is late. A try, and a run that waits for other jobs or a slot, start much later. */
+const isTimed = ({ owner }: RunFacts, { manual, lock }: Run): boolean =>
+  (owner.spec.after ?? lock?.semaphores) === undefined && manual?.kind !== "retry";
 
 /** By a person, or by the runs that need its mutexes. */
 const isAwaitedInSuspension = ({ manual, lock }: Run): boolean =>

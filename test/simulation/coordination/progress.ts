@@ -118,7 +118,9 @@ export function* slotsInTurn(c: Case, job: Model): Iterable<Violation> {
     // An older one may have had its slot already, and get its Job a moment later.
     const at = run.createdAt - 1;
     for (const name of names) {
-      const passed = olderAt(name, claim, at, -NOTICE_MS).filter(({ to }) => to > at + STEP_MS);
+      const passed = olderAt(name, claim, at, -NOTICE_MS).filter(
+        ({ from, to }) => from > c.restoredAt && to > at + STEP_MS,
+      );
       if (passed.length > 0 && passed.length >= roomAt(name, at).most + startedWith(name, at))
         yield {
           kind: "passes an older waiter",
