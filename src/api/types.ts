@@ -15,7 +15,6 @@ import type {
 import type { LockedCronJobSpec } from "./spec/index.ts";
 
 export type { ActiveJobReference, DecisionRecord, LockStatus, RestoreStatus };
-export type { AfterSpec, RetrySpec } from "./spec/coordination.ts";
 export type { FleetSpec } from "./spec/fleet.ts";
 export type { FieldNameOf, FieldPath, LockedCronJobSpec } from "./spec/index.ts";
 export type { Container, EnvVar, JobTemplate, PodTemplate } from "./spec/job.ts";

@@ -5,7 +5,7 @@ import type { FLEET_FIELDS } from "./fleet.ts";
 import type { LOCK_FIELDS } from "./lock.ts";
 import type { ScheduleSpec } from "./schedule.ts";
 import { integer, list, object, required, text, uniqueNames } from "./schema.ts";
-import type { Rule, ValueOf } from "./schema.ts";
+import type { Rule } from "./schema.ts";
 
 const SECONDS_PER_WEEK = 604_800;
 
@@ -95,9 +95,6 @@ export const COORDINATION_FIELDS = {
     schema: RETRY,
   }),
 };
-
-export interface AfterSpec extends ValueOf<typeof AFTER> {}
-export interface RetrySpec extends ValueOf<typeof RETRY> {}
 
 type Spec = SpecOf<typeof COORDINATION_FIELDS & typeof LOCK_FIELDS & typeof FLEET_FIELDS> &
   ScheduleSpec & { cronJobRef?: object };

@@ -39,11 +39,11 @@ export function pipelineOf(own: string, all: ReadonlyMap<string, LockedCronJob>)
   const columns = columnsOf(names, before);
   const originIn = (name: string): string =>
     graphTrouble(name, specOf) ? name : originOf(name, specOf);
+  const origin = originIn(own);
   const nodes = names.map((name): Node => {
     const column = columns.get(name) ?? 0;
     const beside = names.filter((other) => columns.get(other) === column);
-    const match =
-      originIn(name) === originIn(own) ? "same" : earlier.has(name) ? "before" : "after";
+    const match = originIn(name) === origin ? "same" : earlier.has(name) ? "before" : "after";
     return { name, object: all.get(name), column, row: beside.indexOf(name), match };
   });
   const edges = nodes.flatMap((node) =>

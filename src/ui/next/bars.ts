@@ -65,11 +65,12 @@ export function barsOf(
   const catchUp = catchUpOf(spec);
   const limit = spec.maxActiveRuns ?? (policy === "Allow" ? Infinity : 1);
   const bars: Bar[] = [];
+  const isFull = (at: number): boolean =>
+    limit < Infinity && bars.filter((bar) => at < bar.to).length + Number(at < free) >= limit;
   let end = free;
   for (const [i, { from, to, runs }] of dues.entries()) {
     let begin = from;
-    const isFull = bars.filter((bar) => from < bar.to).length + Number(from < free) >= limit;
-    if (from < end && isFull && runs === 1) {
+    if (from < end && runs === 1 && isFull(from)) {
       if (policy === "Skip" || catchUp === "None") continue;
       if (policy === "Replace") {
         const last = bars.pop();
