@@ -20,7 +20,7 @@ import {
 } from "../../domain/manual/manual.ts";
 import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
 import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
-import { activeLimit, MAX_RUNS } from "../../domain/ledger/ledger.ts";
+import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
 import { hasCalendar, hasHiddenTimes, parseWritten } from "../view/runs.ts";
 import { formatInstant, type Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
@@ -100,9 +100,7 @@ export const AFTER_OTHERS = "It starts after the runs before it.";
 
 /** The living cluster whose run is in the way. With Allow, none is. */
 const inTheWay = (object: LockedCronJob): string | undefined =>
-  activeLimit(object.spec) === MAX_RUNS || silence(object) !== undefined
-    ? undefined
-    : activeIn(object);
+  isUnlimited(object.spec) || silence(object) !== undefined ? undefined : activeIn(object);
 
 /** A run that does not wait goes to the cluster that has the turn, unless it changes the containers. */
 function inFleet(object: LockedCronJob, { id, override, changes }: RunNow): string[] {

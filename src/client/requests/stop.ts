@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
-import { activeLimit, MAX_RUNS, ticksFrom } from "../../domain/ledger/ledger.ts";
+import { isUnlimited, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { jobsToStop, triggeredJob } from "../../domain/manual/manual.ts";
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
@@ -83,7 +83,7 @@ function choose(object: LockedCronJob, open: readonly OpenRun[], { run, all }: S
 
 /** With Allow, a cluster keeps no turn for its active runs. So any cluster may have some. */
 const mayRunBeside = (object: LockedCronJob): boolean =>
-  isInFleet(object) && activeLimit(object.spec) === MAX_RUNS;
+  isInFleet(object) && isUnlimited(object.spec);
 
 function elsewhere(object: LockedCronJob): string {
   const hasTurn = (activeIn(object) ?? outsider(object)) !== undefined;

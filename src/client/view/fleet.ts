@@ -2,7 +2,7 @@
  * What the commands and the page say of the other clusters of a fleet. They see one cluster, so each speaks for the fleet, or names
  * the cluster to ask. Outside a fleet, there is nothing to say. The operator of an older release writes no `status.fleet`.
  */
-import { activeLimit, MAX_RUNS } from "../../domain/ledger/ledger.ts";
+import { isUnlimited } from "../../domain/ledger/ledger.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
@@ -173,7 +173,7 @@ export function waitsForTurn(object: LockedCronJob): string | undefined {
     return `It waits while cluster ${outside} runs this LockedCronJob without spec.fleet.`;
   }
   // With Allow, a turn takes only a moment.
-  return active === undefined || activeLimit(object.spec) === MAX_RUNS
+  return active === undefined || isUnlimited(object.spec)
     ? undefined
     : `It starts when the run in cluster ${active} has ended.`;
 }

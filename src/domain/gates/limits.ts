@@ -1,7 +1,7 @@
 /** Gates that skip a run because it is too late, whatever it has waited for. */
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf, hasTime } from "../ledger/backlog.ts";
-import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
+import { isUnlimited } from "../ledger/ledger.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { activeText } from "./active-runs.ts";
 import { upstreamText } from "./after.ts";
@@ -67,7 +67,7 @@ export function newerRun({ claim }: Candidate, input: GateInput): Answer {
       : { is: "skip", reason, message: `${whyJobless(claim)}, and ${why}` };
   if (schedule === undefined) return OPEN;
   if (manual !== undefined) {
-    const blocks = activeLimit(owner.spec) < MAX_RUNS || lock?.mutexes !== undefined;
+    const blocks = !isUnlimited(owner.spec) || lock?.mutexes !== undefined;
     if (refusal === undefined || !blocks || isStopped(owner, ledger, now)) return OPEN;
     const isAwaited = ledger.runs.some((run) => run.waiting !== undefined && !run.manual);
     const at = isAwaited ? 0 : nextDue(input, backlogOf(ledger, schedule).from);

@@ -39,6 +39,10 @@ export const activeLimit = (
   policy = concurrencyPolicy,
 ): number => maxActiveRuns ?? (policy === "Allow" ? MAX_RUNS : 1);
 
+/** No rule of the job keeps a run from starting beside the active ones. */
+export const isUnlimited = (spec: LockedCronJobSpec, policy = spec.concurrencyPolicy): boolean =>
+  activeLimit(spec, policy) === MAX_RUNS;
+
 export interface Attempt {
   /** 1, 2, … */
   n: number;

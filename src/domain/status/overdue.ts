@@ -8,7 +8,14 @@ import { backlogOf } from "../ledger/backlog.ts";
 import type { Standing } from "../fleet/standing.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { newestReady, obstaclesOf, type Upstreams } from "../after/upstream.ts";
-import { activeLimit, activeRuns, MAX_RUNS, type Ledger, type Run } from "../ledger/ledger.ts";
+import {
+  activeLimit,
+  activeRuns,
+  isUnlimited,
+  MAX_RUNS,
+  type Ledger,
+  type Run,
+} from "../ledger/ledger.ts";
 import { queuesOf } from "../ledger/lock-terms.ts";
 import { roomIn, type MutexQueues } from "../ledger/mutex-queue.ts";
 import { nextBackfill, nextTrigger } from "../ledger/requests-done.ts";
@@ -154,7 +161,7 @@ function awaitedHere(o: RunFacts): Awaited | undefined {
   const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
   if (tick === null) return undefined;
   // It may have waited for long behind the run before it.
-  const kind = activeLimit(owner.spec) === MAX_RUNS ? "Launched" : "Finished";
+  const kind = isUnlimited(owner.spec) ? "Launched" : "Finished";
   const before = ledger?.decisions.findLast(({ decision }) => decision === kind);
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
   const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : (before?.at ?? 0));
@@ -202,7 +209,7 @@ function isHeldBack(
   policy: ConcurrencyPolicy | undefined,
 ): boolean {
   const limit = activeLimit(owner.spec, policy);
-  if (limit === MAX_RUNS) return active.length >= limit;
+  if (isUnlimited(owner.spec, policy)) return active.length >= limit;
   const counting = active.filter(({ runId, waiting, keptUntil }) => {
     if (keptUntil !== undefined) return now < keptUntil + OVERDUE_MS;
     if (waiting !== undefined) return true;

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { activeLimit, MAX_RUNS } from "../../domain/ledger/ledger.ts";
+import { isUnlimited } from "../../domain/ledger/ledger.ts";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
@@ -45,7 +45,7 @@ export function RunNow({ object }: { object: LockedCronJob }) {
       {triggerWarnings(object, { id, override, changes }).map((text) => (
         <p key={text}>{text}</p>
       ))}
-      {hasActive && activeLimit(spec) < MAX_RUNS && (
+      {hasActive && !isUnlimited(spec) && (
         <Check label="Start it beside active runs" isOn={override} change={setOverride} />
       )}
       {names.map((name) => (
