@@ -30,6 +30,18 @@ function isOurs(job: Job): boolean {
 
 const OUTCOMES = ["Complete", "Failed"] as const;
 
+/** No try follows a failed Job that is deleted before its end is recorded. */
+function noteEarly(cluster: Cluster, { metadata }: Job): Cluster {
+  const run = ledgerOf(cluster.record)?.runs.find(({ jobName }) => jobName === metadata.name);
+  if (run === undefined || run.ended === true) return cluster;
+  const created = cluster.created.map((one) =>
+    one.job === metadata.name && one.outcome === "Failed"
+      ? { ...one, deletedEarly: true as const }
+      : one,
+  );
+  return { ...cluster, created };
+}
+
 function jobMoves(cluster: Cluster, scenario: Scenario, job: Job): Move[] {
   const { uid, deletionTimestamp } = job.metadata;
   if (!isOurs(job)) {
@@ -41,7 +53,7 @@ function jobMoves(cluster: Cluster, scenario: Scenario, job: Job): Move[] {
   if (job.metadata.annotations?.[PLACEHOLDER_ANNOTATION] !== undefined) return [];
   if (job.status?.conditions !== undefined) {
     return deletionTimestamp === undefined
-      ? [fair(`TTL deletes ${uid}`, deleteJob(cluster, job))]
+      ? [fair(`TTL deletes ${uid}`, deleteJob(noteEarly(cluster, job), job))]
       : [];
   }
   const mayFail = scenario.fails === true && deletionTimestamp === undefined;

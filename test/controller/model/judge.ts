@@ -32,19 +32,16 @@ export function isDecided(cluster: Cluster): boolean {
 }
 
 /** A failed run has its next try, or that waits, or is recorded as one that will not run. A restore or a deletion may cancel it. */
-function lacksTry({ owner, created, recorded, record, faults, jobs }: Cluster): boolean {
+function lacksTry({ owner, created, recorded, record, faults }: Cluster): boolean {
   const { limit = 0 } = owner?.spec.retry ?? {};
   const { runs = [], retries = [], past } = ledgerOf(record) ?? {};
   if (faults.restored + faults.ledgerDeleted > 0) return false;
-  // No try follows a Job that is deleted before its end is recorded.
-  const isThere = (job: string): boolean =>
-    jobs.some(({ metadata }) => metadata.name === job && metadata.deletionTimestamp === undefined);
   const failed =
     past?.lines.map(runOfLine).flatMap((run) => (run?.outcome === "Failed" ? run.job : [])) ?? [];
   return created.some(
-    ({ tick, job, n = 1 }) =>
+    ({ tick, job, n = 1, deletedEarly }) =>
       failed.includes(job) &&
-      isThere(job) &&
+      deletedEarly !== true &&
       n <= limit &&
       !recorded.includes(tick) &&
       ![...runs, ...retries].some((one) => one.tick === tick) &&

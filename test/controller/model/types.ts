@@ -138,6 +138,8 @@ export interface Created {
   n?: number;
   /** How it ended. Only in a scenario in which Jobs may fail. */
   outcome?: "Complete" | "Failed";
+  /** It has failed, and was deleted before the ledger had its end. */
+  deletedEarly?: true;
   /** A restore has taken it away. */
   lost?: true;
   /** And nothing can know that it was made: see `isInWindow` in restore.ts. */
