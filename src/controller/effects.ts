@@ -28,7 +28,8 @@ import { inheritJob, mayBeRestored, passRequest, restore } from "./ledger/restor
 import { lockMutexes } from "./mutexes/take.ts";
 import type { LedgerRecord } from "./interfaces.ts";
 import { discard, prune, replaceJob, stop } from "./runs/delete.ts";
-import { abandon, takeName } from "./runs/abandon.ts";
+import { abandon } from "./runs/abandon.ts";
+import { takeName } from "./runs/take-name.ts";
 import { close, finish, lookForJob, neverBegan, recordOfCronJob, releaseLock } from "./runs/end.ts";
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
 import { lookAtPods } from "./runs/pending.ts";

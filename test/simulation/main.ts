@@ -35,6 +35,7 @@ const ALL_ROWS: Record<string, AnyPlan> = {
   ...COST_ROWS,
   ...FLEET_ROWS,
   ...TAKEOVER_ROWS,
+  ...COORDINATION_RARE,
 };
 
 const USAGE = `node test/simulation/main.ts [options]

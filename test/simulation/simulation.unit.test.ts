@@ -115,6 +115,11 @@ describe("jobs that work together, on virtual time", () => {
     expect(ok ? "" : output).toBe("");
   });
 
+  it("ask for a review when only a placeholder tells of a restore", async () => {
+    const { output } = await simulate("--row", "placeholder-of-a-restore-and-no-mark");
+    expect(output).toMatch(/warns Restored: .* may have.*\n.* abandon \(MayHaveRun\)/);
+  });
+
   it("do what the docs say in random histories", async () => {
     expect(await faultsIn(IS_QUICK ? 12 : 200, "--coordination")).toBe("");
   });

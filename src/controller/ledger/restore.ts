@@ -3,7 +3,9 @@ import type { Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { lossOf } from "../../domain/decide/restore.ts";
+import { mayArrive } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
+import type { Ledger, Run } from "../../domain/ledger/ledger.ts";
 import { leap } from "../../domain/restore/mark.ts";
 import { withRequest } from "../../domain/ledger/requests-done.ts";
 import {
@@ -11,7 +13,10 @@ import {
   holdRequests,
   moveForward,
   restoredText,
+  whyNot,
+  withoutRun,
   type Scene,
+  type Why,
 } from "../../domain/restore/restore.ts";
 import { type parseSpec, specOfText, type Schedule } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
@@ -25,6 +30,7 @@ import {
   type StepResult,
   type StepInput,
 } from "../context.ts";
+import { takeName } from "../runs/take-name.ts";
 import { hasChanged, writeLedger } from "./cas.ts";
 import { liveOwner, withoutMissingCalendars } from "./change.ts";
 
@@ -88,12 +94,42 @@ export async function restore(
   if (await hasChanged(c, s)) return decideAgain("the ledger has changed");
   const [owner, jobs] = await Promise.all([liveOwner(c, s), c.jobs.list(s.key)]);
   if (owner === undefined) return againIn(c, 1_000, "the LockedCronJob is gone");
+  // ORDER: before the ledger drops a claim. Its late POST would start a Job beside those of later runs.
+  for (const run of s.ledger.runs) {
+    const reason = isInFlight(c, run, jobs) ? whyNot(run, loss) : undefined;
+    if (reason !== undefined) return takeName(c, s, { run, reason });
+  }
   const scene = sceneOf(c, s.key, owner, jobs);
   const moved = moveForward(s.ledger, loss, scene);
   const { unknownUntil } = loss;
   const held = unknownUntil === undefined ? moved : holdRequests(moved, scene);
   const token = leap(held.token, Math.max(scene.now, unknownUntil ?? 0));
-  const ledger = { ...asRestored(held, scene), token };
+  return recordRestore(c, s, { ...asRestored(held, scene), token }, scene);
+}
+
+/** A POST may still create its Job. */
+const isInFlight = (c: Context, run: Run, jobs: readonly JobView[]): boolean =>
+  run.jobUID === undefined &&
+  jobs.every(({ name }) => name !== run.jobName) &&
+  run.attempts.some((one) => !one.settled && mayArrive(c.attempts.fateOf(run, one)));
+
+/** Only its placeholder tells this replica that a restore holds the claim back. The mark was in the memory of another one. */
+export function holdBack(
+  c: Context,
+  s: StepInput,
+  scene: Scene,
+  run: Run,
+  why: Why,
+): Promise<StepResult> {
+  return recordRestore(c, s, withoutRun(s.ledger, run, why, scene), scene);
+}
+
+async function recordRestore(
+  c: Context,
+  s: StepInput,
+  ledger: Ledger,
+  scene: Scene,
+): Promise<StepResult> {
   const { lost } = await writeLedger(c, s, ledger);
   if (lost !== undefined) return lost;
   c.history.add(s.key, ledger);

@@ -3,12 +3,15 @@ import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { adopt } from "../ledger/ahead.ts";
+import { nameTaken } from "../ledger/end.ts";
 import { backlogOf, MAX_COUNTED, withOpenTimes } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { timesInLedger } from "../ledger/decided.ts";
 import {
   addMissed,
+  changeRun,
+  hasUnsettled,
   replaceRun,
   ticksFrom,
   withEntry,
@@ -52,7 +55,9 @@ const WHY = {
   [Reason.Restored]: "decided before the restore, and the record is lost",
   [Reason.MayHaveRun]: "held back: no record shows whether that ran before the restore",
 } as const;
-type Why = keyof typeof WHY;
+export type Why = keyof typeof WHY;
+
+export const isOfRestore = (reason: Reason): reason is Why => reason in WHY;
 
 /** The history has the older ones. */
 const MAX_RANGES = 50;
@@ -126,7 +131,7 @@ function withRhythm(ledger: Ledger, mark: Mark, { schedule }: Scene): Ledger {
 }
 
 /** Why a claim without a Job must not get one; undefined when it still waited at the mark. */
-function whyNot(
+export function whyNot(
   { tick, manual }: Pick<Run, "tick" | "manual">,
   { mark, unknownUntil }: Loss,
 ): Why | undefined {
@@ -140,9 +145,19 @@ function whyNot(
   return isPassed || mark.done.includes(digest) ? Reason.MayHaveRun : undefined;
 }
 
-function withoutRun(ledger: Ledger, run: Run, why: Why, scene: Scene): Ledger {
+/** Behind a placeholder it stays as an ended run, because its open attempts keep the finalizer there. */
+function endClaim(ledger: Ledger, run: Run, { jobs }: Scene): Ledger {
+  const placeholder = jobs.find(({ runId }) => runId === run.runId);
+  if (placeholder === undefined || !hasUnsettled(run))
+    return { ...ledger, runs: ledger.runs.filter(({ runId }) => runId !== run.runId) };
+  const taken = nameTaken(ledger, run.runId, placeholder.uid);
+  return changeRun(taken, run.runId, (one) => ({ ...one, ended: true }));
+}
+
+/** Records a claim that must not get a Job. */
+export function withoutRun(ledger: Ledger, run: Run, why: Why, scene: Scene): Ledger {
   const { tick, jobName, manual } = run;
-  const rest = { ...ledger, runs: ledger.runs.filter((other) => other !== run) };
+  const rest = endClaim(ledger, run, scene);
   if (manual?.kind === "retry") return holdRetry(rest, { ...manual, tick }, scene);
   const entry = entryFor(tick, why, `Job ${jobName} was`, scene);
   if (manual === undefined) return record(rest, entry, { first: tick, count: 1 }, scene);

@@ -8,7 +8,7 @@ import { once } from "./memo.ts";
 import type { Cluster } from "./types.ts";
 
 export const PREVENTED = "a mark prevented a run, and nothing was restored";
-const NO_RESTORE = "a restore is reported, and nothing was restored";
+export const NO_RESTORE = "a restore is reported, and nothing was restored";
 const UNDECIDED = "a tick is recorded as decided before the restore, and was not";
 
 /** The cluster after this version was written. */

@@ -1,7 +1,7 @@
 /** Each safeguard is needed: without it the model finds a violation. And each check can fail. */
 import { describe, expect, it } from "vitest";
 import { explore } from "./explore.ts";
-import { PREVENTED } from "./records.ts";
+import { NO_RESTORE, PREVENTED } from "./records.ts";
 import { TOGETHER, TOO_MANY } from "./rival.ts";
 import * as safeguards from "./safeguards.ts";
 import { ofCoordination, ofMarks, ofOne, ofTwo } from "./scenarios.ts";
@@ -139,9 +139,10 @@ describe("it is noticed when", () => {
     [
       "a mark prevents a run without a restore",
       ofMarks.marksUnneeded,
-      safeguards.markRunsAhead,
+      safeguards.markRunsAheadSilently,
       PREVENTED,
     ],
+    ["a restore is made up", ofMarks.marksUnneeded, safeguards.markRunsAhead, NO_RESTORE],
     [
       "the fencing token goes back",
       ofOne.nextTickAlone,

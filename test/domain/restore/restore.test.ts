@@ -80,6 +80,16 @@ describe("a ledger that is behind its mark", () => {
     expect([ledger.runs, linesOf(ledger)]).toEqual([[], ["1 Skipped Restored 1"]]);
   });
 
+  it("keeps the open attempt of such a claim behind its placeholder, and lets later runs start", () => {
+    const run = aRun({ tick: hour(1) });
+    const placeholder = aJobView({ runId: run.runId, placeholder: "Restored" });
+    const scene = aScene(undefined, { jobs: [placeholder] });
+    const ledger = moved({ ...claimed, runs: [run] }, markAt(1), scene);
+    expect(ledger.runs).toEqual([{ ...run, jobUID: placeholder.uid, ended: true }]);
+    expect([activeRuns(ledger), linesOf(ledger)]).toEqual([[], ["1 Skipped Restored 1"]]);
+    expect(moved(ledger, markAt(1), scene)).toEqual(ledger);
+  });
+
   it("keeps a claim that still waited at the mark, and one whose Job is in the backup", () => {
     expect(moved(claimed, markOf(claimed, 99)).runs).toEqual(claimed.runs);
     const jobs = [aJobView({ runId: claimed.runs[0]!.runId })];
