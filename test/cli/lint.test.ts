@@ -90,6 +90,22 @@ describe("lockedcron lint", () => {
   });
 
   test.each([
+    ["after: [import]", 'must be of type object. Write { name: "import" }'],
+    ["after: import", 'must be of type array. Write [{ name: "import" }]'],
+    ["retry: 3", "must be of type object. Write { limit: 3 }"],
+    ["retry: true", "must be of type object"],
+    ["lock: {semaphores: [db]}", 'must be of type object. Write { name: "db", slots: … }'],
+    ["lock: {mutexes: books}", 'must be of type array. Write ["books"]'],
+    [
+      "retry: {limit: 3, delaySeconds: 600, maxDelaySeconds: 60}",
+      "600 has no effect, because maxDelaySeconds bounds each delay to 60. Raise or remove maxDelaySeconds",
+    ],
+  ])("says what to write in place of %s", async (line, end) => {
+    const { out } = await lint(lockedCronJob("schedule: '0 2 * * *'", line));
+    expect(out).toContain(`${end}\n`);
+  });
+
+  test.each([
     [
       "a field deep in the pod template",
       sound.replace("image:", "imag:"),

@@ -19,6 +19,13 @@ export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
         "write * as the day of the month, and FRI#3",
     );
   }
+  const { delaySeconds = 0, maxDelaySeconds = Infinity } = spec.retry ?? {};
+  if (delaySeconds > maxDelaySeconds) {
+    hint(
+      ["spec", "retry", "delaySeconds"],
+      `${delaySeconds} has no effect, because maxDelaySeconds bounds each delay to ${maxDelaySeconds}. Raise or remove maxDelaySeconds`,
+    );
+  }
   const job = spec.jobTemplate.spec;
   const { backoffLimit, backoffLimitPerIndex, podFailurePolicy } = job;
   if ((backoffLimit ?? backoffLimitPerIndex ?? podFailurePolicy) === undefined) {

@@ -40,10 +40,7 @@ export function checkSchema(schema: Schema, value: unknown, path: Path, report: 
   if (value === null || value === undefined) return;
   const wrong = wrongType(schema, value);
   if (wrong !== undefined) {
-    const isMeantAsText = wrong === "string" && typeof value !== "object";
-    const advice = isMeantAsText
-      ? `. YAML reads ${JSON.stringify(value)} here. Put the value in quotes`
-      : "";
+    const advice = adviceFor(schema, value, wrong);
     report(
       path,
       `Invalid value: ${JSON.stringify(typeOf(value))}: must be of type ${wrong}${advice}`,
@@ -58,6 +55,25 @@ export function checkSchema(schema: Schema, value: unknown, path: Path, report: 
   else if (typeof value === "number") checkNumber(schema, value, path, report);
   else if (Array.isArray(value)) checkList(schema, value, path, report);
   else if (typeof value === "object") checkObject(schema, value as Fields, path, report);
+}
+
+function adviceFor(schema: Schema, value: unknown, wanted: string): string {
+  if (typeof value === "object") return "";
+  const text = JSON.stringify(value);
+  if (wanted === "string") return `. YAML reads ${text} here. Put the value in quotes`;
+  const meant = formOf(schema, value);
+  return meant === undefined ? "" : `. Write ${meant}`;
+}
+
+/** The list or the object in which a single value fits the schema; undefined when there is none. */
+function formOf(schema: Schema, value: unknown): string | undefined {
+  if (wrongType(schema, value) === undefined) return JSON.stringify(value);
+  const { items, required: [first = "", ...others] = [], properties = {} } = schema;
+  const inner = items ?? properties[first];
+  const form = inner && formOf(inner, value);
+  if (form === undefined) return undefined;
+  const fields = [`${first}: ${form}`, ...others.map((name) => `${name}: …`)];
+  return items === undefined ? `{ ${fields.join(", ")} }` : `[${form}]`;
 }
 
 type Fields = Record<string, unknown>;
