@@ -193,13 +193,16 @@ export const markRunsAhead: Tamper = {
     request.verb === "raise" ? { ...request, text: request.text.replace(" ", " 1") } : request,
 };
 
+const unreported = onLedger((ledger) => {
+  const { restore: _, ...rest } = ledger;
+  return rest;
+});
+
 /** And no ledger says that it was moved forward. */
 export const markRunsAheadSilently: Tamper = {
   request: (request, ...rest) =>
     (request.verb === "raise" ? markRunsAhead : unreported).request!(request, ...rest),
 };
-
-const unreported = onLedger((ledger) => ({ ...ledger, restore: undefined }));
 
 export const tokenLost: Tamper = onLedger((ledger) => ({ ...ledger, token: 1 }));
 
