@@ -200,8 +200,11 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
       const [jobs, pods] = ["jobs", "pods"].map((plural) => [
         ...api.table(plural).objects.values(),
       ]);
-      // The Job controller has not seen these yet, so it gives them a pod.
-      const unseen = (jobs as Job[]).filter(({ status }) => status?.startTime === undefined);
+      // The Job controller has not seen these yet, so it gives them a pod. A suspended run fails, because the witness ends it.
+      const unseen = (jobs as Job[]).filter(
+        ({ spec, status }) =>
+          status?.startTime === undefined && (spec?.suspend !== true || spec.parallelism === 0),
+      );
       for (const job of unseen) time.after(SYNC_MS, () => createPod(job));
       time.after(LOST_MS, () => {
         for (const pod of pods!)
