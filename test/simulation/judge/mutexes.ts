@@ -1,6 +1,13 @@
 /** Runs that share a mutex go one after the other, in the order of their claims. */
 import { covers, meets, NOTICE_MS, phasesOfKinds, STEP_MS, type Span } from "./faults.ts";
-import { activeSpan, type Claim, type Seen, type Subject, type Violation } from "./seen.ts";
+import {
+  activeSpan,
+  busySpans,
+  type Claim,
+  type Seen,
+  type Subject,
+  type Violation,
+} from "./seen.ts";
 
 type Locking = Pick<Subject, "rules">;
 /** A LockedCronJob in its cluster. */
@@ -22,7 +29,7 @@ function isStuck({ faults }: Seen, { rules }: Locking, claim: Claim, at: number)
 export function isMutexTaken(seen: Seen, job: Subject, at: number, before = Infinity): boolean {
   if (job.rules.mutexes === undefined) return false;
   const isOpen = (claim: Claim): boolean => covers([claim], at);
-  const isActive = ({ runs }: Subject): boolean => covers(runs.map(activeSpan), at);
+  const isActive = ({ runs }: Subject): boolean => covers(runs.flatMap(busySpans), at);
   const since = Math.min(before, job.claims.find(isOpen)?.from ?? Infinity);
   return seen.subjects.some((rival) => {
     if (rival.name === job.name || !sharesMutex(rival, job)) return false;

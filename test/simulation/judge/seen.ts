@@ -232,6 +232,8 @@ export interface Run {
   programSucceededAt?: number;
   deletedAt: number;
   deletedByOperator?: boolean;
+  /** The backup had its Job and no pod yet. So it got a new pod after the restore, which lived for so long. */
+  revived?: Span;
 }
 
 /** "A run is active until its Job has ended and none of its pods is running." */
@@ -243,6 +245,9 @@ export const activeSpan = (run: Run): Span => ({
   from: run.createdAt,
   to: Math.max(overAt(run), run.keptUntil ?? 0),
 });
+
+/** While other runs have to wait for it. */
+export const busySpans = (run: Run): Span[] => [activeSpan(run), run.revived ?? []].flat();
 
 /** A line of the history, and when it appeared. */
 export interface Entry {

@@ -110,14 +110,19 @@ export function startWitness(stage: Scene, seen: Seen) {
     const code = after?.status?.containerStatuses?.[0]?.state?.terminated?.exitCode;
     if (code === 1) run.programFailed = true;
     if (code === 0) run.programSucceededAt ??= time.now;
-    if (run.podOverAt < Infinity) return;
     const phase = after?.status?.phase;
+    const isAlive = phase === "Pending" || phase === "Running";
+    if (run.podOverAt < Infinity) {
+      if (before === undefined) run.revived = { from: time.now, to: Infinity };
+      if (run.revived?.to === Infinity && !isAlive) run.revived.to = time.now;
+      return;
+    }
     run.podAt = Math.min(run.podAt, time.now);
     if (phase === "Running") run.runningAt = Math.min(run.runningAt, time.now);
     if (after?.metadata.deletionTimestamp !== undefined) {
       run.stoppingAt = Math.min(run.stoppingAt, time.now);
     }
-    if (phase === "Pending" || phase === "Running") return;
+    if (isAlive) return;
     run.podOverAt = time.now;
     if (after === undefined) say?.(`the pod of ${run.job} is gone`);
   });
