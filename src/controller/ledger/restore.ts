@@ -20,6 +20,7 @@ import {
 } from "../../domain/restore/restore.ts";
 import { type parseSpec, specOfText, type Schedule } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
+import { isUnknown } from "../../kube/errors.ts";
 import { elapsedMs } from "../clocks.ts";
 import {
   againIn,
@@ -97,7 +98,11 @@ export async function restore(
   // ORDER: before the ledger drops a claim. Its late POST would start a Job beside those of later runs.
   for (const run of s.ledger.runs) {
     const reason = isInFlight(c, run, jobs) ? whyNot(run, loss) : undefined;
-    if (reason !== undefined) return takeName(c, s, { run, reason });
+    if (reason === undefined) continue;
+    const result = await takeName(c, s, { run, reason });
+    if (result.next !== "pause") return result;
+    // What refuses the placeholder refuses that POST, too. So only a lost answer holds the restore up.
+    if (isUnknown(result.error)) return againIn(c, 1_000, result.outcome);
   }
   const scene = sceneOf(c, s.key, owner, jobs);
   const moved = moveForward(s.ledger, loss, scene);

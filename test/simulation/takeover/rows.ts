@@ -122,6 +122,19 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 3c 4c 5o"), missed: 0 },
     FALLS_BACK,
   ),
+  "fallback-has-the-name-of-a-held-claim": plan(
+    6,
+    [REFER, { ...RESTORE, at: 159_769, ageMs: 76_212, downMs: 5_643, restarts: false }],
+    { runs: runs("2o 4c 6o") },
+    {
+      ...FALLS_BACK,
+      ...LAGS,
+      seed: 2647,
+      findsJobs: true,
+      work: lasting(1),
+      cronJob: { schedule: "*/2 * * * *", concurrencyPolicy: "Forbid" },
+    },
+  ),
   "fallback-announced": plan(
     5,
     [REFER, outage(2, 50, 100)],
