@@ -92,7 +92,7 @@ describe("lockedcron lint", () => {
   test.each([
     ["after: [import]", 'must be of type object. Write { name: "import" }'],
     ["after: import", 'must be of type array. Write [{ name: "import" }]'],
-    ["retry: 3", "must be of type object. Write { limit: 3 }"],
+    ["'retry': 3", "must be of type object. Write { limit: 3 }"],
     ["retry: true", "must be of type object"],
     ["lock: {semaphores: [db]}", 'must be of type object. Write { name: "db", slots: … }'],
     ["lock: {mutexes: books}", 'must be of type array. Write ["books"]'],
