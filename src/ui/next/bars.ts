@@ -1,7 +1,6 @@
 /** When the runs of one LockedCronJob would take place. All times are in ms. */
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
-import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
 
 export interface Period {
@@ -64,7 +63,7 @@ export function barsOf(
 ): Bar[] {
   const { concurrencyPolicy: policy = "Forbid" } = spec;
   const catchUp = catchUpOf(spec);
-  const limit = isUnlimited(spec) ? Infinity : activeLimit(spec);
+  const limit = spec.maxActiveRuns ?? (policy === "Allow" ? Infinity : 1);
   const bars: Bar[] = [];
   const isFull = (at: number): boolean =>
     limit < Infinity && bars.filter((bar) => at < bar.to).length + Number(at < free) >= limit;
