@@ -13,7 +13,7 @@ import {
 import type { Exemption } from "./exemptions.ts";
 import { isMutexTaken, sharesMutex } from "./mutexes.ts";
 import {
-  busySpans,
+  blockingSpans,
   type Entry,
   type Request,
   type Run,
@@ -226,7 +226,7 @@ export const askedAt = (m: Model, at: number): Asked[] =>
 /** A run that the operator could start now, or for which it could stop another one. undefined: there is none. */
 export function startableAt(m: Model, at: number): Due | Asked | undefined {
   const { policy, mutexes } = m.rules;
-  const active = m.runs.filter((run) => covers(busySpans(run), at));
+  const active = m.runs.filter((run) => covers(blockingSpans(run), at));
   const isAlone = active.length === 0;
   const mayOverlap = isAlone || mutexes === undefined;
   const isFree =

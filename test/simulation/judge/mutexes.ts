@@ -2,7 +2,7 @@
 import { covers, meets, NOTICE_MS, phasesOfKinds, STEP_MS, type Span } from "./faults.ts";
 import {
   activeSpan,
-  busySpans,
+  blockingSpans,
   type Claim,
   type Seen,
   type Subject,
@@ -29,7 +29,7 @@ function isStuck({ faults }: Seen, { rules }: Locking, claim: Claim, at: number)
 export function isMutexTaken(seen: Seen, job: Subject, at: number, before = Infinity): boolean {
   if (job.rules.mutexes === undefined) return false;
   const isOpen = (claim: Claim): boolean => covers([claim], at);
-  const isActive = ({ runs }: Subject): boolean => covers(runs.flatMap(busySpans), at);
+  const isActive = ({ runs }: Subject): boolean => covers(runs.flatMap(blockingSpans), at);
   const since = Math.min(before, job.claims.find(isOpen)?.from ?? Infinity);
   return seen.subjects.some((rival) => {
     if (rival.name === job.name || !sharesMutex(rival, job)) return false;

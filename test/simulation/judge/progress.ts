@@ -18,7 +18,7 @@ import {
   type Due,
   type Model,
 } from "./model.ts";
-import { activeSpan, busySpans, clock, type Subject, type Violation } from "./seen.ts";
+import { activeSpan, blockingSpans, clock, type Subject, type Violation } from "./seen.ts";
 
 /** After so long without a Job, or without a pod that runs, the status has to say so. */
 const OVERDUE_MS = 30_000;
@@ -34,7 +34,7 @@ interface Piece extends Span {
 
 export function piecesOf(m: Model): Piece[] {
   const locks = (m.rules.mutexes === undefined ? [m] : [m, ...m.seen.subjects]).flatMap(
-    ({ runs, claims }) => [...runs.flatMap(busySpans), ...claims],
+    ({ runs, claims }) => [...runs.flatMap(blockingSpans), ...claims],
   );
   const refusals = [...phasesOfKinds(m.seen.faults, "manualRefused"), ...m.seen.faults];
   const spans = [...m.pauses, ...m.holds, ...m.excuses, ...locks, ...refusals];

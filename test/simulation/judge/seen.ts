@@ -247,7 +247,7 @@ export const activeSpan = (run: Run): Span => ({
 });
 
 /** While other runs have to wait for it. */
-export const busySpans = (run: Run): Span[] => [activeSpan(run), run.revived ?? []].flat();
+export const blockingSpans = (run: Run): Span[] => [activeSpan(run), run.revived ?? []].flat();
 
 /** A line of the history, and when it appeared. */
 export interface Entry {
