@@ -8,8 +8,8 @@ export const TROUBLE: Rows = {
     "Follow the message. Then run `lockedcron restored NAME --dismiss`.",
   ],
   CalendarDoubtful: [
-    "A calendar in `excludes` has events that may be no days off. No run starts during them.",
-    "[Choose the events](../calendars.md#choose-events) that count.",
+    "A calendar in `excludes` has events that may be no days off, or that have a mistake. No run starts during them.",
+    "[Choose the events](../calendars.md#choose-events) that count, or correct the file. `lockedcron lint` names them.",
   ],
   CalendarOutdated: [
     "A calendar in `excludes` was edited, and the operator could not read it to its end. The dates from before the edit still count.",

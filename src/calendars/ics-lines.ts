@@ -9,6 +9,8 @@ export interface Line {
   /** Such as `;VALUE=DATE`. */
   readonly parameters: string;
   readonly value: string;
+  /** Set by the reader of its value: a mistake in it was passed over, which is worth a warning. */
+  hasMistake?: true;
 }
 
 /** From `BEGIN:KIND` to `END:KIND`. */
@@ -61,44 +63,63 @@ const INDENTED = new RegExp(
 const ONCE =
   "it must have BEGIN:VCALENDAR and END:VCALENDAR once. Write each calendar under its own key";
 
-/** The parts of the one calendar in a text. @throws Error */
+/** The part that each kind belongs into. So its BEGIN ends any other part, also one whose END is misspelt. */
+const PARENTS: ReadonlyMap<string, string> = new Map([
+  ...["VEVENT", "VTODO", "VJOURNAL", "VFREEBUSY", "VAVAILABILITY", "VTIMEZONE"].map(
+    (kind) => [kind, "VCALENDAR"] as const,
+  ),
+  ["STANDARD", "VTIMEZONE"],
+  ["DAYLIGHT", "VTIMEZONE"],
+]);
+const OTHER_KINDS = /^(?:VCALENDAR|VALARM|VLOCATION|VRESOURCE|X-[\w-]+)$/;
+
+/** What a line begins or ends. In an event, text that has lost its fold can begin with "End:" too. */
+function kindOf({ name, value }: Line, inside: Part | undefined): string | undefined {
+  if (name !== "BEGIN" && name !== "END") return undefined;
+  const kind = value.toUpperCase();
+  const isKnown = PARENTS.has(kind) || OTHER_KINDS.test(kind);
+  return isKnown || (inside?.kind !== "VEVENT" && /^V[A-Z]+$/.test(kind)) ? kind : undefined;
+}
+
+/** The parts of the one calendar in a text. Events that were appended to the file belong to it. @throws Error */
 export function partsOf(text: string): Part[] {
-  const top: Part[] = [];
+  let calendar: Part | undefined;
   const open: Part[] = [];
+  const depthOf = (kind: string | undefined): number =>
+    open.findLastIndex((part) => part.kind === kind);
   for (const line of unfolded(text)) {
     const inside = open.at(-1);
-    const kind = line.name === "BEGIN" || line.name === "END" ? line.value.toUpperCase() : "";
-    // Text that has lost its fold can begin with "End:" too.
-    if (!/^(?:V[A-Z]+|STANDARD|DAYLIGHT|X-[\w-]+)$/.test(kind)) {
+    const kind = kindOf(line, inside);
+    if (kind === undefined) {
       if (KEPT.test(line.name)) inside?.lines.push(line);
     } else if (line.name === "BEGIN") {
       const part: Part = { kind, begin: line, lines: [], parts: [] };
-      if (kind === "VCALENDAR" ? top.length > 0 : inside === undefined) throw wrong(line, ONCE);
-      if (kind === "VEVENT" && inside !== undefined && inside.kind !== "VCALENDAR") {
-        throw wrong(inside.begin, "this BEGIN has no END before the next event. Add it");
-      }
-      (inside?.parts ?? top).push(part);
+      if ((kind === "VCALENDAR") === (calendar !== undefined)) throw wrong(line, ONCE);
+      const parent = depthOf(PARENTS.get(kind));
+      if (parent >= 0) open.length = parent + 1;
+      (open.at(-1) ?? calendar)?.parts.push(part);
+      calendar ??= part;
       open.push(part);
     } else if (inside?.kind === kind) open.pop();
     else if (kind === "VEVENT" && inside?.kind === "VCALENDAR") {
       throw wrong(line, "this event has no BEGIN:VEVENT. Add it");
-    } else if (inside !== undefined && (inside.kind === "VEVENT" || kind === "VEVENT")) {
+    } else if (kind === "VEVENT" && inside !== undefined) {
       throw wrong(inside.begin, `this BEGIN has no END before line ${line.number}. Add it`);
-    } else if (open.length > 1) open.pop();
+    } else if (kind === "VCALENDAR") open.length = 0;
+    else if (open.length > 1) open.pop();
   }
-  if (top[0] === undefined) throw new Error(ONCE);
+  if (calendar === undefined) throw new Error(ONCE);
   if (open.length > 0) throw new Error("it ends before END:VCALENDAR. Save the whole file again");
-  const { parts } = top[0];
-  const stray = [top[0], ...parts.filter(({ kind }) => !KINDS.test(kind))]
+  // Some programs give the calendar itself the first and the last day of their export.
+  const hasEventLines = all(calendar, "SUMMARY").length > 0;
+  const unknown = calendar.parts.filter(({ kind }) => !PARENTS.has(kind) && !kind.startsWith("X-"));
+  const stray = [...(hasEventLines ? [calendar] : []), ...unknown]
     .flatMap((part) => all(part, "DTSTART"))
     .at(0);
   if (stray)
     throw wrong(stray, "DTSTART is in no event. Put it between BEGIN:VEVENT and END:VEVENT");
-  return parts;
+  return calendar.parts;
 }
-
-/** These may have a DTSTART. */
-const KINDS = /^(?:VEVENT|VTODO|VJOURNAL|VFREEBUSY|VAVAILABILITY|VTIMEZONE|X-.*)$/;
 
 function* unfolded(text: string): Generator<Line> {
   let [number, first, pending] = [0, 0, ""];

@@ -45,33 +45,63 @@ const PARTS: ReadonlyMap<string, Check> = new Map([
 /** Other calendars have a thirteenth month, or leap months. */
 const OTHER_MONTHS = like("(?:0?[1-9]|1[0-3])L?", "months such as 5 or 5L");
 
-function readRule(line: Line): { parts: Map<string, string>; until: Time | undefined } {
+const MONTHS = "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ");
+
+/** An item as RFC 5545 writes it: 2 for +2, 02, 2.0 and 2nd, and 3 for March. */
+function plainItem(name: string, item: string): string {
+  // In BYDAY, 2TH is the second Thursday.
+  if (name === "BYDAY") return item;
+  const month = name === "BYMONTH" ? MONTHS.indexOf(item.slice(0, 3)) + 1 : 0;
+  if (month > 0) return String(month);
+  const [, number] = /^([+-]?\d+)(?:\.0*|ST|ND|RD|TH|X)?$/.exec(item) ?? [];
+  return number === undefined ? item : String(Number(number));
+}
+
+/** The items of one part. A number that names no day selects none, so it only needs a warning beside others. 0 stands for "not set". */
+function itemsOf(line: Line, name: string, value: string, [isRight, wanted]: Check): string[] {
+  const written = value.split(",").filter((item) => item !== "");
+  const items = [...new Set(written.map((item) => plainItem(name, item)))];
+  const [right, others] = [items.filter(isRight), items.filter((item) => !isRight(item))];
+  const selectsNothing = (item: string): boolean =>
+    /^BY(?!DAY)/.test(name) && /^-?\d+$/.test(item) && (right.length > 0 || item === "0");
+  if (!others.every(selectsNothing)) throw wrong(line, `${name} of ${line.name} needs ${wanted}`);
+  if (others.length > 0) line.hasMistake = true;
+  return right;
+}
+
+/** @param isDate the rule repeats whole days. RFC 5545 then ignores its times of day */
+function readRule(
+  line: Line,
+  isDate: boolean,
+): { parts: Map<string, string>; until: Time | undefined } {
   const text = line.value
-    .replaceAll(/\s/g, "")
     .toUpperCase()
-    .replace(/^RRULE:/, "");
+    .replaceAll(/\s|\\N/g, "")
+    .replace(/^RRULE:/, "")
+    .replace("BYWEEKDAY=", "BYDAY=");
   const parts = new Map<string, string>();
   let until: Time | undefined;
   for (const part of text.split(";")) {
-    const [name = "", value = ""] = part.split("=");
+    const [name = "", value = ""] = part.replace(/,+$/, "").split("=");
     if (/^(?:$|X-|DTSTART|VALUE$|TZID$)/.test(name) || part === `${name}=`) continue;
+    if (isDate && /^BY(?:HOUR|MINUTE|SECOND)$/.test(name)) continue;
     if (name === "UNTIL") {
       until = readTime(line, value.replace(/\.\d{3}/, ""));
       continue;
     }
     const check = name === "BYMONTH" && text.includes("RSCALE=") ? OTHER_MONTHS : PARTS.get(name);
-    if (check === undefined) {
+    if (check === undefined || !part.includes("=")) {
       throw wrong(
         line,
         `${line.name} has an unknown part. Use UNTIL, ${[...PARTS.keys()].join(", ")}`,
       );
     }
-    if (!value.split(",").every(check[0]))
-      throw wrong(line, `${name} of ${line.name} needs ${check[1]}`);
-    if ((parts.get(name) ?? value) !== value) {
+    const items = itemsOf(line, name, value, check).join();
+    if (items === "") continue;
+    if ((parts.get(name) ?? items) !== items) {
       throw wrong(line, `${line.name} has ${name} twice. Keep one of them`);
     }
-    parts.set(name, value);
+    parts.set(name, items);
   }
   if (!parts.has("FREQ")) throw wrong(line, `${line.name} needs FREQ, such as FREQ=YEARLY`);
   return { parts, until };
@@ -83,7 +113,7 @@ function readRule(line: Line): { parts: Map<string, string>; until: Time | undef
  * @param zone undefined: the results are readings
  */
 export function startsOf(line: Line, start: Time, zone: Zone | undefined, range: Period): number[] {
-  const { parts, until } = readRule(line);
+  const { parts, until } = readRule(line, start.isDate);
   const last = until === undefined ? Infinity : lastOf(until, start, zone);
   const rule = [...parts].map((part) => part.join("=")).join(";");
   // "Every five hours" counts hours that pass, also when the clock changes.
@@ -101,6 +131,7 @@ export function startsOf(line: Line, start: Time, zone: Zone | undefined, range:
       .map(({ epochMilliseconds }) =>
         instantOf(epochMilliseconds / 1000, isElapsed ? undefined : zone),
       )
+      .map((at) => (start.isDate ? dayOf(at) : at))
       .filter((at) => at <= last);
   } catch (error) {
     const isLong = error instanceof Error && error.message.startsWith("Maximum");

@@ -1,6 +1,6 @@
 /** Dates, times and durations of an iCalendar file. All are in seconds. */
 import { dayOfDate, SECONDS_PER_DAY, type Zone } from "../domain/schedule/index.ts";
-import { wrong, type Line } from "./ics-lines.ts";
+import { parameterOf, wrong, type Line } from "./ics-lines.ts";
 
 export const DAY = SECONDS_PER_DAY;
 
@@ -11,11 +11,15 @@ export interface Time {
   readonly isUtc: boolean;
 }
 
-const TIME = /^(\d{4})(\d\d)(\d\d)(?:T(\d\d)(\d\d)(\d\d)(Z)?)?$/;
+const TIME = /^(\d{4})(\d\d)(\d\d)(?:T(\d\d)(\d\d)(\d\d)(Z)?)?Z?$/;
+/** With VALUE=DATE, what follows a date says nothing, unless it is a second date or makes the number longer. */
+const DATE = /^(\d{4})(\d\d)(\d\d)(?:\d{6})?(?!\d|.*\d{8})/;
 
 /** @param text one value of the line */
 export function readTime(line: Line, text: string): Time {
-  const match = TIME.exec(text.replaceAll(/\s/g, "").toUpperCase());
+  const plain = text.replaceAll(/\s/g, "").toUpperCase();
+  const isDate = parameterOf(line, "VALUE")?.toUpperCase() === "DATE";
+  const match = isDate && !/^\d{8}T240000/.test(plain) ? DATE.exec(plain) : TIME.exec(plain);
   if (match === null) {
     throw wrong(
       line,
@@ -35,7 +39,10 @@ export function readTime(line: Line, text: string): Time {
     );
   }
   const time = hour * 3600 + minute * 60 + second;
-  if (minute > 59 || second > 60 || time > DAY) {
+  const isWrong = minute > 59 || second > 60 || time > DAY;
+  // Scripts also get the end by adding hours, and write 25:00.
+  if (isWrong && line.name === "DTEND") line.hasMistake = true;
+  else if (isWrong) {
     throw wrong(
       line,
       `${line.name} has a time that does not exist. Write hour, minute and second, such as T180000`,
@@ -47,15 +54,25 @@ export function readTime(line: Line, text: string): Time {
 
 export const dayOf = (reading: number): number => Math.floor(reading / DAY) * DAY;
 
+/** Its parts may have any order. Before the T, an M would be months, which RFC 5545 does not have. */
+const DURATION = /^[+-]?P(?=.*\d)(?:\d{1,6}[WD])*(?:T(?:T|\d{1,6}[WD]|\d{1,7}H|\d{1,10}[MS])*)?$/;
+
 /** Days are those of a clock, which can have 23 or 25 hours. */
 export function readDuration(line: Line, text: string): { days: number; seconds: number } {
-  const match =
-    /^([+-]?)P(?=.*\d)(?:T?(\d{1,5})W)?(?:T?(\d{1,6})D)?(?:T(?:(\d{1,7})H)?(?:(\d{1,9})M)?(?:(\d{1,10})S)?)?$/.exec(
-      text.replaceAll(/\s/g, "").toUpperCase(),
+  const plain = text.replaceAll(/[\s"]/g, "").toUpperCase();
+  if (!DURATION.test(plain)) {
+    throw wrong(line, `${line.name} needs a length such as P1D or PT1H30M`);
+  }
+  const sign = plain.startsWith("-") ? -1 : 1;
+  const sumOf = (unit: string): number =>
+    [...plain.matchAll(new RegExp(`(\\d+)${unit}`, "g"))].reduce(
+      (sum, [, count]) => sum + sign * Number(count),
+      0,
     );
-  if (match === null) throw wrong(line, `${line.name} needs a length such as P1D or PT1H30M`);
-  const part = (i: number): number => (match[1] === "-" ? -1 : 1) * Number(match[i] ?? 0);
-  return { days: 7 * part(2) + part(3), seconds: 3600 * part(4) + 60 * part(5) + part(6) };
+  return {
+    days: 7 * sumOf("W") + sumOf("D"),
+    seconds: 3600 * sumOf("H") + 60 * sumOf("M") + sumOf("S"),
+  };
 }
 
 /**

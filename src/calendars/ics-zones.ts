@@ -44,6 +44,10 @@ export function zonesOf(parts: readonly Part[], until: number): Zones {
       if (name === undefined || name === "") return undefined;
       const zone = find(textOf(name));
       if (zone !== undefined) return zone;
+      if (NAMELESS.test(name)) {
+        line.hasMistake = true;
+        return UTC;
+      }
       throw wrong(
         line,
         "its time zone is unknown. Write a name such as TZID=Europe/Berlin, or define it with VTIMEZONE",
@@ -53,13 +57,14 @@ export function zonesOf(parts: readonly Part[], until: number): Zones {
   };
 }
 
-/** For these, node-ical would answer with the zone of this process. */
-const CUSTOM = /^(?:tzone:|Customized Time Zone|\(no TZ description\))|"/;
+/** What Outlook writes for a zone without a name. If the file does not define it, it counts as UTC, with a warning. */
+const NAMELESS = /^(?:tzone:|Customized Time Zone|\(no TZ description\))/;
 
 function known(name: string): Zone | undefined {
   const exact = loadZone(name);
   if (exact.ok) return exact.zone;
-  if (CUSTOM.test(name)) return undefined;
+  // For these, node-ical would answer with the zone of this process.
+  if (NAMELESS.test(name) || name.includes('"')) return undefined;
   try {
     const timeZone = outlookName(name) ?? name;
     const usual = new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
@@ -80,22 +85,23 @@ function outlookName(name: string): string | undefined {
 }
 
 function offsetOf(text: string): number | undefined {
-  const [, sign, hours, minutes, seconds = 0] =
-    /^([+-])([01]\d):?([0-5]\d)([0-5]\d)?$/.exec(text) ?? [];
+  const [, sign, hours, minutes = 0, seconds = 0] =
+    /^([+-]?)([01]?\d)(?::?([0-5]\d)([0-5]\d)?)?$/.exec(text) ?? [];
   if (sign === undefined) return undefined;
   return (sign === "-" ? -1 : 1) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
 }
 
 /** Such as `UTC+01`. */
 function offsetIn(name: string): Zone | undefined {
-  const [, sign, hours = "", minutes = "00"] =
-    /^(?:UTC|GMT) ?([+-])(\d\d?):?(\d\d)?$/i.exec(name) ?? [];
-  const offset = offsetOf(`${sign}${hours.padStart(2, "0")}${minutes}`);
+  if (/^tzone:\/\/Microsoft\/Utc$/i.test(name)) return UTC;
+  const offset = offsetOf(/^(?:UTC|GMT) ?([+-].*)$/i.exec(name)?.[1] ?? "");
   return offset === undefined ? undefined : fixed(offset);
 }
 
 function defined({ parts }: Part, until: number): Zone | undefined {
-  const changes = parts.flatMap((part) => changesOf(part, until)).toSorted((a, b) => a.at - b.at);
+  const changes = parts
+    .flatMap((part, i) => changesOf(part, parts.at(i - 1), until))
+    .toSorted((a, b) => a.at - b.at);
   if (changes[0] === undefined) return undefined;
   return zoneFrom({
     initial: changes[0].before,
@@ -105,20 +111,24 @@ function defined({ parts }: Part, until: number): Zone | undefined {
   });
 }
 
-/** Of one STANDARD or DAYLIGHT. */
-function changesOf(part: Part, until: number): { at: number; before: number; after: number }[] {
-  const needed = (name: string): Line => {
-    const line = one(part, name);
-    if (line === undefined) throw wrong(part.begin, `this part of a time zone needs ${name}`);
-    return line;
-  };
-  const [before = 0, after = 0] = [needed("TZOFFSETFROM"), needed("TZOFFSETTO")].map((line) => {
+/** Of one STANDARD or DAYLIGHT. @param other the one before it, whose offset it replaces unless it names one */
+function changesOf(
+  part: Part,
+  other: Part | undefined,
+  until: number,
+): { at: number; before: number; after: number }[] {
+  const to = one(part, "TZOFFSETTO");
+  if (to === undefined) throw wrong(part.begin, "this part of a time zone needs TZOFFSETTO");
+  const from = one(part, "TZOFFSETFROM") ?? (other && one(other, "TZOFFSETTO")) ?? to;
+  const [before = 0, after = 0] = [from, to].map((line) => {
     const offset = offsetOf(line.value.replaceAll(/\s/g, ""));
     if (offset === undefined) throw wrong(line, `${line.name} needs an offset such as +0100`);
     return offset;
   });
-  const begin = needed("DTSTART");
-  const start = { ...readTime(begin, begin.value), isDate: false };
+  // A part without a first day has always been in force.
+  const begin = one(part, "DTSTART");
+  const first = (begin?.value ?? "00000000T020000").replace(/^0{8}/, "16010101");
+  const start = { ...readTime(begin ?? part.begin, first), isDate: false };
   const listed = all(part, "RDATE").flatMap((line) =>
     line.value.split(",").map((text) => readTime(line, text)),
   );

@@ -77,8 +77,10 @@ export function readIcs({ text, isGuessed }: Decoded, now: number): CalendarEven
       const times = excludedTimes({ readings: periods(true), instants: periods(false) });
       const until = 1000 * found.reduce((last, { from }) => Math.max(last, from), 0);
       const isInstant = spans.length === 0 && found.length > 0;
+      const mistake = part.lines.find(({ hasMistake }) => hasMistake);
       events.push({
         ...describe(wordsOf(part, series), isGuessed),
+        ...(mistake && { doubt: { kind: "mistake" as const, line: mistake.number } }),
         ...(isInstant && { doubt: { kind: "instant" as const, until } }),
         times,
       });
@@ -150,7 +152,7 @@ function momentOf(line: Line, text: string, { zones }: File, start?: Moment): Mo
 }
 
 const valuesOf = ({ value }: Line): string[] =>
-  value.split(",").filter((text) => text.trim() !== "");
+  value.split(/[,;]/).filter((text) => text.trim() !== "");
 
 /** @param moved the times of this series that other entries replace */
 function spansOf(part: Part, file: File, moved: readonly Line[], series: Part | undefined): Span[] {

@@ -53,7 +53,9 @@ export function warningsOf(
     const texts = firstOnes(found.map(({ doubt }) => doubt?.text ?? ""));
     const such = examples.length === 0 ? "" : `, such as ${examples.join(", ")}`;
     const advice = REPAIRS[kind] ?? `No run starts during them. ${wayOut(texts)}`;
-    return `has events that ${DOUBTS[kind]}${such}. ${advice}`;
+    const line = found[0]?.doubt?.line;
+    const where = line === undefined ? "" : `. The first is in line ${line}`;
+    return `has events that ${DOUBTS[kind]}${such}${where}. ${advice}`;
   };
   return [
     ...unmatched,

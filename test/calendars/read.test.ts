@@ -189,7 +189,7 @@ it.each<[message: string, text: string]>([
   ["line 8: it must have BEGIN:VCALENDAR and END:VCALENDAR once", event(DAY).repeat(2)],
   ["it has no events", ics([])],
   ["line 8: the event of line 3 has the same UID", TWO.replace("UID:1", "UID:0")],
-  ["line 3: this BEGIN has no END", TWO.replace("END:VEVENT\r\n", "")],
+  ["line 5: this BEGIN has no END", event("BEGIN:VALARM", "TRIGGER:-PT15M", DAY)],
   ["line 5: this event has no BEGIN:VEVENT", TWO.replace("BEGIN:VEVENT\r\n", "")],
   ["line 5: DTSTART is in no event", TWO.replaceAll("VEVENT", "VEVNT")],
   ["line 3: this event has no DTSTART", event("SUMMARY:secret")],

@@ -10,6 +10,7 @@ export const DOUBTS = {
   encoding: "have names that are not UTF-8 text, and may be misread",
   instant: "have a time and no end, and so exclude nothing",
   joined: "have more dates in their names, which exclude nothing",
+  mistake: "have a mistake in their times, and may exclude others than you meant",
 } as const;
 export type Doubt = keyof typeof DOUBTS;
 
@@ -18,6 +19,7 @@ export const REPAIRS: Readonly<Partial<Record<Doubt, string>>> = {
   encoding: "Save the file as UTF-8",
   instant: "Give them an end, or write DTSTART;VALUE=DATE for a whole day",
   joined: "Write one date in a line. In YAML, begin the text with | and not with >",
+  mistake: "Remove numbers that name no day or hour, and name a time zone such as Europe/Berlin",
 };
 
 export interface CalendarEvent {
@@ -26,8 +28,13 @@ export interface CalendarEvent {
   /** What `only` and `except` are compared with, each by `labelOf`. */
   readonly labels: readonly string[];
   readonly times: ExcludedTimes;
-  /** `text` is an entry of `except` that leaves the event out. `until`, in ms: the doubt lasts longer than `times`. */
-  readonly doubt?: { readonly kind: Doubt; readonly text?: string; readonly until?: number };
+  /** `text` is an entry of `except` that leaves the event out. `until`, in ms: the doubt lasts longer than `times`. `line`: where the file has a mistake. */
+  readonly doubt?: {
+    readonly kind: Doubt;
+    readonly text?: string;
+    readonly until?: number;
+    readonly line?: number;
+  };
 }
 
 /** Until then its doubt matters, ms. */
