@@ -66,10 +66,6 @@ rules:
   - apiGroups: [lockedcron.io]
     resources: [takeovers]
     verbs: [list, watch, create, patch, delete]
-  # Only for an upgrade from release 75173a8, which keeps ledgers and mutexes in Leases (docs/upgrade.md).
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    verbs: [get, list, watch, create, update, delete]
   # The uid of this namespace identifies the cluster in Redis.
   - apiGroups: [""]
     resources: [namespaces]

@@ -17,18 +17,14 @@ import {
 } from "./kube/index.ts";
 import { createBackend, type Backend, type Telemetry } from "./operator/lock-backend.ts";
 import { clusterPrefix } from "./domain/ledger/lock-terms.ts";
+import { createClockWatch } from "./operator/clock.ts";
 import { clusterId } from "./operator/cluster-id.ts";
 import { connectFleet, type FleetConnection } from "./operator/fleet.ts";
 import { createHooks } from "./operator/controller-reports.ts";
 import { runMigration, type Migration } from "./operator/migration.ts";
 import { createNotifier, type Notifier } from "./operator/notifier/index.ts";
 import { lockObserver } from "./operator/redis-lock.ts";
-import {
-  createClockReport,
-  createObserver,
-  createPauseReport,
-  eventsAtLevel,
-} from "./operator/run-reports.ts";
+import { createObserver, createPauseReport, eventsAtLevel } from "./operator/run-reports.ts";
 import { createTroubles, type Troubles } from "./operator/troubles.ts";
 import { jobMetricsText } from "./telemetry/index.ts";
 
@@ -67,8 +63,8 @@ export function createOperator(o: OperatorOptions): Operator {
   const writeAllStatuses = (): void => controller?.lockBackendChanged();
   const events = createEvents(o, client, busy);
   const backend = createBackend(config, lockObserver(log, metrics));
-  const reportClock = createClockReport(skew, health, metrics, log);
-  const reportPause = createPauseReport(metrics, log);
+  const clock = createClockWatch({ client, skew, health, metrics, log });
+  const reportPause = createPauseReport(metrics, log, config.namespace);
   let controller: Controller | undefined;
   let gauges: NodeJS.Timeout | undefined;
   let notifier: Notifier | undefined;
@@ -91,28 +87,19 @@ export function createOperator(o: OperatorOptions): Operator {
       hasQuorum: () => backend.state().quorum,
       onChange: writeAllStatuses,
     });
+    await clock.settle(signal);
     notifier = createNotifier({ config, cluster, log, metrics, events, busy });
     // ORDER: unique before the process writes anything. A replica that restarts is another process.
     const process = `${config.replica}/${randomBytes(6).toString("hex")}`;
     const specs = () => controller?.fleetSpecs();
     fleet = connectFleet(config, { clusterId: cluster, process, log, metrics, specs });
-    const parts = {
-      process,
-      lockPrefix,
-      migrated,
-      skew,
-      backend,
-      fleet,
-      events,
-      troubles,
-      notifier,
-    };
-    const running = controllerOf(o, parts);
+    const parts = { process, lockPrefix, migrated, skew, backend, fleet };
+    const running = controllerOf(o, { ...parts, events, troubles, notifier });
     controller = running;
     // Also with --job-metrics 0: the alert on restores needs one of them.
     metrics.addJobs(() => jobMetricsText(running.facts(), config.jobMetrics));
     gauges = setInterval(() => {
-      reportClock();
+      clock.beat();
       reportPause(running.stats().pause);
       running.setGauges();
     }, GAUGE_MS);

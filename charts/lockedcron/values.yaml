@@ -18,7 +18,7 @@ replicas: 3
 image:
   # -- Registry of the operator's image. If empty: `global.imageRegistry`, or else `ghcr.io`. The chart of a clone takes `localhost` for the default repository.
   registry: ""
-  # -- Repository of the operator's image.
+  # -- Repository of the operator's image. If it begins with a host, no registry is needed. The same holds for the other images.
   repository: lockedcron/lockedcron
   # -- Tag of the image. If empty: the chart's appVersion.
   tag: ""
@@ -102,8 +102,8 @@ rbac:
   create: true
   # -- Lets everybody with the built-in roles `view`, `edit` and `admin` use LockedCronJobs in the same way.
   aggregate: true
-  # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade from release 75173a8 needs it.
-  leaseMigration: true
+  # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade from release 75173a8 needs it. `auto`: if Helm finds signs of that release in the cluster. With Argo CD or `helm template`, set `true` for that upgrade.
+  leaseMigration: auto
   # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it.
   takeover: true
 
@@ -126,7 +126,7 @@ heapPercent: 65
 
 # -- How many seconds a replica has to finish its work when its pod is deleted.
 terminationGracePeriodSeconds: 30
-# -- Annotations for the operator's pods.
+# -- Annotations for the operator's pods. The pods of the chart's Jobs and of `helm test` get them too, except those that ask for a sidecar.
 podAnnotations: {}
 # -- Labels for the operator's pods.
 podLabels: {}
@@ -189,6 +189,8 @@ monitoring:
     enabled: auto
     # -- Labels by which Prometheus selects it.
     labels: {}
+    # -- Address of docs/on-call.md, for the `runbook_url` of each alert. If empty: that of the release. The chart of a clone has none.
+    runbookUrl: ""
     # -- Severity of the deprecated alert `LockedCronTicksMissed`. If empty: the alert is left out.
     ticksMissedSeverity: none
   dashboards:

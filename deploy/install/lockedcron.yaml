@@ -383,17 +383,6 @@ rules:
       - patch
       - delete
   - apiGroups:
-      - coordination.k8s.io
-    resources:
-      - leases
-    verbs:
-      - get
-      - list
-      - watch
-      - create
-      - update
-      - delete
-  - apiGroups:
       - ""
     resources:
       - namespaces

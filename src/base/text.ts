@@ -18,8 +18,12 @@ const MAX_MESSAGE = 1_024;
 
 /** The API server replaces half a character at the end. Without toWellFormed the status would never look as we wrote it. */
 export function cut(message: string): string {
-  return message.slice(0, MAX_MESSAGE).toWellFormed();
+  return clipped(message, MAX_MESSAGE).toWellFormed();
 }
+
+/** The beginning of a text, as a copy. A slice would keep the whole text in memory. */
+export const clipped = (text: string, length: number): string =>
+  text.length <= length ? text : (JSON.parse(JSON.stringify(text.slice(0, length))) as string);
 
 /** `5s`, `12m`, `3h`, `4d`: an age as kubectl shows it; "-" for none. */
 export function ago(instant: string | undefined, now: number): string {

@@ -1,6 +1,7 @@
 /** Writes what people ask of a LockedCronJob (domain/requests), and reads what they need to know for it. */
-import { NAME_LABEL } from "../api/names.ts";
+import { GROUP, NAME_LABEL, PLURAL } from "../api/names.ts";
 import type { Job, Lease, LockedCronJob } from "../api/types.ts";
+import { systemClock, systemTimers } from "../base/clock.ts";
 import { parseLedger } from "../domain/ledger/json.ts";
 import type { Ledger } from "../domain/ledger/ledger.ts";
 import { REPLICAS } from "../domain/replicas/replica.ts";
@@ -13,7 +14,9 @@ import type { Seen } from "./view/runs.ts";
 import { mayLag, startsOfJobs, withStarts } from "./view/starts.ts";
 import { hasReason, undefinedIfGone } from "../kube/errors.ts";
 import { resources } from "../kube/kinds.ts";
-import { userOf } from "../kube/auth/rights.ts";
+import { isAllowed, userOf } from "../kube/auth/rights.ts";
+import { createClient } from "../kube/client.ts";
+import type { Transport } from "../kube/transport/transport.ts";
 import type { KubeClient } from "../kube/verbs.ts";
 
 export async function writeChange(
@@ -122,4 +125,10 @@ export async function refuseBesideCronJob(
     if (!hasReason(error, "Forbidden")) throw error;
   });
   refuseBeside(object, cronJob);
+}
+
+/** Whether the person may see the LockedCronJobs of all namespaces. */
+export function seesAll(transport: Transport): Promise<boolean> {
+  const client = createClient(transport, { clock: systemClock, timers: systemTimers });
+  return isAllowed(client, { namespace: "", verb: "list", group: GROUP, resource: PLURAL });
 }

@@ -56,6 +56,8 @@ export interface Context {
   /** Only in a fleet. */
   fleet?: Fleet | undefined;
   beforePost?: BeforePost | undefined;
+  /** A large template is not kept. This reads it, for a Job that is about to be built. */
+  withTemplate?: ((owner: LockedCronJob) => Promise<LockedCronJob>) | undefined;
   onStep: StepHook;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;

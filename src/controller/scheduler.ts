@@ -3,6 +3,7 @@ import type { Key } from "../api/names.ts";
 import { burstMs } from "../domain/replicas/election.ts";
 import type { Ledger } from "../domain/ledger/ledger.ts";
 import type { Context } from "./context.ts";
+import { withTemplate } from "./caches/templates.ts";
 import { createHistoryBook } from "./history/book.ts";
 import type { Caches } from "./caches/caches.ts";
 import { createElections } from "./locks/elections.ts";
@@ -211,6 +212,7 @@ function contextOf(
     relations: caches.relations,
     marks: caches.marks,
     beforePost: caches.takeovers.beforePost,
+    withTemplate: (owner) => withTemplate(o.client, owner),
     clusterPause: caches.clusterPause,
     declaredAt: caches.declaredAt,
     members,

@@ -1,4 +1,4 @@
-import { messageOf } from "../base/text.ts";
+import { clipped, messageOf } from "../base/text.ts";
 
 /**
  * One error type for every failure between us and the API server. The most important field is `outcome`: it says whether the
@@ -60,7 +60,7 @@ export class KubeError extends Error {
   readonly details: StatusDetails | undefined;
 
   constructor({ message, cause, ...fields }: KubeErrorFields) {
-    super(message.slice(0, MAX_MESSAGE_LENGTH), { cause });
+    super(clipped(message, MAX_MESSAGE_LENGTH), { cause });
     this.status = fields.status;
     this.reason = fields.reason;
     this.outcome = fields.outcome;

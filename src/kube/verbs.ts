@@ -15,6 +15,8 @@ export interface CallOptions {
   timeoutMs?: number;
   /** "high" for calls that create a Job, "low" for reports. Default "normal". */
   priority?: CallPriority;
+  /** On a connection of its own, which a load balancer may give to another API server. */
+  isAlone?: boolean;
 }
 
 export interface Selection {

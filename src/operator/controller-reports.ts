@@ -37,7 +37,7 @@ export function createHooks(
     rewound: () =>
       log.warn("the API server has older objects than before: etcd was restored", {
         event: "Rewound",
-        next: "this replica reads everything again. Then look at: lockedcron restored",
+        next: "this replica reads everything again. Then look at: lockedcron restored --all-namespaces",
       }),
     superseded(by) {
       reportSuperseded(o, by);

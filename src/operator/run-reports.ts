@@ -2,47 +2,17 @@
 import { EventReason, Reason } from "../api/reasons.ts";
 import { systemClock, type Clock } from "../base/clock.ts";
 import type { EventSink, Observer } from "../controller/interfaces.ts";
-import { clockSkewMessage, isClockWrong } from "../domain/decide/index.ts";
 import { clusterPausedMessage, type Suspension } from "../domain/suspend/suspension.ts";
-import type { SkewMeter } from "../kube/transport/clock-skew.ts";
 import { isKubeError, type KubeError } from "../kube/index.ts";
-import type { Health, Logger, LogLevel, Metrics } from "../telemetry/index.ts";
+import type { Logger, LogLevel, Metrics } from "../telemetry/index.ts";
 import { createLockWaits } from "./lock-waits.ts";
 import { WAY_OUT, type Troubles } from "./troubles.ts";
-
-/**
- * Readiness, metric and log of this replica's clock. Readiness asks each time, because a clock that was set is right or wrong at
- * once. @returns what to call now and then
- */
-export function createClockReport(
-  skew: Pick<SkewMeter, "skewMs">,
-  health: Health,
-  metrics: Metrics,
-  log: Logger,
-): () => void {
-  let wasWrong = false;
-  health.watch("clock", "readyz", () => {
-    const skewMs = skew.skewMs();
-    return isClockWrong({ clockSkewMs: skewMs })
-      ? { ok: false, reason: clockSkewMessage(skewMs) }
-      : { ok: true };
-  });
-  return () => {
-    const skewMs = skew.skewMs();
-    metrics.clockSkew(skewMs / 1000);
-    const wrong = isClockWrong({ clockSkewMs: skewMs });
-    if (wrong === wasWrong) return;
-    wasWrong = wrong;
-    const event = Reason.ClockSkew;
-    if (wrong) log.error("the clock is wrong", { event, reason: clockSkewMessage(skewMs) });
-    else log.info("the clock is right again: this replica starts runs", { event });
-  };
-}
 
 /** Metric and log of the switch that pauses the whole cluster. @returns what to call now and then */
 export function createPauseReport(
   metrics: Metrics,
   log: Logger,
+  namespace: string,
 ): (pause: Suspension | undefined) => void {
   let before: string | undefined;
   return (pause) => {
@@ -52,7 +22,11 @@ export function createPauseReport(
     before = message;
     const event = Reason.ClusterPaused;
     if (message === undefined) log.info("the pause of the cluster is over: runs start", { event });
-    else log.warn(message, { event, next: "to resume: lockedcron resume --cluster" });
+    else
+      log.warn(message, {
+        event,
+        next: `to resume: lockedcron resume --cluster --operator-namespace ${namespace}`,
+      });
   };
 }
 

@@ -32,9 +32,11 @@ export async function jobMetricsText(jobs: Iterable<JobFacts>, max: number): Pro
     restoredAt = Math.max(restoredAt, job.ledger?.restore?.at ?? 0);
     if (++count > max) continue;
     const labels = labelsOf(job.owner);
-    for (const [i, { name, of }] of JOB_GAUGES.entries()) {
-      const value = of(job);
-      if (value !== undefined) samples[i] += `lockedcron_job_${name}{${labels}} ${value}\n`;
+    for (const [i, gauge] of JOB_GAUGES.entries()) {
+      const value = gauge.of(job);
+      if (value === undefined) continue;
+      const more = gauge.labelsOf === undefined ? "" : moreLabels(gauge.labelsOf(job));
+      samples[i] += `lockedcron_job_${gauge.name}{${labels}${more}} ${value}\n`;
     }
   }
   return [
@@ -60,6 +62,12 @@ function labelsOf({ metadata: { namespace, name, labels = {} } }: LockedCronJob)
   const receiver = of("receiver", labels[RECEIVER_LABEL]);
   return `job_namespace="${namespace}",lockedcronjob="${name}"${severity}${receiver}`;
 }
+
+/** They end up in chat messages and commands, so only plain words are kept. */
+const moreLabels = (labels: Record<string, string>): string =>
+  Object.entries(labels)
+    .map(([name, value]) => `,${name}="${value.replaceAll(/[^\w ,.-]/g, "_").slice(0, 128)}"`)
+    .join("");
 
 /** Rows of docs/reference/metrics.md. */
 export const jobMetricRows = [

@@ -198,6 +198,10 @@ function defineController({ calls, counter, duration, gauge }: Meters) {
       "clock_skew_seconds",
       "How far the clock of this replica is ahead of the API server's clock. A negative value means behind.",
     ),
+    apiServerClockSpread: gauge(
+      "api_server_clock_spread_seconds",
+      "How far the clocks of the API servers that answer this replica are apart. 0 below a second.",
+    ),
     replicasLive: gauge(
       "replicas_live",
       "Replicas with a valid membership Lease. 0: this replica cannot renew its own, so it starts no runs.",

@@ -1,4 +1,5 @@
 /** The frame of the page, and which view it shows. */
+import type { ComponentChildren } from "preact";
 import { keyOf } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { messageOf } from "../base/text.ts";
@@ -11,6 +12,7 @@ import { Job } from "./job/job.tsx";
 import { Locks } from "./locks/locks.tsx";
 import { NextHours } from "./next/next.tsx";
 import { Boundary } from "./parts/boundary.tsx";
+import { withCluster } from "./parts/commands.ts";
 import { OneRun } from "./run/run.tsx";
 import { runIn } from "./runs/runs.ts";
 import { useRuns } from "./runs/use-runs.ts";
@@ -24,7 +26,14 @@ const VIEWS = [
   { path: ["locks"], name: "Locks" },
 ];
 
-export function App({ cluster, context }: { cluster: Cluster; context: string }) {
+interface Props {
+  cluster: Cluster;
+  context: string;
+  /** Lets the person choose another namespace. Without it, the command line does that. */
+  chooser?: ComponentChildren;
+}
+
+export function App({ cluster, context, chooser }: Props) {
   const [first] = view.value.path;
   return (
     <ClusterProvider value={cluster}>
@@ -39,12 +48,15 @@ export function App({ cluster, context }: { cluster: Cluster; context: string })
             </a>
           ))}
         </nav>
+        {chooser}
         <span class="context">
           {context}, times in {timeZone}
         </span>
       </header>
       <main>
-        <Connection />
+        <Connection
+          otherNamespace={chooser ? "Or choose another namespace above." : <ByCommand />}
+        />
         <Absence />
         <Boundary>
           <Current />
@@ -54,6 +66,12 @@ export function App({ cluster, context }: { cluster: Cluster; context: string })
     </ClusterProvider>
   );
 }
+
+const ByCommand = () => (
+  <>
+    For another namespace, run <code>{withCluster("lockedcron ui --namespace NAMESPACE")}</code>.
+  </>
+);
 
 function Current() {
   const { jobs } = useCluster();

@@ -1,7 +1,8 @@
 /** Finds out whether release 75173a8 has run in this cluster, what it has left, and whether the operator can move that. */
-import { MIGRATION_LABEL, WATCH_NAMESPACES_ANNOTATION } from "../api/names.ts";
+import { COMPONENT_LABEL, MIGRATION_LABEL, WATCH_NAMESPACES_ANNOTATION } from "../api/names.ts";
 import type { Lease, LockedCronJob } from "../api/types.ts";
 import { isLive, REPLICAS, runsIn } from "../domain/replicas/replica.ts";
+import { present } from "../base/present.ts";
 import { parseTime } from "../base/text.ts";
 import {
   hasReason,
@@ -133,8 +134,16 @@ const ofLeases = ({ watchNamespaces, sharedMutexNamespaces }: Scope): Set<string
  * ORDER: those that were written last come last. A job stands from its seal until all are moved, and these run most often.
  */
 async function leasesLeft(scope: Scope): Promise<RecordName[] | undefined> {
+  // Tenants can write such Leases, so only these short texts are kept.
   const map = ({ metadata: { namespace, name, labels }, spec }: Lease): Lease =>
-    ({ metadata: { namespace, name, labels }, spec }) as Lease;
+    ({
+      metadata: {
+        namespace,
+        name,
+        labels: present({ [COMPONENT_LABEL]: labels?.[COMPONENT_LABEL] }),
+      },
+      spec: present({ renewTime: spec?.renewTime }),
+    }) as Lease;
   const lists = [...ofLeases(scope)].map((namespace) =>
     scope.client.list(resources.leases, { ...NOT_RETIRED, namespace, map }),
   );
@@ -197,6 +206,6 @@ async function checkInstallation(scope: Scope): Promise<void> {
 function lacks(verb: string, where: string): KubeError {
   const message =
     `an earlier release keeps ledgers and mutexes in Leases, and the operator may not ${verb} Leases in ${where}. ` +
-    `Set the chart value rbac.leaseMigration to true, or allow it these verbs: ${LEASE_VERBS.join(", ")}`;
+    `Set the chart value rbac.leaseMigration to true, apply deploy/lease-migration.yaml, or allow it these verbs: ${LEASE_VERBS.join(", ")}`;
   return new KubeError({ status: 403, reason: "Forbidden", outcome: "rejected", message });
 }

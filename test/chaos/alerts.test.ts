@@ -1,13 +1,18 @@
 /** The alerts of the chart at a real Alertmanager, from a real Prometheus that scrapes a replica. */
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { json } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { SEVERITY_LABEL, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
+import { RECEIVER_LABEL, SEVERITY_LABEL, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
+import { triggeredJob } from "../../src/domain/manual/manual.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { ensureProgram } from "../../tools/cluster/packages.ts";
+import { blockWith } from "../../tools/docs/blocks.ts";
 import { freePort, spawnGuarded } from "../../tools/redis/server.ts";
 import { until } from "../../tools/until.ts";
 import { NEVER, useWorld } from "./world.ts";
@@ -18,7 +23,7 @@ const world = useWorld();
 
 type Labels = Record<string, string>;
 
-test("a job that never starts, one that fails once, and an operator that is gone", async () => {
+test("a job that never starts, one that fails once and tells its team in Slack, and an operator that is gone", async () => {
   await using lab = await world().lab();
   const { client } = world();
   const { namespace } = lab;
@@ -29,7 +34,7 @@ test("a job that never starts, one that fails once, and an operator that is gone
   await lab.create("broken", { schedule: NEVER, job: { activeDeadlineSeconds: 1 } });
   const metadata = {
     annotations: { [TRIGGER_ANNOTATION]: "once" },
-    labels: { [SEVERITY_LABEL]: "page" },
+    labels: { [SEVERITY_LABEL]: "page", [RECEIVER_LABEL]: "billing" },
   };
   const key = { namespace, name: "broken" };
   await client.patch(resources.lockedCronJobs, key, { type: "merge", body: { metadata } });
@@ -38,18 +43,37 @@ test("a job that never starts, one that fails once, and an operator that is gone
   expect(failed).toMatchObject([{ namespace, lockedcronjob: "broken", severity: "page" }]);
   const late = await alerts.of("LockedCronJobLate");
   expect(late).toMatchObject([{ namespace, lockedcronjob: "refused", severity: "warning" }]);
+  await until("the team has a message", () => alerts.messages.length > 0);
+  const run = triggeredJob("broken", "once");
+  expect(alerts.messages).toMatchObject([
+    {
+      title: `Firing: LockedCronJobFailed for ${namespace}/broken`,
+      text: `The last run of ${namespace}/broken failed.\nCause: DeadlineExceeded. Log: \`lockedcron logs broken -n ${namespace} --run ${run}\``,
+    },
+  ]);
   await replica.kill();
   expect(await alerts.of("LockedCronNoReplica")).toMatchObject([{ severity: "critical" }]);
 });
 
-/** Prometheus with the rules of the chart, and with the labels that it gives to pods. */
+/** Prometheus with the rules of the chart, and with the labels that it gives to pods. Alertmanager has the route of the manual. */
 async function watchAlerts(url: string) {
   const dir = await mkdtemp(join(tmpdir(), "lockedcron-prometheus-"));
   const [port, webPort] = [await freePort(), await freePort()];
-  const receiver = "unused";
+  const messages: { title: string; text: string }[] = [];
+  const slack = createServer((request, response) => {
+    void json(request).then((body) => {
+      messages.push(...(body as { attachments: typeof messages }).attachments);
+      response.end("ok");
+    });
+  });
+  await once(slack.listen(0, "127.0.0.1"), "listening");
+  await writeFile(
+    join(dir, "url"),
+    `http://127.0.0.1:${(slack.address() as AddressInfo).port}/hook`,
+  );
   await writeFile(
     join(dir, "alertmanager.yaml"),
-    stringify({ route: { receiver }, receivers: [{ name: receiver }] }),
+    blockWith("docs/daily-use.md", "slack_configs").replace(/\/etc\/\S+/, join(dir, "url")),
   );
   const target = { targets: [new URL(url).host], labels: { namespace: "system", pod: "a" } };
   const config = {
@@ -82,6 +106,7 @@ async function watchAlerts(url: string) {
     return all.map(({ labels }) => labels);
   };
   return {
+    messages,
     of: (name: string): Promise<Labels[]> =>
       until(
         `${name} reaches Alertmanager`,
@@ -93,6 +118,7 @@ async function watchAlerts(url: string) {
         guard.stdin?.end();
         await once(guard, "exit");
       }
+      slack.close();
       await rm(dir, { recursive: true, force: true });
     },
   };

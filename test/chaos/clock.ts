@@ -45,3 +45,31 @@ it.concurrent("a clock an hour ahead takes no tick of the future, until it is me
   expect(await lab.violationsAtEnd()).toEqual([]);
   expect(await ahead.stop()).toBe(0);
 });
+
+it.concurrent("a replica whose requests all reach the one API server that is ahead starts nothing early", async () => {
+  await using lab = await world().lab();
+  await using proxy = await startDateProxy(world().cluster.kubeconfigPath);
+  const kubeconfig = join(folder, "behind-a-balancer.kubeconfig");
+  writeFileSync(kubeconfig, proxy.kubeconfig);
+  const probes = new Set<number>();
+  // Only each third new connection that asks for the time reaches a right server.
+  proxy.shift(20_000, (connection, path) => {
+    if (path !== "/version") return true;
+    return probes.add(connection).size % 3 !== 0;
+  });
+  const replica = await lab.replica("a", { kubeconfig });
+  await lab.create("job");
+  await lab.more("job", 3);
+  const launches = replica.lines.filter(({ event }) => event === "Launched");
+  expect(launches.length).toBeGreaterThan(0);
+  expect(
+    launches.filter(({ time = "", tick = "" }) => Date.parse(time) < Date.parse(tick)),
+  ).toEqual([]);
+  const said = await replica.line(
+    "reports the servers",
+    ({ event }) => event === "ApiServerClocks",
+  );
+  expect(said.reason).toMatch(/they are (?:18|19|20) s apart/);
+  expect(await replica.metrics()).toMatch(/^lockedcron_clock_skew_seconds 0$/m);
+  expect(await lab.violationsAtEnd()).toEqual([]);
+});

@@ -22,6 +22,8 @@ import { leaseFor } from "../../src/controller/membership/lease.ts";
 import { runLockKey } from "../../src/domain/ledger/lock-terms.ts";
 import { hasReason, type KubeClient } from "../../src/kube/index.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
+import { heapFlags, LIMIT_MB, memoryMb } from "../../tools/lab/limits.ts";
+import { itInAll } from "../harness/long.ts";
 import { until } from "../../tools/until.ts";
 import { clientOf, lockPrefix, manifest, NEVER, NEVER_FINISHES, useWorld } from "./world.ts";
 
@@ -152,3 +154,81 @@ it("an editor who forges Jobs and a Lease does not hold up the runs of another n
   await victim.more("billing", 3);
   expect(await victim.violationsAtEnd()).toEqual([]);
 });
+
+function withVariable(
+  namespace: string,
+  name: string,
+  value: string,
+  schedule?: string,
+): LockedCronJob {
+  const object = manifest(namespace, name, schedule === undefined ? {} : { schedule });
+  const [container] = object.spec.jobTemplate!.spec.template.spec.containers;
+  container!.env = [{ name: "DATA", value }];
+  return object;
+}
+
+it("a template that is too large to keep reaches each Job whole", async () => {
+  await using lab = await world().lab();
+  await lab.replica("a");
+  const value = "x".repeat(100_000);
+  await world().client.create(
+    resources.lockedCronJobs,
+    withVariable(lab.namespace, "large", value),
+  );
+  const job = await until("it has a Job", async () =>
+    (await world().client.list(resources.jobs, { namespace: lab.namespace })).items.at(0),
+  );
+  expect(JSON.stringify(job.spec)).toContain(`"${value}"`);
+  expect(await lab.violationsAtEnd()).toEqual([]);
+});
+
+itInAll(
+  "300 objects of each kind, as large as an editor can make them, do not stop a replica",
+  async () => {
+    await using victim = await world().lab();
+    await using evil = await world().lab(victim.system);
+    await using editor = await tenant("edit", evil.namespace);
+    const { namespace } = evil;
+    // One such character makes the whole text take two bytes for each.
+    const text = (length: number, n: number): string => `€${n}`.padEnd(length, "x");
+    for (let n = 0; n < 300; n++) {
+      const annotations = {
+        [LOCK_TERMS_ANNOTATION]: text(120_000, n),
+        "lockedcron.io/x": text(120_000, n),
+      };
+      const own = withVariable(namespace, `own-${n}`, text(255_000, n), NEVER);
+      own.metadata.annotations = annotations;
+      const words = Array.from({ length: 32 }, (_, i) => text(128, 100 * n + i));
+      own.spec.excludes = Array.from({ length: 8 }, () => ({
+        calendar: "none",
+        only: words,
+        except: words,
+      }));
+      await editor.create(resources.lockedCronJobs, own);
+      const { jobTemplate } = withVariable(namespace, "x", text(700_000, n)).spec;
+      const metadata = { namespace, name: `native-${n}`, annotations };
+      const spec = { schedule: "0 0 29 2 *", suspend: true, jobTemplate };
+      await editor.create(resources.cronJobs, { metadata, spec } as never);
+      const reference = {
+        metadata: { namespace, name: metadata.name },
+        spec: { cronJobRef: { name: metadata.name } },
+      };
+      await editor.create(resources.lockedCronJobs, reference as never);
+      const job = { ...manifest(namespace, "x").spec.jobTemplate!.spec, suspend: true };
+      const labelled = { ...metadata, labels: { [NAME_LABEL]: `own-${n}` } };
+      await editor.create(resources.jobs, { metadata: labelled, spec: job } as never);
+    }
+    const env = { NODE_OPTIONS: heapFlags() };
+    const replica = await victim.replica("a", { watch: [victim.namespace, namespace], env });
+    await victim.create("billing");
+    await until("each of them has a status", async () => {
+      const map = ({ status }: LockedCronJob) => ({ status }) as LockedCronJob;
+      const { items } = await editor.list(resources.lockedCronJobs, { namespace, map });
+      await victim.more("billing", 5);
+      return !replica.alive() || items.every(({ status }) => (status?.observedGeneration ?? 0) > 0);
+    });
+    await victim.more("billing", 3);
+    console.log("PEAK", memoryMb(replica.pid, "VmHWM"));
+    expect(memoryMb(replica.pid, "VmHWM")).toBeLessThan(LIMIT_MB);
+  },
+);

@@ -18,6 +18,14 @@ it.each([
   [{}, "localhost/lockedcron/lockedcron"],
   [{ repository: "example/cron" }, "ghcr.io/example/cron"],
   [{ registry: "example.com" }, "example.com/lockedcron/lockedcron"],
+  [{ repository: "example.com/team/cron" }, "example.com/team/cron"],
+  [{ repository: "registry:5000/cron" }, "registry:5000/cron"],
+  [{ repository: "localhost/cron" }, "localhost/cron"],
+  [{ registry: "example.com", repository: "example.com/cron" }, "example.com/cron"],
+  [
+    { registry: "mirror.example", repository: "example.com/cron" },
+    "mirror.example/example.com/cron",
+  ],
 ])("the chart of a clone with the image %j runs %s", async (image, name) => {
   expect(imagesIn(await render(await openHelm(), { image }))).toEqual([name]);
 });
@@ -30,6 +38,30 @@ it("the chart of a release has the image and the runbooks of its repository", as
   expect(imagesIn(text)).toEqual(["ghcr.io/example/cron"]);
   expect(new Set(text.match(/(?<=runbook_url: )[^#]+/g))).toEqual(
     new Set(["https://github.com/Example/cron/blob/v1.2.3/docs/on-call.md"]),
+  );
+});
+
+it("the images of Redis may begin with a host, too", async () => {
+  const redis = {
+    image: { repository: "example.com/valkey" },
+    exporter: { enabled: true, image: { repository: "example.com/exporter" } },
+  };
+  const text = await render(await openHelm(), { redis });
+  expect(new Set(text.match(/(?<= image: )\S*example.com\S+(?=:)/g))).toEqual(
+    new Set(["example.com/valkey", "example.com/exporter"]),
+  );
+});
+
+it("the chart of a clone has a runbook_url only when it is given an address", async () => {
+  const urlsWith = async (runbookUrl: string) => {
+    const monitoring = { prometheusRule: { enabled: true, runbookUrl } };
+    return new Set(
+      (await render(await openHelm(), { monitoring })).match(/(?<=runbook_url: )[^#]+/g),
+    );
+  };
+  expect(await urlsWith("")).toEqual(new Set());
+  expect(await urlsWith("https://example.com/on-call")).toEqual(
+    new Set(["https://example.com/on-call"]),
   );
 });
 

@@ -98,6 +98,12 @@ test.each<Row>([
     ["LockedCronClockSkew"],
   ],
   [
+    "one API server has another time than the others",
+    { ...RUNNING, [`lockedcron_api_server_clock_spread_seconds{${POD}}`]: "19x60" },
+    6,
+    ["LockedCronApiServerClocks"],
+  ],
+  [
     "replicas that have just started tell of a restore, which is one alert",
     { ...RUNNING, [RESTORE("a")]: "_x9 590x60", [RESTORE("b")]: "_x9 595x60" },
     10,
@@ -386,13 +392,44 @@ test.each([
     exp_labels: { ...job, namespace: "team", severity: "warning" },
     exp_annotations: {
       summary: `A run of team/report ${text}`,
-      runbook_url: "docs/on-call.md#lockedcronjobslow",
+      runbook: "docs/on-call.md#lockedcronjobslow",
     },
   };
   const series = { ...SLOW, [JOB("last_run_stopped")]: "_x30 1x40" };
   const asked = { alertname: "LockedCronJobSlow", eval_time, exp_alerts: [alert] };
   expect(await evaluated(series, asked, "alert_rule_test")).not.toBeInstanceOf(RunError);
 });
+
+test.each([
+  [
+    {
+      [JOB("last_failure_info", ',run="report-1",cause="BackoffLimitExceeded, exit code 3"')]:
+        "1x9",
+    },
+    "Cause: BackoffLimitExceeded, exit code 3. Log: `lockedcron logs report -n team --run report-1`",
+  ],
+  [{}, "See `lockedcron history report -n team`."],
+])(
+  "the alert about a failed run names its cause and its log, if they are known: %#",
+  async (known, description) => {
+    const alert = {
+      exp_labels: {
+        job_namespace: "team",
+        lockedcronjob: "report",
+        namespace: "team",
+        severity: "warning",
+      },
+      exp_annotations: {
+        summary: "The last run of team/report failed.",
+        description,
+        runbook: "docs/on-call.md#lockedcronjobfailed",
+      },
+    };
+    const series = { ...RUNNING, [JOB("consecutive_failures")]: "1x9", ...known };
+    const asked = { alertname: "LockedCronJobFailed", eval_time: "2m", exp_alerts: [alert] };
+    expect(await evaluated(series, asked, "alert_rule_test")).not.toBeInstanceOf(RunError);
+  },
+);
 
 /** @returns the error of promtool when it finds other values */
 async function evaluated(

@@ -301,9 +301,9 @@ describe("what is rendered", () => {
     );
     // Release 75173a8 keeps these mutexes in Leases.
     const both = [mutexes, leases];
-    expect(rolesIn(all)).toEqual([both, both]);
-    const ended = await render(helms.helm, { ...values, rbac: { leaseMigration: false } });
-    expect(rolesIn(manifests(ended))).toEqual([[mutexes], [mutexes]]);
+    expect(rolesIn(all)).toEqual([[mutexes], [mutexes]]);
+    const migrating = await render(helms.helm, { ...values, rbac: { leaseMigration: true } });
+    expect(rolesIn(manifests(migrating))).toEqual([both, both]);
   });
 
   it("the URLs for reports come from their Secrets, as settings that exist", async () => {

@@ -1,5 +1,18 @@
 import { expect, it } from "vitest";
-import { keptOfJob, keptOfLockedCronJob, keptOfPod } from "../../src/controller/caches/kept.ts";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import * as NAMES from "../../src/api/names.ts";
+import {
+  keptOfCronJob,
+  keptOfEvent,
+  keptOfJob,
+  keptOfListedPod,
+  keptOfLockedCronJob,
+  keptOfPod,
+} from "../../src/controller/caches/kept.ts";
+import { specHash, withTemplate } from "../../src/controller/caches/templates.ts";
+import { hash32 } from "../../src/base/hash.ts";
+import { queuedTriggers } from "../../src/domain/manual/manual.ts";
 import { GROUP, NAME_LABEL, RUN_ID_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { Job } from "../../src/api/types.ts";
 import { viewOf } from "../../src/domain/job/job.ts";
@@ -59,4 +72,92 @@ it("a Job keeps what its run needs, and nothing that only its user needs", () =>
   const kept = keptOfJob(job);
   expect(viewOf(kept)).toEqual(viewOf(job));
   expect(JSON.stringify(kept).length).toBeLessThan(1_000);
+});
+
+const templateWith = (value: string) => ({
+  spec: { template: { spec: { containers: [{ name: "main", image: value }] } } },
+});
+const LARGE = templateWith("x".repeat(100_000));
+
+it("a large template is read when a Job is built, and only from the same object", async () => {
+  const object = aLockedCronJob({ jobTemplate: LARGE });
+  const kept = keptOfLockedCronJob(object);
+  const answering = (live: object) => ({ get: () => Promise.resolve(live as never) });
+  expect(() => kept.spec.jobTemplate).toThrow(/withTemplate/);
+  expect((await withTemplate(answering(object), kept)).spec.jobTemplate).toEqual(LARGE);
+  const namesake = { ...object, metadata: { ...object.metadata, uid: "other" } };
+  await expect(withTemplate(answering(namesake), kept)).rejects.toMatchObject({
+    outcome: "rejected",
+  });
+});
+
+it("a large template keeps the hash that clusters of earlier releases report for its spec", () => {
+  const object = aLockedCronJob({ jobTemplate: LARGE });
+  const { jobTemplate, ...rest } = object.spec;
+  const released = hash32(`${JSON.stringify(rest)} ${JSON.stringify(jobTemplate)}`);
+  expect(specHash(keptOfLockedCronJob(object).spec)).toBe(released);
+});
+
+it("of many long triggers the first ones are kept, in their order", () => {
+  const ids = Array.from({ length: 100 }, (_, i) => String(100 + i));
+  const annotations = Object.fromEntries(
+    ids
+      .toReversed()
+      .map((id) => [
+        `${TRIGGER_ANNOTATION}.${id}`,
+        JSON.stringify({ id, args: ["x".repeat(1_900)] }),
+      ]),
+  );
+  const kept = queuedTriggers(keptOfLockedCronJob(aLockedCronJob({}, { annotations })));
+  expect(kept.map(({ trigger }) => trigger.ok && trigger.value.id)).toEqual(ids.slice(0, 16));
+});
+
+setFlagsFromString("--expose-gc");
+const collect = runInNewContext("gc") as () => void;
+
+/** All that the API server accepts, and more: it limits the annotations of one object to 256 KiB. */
+function largest(): Record<string, never> {
+  const text = "x".repeat(250_000);
+  const names = Object.values(NAMES).filter((name) => String(name).startsWith(`${GROUP}/`));
+  const annotations = Object.fromEntries([
+    ...names.map((name) => [name, text.slice(0, 20_000)]),
+    ...Array.from({ length: 500 }, (_, i) => [`${GROUP}/a${i}`, text.slice(0, 500)]),
+    ...Array.from({ length: 100 }, (_, i) => [`${TRIGGER_ANNOTATION}.${i}`, text.slice(0, 2_500)]),
+  ]);
+  const metadata = {
+    ...aLockedCronJob().metadata,
+    annotations,
+    finalizers: Array.from({ length: 20_000 }, () => "orphan"),
+    ownerReferences: [{ apiVersion: "v1", kind: text, name: "a", uid: text, controller: true }],
+  };
+  const spec = {
+    schedule: text,
+    jobTemplate: templateWith(text),
+    containers: [{ name: "a", image: text }],
+  };
+  const status = { message: text, containerStatuses: [{ name: "a", image: text }] };
+  return { metadata, spec, status, involvedObject: { name: "a" }, message: text } as never;
+}
+
+it.each<[string, (object: never) => unknown]>([
+  [
+    "LockedCronJob",
+    ({ metadata, spec: { jobTemplate } }) =>
+      keptOfLockedCronJob({ metadata, spec: { jobTemplate } } as never),
+  ],
+  [
+    "CronJob",
+    ({ metadata, spec: { schedule, jobTemplate } }) =>
+      keptOfCronJob({ metadata, spec: { schedule, jobTemplate } } as never),
+  ],
+  ["Job", keptOfJob],
+  ["pod", keptOfListedPod],
+  ["event", keptOfEvent],
+])("the largest %s needs less than 200 kB of the heap", (_, keep) => {
+  const text = JSON.stringify(largest());
+  collect();
+  const before = process.memoryUsage().heapUsed;
+  const kept = Array.from({ length: 30 }, () => keep(JSON.parse(text) as never));
+  collect();
+  expect((process.memoryUsage().heapUsed - before) / kept.length).toBeLessThan(200_000);
 });

@@ -1,5 +1,8 @@
 /** `lockedcron migrate` where something is there already, or has gone. test/conformance/moves.ts moves jobs that are in use. */
-import { expect, test } from "vitest";
+import { mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, inject, test } from "vitest";
 import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
 import { UNTRACKED } from "../../src/controller/caches/untracked.ts";
 import { markOf } from "../../src/domain/takeover/move.ts";
@@ -14,6 +17,9 @@ import {
   objectOf,
   type Manifest,
 } from "../../tools/lab/fixture.ts";
+import { openCluster } from "../../tools/cluster/cluster.ts";
+import { call } from "../../tools/lab/call.ts";
+import { startDateProxy } from "../chaos/date-proxy.ts";
 import { operatorIn } from "./operated.ts";
 
 const NAMESPACE = "migrate";
@@ -89,7 +95,7 @@ test("ends a move whose CronJob was deleted meanwhile", async () => {
 test("is left to end what it has begun: resume does not", async () => {
   await create(lockedCronJobs, "between", "0 0 * * *", markOf("back"));
   const { code, error } = await command("resume", "between");
-  expect([code, error]).toEqual([1, expect.stringContaining("migrate between --back -n migrate")]);
+  expect([code, error]).toEqual([1, expect.stringMatching(/migrate between -n migrate .* --back/)]);
 });
 
 test.for([
@@ -140,4 +146,39 @@ test("with a paused job whose CronJob was resumed, it keeps the pause, or lets t
   const { metadata } = await site.admin.get(lockedCronJobs, key);
   expect(metadata.annotations?.[DONE_UNTIL_ANNOTATION]).toBeUndefined();
   await until("the Takeover is gone", async () => (await takeover()) === undefined);
+});
+
+test("leaves a CronJob running when the copy would lose a field", async () => {
+  const { kubectl, kubeconfigPath } = await openCluster(inject("cluster").name);
+  await create(cronJobs, "newer", WAITING);
+  const key = { namespace: NAMESPACE, name: "newer" };
+  const spec = {
+    suspend: false,
+    jobTemplate: { spec: { template: { spec: { hostUsers: false } } } },
+  };
+  await site.admin.patch(cronJobs, key, { type: "merge", body: { spec } });
+  // Other tests share the CRD. So a proxy drops the field on its way, as an older CRD does at its end.
+  await using proxy = await startDateProxy(kubeconfigPath, (path, body) =>
+    path.includes("/lockedcronjobs")
+      ? body.replace(/,"hostUsers":false|"hostUsers":false,/, "")
+      : body,
+  );
+  using dir = mkdtempDisposableSync(join(tmpdir(), "lockedcron-newer-"));
+  writeFileSync(join(dir.path, "config"), proxy.kubeconfig);
+  const argv = [
+    "migrate",
+    "newer",
+    "--by",
+    "copy",
+    "-n",
+    NAMESPACE,
+    "--kubeconfig",
+    join(dir.path, "config"),
+  ];
+  const { code, error } = await call(argv, "", Date.now);
+  expect([code, error]).toEqual([1, expect.stringContaining("template.spec.hostUsers")]);
+  expect(
+    await kubectl(["get", "cronjob/newer", "-n", NAMESPACE, "-ojsonpath={.spec.suspend}"]),
+  ).toBe("false");
+  expect(await undefinedIfGone(site.admin.get(lockedCronJobs, key))).toBeUndefined();
 });

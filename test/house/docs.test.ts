@@ -50,13 +50,13 @@ it("every page that a comment or a text names exists", () => {
 it("every alert links to its section of the on-call page", () => {
   const sections = anchorsOf(textOf("docs/on-call.md"));
   const { groups } = parse(textOf("charts/lockedcron/files/alerts.yaml")) as {
-    groups: { rules: { alert: string; annotations: { runbook_url?: string } }[] }[];
+    groups: { rules: { alert: string; annotations: { runbook?: string } }[] }[];
   };
   const alerts = groups.flatMap(({ rules }) => rules);
   expect(alerts.length).toBeGreaterThan(10);
   for (const { alert, annotations } of alerts) {
     const section = alert.toLowerCase();
-    expect(annotations.runbook_url).toMatch(new RegExp(`^docs/on-call\\.md#${section}$`));
+    expect(annotations.runbook).toMatch(new RegExp(`^docs/on-call\\.md#${section}$`));
     expect(sections).toContain(section);
   }
 });

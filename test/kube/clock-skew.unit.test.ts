@@ -38,8 +38,9 @@ describe("a clock", () => {
     answered(rig, 60_000, 300);
     // The server's clock showed 00:00:00.250 less a minute, and its header said :00, made in the last 300 ms.
     expect(rig.meter.skewMs()).toBe(60_000 + 250 - 1_000 - 300);
-    answered(rig, -60_000, 300);
-    expect(rig.meter.skewMs()).toBe(-60_000 + 250);
+    const behind = { ...rig, meter: createSkewMeter(rig.time.clock) };
+    answered(behind, -60_000, 300);
+    expect(behind.meter.skewMs()).toBe(-60_000 + 250);
   });
 
   it("is off by whole milliseconds", () => {
@@ -80,6 +81,41 @@ describe("a clock", () => {
     answered(rig, 60_000);
     answered(rig);
     expect(rig.meter.skewMs()).toBe(0);
+  });
+
+  it.each([20_000, -20_000, 3_600_000])(
+    "stays right beside one server of three that is %d ms off",
+    async (offMs) => {
+      const rig = aMeter();
+      for (let answers = 0; answers < 300; answers++) {
+        answered(rig, Math.floor(answers / 10) % 3 === 1 ? offMs : 0);
+        await rig.time.pass(1_000);
+        expect(rig.meter.skewMs()).toBe(0);
+      }
+      expect(rig.meter.spreadMs()).toBe(Math.abs(offMs) - 1_000);
+      expect(rig.meter.isDisputed()).toBe(true);
+    },
+  );
+
+  it("stays right when the wrong server is the first to answer after an outage", async () => {
+    const rig = aMeter();
+    answered(rig);
+    await rig.time.pass(3_600_000);
+    answered(rig, -20_000);
+    expect(rig.meter.skewMs()).toBe(0);
+  });
+
+  it("is corrected when no server has agreed with it for 30 seconds", async () => {
+    const rig = aMeter();
+    answered(rig);
+    const skews: number[] = [];
+    for (let second = 0; second < 30; second++) {
+      await rig.time.pass(1_000);
+      answered(rig, -20_000);
+      skews.push(rig.meter.skewMs());
+    }
+    expect(skews.slice(-2)).toEqual([0, -20_000]);
+    expect(rig.meter.spreadMs()).toBe(0);
   });
 
   it("is not judged by a date that is none", () => {

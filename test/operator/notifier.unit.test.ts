@@ -276,10 +276,12 @@ it("Uptime Kuma hears only the end of a run, by the token of its LockedCronJob",
     past({ seconds: 12 }, of);
   }
   past({ outcome: "Failed" });
-  await until("three pings", () => counts.length >= 3);
+  past({ seconds: 7_200 });
+  await until("four pings", () => counts.length >= 4);
   expect(heard).toEqual([
     { status: "up", msg: "Job report-1: Succeeded, after 12 s", ping: "12000" },
     { status: "down", msg: "Job report-1: Failed" },
+    { status: "up", msg: "Job report-1: Succeeded, after 7200 s", ping: "999999" },
   ]);
   expect(said.join()).toMatch(/add &team\/new=TOKEN.*status 404/s);
   expect(said.join()).not.toContain(KEY);

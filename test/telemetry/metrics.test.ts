@@ -99,6 +99,11 @@ describe("each hook moves its metric", () => {
     "a tick kept waiting": [(m) => m.mutexBusy(), "lockedcron_mutex_busy_total", 1],
     "active runs": [(m) => m.runsActive(4), "lockedcron_runs_active", 4],
     "known LockedCronJobs": [(m) => m.lockedCronJobs(5), "lockedcron_lockedcronjobs", 5],
+    "clock spread": [
+      (m) => m.apiServerClockSpread(19),
+      "lockedcron_api_server_clock_spread_seconds",
+      19,
+    ],
     "clock skew": [(m) => m.clockSkew(-3.5), "lockedcron_clock_skew_seconds", -3.5],
     "live replicas": [(m) => m.replicasLive(3), "lockedcron_replicas_live", 3],
     "the depth of the queue": [(m) => m.queueDepth(9), "lockedcron_workqueue_depth", 9],

@@ -9,12 +9,13 @@ import type { Browser, Page } from "playwright-core";
 import { rolldown } from "rolldown";
 import { afterAll, beforeAll, expect, inject, it } from "vitest";
 import type { KubeClient } from "../../src/kube/index.ts";
+import { isAllowed } from "../../src/kube/auth/rights.ts";
 import { makeHeadlampPackage } from "../../tools/package/headlamp.ts";
 import { openCluster } from "../../tools/cluster/cluster.ts";
 import { run } from "../../tools/cluster/run.ts";
 import { clientOf, lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { blocksOf } from "../../tools/docs/blocks.ts";
-import { PATIENCE_MS } from "../../tools/until.ts";
+import { PATIENCE_MS, until } from "../../tools/until.ts";
 import { startBrowser } from "../../tools/lab/browser.ts";
 
 const TEAM = "headlamp";
@@ -25,6 +26,7 @@ const started = new AsyncDisposableStack();
 let admin: KubeClient;
 let browser: Browser;
 let address: string;
+let addressOfViewer: string;
 /** Of a reader, and also the clone. */
 let home: string;
 
@@ -45,10 +47,41 @@ beforeAll(async () => {
   });
   await host.write({ file: path.join(dir, "host.js"), format: "iife" });
   await writeFile(path.join(dir, "index.html"), HTML);
+  address = await serve(cluster, cluster.kubeconfigPath, dir);
+  const viewer = await cluster.userKubeconfig({ user: TEAM });
+  await cluster.kubectl([
+    "create",
+    "rolebinding",
+    TEAM,
+    "--clusterrole=view",
+    `--user=${TEAM}`,
+    "-n",
+    TEAM,
+  ]);
+  await using asViewer = clientOf(viewer.text);
+  await until("the role is in force", () =>
+    isAllowed(asViewer, {
+      namespace: TEAM,
+      verb: "list",
+      group: "lockedcron.io",
+      resource: "lockedcronjobs",
+    }),
+  );
+  addressOfViewer = await serve(cluster, viewer.path, dir);
+  browser = started.use(await startBrowser());
+});
+afterAll(() => started.disposeAsync());
+
+/** @returns the address of the page, for the user of this kubeconfig */
+async function serve(
+  cluster: { kubectlPath: string },
+  kubeconfig: string,
+  dir: string,
+): Promise<string> {
   const proxy = spawn(
     cluster.kubectlPath,
     [
-      `--kubeconfig=${cluster.kubeconfigPath}`,
+      `--kubeconfig=${kubeconfig}`,
       "proxy",
       "--port=0",
       "--api-prefix=/clusters/main/",
@@ -62,10 +95,8 @@ beforeAll(async () => {
     await once(proxy, "exit");
   });
   const [line] = (await once(createInterface(proxy.stdout), "line")) as [string];
-  address = `http://${line.split(" ").at(-1)}/page/`;
-  browser = started.use(await startBrowser());
-});
-afterAll(() => started.disposeAsync());
+  return `http://${line.split(" ").at(-1)}/page/`;
+}
 
 /** By the commands of docs/ui.md. Of `make package`, only the part for Headlamp has run. */
 async function installOn(system: string): Promise<void> {
@@ -83,10 +114,10 @@ async function create(name: string): Promise<void> {
   await admin.create(lockedCronJobs, object);
 }
 
-async function open(hash: string): Promise<Page> {
+async function open(hash: string, at = address): Promise<Page> {
   const page = await browser.newPage();
   page.setDefaultTimeout(PATIENCE_MS);
-  await page.goto(address + hash);
+  await page.goto(at + hash);
   return page;
 }
 
@@ -122,4 +153,24 @@ it.each([
   expect(shared).toBe(`${before}/${mark}search=first`);
   const other = await open(shared);
   expect(await other.getByRole("searchbox").inputValue()).toBe("first");
+});
+
+it("lets a person with a role in one namespace choose it, and remembers that", async () => {
+  const page = await open("#/", addressOfViewer);
+  await page.getByText("cannot read the LockedCronJobs in namespace default").waitFor();
+  await page.getByLabel("Namespace").fill(TEAM);
+  await page.getByRole("button", { name: "Show" }).click();
+  await page.getByRole("link", { name: "first" }).first().waitFor();
+  await page.reload();
+  expect(await page.getByLabel("Namespace").inputValue()).toBe(TEAM);
+});
+
+it("takes that namespace from the settings of Headlamp, or from a shared address", async () => {
+  const shared = await open(`#/jobs/${TEAM}/first`, addressOfViewer);
+  await shared.getByRole("heading", { name: "first" }).waitFor();
+  const page = await open("#/", addressOfViewer);
+  const settings = JSON.stringify({ allowedNamespaces: [TEAM] });
+  await page.evaluate((text) => localStorage.setItem("cluster_settings.main", text), settings);
+  await page.reload();
+  expect(await page.getByLabel("Namespace").inputValue()).toBe(TEAM);
 });

@@ -10,16 +10,18 @@ import { call } from "../../tools/lab/call.ts";
 import { openCluster } from "../../tools/cluster/cluster.ts";
 import { clientOf, lockedCronJobs, manifest, objectOf, RBAC } from "../../tools/lab/fixture.ts";
 import { useCrd } from "../crd/suite.ts";
-import type { Rule } from "../e2e/audit.ts";
 import { startReplica } from "../../tools/lab/replica.ts";
 import { startRedisNodes } from "../../tools/redis/server.ts";
 import { until } from "../../tools/until.ts";
 import { addOldReplicas, CLUSTER_ID, paddingFor, restore } from "./stored.ts";
 
 const admin = useCrd();
-const ROLES = parseAllDocuments(readFileSync(RBAC, "utf8"))
-  .map((document) => document.toJS())
-  .filter(({ metadata, rules }) => rules && metadata.name === "lockedcron-operator");
+const objectsIn = (file: string) =>
+  parseAllDocuments(readFileSync(file, "utf8")).map((document) => document.toJS());
+const ROLES = objectsIn(RBAC).filter(
+  ({ metadata, rules }) => rules && metadata.name === "lockedcron-operator",
+);
+const [MIGRATION] = objectsIn(RBAC.replace(/rbac\.yaml$/, "lease-migration.yaml"));
 
 async function oldCluster(names: string[]) {
   const { namespace, system, leases } = await restore(admin(), names);
@@ -32,13 +34,11 @@ async function oldCluster(names: string[]) {
     leases,
     kubeconfig: cluster.kubeconfigPath,
     kubectl: (...args: string[]) => cluster.kubectl([...args, "--namespace", namespace]),
-    /** The rights of deploy/rbac.yaml, with or without those for the migration. */
+    /** The rights of deploy/rbac.yaml, with or without those of deploy/lease-migration.yaml. */
     async grant(mayMigrate: boolean) {
       const items = ROLES.flatMap(({ kind, rules: all }) => {
         const metadata = { name: "operator", namespace: kind === "Role" ? system : namespace };
-        const rules = all.filter(
-          (rule: Rule) => mayMigrate || kind === "Role" || !rule.resources.includes("leases"),
-        );
+        const rules = mayMigrate && kind === "ClusterRole" ? [...all, ...MIGRATION.rules] : all;
         const binding = {
           roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "Role", name: "operator" },
           subjects: [{ kind: "User", name: system }],

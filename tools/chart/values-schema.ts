@@ -141,7 +141,7 @@ export const valuesSchema: Schema = {
     extraInitContainers: list(anything),
     extraObjects: list(anything),
     serviceAccount: object({ create: flag, name, annotations: words }),
-    rbac: object({ create: flag, aggregate: flag, leaseMigration: flag, takeover: flag }),
+    rbac: object({ create: flag, aggregate: flag, leaseMigration: auto, takeover: flag }),
     takeoverByLabel: flag,
     admissionPolicy: object({ enabled: { enum: ["auto", true, false] } }),
     resources,
@@ -160,7 +160,12 @@ export const valuesSchema: Schema = {
     monitoring: object({
       serviceMonitor: object({ enabled: auto, labels: words, interval: duration }),
       podMonitor: object({ enabled: auto, labels: words, interval: duration }),
-      prometheusRule: object({ enabled: auto, labels: words, ticksMissedSeverity: text() }),
+      prometheusRule: object({
+        enabled: auto,
+        labels: words,
+        runbookUrl: text({ pattern: '^(https?://[^\\s#"$]+)?$' }),
+        ticksMissedSeverity: text(),
+      }),
       dashboards: object({ enabled: flag, labels: words }),
     }),
     networkPolicy: object({

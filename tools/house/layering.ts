@@ -40,7 +40,7 @@ const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
   lock: /^(@kubernetes\/|winston\b|prom-client\b|node-cron\b|undici\b)/,
   telemetry: /^(@kubernetes\/|ioredis\b|node-cron\b|undici\b)/,
   // They run in a browser.
-  client: /^(?!(cronstrue|valibot)$)/,
+  client: /^(?!(cronstrue|valibot|yaml)$)/,
   ui: /^(node:|undici\b|ws\b|@kubernetes\/)/,
 };
 

@@ -13,7 +13,7 @@ export async function copyChart(dir: string, addresses?: Addresses): Promise<voi
   const edits = [
     ["Chart.yaml", "\nkeywords:", `\nhome: ${home}\nsources: [${home}]\nkeywords:`],
     ["values.yaml", "repository: lockedcron/lockedcron", `repository: ${repository}`],
-    ["files/alerts.yaml", "runbook_url: ", `runbook_url: ${files}`],
+    ["files/alerts.yaml", "runbook: ", `runbook_url: ${files}`],
     ["templates/NOTES.txt", "Documentation: ", `Documentation: ${files}`],
     ["README.md", "](../../", `](${files}`],
     ["README.md", '"lockedcron/lockedcron"', `"${repository}"`],

@@ -32,24 +32,36 @@ export async function makeLockPackage(dir: string, addresses?: Addresses): Promi
       // For TypeScript with `module: commonjs`.
       main: "./index.js",
       types: "./types/lock/index.d.ts",
-      exports: { types: "./types/lock/index.d.ts", default: "./index.js" },
+      exports: {
+        // A Node.js that can require a module takes that one, so that a process has each class of error once.
+        require: {
+          types: "./types-cjs/lock/index.d.ts",
+          "module-sync": "./index.js",
+          default: "./index.cjs",
+        },
+        types: "./types/lock/index.d.ts",
+        default: "./index.js",
+      },
       dependencies: { ioredis: devDependencies.ioredis },
     };
     await Promise.all([
-      writeCode(path.join(work, "index.js")),
+      writeCode(work),
       writeTypes(path.join(work, "types")),
       writeFile(path.join(work, "package.json"), `${JSON.stringify(about, null, 2)}\n`),
       writeFile(path.join(work, "README.md"), await readme(addresses)),
       cp(path.join(ROOT, "LICENSE"), path.join(work, "LICENSE")),
       cp(path.join(ROOT, "NOTICE"), path.join(work, "NOTICE")),
     ]);
+    // TypeScript takes the kind of a declaration from the nearest package.json.
+    await cp(path.join(work, "types"), path.join(work, "types-cjs"), { recursive: true });
+    await writeFile(path.join(work, "types-cjs/package.json"), '{ "type": "commonjs" }\n');
     return await pack(work, dir, addresses);
   } finally {
     await rm(work, { recursive: true });
   }
 }
 
-async function writeCode(file: string): Promise<void> {
+async function writeCode(dir: string): Promise<void> {
   await using build = await rolldown({
     cwd: ROOT,
     input: "src/lock/index.ts",
@@ -59,7 +71,8 @@ async function writeCode(file: string): Promise<void> {
     tsconfig: false,
     onLog: (level, log, handle) => handle(level === "warn" ? "error" : level, log),
   });
-  await build.write({ file, format: "esm" });
+  await build.write({ file: path.join(dir, "index.js"), format: "esm" });
+  await build.write({ file: path.join(dir, "index.cjs"), format: "cjs" });
 }
 
 /** The declarations that the public ones need. All others are left out. */

@@ -36,3 +36,7 @@
   entries:
     - 'v1alpha1 LockedCronJob.spec rule = "has(self.schedule) || has(self.schedules) || has(self.cronJobRef)"'
     - 'v1alpha1 LockedCronJob.spec.schedule rule = "self.matches(''^(?:(?:CRON_)?TZ=[\\\\s\\\\S]*|@(?:yearly|ann…#4d31e935'
+- why: A new installation needs no rights for the Leases of the cluster. `auto` grants them where 75173a8 has run, and true and false act as before.
+  entries:
+    - "values.rbac.leaseMigration = boolean"
+    - "values.rbac.leaseMigration default = true"

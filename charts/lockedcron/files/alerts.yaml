@@ -7,14 +7,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No replica of the operator can start runs. None is running, or the clock of each is wrong, or Prometheus cannot reach them.
-          runbook_url: docs/on-call.md#lockedcronnoreplica
+          runbook: docs/on-call.md#lockedcronnoreplica
       - alert: LockedCronPaused
         expr: max by (namespace) (lockedcron_paused) == 1
         for: 1d
         labels: {severity: warning}
         annotations:
           summary: An administrator paused all runs of the cluster a day ago.
-          runbook_url: docs/on-call.md#lockedcronpaused
+          runbook: docs/on-call.md#lockedcronpaused
       - alert: LockedCronRedisMajorityLost
         expr: sum by (namespace, pod) (lockedcron_redis_node_up) * 2 <= count by (namespace, pod) (lockedcron_redis_node_up)
         for: 2m
@@ -22,7 +22,7 @@ groups:
         annotations:
           summary: "{{ $labels.pod }} cannot reach most of the Redis nodes."
           description: Runs still start. Only LockedCronJobs with `lock.onQuorumLoss` Wait wait for Redis.
-          runbook_url: docs/on-call.md#lockedcronredismajoritylost
+          runbook: docs/on-call.md#lockedcronredismajoritylost
       - alert: LockedCronLocksLost
         expr: |
           sum by (namespace) (
@@ -34,14 +34,21 @@ groups:
         annotations:
           summary: Runs lost their lock in Redis.
           description: "`lock.onLost` decides what happens to them. By default they continue."
-          runbook_url: docs/on-call.md#lockedcronlockslost
+          runbook: docs/on-call.md#lockedcronlockslost
       - alert: LockedCronClockSkew
         expr: abs(lockedcron_clock_skew_seconds) > 5
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: The clock of {{ $labels.pod }} differs from the API server's by {{ printf "%.0f" $value }} s. From 30 s on, it starts no runs. Check NTP on its node.
-          runbook_url: docs/on-call.md#lockedcronclockskew
+          runbook: docs/on-call.md#lockedcronclockskew
+      - alert: LockedCronApiServerClocks
+        expr: max by (namespace) (lockedcron_api_server_clock_spread_seconds) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The clocks of the API servers are {{ printf "%.0f" $value }} s apart. Runs start on time. Check NTP on the nodes of the control plane.
+          runbook: docs/on-call.md#lockedcronapiserverclocks
       - alert: LockedCronRestored
         expr: time() - max by (namespace) (lockedcron_restore_timestamp_seconds) < 3600
         keep_firing_for: 2m
@@ -49,14 +56,14 @@ groups:
         annotations:
           summary: LockedCronJobs were restored from a backup. The operator noticed it {{ humanizeDuration $value }} ago.
           description: "`lockedcron restored --all-namespaces` lists the times that may have run. This alert ends after an hour."
-          runbook_url: docs/on-call.md#lockedcronrestored
+          runbook: docs/on-call.md#lockedcronrestored
       - alert: LockedCronFleetStopped
         expr: max by (namespace) (avg by (namespace, pod) (lockedcron_fleet_vote_up)) < 0.5
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: Most votes of the fleet do not count for this cluster. It starts no runs of LockedCronJobs with `spec.fleet`.
-          runbook_url: docs/on-call.md#lockedcronfleetstopped
+          runbook: docs/on-call.md#lockedcronfleetstopped
       - alert: LockedCronFleetVoteLost
         expr: |
           max by (namespace, vote) (lockedcron_fleet_vote_up) == 0
@@ -66,14 +73,14 @@ groups:
         annotations:
           summary: The vote {{ $labels.vote }} of the fleet does not count.
           description: Runs still start. They stop when most votes do not count.
-          runbook_url: docs/on-call.md#lockedcronfleetvotelost
+          runbook: docs/on-call.md#lockedcronfleetvotelost
       - alert: LockedCronFleetClusterSilent
         expr: max by (namespace, fleet_cluster) (lockedcron_fleet_cluster_silent_seconds) > 300
         labels: {severity: warning}
         annotations:
           summary: The cluster {{ $labels.fleet_cluster }} of the fleet has given no sign of life for {{ humanizeDuration $value }}.
           description: The other clusters start its next runs. If it has an active run of a LockedCronJob, the next run waits.
-          runbook_url: docs/on-call.md#lockedcronfleetclustersilent
+          runbook: docs/on-call.md#lockedcronfleetclustersilent
   # One replica reports on each LockedCronJob. When another one takes over, `keep_firing_for` covers the gap.
   # The labels lockedcron.io/severity and lockedcron.io/receiver of a LockedCronJob become labels of its alerts.
   # An alert about an active run reads ALERTS, so that it goes on when the Job of that run is deleted.
@@ -87,7 +94,11 @@ groups:
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "The last run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} failed."
-          runbook_url: docs/on-call.md#lockedcronjobfailed
+          description: >-
+            {{ with printf "lockedcron_job_last_failure_info{job_namespace='%s',lockedcronjob='%s'}" $labels.job_namespace $labels.lockedcronjob | query }}{{ with first . -}}
+            Cause: {{ .Labels.cause }}. Log: `lockedcron logs {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }} --run {{ .Labels.run }}`
+            {{- end }}{{ else }}See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.{{ end }}
+          runbook: docs/on-call.md#lockedcronjobfailed
       - alert: LockedCronJobFailing
         expr: |
           max by (job_namespace, lockedcronjob, severity, receiver) (
@@ -97,7 +108,11 @@ groups:
         labels: {severity: '{{ or $labels.severity "critical" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keeps failing, or is paused because it failed. Failed runs in a row: {{ $value }}."
-          runbook_url: docs/on-call.md#lockedcronjobfailing
+          description: >-
+            {{ with printf "lockedcron_job_last_failure_info{job_namespace='%s',lockedcronjob='%s'}" $labels.job_namespace $labels.lockedcronjob | query }}{{ with first . -}}
+            Cause: {{ .Labels.cause }}. Log: `lockedcron logs {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }} --run {{ .Labels.run }}`
+            {{- end }}{{ else }}See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.{{ end }}
+          runbook: docs/on-call.md#lockedcronjobfailing
       - alert: LockedCronJobLate
         expr: max by (job_namespace, lockedcronjob, severity, receiver) (timestamp(lockedcron_job_next_run_timestamp_seconds) - lockedcron_job_next_run_timestamp_seconds > 30)
         for: 30s
@@ -105,7 +120,7 @@ groups:
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have started {{ humanizeDuration $value }} ago. The condition Ready has the last error: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
-          runbook_url: docs/on-call.md#lockedcronjoblate
+          runbook: docs/on-call.md#lockedcronjoblate
       - alert: LockedCronJobMissed
         expr: |
           max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_missed_timestamp_seconds)
@@ -115,7 +130,7 @@ groups:
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} missed a run, and none has started since."
-          runbook_url: docs/on-call.md#lockedcronjobmissed
+          runbook: docs/on-call.md#lockedcronjobmissed
       - alert: LockedCronJobSlow
         expr: |
           max by (job_namespace, lockedcronjob, severity, receiver) (time() - lockedcron_job_active_timestamp_seconds > 300 + 2 * lockedcron_job_usual_seconds)
@@ -127,7 +142,7 @@ groups:
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} {{ if gt $value 1.0 }}has not ended after {{ humanizeDuration $value }}. It may hang, or wait for a mutex.{{ else }}took too long and was stopped. No run has succeeded since.{{ end }}"
-          runbook_url: docs/on-call.md#lockedcronjobslow
+          runbook: docs/on-call.md#lockedcronjobslow
       - alert: LockedCronJobSuccessOverdue
         expr: |
           max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_success_overdue_timestamp_seconds)
@@ -138,14 +153,14 @@ groups:
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "Scheduled times of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keep passing, and no run succeeds. See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
-          runbook_url: docs/on-call.md#lockedcronjobsuccessoverdue
+          runbook: docs/on-call.md#lockedcronjobsuccessoverdue
       - alert: LockedCronJobDeadlineMissed
         expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_missed_deadline_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "critical" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have succeeded {{ humanizeDuration $value }} ago, as its successDeadlineSeconds says."
-          runbook_url: docs/on-call.md#lockedcronjobdeadlinemissed
+          runbook: docs/on-call.md#lockedcronjobdeadlinemissed
       - alert: LockedCronJobNeverSucceeded
         expr: |
           time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_never_succeeded_timestamp_seconds) > 86400
@@ -155,7 +170,7 @@ groups:
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has never succeeded. Its first run was due {{ humanizeDuration $value }} ago."
-          runbook_url: docs/on-call.md#lockedcronjobneversucceeded
+          runbook: docs/on-call.md#lockedcronjobneversucceeded
       - alert: LockedCronJobNotReady
         expr: |
           time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_not_ready_timestamp_seconds) > 600
@@ -169,42 +184,42 @@ groups:
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} {{ if gt $value 1.0 }}cannot start{{ else }}could not start, and its last run was stopped{{ end }}. `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}` says why."
-          runbook_url: docs/on-call.md#lockedcronjobnotready
+          runbook: docs/on-call.md#lockedcronjobnotready
       - alert: LockedCronJobFleetOutOfSync
         expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_fleet_out_of_sync_timestamp_seconds) > 3600
         keep_firing_for: 2m
         labels: {severity: warning, namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "The clusters of the fleet have not agreed on {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} for {{ humanizeDuration $value }}. The condition FleetInSync says why: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
-          runbook_url: docs/on-call.md#lockedcronjobfleetoutofsync
+          runbook: docs/on-call.md#lockedcronjobfleetoutofsync
       - alert: LockedCronJobSuspended
         expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_suspended_timestamp_seconds) > 7 * 86400
         keep_firing_for: 2m
         labels: {severity: info, namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has been suspended for {{ humanizeDuration $value }}."
-          runbook_url: docs/on-call.md#lockedcronjobsuspended
+          runbook: docs/on-call.md#lockedcronjobsuspended
       - alert: LockedCronJobNeedsReview
         expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_unreviewed_restore_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} was restored, and times may have run or its backup had a problem. See `lockedcron restored {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
-          runbook_url: docs/on-call.md#lockedcronjobneedsreview
+          runbook: docs/on-call.md#lockedcronjobneedsreview
       - alert: LockedCronJobCalendarRunsOut
         expr: min by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_calendar_end_timestamp_seconds) - time() < 30 * 86400
         keep_firing_for: 2m
         labels: {severity: warning, namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "A calendar of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} ends within 30 days, or has ended. Later runs start on holidays too. The condition CalendarsHealthy names it: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
-          runbook_url: docs/on-call.md#lockedcronjobcalendarrunsout
+          runbook: docs/on-call.md#lockedcronjobcalendarrunsout
       - alert: LockedCronJobsLeftOut
         expr: sum by (namespace) (lockedcron_jobs_left_out) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} LockedCronJobs have no alerts, because there are too many."
-          runbook_url: docs/on-call.md#lockedcronjobsleftout
+          runbook: docs/on-call.md#lockedcronjobsleftout
   # Deprecated. It serves routes by its name. Routes by severity get LockedCronJobMissed, and no second message.
   # This group stays the last one: the chart cuts the file at the line above.
   - name: lockedcron-deprecated
@@ -215,4 +230,4 @@ groups:
         annotations:
           summary: Scheduled times passed without a Job ({{ $labels.reason }}).
           description: This alert is deprecated. LockedCronJobMissed names the LockedCronJob.
-          runbook_url: docs/on-call.md#lockedcronticksmissed
+          runbook: docs/on-call.md#lockedcronticksmissed

@@ -58,17 +58,33 @@ annotations:
 {{- end }}
 {{- end -}}
 
-{{/* Call with (dict "root" . "image" IMAGE "registry" DEFAULT). */}}
+{{/*
+Call with (dict "root" . "image" IMAGE "registry" DEFAULT). A repository may begin with a host, and then needs no default.
+A registry that is set goes before another host, because a mirror has such paths.
+*/}}
 {{- define "lockedcron.image" -}}
-{{- $registry := coalesce .image.registry .root.Values.global.imageRegistry .registry -}}
+{{- $hasHost := regexMatch "^(localhost|[^/]*[.:][^/]*)/" .image.repository -}}
+{{- $registry := coalesce .image.registry .root.Values.global.imageRegistry (ternary "" .registry $hasHost) | default "" -}}
+{{- $prefix := ternary "" (printf "%s/" $registry) (or (empty $registry) (and $hasHost (hasPrefix (printf "%s/" $registry) .image.repository))) -}}
 {{- $version := ternary (printf "@%s" .image.digest) (printf ":%s" (default .root.Chart.AppVersion .image.tag)) (ne .image.digest "") -}}
-{{- printf "%s/%s%s" $registry .image.repository $version -}}
+{{- printf "%s%s%s" $prefix .image.repository $version -}}
 {{- end -}}
 
 {{/* Only the chart of a release has a home, and an image in a registry. Otherwise, the default name could belong to a stranger. */}}
 {{- define "lockedcron.operatorImage" -}}
 {{- $unpublished := and (not .Chart.Home) (eq .Values.image.repository "lockedcron/lockedcron") -}}
 {{ include "lockedcron.image" (dict "root" . "image" .Values.image "registry" (ternary "localhost" "ghcr.io" $unpublished)) }}
+{{- end -}}
+
+{{/* podAnnotations for the pods that must end: without those that ask for a sidecar, which would keep them running. */}}
+{{- define "lockedcron.jobAnnotations" -}}
+{{- $kept := dict -}}
+{{- range $key, $value := .Values.podAnnotations -}}
+{{- if not (and (regexMatch "(inject|/enabled)$" $key) (not (has (toString $value) (list "false" "disabled")))) -}}
+{{- $_ := set $kept $key $value -}}
+{{- end -}}
+{{- end -}}
+{{- with $kept }}{{ toYaml . }}{{ end -}}
 {{- end -}}
 
 {{- define "lockedcron.pullSecrets" -}}

@@ -1,5 +1,5 @@
 {{/*
-Fields that Kubernetes does not let an upgrade change. These templates look at what is installed.
+Fields that Kubernetes does not let an upgrade change, and rights that only an upgrade needs. These templates look at what is installed.
 `helm template` sees no cluster, and renders a first installation.
 */}}
 
@@ -41,4 +41,26 @@ Fields that Kubernetes does not let an upgrade change. These templates look at w
 {{- $_ := set . "lockedcronRedisSet" (coalesce $fitting $free $first) -}}
 {{- end -}}
 {{- .lockedcronRedisSet -}}
+{{- end -}}
+
+{{/*
+Whether the operator gets rights for the Leases of release 75173a8. With `auto`, only where that release has run: the cluster has its
+CRD and no Ledgers, a replica of it has a Lease, or a migration has left its marker. With --reuse-values, that release has no such value.
+*/}}
+{{- define "lockedcron.migratesLeases" -}}
+{{- if not (hasKey . "lockedcronMigrates") -}}
+{{- $wish := toString (dig "rbac" "leaseMigration" "auto" .Values.AsMap) -}}
+{{- $hasRun := false -}}
+{{- if eq $wish "auto" -}}
+  {{- $kinds := .Capabilities.APIVersions -}}
+  {{- $hasRun = and ($kinds.Has "lockedcron.io/v1alpha1/LockedCronJob") (not ($kinds.Has "lockedcron.io/v1alpha1/Ledger")) -}}
+  {{- range (lookup "coordination.k8s.io/v1" "Lease" .Release.Namespace "").items -}}
+    {{- $isReplica := eq (dig "metadata" "labels" "lockedcron.io/component" "" .) "replica" -}}
+    {{- $isOld := and $isReplica (not (hasKey (dig "metadata" "annotations" dict .) "lockedcron.io/watch-namespaces")) -}}
+    {{- if or $isOld (eq .metadata.name "lockedcron.migration") }}{{ $hasRun = true }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+{{- $_ := set . "lockedcronMigrates" (or $hasRun (eq $wish "true")) -}}
+{{- end -}}
+{{- if .lockedcronMigrates }}yes{{ end -}}
 {{- end -}}

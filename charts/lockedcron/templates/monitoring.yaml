@@ -37,6 +37,9 @@ metadata:
   {{- include "lockedcron.metadata" (merge (dict "labels" $m.prometheusRule.labels) $o) | nindent 2 }}
 spec:
   {{- $alerts := .Files.Get "files/alerts.yaml" }}
+  {{- with $m.prometheusRule.runbookUrl }}
+  {{- $alerts = regexReplaceAll "runbook(_url)?: \\S*docs/on-call[.]md" $alerts (printf "runbook_url: %s" .) }}
+  {{- end }}
   {{- with ternary $m.prometheusRule.ticksMissedSeverity "none" (hasKey $m.prometheusRule "ticksMissedSeverity") }}
   {{- $alerts | replace "{severity: none}" (printf "{severity: %q}" .) | nindent 2 }}
   {{- else }}

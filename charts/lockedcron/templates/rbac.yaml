@@ -224,8 +224,7 @@ rules:
 {{ include "lockedcron.migrationRules" . }}
 {{- end -}}
 {{- define "lockedcron.migrationRules" -}}
-{{- /* With --reuse-values, a release from before this value does not have it. */ -}}
-{{- if ne (toString .Values.rbac.leaseMigration) "false" -}}
+{{- if include "lockedcron.migratesLeases" . -}}
 # Release 75173a8 keeps ledgers and mutexes in Leases. Its replicas work until a new one has migrated them.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]

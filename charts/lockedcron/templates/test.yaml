@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "lockedcron.metadata" (dict "root" . "component" "check" "name" (printf "%s-check" (include "lockedcron.fullname" .)) "annotations" (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation")) | nindent 2 }}
+  {{- include "lockedcron.metadata" (dict "root" . "component" "check" "name" (printf "%s-check" (include "lockedcron.fullname" .)) "annotations" (merge (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation") (include "lockedcron.jobAnnotations" . | fromYaml))) | nindent 2 }}
 spec:
   serviceAccountName: {{ include "lockedcron.serviceAccount" . }}
   {{- include "lockedcron.pullSecrets" . | nindent 2 }}

@@ -94,6 +94,10 @@ spec:
     metadata:
       labels:
         {{- include "lockedcron.podLabels" $o | nindent 8 }}
+      {{- with include "lockedcron.jobAnnotations" . }}
+      annotations:
+        {{- . | nindent 8 }}
+      {{- end }}
     spec:
       serviceAccountName: {{ $name }}
       {{- include "lockedcron.pullSecrets" . | nindent 6 }}
@@ -157,7 +161,7 @@ spec:
 {{ include "lockedcron.uninstallLeaseRules" . }}
 {{- end -}}
 {{- define "lockedcron.uninstallLeaseRules" -}}
-{{- if ne (toString .Values.rbac.leaseMigration) "false" -}}
+{{- if include "lockedcron.migratesLeases" . -}}
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   verbs: [list, update]

@@ -1,8 +1,10 @@
 /** `lockedcron check`: could an operator with these settings work from here? `helm test` runs it. */
 import { randomUUID } from "node:crypto";
+import { kubectlIn } from "../../api/commands.ts";
 import { API_VERSION } from "../../api/names.ts";
 import type { Config } from "../../config.ts";
 import { isLive, namespacesOf, REPLICAS } from "../../domain/replicas/replica.ts";
+import { resources } from "../../kube/kinds.ts";
 import { jobs } from "../../kube/resources.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { leases, ledgers, listIn, lockedCronJobs, mutexes } from "../cluster/cluster.ts";
@@ -13,7 +15,7 @@ import { readSettings } from "../../kube/auth/files.ts";
 export const check: CommandSpec = {
   example: "lockedcron check --redis redis://a:6379,redis://b:6379,redis://c:6379",
   details:
-    "Takes and releases a lock in Redis, lists LockedCronJobs, and asks the API server to accept a Job without creating it. Then it looks for a running replica, which fails before the installation. Give it the settings that the operator has, as flags or as variables.",
+    "Takes and releases a lock in Redis, looks for all custom resources, and asks the API server to accept a Job without creating it. Then it looks for a running replica, which fails before the installation. Give it the settings that the operator has, as flags or as variables.",
   flags: "settings",
   run: withSettings("check", probeAll),
 };
@@ -58,12 +60,26 @@ async function sayingSo(io: Io, test: Promise<string>): Promise<string> {
 
 async function probeCrd(client: KubeClient, namespace: string | undefined): Promise<string> {
   const place = namespace === undefined ? "" : `/namespaces/${namespace}`;
+  // Discovery needs no right, and the operator may work without rights for Histories and Takeovers.
+  const served = (await client.raw({ method: "GET", path: `/apis/${API_VERSION}` })) as {
+    resources?: { name: string }[];
+  };
+  const all = Object.values(resources).filter(({ apiVersion }) => apiVersion === API_VERSION);
+  const missing = all.filter(
+    ({ plural }) => !served.resources?.some(({ name }) => name === plural),
+  );
+  if (missing.length > 0) {
+    const names = missing.map(({ plural }) => plural).join(", ");
+    throw new Error(
+      `the cluster lacks the custom resources ${names}. Upgrade the chart, or run: kubectl apply -f crds/`,
+    );
+  }
   const plurals = [lockedCronJobs, ledgers, mutexes].map(({ plural }) => plural);
   for (const plural of plurals) {
     const path = `/apis/${API_VERSION}${place}/${plural}`;
     await client.raw({ method: "GET", path, query: { limit: "1" } });
   }
-  return `${plurals.join(", ")} can be listed`;
+  return `all ${all.length} are installed; ${plurals.join(", ")} can be listed`;
 }
 
 async function probeFleet(file: string, now: number): Promise<string> {
@@ -93,7 +109,7 @@ async function probeReplicas(
   const own = watchNamespaces.join();
   const live = members.filter((lease) => isLive(lease, now) && namespacesOf(lease).join() === own);
   if (live.length > 0) return `${live.length} active`;
-  throw new Error(`none is active, so no run starts. See: kubectl -n ${namespace} get pods`);
+  throw new Error(`none is active, so no run starts. See: ${kubectlIn(namespace, "get", "pods")}`);
 }
 
 async function probeJob(client: KubeClient, namespace: string): Promise<string> {

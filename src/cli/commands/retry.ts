@@ -1,10 +1,10 @@
 /** `lockedcron retry`: a backfill of the one scheduled time whose run did not succeed. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { commandFor } from "../../api/commands.ts";
 import { withJobAndOutcome } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import { runOfLine } from "../../domain/history/past-run.ts";
-import { commandFor } from "../../domain/manual/change.ts";
 import { retryRequested, type Retried } from "../../client/requests/retry.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
@@ -63,7 +63,9 @@ export async function recordsOf(
     throw new Error(`${error.message}. ${why}. Ask for the role view`, { cause: error });
   });
   if (ledger === undefined) {
-    throw new Error(`the operator has no record of its runs. See ${commandFor(object, "status")}`);
+    throw new Error(
+      `the operator has no record of its runs. See ${commandFor(object.metadata, "status")}`,
+    );
   }
   return { object, ledger, past: runs.flatMap((line) => runOfLine(line) ?? []) };
 }
@@ -105,7 +107,7 @@ function failureOf({ object, ledger }: Records, job: string, reason: string): st
   const end = ledger.decisions.map(withJobAndOutcome).findLast((told) => told.job === job);
   // It has no log.
   if (end?.reason === Reason.NeverStarted) return end.message;
-  return `Job ${job} has failed: ${reason}. Log: ${commandFor(object, "logs", `--run ${job}`)}`;
+  return `Job ${job} has failed: ${reason}. Log: ${commandFor(object.metadata, "logs", "--run", job)}`;
 }
 
 const hasBegun = ({ ledger, past }: Records, tick: number): boolean =>

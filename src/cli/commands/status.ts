@@ -1,4 +1,5 @@
 /** `lockedcron status`: one LockedCronJob in full: next times, lock, conditions, runs, decisions. */
+import { commandFor, kubectlIn } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
@@ -11,7 +12,6 @@ import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
 import { isRun, openBackfill, parseWritten, waitingTries } from "../../client/view/runs.ts";
-import { commandFor } from "../../domain/manual/change.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords } from "../../client/view/schedule.ts";
@@ -143,7 +143,7 @@ export function describe(
       (s.conditions ?? []).map((c) => [c.type, c.status, c.reason, c.message]),
     ),
     section("Runs", runRows(object, found, now), ["NAME", "STATE", "CREATED", "WHY"]),
-    (s.active ?? []).length > 0 ? `  To stop a run: ${commandFor(object, "stop")}\n` : "",
+    (s.active ?? []).length > 0 ? `  To stop a run: ${commandFor(object.metadata, "stop")}\n` : "",
     others === undefined ? "" : `  ${others}.\n`,
     slots.length === 0 ? "" : section("Slots", slots, SLOTS_HEAD),
     section(
@@ -259,7 +259,7 @@ function rowOf(job: Job, found: Found, now: number): string[] {
     const log =
       podsOfJob(found, name).length === 0
         ? whyPodsAreGone(job)
-        : `log: kubectl logs -n ${namespace} job/${name}`;
+        : `log: ${kubectlIn(namespace, "logs", `job/${name}`)}`;
     return [name, outcome, age, [trouble, log].filter(Boolean).join("; ")];
   }
   if (job.metadata.deletionTimestamp !== undefined) return [name, "Stopping", age, trouble];

@@ -1,4 +1,5 @@
 /** `lockedcron trigger`: writes an annotation, and the operator starts one run. */
+import { commandFor, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { decisionsOf } from "../../api/deprecated.ts";
@@ -7,7 +8,6 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { present } from "../../base/present.ts";
-import { commandFor } from "../../domain/manual/change.ts";
 import { runRequested, triggerAnnotations } from "../../client/requests/manual-runs.ts";
 import { ANSWER_MS } from "../../client/view/presence.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
@@ -100,7 +100,7 @@ async function endOf(
       return 0;
     }
     if (outcome === "Failed") {
-      const log = `lockedcron logs ${call.operands[0]} -n ${namespace} --run ${name}`;
+      const log = commandFor({ namespace, name: call.operands[0] ?? "" }, "logs", "--run", name);
       io.error(`Job ${name} has failed. Log: ${log}\n`);
       return 1;
     }
@@ -139,7 +139,7 @@ async function ended(cluster: Cluster, call: Call, job: string, id: string) {
     ? "is in another cluster of the fleet, or was deleted"
     : "was deleted";
   throw new Error(
-    `Job ${job} ${gone}, and its result is not known. See ${commandFor(object, "history")}`,
+    `Job ${job} ${gone}, and its result is not known. See ${commandFor(object.metadata, "history")}`,
   );
 }
 
@@ -152,6 +152,6 @@ function refuseToWait(object: LockedCronJob, job: string, id: string): void {
   throw new Error(
     `Job ${job} runs in cluster ${there}, so its result is not known here. ` +
       `To wait for it, repeat the command with --id ${shellWord(id)} and --context for cluster ${there}. ` +
-      `Its log there: ${commandFor(object, "logs", `--run ${job}`)}`,
+      `Its log there: ${commandFor(object.metadata, "logs", ...IN_OTHER_CLUSTER, "--run", job)}`,
   );
 }

@@ -63,6 +63,8 @@ export interface CommandSpec {
   readonly flags: readonly Flag[] | "settings";
   /** Its output is the user's own files, which must not be changed on their way into a file or a pipe. */
   readonly printsFiles?: true;
+  /** Its output is what a program has logged, so nothing in it is a suggested command. */
+  readonly printsLogs?: true;
   /** What is wrong with the call beyond what `operand` and `flags` can tell. */
   readonly problems?: (call: Call, now: number) => string[];
   readonly run: (call: Call, io: Io) => Promise<ExitCode>;

@@ -1,6 +1,9 @@
+import { inCluster } from "../../api/commands.ts";
 import about from "../../../package.json" with { type: "json" };
 import { closest } from "../../config/closest.ts";
-import { explain, quote, type ExitCode, type Io } from "./command.ts";
+import { parseFlags } from "../../config/command-line.ts";
+import { explain, quote, type Call, type CommandSpec, type ExitCode, type Io } from "./command.ts";
+import { CREDENTIALS } from "./flags.ts";
 import { readCall } from "./call.ts";
 import { commandIn, COMMANDS, commandsOf } from "../commands/index.ts";
 import { helpOf, overview } from "./help.ts";
@@ -33,8 +36,38 @@ function forFiles(given: Io, safe: Io): Io {
   return { ...safe, out };
 }
 
+/** Suggested commands get the cluster of this call. Output for programs stays as the cluster has it. */
+function forCluster(io: Io, { printsLogs, flags }: CommandSpec, call: Call): Io {
+  const { values } = flags === "settings" ? parseFlags(OF_CLUSTER, call.argv).parsed : call;
+  const { context, kubeconfig, "operator-namespace": operatorNamespace, output = "wide" } = values;
+  const aimed = (text: string): string =>
+    inCluster(text, { context, kubeconfig, operatorNamespace });
+  const isForPeople = printsLogs !== true && output === "wide";
+  return {
+    ...io,
+    out: (text) => io.out(isForPeople ? aimed(text) : text),
+    error: (text) => io.error(aimed(text)),
+  };
+}
+
+const OF_CLUSTER = { flags: CREDENTIALS, hasOperands: true, dashedValue: /^-\d/ };
+const LEADING_FLAG = /^(?:-n|--namespace|--context|--kubeconfig)(?=$|=)|^-n/;
+
+/** As with kubectl, the flags for the cluster may stand before the command. */
+function commandFirst(words: readonly string[]): readonly string[] {
+  let count = 0;
+  for (let flag; (flag = LEADING_FLAG.exec(words[count] ?? "")) !== null;) {
+    count += flag[0] === words[count] ? 2 : 1;
+  }
+  const found = count === 0 ? undefined : commandIn(words.slice(count));
+  if (found === undefined) return words;
+  const name = words.slice(count, words.length - found.rest.length);
+  return [...name, ...words.slice(0, count), ...found.rest];
+}
+
 /** Runs the command that the first word names. Never throws for what a user can write. */
-export async function runCli(argv: readonly string[], given: Io): Promise<ExitCode> {
+export async function runCli(words: readonly string[], given: Io): Promise<ExitCode> {
+  const argv = commandFirst(words);
   const io: Io = {
     ...given,
     out: (text) => given.out(printable(text)),
@@ -65,10 +98,11 @@ export async function runCli(argv: readonly string[], given: Io): Promise<ExitCo
   if (help) return print(io, await helpOf(entry.name, command));
   problems.push(...(command.problems?.(call, io.now()) ?? []));
   if (problems.length === 0) {
+    const own = command.printsFiles ? forFiles(given, io) : forCluster(io, command, call);
     try {
-      return await command.run(call, command.printsFiles ? forFiles(given, io) : io);
+      return await command.run(call, own);
     } catch (error) {
-      io.error(`lockedcron ${entry.name}: ${explain(error)}\n`);
+      own.error(`lockedcron ${entry.name}: ${explain(error)}\n`);
       return 1;
     }
   }

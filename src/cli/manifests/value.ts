@@ -16,7 +16,7 @@ import {
   type YAMLMap,
 } from "yaml";
 import { isRecord } from "../../base/is-record.ts";
-import { plainValue } from "./scalar.ts";
+import { plainValue } from "../../client/yaml/scalar.ts";
 
 const TAG = "tag:yaml.org,2002:";
 /** What must follow a tag. After any other tag, kubectl reads text. */

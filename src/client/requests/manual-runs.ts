@@ -1,4 +1,5 @@
 /** Asks for a run now, or for those of a past range again. The operator obeys the annotations. */
+import { commandFor, kubectlIn } from "../../api/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import {
   BACKFILL_ANNOTATION,
@@ -25,7 +26,7 @@ import { hasCalendar, hasHiddenTimes, parseWritten } from "../view/runs.ts";
 import { formatInstant, type Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
 import { waitingTriggers, wasTaken } from "../view/waiting.ts";
-import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
 
 export interface RunNow {
@@ -46,13 +47,13 @@ export function runRequested(object: LockedCronJob, wanted: RunNow, now: number)
   const queued = queuedTriggers(object).map(({ trigger }) => trigger.ok && trigger.value.id);
   if (queued.length >= MAX_QUEUED) {
     throw new Refusal(
-      `${metadata.name}: ${MAX_QUEUED} triggers wait already. To see why: ${commandFor(object, "status")}`,
+      `${metadata.name}: ${MAX_QUEUED} triggers wait already. To see why: ${commandFor(object.metadata, "status")}`,
     );
   }
   const isOccupied = waitingTriggers({ object }).some((one) => !queued.includes(one.id));
   const annotations = isOccupied ? queuedAnnotation(wanted, now) : triggerAnnotations(wanted, now);
   const job = triggeredJob(metadata.name, id);
-  const again = `This id was used before, so no further run starts. For its result: ${commandFor(object, "history")}`;
+  const again = `This id was used before, so no further run starts. For its result: ${commandFor(object.metadata, "history")}`;
   const notes = wasTaken(object, id) ? [again] : triggerWarnings(object, wanted);
   const text = [`run requested. Its Job is ${job} (id ${id})`, ...notes];
   return { text: text.join("\n"), body: { annotations } };
@@ -191,7 +192,7 @@ function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
 }
 
 export const cancelBackfill = ({ metadata: { namespace, name } }: LockedCronJob): string =>
-  `kubectl annotate -n ${namespace} lcj ${name} ${BACKFILL_ANNOTATION}-`;
+  kubectlIn(namespace, "annotate", "lcj", name, `${BACKFILL_ANNOTATION}-`);
 
 /** More are not counted. */
 export const MANY_TIMES = 10_000;

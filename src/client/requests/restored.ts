@@ -1,4 +1,5 @@
 /** After a restore from a backup: starts times that may have run, or leaves them as they are. */
+import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
@@ -16,7 +17,7 @@ import {
 } from "../view/may-have-run.ts";
 import { needsReview, restoredAt, restoreStatus, timesText } from "../../domain/restore/review.ts";
 import { hasCalendar, openBackfill } from "../view/runs.ts";
-import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
 import {
   backfillAnnotations,
   beginFor,
@@ -87,7 +88,7 @@ const textOf = ({ count, first, last }: MayHaveRun): string =>
   timesText(count, rfc3339(first), rfc3339(last));
 
 const toDismiss = (object: LockedCronJob): string =>
-  `When nothing else has to start, end the alert: ${commandFor(object, "restored", "--dismiss")}`;
+  `When nothing else has to start, end the alert: ${commandFor(object.metadata, "restored", "--dismiss")}`;
 
 const WHY_NOT: Partial<Record<TimeState, string>> = {
   Dismissed: "a person has dismissed this restore",
@@ -99,7 +100,7 @@ function whyNot(object: LockedCronJob, stretch: Stretch): string | undefined {
   const why = WHY_NOT[stretch.state];
   if (why === undefined) return undefined;
   const range = `--from ${rfc3339(stretch.first)} --to ${rfc3339(stretch.last)}`;
-  return `${textOf(stretch)} cannot be chosen, because ${why}. To start runs anyway: ${commandFor(object, "backfill", range)}`;
+  return `${textOf(stretch)} cannot be chosen, because ${why}. To start runs anyway: ${commandFor(object.metadata, "backfill", range)}`;
 }
 
 /** The same command, typed twice, is no error. */
@@ -111,7 +112,7 @@ function nothingToStart(
   if (chosen.length === 0) {
     const which = all.length === 0 ? "no time" : "none of the chosen times";
     throw new Refusal(
-      `${which} of ${object.metadata.name} is listed as "may have run". See the list: ${commandFor(object, "restored")}. For other times, use lockedcron backfill`,
+      `${which} of ${object.metadata.name} is listed as "may have run". See the list: ${commandFor(object.metadata, "restored")}. For other times, use lockedcron backfill`,
     );
   }
   const [refusal] = chosen.flatMap((one) => whyNot(object, one) ?? []);

@@ -1,4 +1,5 @@
 /** Runs the scheduled time of a run again that did not succeed. It is a backfill of this one time. */
+import { commandFor } from "../../api/commands.ts";
 import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -12,7 +13,7 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { hasCalendar, openBackfill, openRuns, waitingTries } from "../view/runs.ts";
-import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
 import {
   AFTER_OTHERS,
   backfillAnnotations,
@@ -61,7 +62,7 @@ export function retryRequested(records: Records, { id, run: wanted }: Retry, now
   refuseLost(records, same.at(-1) ?? run);
   if (timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined) {
     throw new Refusal(
-      `${rfc3339(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object, "trigger")}`,
+      `${rfc3339(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );
   }
   const jobOf = (of: string) =>
@@ -113,7 +114,8 @@ function newest(object: LockedCronJob, runs: readonly Run[]): Run {
   const active = runs.find(({ outcome }) => outcome === "Active");
   if (last === undefined) {
     if (active !== undefined) return active;
-    const wayOut = otherRuns(object) ?? `To start a run now: ${commandFor(object, "trigger")}`;
+    const wayOut =
+      otherRuns(object) ?? `To start a run now: ${commandFor(object.metadata, "trigger")}`;
     throw new Refusal(
       `${object.metadata.name} has no run${here(object)} that failed, was stopped or was missed. ${wayOut}`,
     );
@@ -127,8 +129,8 @@ function newest(object: LockedCronJob, runs: readonly Run[]): Run {
   // The person may mean the run that hangs now, and not one of last month.
   const time = rfc3339(run.tick);
   throw new Refusal(
-    `Job ${active.job} is still active. To end it first: ${commandFor(object, "stop", `--run ${active.job}`)}\n` +
-      `For the older run of ${time}, which ${ENDS[run.outcome]}: ${commandFor(object, "retry", `--run ${time}`)}`,
+    `Job ${active.job} is still active. To end it first: ${commandFor(object.metadata, "stop", "--run", active.job ?? rfc3339(active.tick))}\n` +
+      `For the older run of ${time}, which ${ENDS[run.outcome]}: ${commandFor(object.metadata, "retry", "--run", time)}`,
   );
 }
 
@@ -144,7 +146,7 @@ function refuseOlder(object: LockedCronJob, run: Run): void {
   const time = rfc3339(tick);
   throw new Refusal(
     `a later run of the fleet failed at ${rfc3339(failedAt)}. ${otherRuns(object)}\n` +
-      `For the older run of ${time}, which ${ENDS[outcome]}: ${commandFor(object, "retry", `--run ${time}`)}`,
+      `For the older run of ${time}, which ${ENDS[outcome]}: ${commandFor(object.metadata, "retry", "--run", time)}`,
   );
 }
 
@@ -169,7 +171,7 @@ function named(object: LockedCronJob, runs: readonly Run[], wanted: string): Run
     tick === null
       ? "Write the name of a Job, or a scheduled time such as 2026-01-31T00:00:00Z"
       : `To run a time that is not there: ${backfillOfTime(object, tick)}`;
-  const none = `"${wanted}" is no run of ${name}${here(object)}. ${commandFor(object, "history")} lists its runs`;
+  const none = `"${wanted}" is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs`;
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
 }
 
@@ -178,10 +180,10 @@ const isTriggered = ({ metadata }: LockedCronJob, { job = "" }: Run): boolean =>
 
 function refuseTriggered(object: LockedCronJob, run: Run): void {
   if (!isTriggered(object, run)) return;
-  const first = run.outcome === "Active" ? ` ${commandFor(object, "stop")}, then` : "";
+  const first = run.outcome === "Active" ? ` ${commandFor(object.metadata, "stop")}, then` : "";
   throw new Refusal(
     `Job ${run.job} was started by trigger, so it has no scheduled time to run again. ` +
-      `To start another one:${first} ${commandFor(object, "trigger")}`,
+      `To start another one:${first} ${commandFor(object.metadata, "trigger")}`,
   );
 }
 
@@ -195,7 +197,7 @@ function refuseTwice(
     throw new Refusal(
       jobsToStop(object).includes(job)
         ? `the operator has not begun to stop Job ${job}, so it may still succeed. Try again when it has`
-        : `the run of ${time} is still active, as Job ${job}. To end it first: ${commandFor(object, "stop", `--run ${job}`)}`,
+        : `the run of ${time} is still active, as Job ${job}. To end it first: ${commandFor(object.metadata, "stop", "--run", job)}`,
     );
   }
   const anyway = `To run it anyway: ${backfillOfTime(object, tick)}`;
@@ -218,7 +220,7 @@ function refuseListed(records: Records, tick: number): void {
   if (startedSince(records, range.at).some(({ from, to }) => from <= tick && tick <= to)) return;
   const command =
     range.at > reviewedAt(object)
-      ? commandFor(object, "restored", `--start --run ${rfc3339(tick)}`)
+      ? commandFor(object.metadata, "restored", "--start", "--run", rfc3339(tick))
       : backfillOfTime(object, tick);
   throw new Refusal(lostText(tick, command));
 }
@@ -239,7 +241,7 @@ const lostText = (tick: number, command: string): string =>
   `the run of ${rfc3339(tick)} may have succeeded, because its record was lost in a restore. To run it anyway: ${command}`;
 
 const backfillOfTime = (object: LockedCronJob, tick: number): string =>
-  commandFor(object, "backfill", `--from ${rfc3339(tick)} --to ${rfc3339(tick)}`);
+  commandFor(object.metadata, "backfill", "--from", rfc3339(tick), "--to", rfc3339(tick));
 
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {
   const notes: [isTrue: boolean, text: string][] = [

@@ -1,4 +1,5 @@
 /** Asks the operator to end runs that are active. */
+import { commandFor } from "../../api/commands.ts";
 import { STOP_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -18,7 +19,7 @@ import {
   type OpenRun,
   type Seen,
 } from "../view/runs.ts";
-import { commandFor, Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { waitingTriggers, waitOf } from "../view/waiting.ts";
 import { cancelBackfill } from "./manual-runs.ts";
 import {
@@ -77,7 +78,7 @@ function choose(object: LockedCronJob, open: readonly OpenRun[], { run, all }: S
   if (meant.length === 1 || all === true) return meant;
   throw new Refusal(
     `${name} has ${meant.length} active runs: ${few(meant.map(({ job }) => job))}. ` +
-      `Choose one with --run JOB, or stop all: ${commandFor(object, "stop", "--all")}`,
+      `Choose one with --run JOB, or stop all: ${commandFor(object.metadata, "stop", "--all")}`,
   );
 }
 

@@ -1,4 +1,5 @@
 /** Stops the scheduled runs of a LockedCronJob, and starts them again. */
+import { commandFor } from "../../api/commands.ts";
 import { RESUME_ANNOTATION, SUSPEND_NOTE_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
@@ -122,6 +123,6 @@ export function refuseBeside(
 ): void {
   if (cronJob === undefined || cronJob.spec.suspend === true || spec.cronJobRef) return;
   throw new Refusal(
-    `${name}: CronJob ${name} is active, and each time would run twice. To move it over: lockedcron migrate ${name} -n ${namespace}`,
+    `${name}: CronJob ${name} is active, and each time would run twice. To move it over: ${commandFor({ namespace, name }, "migrate")}`,
   );
 }

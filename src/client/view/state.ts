@@ -1,3 +1,4 @@
+import { kubectlIn } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
@@ -46,10 +47,10 @@ export function stateOf(
 
 /** Without a replica, the status of a LockedCronJob does not have the runs of the CronJob controller. */
 function fallback(object: LockedCronJob, now: number): string {
-  const { name, fallback: isWanted } = object.spec.cronJobRef ?? {};
+  const { name = "", fallback: isWanted } = object.spec.cronJobRef ?? {};
   const facts = { ledger: undefined, isClusterPaused: false, now };
   if (isWanted !== true || ownRuleOf(object, facts) !== undefined) return "";
-  return `. With cronJobRef.fallback, the CronJob controller starts the runs: see kubectl get cronjob ${name}`;
+  return `. With cronJobRef.fallback, the CronJob controller starts the runs: see ${kubectlIn(object.metadata.namespace, "get", "cronjob", name)}`;
 }
 
 function overdueSuccess(object: LockedCronJob): string {

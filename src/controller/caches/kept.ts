@@ -1,50 +1,60 @@
 /** What is kept of the objects that the watches report. Users write them, and each replica holds all of them in memory. */
 import { isToCover, type CronJob } from "../../api/cron-job.ts";
+import * as NAMES from "../../api/names.ts";
 import {
-  GROUP,
   HOLD_ANNOTATION,
   LAUNCH_FINALIZER,
   MAX_NAME_LENGTH,
   NAME_LABEL,
+  QUEUED_TRIGGER_PREFIX,
   RECEIVER_LABEL,
   SEVERITY_LABEL,
+  STOP_ANNOTATION,
   TAKEOVER_LABEL,
   VELERO_LABEL,
 } from "../../api/names.ts";
+import type { DetailedPod } from "../../api/pod.ts";
 import type {
+  Event,
   Job,
-  JobTemplate,
   KubeObject,
   LockedCronJob,
   ObjectMeta,
   StoredRecord,
 } from "../../api/types.ts";
 import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../../domain/takeover/hold.ts";
-import {
-  CASCADE_FINALIZERS,
-  countsEachPod,
-  EXPIRED_SECONDS,
-  MAX_TEMPLATE,
-} from "../../domain/job/job.ts";
+import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS } from "../../domain/job/job.ts";
+import { JOB_LABEL, mainOf } from "../../domain/job/pods.ts";
 import { present } from "../../base/present.ts";
 import { imagesOf } from "../../domain/takeover/reference.ts";
+import { MAX_QUEUED } from "../../domain/manual/manual.ts";
 import { withReplaced } from "../../domain/manual/replaced.ts";
 import { requestManagers } from "../../domain/manual/requested.ts";
-import { cut } from "../../base/text.ts";
-import { KubeError } from "../../kube/errors.ts";
+import { clipped, cut } from "../../base/text.ts";
+import { packed } from "./templates.ts";
 
-/**
- * The Job template is the largest part. As text it needs far less memory. Only a launch reads it, and parses it each time.
- *
- * @param known the version before. Most changes are of the status, and keep the spec.
- */
+/** Of a text that a user has written. Each reader refuses a longer one, and so also its kept beginning. */
+const MAX_KEPT_TEXT = 2_049;
+const MAX_KEPT_SCHEDULE = 4_097;
+/** The names of as many Jobs as can be active. */
+const MAX_KEPT_STOPS = 16_384;
+/** Of all queued triggers of one job. The others are read when these have been taken and removed. */
+const MAX_KEPT_QUEUE = 32_768;
+
+const KNOWN_ANNOTATIONS: ReadonlySet<unknown> = new Set(
+  Object.values(NAMES).filter((name) => String(name).startsWith(`${NAMES.GROUP}/`)),
+);
+
+/** @param known the version before. Most changes are of the status, and keep the spec. */
 export function keptOfLockedCronJob(
   { spec, ...rest }: LockedCronJob,
   known?: LockedCronJob,
 ): LockedCronJob {
   const { uid, generation } = rest.metadata;
   const isSame = known?.metadata.uid === uid && known.metadata.generation === generation;
-  const metadata = { ...keptMetadata(rest.metadata), ...requestManagers(rest.metadata) };
+  const own = keptMetadata(rest.metadata);
+  const annotations = { ...own.annotations, ...keptQueue(rest.metadata) };
+  const metadata = { ...own, annotations, ...requestManagers({ ...rest.metadata, annotations }) };
   return withReplaced({ ...rest, metadata, spec: isSame ? known.spec : packed(spec) }, known);
 }
 
@@ -64,7 +74,10 @@ export function keptOfCronJob(
       ...keptMetadata(metadata),
       labels: keptOfCronJobName({ metadata }).metadata.labels ?? {},
     },
-    spec: before && before.metadata.generation === metadata.generation ? before.spec : packed(spec),
+    spec:
+      before && before.metadata.generation === metadata.generation
+        ? before.spec
+        : packed({ ...spec, schedule: clipped(spec.schedule, MAX_KEPT_SCHEDULE) }),
     status: present({ lastScheduleTime, lastSuccessfulTime, active }),
     ...present({ ttlSeconds }),
     images: cut(imagesOf({ spec })),
@@ -89,39 +102,6 @@ export function keptOfCronJobName({ metadata }: Pick<KubeObject, "metadata">): K
       ...(hasHold && { annotations: { [HOLD_ANNOTATION]: "" } }),
     },
   };
-}
-
-const TEMPLATE = Symbol("jobTemplate as JSON");
-
-/** Where all specs have their getter: a getter on each object needs three times the memory. */
-const PACKED: object = {
-  /** @throws KubeError as the API server does for what is too large */
-  get jobTemplate(): JobTemplate | undefined {
-    const { [TEMPLATE]: template } = this as { [TEMPLATE]?: string };
-    if (template === undefined) return undefined;
-    if (template.length <= MAX_TEMPLATE) return JSON.parse(template) as JobTemplate;
-    const message = `spec.jobTemplate has ${template.length} characters as JSON, and may have ${MAX_TEMPLATE}. Move data to a ConfigMap`;
-    const reason = "RequestEntityTooLarge";
-    throw new KubeError({ status: 413, reason, message, outcome: "rejected" });
-  },
-};
-
-/** Specs with the same text are the same. */
-export function specText(spec: LockedCronJob["spec"]): string {
-  const { [TEMPLATE]: template } = spec as { [TEMPLATE]?: string };
-  return `${JSON.stringify(spec)} ${template}`;
-}
-
-/** A copy of the result has no template, so that copying does not parse it. */
-function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, ...spec }: S): S {
-  const fields = { ...spec, [TEMPLATE]: JSON.stringify(jobTemplate) };
-  return Object.assign(Object.create(PACKED) as S, fields);
-}
-
-/** @param source a spec that is kept already. Its template is not parsed */
-export function withTemplateOf(source: object, spec: LockedCronJob["spec"]): LockedCronJob["spec"] {
-  const { [TEMPLATE]: template } = source as { [TEMPLATE]?: string };
-  return Object.assign(Object.create(PACKED) as typeof spec, spec, { [TEMPLATE]: template });
 }
 
 /** Whose it is, which run it belongs to, and how it ended. */
@@ -157,21 +137,88 @@ export function keptOfPod({ apiVersion, kind, metadata }: KubeObject): KubeObjec
   return { apiVersion, kind, metadata: identityOf(metadata) };
 }
 
-function keptMetadata(metadata: ObjectMeta): ObjectMeta {
+/** What tells why a pod waits, or how it ended. Its spec is as large as its author likes. */
+export function keptOfListedPod(pod: DetailedPod): DetailedPod {
+  const { apiVersion, kind, metadata, spec, status = {} } = pod;
+  const { phase, reason, message, conditions, containerStatuses, initContainerStatuses } = status;
+  const main = mainOf(pod);
+  const initContainers = spec?.initContainers?.map(({ name, restartPolicy }) => ({
+    name,
+    ...present({ restartPolicy }),
+  }));
+  const [states, initStates] = [containerStatuses, initContainerStatuses].map((list) =>
+    list?.map(({ name, state, lastState }) => ({ name, ...present({ state, lastState }) })),
+  );
+  return withShortTexts({
+    apiVersion,
+    kind,
+    metadata: {
+      ...identityOf(metadata),
+      ...present({ deletionTimestamp: metadata.deletionTimestamp }),
+      labels: present({ [JOB_LABEL]: metadata.labels?.[JOB_LABEL] }),
+    },
+    spec: present({
+      nodeName: spec?.nodeName,
+      restartPolicy: spec?.restartPolicy,
+      containers: main === undefined ? undefined : [{ name: main }],
+      initContainers,
+    }),
+    status: {
+      ...present({ phase, reason, message, conditions }),
+      ...present({ containerStatuses: states, initContainerStatuses: initStates }),
+    },
+  });
+}
+
+export const keptOfEvent = ({ involvedObject: { name }, reason, message }: Event): Event =>
+  withShortTexts({
+    metadata: {},
+    involvedObject: present({ name }),
+    ...present({ reason, message }),
+  });
+
+const withShortTexts = <T>(value: T): T =>
+  JSON.parse(
+    JSON.stringify(value, (_, one: unknown) => (typeof one === "string" ? cut(one) : one)),
+  ) as T;
+
+function keptQueue({ annotations = {} }: ObjectMeta): Record<string, string> {
+  const kept: Record<string, string> = {};
+  let length = 0;
+  for (const name of Object.keys(annotations).filter(isQueued).toSorted().slice(0, MAX_QUEUED)) {
+    const text = clipped(annotations[name] ?? "", MAX_KEPT_TEXT);
+    length += name.length + text.length;
+    if (length > MAX_KEPT_QUEUE) break;
+    kept[name] = text;
+  }
+  return kept;
+}
+
+const isQueued = (name: string): boolean => name.startsWith(QUEUED_TRIGGER_PREFIX);
+
+export function keptMetadata(metadata: ObjectMeta): ObjectMeta {
   const { generation, deletionTimestamp, annotations = {}, finalizers, ownerReferences } = metadata;
-  const ours = Object.entries(annotations).filter(([name]) => name.startsWith(`${GROUP}/`));
+  const ours = Object.entries(annotations)
+    .filter(([name]) => KNOWN_ANNOTATIONS.has(name))
+    .map(([name, text]): [string, string] => [
+      name,
+      clipped(text, name === STOP_ANNOTATION ? MAX_KEPT_STOPS : MAX_KEPT_TEXT),
+    ]);
   return {
     ...identityOf(metadata),
     ...present({
       generation,
       deletionTimestamp,
       annotations: Object.fromEntries(ours),
-      finalizers: finalizers?.filter(
-        (name) => name === LAUNCH_FINALIZER || CASCADE_FINALIZERS.includes(name),
-      ),
-      // The API server does not limit the length of a name here.
+      finalizers:
+        finalizers &&
+        [LAUNCH_FINALIZER, ...CASCADE_FINALIZERS].filter((name) => finalizers.includes(name)),
+      // The API server allows one controller, and does not limit the length of its texts.
       ownerReferences: ownerReferences?.filter(
-        ({ controller, name }) => controller === true && name.length <= MAX_NAME_LENGTH,
+        ({ controller, name, apiVersion, kind, uid }) =>
+          controller === true &&
+          name.length <= MAX_NAME_LENGTH &&
+          apiVersion.length + kind.length + uid.length < MAX_KEPT_TEXT,
       ),
     }),
   };

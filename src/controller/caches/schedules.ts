@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
@@ -31,6 +32,8 @@ const isSame = (a: CalendarResult, b: CalendarResult | undefined): boolean =>
 const HASHED = /H|jitter/;
 /** Of so many schedules, the next LockedCronJob with the same one gets what is parsed already. */
 const SHARED = 2_000;
+/** Of a longer text, only a digest is kept. The texts of spec.excludes can have 76,000 characters. */
+const LONG_TEXT = 1_000;
 
 /**
  * Each schedule is parsed once, not on each look. Equal ones are kept once, because each needs some kilobytes.
@@ -55,11 +58,7 @@ export function createScheduleCache(
           return calendar;
         }),
     );
-    const parsed = { text, result, calendars };
-    if (HASHED.test(text)) return parsed;
-    if (shared.size >= SHARED) shared.clear();
-    shared.set(text, parsed);
-    return parsed;
+    return { text, result, calendars };
   }
 
   const isCurrent = ({ calendars }: Parsed): boolean =>
@@ -78,9 +77,14 @@ export function createScheduleCache(
       if (current?.spec === spec) return current.parsed.result;
       // specText has no names, because they change no scheduled time. The parsed schedule has them.
       const names = spec.schedules?.map(({ name }) => name ?? "").join() ?? "";
-      const text = `${specText(spec)} ${names}`;
+      const whole = `${specText(spec)} ${names}`;
+      const text = whole.length > LONG_TEXT ? hash("sha256", whole) : whole;
       const same = [current?.parsed, shared.get(text)].find((one) => one?.text === text);
       const parsed = same !== undefined && isCurrent(same) ? same : parse(key, spec, text);
+      if (parsed !== same && !HASHED.test(whole)) {
+        if (shared.size >= SHARED) shared.clear();
+        shared.set(text, parsed);
+      }
       known.set(key, { spec, parsed });
       return parsed.result;
     },

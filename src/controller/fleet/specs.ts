@@ -1,7 +1,6 @@
 import { keyOf, type Key } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
-import { hash32 } from "../../base/hash.ts";
-import { specText } from "../caches/kept.ts";
+import { specHash } from "../caches/templates.ts";
 
 interface CachedOwners {
   keys(): Iterable<Key>;
@@ -28,7 +27,7 @@ export function fleetSpecs(
 }
 
 function hashOf(spec: LockedCronJobSpec): string {
-  const hash = hashes.get(spec) ?? hash32(specText(spec)).toString(16);
+  const hash = hashes.get(spec) ?? specHash(spec).toString(16);
   hashes.set(spec, hash);
   return hash;
 }

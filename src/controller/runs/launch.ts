@@ -212,13 +212,14 @@ const supersededIn = (c: Context, { tick, message }: { tick: number; message: st
  * looks for the Job and, if there is none, adds a new attempt to the ledger.
  */
 export async function send(c: Context, s: LaunchInput, run: Run, n: number): Promise<StepResult> {
-  const { owner, schedule } = s;
-  // ORDER: before the attempt counts as sent. What cannot be built never leaves.
+  const { schedule } = s;
+  // ORDER: before the attempt counts as sent. What cannot be read or built never leaves.
+  const owner = (await c.withTemplate?.(s.owner)) ?? s.owner;
   let body: NewJob;
   try {
     body = buildJob(owner, run, n, occasionOf(run, schedule));
   } catch (error) {
-    // Its template is too large (kept.ts). To the user this is the same as a refusal by the API server.
+    // Its template is too large (caches/templates.ts). To the user this is the same as a refusal by the API server.
     if (!isKubeError(error)) throw error;
     return createFailed(c, s, run, n, error);
   }
@@ -292,9 +293,11 @@ export async function takeOver(
   // ORDER: look only after the ledger version was read that the compare-and-set below insists on.
   const job = await c.jobs.read(s.owner.metadata.namespace, run.jobName);
   if (job !== undefined) return found(c, s, run, job);
-  const probe = (): NewJob =>
-    asJobOfCronJob(buildJob(s.owner, run, 1, occasionOf(run, s.schedule)), s.owner);
-  if (probes === true && !(await c.jobs.wouldCreate(probe()))) {
+  const probe = async (): Promise<NewJob> => {
+    const owner = (await c.withTemplate?.(s.owner)) ?? s.owner;
+    return asJobOfCronJob(buildJob(owner, run, 1, occasionOf(run, s.schedule)), owner);
+  };
+  if (probes === true && !(await c.jobs.wouldCreate(await probe()))) {
     return { next: "pause", ms: PROBE_MS, outcome: "the API server still takes no Job" };
   }
   const trouble = await checkFence(c, s);

@@ -1,4 +1,5 @@
 /** A run whose pods do not start: the ledger gets the cause, and spec.pendingTimeoutSeconds ends the run. Time limits also end a suspended Job here. */
+import { kubectlIn } from "../../api/commands.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { replaceRun } from "../../domain/ledger/ledger.ts";
@@ -101,6 +102,6 @@ async function find(c: Context, job: JobView): Promise<Pending | undefined> {
 function causeOf({ cause, pod }: Pending, job: JobView): string {
   if (cause !== undefined) return cut(cause);
   return pod === undefined
-    ? `it has no pod. See kubectl describe job ${job.name}`
-    : `its pod is pending. See kubectl describe pod ${pod}`;
+    ? `it has no pod. See ${kubectlIn(job.namespace, "describe", "job", job.name)}`
+    : `its pod is pending. See ${kubectlIn(job.namespace, "describe", "pod", pod)}`;
 }

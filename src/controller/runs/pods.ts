@@ -7,6 +7,7 @@ import { viewOf } from "../../domain/job/job.ts";
 import type { Trace } from "../../domain/restore/succession.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
+import { keptMetadata, keptOfEvent, keptOfListedPod } from "../caches/kept.ts";
 
 export interface Exit {
   pod: string;
@@ -18,6 +19,8 @@ export interface Exit {
 
 /** The API server sorts pods by name. Of a Job with more failed pods, the newest may not be among these. */
 const FAILED_PODS = 100;
+/** Kubernetes combines similar events about one object. More than these come from a user. */
+const MOST_WARNINGS = 100;
 /** The end of a run does not wait longer for this, ms. */
 const EXIT_TIMEOUT_MS = 2_000;
 
@@ -47,22 +50,22 @@ export async function livePods(client: Client, key: Key): Promise<Trace[]> {
     labelSelector: `${NAME_LABEL}=${name}`,
     fieldSelector: LIVE_PODS,
     metadataOnly: true,
+    map: ({ metadata, ...pod }) => {
+      const [job = "", uid = ""] = ["job-name", "controller-uid"].map(
+        (label) => metadata.labels?.[`batch.kubernetes.io/${label}`],
+      );
+      return { ...pod, metadata: { ...keptMetadata(metadata), name: job, uid } };
+    },
   });
-  return items.flatMap(({ metadata }) => {
-    const [job, uid] = ["job-name", "controller-uid"].map(
-      (label) => metadata.labels?.[`batch.kubernetes.io/${label}`],
-    );
-    if (job === undefined || uid === undefined) return [];
-    return [
-      viewOf({ apiVersion: "batch/v1", kind: "Job", metadata: { ...metadata, name: job, uid } }),
-    ];
-  });
+  return items
+    .filter(({ metadata }) => metadata.name !== "" && metadata.uid !== "")
+    .map(({ metadata }) => viewOf({ apiVersion: "batch/v1", kind: "Job", metadata }));
 }
 
 export async function podsOf(client: Client, namespace: string, jobUid: string): Promise<Pod[]> {
   const labelSelector = `batch.kubernetes.io/controller-uid=${jobUid}`;
   const selection = { namespace, labelSelector, atMost: FAILED_PODS, priority: "low" } as const;
-  return (await client.list(resources.pods, selection)).items;
+  return (await client.list(resources.pods, { ...selection, map: keptOfListedPod })).items;
 }
 
 /** They only explain, so every error counts as "none". */
@@ -74,7 +77,9 @@ export async function warningsAbout(
   const fieldSelector = `type=Warning,involvedObject.name=${name}`;
   const how = { namespace, fieldSelector, timeoutMs: EXIT_TIMEOUT_MS, priority: "low" } as const;
   try {
-    return (await client.list(resources.events, how)).items;
+    return (
+      await client.list(resources.events, { ...how, atMost: MOST_WARNINGS, map: keptOfEvent })
+    ).items;
   } catch {
     return [];
   }
@@ -119,6 +124,7 @@ async function endedPods(
       labelSelector: `batch.kubernetes.io/controller-uid=${jobUid}`,
       fieldSelector: `status.phase=${phase}`,
       atMost: phase === "Failed" ? FAILED_PODS : 1,
+      map: keptOfListedPod,
       ...(isNeeded ? {} : { timeoutMs: EXIT_TIMEOUT_MS }),
     });
     return items;

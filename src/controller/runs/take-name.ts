@@ -50,7 +50,8 @@ export async function takeName(
   if (await hasChanged(c, s)) return decideAgain("the ledger has changed");
   let placeholder: JobView;
   try {
-    placeholder = await c.jobs.create(buildPlaceholder(s.key, s.owner, run, reason));
+    const owner = s.owner && ((await c.withTemplate?.(s.owner)) ?? s.owner);
+    placeholder = await c.jobs.create(buildPlaceholder(s.key, owner, run, reason));
   } catch (error) {
     if (!isKubeError(error)) throw error;
     const job = await c.jobs.read(splitKey(s.key).namespace, run.jobName);

@@ -11,6 +11,7 @@ import type { TemplateVerdict } from "../../domain/status/conditions.ts";
 import { referenceOf, referenceTrouble, versionOf } from "../../domain/takeover/reference.ts";
 import { isKubeError, type KubeClient } from "../../kube/index.ts";
 import { refusalOfJob } from "../../kube/dry-run.ts";
+import { withTemplate } from "../caches/templates.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { EventSink } from "../interfaces.ts";
 
@@ -40,15 +41,16 @@ interface CachedVerdict {
 }
 
 export function createTemplateCheck(o: {
-  client: Pick<KubeClient, "create">;
+  client: Pick<KubeClient, "create" | "get">;
   correctedClock: CorrectedClock;
   events: EventSink;
 }): TemplateCheck {
   const known = new Map<Key, CachedVerdict>();
 
   async function ask(owner: LockedCronJob): Promise<TemplateVerdict | undefined> {
-    const jobOf = (): Job => trialJob(owner, o.correctedClock.now()) as Job;
     try {
+      const whole = await withTemplate(o.client, owner);
+      const jobOf = (): Job => trialJob(whole, o.correctedClock.now()) as Job;
       const how = { fieldValidation: "Strict", priority: "low" } as const;
       const refusal = await refusalOfJob(o.client, jobOf, how);
       if (refusal === undefined) return ACCEPTED;

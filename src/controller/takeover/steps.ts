@@ -18,6 +18,7 @@ import { resources } from "../../kube/kinds.ts";
 import type { ObjectKey } from "../../kube/resources.ts";
 import type { Jobs, Ledgers } from "../interfaces.ts";
 import { referenceTo } from "../ledger/object.ts";
+import { withTemplate } from "../caches/templates.ts";
 import type { SharedOptions } from "../options.ts";
 import type { References } from "./references.ts";
 
@@ -153,10 +154,8 @@ async function take(
   const resolved = references.owners.cached(keyOf(namespace, by));
   // A copy, and a reference that has only lost its Takeover, must be kept apart from the controller in any case.
   if (resolved?.spec.cronJobRef !== undefined && holdIn(cronJob)?.uid !== owner.metadata.uid) {
-    const refusal = await refusalOfJob(
-      client,
-      () => trialJob(resolved, correctedClock.now()) as Job,
-    );
+    const whole = await withTemplate(client, resolved);
+    const refusal = await refusalOfJob(client, () => trialJob(whole, correctedClock.now()) as Job);
     if (refusal !== undefined) return refusal;
   }
   const metadata = { namespace, name, ownerReferences: [referenceTo(owner)] };

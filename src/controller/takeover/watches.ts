@@ -12,7 +12,7 @@ import { LEAD_MS, type HeldCronJob } from "../../domain/takeover/hold.ts";
 import { viewOf, type JobView } from "../../domain/job/job.ts";
 import { present } from "../../base/present.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
-import { parseTime } from "../../base/text.ts";
+import { clipped, parseTime } from "../../base/text.ts";
 import { createReflector, type ReflectorOptions } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { keptOfCronJob, keptOfJob, keptOfPod } from "../caches/kept.ts";
@@ -148,8 +148,8 @@ function cronJobOf({ metadata }: Job): Key | undefined {
 function keptOfForeignJob(job: Job): Job {
   if (cronJobOf(job) === undefined) return keptOfPod(job);
   const kept = keptOfJob(job);
-  const time = job.metadata.annotations?.[SCHEDULED_TIMESTAMP_ANNOTATION]?.slice(0, 64);
-  const annotations = present({ [TICK_ANNOTATION]: time });
+  const time = job.metadata.annotations?.[SCHEDULED_TIMESTAMP_ANNOTATION];
+  const annotations = present({ [TICK_ANNOTATION]: time && clipped(time, 64) });
   return { ...kept, metadata: { ...kept.metadata, annotations } };
 }
 

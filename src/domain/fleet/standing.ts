@@ -1,4 +1,5 @@
 /** What people read of a LockedCronJob in its fleet. Pure. */
+import { commandFor, kubectlIn, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import type { FleetStatus } from "../../api/status.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -184,8 +185,8 @@ export function standingBehind(
 function stuckText(cluster: string, why: string, owner: LockedCronJob | undefined): string {
   const { name = "NAME", namespace = "NAMESPACE" } = owner?.metadata ?? {};
   return why === Reason.Deleted
-    ? `cluster ${cluster} has deleted the job, and its last run there is not over. To find its pod, run there: kubectl get pods -n ${namespace} -l ${NAME_LABEL}=${name}`
-    : `cluster ${cluster} has the turn, and is not Ready: ${why}. To see why, run there: lockedcron status ${name} -n ${namespace}`;
+    ? `cluster ${cluster} has deleted the job, and its last run there is not over. To find its pod, run there: ${kubectlIn(namespace, "get", "pods", "-l", `${NAME_LABEL}=${name}`)} ${IN_OTHER_CLUSTER.join(" ")}`
+    : `cluster ${cluster} has the turn, and is not Ready: ${why}. To see why, run there: ${commandFor({ namespace, name }, "status", ...IN_OTHER_CLUSTER)}`;
 }
 
 const runsOutside = (name: string): string =>

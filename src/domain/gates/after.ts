@@ -1,9 +1,9 @@
 /** spec.after: a run waits before its claim, so it holds nothing meanwhile. A trigger passes, and a try has passed before. */
+import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { obstaclesOf, type Progress, type Upstream } from "../after/upstream.ts";
 import { hasTime } from "../ledger/backlog.ts";
-import { commandFor } from "../manual/change.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type Due, type GateInput } from "./types.ts";
 
@@ -30,7 +30,7 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   if (until <= input.now) return { is: "skip", reason: REASONS[is], message, upstream: name };
   const on = { kind: "LockedCronJob", name } as const;
   const repair = canBeRepaired(obstacle)
-    ? `. To repair it: ${commandFor(obstacle.upstream.owner, "retry", `--run ${rfc3339(obstacle.time)}`)}`
+    ? `. To repair it: ${commandFor(obstacle.upstream.owner.metadata, "retry", "--run", rfc3339(obstacle.time))}`
     : "";
   const text =
     until === Infinity ? message : `${message}. This run gives up at ${rfc3339(until)}${repair}`;

@@ -1,4 +1,5 @@
 /** The History object of a LockedCronJob. Its texts are CSV, packed with gzip and base64, which a shell can unpack. */
+import { kubectlIn } from "../../api/commands.ts";
 import * as v from "valibot";
 import { GROUP } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
@@ -54,6 +55,6 @@ const LOGS = v.array(
 function unreadable({ metadata: { namespace, name } }: HistoryObject, why: string): Kept {
   const problem =
     `History ${namespace}/${name} cannot be read, and is kept: ${why}. If a newer release wrote it, upgrade. ` +
-    `Else begin a new one: kubectl -n ${namespace} delete histories.${GROUP} ${name}`;
+    `Else begin a new one: ${kubectlIn(namespace, "delete", `histories.${GROUP}`, name)}`;
   return { ...NOTHING, problem };
 }

@@ -1,9 +1,9 @@
 /** Manual runs that a lost ledger had claimed, and that have no Job. Their requests count as taken, so they get a record. Pure. */
+import { commandFor } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import { addPast, missedRun } from "../history/past-run.ts";
 import { manualKindOf } from "../manual/manual.ts";
-import { commandFor } from "../manual/change.ts";
 import type { Scene } from "../restore/restore.ts";
 import { parseTime } from "../../base/text.ts";
 import { withEntry, type Entry, type Ledger, type Run } from "./ledger.ts";
@@ -28,7 +28,7 @@ export function recordLostRequests(
   for (const { jobName: job, tick, manual } of joblessClaims(last, scene)) {
     if (accounted.has(job)) continue;
     const command = manualKindOf(owner.metadata.name, job) ?? "trigger";
-    const message = `Job ${job} did not start: the Ledger was deleted while the run waited. Ask for the run again with ${commandFor(owner, command)}`;
+    const message = `Job ${job} did not start: the Ledger was deleted while the run waited. Ask for the run again with ${commandFor(owner.metadata, command)}`;
     const reason = Reason.LedgerMissing;
     const entry: Entry = { at: now, tick, decision: "Missed", reason, message, replica, job };
     const past = addPast(ledger.past, { ...missedRun(entry, 1), job }, manual?.requested);

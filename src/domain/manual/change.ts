@@ -26,7 +26,3 @@ export function patchOf(
     ...(spec && { spec }),
   };
 }
-
-/** To paste into a terminal. */
-export const commandFor = ({ metadata }: LockedCronJob, verb: string, flags = ""): string =>
-  `lockedcron ${verb} ${metadata.name} -n ${metadata.namespace} ${flags}`.trimEnd();

@@ -1,4 +1,5 @@
 /** A ledger that has lost its newest versions moves forward, so that nothing that they may have started starts again. Pure. */
+import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -25,7 +26,6 @@ import { timesFrom } from "../after/graph.ts";
 import { backfillOf, type Manual } from "../manual/manual.ts";
 import { shortSchedule, type Loss, type Mark } from "./mark.ts";
 import { addPast, missedRun, type MayHaveRun } from "../history/past-run.ts";
-import { commandFor } from "../manual/change.ts";
 import {
   cursorOf,
   digestOf,
@@ -97,7 +97,7 @@ function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: Sce
   const { owner } = scene;
   const what = `try ${tryOf(requestOf(retry))} of run ${rfc3339(retry.tick)} was`;
   const entry = entryFor(retry.tick, Reason.MayHaveRun, what, scene);
-  const problem = `Run ${rfc3339(retry.tick)} waited for its next try in the backup, and may have had it since. To run it again: ${commandFor(owner, "retry")}`;
+  const problem = `Run ${rfc3339(retry.tick)} waited for its next try in the backup, and may have had it since. To run it again: ${commandFor(owner.metadata, "retry")}`;
   return asRestored(cancelRetry(ledger, owner.metadata.name, retry, entry), scene, problem);
 }
 
@@ -254,7 +254,7 @@ function withCancelled(ledger: Ledger, { done }: Mark, owner: LockedCronJob): Le
 }
 
 const triggerHeld = ({ id }: Manual, owner: LockedCronJob): string =>
-  `Trigger ${id} had no Job in the backup, and may have run since. To start a run now: ${commandFor(owner, "trigger")}`;
+  `Trigger ${id} had no Job in the backup, and may have run since. To start a run now: ${commandFor(owner.metadata, "trigger")}`;
 
 /** What the annotations still ask for may have been carried out after the backup. So it does not start. */
 export function holdRequests(before: Ledger, scene: Scene): Ledger {
@@ -296,7 +296,7 @@ export function restoredText(ledger: Ledger, { owner, now }: Scene): string {
   const times = count === 1 ? `Run ${last}` : `${count} runs up to ${last}`;
   return [
     "It was restored from a backup. What has run since then does not start again",
-    ...(count === 0 ? [] : [`${times} may have run: ${commandFor(owner, "restored")}`]),
+    ...(count === 0 ? [] : [`${times} may have run: ${commandFor(owner.metadata, "restored")}`]),
     ...(ledger.restore?.problem === undefined ? [] : [ledger.restore.problem]),
   ].join(". ");
 }

@@ -1,10 +1,10 @@
 /** What a person has still to look at after a restore from a backup. */
+import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, RestoreStatus } from "../../api/types.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { present } from "../../base/present.ts";
-import { commandFor } from "../manual/change.ts";
 import { parseInstant } from "../schedule/index.ts";
 import { rfc3339 } from "../../base/text.ts";
 
@@ -54,7 +54,7 @@ export function reviewOf(
     count === 0
       ? "it was restored from a backup"
       : `it was restored from a backup, and ${times} may have run`,
-    `To review it: ${commandFor(owner, "restored")}`,
+    `To review it: ${commandFor(owner.metadata, "restored")}`,
     ...(problem === undefined ? [] : [`Problem: ${problem}`]),
   ].join(". ");
   return { reason: problem === undefined ? Reason.MayHaveRun : Reason.BackupIncomplete, message };

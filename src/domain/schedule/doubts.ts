@@ -69,16 +69,17 @@ function weekdayNumbers(words: readonly string[]): string | undefined {
   return `runs on ${names}, because Sunday is 0. In Quartz and EventBridge it is 1. For their days, write "${theirs}". Else write ${names}`;
 }
 
-/** In Spring, whose expressions have six fields, both must match. A week of days with one weekday means that in any system. */
+/** In Spring, whose expressions have six fields, and in Jenkins, which has H, both must match. A week of days with one weekday means that in any system. */
 function bothDayFields(words: readonly string[]): string | undefined {
   const [days = "", month = "", weekday = ""] = words.slice(-3);
   if ([days, weekday].some((word) => /^[*?](\/1)?$/.test(word))) return undefined;
   const nth = ["1-7", "8-14", "15-21", "22-28"].indexOf(days) + 1;
   const isNth = nth > 0 && /^\w+$/.test(weekday);
-  if (!isNth && words.length < 6) return undefined;
+  const isJenkins = words.some((word) => /(?:^|,)H(?![A-Z])/i.test(word));
+  if (!isNth && !isJenkins && words.length < 6) return undefined;
   const both = isNth
     ? `write ${written([...words.slice(0, -3), "*", month, `${weekday}#${nth}`])}`
-    : "as in Spring, let the job check one of them";
+    : `as in ${isJenkins ? "Jenkins" : "Spring"}, let the job check one of them`;
   return `runs on the days ${days} of the month, and also on each weekday ${weekday}. To run only where both match, ${both}. For these times, make two schedules`;
 }
 

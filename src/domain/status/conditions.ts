@@ -2,6 +2,7 @@
  * The conditions of a LockedCronJob, by the rules of kstatus. Ready sums up the others. Stalled and Reconciling exist only while
  * they are true. So `kubectl wait` and Flux understand them without knowing the kind.
  */
+import { commandFor } from "../../api/commands.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition } from "../../api/types.ts";
 import { calendarHealth } from "./calendar-health.ts";
@@ -247,8 +248,7 @@ function podsPending({ owner, jobs }: StatusFacts, runs: readonly Run[]): Verdic
       pending !== undefined && jobs.some(({ uid, unready }) => uid === jobUID && unready),
   );
   if (run === undefined) return undefined;
-  const { name, namespace } = owner.metadata;
-  const wayOut = `To end the run: lockedcron stop ${name} -n ${namespace}`;
+  const wayOut = `To end the run: ${commandFor(owner.metadata, "stop")}`;
   return no(Reason.PodsPending, `Job ${run.jobName} does not start: ${run.pending}. ${wayOut}`);
 }
 

@@ -8,10 +8,12 @@ import {
   lastResultOf,
   lastSuccessOf,
   missedAt,
+  pastRunsOf,
   resumedAt,
   startOf,
   usualRunSecondsOf,
 } from "./last-runs.ts";
+import type { PastRun } from "../history/past-run.ts";
 import { activeLimit, activeRuns, ticksFrom, type Run } from "../ledger/ledger.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { checkSuccess } from "./success.ts";
@@ -26,6 +28,8 @@ export interface JobGauge {
   name: string;
   help: string;
   of(job: JobFacts): number | undefined;
+  /** Beside those that name the job. Only asked while there is a sample. */
+  labelsOf?(job: JobFacts): Record<string, string>;
 }
 
 /** Only the second and the third always exist. The others tell of a problem, an active run or a calendar, so that there are few samples. */
@@ -44,6 +48,17 @@ export const JOB_GAUGES: readonly JobGauge[] = [
     name: "consecutive_failures",
     help: "How many runs have failed since the last success, or since a person resumed the paused job.",
     of: ({ owner, ledger }) => (endsElsewhere(owner) ? 0 : (ledger?.consecutiveFailures ?? 0)),
+  },
+  {
+    name: "last_failure_info",
+    help: "1 while `consecutive_failures` is above 0. The label `run` is the Job that failed last, and `cause` says why.",
+    of: (job) => (lastFailureOf(job) === undefined ? undefined : 1),
+    labelsOf(job) {
+      const { job: run = "", reason = "", exitCode, exitReason } = lastFailureOf(job) ?? {};
+      const exit = exitCode === undefined ? [] : [`exit code ${exitCode}`];
+      const why = exitReason === "Error" ? undefined : exitReason;
+      return { run, cause: [reason || "Failed", ...exit, why].filter(Boolean).join(", ") };
+    },
   },
   {
     name: "paused_after_failures",
@@ -123,6 +138,13 @@ export const JOB_GAUGES: readonly JobGauge[] = [
       isStopped(owner, ledger, now) ? undefined : seconds(firstToEnd(schedule, now)?.endsAt),
   },
 ];
+
+function lastFailureOf({ owner, ledger }: JobFacts): PastRun | undefined {
+  if (endsElsewhere(owner) || (ledger?.consecutiveFailures ?? 0) === 0) return undefined;
+  return pastRunsOf(ledger).findLast(
+    ({ outcome, job }) => outcome === "Failed" && job !== undefined,
+  );
+}
 
 const seconds = (ms: number | undefined): number | undefined =>
   ms === undefined ? undefined : ms / 1000;

@@ -1,8 +1,8 @@
 /** What the conditions say of `@manual`, and of `@at` after its time. People want no next run there. Pure. */
+import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../after/graph.ts";
-import { commandFor } from "../manual/change.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { RunFacts } from "./overdue.ts";
 import { yes, type Verdict } from "./verdict.ts";
@@ -14,7 +14,7 @@ export function withoutNextTime(
 ): Verdict | undefined {
   if (listed === undefined) return undefined;
   const [time] = listed;
-  const trigger = commandFor(owner, "trigger");
+  const trigger = commandFor(owner.metadata, "trigger");
   const first = timesFrom(owner.spec);
   if (time === undefined) {
     return yes(

@@ -1,4 +1,5 @@
 /** spec.pauseAfterFailures, and how a person ends such a pause. */
+import { commandFor } from "../../api/commands.ts";
 import { RESUME_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import type { Ledger } from "../ledger/ledger.ts";
@@ -20,7 +21,7 @@ export function isPaused(
 export function pausedText({ metadata, spec }: LockedCronJob): string {
   const { pauseAfterFailures = 1 } = spec;
   const failed = pauseAfterFailures === 1 ? "run" : `${pauseAfterFailures} runs`;
-  return `no scheduled run starts, because the last ${failed} failed. Fix the cause, then run lockedcron resume ${metadata.name}`;
+  return `no scheduled run starts, because the last ${failed} failed. Fix the cause, then run ${commandFor(metadata, "resume")}`;
 }
 
 /**

@@ -1,4 +1,5 @@
 /** What the status says about the CronJob of a reference, and about a CronJob with the same name. Pure. */
+import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isGuarded } from "./guard.ts";
@@ -68,7 +69,7 @@ export function twinVerdict(
     ? "it starts runs as soon as the operator and its admission policy are away"
     : "a time can run twice";
   const message =
-    `CronJob ${name} is not suspended, so ${risk}. To suspend it: lockedcron migrate ${name} -n ${namespace}. ` +
+    `CronJob ${name} is not suspended, so ${risk}. To suspend it: ${commandFor({ namespace, name }, "migrate")}. ` +
     "To let it run instead, add --back. If a tool deploys it, use spec.cronJobRef";
   return { ok: false, reason: Reason.CronJobActive, message };
 }

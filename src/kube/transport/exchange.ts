@@ -49,7 +49,7 @@ export function startExchange(
   const { signal, deadline, streaming = false, maxBytes: _, ...rest } = request;
   // Our own deadline counts. undici's timers would only compete with it.
   // Without `reset: false` it closes the connection after a DELETE with a body.
-  const options = { ...rest, headersTimeout: 0, bodyTimeout: 0, reset: false };
+  const options = { ...rest, headersTimeout: 0, bodyTimeout: 0, reset: rest.reset ?? false };
   let sent = false;
   let over = false;
   let timed = true;

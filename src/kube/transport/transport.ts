@@ -112,7 +112,7 @@ export function createTransport(options: TransportOptions): Transport {
         await before(place.ready, "other requests to end", request, deadline);
       }
       const user = await login(request, deadline);
-      const lane = connections.lane(user, "calls");
+      const lane = connections.lane(user, request.isAlone === true ? "logs" : "calls");
       const what = exchangeOf(request, user, options.userAgent, deadline);
       const answer = await send(lane, what, options, connections);
       if (answer.status === 401) credentials.refused(user);
@@ -241,6 +241,7 @@ function exchangeOf(
     signal: request.signal,
     deadline,
     maxBytes: request.maxBytes,
+    reset: request.isAlone === true,
   };
 }
 

@@ -13,6 +13,8 @@ export interface Ping {
 
 const HEALTHCHECKS_HOST = "hc-ping.com";
 const MAX_SLUG_LENGTH = 100;
+/** On MariaDB, Uptime Kuma cannot store a larger number, and refuses the whole report. */
+const MAX_KUMA_PING = 999_999;
 const CRONITOR_STATES = { start: "run", success: "complete", fail: "fail" };
 
 export function serviceOf(url: URL): Service {
@@ -42,7 +44,7 @@ export const LETTERS: Record<Service, (url: URL, ping: Ping) => Letter> = {
     url: withQuery(url, {
       status: state === "success" ? "up" : "down",
       msg: text,
-      ping: seconds === undefined ? undefined : String(seconds * 1000),
+      ping: seconds === undefined ? undefined : String(Math.min(seconds * 1000, MAX_KUMA_PING)),
     }),
   }),
   other: byPath,

@@ -1,14 +1,21 @@
 /** What the page cannot read, and why. Old data must not look like news. */
+import type { ComponentChildren } from "preact";
 import type { LockedCronJob } from "../../api/types.ts";
 import { NO_ANSWER } from "../../client/view/presence.ts";
 import { useCluster, useSlowNow } from "./cluster.ts";
 import { isForbidden } from "./mirror.ts";
 import { ENDED } from "./transport.ts";
 
-export function Connection() {
+/** Says how to look at another namespace. */
+interface Way {
+  otherNamespace: ComponentChildren;
+}
+
+export function Connection({ otherNamespace }: Way) {
   const { jobs, ledgers } = useCluster();
   const error = jobs.health.value?.lastError;
-  if (error !== undefined && !jobs.found.value.isComplete) return <Unread error={error} />;
+  if (error !== undefined && !jobs.found.value.isComplete)
+    return <Unread error={error} otherNamespace={otherNamespace} />;
   if (error !== undefined) {
     return (
       <p class="broken" role="status">
@@ -45,7 +52,7 @@ export function Absence({ objects }: { objects?: readonly LockedCronJob[] | unde
   );
 }
 
-function Unread({ error }: { error: { reason: string; message: string } }) {
+function Unread({ error, otherNamespace }: Way & { error: { reason: string; message: string } }) {
   const { namespace } = useCluster();
   const where = namespace === undefined ? "" : ` in namespace ${namespace}`;
   return (
@@ -55,8 +62,7 @@ function Unread({ error }: { error: { reason: string; message: string } }) {
       {error.reason === "Forbidden" ? (
         <p>
           Ask an administrator of the cluster for the role <code>view</code>
-          {where}. Then load this page again. For another namespace, run{" "}
-          <code>lockedcron ui --namespace NAMESPACE</code>.
+          {where}. Then load this page again. {otherNamespace}
         </p>
       ) : (
         error.reason !== ENDED && <p>Trying again.</p>

@@ -5,6 +5,7 @@ import { ManyActions } from "../actions/actions.tsx";
 import { setQuery, view } from "../address.ts";
 import { currentOf, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Boundary } from "../parts/boundary.tsx";
+import { withCluster } from "../parts/commands.ts";
 import { Mark } from "../parts/mark.tsx";
 import { STATES } from "../runs/run.ts";
 import { WhyPanel } from "../why/panel.tsx";
@@ -42,7 +43,7 @@ export function Grid() {
       {rows.length === 0 && (
         <p>
           There is no LockedCronJob yet. To create one, run{" "}
-          <code>kubectl apply -f examples/every-minute.yaml</code> in your clone.
+          <code>{withCluster("kubectl apply -f examples/every-minute.yaml")}</code> in your clone.
         </p>
       )}
       <Legend />

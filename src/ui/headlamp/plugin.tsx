@@ -1,9 +1,12 @@
 /** The same views in Headlamp, the web page for Kubernetes. */
 import { render } from "preact";
+import { seesAll } from "../../client/cluster.ts";
 import { followAddress, readAddress } from "../address.ts";
 import { App } from "../app.tsx";
-import { openCluster } from "../cluster/cluster.ts";
+import { openCluster, type Cluster } from "../cluster/cluster.ts";
+import { chooseCluster } from "../parts/commands.ts";
 import { standIn } from "../tree.ts";
+import { firstNamespace, NamespaceChooser } from "./namespace.tsx";
 import { createHeadlampTransport } from "./transport.ts";
 
 /** page.css; see tools/ui/build.ts. */
@@ -41,10 +44,32 @@ function show(place: HTMLElement, cluster: string): () => void {
   root.adoptedStyleSheets = [styles];
   standIn(root);
   followAddress(BEHIND_HASH.exec(location.hash)?.[1]);
-  const opened = openCluster(createHeadlampTransport(ApiProxy, cluster), undefined);
-  render(<App cluster={opened} context={cluster} />, root);
-  return () => {
+  chooseCluster({ context: cluster });
+  const transport = createHeadlampTransport(ApiProxy, cluster);
+  let [opened, isOver] = [undefined as Cluster | undefined, false];
+
+  function close(): void {
     render(null, root);
-    opened.close();
+    opened?.close();
+  }
+
+  /** @param namespace undefined: all */
+  function open(namespace: string | undefined): void {
+    if (isOver) return;
+    close();
+    opened = openCluster(transport, namespace);
+    const chooser = namespace !== undefined && (
+      <NamespaceChooser cluster={cluster} namespace={namespace} onChoose={open} />
+    );
+    render(<App cluster={opened} context={cluster} chooser={chooser} />, root);
+  }
+
+  // Without an answer, the views say what is wrong with the connection.
+  void seesAll(transport)
+    .catch(() => true)
+    .then((isAll) => open(isAll ? undefined : firstNamespace(cluster)));
+  return () => {
+    isOver = true;
+    close();
   };
 }

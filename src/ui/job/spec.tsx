@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { stringify } from "yaml";
+import { yamlOf } from "../../client/yaml/write.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";
 import { fieldsOf } from "./fields.ts";
@@ -62,5 +62,5 @@ function manifestOf({ apiVersion, kind, metadata, spec }: LockedCronJob): string
     managedFields: undefined,
     annotations: Object.keys(annotations).length === 0 ? undefined : annotations,
   };
-  return stringify({ apiVersion, kind, metadata: shown, spec }, { lineWidth: 0 });
+  return yamlOf({ apiVersion, kind, metadata: shown, spec });
 }

@@ -1,9 +1,12 @@
 /** What the operator says, for a reader of the page. */
+import { withCluster } from "./commands.ts";
 import { timeText } from "./time.tsx";
 
-/** The operator writes times in UTC. @param timeZone default: that of the reader */
+/** The operator writes times in UTC. In a command they stay so. @param timeZone default: that of the reader */
 export const withTimes = (message: string, timeZone?: string): string =>
-  message.replaceAll(/\b\d{4}-\d\d-\d\dT[\d:]+Z/g, (time) => timeText(Date.parse(time), timeZone));
+  withCluster(message).replaceAll(/(?<!--[a-z]+ )\b\d{4}-\d\d-\d\dT[\d:]+Z/g, (time) =>
+    timeText(Date.parse(time), timeZone),
+  );
 
 /** The first word may be the name of a field, and stays as it is. */
 export function sentence(message: string): string {

@@ -1,5 +1,7 @@
+import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { to } from "../address.ts";
+import { withCluster } from "./commands.ts";
 
 /** `code`, and Jobs that the operator names: `Job report-29968000`, or `Job load-29968000 of data/load`. */
 const PARTS =
@@ -7,20 +9,25 @@ const PARTS =
 
 /** A text about a run of this LockedCronJob. The runs that it names are links. */
 export function Text({ object, children }: { object: LockedCronJob; children: string }) {
+  const text = children.replaceAll(/lockedcron ([a-z]+) NAME\b/g, (_, verb: string) =>
+    commandFor(object.metadata, verb),
+  );
   return (
     <>
-      {children.split(PARTS).map((part, i) => {
-        if (i % 2 === 0) return part;
-        if (part.startsWith("`")) return <code key={i}>{part.slice(1, -1)}</code>;
-        const [, job = "", , key] = part.split(" ");
-        const { namespace, name } = object.metadata;
-        const [where = namespace, whose = name] = key?.split("/") ?? [];
-        return (
-          <a key={i} href={to(["jobs", where, whose, "runs", job])}>
-            {part}
-          </a>
-        );
-      })}
+      {withCluster(text)
+        .split(PARTS)
+        .map((part, i) => {
+          if (i % 2 === 0) return part;
+          if (part.startsWith("`")) return <code key={i}>{part.slice(1, -1)}</code>;
+          const [, job = "", , key] = part.split(" ");
+          const { namespace, name } = object.metadata;
+          const [where = namespace, whose = name] = key?.split("/") ?? [];
+          return (
+            <a key={i} href={to(["jobs", where, whose, "runs", job])}>
+              {part}
+            </a>
+          );
+        })}
     </>
   );
 }

@@ -11,7 +11,7 @@ import { exitText } from "../parts/exit.ts";
 import type { Run, State } from "../runs/runs.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { Lines } from "./lines.tsx";
-import { commandFor, firstShown, idOf, mainOf, nameOf } from "./sources.ts";
+import { logCommand, firstShown, idOf, mainOf, nameOf } from "./sources.ts";
 import { addLines, EMPTY } from "./tail.ts";
 import type { WatchedJob } from "./watch-job.ts";
 
@@ -60,7 +60,7 @@ function LogOf({ source, object, run, watched }: LogProps & { source: LogSource 
       {tail.isCut && (
         <div>
           <p>Only the last lines are here. To see all that the node still has:</p>
-          <Command text={commandFor(object.metadata.namespace, source)} />
+          <Command text={logCommand(object.metadata.namespace, source)} />
         </div>
       )}
       {tail.blocks.length > 0 ? (

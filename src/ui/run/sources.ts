@@ -1,7 +1,7 @@
 /** Which container's log a person wants to see. */
+import { kubectlIn } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { LogSource } from "../../domain/history/container-log.ts";
-import { safeName } from "../parts/safe-name.ts";
 
 /** Stays the same when the container starts again. */
 export const idOf = ({ pod, container, restarts }: LogSource): string =>
@@ -36,7 +36,5 @@ export function nameOf({ pod, container, restarts, end }: LogSource, job: string
 }
 
 /** Prints all of a log. */
-export function commandFor(namespace: string, { pod, container, isPrevious }: LogSource): string {
-  const [space, its, name] = [namespace, pod, container].map(safeName);
-  return `kubectl logs -n ${space} ${its} -c ${name}${isPrevious ? " --previous" : ""}`;
-}
+export const logCommand = (namespace: string, { pod, container, isPrevious }: LogSource): string =>
+  kubectlIn(namespace, "logs", pod, "-c", container, ...(isPrevious ? ["--previous"] : []));

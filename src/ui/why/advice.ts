@@ -1,9 +1,9 @@
 /** What to do about a run. */
+import { commandFor } from "../../api/commands.ts";
 import { textOf } from "../../api/reason-texts.ts";
 import { Reason } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { overdueSince } from "../../client/view/problem.ts";
-import { safeName } from "../parts/safe-name.ts";
 import type { Asked } from "./explain.ts";
 
 export interface Advice {
@@ -14,12 +14,12 @@ export interface Advice {
 }
 
 export function adviceFor({ object, run, now, trouble }: Asked): Advice | undefined {
-  const { name, namespace } = object.metadata;
+  const { metadata } = object;
   const { state, reason } = run;
   const todo = todoOf(reason);
   if (reason === Reason.MayHaveRun) {
     const text = "Look in the data of the job whether it has run. Then start it, or dismiss it:";
-    return { text, command: `lockedcron restored ${safeName(name)} -n ${safeName(namespace)}` };
+    return { text, command: commandFor(metadata, "restored") };
   }
   if (reason === Reason.Restored) return { text: "For the result, look in the data of the job." };
   switch (state) {
@@ -33,7 +33,7 @@ export function adviceFor({ object, run, now, trouble }: Asked): Advice | undefi
     case "Planned": {
       if (reason === "") return undefined;
       const text = `${reason === Reason.Suspended ? "" : "Fix the cause. "}To start runs again:`;
-      return { text, command: `lockedcron resume ${safeName(name)} -n ${safeName(namespace)}` };
+      return { text, command: commandFor(metadata, "resume") };
     }
     case "Missed":
     case "Skipped":

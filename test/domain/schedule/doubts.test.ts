@@ -156,3 +156,17 @@ test("lint says each schedule in words, and names the line of each doubt", async
   expect(out).toMatch(/^-:9: warning: spec.schedules\[1\].schedule: .*"0 2 \* \* \*"/m);
   expect(error).toContain("-:8: note: spec.schedules[0].schedule: At 02:00 each day (UTC)\n");
 });
+
+test.each(["H 3 1-15 * 1-5", "0 H(0-5) 1,15 * MON"])(
+  "%s is doubted, because Jenkins wants both day fields to match",
+  (expression) => {
+    expect(doubtOf(expression)?.message).toContain("as in Jenkins");
+  },
+);
+
+test.each(["0 3 1-15 * THU", "H 3 * * 1-5"])(
+  "%s is not taken for Jenkins with both day fields",
+  (expression) => {
+    expect(doubtOf(expression)).toBeUndefined();
+  },
+);

@@ -47,7 +47,7 @@ subjects:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "lockedcron.metadata" (merge (dict "name" (printf "%s-%s" $name (print (include "lockedcron.podLabels" $o) $pod | sha256sum | trunc 8))) $o) | nindent 2 }}
+  {{- include "lockedcron.metadata" (merge (dict "name" (printf "%s-%s" $name (print (include "lockedcron.podLabels" $o) $pod (include "lockedcron.jobAnnotations" .) | sha256sum | trunc 8))) $o) | nindent 2 }}
 spec:
   # No deadline: nothing repeats this Job, so it must outlast a missing image or a full cluster. It blocks no other Job.
   backoffLimit: 10
@@ -55,6 +55,10 @@ spec:
     metadata:
       labels:
         {{- include "lockedcron.podLabels" $o | nindent 8 }}
+      {{- with include "lockedcron.jobAnnotations" . }}
+      annotations:
+        {{- . | nindent 8 }}
+      {{- end }}
     spec:
       {{- $pod | nindent 6 }}
 {{- with $makes.certificate }}
@@ -76,6 +80,10 @@ spec:
         metadata:
           labels:
             {{- include "lockedcron.podLabels" $o | nindent 12 }}
+          {{- with include "lockedcron.jobAnnotations" $ }}
+          annotations:
+            {{- . | nindent 12 }}
+          {{- end }}
         spec:
           {{- include "lockedcron.credentialsPod" (dict "root" $ "name" $name "makes" (dict "certificate" .)) | nindent 10 }}
 {{- end }}

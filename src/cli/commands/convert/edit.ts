@@ -6,13 +6,13 @@ import {
   isPair,
   isScalar,
   isSeq,
-  stringify,
   type Pair,
   type Scalar,
   type YAMLMap,
   type YAMLSeq,
 } from "yaml";
 import { isRecord } from "../../../base/is-record.ts";
+import { doubleQuoted, needsDoubleQuotes, yamlOf } from "../../../client/yaml/write.ts";
 
 /** The text from `start` to `end` gives way to `text`. */
 export interface Edit {
@@ -174,10 +174,9 @@ const eolAt = (text: string, start: number): string => (text[start - 2] === "\r"
 function written(value: unknown, map: Parent, before?: Scalar["type"]): string {
   if (typeof value !== "string") return String(value);
   const isSpecial = map.flow === true && !/^[\w./-]+$/.test(value);
-  if (isSpecial || value.includes("\n") || isJson(map)) return JSON.stringify(value);
-  const isQuoted = before === "QUOTE_DOUBLE" || before === "QUOTE_SINGLE";
-  const defaultStringType = isQuoted ? before : "PLAIN";
-  return stringify(value, { lineWidth: 0, defaultStringType }).trimEnd();
+  if (isSpecial || value.includes("\n") || isJson(map)) return doubleQuoted(value);
+  if (before === "QUOTE_DOUBLE" || needsDoubleQuotes(value)) return doubleQuoted(value);
+  return before === "QUOTE_SINGLE" ? `'${value.replaceAll("'", "''")}'` : yamlOf(value).trimEnd();
 }
 
 function isJson(map: Parent): boolean {

@@ -1,5 +1,6 @@
 /** `lockedcron logs`: what the containers of one run have written. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { commandFor } from "../../../api/commands.ts";
 import { CRON_JOB_CONTROLLER } from "../../../api/cron-job.ts";
 import { NAME_LABEL } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
@@ -58,6 +59,7 @@ interface Known {
 }
 
 export const logs: CommandSpec = {
+  printsLogs: true,
   example: "lockedcron logs report --namespace team --follow",
   details: `Prints the log of the newest run, with all its pods and containers. When the pods are deleted, it prints the last lines of a failed or stopped run. For this, the operator needs --keep-failed-logs.
 
@@ -185,7 +187,7 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
     throw new Error(
       runs.length === 0
         ? neverRan(object)
-        : `${name} has run only once${here(object)}. Its log: lockedcron logs ${name}`,
+        : `${name} has run only once${here(object)}. Its log: ${commandFor(object.metadata, "logs")}`,
     );
   }
   const tick = parseInstant(wanted);
@@ -194,7 +196,7 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
   const missed = past.findLast((one) => one.tick === tick);
   const text =
     missed === undefined
-      ? `--run: ${quote(wanted)} is no run of ${name}${here(object)}. lockedcron history ${name} lists its runs. Write the name of a Job, or a scheduled time`
+      ? `--run: ${quote(wanted)} is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs. Write the name of a Job, or a scheduled time`
       : `the run of ${wanted} has no log, because it did not start${here(object)}: ${missed.outcome}, ${missed.reason}`;
   throw new Error([text, otherRuns(object)].filter(Boolean).join(". "));
 }
@@ -205,7 +207,7 @@ function neverRan(object: LockedCronJob): string {
   const none = `${metadata.name} has not run${here(object)} yet`;
   if (newest !== undefined) return `${none}. ${newest.text}. ${askThere(newest.cluster)}`;
   if (hasLaterToken(object, [])) return `${none}. ${otherRuns(object)}`;
-  return `${none}. ${noFleet(object) ?? `To start a run now: lockedcron trigger ${metadata.name}`}`;
+  return `${none}. ${noFleet(object) ?? `To start a run now: ${commandFor(metadata, "trigger")}`}`;
 }
 
 /** No pod has a log. */

@@ -1,5 +1,6 @@
 /** From CronJob to a LockedCronJob that has its own schedule and Job template. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { commandFor } from "../../../api/commands.ts";
 import { DONE_UNTIL_ANNOTATION } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
@@ -48,7 +49,7 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
   if (hasMoved && (runs || (await isRefused(move)))) return [suspendAgain(move, cronJob, locked)];
   if (runs) {
     throw new Error(
-      `both CronJob ${name} and LockedCronJob ${name} start runs in namespace ${namespace}. To move to the LockedCronJob, run lockedcron suspend ${name}, and repeat this command`,
+      `both CronJob ${name} and LockedCronJob ${name} start runs in namespace ${namespace}. To move to the LockedCronJob, run ${commandFor(move, "suspend")}, and repeat this command`,
     );
   }
   return wholeMove(move, cronJob, locked);
@@ -59,7 +60,7 @@ const isRefused = async (move: Move): Promise<boolean> =>
   (await undefinedIfGone(move.client.get(resources.takeovers, move))) !== undefined;
 
 function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undefined): Step[] {
-  const { client, namespace, name, io } = move;
+  const { client, name, io } = move;
   const isActive = cronJob.spec.suspend !== true || isUnderWay(existing) || isUnderWay(cronJob);
   const annotations = isActive ? markOf("over") : {};
   const notes = existing === undefined ? asOther(cronJob, io.now()).notes : [];
@@ -73,7 +74,9 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
       notes: [...deployWarning(move, cronJob), ...notes],
       async check() {
         await may(move, [...(existing ? [] : ["create"]), "patch", "update"], lockedCronJobs);
-        if (!existing) await createFrom(move, cronJob, lockedCronJobs, { dryRun: true });
+        await (existing
+          ? handOver(move, cronJob, lockedCronJobs, { suspend: true, dryRun: true })
+          : createFrom(move, cronJob, lockedCronJobs, { dryRun: true }));
       },
       trial: () => tryJob(move, cronJob, "copy"),
       async act() {
@@ -103,7 +106,7 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
     {
       text: isActive
         ? `Start LockedCronJob ${name}, with the schedule and the Job template of the CronJob. It continues after the last run of the CronJob.`
-        : `Leave LockedCronJob ${name} suspended, like the CronJob. To start it: lockedcron resume ${name} -n ${namespace}`,
+        : `Leave LockedCronJob ${name} suspended, like the CronJob. To start it: ${commandFor(move, "resume")}`,
       async act() {
         const doneUntil = rfc3339(await lastTimeOf(move));
         const source = await client.get(cronJobs, move);
@@ -120,14 +123,14 @@ function deployWarning({ namespace, name }: Move, cronJob: CronJob): string[] {
   return [
     `Warning: ${owner} owns CronJob ${name}. Its next deploy does not change the copy, so runs keep the old image.`,
     "A deploy may also resume the CronJob, which shows as a problem. After an uninstall, the copy keeps running.",
-    `Change the kind in your manifests, or use a reference instead: lockedcron migrate ${name} -n ${namespace} --by reference`,
+    `Change the kind in your manifests, or use a reference instead: ${commandFor({ namespace, name }, "migrate", "--by", "reference")}`,
   ];
 }
 
 /** A deploy or a person has resumed the CronJob after the move. */
 function suspendAgain(move: Move, cronJob: CronJob, locked: LockedCronJob): Step {
-  const { namespace, name } = move;
-  const stays = `LockedCronJob ${name} stays suspended. To start it: lockedcron resume ${name} -n ${namespace}`;
+  const { name } = move;
+  const stays = `LockedCronJob ${name} stays suspended. To start it: ${commandFor(move, "resume")}`;
   return {
     text: `CronJob ${name} is active again. Suspend it. The LockedCronJob keeps its own schedule and Job template.`,
     effect: "suspend the CronJob again",

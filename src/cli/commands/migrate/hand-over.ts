@@ -1,9 +1,11 @@
 /** The writes that both directions of a copy have. */
+import { commandFor } from "../../../api/commands.ts";
 import { DONE_UNTIL_ANNOTATION, KIND } from "../../../api/names.ts";
 import type { KubeObject, ResourceType } from "../../../kube/index.ts";
 import { retryConflicts } from "../../../client/cluster.ts";
 import { FIELD_MANAGER } from "../../cluster/cluster.ts";
 import { asOther as convert } from "../convert/kinds.ts";
+import { lostOfTemplate } from "./lost.ts";
 import { appliersOf, edit, releaseFields } from "./managers.ts";
 import type { Move, Step } from "./state.ts";
 
@@ -32,6 +34,7 @@ export async function createFrom(
   const { object } = asOther(source, move.io.now());
   const body = { ...object, spec: { ...specOf(object), suspend: true } };
   const written = await move.client.create(type, body, { dryRun, fieldManager: FIELD_MANAGER });
+  compare(move, body, written, dryRun);
   if (!dryRun) await releaseFields(move, type, written, appliersOf(source));
 }
 
@@ -64,9 +67,30 @@ export async function handOver(
       metadata: { ...metadata, annotations },
       spec: { ...specOf(target), ...times, jobTemplate, suspend },
     };
-    return client.update(type, body as KubeObject, { dryRun, fieldManager: FIELD_MANAGER });
+    const stored = await client.update(type, body as KubeObject, {
+      dryRun,
+      fieldManager: FIELD_MANAGER,
+    });
+    compare(move, body as KubeObject, stored, dryRun);
+    return stored;
   });
   if (!dryRun) await releaseFields(move, type, written);
+}
+
+/**
+ * What a CronJob drops, the Jobs of this cluster have never had.
+ *
+ * @param isCheck nothing is changed yet. Later, after a deploy during the move, to stop would leave both objects suspended
+ * @throws if the check finds a loss
+ */
+function compare(move: Move, sent: KubeObject, stored: KubeObject, isCheck: boolean): void {
+  const lost = stored.kind === KIND ? lostOfTemplate(sent, stored) : undefined;
+  if (lost === undefined) return;
+  if (!isCheck)
+    return move.io.error(`Warning: ${lost}. Upgrade the chart, and apply the template again.\n`);
+  throw new Error(
+    `${lost}. The CronJob is unchanged. Upgrade the chart, or use a reference, which keeps each field: ${commandFor(move, "migrate", "--by", "reference")}`,
+  );
 }
 
 /** The other direction was begun. The object that ran until then has the newest spec, and knows its last run. */

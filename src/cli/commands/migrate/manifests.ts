@@ -1,8 +1,8 @@
 /** The LockedCronJobs of a move, for git. */
-import { stringify } from "yaml";
 import { keyOf } from "../../../api/names.ts";
 import { FROM_CRON_JOB } from "../../../api/spec/index.ts";
 import type { LockedCronJobSpec } from "../../../api/types.ts";
+import { yamlOf } from "../../../client/yaml/write.ts";
 import { isUnderWay, underWay } from "../../../domain/takeover/move.ts";
 import type { KubeClient } from "../../../kube/index.ts";
 import { explain, type ExitCode, type Io } from "../../framework/command.ts";
@@ -25,8 +25,7 @@ export async function printManifests(
     try {
       const steps = await planOf({ client, namespace, name, io }, subject, wish);
       const manifest = manifestOf(subject, wish, io.now());
-      // Kubernetes reads YAML 1.1, in which an unquoted `no` is no text.
-      await io.out(`---\n${stringify(manifest, { version: "1.1", lineWidth: 0 })}`);
+      await io.out(`---\n${yamlOf(manifest)}`);
       if (wayOf(subject, wish) === "copy" && steps.some(({ stopsRuns }) => stopsRuns)) {
         io.error(
           `${keyOf(namespace, name)}: move it before you apply this copy. Otherwise both start runs.\n`,

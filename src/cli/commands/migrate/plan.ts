@@ -1,4 +1,5 @@
 /** Which way a move takes, and its steps. They follow from what is in the cluster, so that the command can be repeated. */
+import { commandFor, kubectlIn } from "../../../api/commands.ts";
 import { keyOf, MAX_NAME_LENGTH } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import { parseSpec } from "../../../domain/schedule/index.ts";
@@ -58,12 +59,12 @@ async function over(move: Move, pair: Pair, way: Way): Promise<Step[]> {
   const cronJob = pair.cronJob ?? (await move.client.get(cronJobs, move));
   refuseUnfit(cronJob);
   if (locked === undefined) return refer(move, cronJob);
-  const goBack = `lockedcron migrate ${name} -n ${namespace} --back`;
+  const goBack = commandFor(move, "migrate", "--back");
   if (target === undefined) {
     const isBack = locked.spec.suspend === true && doneUntilOf(locked) === 0 && !isUnderWay(locked);
     throw new Error(
       `LockedCronJob ${name} exists, with its own Job template. For a reference, run ${isBack ? "" : `${goBack}, then `}` +
-        `kubectl delete lockedcronjob ${name} -n ${namespace}, and repeat this command`,
+        `${kubectlIn(namespace, "delete", "lockedcronjob", name)}, and repeat this command`,
     );
   }
   if (target !== name) {

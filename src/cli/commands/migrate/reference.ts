@@ -1,4 +1,5 @@
 /** From CronJob to a LockedCronJob that only names it, and back. The operator does the work; the steps ask for it, and wait. */
+import { kubectlIn } from "../../../api/commands.ts";
 import { API_VERSION, KIND, TAKEOVER_LABEL } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { Condition, LockedCronJob } from "../../../api/types.ts";
@@ -101,7 +102,14 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
     if (isUnderWay(locked)) return [];
     throw new Error(
       `the label ${TAKEOVER_LABEL} has taken CronJob ${name} over, and would do it again. To give it back: ` +
-        `kubectl label --overwrite cronjob ${name} -n ${move.namespace} ${TAKEOVER_LABEL}=false`,
+        kubectlIn(
+          move.namespace,
+          "label",
+          "--overwrite",
+          "cronjob",
+          name,
+          `${TAKEOVER_LABEL}=false`,
+        ),
     );
   }
   const lost = lostByReference(locked.spec);
@@ -147,7 +155,7 @@ async function isGivenBack(move: Move): Promise<void> {
     isAnswer: ({ reason }: Condition, object: LockedCronJob) =>
       reason === Reason.CronJobGivenBack || hasRuns(object),
     what: "give the CronJob back",
-    otherWay: `kubectl delete lcj ${move.name} -n ${move.namespace} needs no operator, but ends an active run`,
+    otherWay: `${kubectlIn(move.namespace, "delete", "lcj", move.name)} needs no operator, but ends an active run`,
   };
   while (hasRuns(await answerTo(move, question))) await haveEnded(move, () => activeRunsOf(move));
 }

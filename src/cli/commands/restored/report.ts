@@ -1,4 +1,5 @@
 /** The list of `lockedcron restored`. */
+import { commandFor } from "../../../api/commands.ts";
 import { keyOf } from "../../../api/names.ts";
 import { present } from "../../../base/present.ts";
 import { AWAITS_PERSON } from "../../../client/requests/restored.ts";
@@ -69,8 +70,8 @@ export function reportText(entries: readonly Entry[]): string {
 function nextSteps(entries: readonly Entry[]): string {
   const [first] = entries;
   if (first === undefined) return "";
-  const which = entries.length === 1 ? `${first.name} -n ${first.namespace}` : "NAME -n NAMESPACE";
-  const command = `lockedcron restored ${which}`;
+  const which = entries.length === 1 ? first : { name: "NAME", namespace: "NAMESPACE" };
+  const command = commandFor(which, "restored");
   const states = entries.flatMap(({ times }) => times.map(({ state }) => state));
   if (!states.some((state) => AWAITS_PERSON.includes(state))) {
     return `No time is left to start. To end the alert: ${command} --dismiss\n`;

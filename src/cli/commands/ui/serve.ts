@@ -1,16 +1,15 @@
 /** Connects to the cluster, starts the server, and prints its address. */
-import { API_VERSION, GROUP, PLURAL } from "../../../api/names.ts";
-import { systemClock, systemTimers } from "../../../base/clock.ts";
+import { resolve as resolvePath } from "node:path";
+import { API_VERSION } from "../../../api/names.ts";
+import { systemClock } from "../../../base/clock.ts";
 import { createSkewMeter } from "../../../kube/transport/clock-skew.ts";
-import { createClient } from "../../../kube/client.ts";
 import {
   createKubeTransport,
   hasReason,
   loadKubeConfig,
   withProxies,
-  type Transport,
 } from "../../../kube/index.ts";
-import { isAllowed } from "../../../kube/auth/rights.ts";
+import { seesAll } from "../../../client/cluster.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 import { readFiles } from "./files.ts";
 import { newToken } from "./guard.ts";
@@ -49,8 +48,11 @@ export async function serve({ values }: Call, io: Io): Promise<ExitCode> {
     ...(namespace === undefined ? [] : [`namespace ${namespace}`]),
     ...(isLimited ? ["you may not see the others"] : []),
   ];
+  // The page stays open for long, and the current context may change meanwhile.
+  const file = values.kubeconfig === undefined ? undefined : resolvePath(values.kubeconfig);
+  const cluster = { context, kubeconfig: file };
   // Only now: while a laptop sleeps, its monotonic clock stands still.
-  const about = { where: where.join(", "), namespace, skewMs: Math.round(skew.skewMs()) };
+  const about = { where: where.join(", "), namespace, cluster, skewMs: Math.round(skew.skewMs()) };
   const server = startServer({ transport, files, token, about });
   const port = await listen(server, values.port === undefined ? PORT : Number(values.port), {
     orAnother: values.port === undefined,
@@ -66,10 +68,4 @@ Keep the address secret. With it, other users of this machine can read logs, and
   server.on("close", resolve);
   await ended;
   return 0;
-}
-
-/** Whether the person may see the LockedCronJobs of all namespaces. */
-function seesAll(transport: Transport): Promise<boolean> {
-  const client = createClient(transport, { clock: systemClock, timers: systemTimers });
-  return isAllowed(client, { namespace: "", verb: "list", group: GROUP, resource: PLURAL });
 }

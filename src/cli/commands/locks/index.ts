@@ -1,31 +1,34 @@
 /** `lockedcron locks`: for each lock of an active run its holder, the time left on each Redis node, and who renews it. */
-import { keyOf, splitKey } from "../../api/names.ts";
-import type { Lease, StoredRecord } from "../../api/types.ts";
-import { rankOf } from "../../domain/replicas/election.ts";
-import { parseLedger } from "../../domain/ledger/json.ts";
-import { isOver, type Run } from "../../domain/ledger/ledger.ts";
-import { holderOf, holderText, mutexLockKey } from "../../domain/ledger/lock-terms.ts";
-import { isLive, namespacesOf, REPLICAS, runsIn } from "../../domain/replicas/replica.ts";
-import type { Inspection, NodeVerdict } from "../../lock/index.ts";
-import type { CommandSpec } from "../framework/command.ts";
-import { leases, ledgers, listIn, mutexes, table } from "../cluster/cluster.ts";
-import { slotRows, SLOTS_HEAD, slotsOfRecords } from "../cluster/slots.ts";
-import { flagsOfReplica, IN_REPLICA, namesRedis } from "../framework/replica-flags.ts";
-import { withSettings, type View } from "../framework/settings-command.ts";
+import { keyOf, splitKey } from "../../../api/names.ts";
+import type { Lease, StoredRecord } from "../../../api/types.ts";
+import { rankOf } from "../../../domain/replicas/election.ts";
+import { parseLedger } from "../../../domain/ledger/json.ts";
+import { isOver, type Run } from "../../../domain/ledger/ledger.ts";
+import { holderOf, holderText, mutexLockKey } from "../../../domain/ledger/lock-terms.ts";
+import { isLive, namespacesOf, REPLICAS, runsIn } from "../../../domain/replicas/replica.ts";
+import type { Inspection, NodeVerdict } from "../../../lock/index.ts";
+import type { CommandSpec, ExitCode, Io } from "../../framework/command.ts";
+import { leases, listIn, mutexes, table } from "../../cluster/cluster.ts";
+import { slotRows, SLOTS_HEAD, slotsOfRecords } from "../../cluster/slots.ts";
+import { flagsOfReplica, IN_REPLICA, namesRedis } from "../../framework/replica-flags.ts";
+import { withSettings, type View } from "../../framework/settings-command.ts";
+import { ledgersIn, scopeIn, unlessForbidden, type Scope } from "./scope.ts";
 
 export const locks: CommandSpec = {
-  example: "lockedcron locks",
+  example: "lockedcron locks -n team",
   details: `Shows each lock of each active run: what Redis says, the seconds left on each Redis node, and the replica that renews it. The last column shows who holds a mutex in the cluster. A second table shows who holds the slots of each semaphore, and who is next.
+
+It shows all namespaces, or that of your context if you may not read the others. -n NAME shows one namespace, and -A insists on all. --namespace is the setting of the operator. It acts as -n if that namespace has jobs and no replicas.
 
 Without the address of Redis, it shows what the cluster knows. A replica has all settings, and can ask Redis too: ${IN_REPLICA} locks`,
   flags: "settings",
   async run(call, io) {
-    const argv = [...(await flagsOfReplica()), ...call.argv];
-    if (namesRedis(argv, io)) {
-      return show({ ...call, argv }, io);
-    }
+    const { scope, rest } = scopeIn(call.argv);
+    const argv = [...(await flagsOfReplica()), ...rest];
+    const work = withSettings("locks", (view) => show(view, scope, io));
+    if (namesRedis(argv, io)) return work({ ...call, argv }, io);
     io.error(NOT_ASKED);
-    return show({ ...call, argv: [...argv, "--lock-backend=kubernetes"] }, io);
+    return work({ ...call, argv: [...argv, "--lock-backend=kubernetes"] }, io);
   },
 };
 
@@ -34,31 +37,33 @@ const NOT_ASKED = `Redis is not asked, because --redis is not set. A replica can
 
 `;
 
-const show = withSettings("locks", async (view, io) => {
-  const { records, mutexRecords, members } = await look(view, io.now());
+async function show(view: View, scope: Scope, io: Io): Promise<ExitCode> {
+  const { client, config } = view;
+  const replicas = await unlessForbidden(listIn(client, leases, [config.namespace], REPLICAS));
+  const records = await ledgersIn(view, scope, (replicas ?? []).length > 0, io);
+  const held = records.flatMap(locksIn);
+  const members = replicas?.filter((lease) => isLive(lease, io.now()));
+  const mutexRecords = await mutexesOf(view, held);
   const rows = await Promise.all(
-    records.flatMap(locksIn).map(async (held) => {
-      const inspection = await view.backend.inspect(held.lockKey);
-      return rowOf(held, inspection, members, mutexRecords);
-    }),
+    held.map(async (one) =>
+      rowOf(one, await view.backend.inspect(one.lockKey), members, mutexRecords),
+    ),
   );
   const head = ["LOCK", "RUN", "REDIS", "REMAINING", "RENEWED BY", "MUTEX"];
   await io.out(rows.length === 0 ? "No run is active.\n" : table([head, ...rows]));
   const slots = slotsOfRecords(records).flatMap((one) => slotRows(one));
   if (slots.length > 0) await io.out(`\n${table([SLOTS_HEAD, ...slots])}`);
   return 0;
-});
+}
 
-/** Ledgers, mutexes, and the Leases of the live replicas. */
-async function look({ config, client }: View, now: number) {
-  const { watchNamespaces: watched, sharedMutexNamespaces: shared } = config;
-  const namespaces = watched.length === 0 ? [undefined] : [...new Set([...watched, ...shared])];
-  const [records, mutexRecords, replicas] = await Promise.all([
-    listIn(client, ledgers, namespaces, {}),
-    listIn(client, mutexes, namespaces, {}),
-    listIn(client, leases, [config.namespace], REPLICAS),
-  ]);
-  return { records, mutexRecords, members: replicas.filter((lease) => isLive(lease, now)) };
+/** By namespace; undefined for one that the person may not read. */
+type MutexRecords = ReadonlyMap<string, readonly StoredRecord[] | undefined>;
+
+async function mutexesOf({ client }: View, held: readonly Held[]): Promise<MutexRecords> {
+  const namespaces = new Set(held.flatMap(({ mutex }) => (mutex ? splitKey(mutex).namespace : [])));
+  const read = async (namespace: string) =>
+    [namespace, await unlessForbidden(listIn(client, mutexes, [namespace], {}))] as const;
+  return new Map(await Promise.all([...namespaces].map(read)));
 }
 
 /** One lock of one run. */
@@ -95,19 +100,23 @@ function nameOf({ spec, metadata }: Lease): string {
 function rowOf(
   { key, run, lockKey, mutex }: Held,
   inspection: Inspection | undefined,
-  members: readonly Lease[],
-  mutexRecords: readonly StoredRecord[],
+  members: readonly Lease[] | undefined,
+  mutexRecords: MutexRecords,
 ): string[] {
   const { namespace } = splitKey(key);
   // Another installation may have its replicas in the same namespace.
-  const names = members.filter((lease) => runsIn(namespacesOf(lease), namespace)).map(nameOf);
+  const names = (members ?? [])
+    .filter((lease) => runsIn(namespacesOf(lease), namespace))
+    .map(nameOf);
   const first = names.find((name) => rankOf(name, names, key) === 0);
   return [
     lockKey,
     run.runId,
     inspection === undefined ? "not asked" : redisSays(inspection, run),
     (inspection?.perNode ?? []).map((verdict) => remaining(verdict, run)).join(" "),
-    run.jobUID === undefined ? "-" : (first ?? "no replica"),
+    run.jobUID === undefined
+      ? "-"
+      : (first ?? (members === undefined ? "not known" : "no replica")),
     mutex === undefined ? "-" : stateOf(mutex, mutexRecords, holderOf(key, run.lockValue)),
   ];
 }
@@ -125,10 +134,10 @@ function remaining(verdict: NodeVerdict, run: Run): string {
 }
 
 /** What the cluster says of a mutex. */
-function stateOf(mutex: string, mutexRecords: readonly StoredRecord[], own: string): string {
-  const record = mutexRecords.find(
-    ({ metadata }) => keyOf(metadata.namespace, metadata.name) === mutex,
-  );
+function stateOf(mutex: string, mutexRecords: MutexRecords, own: string): string {
+  const records = mutexRecords.get(splitKey(mutex).namespace);
+  if (records === undefined) return "not known";
+  const record = records.find(({ metadata }) => keyOf(metadata.namespace, metadata.name) === mutex);
   const { holder, token } = record?.spec ?? {};
   if (holder === undefined) return "free";
   return holder === own ? `held, token ${token}` : `held by ${holderText(holder)}`;
