@@ -60,14 +60,16 @@ async function withRoles(scope: Scope): Promise<Scope | undefined> {
   if (scope.watchNamespaces.length === 0) return undefined;
   const closed = new Set<string | undefined>();
   for (const namespace of ofLeases(scope)) {
-    const refusals = [resources.mutexes, resources.leases, resources.lockedCronJobs].map(
-      (type: ResourceType) =>
-        scope.client.list(type, { ...ONE, namespace }).then(
-          () => false,
-          (error: unknown) => hasReason(error, "Forbidden"),
-        ),
-    );
-    if ((await Promise.all(refusals)).every(Boolean)) closed.add(namespace);
+    const isRefused = (type: ResourceType): Promise<boolean> =>
+      scope.client.list(type, { ...ONE, namespace }).then(
+        () => false,
+        (error: unknown) => hasReason(error, "Forbidden"),
+      );
+    const hasRole =
+      !(await isRefused(resources.mutexes)) ||
+      !(await isRefused(resources.lockedCronJobs)) ||
+      (await mayUseLeases(scope, "list", namespace));
+    if (!hasRole) closed.add(namespace);
   }
   const isOpen = (namespace: string): boolean => !closed.has(namespace);
   const watchNamespaces = scope.watchNamespaces.filter(isOpen);
@@ -134,6 +136,10 @@ const ofLeases = ({ watchNamespaces, sharedMutexNamespaces }: Scope): Set<string
  * ORDER: those that were written last come last. A job stands from its seal until all are moved, and these run most often.
  */
 async function leasesLeft(scope: Scope): Promise<RecordName[] | undefined> {
+  // A new installation lacks this right. To try it would put a refused request into the audit log at each start.
+  for (const namespace of ofLeases(scope)) {
+    if (!(await mayUseLeases(scope, "list", namespace))) return undefined;
+  }
   // Tenants can write such Leases, so only these short texts are kept.
   const map = ({ metadata: { namespace, name, labels }, spec }: Lease): Lease =>
     ({
@@ -196,12 +202,14 @@ async function checkInstallation(scope: Scope): Promise<void> {
   for (const namespace of ofLeases(scope)) {
     await client.list(resources.mutexes, { ...ONE, namespace });
     for (const verb of LEASE_VERBS) {
-      const right = { verb, group: "coordination.k8s.io", resource: "leases" };
-      if (await isAllowed(client, { ...right, namespace: namespace ?? "" })) continue;
+      if (await mayUseLeases(scope, verb, namespace)) continue;
       throw lacks(verb, namespace === undefined ? "all namespaces" : `namespace ${namespace}`);
     }
   }
 }
+
+const mayUseLeases = ({ client }: Scope, verb: string, namespace = ""): Promise<boolean> =>
+  isAllowed(client, { verb, group: "coordination.k8s.io", resource: "leases", namespace });
 
 function lacks(verb: string, where: string): KubeError {
   const message =

@@ -340,7 +340,7 @@ describe("trigger and backfill", () => {
   it("says that a drained cluster starts nothing, and how to ask another one", async () => {
     const drained = inFleet({ fleet: { drained: true } });
     expect((await run("trigger report --id x", drained)).out).toMatch(
-      /fleet undrain us-1\n.* --id x\n$/,
+      /fleet undrain us-1 --kubeconfig \S+\n.* --id x\n$/,
     );
     expect((await run(BACKFILL, drained)).out).toContain("because this cluster is drained");
     expect((await run("list", drained)).out).toContain("not here");

@@ -188,7 +188,7 @@ it("the state is a move that has not ended", () => {
   const object = aLockedCronJob({ suspend: true });
   object.metadata.annotations = markOf("back");
   expect(text(object, { jobs: [], pods: [], warnings: [] }, NOON)).toMatch(
-    /^State: +a move has begun.*lockedcron migrate report --back -n team$/m,
+    /^State: +a move has begun.*lockedcron migrate report -n team --back$/m,
   );
   expect(problemOf(object, NOON)).toBe("MoveNotFinished");
 });
@@ -233,7 +233,7 @@ it("a failed run has its exit code, and the command that shows its log", () => {
     containerStatuses: [{ name: "main", state: { terminated: { exitCode: 3, reason: "Error" } } }],
   });
   expect(shown({}, { jobs: [failed], pods: [pod] })).toContain(
-    `container main ended with exit code 3; log: kubectl logs -n team job/${JOB}`,
+    `container main ended with exit code 3; log: kubectl logs job/${JOB} -n team`,
   );
 });
 

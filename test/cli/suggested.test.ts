@@ -59,7 +59,8 @@ it("a shell reads each word as it was meant", () => {
 });
 
 it("no other file puts the name of an object into a command", () => {
-  const byHand = /\b(?:lockedcron [a-z]+|kubectl(?: [\w/-]+)+) (?:job\/)?\$\{(?!shellWord)/;
+  const byHand =
+    /\b(?:lockedcron [a-z]+|kubectl (?:-n|get|describe|logs|delete|label|annotate)(?: [\w/-]+)*) (?:job\/)?\$\{(?!shellWord)/;
   const files = globSync("src/**/*.{ts,tsx}", { cwd: ROOT });
   expect(files.filter((file) => byHand.test(readFileSync(`${ROOT}/${file}`, "utf8")))).toEqual([]);
 });

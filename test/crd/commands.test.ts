@@ -295,7 +295,7 @@ describe("lockedcron", () => {
       out: "",
       error:
         "lockedcron backfill: backfill feb has still to start the runs from 2026-02-01T00:00:00Z on. Wait for them, " +
-        "or cancel them: kubectl annotate -n team lcj asked lockedcron.io/backfill-\n",
+        `or cancel them: kubectl annotate lcj asked lockedcron.io/backfill- -n team --kubeconfig ${cluster.kubeconfigPath}\n`,
     });
   });
 
@@ -323,7 +323,7 @@ describe("lockedcron", () => {
     const failed = await command("trigger", "failing", "-n", "team", "--wait");
     expect(failed.code).toBe(1);
     expect(failed.error).toMatch(
-      /Job failing-m\w+ has failed\. Log: lockedcron logs failing -n team --run failing-/,
+      /Job failing-m\w+ has failed\. Log: lockedcron logs failing -n team --kubeconfig \S+ --run failing-/,
     );
   });
 

@@ -93,7 +93,7 @@ test("one whose CronJob is active is not resumed, and nothing starts its runs du
     body: { metadata: { annotations: markOf("back") } },
   });
   for (const command of ["trigger", "resume"]) {
-    expect((await call(command, "moved")).error).toContain("lockedcron migrate moved --back");
+    expect((await call(command, "moved")).error).toMatch(/lockedcron migrate moved -n .* --back/);
   }
 });
 

@@ -67,7 +67,8 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
     await site.create(reference("gone"));
     expect(await site.says("gone", "Ready", "CronJobNotFound")).toContain("CronJob gone");
     await site.create(cronJob("gone"));
-    await site.next("gone");
+    // The first Job may be one of the CronJob controller, before the ledger has the schedule.
+    await until("the operator has started a run", () => ours(site, "gone").length > 0);
     await site.kubectl("delete cronjob gone");
     await site.says("gone", "Ready", "CronJobNotFound");
     const since = Date.now();

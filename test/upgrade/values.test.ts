@@ -20,6 +20,8 @@ test.each(readdirSync(VALUES))("the chart needs no value that %s lacks", async (
     chart,
     "--kube-version=1.36.0",
     "--set=crds.install=false",
+    // All that a cluster with 75173a8 has.
+    "--api-versions=lockedcron.io/v1alpha1/LockedCronJob",
   ]);
   expect(text).not.toMatch(/<nil>|<no value>|- "?--[\w-]+="?$/m);
   const role = parseAllDocuments(text)

@@ -62,13 +62,13 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
   [
     "that cluster cannot read its ledger",
     seen(DUE, { holder: EU, hasOlderRelease: () => false }, { stuck: "LedgerUnreadable" }),
-    "cluster eu-1 has the turn, and is not Ready: LedgerUnreadable. To see why, run there: lockedcron status report -n team; last run in cluster eu-1",
+    "cluster eu-1 has the turn, and is not Ready: LedgerUnreadable. To see why, run there: lockedcron status report -n team --context CONTEXT; last run in cluster eu-1",
     "ClusterStuck",
   ],
   [
     "the job is deleted there, and a pod does not end",
     seen(DUE, { holder: EU, hasOlderRelease: () => false }, { stuck: "Deleted" }),
-    "cluster eu-1 has deleted the job, and its last run there is not over. To find its pod, run there: kubectl get pods -n team -l lockedcron.io/name=report; last run in cluster eu-1",
+    "cluster eu-1 has deleted the job, and its last run there is not over. To find its pod, run there: kubectl get pods -l lockedcron.io/name=report -n team --context CONTEXT; last run in cluster eu-1",
     "ClusterStuck",
   ],
   [

@@ -328,7 +328,7 @@ describe("conditions", () => {
       {
         reason: "PausedAfterFailures",
         message:
-          "no scheduled run starts, because the last run failed. Fix the cause, then run lockedcron resume report",
+          "no scheduled run starts, because the last run failed. Fix the cause, then run lockedcron resume report -n team",
       },
     ],
     ["Suspended", "not suspended", {}, { status: "False", reason: "NotSuspended" }],

@@ -15,7 +15,7 @@ import { withSettings, type View } from "../../framework/settings-command.ts";
 import { ledgersIn, scopeIn, unlessForbidden, type Scope } from "./scope.ts";
 
 export const locks: CommandSpec = {
-  example: "lockedcron locks -n team",
+  example: "lockedcron locks",
   details: `Shows each lock of each active run: what Redis says, the seconds left on each Redis node, and the replica that renews it. The last column shows who holds a mutex in the cluster. A second table shows who holds the slots of each semaphore, and who is next.
 
 It shows all namespaces, or that of your context if you may not read the others. -n NAME shows one namespace, and -A insists on all. --namespace is the setting of the operator. It acts as -n if that namespace has jobs and no replicas.
