@@ -198,7 +198,7 @@ itInAll(
       };
       const own = withVariable(namespace, `own-${n}`, text(255_000, n), NEVER);
       own.metadata.annotations = annotations;
-      const words = Array.from({ length: 32 }, (_, i) => text(128, 100 * n + i));
+      const words = Array.from({ length: 32 }, (_, i) => `${n} ${i}`.padEnd(128, "x"));
       own.spec.excludes = Array.from({ length: 8 }, () => ({
         calendar: "none",
         only: words,
@@ -228,7 +228,6 @@ itInAll(
       return !replica.alive() || items.every(({ status }) => (status?.observedGeneration ?? 0) > 0);
     });
     await victim.more("billing", 3);
-    console.log("PEAK", memoryMb(replica.pid, "VmHWM"));
     expect(memoryMb(replica.pid, "VmHWM")).toBeLessThan(LIMIT_MB);
   },
 );

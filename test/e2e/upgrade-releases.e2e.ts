@@ -66,6 +66,10 @@ test.each([
   await using scene = await openScene(site.client, WORK);
   log("runs are active, a mutex is held, and a backlog waits");
 
+  // Helm finds that release by itself.
+  if (rollbackStops && by === byKubectl) {
+    await site.cluster.kubectl(["apply", "-f", join(CHART, "../../deploy/lease-migration.yaml")]);
+  }
   await install(TODAY);
   await rolledOut("upgraded");
   await scene.finish();
