@@ -126,7 +126,7 @@ heapPercent: 65
 
 # -- How many seconds a replica has to finish its work when its pod is deleted.
 terminationGracePeriodSeconds: 30
-# -- Annotations for the operator's pods. The pods of the chart's Jobs and of `helm test` get them too, except those that ask for a sidecar.
+# -- Annotations for the operator's pods. The pods of the chart's Jobs and of `helm test` get them too, except those that ask for a sidecar or name a container.
 podAnnotations: {}
 # -- Labels for the operator's pods.
 podLabels: {}

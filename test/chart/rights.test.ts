@@ -60,9 +60,13 @@ it("Helm finds release 75173a8 by the Lease of a replica, and later by that of t
   expect(await withLease({ name: "lockedcron.migration" })).toBe(true);
 });
 
-it("each pod that must end gets podAnnotations, except those that ask for a sidecar", async () => {
+it("each pod that must end gets podAnnotations, except those that ask for a sidecar or name a container", async () => {
   const wanted = { "linkerd.io/inject": "disabled", "example.com/team": "shop" };
-  const podAnnotations = { ...wanted, "vault.hashicorp.com/agent-inject": "true" };
+  const podAnnotations = {
+    ...wanted,
+    "vault.hashicorp.com/agent-inject": "true",
+    "container.apparmor.security.beta.kubernetes.io/operator": "runtime/default",
+  };
   const all = objectsIn(
     await render(await openHelm(), { podAnnotations, crds: { install: false } }),
   );
@@ -72,6 +76,6 @@ it("each pod that must end gets podAnnotations, except those that ask for a side
   expect(pods).toHaveLength(4);
   for (const { metadata } of pods) {
     expect(metadata.annotations).toMatchObject(wanted);
-    expect(Object.keys(metadata.annotations)).not.toContain("vault.hashicorp.com/agent-inject");
+    expect(Object.keys(metadata.annotations).join()).not.toMatch(/agent-inject|apparmor/);
   }
 });

@@ -9,6 +9,7 @@ import {
   keptOfListedPod,
   keptOfLockedCronJob,
   keptOfPod,
+  readLockedCronJob,
 } from "../../src/controller/caches/kept.ts";
 import { specHash, withTemplate } from "../../src/controller/caches/templates.ts";
 import { hash32 } from "../../src/base/hash.ts";
@@ -98,7 +99,7 @@ it("a large template keeps the hash that clusters of earlier releases report for
   expect(specHash(keptOfLockedCronJob(object).spec)).toBe(released);
 });
 
-it("of many long triggers the first ones are kept, in their order", () => {
+it("of many long triggers the first ones are kept, in their order, and a live read has all", () => {
   const ids = Array.from({ length: 100 }, (_, i) => String(100 + i));
   const annotations = Object.fromEntries(
     ids
@@ -110,6 +111,7 @@ it("of many long triggers the first ones are kept, in their order", () => {
   );
   const kept = queuedTriggers(keptOfLockedCronJob(aLockedCronJob({}, { annotations })));
   expect(kept.map(({ trigger }) => trigger.ok && trigger.value.id)).toEqual(ids.slice(0, 16));
+  expect(queuedTriggers(readLockedCronJob(aLockedCronJob({}, { annotations })))).toHaveLength(100);
 });
 
 setFlagsFromString("--expose-gc");

@@ -139,12 +139,10 @@ async function startTrial(missing: Right | undefined, number: number): Promise<T
     if (!abort.signal.aborted) throw error;
   });
   const uses = () => audit.uses(user);
-  const looksForOldLeases = ({ verb, resource, namespace }: Use) =>
-    verb === "list" && resource.endsWith("/leases") && namespace === served;
   return {
     uses,
     async refused() {
-      const all = (await uses()).filter((use) => use.refused && !looksForOldLeases(use));
+      const all = (await uses()).filter((use) => use.refused);
       return [...new Set(all.map(({ verb, resource }) => `${verb} ${resource}`))];
     },
     log: () => said,

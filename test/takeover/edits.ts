@@ -84,6 +84,17 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
     await until("the times between are recorded as missed", isRecorded);
   },
 
+  async "a template that is too large to keep is read from the CronJob"(site) {
+    const jobTemplate = {
+      ...templateOf("app:large"),
+      metadata: { annotations: { data: "x".repeat(50_000) } },
+    };
+    await taken(site, "large", { jobTemplate });
+    const run = await until("the operator has started a run", () => ours(site, "large").at(0));
+    expect(run.image).toBe("app:large");
+    await site.kubectl("delete cronjob large");
+  },
+
   async "of two references one runs, and the other one after it"(site) {
     await taken(site, "first");
     await site.create(reference("second", {}, "first"));

@@ -76,11 +76,12 @@ A registry that is set goes before another host, because a mirror has such paths
 {{ include "lockedcron.image" (dict "root" . "image" .Values.image "registry" (ternary "localhost" "ghcr.io" $unpublished)) }}
 {{- end -}}
 
-{{/* podAnnotations for the pods that must end: without those that ask for a sidecar, which would keep them running. */}}
+{{/* podAnnotations for the pods that must end: without those that ask for a sidecar, which would keep them running, and those about a container of the operator. */}}
 {{- define "lockedcron.jobAnnotations" -}}
 {{- $kept := dict -}}
 {{- range $key, $value := .Values.podAnnotations -}}
-{{- if not (and (regexMatch "(inject|/enabled)$" $key) (not (has (toString $value) (list "false" "disabled")))) -}}
+{{- $wantsSidecar := and (regexMatch "(inject|/enabled)$" $key) (not (has (toString $value) (list "false" "disabled"))) -}}
+{{- if not (or $wantsSidecar (regexMatch "^container[.]|/default-container$" $key)) -}}
 {{- $_ := set $kept $key $value -}}
 {{- end -}}
 {{- end -}}

@@ -45,15 +45,20 @@ const KNOWN_ANNOTATIONS: ReadonlySet<unknown> = new Set(
   Object.values(NAMES).filter((name) => String(name).startsWith(`${NAMES.GROUP}/`)),
 );
 
+/** For one step. It has all triggers, because after a restore each of them may have run. */
+export const readLockedCronJob = (object: LockedCronJob): LockedCronJob =>
+  keptOfLockedCronJob(object, undefined, Infinity);
+
 /** @param known the version before. Most changes are of the status, and keep the spec. */
 export function keptOfLockedCronJob(
   { spec, ...rest }: LockedCronJob,
   known?: LockedCronJob,
+  maxQueue = MAX_KEPT_QUEUE,
 ): LockedCronJob {
   const { uid, generation } = rest.metadata;
   const isSame = known?.metadata.uid === uid && known.metadata.generation === generation;
   const own = keptMetadata(rest.metadata);
-  const annotations = { ...own.annotations, ...keptQueue(rest.metadata) };
+  const annotations = { ...own.annotations, ...keptQueue(rest.metadata, maxQueue) };
   const metadata = { ...own, annotations, ...requestManagers({ ...rest.metadata, annotations }) };
   return withReplaced({ ...rest, metadata, spec: isSame ? known.spec : packed(spec) }, known);
 }
@@ -182,13 +187,13 @@ const withShortTexts = <T>(value: T): T =>
     JSON.stringify(value, (_, one: unknown) => (typeof one === "string" ? cut(one) : one)),
   ) as T;
 
-function keptQueue({ annotations = {} }: ObjectMeta): Record<string, string> {
+function keptQueue({ annotations = {} }: ObjectMeta, maxLength: number): Record<string, string> {
   const kept: Record<string, string> = {};
   let length = 0;
   for (const name of Object.keys(annotations).filter(isQueued).toSorted().slice(0, MAX_QUEUED)) {
     const text = clipped(annotations[name] ?? "", MAX_KEPT_TEXT);
     length += name.length + text.length;
-    if (length > MAX_KEPT_QUEUE) break;
+    if (length > maxLength) break;
     kept[name] = text;
   }
   return kept;

@@ -37,7 +37,13 @@ import {
 import { resources } from "../../kube/kinds.ts";
 import type { LocalClock } from "../clocks.ts";
 import type { Owners } from "../interfaces.ts";
-import { keptOfJob, keptOfLedger, keptOfLockedCronJob, keptOfPod } from "./kept.ts";
+import {
+  keptOfJob,
+  keptOfLedger,
+  keptOfLockedCronJob,
+  keptOfPod,
+  readLockedCronJob,
+} from "./kept.ts";
 
 const STALE_MS = 5_000;
 
@@ -286,11 +292,7 @@ function ownersIn(client: KubeClient, reflectors: readonly Reflector<LockedCronJ
       return undefined;
     },
     read: (key: Key): Promise<LockedCronJob | undefined> =>
-      undefinedIfGone(
-        client
-          .get(resources.lockedCronJobs, splitKey(key))
-          .then((object) => keptOfLockedCronJob(object)),
-      ),
+      undefinedIfGone(client.get(resources.lockedCronJobs, splitKey(key)).then(readLockedCronJob)),
     size: (): number => reflectors.reduce((sum, { store }) => sum + store.size, 0),
     *keys(): Iterable<Key> {
       for (const { store } of reflectors) yield* store.keys();
