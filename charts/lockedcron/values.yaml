@@ -18,7 +18,7 @@ replicas: 3
 image:
   # -- Registry of the operator's image. If empty: `global.imageRegistry`, or else `ghcr.io`. The chart of a clone takes `localhost` for the default repository.
   registry: ""
-  # -- Repository of the operator's image. If it begins with a host, no registry is needed. The same holds for the other images.
+  # -- Repository of the operator's image. If it begins with a host, no registry is needed. Another registry that you set goes before that host, as for a mirror. The same holds for the other images.
   repository: lockedcron/lockedcron
   # -- Tag of the image. If empty: the chart's appVersion.
   tag: ""
@@ -126,7 +126,7 @@ heapPercent: 65
 
 # -- How many seconds a replica has to finish its work when its pod is deleted.
 terminationGracePeriodSeconds: 30
-# -- Annotations for the operator's pods. The pods of the chart's Jobs and of `helm test` get them too, except those that ask for a sidecar or name a container.
+# -- Annotations for the operator's pods. The pods of the chart's Jobs and of `helm test` get them too, except a few: see docs/service-mesh.md.
 podAnnotations: {}
 # -- Labels for the operator's pods.
 podLabels: {}

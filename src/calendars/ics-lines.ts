@@ -55,6 +55,10 @@ const TIMING = "DTSTART|DTEND|DURATION|RRULE|EXRULE|RDATE|EXDATE|RECURRENCE-ID";
 const KEPT = new RegExp(
   `^(?:${TIMING}|UID|SEQUENCE|STATUS|SUMMARY|DESCRIPTION|CATEGORIES|X-APPLE-SPECIAL-DAY|TZID|TZOFFSETFROM|TZOFFSETTO)$`,
 );
+/** Of a line with an unknown name, such as DTEDN or RULE. It is passed over. */
+const isMisspelt = ({ name, value }: Line): boolean =>
+  /^(?:DT(?!STAMP$)|R[A-Z]*(?:ULE|DATE)|EX|DUR)/.test(name) &&
+  /^(?:\d{8}|FREQ=|PT?\d)/i.test(value);
 const WITHOUT_COLON = new RegExp(`^(?:${TIMING})[;= ].*(?:\\d{8}|FREQ=|PT?\\d)`, "i");
 const INDENTED = new RegExp(
   `^\\s+(?:(?:BEGIN|END):VEVENT\\s*$|(?:${TIMING})(?:;[^:]*)?:(?:\\d{8}|FREQ=|PT?\\d))`,
@@ -92,6 +96,7 @@ export function partsOf(text: string): Part[] {
     const kind = kindOf(line, inside);
     if (kind === undefined) {
       if (KEPT.test(line.name)) inside?.lines.push(line);
+      else if (isMisspelt(line)) inside?.lines.push({ ...line, hasMistake: true });
     } else if (line.name === "BEGIN") {
       const part: Part = { kind, begin: line, lines: [], parts: [] };
       if ((kind === "VCALENDAR") === (calendar !== undefined)) throw wrong(line, ONCE);

@@ -41,6 +41,15 @@ it("the chart of a release has the image and the runbooks of its repository", as
   );
 });
 
+it.each(["example.com/cron:1.2", "https://example.com/cron"])(
+  "the repository %s is refused",
+  async (repository) => {
+    await expect(render(await openHelm(), { image: { repository } })).rejects.toThrow(
+      `"${repository}" has a scheme or a tag`,
+    );
+  },
+);
+
 it("the images of Redis may begin with a host, too", async () => {
   const redis = {
     image: { repository: "example.com/valkey" },

@@ -63,6 +63,9 @@ Call with (dict "root" . "image" IMAGE "registry" DEFAULT). A repository may beg
 A registry that is set goes before another host, because a mirror has such paths.
 */}}
 {{- define "lockedcron.image" -}}
+{{- if or (contains "://" .image.repository) (and (regexMatch ":[^/]*$" .image.repository) (not .image.digest)) -}}
+{{- fail (printf "the image repository %q has a scheme or a tag. Write only host and path, and the tag as the value tag beside it" .image.repository) -}}
+{{- end -}}
 {{- $hasHost := regexMatch "^(localhost|[^/]*[.:][^/]*)/" .image.repository -}}
 {{- $registry := coalesce .image.registry .root.Values.global.imageRegistry (ternary "" .registry $hasHost) | default "" -}}
 {{- $prefix := ternary "" (printf "%s/" $registry) (or (empty $registry) (and $hasHost (hasPrefix (printf "%s/" $registry) .image.repository))) -}}

@@ -170,7 +170,7 @@ function named(object: LockedCronJob, runs: readonly Run[], wanted: string): Run
   const other =
     tick === null
       ? "Write the name of a Job, or a scheduled time such as 2026-01-31T00:00:00Z"
-      : `To run a time that is not there: ${backfillOfTime(object, tick)}`;
+      : `To run another time of the schedule: ${backfillOfTime(object, tick)}`;
   const none = `"${wanted}" is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs`;
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
 }
@@ -180,7 +180,8 @@ const isTriggered = ({ metadata }: LockedCronJob, { job = "" }: Run): boolean =>
 
 function refuseTriggered(object: LockedCronJob, run: Run): void {
   if (!isTriggered(object, run)) return;
-  const first = run.outcome === "Active" ? ` ${commandFor(object.metadata, "stop")}, then` : "";
+  const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");
+  const first = run.outcome === "Active" ? ` ${stop}, then` : "";
   throw new Refusal(
     `Job ${run.job} was started by trigger, so it has no scheduled time to run again. ` +
       `To start another one:${first} ${commandFor(object.metadata, "trigger")}`,

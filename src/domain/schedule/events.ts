@@ -19,7 +19,8 @@ export const REPAIRS: Readonly<Partial<Record<Doubt, string>>> = {
   encoding: "Save the file as UTF-8",
   instant: "Give them an end, or write DTSTART;VALUE=DATE for a whole day",
   joined: "Write one date in a line. In YAML, begin the text with | and not with >",
-  mistake: "Remove numbers that name no day or hour, and name a time zone such as Europe/Berlin",
+  mistake:
+    "Look there for a misspelt name, a number that names no day or hour, or a time zone without a name",
 };
 
 export interface CalendarEvent {

@@ -68,8 +68,10 @@ export function twinVerdict(
   const risk = isTaken
     ? "it starts runs as soon as the operator and its admission policy are away"
     : "a time can run twice";
+  // Without a move before, migrate refuses while both start runs.
+  const first = isTaken ? "" : `${commandFor({ namespace, name }, "suspend")}, then `;
   const message =
-    `CronJob ${name} is not suspended, so ${risk}. To suspend it: ${commandFor({ namespace, name }, "migrate")}. ` +
+    `CronJob ${name} is not suspended, so ${risk}. To suspend it: ${first}${commandFor({ namespace, name }, "migrate")}. ` +
     "To let it run instead, add --back. If a tool deploys it, use spec.cronJobRef";
   return { ok: false, reason: Reason.CronJobActive, message };
 }

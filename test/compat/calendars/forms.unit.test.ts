@@ -4,6 +4,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { readCalendar } from "../../../src/calendars/read.ts";
 import { warningsOf } from "../../../src/calendars/report.ts";
+import { ics } from "../../../tools/samples/calendars.ts";
 import { FORMS, NOW, summaryOf } from "./forms.ts";
 
 const FOLDER = path.join(import.meta.dirname, "../stored/calendars");
@@ -75,3 +76,13 @@ it.each(['weekends: weekdays "SA,SU,"', 'berlin: zone "tzone://Microsoft/Utc"'])
     expect(result.ok && warningsOf(result.events ?? [], {}, NOW, () => "")).toEqual([]);
   },
 );
+
+it.each([
+  ["DTEDN;VALUE=DATE:20270108", 1],
+  ["RULE:FREQ=YEARLY", 1],
+  ["DTSTAMP:20260101T000000Z", 0],
+  ["LAST-MODIFIED:20260101T000000Z", 0],
+])("an event with the line %s gets %d warnings", (line, count) => {
+  const result = readCalendar({ "a.ics": ics([["DTSTART;VALUE=DATE:20270105", line]]) }, NOW);
+  expect(result.ok && warningsOf(result.events ?? [], {}, NOW, () => "")).toHaveLength(count);
+});

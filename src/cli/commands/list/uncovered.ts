@@ -1,4 +1,5 @@
 /** The CronJobs that no LockedCronJob has taken over. */
+import { commandFor } from "../../../api/commands.ts";
 import { isToCover } from "../../../api/cron-job.ts";
 import { TAKEOVER_LABEL } from "../../../api/names.ts";
 import { hasReason } from "../../../kube/errors.ts";
@@ -19,15 +20,14 @@ export async function uncoveredText(
       client.list(resources.takeovers, { namespace, metadataOnly: true }),
     ]);
     const taken = new Set(takeovers.items.map(objectKey));
-    const names = cronJobs.items
-      .filter((one) => isToCover(one) && !taken.has(objectKey(one)))
-      .map((one) => (namespace === undefined ? objectKey(one) : one.metadata.name));
-    if (names.length === 0) return "";
+    const left = cronJobs.items.filter((one) => isToCover(one) && !taken.has(objectKey(one)));
+    const names = left.map((one) => (namespace === undefined ? objectKey(one) : one.metadata.name));
+    if (left[0] === undefined) return "";
     const count = names.length === 1 ? "1 CronJob is" : `${names.length} CronJobs are`;
     const more = names.length > MOST_NAMED ? `, and ${names.length - MOST_NAMED} more` : "";
     return (
       `${count} not taken over: ${names.slice(0, MOST_NAMED).join(", ")}${more}. ` +
-      `Use lockedcron migrate, or label a CronJob with ${TAKEOVER_LABEL}=false to leave it out.\n`
+      `Label a CronJob with ${TAKEOVER_LABEL}=false to leave it out, or see its move: ${commandFor(left[0].metadata, "migrate", "--dry-run")}\n`
     );
   } catch (error) {
     if (hasReason(error, "Forbidden", "NotFound")) return "";

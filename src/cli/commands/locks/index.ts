@@ -32,7 +32,7 @@ Without the address of Redis, it shows what the cluster knows. A replica has all
   },
 };
 
-const NOT_ASKED = `Redis is not asked, because --redis is not set. A replica can ask it:
+const NOT_ASKED = `Redis is not asked, because --redis is not set. An administrator can ask it through a replica:
   ${IN_REPLICA} locks
 
 `;
