@@ -5,6 +5,8 @@ import { dirname, join } from "node:path";
 import { expect, inject, it } from "vitest";
 import { addressesOf } from "../../tools/package/addresses.ts";
 import { copyChart } from "../../tools/package/chart.ts";
+import { variants } from "../../tools/ci/scope.ts";
+import { itInAll } from "../harness/long.ts";
 import { run } from "../../tools/cluster/run.ts";
 import { openHelm, render } from "../../tools/chart/helm.ts";
 import { PLACEHOLDER_IMAGE, STATIC_MANIFEST } from "../../tools/chart/static.ts";
@@ -14,7 +16,7 @@ const folder = () => mkdtempDisposableSync(join(tmpdir(), "lockedcron-addresses-
 /** Those of the operator, without their tag. */
 const imagesIn = (text: string) => [...new Set(text.match(/(?<= image: )\S+cron(?=:)/g))];
 
-it.each([
+const IMAGES: [object, string][] = [
   [{}, "localhost/lockedcron/lockedcron"],
   [{ repository: "example/cron" }, "ghcr.io/example/cron"],
   [{ registry: "example.com" }, "example.com/lockedcron/lockedcron"],
@@ -26,9 +28,14 @@ it.each([
     { registry: "mirror.example", repository: "example.com/cron" },
     "mirror.example/example.com/cron",
   ],
-])("the chart of a clone with the image %j runs %s", async (image, name) => {
-  expect(imagesIn(await render(await openHelm(), { image }))).toEqual([name]);
-});
+];
+
+it.each(variants(IMAGES, (_, i) => i === 0 || i === 3))(
+  "the chart of a clone with the image %j runs %s",
+  async (image, name) => {
+    expect(imagesIn(await render(await openHelm(), { image }))).toEqual([name]);
+  },
+);
 
 it("the chart of a release has the image and the runbooks of its repository", async () => {
   using dir = folder();
@@ -41,7 +48,7 @@ it("the chart of a release has the image and the runbooks of its repository", as
   );
 });
 
-it.each(["example.com/cron:1.2", "https://example.com/cron"])(
+it.each(variants(["example.com/cron:1.2", "https://example.com/cron"], (_, i) => i === 0))(
   "the repository %s is refused",
   async (repository) => {
     await expect(render(await openHelm(), { image: { repository } })).rejects.toThrow(
@@ -50,7 +57,7 @@ it.each(["example.com/cron:1.2", "https://example.com/cron"])(
   },
 );
 
-it("the images of Redis may begin with a host, too", async () => {
+itInAll("the images of Redis may begin with a host, too", async () => {
   const redis = {
     image: { repository: "example.com/valkey" },
     exporter: { enabled: true, image: { repository: "example.com/exporter" } },
@@ -61,7 +68,7 @@ it("the images of Redis may begin with a host, too", async () => {
   );
 });
 
-it("the chart of a clone has a runbook_url only when it is given an address", async () => {
+itInAll("the chart of a clone has a runbook_url only when it is given an address", async () => {
   const urlsWith = async (runbookUrl: string) => {
     const monitoring = { prometheusRule: { enabled: true, runbookUrl } };
     return new Set(
