@@ -180,7 +180,7 @@ describe.concurrent("migrate", () => {
     }
     expect(await migrate("halfway")).toMatchObject({ code: 0, error: "" });
     await edit("own-name", { metadata: { annotations: markOf("back") }, spec: { suspend: true } });
-    expect((await migrate("halfway")).error).toContain("migrate own-name --back");
+    expect((await migrate("halfway")).error).toMatch(/migrate own-name -n .* --back/);
     for (const name of ["halfway", "dangling"]) {
       expect(await migrate(name, "--back")).toMatchObject({ code: 0, error: "" });
     }
