@@ -89,8 +89,6 @@ function kindOf({ name, value }: Line, inside: Part | undefined): string | undef
 export function partsOf(text: string): Part[] {
   let calendar: Part | undefined;
   const open: Part[] = [];
-  const depthOf = (kind: string | undefined): number =>
-    open.findLastIndex((part) => part.kind === kind);
   for (const line of unfolded(text)) {
     const inside = open.at(-1);
     const kind = kindOf(line, inside);
@@ -100,7 +98,7 @@ export function partsOf(text: string): Part[] {
     } else if (line.name === "BEGIN") {
       const part: Part = { kind, begin: line, lines: [], parts: [] };
       if ((kind === "VCALENDAR") === (calendar !== undefined)) throw wrong(line, ONCE);
-      const parent = depthOf(PARENTS.get(kind));
+      const parent = open.findLastIndex((outer) => outer.kind === PARENTS.get(kind));
       if (parent >= 0) open.length = parent + 1;
       (open.at(-1) ?? calendar)?.parts.push(part);
       calendar ??= part;

@@ -12,7 +12,7 @@ import type { Annotations } from "./requests/manual-runs.ts";
 import { refuseBeside } from "./requests/suspend.ts";
 import type { Seen } from "./view/runs.ts";
 import { mayLag, startsOfJobs, withStarts } from "./view/starts.ts";
-import { hasReason, undefinedIfGone } from "../kube/errors.ts";
+import { hasReason, undefinedIfForbidden, undefinedIfGone } from "../kube/errors.ts";
 import { resources } from "../kube/kinds.ts";
 import { isAllowed, userOf } from "../kube/auth/rights.ts";
 import { createClient } from "../kube/client.ts";
@@ -120,10 +120,8 @@ export async function refuseBesideCronJob(
   object: LockedCronJob,
 ): Promise<void> {
   const found = undefinedIfGone(client.get(resources.cronJobs, object.metadata));
-  const cronJob = await found.catch((error: unknown): undefined => {
-    // A person without this right can still resume it.
-    if (!hasReason(error, "Forbidden")) throw error;
-  });
+  // A person without this right can still resume it.
+  const cronJob = await undefinedIfForbidden(found);
   refuseBeside(object, cronJob);
 }
 

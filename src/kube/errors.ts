@@ -93,11 +93,18 @@ export function hasReason(error: unknown, ...reasons: string[]): error is KubeEr
 }
 
 /** The object that is read; undefined when there is none. */
-export async function undefinedIfGone<T>(read: Promise<T>): Promise<T | undefined> {
+export const undefinedIfGone = <T>(read: Promise<T>): Promise<T | undefined> =>
+  undefinedIf("NotFound", read);
+
+/** What is read; undefined without the right to read it. */
+export const undefinedIfForbidden = <T>(read: Promise<T>): Promise<T | undefined> =>
+  undefinedIf("Forbidden", read);
+
+async function undefinedIf<T>(reason: string, read: Promise<T>): Promise<T | undefined> {
   try {
     return await read;
   } catch (error) {
-    if (hasReason(error, "NotFound")) return undefined;
+    if (hasReason(error, reason)) return undefined;
     throw error;
   }
 }

@@ -12,7 +12,7 @@ import { Job } from "./job/job.tsx";
 import { Locks } from "./locks/locks.tsx";
 import { NextHours } from "./next/next.tsx";
 import { Boundary } from "./parts/boundary.tsx";
-import { withCluster } from "./parts/commands.ts";
+import { inShownCluster } from "./parts/commands.ts";
 import { OneRun } from "./run/run.tsx";
 import { runIn } from "./runs/runs.ts";
 import { useRuns } from "./runs/use-runs.ts";
@@ -69,7 +69,7 @@ export function App({ cluster, context, chooser }: Props) {
 
 const ByCommand = () => (
   <>
-    For another namespace, run <code>{withCluster("lockedcron ui --namespace NAMESPACE")}</code>.
+    For another namespace, run <code>{inShownCluster("lockedcron ui --namespace NAMESPACE")}</code>.
   </>
 );
 

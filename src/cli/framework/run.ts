@@ -1,5 +1,6 @@
 import { inCluster } from "../../api/commands.ts";
 import about from "../../../package.json" with { type: "json" };
+import { escapeOf } from "../../base/text.ts";
 import { closest } from "../../config/closest.ts";
 import { parseFlags } from "../../config/command-line.ts";
 import { explain, quote, type Call, type CommandSpec, type ExitCode, type Io } from "./command.ts";
@@ -15,12 +16,7 @@ import { helpOf, overview } from "./help.ts";
 const CONTROL = /(?!\r?\n|\t)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
 
 /** What commands print, with control characters as JSON writes them. */
-function printable(text: string): string {
-  return text.replace(
-    CONTROL,
-    (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
-}
+const printable = (text: string): string => text.replace(CONTROL, escapeOf);
 
 /** A file or a pipe gets each character as it is: an escape would change a value. A terminal is still protected. */
 function forFiles(given: Io, safe: Io): Io {

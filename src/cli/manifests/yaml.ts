@@ -1,5 +1,6 @@
 /** The nodes of one YAML document, where the package `yaml` is stricter or less strict than kubectl. */
 import { Composer, CST, Lexer, Parser, visit, YAMLParseError, type Document } from "yaml";
+import { escapeOf } from "../../base/text.ts";
 import { quote } from "../framework/command.ts";
 
 /** All scalars are text. `valueOf` says what they mean. */
@@ -20,7 +21,7 @@ export interface Doubt {
 export function yamlDocument(text: string, doubts: Doubt[]): Document.Parsed {
   const control = FORBIDDEN.exec(text);
   if (control !== null) {
-    const escape = `\\u${control[0].charCodeAt(0).toString(16).padStart(4, "0")}`;
+    const escape = escapeOf(control[0]);
     refuseAt(
       control.index,
       `YAML does not allow this control character. Remove it, or write "${escape}" in double quotes`,

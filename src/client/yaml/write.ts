@@ -1,5 +1,6 @@
 /** All YAML that people get from us. kubectl reads the same values from it, also for texts such as `on`, `0o644` or `1_000`. */
 import { Document, visit } from "yaml";
+import { escapeOf } from "../../base/text.ts";
 import { plainValue } from "./scalar.ts";
 
 /** YAML reads these only as escapes in double quotes, or takes them for line breaks. */
@@ -9,8 +10,7 @@ const ONLY_AS_ESCAPE = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069\uFEFF\uFFFE\uFF
 /** Words with a meaning of their own in YAML 1.1, and blanks that a block would take for its indentation. */
 const SPECIAL = /^(?:<<|=)$|^\s/;
 
-const escaped = (yaml: string): string =>
-  yaml.replaceAll(ONLY_AS_ESCAPE, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
+const escaped = (yaml: string): string => yaml.replaceAll(ONLY_AS_ESCAPE, escapeOf);
 
 export const needsDoubleQuotes = (text: string): boolean =>
   plainValue(text) !== text || INVISIBLE.test(text) || SPECIAL.test(text);

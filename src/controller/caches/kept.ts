@@ -6,7 +6,6 @@ import {
   LAUNCH_FINALIZER,
   MAX_NAME_LENGTH,
   NAME_LABEL,
-  QUEUED_TRIGGER_PREFIX,
   RECEIVER_LABEL,
   SEVERITY_LABEL,
   STOP_ANNOTATION,
@@ -23,19 +22,25 @@ import type {
   StoredRecord,
 } from "../../api/types.ts";
 import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../../domain/takeover/hold.ts";
-import { CASCADE_FINALIZERS, countsEachPod, EXPIRED_SECONDS } from "../../domain/job/job.ts";
+import {
+  CASCADE_FINALIZERS,
+  countsEachPod,
+  EXPIRED_SECONDS,
+  MAX_TEXT,
+} from "../../domain/job/job.ts";
 import { JOB_LABEL, mainOf } from "../../domain/job/pods.ts";
 import { present } from "../../base/present.ts";
 import { imagesOf } from "../../domain/takeover/reference.ts";
-import { MAX_QUEUED } from "../../domain/manual/manual.ts";
+import { queuedNames } from "../../domain/manual/manual.ts";
+import { MAX_EXPRESSION } from "../../domain/schedule/index.ts";
 import { withReplaced } from "../../domain/manual/replaced.ts";
 import { requestManagers } from "../../domain/manual/requested.ts";
 import { clipped, cut } from "../../base/text.ts";
 import { packed } from "./templates.ts";
 
 /** Of a text that a user has written. Each reader refuses a longer one, and so also its kept beginning. */
-const MAX_KEPT_TEXT = 2_049;
-const MAX_KEPT_SCHEDULE = 4_097;
+const MAX_KEPT_TEXT = MAX_TEXT + 1;
+const MAX_KEPT_SCHEDULE = MAX_EXPRESSION + 1;
 /** The names of as many Jobs as can be active. */
 const MAX_KEPT_STOPS = 16_384;
 /** Of all queued triggers of one job. The others are read when these have been taken and removed. */
@@ -190,7 +195,7 @@ const withShortTexts = <T>(value: T): T =>
 function keptQueue({ annotations = {} }: ObjectMeta, maxLength: number): Record<string, string> {
   const kept: Record<string, string> = {};
   let length = 0;
-  for (const name of Object.keys(annotations).filter(isQueued).toSorted().slice(0, MAX_QUEUED)) {
+  for (const name of queuedNames(annotations)) {
     const text = clipped(annotations[name] ?? "", MAX_KEPT_TEXT);
     length += name.length + text.length;
     if (length > maxLength) break;
@@ -198,8 +203,6 @@ function keptQueue({ annotations = {} }: ObjectMeta, maxLength: number): Record<
   }
   return kept;
 }
-
-const isQueued = (name: string): boolean => name.startsWith(QUEUED_TRIGGER_PREFIX);
 
 export function keptMetadata(metadata: ObjectMeta): ObjectMeta {
   const { generation, deletionTimestamp, annotations = {}, finalizers, ownerReferences } = metadata;

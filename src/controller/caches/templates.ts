@@ -8,7 +8,7 @@ import type { KubeClient } from "../../kube/verbs.ts";
 import { referenceOf, type Resolved } from "../../domain/takeover/reference.ts";
 
 /** Characters of JSON. A longer template is read from the API server for each Job. */
-export const MAX_KEPT_TEMPLATE = 16_384;
+const MAX_KEPT_TEMPLATE = 16_384;
 
 /** Stands for a template that is not kept. `hash` is that of its whole spec. */
 interface Omitted {

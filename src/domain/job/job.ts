@@ -84,7 +84,7 @@ export interface JobView {
 export const MAX_TEMPLATE = 262_144;
 
 /** The operator writes nothing longer. Users may write it too, and the views of all Jobs stay in memory. */
-const MAX_TEXT = 2_048;
+export const MAX_TEXT = 2_048;
 
 /** The operator never counts so far. From here it can still go on counting exactly. */
 const MAX_COUNT = 2 ** 52;

@@ -93,16 +93,22 @@ export function parseTrigger(
 /** So many queued triggers are read at once. The others follow when these are removed. */
 export const MAX_QUEUED = 100;
 
+/** The names of the annotations of the triggers that are read, in their order. */
+export const queuedNames = (annotations: Readonly<Record<string, string>>): string[] =>
+  Object.keys(annotations)
+    .filter((name) => name.startsWith(QUEUED_TRIGGER_PREFIX))
+    .toSorted()
+    .slice(0, MAX_QUEUED);
+
 /** The triggers that have an annotation of their own, in the order of its name. */
 export function queuedTriggers({
   metadata,
 }: Annotated): { annotation: string; trigger: Parsed<Trigger> }[] {
   const { annotations = {} } = metadata;
-  return Object.keys(annotations)
-    .filter((name) => name.startsWith(QUEUED_TRIGGER_PREFIX))
-    .toSorted()
-    .slice(0, MAX_QUEUED)
-    .map((name) => ({ annotation: name, trigger: parseTrigger(name, annotations[name] ?? "") }));
+  return queuedNames(annotations).map((name) => ({
+    annotation: name,
+    trigger: parseTrigger(name, annotations[name] ?? ""),
+  }));
 }
 
 /** All triggers, each once. One whose changes the spec does not allow is not valid. */

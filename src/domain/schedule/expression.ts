@@ -80,7 +80,7 @@ const AT = "@at ";
 export const MANUAL = "@manual";
 
 /** More than any sensible expression needs. It limits the work for a hostile one. */
-const MAX_LENGTH = 4096;
+export const MAX_LENGTH = 4096;
 
 /** Go's unicode.IsSpace, which differs from JavaScript's \s by U+0085 and U+FEFF. */
 const SPACES = /[\t-\r \u0085\u00A0\u1680\u2000-\u200A\u2028\u2029\u202F\u205F\u3000]+/u;

@@ -24,7 +24,7 @@ export {
 } from "./events.ts";
 export { allTimes, excludedTimes, type ExcludedTimes, type Period } from "./excluded.ts";
 export { readExclude, type CalendarOf, type CalendarResult, type CalendarUse } from "./excludes.ts";
-export { parseExpression, type CronFields } from "./expression.ts";
+export { MAX_LENGTH as MAX_EXPRESSION, parseExpression, type CronFields } from "./expression.ts";
 export { DST_POLICIES } from "./member.ts";
 export { formatInstant, parseInstant } from "./rfc3339.ts";
 export { NO_TIMES, parseSchedule, type ParseScheduleResult, type Schedule } from "./schedule.ts";

@@ -5,7 +5,7 @@ import { ManyActions } from "../actions/actions.tsx";
 import { setQuery, view } from "../address.ts";
 import { currentOf, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Boundary } from "../parts/boundary.tsx";
-import { withCluster } from "../parts/commands.ts";
+import { inShownCluster } from "../parts/commands.ts";
 import { Mark } from "../parts/mark.tsx";
 import { STATES } from "../runs/run.ts";
 import { WhyPanel } from "../why/panel.tsx";
@@ -43,7 +43,8 @@ export function Grid() {
       {rows.length === 0 && (
         <p>
           There is no LockedCronJob yet. To create one, run{" "}
-          <code>{withCluster("kubectl apply -f examples/every-minute.yaml")}</code> in your clone.
+          <code>{inShownCluster("kubectl apply -f examples/every-minute.yaml")}</code> in your
+          clone.
         </p>
       )}
       <Legend />

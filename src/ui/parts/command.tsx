@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import { withCluster } from "./commands.ts";
+import { inShownCluster } from "./commands.ts";
 
 /** A command to paste into a terminal. */
 export function Command({ text: written }: { text: string }) {
-  const text = withCluster(written);
+  const text = inShownCluster(written);
   const [isCopied, setCopied] = useState(false);
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(text);

@@ -7,4 +7,4 @@ export function chooseCluster(choice: ClusterChoice): void {
   chosen = choice;
 }
 
-export const withCluster = (text: string): string => inCluster(text, chosen);
+export const inShownCluster = (text: string): string => inCluster(text, chosen);

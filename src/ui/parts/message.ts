@@ -1,10 +1,10 @@
 /** What the operator says, for a reader of the page. */
-import { withCluster } from "./commands.ts";
+import { inShownCluster } from "./commands.ts";
 import { timeText } from "./time.tsx";
 
 /** The operator writes times in UTC. In a command they stay so. @param timeZone default: that of the reader */
 export const withTimes = (message: string, timeZone?: string): string =>
-  withCluster(message).replaceAll(/(?<!--[a-z]+ )\b\d{4}-\d\d-\d\dT[\d:]+Z/g, (time) =>
+  inShownCluster(message).replaceAll(/(?<!--[a-z]+ )\b\d{4}-\d\d-\d\dT[\d:]+Z/g, (time) =>
     timeText(Date.parse(time), timeZone),
   );
 

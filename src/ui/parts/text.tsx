@@ -1,7 +1,7 @@
 import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { to } from "../address.ts";
-import { withCluster } from "./commands.ts";
+import { inShownCluster } from "./commands.ts";
 
 /** `code`, and Jobs that the operator names: `Job report-29968000`, or `Job load-29968000 of data/load`. */
 const PARTS =
@@ -14,7 +14,7 @@ export function Text({ object, children }: { object: LockedCronJob; children: st
   );
   return (
     <>
-      {withCluster(text)
+      {inShownCluster(text)
         .split(PARTS)
         .map((part, i) => {
           if (i % 2 === 0) return part;

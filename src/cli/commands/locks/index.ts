@@ -6,13 +6,14 @@ import { parseLedger } from "../../../domain/ledger/json.ts";
 import { isOver, type Run } from "../../../domain/ledger/ledger.ts";
 import { holderOf, holderText, mutexLockKey } from "../../../domain/ledger/lock-terms.ts";
 import { isLive, namespacesOf, REPLICAS, runsIn } from "../../../domain/replicas/replica.ts";
+import { undefinedIfForbidden } from "../../../kube/errors.ts";
 import type { Inspection, NodeVerdict } from "../../../lock/index.ts";
 import type { CommandSpec, ExitCode, Io } from "../../framework/command.ts";
 import { leases, listIn, mutexes, table } from "../../cluster/cluster.ts";
 import { slotRows, SLOTS_HEAD, slotsOfRecords } from "../../cluster/slots.ts";
 import { flagsOfReplica, IN_REPLICA, namesRedis } from "../../framework/replica-flags.ts";
 import { withSettings, type View } from "../../framework/settings-command.ts";
-import { ledgersIn, scopeIn, unlessForbidden, type Scope } from "./scope.ts";
+import { ledgersIn, scopeIn, type Scope } from "./scope.ts";
 
 export const locks: CommandSpec = {
   example: "lockedcron locks",
@@ -39,7 +40,7 @@ const NOT_ASKED = `Redis is not asked, because --redis is not set. An administra
 
 async function show(view: View, scope: Scope, io: Io): Promise<ExitCode> {
   const { client, config } = view;
-  const replicas = await unlessForbidden(listIn(client, leases, [config.namespace], REPLICAS));
+  const replicas = await undefinedIfForbidden(listIn(client, leases, [config.namespace], REPLICAS));
   const records = await ledgersIn(view, scope, (replicas ?? []).length > 0, io);
   const held = records.flatMap(locksIn);
   const members = replicas?.filter((lease) => isLive(lease, io.now()));
@@ -62,7 +63,7 @@ type MutexRecords = ReadonlyMap<string, readonly StoredRecord[] | undefined>;
 async function mutexesOf({ client }: View, held: readonly Held[]): Promise<MutexRecords> {
   const namespaces = new Set(held.flatMap(({ mutex }) => (mutex ? splitKey(mutex).namespace : [])));
   const read = async (namespace: string) =>
-    [namespace, await unlessForbidden(listIn(client, mutexes, [namespace], {}))] as const;
+    [namespace, await undefinedIfForbidden(listIn(client, mutexes, [namespace], {}))] as const;
   return new Map(await Promise.all([...namespaces].map(read)));
 }
 

@@ -1,6 +1,6 @@
 /** The namespaces that `lockedcron locks` shows. It takes the settings of the operator, and also -n and -A as kubectl does. */
 import type { StoredRecord } from "../../../api/types.ts";
-import { hasReason } from "../../../kube/errors.ts";
+import { undefinedIfForbidden } from "../../../kube/errors.ts";
 import { ledgers, listIn, openCluster } from "../../cluster/cluster.ts";
 import type { Io } from "../../framework/command.ts";
 import type { View } from "../../framework/settings-command.ts";
@@ -29,11 +29,6 @@ export function scopeIn(argv: readonly string[]): { scope: Scope; rest: string[]
   return { scope, rest };
 }
 
-export const unlessForbidden = <T>(read: Promise<T>): Promise<T | undefined> =>
-  read.catch((error: unknown): undefined => {
-    if (!hasReason(error, "Forbidden")) throw error;
-  });
-
 /** @param hasReplicas in the namespace of the settings */
 export async function ledgersIn(
   { client, config }: View,
@@ -48,12 +43,12 @@ export async function ledgersIn(
   if (watched.length > 0) {
     // The operator may read only the Mutexes of a shared namespace.
     const others = shared.filter((one) => !watched.includes(one));
-    const more = await Promise.all(others.map((one) => unlessForbidden(read(one))));
+    const more = await Promise.all(others.map((one) => undefinedIfForbidden(read(one))));
     return [...(await read(...new Set(watched))), ...more.flatMap((list) => list ?? [])];
   }
   if (scope.isAll) return read(undefined);
   const named = scope.isUnclear && !hasReplicas ? await read(config.namespace) : [];
-  const all = named.length > 0 ? named : await unlessForbidden(read(undefined));
+  const all = named.length > 0 ? named : await undefinedIfForbidden(read(undefined));
   if (all !== undefined) return all;
   const { kubeconfig, context } = config;
   await using own = await openCluster({ kubeconfig, context });

@@ -2,13 +2,9 @@
 import { resolve as resolvePath } from "node:path";
 import { API_VERSION } from "../../../api/names.ts";
 import { systemClock } from "../../../base/clock.ts";
+import { undefinedIfForbidden } from "../../../kube/errors.ts";
 import { createSkewMeter } from "../../../kube/transport/clock-skew.ts";
-import {
-  createKubeTransport,
-  hasReason,
-  loadKubeConfig,
-  withProxies,
-} from "../../../kube/index.ts";
+import { createKubeTransport, loadKubeConfig, withProxies } from "../../../kube/index.ts";
 import { seesAll } from "../../../client/cluster.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 import { readFiles } from "./files.ts";
@@ -36,9 +32,7 @@ export async function serve({ values }: Call, io: Io): Promise<ExitCode> {
     onServerTime: skew.observe,
   });
   // A mistake in the kubeconfig is easier to understand here than in the page.
-  await transport.call({ method: "GET", path: `/apis/${API_VERSION}` }).catch((error: unknown) => {
-    if (!hasReason(error, "Forbidden")) throw error;
-  });
+  await undefinedIfForbidden(transport.call({ method: "GET", path: `/apis/${API_VERSION}` }));
   const token = newToken();
   const isLimited = values.namespace === undefined && !(await seesAll(transport));
   const own = config.getContextObject(context)?.namespace ?? "default";
