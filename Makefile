@@ -78,14 +78,18 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-whole-life bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-lock ## all of them, one after the other (about two hours; results in bench/out)
+bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-lock ## all of them, one after the other (about two hours; results in bench/out)
 
 .PHONY: bench-whole-life
 bench-whole-life: setup ## the main benchmark: what a run costs over its whole life, beside CronJob (bench/out/whole-life.json)
 	@node bench/whole-life.ts $(BENCH)
 
+.PHONY: bench-burst
+bench-burst: setup ## the last of 1,000 runs that are due at once, beside CronJob (bench/out/burst.json)
+	@node bench/burst.ts $(BENCH)
+
 .PHONY: bench-tick
-bench-tick: setup ## tick to Job, beside native CronJob on the same cluster
+bench-tick: setup ## from the scheduled time to the Job of one run, also when a replica dies (bench/out/tick.json)
 	@node bench/tick.ts $(BENCH)
 
 .PHONY: bench-marks

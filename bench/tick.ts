@@ -1,23 +1,15 @@
 /**
- * From the scheduled time to the Job.
+ * From the scheduled time to the Job of a single run. bench/burst.ts has many runs at once.
  *
- *   node bench/tick.ts [--only one,many,failover] [--n 1000] [--minutes 2] [--order native,ours,floor,floor,ours,native] [--profile]
+ *   node bench/tick.ts [--only one,failover] [--profile]
  *
  * Prints the figures and writes bench/out/tick.json. docs/performance.md has the method.
  */
 import { parseArgs } from "node:util";
-import { createPlainJob, createPlainJobs, cron, KINDS, running } from "./lib/cron.ts";
+import { createPlainJob, cron, KINDS, running } from "./lib/cron.ts";
 import { until, watchJobs, type Seen } from "./lib/jobs.ts";
 import { say, writeResult } from "./lib/out.ts";
-import {
-  alreadyExists,
-  contendersIn,
-  meanOf,
-  playRound,
-  type Contender,
-  type Plan,
-  type Round,
-} from "./lib/round.ts";
+import { playRound, type Plan } from "./lib/round.ts";
 import { setUp, scaleReplicas, withoutRateLimit, type Setup } from "./lib/setup.ts";
 import { quantile, round } from "./lib/stats.ts";
 import { JOB_TEMPLATE } from "./lib/template.ts";
@@ -26,29 +18,26 @@ type Figures = Record<string, number>;
 
 const { values: flags } = parseArgs({
   options: {
-    only: { type: "string", default: "one,many,failover" },
-    n: { type: "string", default: "1000" },
-    minutes: { type: "string", default: "2" },
-    order: { type: "string", default: "native,ours,floor,floor,ours,native" },
+    only: { type: "string", default: "one,failover" },
     profile: { type: "boolean", default: false },
   },
 });
-const order = contendersIn(flags.order);
 
-/**
- * How late the Jobs are of a client that sends only their POSTs.
- *
- * @param create returns when it began to create each of them
- */
-async function postsAlone(
-  s: Setup,
-  create: (namespace: string) => Promise<readonly number[]>,
-): Promise<number[]> {
-  const namespace = `plain-${Date.now().toString(36)}`;
+const PERIOD_MS = 3_000;
+const TIMES = 20;
+
+/** How late the Jobs are of a client that sends only their POSTs. */
+async function postsAlone(s: Setup): Promise<number[]> {
+  const namespace = "posts";
   await s.cluster.kubectl(["create", "namespace", namespace]);
   const jobs = await watchJobs(s.client, namespace);
-  const begun = await create(namespace);
-  while (jobs.seen.length < begun.length) await until(Date.now() + 10);
+  const begun: number[] = [];
+  for (let i = 0; i < TIMES; i++) {
+    await until(Math.ceil((Date.now() + 1) / PERIOD_MS) * PERIOD_MS);
+    begun.push(Date.now());
+    await createPlainJob(s.client, namespace, i, JOB_TEMPLATE);
+  }
+  while (jobs.seen.length < TIMES) await until(Date.now() + 10);
   await jobs.stop();
   await s.cluster.kubectl(["delete", "namespace", namespace, "--wait=true"]);
   return jobs.seen.map(({ at }, i) => at - (begun[i] ?? 0));
@@ -56,61 +45,11 @@ async function postsAlone(
 
 /** One run at a time. A CronJob cannot be due so often. */
 async function one(s: Setup): Promise<Figures> {
-  const [periodMs, times] = [3_000, 20];
   const object: Plan["object"] = (kind, name, namespace) =>
     running(kind, name, namespace, "*/3 * * * * *", "100ms");
-  const plan = { n: 1, object, periodMs, times };
-  const rounds: Round[] = [];
-  for (const contender of ["ours", "floor", "floor", "ours"] as const)
-    rounds.push(await playRound(s, contender, plan));
-  const posts = await postsAlone(s, async (namespace) => {
-    const begun: number[] = [];
-    for (let i = 0; i < times; i++) {
-      await until(Math.ceil((Date.now() + 1) / periodMs) * periodMs);
-      begun.push(Date.now());
-      await createPlainJob(s.client, namespace, i, JOB_TEMPLATE);
-    }
-    return begun;
-  });
-  const median = (contender: Contender): number =>
-    meanOf(rounds, contender, ({ p50_ms }) => p50_ms);
-  return compared({ ours: median("ours"), floor: median("floor"), post: quantile(posts, 0.5) });
-}
-
-/** The last of many runs that are due in the same minute. Their Jobs are suspended, so that no pods disturb. */
-async function many(s: Setup): Promise<Figures> {
-  const n = Number(flags.n);
-  const object: Plan["object"] = (kind, name, namespace) =>
-    cron(kind, name, namespace, "* * * * *");
-  const plan = { n, object, periodMs: 60_000, times: Number(flags.minutes) };
-  const rounds: Round[] = [];
-  for (const contender of order) rounds.push(await playRound(s, contender, plan));
-  const posts = await postsAlone(s, async (namespace) => {
-    const begun = Date.now();
-    await createPlainJobs(s.client, namespace, n);
-    return Array<number>(n).fill(begun);
-  });
-  const lasts = [...new Set(order)].map(
-    (contender) => [contender, meanOf(rounds, contender, ({ last_ms }) => last_ms)] as const,
-  );
-  return {
-    ...compared({ ...Object.fromEntries(lasts), post: quantile(posts, 1) }),
-    already_exists_percent: alreadyExists(rounds),
-  };
-}
-
-/** Each time, and the ratio of ours to each other one. */
-function compared(ms: Figures): Figures {
-  const all = Object.entries(ms);
-  const ratios = all
-    .filter(([name]) => name !== "ours")
-    .map(
-      ([name, value]) => [`ours_to_${name}`, round((ms["ours"] ?? Number.NaN) / value, 2)] as const,
-    );
-  return Object.fromEntries([
-    ...all.map(([name, value]) => [`${name}_ms`, value] as const),
-    ...ratios,
-  ]);
+  const ours = await playRound(s, "ours", { n: 1, object, periodMs: PERIOD_MS, times: TIMES });
+  const postMs = quantile(await postsAlone(s), 0.5);
+  return { ours_ms: ours.p50_ms, post_ms: postMs, ours_to_post: round(ours.p50_ms / postMs, 2) };
 }
 
 /** SIGKILL of the replica that would win, just before the tick: how late is the tick. */
@@ -161,7 +100,7 @@ async function winnerOf(s: Setup, job: string): Promise<string> {
 await using s = await setUp({ mode: "simulated", profile: flags.profile });
 await withoutRateLimit(s);
 const result: Record<string, Figures> = {};
-for (const [name, part] of Object.entries({ one, many, failover })) {
+for (const [name, part] of Object.entries({ one, failover })) {
   if (flags.only.split(",").includes(name)) result[name] = await part(s);
 }
 process.stdout.write(writeResult("tick.json", result));

@@ -1,7 +1,7 @@
 /**
  * What a run costs over its whole life: Job, pod, end, status, and the deletion of an old Job. Pods run on simulated nodes.
  *
- *   node bench/whole-life.ts [--n 200] [--minutes 2] [--order native,ours,floor,floor,ours,native] [--run-for 500ms] [--profile]
+ *   node bench/whole-life.ts [--n 200] [--minutes 2] [--order native,ours,ours,native,native,ours] [--run-for 500ms] [--profile]
  *
  * In --order, "single" is the operator with one replica. Prints the ratios and writes bench/out/whole-life.json. docs/performance.md has the method.
  */
@@ -10,8 +10,9 @@ import { running } from "./lib/cron.ts";
 import { writeResult } from "./lib/out.ts";
 import {
   alreadyExists,
-  contendersIn,
+  CONTENDERS,
   meanOf,
+  orderOf,
   playRound,
   type Contender,
   type Plan,
@@ -24,12 +25,12 @@ const { values: flags } = parseArgs({
   options: {
     n: { type: "string", default: "200" },
     minutes: { type: "string", default: "2" },
-    order: { type: "string", default: "native,ours,floor,floor,ours,native" },
+    order: { type: "string", default: "native,ours,ours,native,native,ours" },
     "run-for": { type: "string", default: "500ms" },
     profile: { type: "boolean", default: false },
   },
 });
-const order = contendersIn(flags.order);
+const order = orderOf(flags.order, CONTENDERS);
 const plan: Plan = {
   n: Number(flags.n),
   object: (kind, name, namespace) => running(kind, name, namespace, "* * * * *", flags["run-for"]),
@@ -45,16 +46,14 @@ for (const contender of order) rounds.push(await playRound(s, contender, plan));
 
 const cpu = (contender: Contender, part: string): number =>
   meanOf(rounds, contender, (one) => one.cpu_seconds[part] ?? 0);
-const ours = (part: string, other: Contender, itsPart = part): number =>
-  round(cpu("ours", part) / cpu(other, itsPart), 2);
+const ours = (part: string, itsPart = part): number =>
+  round(cpu("ours", part) / cpu("native", itsPart), 2);
 const statusWrites = ({ requests, runs }: Round): number =>
   (requests["PATCH lockedcronjobs/status 200"] ?? 0) / runs;
 const result = {
-  api_server_cpu_to_native: ours("apiServer", "native"),
-  api_server_cpu_to_floor: ours("apiServer", "floor"),
-  etcd_cpu_to_native: ours("etcd", "native"),
-  replicas_cpu_to_controller_manager: ours("replicas", "native", "controllerManager"),
-  replicas_cpu_to_floor: ours("replicas", "floor"),
+  api_server_cpu_to_native: ours("apiServer"),
+  etcd_cpu_to_native: ours("etcd"),
+  replicas_cpu_to_controller_manager: ours("replicas", "controllerManager"),
   ...(order.includes("single") && {
     single_cpu_to_controller_manager: round(
       cpu("single", "replicas") / cpu("native", "controllerManager"),

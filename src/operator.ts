@@ -59,9 +59,8 @@ export function createOperator(o: OperatorOptions): Operator {
   const troubles = createTroubles(health);
   const skew = createSkewMeter(systemClock);
   const client = createClient(o, skew);
-  const busy = (): boolean => controller?.busy() ?? false;
   const writeAllStatuses = (): void => controller?.lockBackendChanged();
-  const events = createEvents(o, client, busy);
+  const events = createEvents(o, client);
   const backend = createBackend(config, lockObserver(log, metrics));
   const clock = createClockWatch({ client, skew, health, metrics, log });
   const reportPause = createPauseReport(metrics, log, config.namespace);
@@ -88,7 +87,7 @@ export function createOperator(o: OperatorOptions): Operator {
       onChange: writeAllStatuses,
     });
     await clock.settle(signal);
-    notifier = createNotifier({ config, cluster, log, metrics, events, busy });
+    notifier = createNotifier({ config, cluster, log, metrics, events });
     // ORDER: unique before the process writes anything. A replica that restarts is another process.
     const process = `${config.replica}/${randomBytes(6).toString("hex")}`;
     const specs = () => controller?.fleetSpecs();
@@ -209,16 +208,11 @@ function createClient({ config, metrics, wrapClient }: OperatorOptions, skew: Sk
   return wrapClient?.(client) ?? client;
 }
 
-function createEvents(
-  { config, log }: OperatorOptions,
-  client: KubeClient,
-  busy: () => boolean,
-): EventRecorder {
+function createEvents({ config, log }: OperatorOptions, client: KubeClient): EventRecorder {
   return createEventRecorder({
     client,
     component: "lockedcron",
     instance: config.replica,
-    busy,
     onDropped: (reason, message) => log.warn("event not written", { reason, dropped: message }),
   });
 }

@@ -4,19 +4,18 @@ import type { KubeObject } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { memoryMb } from "../../tools/lab/limits.ts";
 import { measureCpu } from "./cpu.ts";
-import { creatorFor, KINDS, type Kind } from "./cron.ts";
+import { KINDS, type Kind } from "./cron.ts";
 import { inParallel, until, watchJobs } from "./jobs.ts";
 import { say } from "./out.ts";
-import { startPlainClients } from "./plain.ts";
 import { countRequests, type Requests } from "./requests.ts";
 import { processesOf, scaleReplicas, type Setup } from "./setup.ts";
 import { quantile, round } from "./stats.ts";
 
-/** The CronJob controller, the operator with three replicas and with one, and the floor of plain-main.ts. */
-const CONTENDERS = ["native", "ours", "single", "floor"] as const;
+/** The CronJob controller, and the operator with three replicas and with one. */
+export const CONTENDERS = ["native", "ours", "single"] as const;
 export type Contender = (typeof CONTENDERS)[number];
 
-const REPLICAS: Readonly<Record<Contender, number>> = { native: 0, ours: 3, single: 1, floor: 0 };
+const REPLICAS: Readonly<Record<Contender, number>> = { native: 0, ours: 3, single: 1 };
 
 export interface Plan {
   n: number;
@@ -37,18 +36,18 @@ export interface Round {
   p99_ms: number;
   /** The mean over the scheduled times. */
   last_ms: number;
-  /** `replicas` are the processes of the floor in its round. */
   cpu_seconds: Record<string, number>;
   /** The most that one of them has had. */
   replica_mb: number;
   requests: Requests;
 }
 
-export function contendersIn(list: string): Contender[] {
+/** The value of --order. */
+export function orderOf<C extends string>(list: string, known: readonly C[]): C[] {
   return list.split(",").map((name) => {
-    const contender = CONTENDERS.find((one) => one === name);
+    const contender = known.find((one) => one === name);
     if (contender !== undefined) return contender;
-    throw new Error(`--order has "${name}". Use one of ${CONTENDERS.join(", ")}`);
+    throw new Error(`--order has "${name}". Use one of ${known.join(", ")}`);
   });
 }
 
@@ -56,7 +55,6 @@ export async function playRound(s: Setup, contender: Contender, plan: Plan): Pro
   const { n, periodMs, times, warmsUp = false } = plan;
   const namespace = `${contender}-${Date.now().toString(36)}`;
   await prepare(s, contender, namespace, plan);
-  using floor = contender === "floor" ? await startPlainClients(s, namespace, periodMs) : undefined;
   if (REPLICAS[contender] > 0 && !warmsUp) await settled(s, namespace);
   const jobs = await watchJobs(s.client, namespace);
   // A measured period begins before its runs, with all that is done ahead of them.
@@ -66,8 +64,9 @@ export async function playRound(s: Setup, contender: Contender, plan: Plan): Pro
   say(`${contender}: ${n} objects, measured from ${new Date(first).toISOString()}`);
   await until(first - aheadMs);
   const requests = await countRequests(s.cluster);
-  const processes = { ...processesOf(s), ...(floor && { replicas: floor.pids }) };
+  const processes = processesOf(s);
   const cpu = measureCpu(processes);
+  s.profileApiServer(namespace, times * periodMs - periodMs / 3);
   await until(end - Math.max(aheadMs, periodMs / 3));
   const used = {
     cpu_seconds: cpu(),
@@ -75,8 +74,6 @@ export async function playRound(s: Setup, contender: Contender, plan: Plan): Pro
     requests: await requests(),
   };
   await jobs.stop();
-  floor?.[Symbol.dispose]();
-  // The floor has no finalizer to remove now, unless it was ended in the middle of a run.
   await s.cluster.kubectl([
     "delete",
     "namespace",
@@ -112,15 +109,13 @@ async function prepare(
   await scaleReplicas(s, REPLICAS[contender]);
   await s.cluster.kubectl(["create", "namespace", namespace]);
   const kind = contender === "native" ? "native" : "ours";
-  const create =
-    contender === "floor"
-      ? creatorFor(s.client)
-      : (one: KubeObject): Promise<unknown> => s.client.create(KINDS[kind], one);
-  await inParallel(n, 16, (i) => create(object(kind, `${contender}-${i}`, namespace)));
+  await inParallel(n, 16, (i) =>
+    s.client.create(KINDS[kind], object(kind, `${contender}-${i}`, namespace)),
+  );
 }
 
 /** Until each LockedCronJob has its ledger, and its first status with the verdict on its template. */
-async function settled({ client }: Setup, namespace: string): Promise<void> {
+export async function settled({ client }: Setup, namespace: string): Promise<void> {
   const isKnown = ({ status }: LockedCronJob): boolean =>
     status?.conditions?.some(({ type }) => type === "TemplateAccepted") === true;
   for (;;) {
@@ -132,16 +127,16 @@ async function settled({ client }: Setup, namespace: string): Promise<void> {
   }
 }
 
-function textOf({ requests, ...rest }: Round): string {
+export function textOf({ requests, ...rest }: Pick<Round, "requests" | "runs">): string {
   const often = Object.entries(requests).filter(([, count]) => count >= rest.runs / 50);
   return `${JSON.stringify(rest)}\n  for each run: ${often.map(([what, count]) => `${round(count / rest.runs, 2)} ${what}`).join(", ")}`;
 }
 
 /** The mean of a figure over the rounds of one contender. */
-export function meanOf(
-  rounds: readonly Round[],
-  contender: Contender,
-  figure: (one: Round) => number,
+export function meanOf<R extends { contender: string }>(
+  rounds: readonly R[],
+  contender: R["contender"],
+  figure: (one: R) => number,
 ): number {
   const own = rounds.filter((one) => one.contender === contender);
   return own.reduce((sum, one) => sum + figure(one), 0) / own.length;

@@ -1,4 +1,5 @@
-import { mkdirSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { KubeConfig } from "@kubernetes/client-node";
@@ -24,6 +25,8 @@ export interface Setup extends AsyncDisposable {
   redis: RedisServer[];
   replicas: Map<string, Replica>;
   start(name: string): Promise<Replica>;
+  /** With `profile`, writes bench/out/NAME.pprof for `go tool pprof`, from now on for so long. */
+  profileApiServer(name: string, ms: number): void;
 }
 
 const NAMES = ["replica-a", "replica-b", "replica-c"];
@@ -57,7 +60,10 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
     mode,
     log: console.error,
     // As deployed: each write waits for the disk. With 100,000 LockedCronJobs etcd needs more than its 2 GiB.
-    flags: { etcd: { "unsafe-no-fsync": false, "quota-backend-bytes": 8 * 1024 ** 3 } },
+    flags: {
+      etcd: { "unsafe-no-fsync": false, "quota-backend-bytes": 8 * 1024 ** 3 },
+      apiServer: { profiling: profile },
+    },
   });
   await cluster.kubectl(["apply", "-f", new URL("../../crds/", import.meta.url).pathname]);
   const kubeconfig = await kubeconfigOfOperator(cluster);
@@ -91,6 +97,13 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
     redis,
     replicas,
     start,
+    profileApiServer(name, ms) {
+      if (!profile) return;
+      const path = `/debug/pprof/profile?seconds=${Math.round(ms / 1000)}`;
+      const file = openSync(new URL(`${name}.pprof`, OUT), "w");
+      const args = [`--kubeconfig=${cluster.kubeconfigPath}`, "get", "--raw", path];
+      spawn(cluster.kubectlPath, args, { stdio: ["ignore", file, "inherit"] });
+    },
     async [Symbol.asyncDispose]() {
       // A replica that is killed writes no profile.
       await Promise.all([...replicas.values()].map((r) => (profile ? r.stop() : r.kill())));
@@ -112,14 +125,19 @@ export async function scaleReplicas({ replicas, start }: Setup, count: number): 
   );
 }
 
+const NO_RATE_LIMIT = {
+  "kube-api-qps": 500,
+  "kube-api-burst": 1000,
+  "concurrent-cron-job-syncs": 50,
+  "concurrent-job-syncs": 20,
+};
+
 /** With its defaults, the controller manager sends 20 requests a second. */
-export function withoutRateLimit({ cluster }: Setup): Promise<void> {
-  const flags = {
-    "kube-api-qps": 500,
-    "kube-api-burst": 1000,
-    "concurrent-cron-job-syncs": 50,
-    "concurrent-job-syncs": 20,
-  };
+export const withoutRateLimit = ({ cluster }: Setup): Promise<void> =>
+  cluster.controllerManager.restart({ flags: NO_RATE_LIMIT });
+
+export function withDefaultRateLimit({ cluster }: Setup): Promise<void> {
+  const flags = Object.fromEntries(Object.keys(NO_RATE_LIMIT).map((name) => [name, null]));
   return cluster.controllerManager.restart({ flags });
 }
 

@@ -15,7 +15,7 @@ export const TAKEOVER_KIND = "Takeover";
 /** The default namespace of the operator. */
 export const OPERATOR_NAMESPACE = "lockedcron-system";
 
-/** On Jobs and their pods: the name of the LockedCronJob. Our watches select by it. */
+/** On Jobs and their pods: the name of the LockedCronJob. The operator selects them by it. */
 export const NAME_LABEL = `${GROUP}/name`;
 /** On a LockedCronJob, set by people: labels of its alerts. */
 export const SEVERITY_LABEL = `${GROUP}/severity`;

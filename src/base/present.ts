@@ -4,8 +4,11 @@ export type Present<T> = { [K in keyof T as undefined extends T[K] ? never : K]:
 
 /** The fields that are not undefined. */
 export function present<T extends object>(fields: T): Present<T> {
-  const entries = Object.entries(fields).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(entries) as Present<T>;
+  // A loop, because each event of a watch comes here several times.
+  const kept: Partial<T> = {};
+  for (const name of Object.keys(fields) as (keyof T)[])
+    if (fields[name] !== undefined) kept[name] = fields[name];
+  return kept as T & Present<T>;
 }
 
 /** For a field that is left out when its list is empty. */

@@ -63,8 +63,6 @@ export interface Context {
   clusterPause(): Suspension | undefined;
   /** When an administrator has last declared a restore, ms. */
   declaredAt(): number | undefined;
-  /** A pod of this LockedCronJob has not ended, as far as the watch has told. */
-  hasPods(key: Key): boolean;
   /** Prefix of lock keys; tells clusters that share a Redis apart. */
   lockPrefix: string;
   /** Namespaces whose mutexes may be used from any other. */
@@ -147,8 +145,6 @@ export interface Election extends LockAttempt {
 
 export interface Elections {
   elect(candidate: Candidate): Promise<Election>;
-  /** Releases the locks that were taken early. */
-  close(): void;
 }
 
 /** Who holds a mutex, and when it may be taken away; see mutexes/holders.ts. */

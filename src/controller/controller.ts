@@ -65,7 +65,6 @@ export function createController(o: ControllerOptions): Controller {
       return current.stop(graceMs);
     },
     lockBackendChanged: () => current.lockBackendChanged(),
-    busy: () => current.busy(),
     standstill: () => current.standstill(),
     stats: () => current.stats(),
     setGauges: () => current.setGauges(),

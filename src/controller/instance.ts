@@ -9,7 +9,7 @@ import { lockLost } from "./locks/lost.ts";
 import { createWatchdog } from "./locks/watchdog.ts";
 import type { Controller, ControllerStats, InstanceOptions, SharedOptions } from "./options.ts";
 import { watchProgress } from "./health/progress.ts";
-import { PRIORITY, startPulse } from "./queue/sweeper.ts";
+import { startPulse } from "./queue/sweeper.ts";
 import { createScheduleCache, type ScheduleCache } from "./caches/schedules.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import { createStatusReports } from "./status/index.ts";
@@ -28,20 +28,13 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
     (name) => calendars.of(name),
     (key) => caches.relations.timesFor(key),
   );
-  /** The replica that ranks first for the key looks at once. The others look later, and once for all changes until then. */
-  const changed = (key: Key): void =>
-    scheduler.add(key, PRIORITY.watch, members.rank(key) * o.rankDelayMs);
+  const changed = (key: Key): void => scheduler.changed(key);
   const caches: Caches = createCaches(o, own, schedules, {
     changed,
-    jobChanged(key) {
-      burst.served(key);
-      changed(key);
-    },
     ownerChanged(key) {
       changed(key);
       if (watches.knows(key)) status.edited(key);
     },
-    ledgerChanged: (key, before, ledger) => scheduler.ledgerChanged(key, before, ledger),
     batchMs: (): number => batchMs(sweeper.dueAtOnce()),
     ledgerDeleted: (key, last) => watchdog.ledgerDeleted(key, last),
     clusterPaused: () => sweeper.pauseSeen(),
@@ -52,7 +45,7 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
     phase,
     settled: (key) => status.ran(key),
   });
-  const { context, sweeper, burst, queue } = scheduler;
+  const { context, sweeper, queue } = scheduler;
   const watchdog = createWatchdog({
     clock: o.localClock,
     timers: o.timers,
@@ -91,7 +84,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
   const parts = createParts(o, own, () => phase);
   const { caches, schedules, scheduler, watchdog, status, progress, beat } = parts;
   const { watches, calendars, members, mutexSweep, markSweep } = caches;
-  const { context, burst, queue } = scheduler;
+  const { context, queue } = scheduler;
 
   return {
     async start(signal) {
@@ -130,7 +123,6 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
       caches.marks.keep(caches.ledgers);
       [calendars, caches.relations].forEach((part) => part.close());
       markSweep.stop();
-      scheduler.close();
       const ends = [members, watches, watchdog, mutexSweep].map((part) =>
         part[Symbol.asyncDispose](),
       );
@@ -146,11 +138,10 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
       markSweep.again();
       status.allChanged();
     },
-    busy: burst.busy,
     standstill: progress.standstill,
     stats: () => statsOf(caches, scheduler, watchdog.held()),
     setGauges: () => setGauges(o.metrics, parts),
-    facts: () => jobFacts(context, caches, schedules),
+    facts: () => jobFacts(context, caches, schedules, status.hasPods),
     fleetSpecs: () => (phase === "running" ? fleetSpecs(o, members, watches.owners) : undefined),
   };
 }
@@ -186,12 +177,11 @@ async function endLaunches(
   o: Pick<SharedOptions, "localClock" | "timers">,
   process: string,
   caches: Caches,
-  { queue, reconciler, close }: Scheduler,
+  { queue, reconciler }: Scheduler,
   until: number,
 ): Promise<Key[]> {
   const leftMs = (): number => Math.max(0, until - o.localClock.monotonic());
   const running = await queue.drain(leftMs());
-  close();
   // ORDER: only launches between two steps. Two reconciles of one key could send an attempt twice.
   const open = openLaunches(process, caches).filter((key) => !running.includes(key));
   const { promise: deadline, resolve } = Promise.withResolvers<void>();

@@ -110,8 +110,6 @@ export interface Controller {
   stop(graceMs: number): Promise<{ unfinished: Key[] }>;
   /** The lock backend changed: every status reports it. */
   lockBackendChanged(): void;
-  /** Many runs start at once: reports can wait. Ends by itself after seconds. */
-  busy(): boolean;
   stats(): ControllerStats;
   /** Sets the gauges in `metrics`. */
   setGauges(): void;

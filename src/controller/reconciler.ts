@@ -3,16 +3,14 @@
  * The decision is pure (domain/decide). All I/O is in the effects.
  */
 import type { Key } from "../api/names.ts";
-import { Reason } from "../api/reasons.ts";
 import { decide, ledgerOf, type Decision } from "../domain/decide/index.ts";
 import { standByMs } from "../domain/replicas/election.ts";
 import type { Run } from "../domain/ledger/ledger.ts";
 import { mutexesOf } from "../domain/ledger/lock-terms.ts";
-import { recordEvent, type Candidate, type Context, type StepResult } from "./context.ts";
+import { recordEvent, type Context, type StepResult } from "./context.ts";
 import { carryOut, type ReconcileInput } from "./effects.ts";
 import { inSight } from "./fleet/index.ts";
 import { ledgerFor } from "./ledger/make.ts";
-import { candidateOf } from "./locks/elections.ts";
 import type { Agenda } from "./queue/agenda.ts";
 import { duePriority } from "./queue/sweeper.ts";
 import { again, done, retry, type Outcome } from "./queue/workqueue.ts";
@@ -28,7 +26,7 @@ export interface ReconcilerOptions {
   rankDelayMs: number;
   /** How many replicas go before this one for a key. */
   rank(key: Key): number;
-  /** How many LockedCronJobs became due in the same sweep. */
+  /** See Sweeper. */
   dueAtOnce(): number;
   /** When the next run of a key is due, if that is further away than the next pulse. */
   agenda: Pick<Agenda, "set" | "delete">;
@@ -36,8 +34,6 @@ export interface ReconcilerOptions {
   chores: Pick<Agenda, "set" | "delete">;
   /** Looks at a key again as soon as no run is due. */
   followUp(key: Key): void;
-  /** The key has no due run left that a replica has to decide. */
-  onServed(key: Key): void;
   /** There is nothing more to do now: the status may have changed. */
   onSettled(key: Key): void;
   /** The replica is stopping: it finishes the launches that it has begun, and begins none. */
@@ -46,8 +42,6 @@ export interface ReconcilerOptions {
 
 export interface Reconciler {
   reconcile(key: Key): Promise<Outcome>;
-  /** The run that a reconcile of this key would launch now. */
-  candidate(key: Key): Candidate | undefined;
 }
 
 /** Steps of one reconcile. A run needs five from due to started, so more than this means a circle. */
@@ -80,7 +74,6 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
     }
     o.setbacks.rested(key);
     if (owner === undefined) forget(o, input, at);
-    if (decision.reason !== Reason.StandBy) o.onServed(key);
     o.onSettled(key);
     const soonAt = c.correctedClock.now() + SOON_MS;
     note(o, key, decision, soonAt);
@@ -112,7 +105,6 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
         return retry(result.error);
       }
       if (result.next === "followUp" && !stopping) {
-        o.onServed(key);
         keepNextRun(o, key, decision);
         o.followUp(key);
         return done();
@@ -129,15 +121,7 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
     return again(c.correctedClock.now() + SOON_MS);
   }
 
-  function candidate(key: Key): Candidate | undefined {
-    const { snapshot } = gather(o, key);
-    const { owner, schedule } = snapshot;
-    const decision = decide(snapshot);
-    if (decision.do !== "launch" || owner === undefined || schedule?.ok !== true) return undefined;
-    return candidateOf(owner, decision, schedule.schedule, c.lockPrefix);
-  }
-
-  return { reconcile, candidate };
+  return { reconcile };
 }
 
 /** The LockedCronJob is gone. @param at when a step is due that still waits */

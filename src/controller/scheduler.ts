@@ -1,7 +1,7 @@
 /** When each LockedCronJob is reconciled: at its scheduled times, and when a watch reports a change. */
 import type { Key } from "../api/names.ts";
-import { burstMs } from "../domain/replicas/election.ts";
-import type { Ledger } from "../domain/ledger/ledger.ts";
+import { jobOf } from "../domain/job/job.ts";
+import { burstMs, newsStandByMs } from "../domain/replicas/election.ts";
 import type { Context } from "./context.ts";
 import { withTemplate } from "./caches/templates.ts";
 import { createHistoryBook } from "./history/book.ts";
@@ -10,10 +10,14 @@ import { createElections } from "./locks/elections.ts";
 import { createEarlyMarks, type EarlyMarks } from "./marks/early.ts";
 import type { InstanceOptions, SharedOptions } from "./options.ts";
 import { createAgenda, type Agenda } from "./queue/agenda.ts";
-import { createBurst, type Burst } from "./queue/burst.ts";
-import { createOnlooker, type Onlooker } from "./queue/onlooker.ts";
-import { createSweeper, PRIORITY, type Sweeper } from "./queue/sweeper.ts";
-import { again, createWorkQueue, done, type WorkQueue } from "./queue/workqueue.ts";
+import {
+  createSweeper,
+  ownFirst,
+  PRIORITY,
+  type Sweeper,
+  type SweeperOptions,
+} from "./queue/sweeper.ts";
+import { again, createWorkQueue, type WorkQueue } from "./queue/workqueue.ts";
 import { createReconciler, type Reconciler } from "./reconciler.ts";
 import { createAttemptBook } from "./runs/attempts.ts";
 import { createStandBy } from "./runs/standby.ts";
@@ -27,7 +31,6 @@ export interface Scheduler {
   context: Context;
   sweeper: Sweeper;
   earlyMarks: EarlyMarks;
-  burst: Burst;
   queue: WorkQueue;
   reconciler: Reconciler;
   setbacks: Setbacks;
@@ -35,11 +38,8 @@ export interface Scheduler {
   busy(): boolean;
   /** How much longer everything takes, because many runs were due at once, ms. */
   burstMs(): number;
-  /** Looks at the key after `waitMs`, which the replicas that rank before this one have for it. */
-  add(key: Key, priority: number, waitMs: number): void;
-  ledgerChanged(key: Key, before: Ledger | undefined, ledger: Ledger): void;
-  /** The replica stops. */
-  close(): void;
+  /** A watch has news. The replica that ranks first for the key looks at once. The others look later, and once for all news until then. */
+  changed(key: Key): void;
 }
 
 interface SchedulerHooks {
@@ -59,30 +59,28 @@ export function createScheduler(
   const { watches, members, marks } = caches;
   const { rank } = members;
   const [agenda, chores] = [createAgenda(), createAgenda()];
-  const burst = createBurst({ clock: localClock, timers, onOver: () => queue.resume() });
-  const sweeper = sweeperOf(o, caches, { agenda, chores, burst, add });
+  const sweeper = sweeperOf(o, caches, { agenda, chores, add });
   function add(key: Key, priority: number, waitMs = 0): void {
     if (waitMs === 0) queue.add(key, priority);
-    else if (priority !== PRIORITY.watch || !onlooker.park(key, priority)) {
-      queue.addAfter(key, waitMs, priority);
-    }
+    else queue.addAfter(key, waitMs, priority);
+  }
+  function changed(key: Key): void {
+    const place = rank(key);
+    add(
+      key,
+      ownFirst(place, PRIORITY.watch),
+      newsStandByMs(place, sweeper.dueAtOnce(), rankDelayMs),
+    );
   }
   const burstNowMs = (): number => burstMs(sweeper.dueAtOnce());
   const earlyMarks = createEarlyMarks({ localClock, correctedClock, timers, marks, rank });
   const elections = createElections({
     locks: o.locks,
-    timers,
     random: o.random,
     marks: earlyMarks,
-    leaseMs: () => o.electionLeaseMs + burstNowMs(),
-    next: (count, passOver) =>
-      queue
-        .upcoming(count, PRIORITY.due)
-        .filter((key) => !passOver(key) && watches.knows(key))
-        .flatMap((key) => reconciler.candidate(key) ?? []),
+    leaseMs: o.electionLeaseMs,
   });
-  const busy = (): boolean =>
-    on.phase() === "starting" || burst.busy() || queue.waiting(PRIORITY.dueLater) > 0;
+  const busy = (): boolean => on.phase() === "starting" || queue.waiting(PRIORITY.dueLater) > 0;
   const context = contextOf(o, caches, { process, elections, busy });
   const setbacks = createSetbacks(correctedClock);
   const standBy = createStandBy({
@@ -90,11 +88,8 @@ export function createScheduler(
     correctedClock,
     members,
     takeOverAfterMs: o.takeOverAfterMs,
-    burstMs: burstNowMs,
-  });
-  const onlooker = createOnlooker(o, context, standBy, {
-    dueAtOnce: sweeper.dueAtOnce,
-    release: (key, priority) => queue.add(key, priority),
+    // A POST follows its claim at once, also in a burst.
+    burstMs: (key, { runId }) => (jobOf(caches.jobs.cached(key), runId) ? burstNowMs() : 0),
   });
   const reconciler = createReconciler({
     context,
@@ -107,74 +102,51 @@ export function createScheduler(
     rank,
     dueAtOnce: sweeper.dueAtOnce,
     followUp: (key) => queue.add(key, PRIORITY.followUp),
-    onServed: burst.served,
     onSettled: on.settled,
     stopping: () => on.phase() === "stopping",
   });
-  const queue = queueOf(o, { watches, burst, onlooker, reconciler, phase: on.phase });
-  const parts = { context, sweeper, earlyMarks, burst, queue, reconciler, setbacks };
-  return {
-    ...parts,
-    busy,
-    add,
-    burstMs: burstNowMs,
-    ledgerChanged: onlooker.ledgerChanged,
-    close: () => [elections, burst, onlooker].forEach((part) => part.close()),
-  };
+  const queue = queueOf(o, watches, reconciler, on.phase);
+  const parts = { context, sweeper, earlyMarks, queue, reconciler, setbacks };
+  return { ...parts, busy, changed, burstMs: burstNowMs };
 }
 
 function sweeperOf(
   o: SharedOptions,
   caches: Caches,
-  parts: Pick<Scheduler, "burst" | "add"> & { agenda: Agenda; chores: Agenda },
+  parts: Pick<SweeperOptions, "agenda" | "chores" | "add">,
 ): Sweeper {
   return createSweeper({
     localClock: o.localClock,
     correctedClock: o.correctedClock,
     timers: o.timers,
     rankDelayMs: o.rankDelayMs,
-    agenda: parts.agenda,
-    chores: parts.chores,
     rank: caches.members.rank,
     keys: caches.watches.owners.keys,
     paused: () => caches.clusterPause() !== undefined,
-    onDue: parts.burst.arrived,
-    add: parts.add,
+    ...parts,
   });
-}
-
-interface QueueParts
-  extends Pick<Scheduler, "burst" | "reconciler">, Pick<SchedulerHooks, "phase"> {
-  watches: Pick<Caches["watches"], "knows">;
-  onlooker: Pick<Onlooker, "admits">;
 }
 
 function queueOf(
   o: SharedOptions,
-  { watches, burst, onlooker, reconciler, phase }: QueueParts,
+  watches: Pick<Caches["watches"], "knows">,
+  reconciler: Reconciler,
+  phase: SchedulerHooks["phase"],
 ): WorkQueue {
-  const queue = createWorkQueue({
+  return createWorkQueue({
     correctedClock: o.correctedClock,
     timers: o.timers,
     random: o.random,
     hooks: o.hooks.queue,
     concurrency: o.workers,
     // Before the caches are complete, and after the operator was told to stop, nothing starts.
-    floor() {
-      if (phase() !== "running") return Infinity;
-      return burst.busy() ? PRIORITY.dueLater : -Infinity;
-    },
-    async reconcile(key, priority) {
+    isPaused: () => phase() !== "running",
+    async reconcile(key) {
       // Without its ledger and its Jobs, no decision is right.
       if (!watches.knows(key)) return again(o.correctedClock.now() + UNKNOWN_MS);
-      if (!onlooker.admits(key, priority)) return done();
-      if (priority !== PRIORITY.dueLater || !burst.isServed(key)) return reconciler.reconcile(key);
-      // Another replica has decided its run, and everything else can wait.
-      queue.add(key, PRIORITY.watch);
-      return done();
+      return reconciler.reconcile(key);
     },
   });
-  return queue;
 }
 
 type Moments = Pick<Agenda, "set" | "delete">;
@@ -217,7 +189,6 @@ function contextOf(
     declaredAt: caches.declaredAt,
     members,
     owners: watches.owners,
-    hasPods: watches.hasPods,
     elections,
     history: createHistoryBook(o, watches.owners, busy),
     attempts: createAttemptBook({ process, clock: localClock, members, requestBoundMs }),

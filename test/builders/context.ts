@@ -67,15 +67,12 @@ export const NO_MARKS: Marks = {
   raiseToken: () => Promise.resolve(),
 };
 
-/** Each on its own, none ahead. */
 export function electionsOver(locks: Locks): Elections {
   return createElections({
     locks,
     marks: NO_MARKS,
-    timers: { after: () => () => undefined },
     random: () => 0.5,
-    leaseMs: () => 3_000,
-    next: () => [],
+    leaseMs: 3_000,
   });
 }
 
@@ -125,7 +122,6 @@ export function aContext(
     }),
     marks: { ...NO_MARKS, ...parts.marks },
     declaredAt: (parts.declaredAt as Context["declaredAt"] | undefined) ?? (() => undefined),
-    hasPods: () => false,
     fleet: parts.fleet,
     onStep: () => Promise.resolve(),
     lockPrefix: "lockedcron:c1",

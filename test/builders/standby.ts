@@ -5,7 +5,6 @@ export function noStandBy(): StandBy {
   return {
     oursAt: () => 0,
     askedForMs: () => 0,
-    saw: () => undefined,
     keep: () => undefined,
     forget: () => undefined,
   };

@@ -16,7 +16,6 @@ it("a namespace with many LockedCronJobs does not keep the others out of the met
     watches: {
       owners: { keys: () => owners.keys(), cached: (key: string) => owners.get(key) },
       knows: () => true,
-      hasPods: () => false,
     },
     jobs: { cached: () => [] },
     ledgers: { cached: () => undefined },
@@ -24,7 +23,7 @@ it("a namespace with many LockedCronJobs does not keep the others out of the met
     clusterPause: () => undefined,
   } as unknown as Caches;
   const clock = { now: () => NOON, monotonic: () => 0 };
-  const found = [...jobFacts(createClocks(clock), caches, createScheduleCache())];
+  const found = [...jobFacts(createClocks(clock), caches, createScheduleCache(), () => false)];
   const namespaces = found.map(({ owner }) => owner.metadata.namespace);
   expect(namespaces).toEqual(["big", "small", "big", "small", "big"]);
 });

@@ -7,12 +7,12 @@ import { manualTime } from "./manual-time.ts";
 /** A replica with a real queue. The reconcile of `team/hangs` never ends. */
 function aReplica() {
   const time = manualTime();
-  const world = { members: 2, silentMs: 0, floor: -Infinity };
+  const world = { members: 2, silentMs: 0, isPaused: false };
   const queue = createWorkQueue({
     ...time,
     concurrency: 4,
     random: () => 0.5,
-    floor: () => world.floor,
+    isPaused: () => world.isPaused,
     reconcile: async (key) => (key === "team/hangs" ? new Promise(() => {}) : done()),
   });
   const members = { count: () => world.members };
@@ -34,7 +34,7 @@ it("so do keys that never get their turn, counted from when they came", async ()
   const { queue, pass, standstill, world } = aReplica();
   queue.add("team/other");
   await pass(60 * MINUTE);
-  world.floor = Infinity;
+  world.isPaused = true;
   queue.add("team/other");
   await pass(5 * MINUTE);
   expect(standstill()).toBeUndefined();

@@ -37,7 +37,6 @@ it("a Job that this process created, and that was deleted while no watch was ope
     mutexes: ignore,
     leases: ignore,
     calendars: ignore,
-    podGone: () => undefined,
     onHealth: () => undefined,
   });
   watches.start();

@@ -52,7 +52,6 @@ function replica(config: { heartbeatUrl?: string; cloudEventsUrl?: string }) {
     } as unknown as Logger,
     metrics: { notification: ({ kind, outcome }) => counts.push(`${kind} ${outcome}`) },
     events: { event: (_owner, _type, reason, message) => said.push(`${reason}: ${message}`) },
-    busy: () => false,
   });
   cleanUp.push(() => notifier.stop(0));
   return {

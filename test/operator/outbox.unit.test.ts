@@ -16,7 +16,6 @@ function stage() {
   const outbox = createOutbox({
     send,
     count,
-    busy: () => false,
     onTrouble: () => undefined,
     random: () => 1,
     ...time,

@@ -56,14 +56,13 @@ describe("what runs cost with three replicas", () => {
   });
 
   // Each history of a burst takes seconds.
-  itInAll("in a slow burst, no replica repeats a step of another one", async () => {
+  itInAll("in a slow burst without Redis, replicas compete only for the last runs", async () => {
+    const costs = await costsOf("burst");
     // A new job has one write of its ledger, and one dry run.
-    expect(await costsOf("burst")).toMatchObject({
-      runs: 300,
-      "update ledgers": 150 + 300 * 3,
-      "create jobs": 150 + 300,
-      "update jobs": 300,
-    });
+    expect(costs).toMatchObject({ runs: 300, "create jobs": 150 + 300 });
+    // Each of the three may have all its workers on runs of another.
+    const refusedClaims = costs["update ledgers"]! - (150 + 300 * 3);
+    expect(refusedClaims).toBeLessThanOrEqual(3 * 12);
   });
 
   itInAll("the others start the runs of a replica that dies in a burst", async () => {

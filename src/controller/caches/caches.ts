@@ -43,9 +43,6 @@ export interface Caches {
 interface CacheHooks {
   /** Something about this key is new. */
   changed(key: Key): void;
-  jobChanged(key: Key): void;
-  /** This is the newest version of a ledger now. */
-  ledgerChanged(key: Key, before: Ledger | undefined, ledger: Ledger): void;
   /** See WatchRequest. */
   batchMs(): number;
   ownerChanged(key: Key): void;
@@ -80,7 +77,10 @@ export function createCaches(
     [relations, on].forEach((part) => part.ownerChanged(key));
   const jobs = createJobStore({
     client: o.client,
-    onChange: (key) => [on, takeovers].forEach((part) => part.jobChanged(key)),
+    onChange(key) {
+      on.changed(key);
+      takeovers.jobChanged(key);
+    },
   });
   const members = membersOf(o, own, ledgers, on.changed);
   const { records, mutexes } = mutexPartsOf(
@@ -110,7 +110,6 @@ export function createCaches(
     mutexes: records,
     leases: orders,
     calendars,
-    podGone: on.changed,
     batchMs: on.batchMs,
   });
   const takeovers: Takeovers = createTakeovers(
@@ -153,7 +152,6 @@ function ledgersOf(
     correctedClock: o.correctedClock,
     marks,
     onChange,
-    onNews: on.ledgerChanged,
     onDeleted: on.ledgerDeleted,
     onRewound: own.onRewound,
   });

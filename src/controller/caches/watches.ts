@@ -1,12 +1,11 @@
 /**
- * The watches: LockedCronJobs, their Jobs, live pods and ledgers, mutexes, calendars, and the Leases of replicas. With a list of
+ * The watches: LockedCronJobs, their Jobs and ledgers, mutexes, calendars, and the Leases of replicas. With a list of
  * namespaces each of them has its own watches, so the operator needs only Roles. Without a list there is one watch of each kind.
  */
 import {
   CALENDAR_LABEL,
   COMPONENT_LABEL,
   keyOf,
-  LIVE_PODS,
   NAME_LABEL,
   PAUSE_COMPONENT,
   REPLICA_COMPONENT,
@@ -31,19 +30,12 @@ import {
   type ReflectorHealth,
   type ReflectorOptions,
   type ResourceType,
-  type Selection,
   undefinedIfGone,
 } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { LocalClock } from "../clocks.ts";
 import type { Owners } from "../interfaces.ts";
-import {
-  keptOfJob,
-  keptOfLedger,
-  keptOfLockedCronJob,
-  keptOfPod,
-  readLockedCronJob,
-} from "./kept.ts";
+import { keptOfJob, keptOfLedger, keptOfLockedCronJob, readLockedCronJob } from "./kept.ts";
 
 const STALE_MS = 5_000;
 
@@ -74,8 +66,6 @@ export interface WatchesOptions {
   mutexes: Listener<StoredRecord>;
   leases: Listener<Lease>;
   calendars: Listener<ConfigMap>;
-  /** A pod of this LockedCronJob is terminal or gone. It is a reason to look. Only a live list ends a run. */
-  podGone(key: Key): void;
   /** See WatchRequest. Not for the Leases. */
   batchMs?(): number;
   onHealth(health: WatchHealth): void;
@@ -101,17 +91,14 @@ export interface Watches extends AsyncDisposable {
   knows(key: Key): boolean;
   /** A watch of the key's namespace has been broken for longer than it takes to open it again. */
   isStale(key: Key): boolean;
-  /** A pod of this LockedCronJob has not ended, as far as the watch has told. */
-  hasPods(key: Key): boolean;
   /** For how long the quietest watch has had neither news nor an error, ms. */
   silentMs(): number;
 }
 
 export function createWatches(o: WatchesOptions): Watches {
   const everywhere = o.watchNamespaces.length === 0;
-  const pods = createLivePods(o.podGone);
   const namespaces = everywhere ? [undefined] : [...new Set(o.watchNamespaces)];
-  const areas = namespaces.map((namespace) => createArea(o, namespace, pods));
+  const areas = namespaces.map((namespace) => createArea(o, namespace));
   const areaOf = (key: Key): Area | undefined =>
     areas.find(({ namespace }) => namespace === undefined || namespace === splitKey(key).namespace);
   const shared = o.sharedMutexNamespaces
@@ -159,7 +146,6 @@ export function createWatches(o: WatchesOptions): Watches {
         const { watching, lastContact } = reflector.health();
         return !watching && o.localClock.monotonic() - lastContact > STALE_MS;
       }) === true,
-    hasPods: pods.has,
     silentMs() {
       const healthy = all.map((one) => one.health()).filter(({ lastError }) => !lastError);
       return Math.max(
@@ -176,7 +162,7 @@ export function createWatches(o: WatchesOptions): Watches {
 type Area = ReturnType<typeof createArea>;
 
 /** All watches of a namespace with LockedCronJobs, or of the whole cluster. */
-function createArea(o: WatchesOptions, namespace: string | undefined, pods: Listener<KubeObject>) {
+function createArea(o: WatchesOptions, namespace: string | undefined) {
   const observe = ({ metadata }: LockedCronJob): void =>
     o.ownerChanged(keyOf(metadata.namespace, metadata.name));
   const listener = { observe, observeDeleted: observe };
@@ -185,7 +171,7 @@ function createArea(o: WatchesOptions, namespace: string | undefined, pods: List
       namespace,
       transform: keptOfLockedCronJob,
     }),
-    ...watchRuns(o, watch, namespace, pods),
+    ...watchRuns(o, watch, namespace),
   ]);
   return { ...group, namespace, owners: group.reflectors[0] };
 }
@@ -224,13 +210,8 @@ type Watched = Pick<
   "start" | "synced" | "health" | typeof Symbol.asyncDispose
 >;
 
-/** What belongs to runs: Jobs, live pods, ledgers and mutexes. */
-function watchRuns(
-  o: WatchesOptions,
-  watch: Watcher,
-  namespace: string | undefined,
-  pods: Listener<KubeObject>,
-) {
+/** What belongs to runs: Jobs, ledgers and mutexes. Pods are only listed, when their Job is over. */
+function watchRuns(o: WatchesOptions, watch: Watcher, namespace: string | undefined) {
   return [
     watch(resources.jobs, o.jobs, {
       namespace,
@@ -240,27 +221,21 @@ function watchRuns(
     }),
     watch(resources.ledgers, o.ledgers, { namespace, kept: keptOfLedger }),
     watch(resources.mutexes, o.mutexes, { namespace }),
-    // The server sends only the metadata of live pods. So the end of a pod looks like its deletion.
-    watch(resources.pods, pods, {
-      namespace,
-      labelSelector: NAME_LABEL,
-      fieldSelector: LIVE_PODS,
-      metadataOnly: true,
-      transform: keptOfPod,
-    }),
   ];
 }
 
 type Watcher = <T extends KubeObject>(
   type: ResourceType<T>,
   listener: Listener<T>,
-  selection: Selection & Pick<ReflectorOptions<T>, "transform" | "kept" | "onAll">,
+  selection: Pick<
+    ReflectorOptions<T>,
+    "namespace" | "labelSelector" | "transform" | "kept" | "onAll"
+  >,
 ) => Reflector<T>;
 
 function watcherOf(o: WatchesOptions, onHealth: WatchesOptions["onHealth"]): Watcher {
   return (type, listener, selection) => {
-    const { namespace, labelSelector, fieldSelector, metadataOnly, transform, kept, onAll } =
-      selection;
+    const { namespace, labelSelector, transform, kept, onAll } = selection;
     const id = [type.plural, namespace ?? "*", labelSelector ?? ""].join(" ");
     return createReflector({
       client: o.client,
@@ -270,8 +245,6 @@ function watcherOf(o: WatchesOptions, onHealth: WatchesOptions["onHealth"]): Wat
       type,
       namespace,
       labelSelector,
-      fieldSelector,
-      metadataOnly,
       ...present({ transform, kept, onAll }),
       batchMs: type === resources.leases ? undefined : o.batchMs,
       onHealth: (health) => onHealth({ ...health, watch: id }),
@@ -296,51 +269,6 @@ function ownersIn(client: KubeClient, reflectors: readonly Reflector<LockedCronJ
     size: (): number => reflectors.reduce((sum, { store }) => sum + store.size, 0),
     *keys(): Iterable<Key> {
       for (const { store } of reflectors) yield* store.keys();
-    },
-  };
-}
-
-interface LivePods {
-  has(key: Key): boolean;
-  observe(pod: KubeObject): void;
-  observeDeleted(pod: KubeObject): void;
-}
-
-/**
- * Which LockedCronJobs have a pod that has not ended. It is for reports: only a live list ends a run.
- * @param gone a pod of this LockedCronJob has ended
- */
-function createLivePods(gone: (key: Key) => void): LivePods {
-  /** By uid. Users may change the label of a pod. */
-  const owners = new Map<string, Key>();
-  const counts = new Map<Key, number>();
-
-  function count(key: Key | undefined, change: number): void {
-    if (key === undefined) return;
-    const sum = (counts.get(key) ?? 0) + change;
-    if (sum > 0) counts.set(key, sum);
-    else counts.delete(key);
-  }
-
-  function ownerOf({ metadata }: KubeObject): Key | undefined {
-    const name = metadata.labels?.[NAME_LABEL];
-    return name === undefined ? undefined : keyOf(metadata.namespace, name);
-  }
-
-  return {
-    has: (key) => counts.has(key),
-    observe(pod) {
-      const key = ownerOf(pod);
-      if (key === undefined) return;
-      count(owners.get(pod.metadata.uid), -1);
-      count(key, 1);
-      owners.set(pod.metadata.uid, key);
-    },
-    observeDeleted(pod) {
-      count(owners.get(pod.metadata.uid), -1);
-      owners.delete(pod.metadata.uid);
-      const key = ownerOf(pod);
-      if (key !== undefined) gone(key);
     },
   };
 }

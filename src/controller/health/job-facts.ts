@@ -1,3 +1,4 @@
+import type { Key } from "../../api/names.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/index.ts";
 import { standingOf } from "../../domain/fleet/standing.ts";
 import type { JobFacts } from "../../domain/status/job-gauges.ts";
@@ -12,6 +13,7 @@ export function* jobFacts(
   { correctedClock, fleet }: Pick<Context, "correctedClock" | "fleet">,
   { watches, jobs, ledgers, members, clusterPause }: Caches,
   schedules: ScheduleCache,
+  hasPods: (key: Key) => boolean,
 ): Iterable<JobFacts> {
   for (const key of fairly(watches.owners.keys())) {
     const owner = watches.owners.cached(key);
@@ -22,7 +24,7 @@ export function* jobFacts(
       schedule: schedules.of(key, owner),
       ledger: ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key), known) }),
       jobs: known,
-      hasPods: watches.hasPods(key),
+      hasPods: hasPods(key),
       clusterPause: clusterPause(),
       now: correctedClock.now(),
     };

@@ -88,8 +88,7 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
   }
   const jobs = await c.jobs.list(key);
   const mark = markFor(c, key, current);
-  const mayHavePods = (mark ?? old ?? jobs[0]) !== undefined || c.hasPods(key);
-  const pods = mayHavePods ? await c.jobs.livePods(key) : [];
+  const pods = await c.jobs.livePods(key);
   const scene = sceneOf(c, key, owner, jobs);
   const own =
     last?.ledger.owner === uid && old === undefined ? withBegun(last.ledger, jobs) : undefined;

@@ -34,7 +34,6 @@ export function createLedgerStore(o: {
   client: KubeClient;
   correctedClock: CorrectedClock;
   onChange(key: Key): void;
-  onNews?(key: Key, before: Ledger | undefined, ledger: Ledger): void;
   /** A ledger was deleted; these are its last contents. */
   onDeleted?(key: Key, last: Ledger): void;
   onRewound?(): void;
@@ -58,7 +57,6 @@ export function createLedgerStore(o: {
       const next = { uid, generation, ledger: contents.ledger };
       o.marks?.replaced(key, last, next);
       lasts.set(key, next);
-      o.onNews?.(key, last?.ledger, next.ledger);
     },
     onDeleted(key, object) {
       const last = lasts.get(key);

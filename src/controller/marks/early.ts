@@ -13,7 +13,7 @@ export interface EarlyMarks extends Pick<Agenda, "set" | "delete">, Pick<Marks, 
 const LEAD_MS = 500;
 /** An older answer does not count, ms. */
 const FRESH_MS = 1_000;
-/** In a burst, the elections read the marks of many runs together. */
+/** The later launches of a burst would find their answers too old. */
 const MOST_KEYS = 32;
 
 export function createEarlyMarks(o: {

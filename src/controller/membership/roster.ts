@@ -38,6 +38,22 @@ export interface Roster {
   forget(leaseName: string): void;
 }
 
+const isAlive = ({ deleted, process, changedAt, durationMs }: Member, now: number): boolean =>
+  !deleted && !isFence(process) && now - changedAt < durationMs;
+
+/** The other replicas that are alive. Each event of a watch asks for them, so the clock is read once. */
+function othersIn(
+  members: Iterable<Member>,
+  o: { clock: Pick<Clock, "monotonic">; replica: string },
+  namespace: string | undefined,
+): string[] {
+  const now = o.clock.monotonic();
+  return [...members]
+    .filter((member) => member.replica !== o.replica && isAlive(member, now))
+    .filter(({ namespaces }) => namespace === undefined || runsIn(namespaces, namespace))
+    .map(({ replica }) => replica);
+}
+
 export function createRoster(o: {
   clock: Pick<Clock, "monotonic">;
   replica: string;
@@ -56,22 +72,12 @@ export function createRoster(o: {
     o.onChange();
   }
 
-  function isAlive({ deleted, process, changedAt, durationMs }: Member): boolean {
-    return !deleted && !isFence(process) && o.clock.monotonic() - changedAt < durationMs;
-  }
-
   return {
     proveDead,
-    isAlive,
+    isAlive: (member) => isAlive(member, o.clock.monotonic()),
     get: (name) => members.get(name),
     all: () => members,
-    live(namespace) {
-      const others = [...members.values()].filter(
-        (member) =>
-          isAlive(member) && (namespace === undefined || runsIn(member.namespaces, namespace)),
-      );
-      return [...new Set([o.replica, ...others.map(({ replica }) => replica)])];
-    },
+    live: (namespace) => [o.replica, ...othersIn(members.values(), o, namespace)],
     deadForMs(process) {
       const since = deadSince.get(process);
       return since === undefined ? undefined : o.clock.monotonic() - since;

@@ -4,10 +4,8 @@ import { splitKey, type Key } from "../../api/names.ts";
 export interface PriorityQueue {
   /** A key that waits already keeps the higher of its two priorities. */
   push(key: Key, priority: number): void;
-  /** The next key of the highest priority; undefined when none of at least this priority waits, or only in these namespaces. */
-  shift(atLeast: number, except?: ReadonlySet<string>): { key: Key; priority: number } | undefined;
-  /** The keys that come next, at most so many, of at least this priority. */
-  upcoming(count: number, atLeast: number): Key[];
+  /** The next key of the highest priority; undefined when none waits, or only in these namespaces. */
+  shift(except?: ReadonlySet<string>): { key: Key; priority: number } | undefined;
   clear(): void;
   /** How many keys of at least this priority wait. */
   size(atLeast?: number): number;
@@ -56,9 +54,8 @@ export function createPriorityQueue(): PriorityQueue {
       line.size++;
       lineOf.set(key, line);
     },
-    shift(atLeast, except) {
+    shift(except) {
       for (const line of lines) {
-        if (line.priority < atLeast || line.size === 0) continue;
         for (const [namespace, keys] of line.namespaces) {
           if (except?.has(namespace) === true) continue;
           const [key = ""] = keys;
@@ -70,16 +67,6 @@ export function createPriorityQueue(): PriorityQueue {
         }
       }
       return undefined;
-    },
-    upcoming(count, atLeast) {
-      const keys: Key[] = [];
-      for (const line of lines.filter(({ priority }) => priority >= atLeast)) {
-        for (const key of inTurns(line.namespaces.values())) {
-          if (keys.length >= count) return keys;
-          keys.push(key);
-        }
-      }
-      return keys;
     },
     clear() {
       lines.length = 0;

@@ -19,13 +19,13 @@ export function createReports(
   let cancelCheck: (() => void) | undefined;
 
   /** One check for all keys. Ten thousand that each came back to check would need all the time of this process. */
-  function floor(): number {
-    if (!on.busy()) return -Infinity;
+  function isPaused(): boolean {
+    if (!on.busy()) return false;
     cancelCheck ??= o.timers.after(BUSY_CHECK_MS, () => {
       cancelCheck = undefined;
       queue.resume();
     });
-    return Infinity;
+    return true;
   }
 
   const queue = createWorkQueue({
@@ -34,7 +34,7 @@ export function createReports(
     random: o.random,
     reconcile: on.reconcile,
     concurrency: WORKERS,
-    floor,
+    isPaused,
     hooks: {
       onOutcome(key, outcome) {
         if (outcome.kind === "retry") on.failed(key, outcome.error);

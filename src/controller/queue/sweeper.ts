@@ -3,27 +3,32 @@ import { schedule, type ScheduledTask } from "node-cron";
 import type { Key } from "../../api/names.ts";
 import { systemClock, systemTimers, type Timers } from "../../base/clock.ts";
 import { isClockWrong } from "../../domain/decide/index.ts";
-import { standByMs } from "../../domain/replicas/election.ts";
+import { burstMs, standByMs } from "../../domain/replicas/election.ts";
 import type { CorrectedClock, LocalClock } from "../clocks.ts";
 import type { Agenda } from "./agenda.ts";
 import { fairly } from "./priority-queue.ts";
 
-/** Runs that are due first, then the rest of each launch, then what watches report. */
-export const PRIORITY = { due: 100, dueLater: 90, followUp: 20, watch: 10 };
+/** Runs that are due first, then the rest of each launch, then what watches report, and last the work of other replicas. */
+export const PRIORITY = { due: 100, dueLater: 90, followUp: 20, watch: 10, standBy: 0 };
 /** The replica that ranks first starts a due run. The others check later that it has started. */
 export const duePriority = (rank: number): number =>
   rank === 0 ? PRIORITY.due : PRIORITY.dueLater;
+/** A replica that is behind with its own work leaves that of the others alone. They are as busy, and would only meet conflicts. */
+export const ownFirst = (rank: number, priority: number): number =>
+  rank === 0 ? priority : PRIORITY.standBy;
 
 /** After such a gap between two pulses the process was paused, ms. */
 const PAUSED_MS = 5_000;
 /** So many keys are added in one turn of the event loop. */
 const KEYS_AT_ONCE = 200;
+/** The ends and statuses of the runs of a burst take so many times as long as their launches. */
+const WHOLE_LIFE = 30;
 
 export interface Sweeper {
   beat(): void;
   /** The whole cluster is paused. The pause may end before the next pulse. */
   pauseSeen(): void;
-  /** How many keys the last sweep found that found any. */
+  /** How many runs were due at once, as long as their work lasts. At least 1. */
   dueAtOnce(): number;
   /** Time of the last pulse, local clock, ms. */
   beatAt(): number;
@@ -65,7 +70,7 @@ export function startPulse(beat: () => void): () => Promise<void> {
   };
 }
 
-export function createSweeper(o: {
+export interface SweeperOptions {
   /** It shows when the clock was set, and when the process was paused. */
   localClock: LocalClock;
   /** It says what is due. */
@@ -81,14 +86,17 @@ export function createSweeper(o: {
   rank(key: Key): number;
   /** Every LockedCronJob. */
   keys(): Iterable<Key>;
-  /** These are due now; called before they are added. */
-  onDue(keys: readonly Key[]): void;
   /** `waitMs` is left to the replicas that rank before this one. */
   add(key: Key, priority: number, waitMs?: number): void;
   /** See standByMs. */
   rankDelayMs: number;
-}): Sweeper {
-  let dueAtOnce = 1;
+}
+
+export function createSweeper(o: SweeperOptions): Sweeper {
+  /** `at`: monotonic, ms. */
+  let burst = { size: 1, at: -Infinity };
+  const isWithin = (times: number): boolean =>
+    o.localClock.monotonic() - burst.at < times * burstMs(burst.size);
   let beatAt = o.localClock.now();
   let wasWrong = false;
   let wasPaused = false;
@@ -96,8 +104,9 @@ export function createSweeper(o: {
   /** Another replica ranks first for most keys, and starts their runs. This one looks at them when that should be over. */
   function sweep(keys: readonly string[]): void {
     if (keys.length === 0) return;
-    dueAtOnce = keys.length;
-    o.onDue(keys);
+    // A few runs that become due during a burst do not end it.
+    if (keys.length >= burst.size || !isWithin(1))
+      burst = { size: keys.length, at: o.localClock.monotonic() };
     addDue([...fairly(keys)]);
   }
 
@@ -131,11 +140,11 @@ export function createSweeper(o: {
         // After a pause the caches are old. The next pulse sweeps, when the watches have caught up.
         const now = o.correctedClock.now();
         sweep(o.agenda.due(now));
-        for (const key of o.chores.due(now)) o.add(key, PRIORITY.followUp);
+        for (const key of o.chores.due(now)) o.add(key, ownFirst(o.rank(key), PRIORITY.followUp));
       }
     },
     pauseSeen: () => void (wasPaused = true),
-    dueAtOnce: () => dueAtOnce,
+    dueAtOnce: () => (isWithin(WHOLE_LIFE) ? burst.size : 1),
     beatAt: () => beatAt,
   };
 }

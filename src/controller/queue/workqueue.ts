@@ -18,11 +18,9 @@ export interface WorkQueue {
   addAfter(key: string, ms: number, priority?: number): void;
   /** How many keys of at least this priority wait for their turn; costs nothing. */
   waiting(atLeast?: number): number;
-  /** The keys that start next, at most so many, of at least this priority. */
-  upcoming(count: number, atLeast: number): string[];
   /** For how long the oldest reconcile has run, or keys have waited while none began, ms. */
   stalledMs(): number;
-  /** The floor has fallen. */
+  /** `isPaused` may have changed. */
   resume(): void;
   /** Takes and starts nothing more, and waits for what runs. @returns the keys that still run after `timeoutMs` */
   drain(timeoutMs: number): Promise<string[]>;
@@ -41,17 +39,15 @@ export const again = (at: number, priority?: number): Outcome => ({ kind: "again
 export const retry = (error: unknown): Outcome => ({ kind: "retry", error });
 
 export interface WorkQueueOptions {
-  reconcile(key: string, priority: number): Promise<Outcome>;
+  reconcile(key: string): Promise<Outcome>;
   /** How many keys are reconciled at the same time, at least 1. */
   concurrency: number;
   correctedClock: CorrectedClock;
   timers: Timers;
   /** In [0, 1), as Math.random. */
   random: () => number;
-  /**
-   * Keys of a lower priority wait for now; `resume` says that this has changed. Infinity: all keys wait. Default: none do.
-   */
-  floor?: () => number;
+  /** While this returns true, no key starts. */
+  isPaused?: () => boolean;
   hooks?: {
     /** A key is added, even if it waits already. */
     onAdd?(): void;
@@ -63,7 +59,7 @@ export interface WorkQueueOptions {
 
 /**
  * The largest share of the workers that one namespace may have, of those that the others leave. Its reconciles may all be slow. What
- * is left is for the others, whatever their priority and the floor.
+ * is left is for the others, whatever their priority.
  */
 const MOST_WORKERS = 0.75;
 /**
@@ -112,7 +108,7 @@ export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
     running.set(key, undefined);
     const ended = stalls.began(key);
     // In an async function, so that an error before the first await counts as well.
-    const outcome = await (async () => o.reconcile(key, priority))().catch(retry);
+    const outcome = await (async () => o.reconcile(key))().catch(retry);
     const runMs = ended();
     const added = running.get(key);
     running.delete(key);
@@ -132,7 +128,6 @@ export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
     add,
     addAfter: (key, ms, priority = 0) => void (draining || wakeups.after(key, ms, priority)),
     waiting: waiting.size,
-    upcoming: waiting.upcoming,
     stalledMs: stalls.longestMs,
     resume: startMore,
     async drain(timeoutMs) {
@@ -168,14 +163,13 @@ function createSoon(start: () => number): () => void {
 }
 
 function takeNext(
-  { floor, concurrency }: WorkQueueOptions,
+  { isPaused, concurrency }: WorkQueueOptions,
   waiting: PriorityQueue,
   running: ReadonlyMap<string, unknown>,
 ): { key: string; priority: number } | undefined {
-  const atLeast = floor?.() ?? -Infinity;
-  if (running.size < MOST_WORKERS * concurrency) return waiting.shift(atLeast);
-  const greedy = greedyNamespaces([...running.keys()], concurrency);
-  return waiting.shift(greedy.size > 0 && atLeast < Infinity ? -Infinity : atLeast, greedy);
+  if (isPaused?.() === true) return undefined;
+  if (running.size < MOST_WORKERS * concurrency) return waiting.shift();
+  return waiting.shift(greedyNamespaces([...running.keys()], concurrency));
 }
 
 /** The namespaces that have their share of the workers. */

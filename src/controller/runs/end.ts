@@ -27,8 +27,8 @@ import { replicaOf } from "../membership/lease.ts";
 import type { Exit } from "./pods.ts";
 import { putLabel } from "./record.ts";
 
-/** How often to look for pods that outlive their Job, in case their watch is broken, ms. */
-const PODS_POLL_MS = 5_000;
+/** How often to look for pods that outlive their Job, ms. */
+const PODS_POLL_MS = 2_000;
 const TIME_LIMITS: readonly string[] = ["DeadlineExceeded", Reason.AtMostExceeded];
 
 interface Ended extends Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {

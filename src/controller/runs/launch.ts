@@ -39,7 +39,7 @@ import { candidateOf } from "../locks/elections.ts";
 import { releaseLeftOver } from "../locks/left-over.ts";
 import { replicaOf } from "../membership/lease.ts";
 import { checkFence } from "./fence.ts";
-import { postArrived, putLabel } from "./record.ts";
+import { putLabel } from "./record.ts";
 
 const REFUSAL_BACKOFF = { baseMs: 1_000, maxMs: 60_000 };
 /** A run that was decided within its deadline has so long for its claim, ms. */
@@ -251,7 +251,7 @@ export async function send(c: Context, s: LaunchInput, run: Run, n: number): Pro
   } catch (error) {
     return createFailed(c, s, run, n, error);
   }
-  postArrived(c, s, run, n);
+  c.attempts.answered(run.runId, n);
   c.metrics.jobCreate({ outcome: "created" });
   c.observe.launched({
     key: s.key,

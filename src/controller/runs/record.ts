@@ -4,13 +4,7 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import { adopt } from "../../domain/ledger/ahead.ts";
 import { isAlive, overAttempts } from "../../domain/decide/index.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import {
-  hasUnsettled,
-  recordStarted,
-  settle,
-  withClaims,
-  type Run,
-} from "../../domain/ledger/ledger.ts";
+import { hasUnsettled, recordStarted, settle, withClaims } from "../../domain/ledger/ledger.ts";
 import { withRequest } from "../../domain/ledger/requests-done.ts";
 import { keepsResult } from "../../domain/takeover/jobs.ts";
 import { isKubeError } from "../../kube/errors.ts";
@@ -32,10 +26,9 @@ export async function recordJob(
   { run, jobUID, n, names, backfill }: DecisionTo<"recordStarted">,
 ): Promise<StepResult> {
   const made = run.attempts.find((a) => a.n === n);
-  if (made !== undefined && c.attempts.fateOf(run, made) === "inDoubt") {
-    // Only the answer was lost.
-    postArrived(c, s, run, n);
-  }
+  // Only the answer was lost.
+  if (made !== undefined && c.attempts.fateOf(run, made) === "inDoubt")
+    c.attempts.answered(run.runId, n);
   const over = overAttempts(run, c.attempts.fateOf);
   const by = n > 1 ? ` by attempt ${n}` : "";
   const schedules = names.length > 0 ? ` (schedule ${names.join(", ")})` : "";
@@ -54,16 +47,11 @@ export async function recordJob(
   if (lost !== undefined) return lost;
   const { tick, token, jobName: job, why: reason } = run;
   const { replica } = entry;
+  recordEvent(c, s, "Normal", EventReason.SuccessfulCreate, `Created job ${job}`);
   c.observe.started({ owner: s.owner, run: { tick, token, job, reason, attempt: n, replica } });
   // CRASH WINDOW started -> finalizer dropped: the ledger allows any replica to drop it.
   await c.onStep("started", s.key);
   return decideAgain("started");
-}
-
-/** The POST of this attempt has created the Job of the run. */
-export function postArrived(c: Context, s: StepInput, run: Run, n: number): void {
-  c.attempts.answered(run.runId, n);
-  recordEvent(c, s, "Normal", EventReason.SuccessfulCreate, `Created job ${run.jobName}`);
 }
 
 export async function adoptClaim(

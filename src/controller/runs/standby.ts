@@ -13,8 +13,6 @@ export interface StandBy {
    * `pauseMs` after the last step.
    */
   oursAt(key: string, run: Run, standByMs: number, pauseMs?: number): number;
-  /** The time of the others counts from now, also if this replica looks at these runs much later. */
-  saw(key: string, runs: readonly Run[]): void;
   /** How long ago this manual request was first seen, ms. Of each kind (its first word) only the newest is remembered. */
   askedForMs(key: string, request: string): number;
   /** Forgets a key that is gone. */
@@ -48,8 +46,8 @@ export function createStandBy(o: {
   correctedClock: CorrectedClock;
   members: Pick<Members, "stateOf">;
   takeOverAfterMs: number;
-  /** More patience while many runs are due at once, ms: a replica that has to start a thousand of them is not late. */
-  burstMs?: () => number;
+  /** More patience for this run, ms: a replica that has to start a thousand runs records them late. */
+  burstMs?: (key: string, run: Run) => number;
 }): StandBy {
   const runs = new Map<string, Map<string, SeenRun>>();
   const requests = new Map<string, Map<string, Seen>>();
@@ -64,20 +62,16 @@ export function createStandBy(o: {
     return seen;
   }
 
-  const see = (key: string, run: Run): SeenRun =>
-    firstSeen(runs, key, run.runId, `${attemptOf(run)} ${run.jobUID ?? ""}`);
-
   return {
-    saw: (key, open) => open.forEach((run) => see(key, run)),
     oursAt(key, run, standByMs, pauseMs = 0) {
       const { by } = lastAttempt(run);
       const isOwn = by === o.process;
       if (isOwn && pauseMs === 0) return 0;
-      const seen = see(key, run);
+      const seen = firstSeen(runs, key, run.runId, `${attemptOf(run)} ${run.jobUID ?? ""}`);
       // Its Job may have been recorded by this replica, so that is no sign of life.
       if (seen.overdue === attemptOf(run) && pauseMs === 0) return 0;
       const dead = ["dead", "past"].includes(o.members.stateOf(by));
-      const patienceMs = standByMs + (dead ? 0 : o.takeOverAfterMs + (o.burstMs?.() ?? 0));
+      const patienceMs = standByMs + (dead ? 0 : o.takeOverAfterMs + (o.burstMs?.(key, run) ?? 0));
       const now = o.correctedClock.now();
       const leftMs = seen.at + pauseMs + (isOwn ? 0 : patienceMs) - o.correctedClock.monotonic();
       if (leftMs <= 0) seen.overdue = attemptOf(run);

@@ -7,6 +7,7 @@ import { createReports } from "../queue/reports.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { Setbacks } from "../health/setbacks.ts";
 import type { Takeovers } from "../takeover/index.ts";
+import { createLingeringPods } from "./lingering.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { RUN_MS } from "./timing.ts";
 import { createStatusWriter } from "./writer.ts";
@@ -21,6 +22,8 @@ export interface StatusReports {
   ran(key: Key): void;
   /** All of them, spread over some seconds. */
   allChanged(): void;
+  /** When its status was last made, a pod had outlived the Job of a run. */
+  hasPods(key: Key): boolean;
   /** Once a second. */
   beat(): void;
   stop(graceMs: number): Promise<unknown>;
@@ -44,6 +47,7 @@ export function createStatusReports(
 ): StatusReports {
   const { client, correctedClock } = o;
   const alarms = createAgenda();
+  const pods = createLingeringPods(context);
   const { reconcile, standsBy } = createStatusWriter({
     client,
     correctedClock,
@@ -57,7 +61,7 @@ export function createStatusReports(
     mutexes: context.mutexes,
     members: context.members,
     clusterPause: context.clusterPause,
-    hasPods: context.hasPods,
+    pods,
     fleet: context.fleet,
     relations: context.relations,
     events: context.events,
@@ -82,6 +86,7 @@ export function createStatusReports(
     edited: (key) => queue.addAfter(key, EDIT_MS),
     ran: (key) => void (standsBy(key) || queue.addAfter(key, RUN_MS)),
     allChanged,
+    hasPods: pods.has,
     beat() {
       // A status names replicas, and has the view of the first one in rank. No object of a job changes when one of them goes.
       const live = context.members.live();

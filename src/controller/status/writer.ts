@@ -43,6 +43,7 @@ import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../health/setbacks.ts";
 import type { Takeovers } from "../takeover/index.ts";
 import { tellOfWaits, warnOfDoubts } from "./events.ts";
+import type { LingeringPods } from "./lingering.ts";
 import { difference } from "./patch.ts";
 import { createRequestAges, noteTaken } from "./requests.ts";
 import { verdictInStatus, type TemplateCheck } from "./template-check.ts";
@@ -68,7 +69,7 @@ export interface StatusWriterOptions {
   events: EventSink;
   setbacks: Pick<Setbacks, "of" | "electionWait">;
   mutexes: Pick<Context["mutexes"], "queuesFor">;
-  hasPods(key: Key): boolean;
+  pods: LingeringPods;
   takeovers?: Pick<Takeovers, "twinOf" | "isLoading"> | undefined;
   /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
   alarms: Pick<Agenda, "set" | "delete">;
@@ -105,6 +106,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     if (!isAlive(asked)) {
       lookAt.delete(key);
       o.templates.forget(key);
+      o.pods.forget(key);
       o.alarms.delete(key);
       requestAges.forget(key);
       return againAt(await reportStuck(key, Reason.Deleted));
@@ -117,7 +119,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     }
     const rank = rankOf(o.replica, o.members.live(splitKey(key).namespace), key);
     if (rank > 0) {
-      const at = lookAt.get(key) ?? now + rank * STAND_BY_MS;
+      const at = lookAt.get(key) ?? now + standByMs(o, rank);
       lookAt.set(key, at);
       if (now < at) return again(at);
     }
@@ -125,6 +127,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     if (o.takeovers?.isLoading(key)) return again(now + STARTING_MS);
     const told = rank > 0 ? verdictInStatus(asked) : undefined;
     const template = told ?? (await o.templates.verdict(key, asked));
+    await o.pods.look(key);
     // ORDER: all facts are read after the dry run, which may hang at a webhook.
     const owner = o.owners.cached(key);
     now = o.correctedClock.now();
@@ -155,7 +158,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       const writeAt = turnAt(o, patch, facts, rank);
       if (now < writeAt) {
         // Until the next look, more urgent news may come.
-        if (rank > 0) lookAt.set(key, Math.min(writeAt, now + rank * STAND_BY_MS));
+        if (rank > 0) lookAt.set(key, Math.min(writeAt, now + standByMs(o, rank)));
         return again(Math.min(lookAt.get(key) ?? writeAt, reportAt));
       }
       // Our watch may be behind, and the run has started.
@@ -172,6 +175,9 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   return { reconcile, standsBy: (key) => lookAt.has(key) };
 }
 
+const standByMs = (o: StatusWriterOptions, rank: number): number =>
+  rank * (STAND_BY_MS + (o.burstMs?.() ?? 0));
+
 /** From when this rank writes the patch. The first replica has its time from when the news is due, however often the others look. */
 function turnAt(
   o: StatusWriterOptions,
@@ -180,7 +186,7 @@ function turnAt(
   rank: number,
 ): number {
   const dueAt = newsDueAt(patch, owner.status ?? {}, ledger, now) ?? -Infinity;
-  return rank === 0 ? dueAt : dueAt + RUN_MS + (o.burstMs?.() ?? 0) + rank * STAND_BY_MS;
+  return rank === 0 ? dueAt : dueAt + RUN_MS + standByMs(o, rank);
 }
 
 const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));
@@ -206,7 +212,7 @@ function factsOf(
     tzdata: rank > 0 ? owner.status?.tzdata : undefined,
     mutexes: mutexesOf(owner, o.sharedMutexNamespaces),
     lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? o.lockBackend(),
-    hasPods: o.hasPods(key),
+    hasPods: o.pods.has(key),
     setback: o.setbacks.of(key),
     upstream: o.relations?.upstreamOf(key),
     disagreement: o.relations?.disagreementOf(key),

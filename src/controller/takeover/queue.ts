@@ -21,7 +21,7 @@ export function createCronJobQueue(
     timers,
     random,
     reconcile,
-    floor: () => (isStarted ? -Infinity : Infinity),
+    isPaused: () => !isStarted,
     concurrency: WORKERS,
   });
   return {

@@ -9,23 +9,20 @@ import { hash32 } from "../../base/hash.ts";
  * How many members go before `self` for this key; 0 goes first. `self` counts as a member even if it is not in the list yet.
  */
 export function rankOf(self: string, members: Iterable<string>, key: string): number {
-  return ranksBefore(self, members, key).length;
-}
-
-/** The members that go before `self` for this key. */
-export function ranksBefore(self: string, members: Iterable<string>, key: string): string[] {
   const own = hash32(`${self}|${key}`);
-  return [...members].filter((member) => {
-    if (member === self) return false;
+  let rank = 0;
+  for (const member of members) {
+    if (member === self) continue;
     const weight = hash32(`${member}|${key}`);
-    return weight > own || (weight === own && member < self);
-  });
+    if (weight > own || (weight === own && member < self)) rank++;
+  }
+  return rank;
 }
 
 /** A smaller number of runs that are due at once is done before it could delay anything. */
 export const BURST_FROM = 16;
 const BURST_MS_PER_RUN = 10;
-export const BURST_MAX_MS = 20_000;
+const BURST_MAX_MS = 20_000;
 
 /** How much longer everything may take while so many runs are due at once, ms. */
 export function burstMs(dueAtOnce: number): number {
@@ -40,7 +37,14 @@ export function standByMs(rank: number, dueAtOnce: number, rankDelayMs: number):
   return rank * (rankDelayMs + Math.min(burstMs(dueAtOnce) / 2, STAND_BY_MAX_MS));
 }
 
-const BATCH_MAX_MS = 250;
+const NEWS_MAX_MS = 10_000;
+
+/** How long this rank leaves news of the watches to the ranks before it, ms. After a burst, most runs are over by then. */
+export function newsStandByMs(rank: number, dueAtOnce: number, rankDelayMs: number): number {
+  return rank * (rankDelayMs + Math.min(4 * burstMs(dueAtOnce), NEWS_MAX_MS));
+}
+
+const BATCH_MAX_MS = 500;
 
 /** How long news of a busy watch may wait for more, ms. It is less than what a burst adds to standByMs, so the next rank has it in time. */
 export function batchMs(dueAtOnce: number): number {

@@ -40,7 +40,7 @@ export interface RunFacts {
   ledger: Ledger | undefined;
   /** Its Jobs, also those that a person created under it. */
   jobs: readonly JobView[];
-  /** One of its pods has not ended. */
+  /** The Job of a run has ended or is deleted, and a pod of this LockedCronJob has not ended. */
   hasPods?: boolean;
   /** An administrator has paused the whole cluster. */
   clusterPause?: Suspension | undefined;

@@ -28,8 +28,6 @@ export interface EventRecorderOptions {
   clock?: Clock;
   timers?: Timers;
   onDropped?: (reason: string, message: string) => void;
-  /** While this returns true, events wait, unless many are waiting already. */
-  busy?: () => boolean;
 }
 
 /** An event that repeats is written at most this often. */
@@ -39,10 +37,10 @@ const RETRY_MS = 1000;
 const LOW = { priority: "low" } as const;
 
 export function createEventRecorder(options: EventRecorderOptions): EventRecorder {
-  const { client, component, instance, onDropped, busy } = options;
+  const { client, component, instance, onDropped } = options;
   const { clock = systemClock, timers = systemTimers } = options;
   const seriesOf = createEventSeries({ component, instance, clock });
-  const queue = createEventQueue<Series>({ write, busy, timers });
+  const queue = createEventQueue<Series>({ write, timers });
   let closed = false;
 
   function schedule(entry: Series, waitMs: number): void {

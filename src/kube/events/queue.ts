@@ -1,43 +1,26 @@
 import type { Timers } from "../../base/clock.ts";
 
-/** The recorder drops new events when this many wait. While half as many wait, `busy` no longer delays them. */
+/** The recorder drops new events when this many wait. */
 export const MAX_QUEUED = 1000;
 const CONCURRENCY = 4;
-/** How often to check whether it is still busy. */
-const BUSY_MS = 250;
 
-/** Writes that can wait: a few at a time, and later while something more urgent is going on. */
+/** Writes that can wait: a few at a time. */
 export function createEventQueue<E>({
   write,
-  busy,
   timers,
 }: {
   write(entry: E): Promise<void>;
-  busy: (() => boolean) | undefined;
   timers: Timers;
 }) {
   const ready: E[] = [];
   const delayed = new Set<() => void>();
   const whenEmpty = new Set<() => void>();
   let writing = 0;
-  /** Cancels the next check. Only set while it is busy. */
-  let cancelCheck: (() => void) | undefined;
 
   /** Entries that wait or are being written. */
   const size = (): number => ready.length + delayed.size + writing;
 
-  function mustWait(): boolean {
-    return whenEmpty.size === 0 && ready.length <= MAX_QUEUED / 2 && busy?.() === true;
-  }
-
   function next(): void {
-    if (ready.length > 0 && mustWait()) {
-      cancelCheck ??= timers.after(BUSY_MS, () => {
-        cancelCheck = undefined;
-        next();
-      });
-      return;
-    }
     while (writing < CONCURRENCY) {
       const entry = ready.shift();
       if (entry === undefined) break;
@@ -71,14 +54,12 @@ export function createEventQueue<E>({
       if (size() === 0) return;
       const { promise, resolve } = Promise.withResolvers<void>();
       whenEmpty.add(resolve);
-      next();
       const cancel = timers.after(timeoutMs, resolve);
       await promise;
       cancel();
       whenEmpty.delete(resolve);
     },
     close(): void {
-      cancelCheck?.();
       for (const cancel of delayed) cancel();
       delayed.clear();
       ready.length = 0;

@@ -24,7 +24,6 @@ export interface NotifierOptions {
   log: Logger;
   metrics: Pick<Metrics, "notification">;
   events: EventSink;
-  busy(): boolean;
 }
 
 export function createNotifier(o: NotifierOptions): Notifier {
@@ -39,7 +38,6 @@ export function createNotifier(o: NotifierOptions): Notifier {
   function outboxFor(kind: "heartbeat" | "cloudevent", letterOf: (notice: Notice) => Letter) {
     const report = createReportTrouble(`${kind} not sent`, o.log);
     return createOutbox<Notice>({
-      busy: o.busy,
       clock: systemClock,
       timers: systemTimers,
       random: Math.random,

@@ -10,8 +10,6 @@ export interface OutboxOptions<M> {
   send(message: M): Promise<Result>;
   onTrouble(message: M, trouble: Exclude<Result, "sent">): void;
   count(outcome: "sent" | "failed" | "dropped"): void;
-  /** While this returns true, messages wait, unless many are waiting already. */
-  busy(): boolean;
   clock: Pick<Clock, "monotonic">;
   timers: Timers;
   random: () => number;
@@ -43,7 +41,7 @@ export function createOutbox<M>(o: OutboxOptions<M>): Outbox<M> {
   const all = new Set<Item<M>>();
   /** The same by key. Each line is in the queue once, and so it never sends two messages at a time. */
   const lines = new Map<string, Item<M>[]>();
-  const queue = createEventQueue<string>({ write: sendNext, busy: o.busy, timers: o.timers });
+  const queue = createEventQueue<string>({ write: sendNext, timers: o.timers });
   let stopped = false;
 
   function remove(item: Item<M> | undefined, outcome: "sent" | "failed" | "dropped"): void {

@@ -8,6 +8,7 @@ import type { Violation } from "../../simulation/judge/seen.ts";
 import { until } from "../../../tools/until.ts";
 import { FINISHES_AT_ONCE, type Lab, type SpecChange } from "../../../tools/lab/lab.ts";
 import { moreFaults } from "./faults.ts";
+import { addFeatures } from "./features.ts";
 import { openTrial } from "./judged.ts";
 import { nameOfRestore, playRestore } from "./restore.ts";
 import { SURVIVOR, type Stage } from "./stage.ts";
@@ -18,7 +19,7 @@ export interface RoundOptions {
   /** How many LockedCronJobs. */
   readonly jobs: number;
   readonly faults: number;
-  /** It does not wait until each attempt is settled. After a crash that takes four minutes. */
+  /** It has only plain jobs, and does not wait until each attempt is settled. After a crash that takes four minutes. */
   readonly isShort?: boolean;
   /** At the end, etcd goes back to a snapshot from before the last two faults. */
   readonly restore?: { readonly bump: boolean } | undefined;
@@ -59,6 +60,7 @@ export async function playRound(o: RoundOptions): Promise<Round> {
   for (const [i, seconds] of intervals.entries()) {
     trial.add(await lab.create(`job-${i}`, specOf(i, seconds, below)), seconds);
   }
+  const features = o.isShort === true ? undefined : await addFeatures(stage.world.client, lab);
 
   const faultsWith = (changed: Record<string, Fault>) =>
     createFaults({
@@ -73,6 +75,7 @@ export async function playRound(o: RoundOptions): Promise<Round> {
   // Two at a time, and none before both are undone: so the state of the parts, and with it the choice, depends on the seed alone.
   for (let i = 0; i < o.faults; i += 2) {
     if (o.restore !== undefined && i + 2 >= o.faults) snapshot = await takeSnapshot(stage.cluster);
+    await features?.trigger();
     const pair = [faults.next(), faults.next()].filter((fault) => fault !== undefined);
     o.progress(runsOf(lab), i, pair.map(({ what }) => what).join(" + "));
     await Promise.all(pair.map(({ what, over }) => trial.during(what, over)));
@@ -106,7 +109,7 @@ export async function playRound(o: RoundOptions): Promise<Round> {
     runs,
     missed,
     faults: counts,
-    violations: [...violations, ...ended],
+    violations: [...violations, ...(features?.violations(restored === undefined) ?? []), ...ended],
     verdict,
   };
 }

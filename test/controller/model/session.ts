@@ -157,15 +157,11 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       elections: createElections({
         locks,
         marks,
-        timers: NO_TIMERS,
         random: () => 0.5,
-        leaseMs: () => ELECTION_LEASE_MS,
-        next: () => [],
+        leaseMs: ELECTION_LEASE_MS,
       }),
       marks,
       declaredAt: () => start.declaredAt,
-      // It only saves a list that would be empty.
-      hasPods: () => true,
       locks,
       mutexes,
       members,
@@ -200,7 +196,6 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
     agenda: { set: () => undefined, delete: () => undefined },
     chores: { set: () => undefined, delete: () => undefined },
     followUp: () => undefined,
-    onServed: () => undefined,
     onSettled: () => undefined,
   });
 

@@ -157,7 +157,6 @@ export function createTestCluster(o: {
     dueAtOnce: () => 1,
     agenda: { set: (_, when) => (wakeAt = when), delete: () => (wakeAt = Infinity) },
     chores: { set: (_, when) => (choreAt = when), delete: () => (choreAt = Infinity) },
-    onServed: () => undefined,
     followUp: () => (wakeAt = now()),
     onSettled: () => undefined,
   });

@@ -21,9 +21,9 @@ export function setUp(
     timers: time.timers,
     random: () => 1,
     ...options,
-    reconcile(key, priority) {
+    reconcile(key) {
       started.push(key);
-      return reconcile(key, priority);
+      return reconcile(key);
     },
   });
   return { queue, started, time };
@@ -31,10 +31,10 @@ export function setUp(
 
 /** A reconcile that runs until told how to end. */
 export function held() {
-  const runs: { key: string; priority: number; end: (outcome: Outcome) => void }[] = [];
-  const reconcile: Reconcile = (key, priority) => {
+  const runs: { key: string; end: (outcome: Outcome) => void }[] = [];
+  const reconcile: Reconcile = (key) => {
     const { promise, resolve } = Promise.withResolvers<Outcome>();
-    runs.push({ key, priority, end: resolve });
+    runs.push({ key, end: resolve });
     return promise;
   };
   return { runs, reconcile };

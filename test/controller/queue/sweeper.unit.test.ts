@@ -20,7 +20,6 @@ function aSweeper(keys: readonly string[] = []) {
     paused: () => state.paused,
     rank: (key) => (key === "first" ? 0 : 1),
     keys: () => keys,
-    onDue: () => undefined,
     add(key, priority, waitMs = 0) {
       if (waitMs === 0) added.push([key, priority]);
       else later.push([key, waitMs, priority]);
@@ -78,6 +77,42 @@ describe("a pulse", () => {
     agenda.set("first", time.clock.now() + 1_000);
     expect(await beat(60_000)).toEqual([]);
     expect(await beat(1_000)).toHaveLength(1);
+  });
+});
+
+it("the chores of another replica wait for all work of this one", async () => {
+  const { time, chores, beat } = aSweeper();
+  for (const key of ["first", "second"]) chores.set(key, time.clock.now());
+  const priorities = Object.fromEntries(await beat(0));
+  expect(priorities.first).toBeGreaterThan(PRIORITY.watch);
+  expect(priorities.second).toBeLessThan(PRIORITY.watch);
+});
+
+describe("a burst of 1,000", () => {
+  async function afterBurst() {
+    const parts = aSweeper();
+    for (let i = 0; i < 1_000; i++) parts.agenda.set(`burst/${i}`, parts.time.clock.now());
+    await parts.beat(0);
+    return parts;
+  }
+
+  it("goes on beside a job that is due each second, until its launches should be over", async () => {
+    const { time, agenda, beat, sweeper } = await afterBurst();
+    const sizes = [];
+    for (let second = 1; second <= 10; second++) {
+      agenda.set("first", time.clock.now());
+      await beat(1_000);
+      sizes.push(sweeper.dueAtOnce());
+    }
+    expect(sizes).toEqual([...Array(9).fill(1_000), 1]);
+  });
+
+  it("counts while its runs end, but not for the rest of the hour", async () => {
+    const { time, sweeper } = await afterBurst();
+    await time.pass(240_000);
+    expect(sweeper.dueAtOnce()).toBe(1_000);
+    await time.pass(60_000);
+    expect(sweeper.dueAtOnce()).toBe(1);
   });
 });
 

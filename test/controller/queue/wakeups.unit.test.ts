@@ -28,13 +28,16 @@ describe("wake-ups", () => {
   });
 
   it("keeps one that is urgent, although something less urgent comes before it", async () => {
-    const { queue, started, time } = setUp(immediately, { floor: () => 90 });
+    let isPaused = true;
+    const { queue, started, time } = setUp(immediately, { isPaused: () => isPaused });
+    queue.add("b", 50);
     queue.addAfter("a", 5_000, 90);
     queue.addAfter("a", 75, 10);
-    await time.pass(4_999);
-    expect(started).toEqual([]);
-    await time.pass(1);
-    expect(started).toEqual(["a"]);
+    await time.pass(5_000);
+    isPaused = false;
+    queue.resume();
+    await time.pass(0);
+    expect(started).toEqual(["a", "b"]);
   });
 
   it("merges what looks at a key again and again, whatever its priority", async () => {

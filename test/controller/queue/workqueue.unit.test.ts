@@ -34,14 +34,14 @@ describe("order", () => {
     expect(started).toEqual(["raised", "first"]);
   });
 
-  it("starts none below the floor, until it has fallen", async () => {
-    let floor = 10;
-    const { queue, started } = setUp(immediately, { floor: () => floor });
+  it("starts none during a pause", async () => {
+    let isPaused = true;
+    const { queue, started } = setUp(immediately, { isPaused: () => isPaused });
     queue.add("low", 9);
     queue.add("high", 10);
     await settle();
-    expect([started, queue.waiting()]).toEqual([["high"], 1]);
-    floor = 9;
+    expect([started, queue.waiting()]).toEqual([[], 2]);
+    isPaused = false;
     queue.resume();
     await settle();
     expect(started).toEqual(["high", "low"]);
@@ -60,10 +60,8 @@ describe("turns", () => {
   it("go round the namespaces, so that a key does not wait for all keys of another namespace", async () => {
     const { queue, started } = setUp(immediately);
     for (const key of ["a/1", "a/2", "a/3", "a/4", "b/1", "b/2", "c/1"]) queue.add(key);
-    const upcoming = queue.upcoming(10, 0);
     await settle();
     expect(started).toEqual(["a/1", "b/1", "c/1", "a/2", "b/2", "a/3", "a/4"]);
-    expect(upcoming).toEqual(started);
   });
 
   it("are kept when a namespace gets more keys", async () => {
@@ -105,9 +103,9 @@ describe("a namespace that has most workers", () => {
   const due = Array.from({ length: 8 }, (_, i) => `burst/${i}`);
   const others = ["other/manual", "third/manual"];
 
-  it("leaves the last one to the others, whatever the floor", async () => {
+  it("leaves the last one to the others, whatever their priority", async () => {
     const { runs, reconcile } = held();
-    const { queue, started } = setUp(reconcile, { concurrency: 4, floor: () => 90 });
+    const { queue, started } = setUp(reconcile, { concurrency: 4 });
     for (const key of due) queue.add(key, 100);
     await settle();
     expect(started).toEqual(due.slice(0, 3));
@@ -119,19 +117,6 @@ describe("a namespace that has most workers", () => {
       await settle();
     }
     expect(started.toSorted()).toEqual([...due, ...others].toSorted());
-  });
-
-  it("leaves none while all keys have to wait", async () => {
-    let floor = Infinity;
-    const { runs, reconcile } = held();
-    const { queue } = setUp(reconcile, { concurrency: 4, floor: () => floor });
-    for (const key of [...due, ...others]) queue.add(key, 100);
-    await settle();
-    expect(runs).toEqual([]);
-    floor = 90;
-    queue.resume();
-    await settle();
-    expect(runs).toHaveLength(4);
   });
 
   it("leaves something, also when a second one has most of what is left", async () => {
@@ -148,6 +133,18 @@ describe("a namespace that has most workers", () => {
 });
 
 describe("one key at a time", () => {
+  it("keeps the priority of what was added while the key ran", async () => {
+    const { runs, reconcile } = held();
+    const { queue, started } = setUp(reconcile);
+    queue.add("a");
+    await settle();
+    queue.add("b", 2);
+    queue.add("a", 3);
+    runs[0]!.end(done());
+    await settle();
+    expect(started).toEqual(["a", "a"]);
+  });
+
   it("locks a key while it runs, and runs it once more when it was added meanwhile", async () => {
     const { runs, reconcile } = held();
     const { queue, started } = setUp(reconcile, { concurrency: 4 });
@@ -160,7 +157,6 @@ describe("one key at a time", () => {
     runs[0]!.end(done());
     await settle();
     expect(started).toEqual(["a", "a"]);
-    expect(runs[1]!.priority).toBe(3);
     runs[1]!.end(done());
     await settle();
     expect(started).toEqual(["a", "a"]);

@@ -41,9 +41,9 @@ it.each([
 });
 
 it.each([
-  { fate: "inDoubt", told: ["Created job report-29454240"] },
-  { fate: "past", told: [] },
-] as const)("a Job whose POST is $fate: $told is told", async ({ fate, told }) => {
+  { fate: "inDoubt", attempts: [1] },
+  { fate: "past", attempts: [] },
+] as const)("who records a Job tells of it, when its POST is $fate", async ({ fate, attempts }) => {
   const events: string[] = [];
   const answered: number[] = [];
   const claimed = aRun({ jobName: "report-29454240", attempts: [anAttempt({ by: "me/1" })] });
@@ -61,6 +61,6 @@ it.each([
     reason: Reason.JobObserved,
     message: "",
   });
-  expect(events).toEqual(told);
-  expect(answered).toEqual(told.length > 0 ? [1] : []);
+  expect(events).toEqual(["Created job report-29454240"]);
+  expect(answered).toEqual(attempts);
 });

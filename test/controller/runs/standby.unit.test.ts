@@ -132,7 +132,7 @@ describe("the next step of a run", () => {
 
   it("waits anew when the Job is recorded late, but before this replica has stepped in", async () => {
     const { time, standBy } = setUp();
-    standBy.saw(KEY, [theirs]);
+    standBy.oursAt(KEY, theirs, 0);
     await time.pass(2 * TAKE_OVER_MS);
     expect(standBy.oursAt(KEY, { ...theirs, jobUID: "job-1" }, 0)).toBe(3 * TAKE_OVER_MS);
   });

@@ -83,7 +83,7 @@ function setUp(
       },
       mutexes: { queuesFor: () => undefined },
       setbacks: { electionWait: () => undefined, of: () => world.setbacks[replica] },
-      hasPods: () => false,
+      pods: { look: async () => undefined, has: () => false, forget: () => undefined },
       alarms: {
         set: (_, when) => void (world.alarm = when),
         delete: () => void (world.alarm = undefined),

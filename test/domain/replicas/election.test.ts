@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { rankOf, standByMs } from "../../../src/domain/replicas/election.ts";
+import { newsStandByMs, rankOf, standByMs } from "../../../src/domain/replicas/election.ts";
 import { hash32 } from "../../../src/base/hash.ts";
 
 const REPLICAS = ["replica-0", "replica-1", "replica-2", "replica-3", "replica-4"];
@@ -72,4 +72,14 @@ describe("standing by", () => {
   ])("%s", (_, rank, dueAtOnce, want) => {
     expect(standByMs(rank, dueAtOnce, 75)).toBe(want);
   });
+});
+
+it.each([
+  [0, 1_000, 0],
+  [1, 1, 75],
+  [2, 1, 150],
+  [1, 201, 8_075],
+  [1, 10_000, 10_075],
+])("rank %i leaves news to the others, with %i runs due, for %i ms", (rank, dueAtOnce, want) => {
+  expect(newsStandByMs(rank, dueAtOnce, 75)).toBe(want);
 });

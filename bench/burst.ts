@@ -1,0 +1,168 @@
+/**
+ * Many runs that are due at once: how late the last Job is. The Jobs are suspended, so that no pods disturb.
+ *
+ *   node bench/burst.ts [--n 1000] [--order native,ours,…] [--heap MB] [--profile]
+ *
+ * Prints the figures and writes bench/out/burst.json. docs/performance.md has the method.
+ */
+import { parseArgs } from "node:util";
+import type { StoredRecord } from "../src/api/types.ts";
+import { UNTRACKED } from "../src/controller/caches/untracked.ts";
+import { resources } from "../src/kube/kinds.ts";
+import { memoryMb } from "../tools/lab/limits.ts";
+import { measureCpu } from "./lib/cpu.ts";
+import { createPlainJob, cron, KINDS, type Kind } from "./lib/cron.ts";
+import { inParallel, nextMinute, until, watchJobs } from "./lib/jobs.ts";
+import { say, writeResult } from "./lib/out.ts";
+import { countRequests, type Requests } from "./lib/requests.ts";
+import { meanOf, orderOf, settled, textOf } from "./lib/round.ts";
+import {
+  processesOf,
+  scaleReplicas,
+  setUp,
+  withDefaultRateLimit,
+  withoutRateLimit,
+} from "./lib/setup.ts";
+import { quantile, round } from "./lib/stats.ts";
+
+/**
+ * CronJob without its rate limit and with its defaults. Three new replicas, and the same with ten times the runs. One client that
+ * only writes a ledger and then the Job.
+ */
+const CONTENDERS = ["native", "defaults", "ours", "tenfold", "client"] as const;
+type Contender = (typeof CONTENDERS)[number];
+
+interface Round {
+  contender: Contender;
+  runs: number;
+  in_first_minute: number;
+  p50_ms: number;
+  last_ms: number;
+  /** Until the last Job exists, as are the requests. */
+  cpu_seconds: Record<string, number>;
+  replica_mb: number;
+  requests: Requests;
+}
+
+/** Everything is ready for so many runs. */
+interface Due {
+  at: number;
+  begin?(): Promise<void>;
+}
+
+const { values: flags } = parseArgs({
+  options: {
+    n: { type: "string", default: "1000" },
+    order: {
+      type: "string",
+      default: "native,ours,client,ours,native,native,ours,client,defaults",
+    },
+    heap: { type: "string" },
+    profile: { type: "boolean", default: false },
+  },
+});
+const order = orderOf(flags.order, CONTENDERS);
+/** To create an object, and for the operator to write its ledger and its first status, ms. */
+const SET_UP_MS = { native: 12, ours: 45 };
+/** A contender that needs longer for each run has failed, ms. */
+const MOST_MS = 300;
+
+await using s = await setUp({
+  profile: flags.profile,
+  ...(flags.heap !== undefined && { heapMb: Number(flags.heap) }),
+});
+
+async function schedule(kind: Kind, namespace: string, n: number): Promise<Due> {
+  const leadMs = 5_000 + n * SET_UP_MS[kind];
+  // A CronJob knows no seconds.
+  const at = kind === "ours" ? Math.ceil((Date.now() + leadMs) / 1000) * 1000 : nextMinute(leadMs);
+  const date = new Date(at);
+  const second = kind === "ours" ? `${date.getUTCSeconds()} ` : "";
+  const hourly = `${second}${date.getUTCMinutes()} * * * *`;
+  await inParallel(n, 16, (i) =>
+    s.client.create(KINDS[kind], cron(kind, `job-${i}`, namespace, hourly)),
+  );
+  if (kind === "ours") await settled(s, namespace);
+  if (Date.now() > at - 2_000) throw new Error("the set-up was too slow: raise SET_UP_MS");
+  return { at };
+}
+
+async function plainClient(namespace: string, n: number): Promise<Due> {
+  // As long as a ledger with some past runs.
+  const contents = "x".repeat(2_500);
+  const ledgers: StoredRecord[] = [];
+  await inParallel(n, 16, async (i) => {
+    const ledger = { metadata: { name: `job-${i}`, namespace }, spec: { contents } };
+    ledgers.push(await s.client.create(resources.ledgers, ledger as StoredRecord));
+  });
+  async function launch(i: number): Promise<void> {
+    const { metadata } = ledgers[i] as StoredRecord;
+    const claim = { metadata: { ...metadata, ...UNTRACKED }, spec: { contents: `${contents} ` } };
+    const lean = { fieldValidation: "Ignore", metadataOnly: true } as const;
+    await s.client.update(resources.ledgers, claim as unknown as StoredRecord, lean);
+    await createPlainJob(s.client, namespace, i);
+  }
+  return { at: Date.now() + 5_000, begin: () => inParallel(n, 48, launch) };
+}
+
+async function play(contender: Contender, namespace: string): Promise<Round> {
+  const runs = Number(flags.n) * (contender === "tenfold" ? 10 : 1);
+  const kind = contender === "ours" || contender === "tenfold" ? "ours" : "native";
+  await scaleReplicas(s, 0);
+  await scaleReplicas(s, kind === "ours" ? 3 : 0);
+  await s.cluster.kubectl(["create", "namespace", namespace]);
+  const jobs = await watchJobs(s.client, namespace);
+  const { at, begin } = await (contender === "client"
+    ? plainClient(namespace, runs)
+    : schedule(kind, namespace, runs));
+  await until(at - 2_000);
+  const requests = await countRequests(s.cluster);
+  await until(at - 500);
+  const processes = processesOf(s);
+  const cpu = measureCpu(processes);
+  s.profileApiServer(namespace, runs * 10);
+  await until(at);
+  await begin?.();
+  while (jobs.seen.length < runs && Date.now() < at + runs * MOST_MS) await until(Date.now() + 50);
+  const cpuSeconds = cpu();
+  await jobs.stop();
+  if (jobs.seen.length !== runs)
+    throw new Error(`${contender} has started ${jobs.seen.length} of ${runs} runs`);
+  const delays = jobs.seen.map((job) => job.at - at);
+  return {
+    contender,
+    runs,
+    in_first_minute: delays.filter((ms) => ms < 60_000).length,
+    p50_ms: quantile(delays, 0.5),
+    last_ms: quantile(delays, 1),
+    cpu_seconds: cpuSeconds,
+    replica_mb: Math.max(0, ...(processes["replicas"] ?? []).map((pid) => memoryMb(pid, "VmHWM"))),
+    requests: await requests(),
+  };
+}
+
+const rounds: Round[] = [];
+await withoutRateLimit(s);
+for (const [i, contender] of order.entries()) {
+  const namespace = `${contender}-${i}`;
+  if (contender === "defaults") await withDefaultRateLimit(s);
+  const result = await play(contender, namespace);
+  say(textOf(result));
+  rounds.push(result);
+  if (i === order.length - 1) break;
+  if (contender === "defaults") await withoutRateLimit(s);
+  // A namespace is slow to go while its Jobs have their finalizers.
+  if (result.replica_mb > 0) await until(Date.now() + 1.5 * result.last_ms);
+  await s.cluster.kubectl(["delete", "namespace", namespace, "--wait=true"]);
+}
+
+const last = (contender: Contender): number => meanOf(rounds, contender, (one) => one.last_ms);
+const result = Object.fromEntries(
+  [...new Set(order)].map((contender) => [
+    contender,
+    { last_ms: round(last(contender), 0), to_ours: round(last(contender) / last("ours"), 2) },
+  ]),
+);
+writeResult("burst.json", { ...result, rounds });
+process.stdout.write(`${JSON.stringify(result, null, 2)}
+`);
