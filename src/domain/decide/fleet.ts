@@ -160,9 +160,17 @@ function behindHolder(s: DecisionInput, sight: Sight): Decision | undefined {
     : nothing(reason, message);
 }
 
+/** Between looks whether most votes have answered, ms. */
+const FIRST_ANSWERS_MS = 250;
+
 /** Asks for the turn, once the clusters before this one had time for the step. */
 function afterOthers(known: PolicyInput, sight: Sight, step: Decision): Decision {
   const { s, ledger } = known;
+  // A replica that has just started does not know yet whether its cluster is drained, or which others go first.
+  if (!sight.clusters.hasHeard()) {
+    s.wait(s.now + FIRST_ANSWERS_MS);
+    return nothing(Reason.OtherCluster, "the votes have not answered yet");
+  }
   const waitedMs = s.askedForMs(`turn ${step.do} ${ledger.lastTick} ${ledger.token}`);
   if (isTime(s, s.now + headStartMs(known, sight, step) - waitedMs)) {
     return stepOf("takeTurn", step.message);
