@@ -119,7 +119,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     }
     const rank = rankOf(o.replica, o.members.live(splitKey(key).namespace), key);
     if (rank > 0) {
-      const at = lookAt.get(key) ?? now + standByMs(o, rank);
+      const at = lookAt.get(key) ?? now + lookAfterMs(o, rank);
       lookAt.set(key, at);
       if (now < at) return again(at);
     }
@@ -158,7 +158,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       const writeAt = turnAt(o, patch, facts, rank);
       if (now < writeAt) {
         // Until the next look, more urgent news may come.
-        if (rank > 0) lookAt.set(key, Math.min(writeAt, now + standByMs(o, rank)));
+        if (rank > 0) lookAt.set(key, Math.min(writeAt, now + lookAfterMs(o, rank)));
         return again(Math.min(lookAt.get(key) ?? writeAt, reportAt));
       }
       // Our watch may be behind, and the run has started.
@@ -175,7 +175,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   return { reconcile, standsBy: (key) => lookAt.has(key) };
 }
 
-const standByMs = (o: StatusWriterOptions, rank: number): number =>
+const lookAfterMs = (o: StatusWriterOptions, rank: number): number =>
   rank * (STAND_BY_MS + (o.burstMs?.() ?? 0));
 
 /** From when this rank writes the patch. The first replica has its time from when the news is due, however often the others look. */
@@ -186,7 +186,7 @@ function turnAt(
   rank: number,
 ): number {
   const dueAt = newsDueAt(patch, owner.status ?? {}, ledger, now) ?? -Infinity;
-  return rank === 0 ? dueAt : dueAt + RUN_MS + standByMs(o, rank);
+  return rank === 0 ? dueAt : dueAt + RUN_MS + lookAfterMs(o, rank);
 }
 
 const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));

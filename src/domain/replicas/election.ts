@@ -20,7 +20,7 @@ export function rankOf(self: string, members: Iterable<string>, key: string): nu
 }
 
 /** A smaller number of runs that are due at once is done before it could delay anything. */
-export const BURST_FROM = 16;
+const BURST_FROM = 16;
 const BURST_MS_PER_RUN = 10;
 const BURST_MAX_MS = 20_000;
 
