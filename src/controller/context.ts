@@ -104,6 +104,8 @@ export interface StepInput {
   calendar?: ParseScheduleResult | undefined;
   /** When the step began. */
   begunAt: Instant;
+  /** For how long this replica has had this request of the key, ms. */
+  askedForMs(request: string): number;
 }
 
 /** One whose Jobs can be built. */

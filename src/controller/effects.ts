@@ -86,6 +86,7 @@ export async function carryOut(
     ledger,
     calendar: snapshot.schedule,
     begunAt: instantOf(c.localClock),
+    askedForMs: snapshot.askedForMs,
   };
   const dueAt = owner === undefined ? undefined : timeInDoubt(d, ledger);
   if (dueAt !== undefined) {

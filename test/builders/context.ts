@@ -45,6 +45,7 @@ export function aStepInput(
     schedule: parsed.schedule,
     rank: 0,
     begunAt: { wall: NOON + 1_000, monotonic: 0 },
+    askedForMs: () => 0,
     record: aRecord(ledger),
     ledger,
     ...fields,

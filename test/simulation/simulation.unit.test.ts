@@ -63,6 +63,9 @@ describe("what runs cost with three replicas", () => {
     // Each of the three may have all its workers on runs of another.
     const refusedClaims = costs["update ledgers"]! - (150 + 300 * 3);
     expect(refusedClaims).toBeLessThanOrEqual(3 * 12);
+    // The finalizer of a Job is removed once. A replica that took over the run may do it again.
+    expect(costs["update jobs"]).toBeGreaterThanOrEqual(300);
+    expect(costs["update jobs"]).toBeLessThanOrEqual(300 + refusedClaims);
   });
 
   itInAll("the others start the runs of a replica that dies in a burst", async () => {

@@ -6,7 +6,7 @@ import { isAlive } from "../../domain/decide/index.ts";
 import { afterFailure } from "../../domain/gates/retries.ts";
 import { finishedText, reasonOfPlaceholder, type JobView } from "../../domain/job/job.ts";
 import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger/end.ts";
-import { stopRun, type Run } from "../../domain/ledger/ledger.ts";
+import { activeRuns, stopRun, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
@@ -27,8 +27,8 @@ import { replicaOf } from "../membership/lease.ts";
 import type { Exit } from "./pods.ts";
 import { putLabel } from "./record.ts";
 
-/** How often to look for pods that outlive their Job, ms. */
-const PODS_POLL_MS = 2_000;
+/** Between two looks for pods that outlive their Job, ms. */
+const PODS_POLL_MS = { least: 100, most: 2_000 };
 const TIME_LIMITS: readonly string[] = ["DeadlineExceeded", Reason.AtMostExceeded];
 
 interface Ended extends Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {
@@ -213,13 +213,19 @@ export async function neverBegan(
   return decideAgain("it never began");
 }
 
+/** Most pods end at once on SIGTERM, so the looks begin often. The runs of a key share one wait, or each would restart it. */
+function podsPollMs({ askedForMs, ledger }: StepInput): number {
+  const waitedMs = askedForMs(`pods ${activeRuns(ledger)[0]?.runId}`);
+  return Math.min(Math.max(Math.round(waitedMs / 2), PODS_POLL_MS.least), PODS_POLL_MS.most);
+}
+
 export async function finish(
   c: Context,
   s: StepInput,
   { run, job }: { run: Run; job: JobView },
 ): Promise<StepResult> {
   if (await hasLivePods(c, job.namespace, run, job.uid)) {
-    return againIn(c, PODS_POLL_MS, "pods of the finished Job are still running");
+    return againIn(c, podsPollMs(s), "pods of the finished Job are still running");
   }
   const exit =
     job.outcome === "Failed"
@@ -286,7 +292,7 @@ export async function lookForJob(
         (await writeLedger(c, s, stopRun(s.ledger, run.runId, stop))).lost ?? decideAgain("marked")
       );
     }
-    return againIn(c, PODS_POLL_MS, "the Job is deleted, but its pods are still running");
+    return againIn(c, podsPollMs(s), "the Job is deleted, but its pods are still running");
   }
   // The watch may have told of its result meanwhile.
   const result = c.jobs.ended(jobUID);

@@ -14,6 +14,7 @@ import {
   TELL_AFTER_MS,
   VOTES_LOST,
 } from "../fleet/standing.ts";
+import { NEW } from "../fleet/state.ts";
 import { turnOf } from "../fleet/turn.ts";
 import { hasUsedTurn, needsTurn } from "../fleet/turns.ts";
 import { activeRuns, type Ledger } from "../ledger/ledger.ts";
@@ -45,7 +46,7 @@ const END_HEAD_START_MS = 500;
 const WRONG_CLOCK_MS = 60_000;
 /** A cluster that left a run to the others tries again later and later, up to this time, ms. */
 const LONGEST_PAUSE_MS = 300_000;
-/** A namesake without spec.fleet has so long to answer a new register. So has the holder of one that was deleted, ms. */
+/** A namesake without spec.fleet has so long to take a free turn. So has the holder of a register that was deleted, ms. */
 const ANSWER_MS = 5_000;
 
 const stepOf = (step: FleetStep, message: string): Decision => ({
@@ -94,10 +95,10 @@ export function inTurn(known: PolicyInput, alone: (known: PolicyInput) => Decisi
     return later(byRank(s, "takeTurn", "this cluster joins the fleet"));
   const caughtUp = decideFollow(s, sight, here);
   if (caughtUp !== undefined) return later(caughtUp);
-  const isNew = sight.seen !== undefined && (sight.seen.state?.turn ?? 0) === 0;
-  // ORDER: also of an old one. Else the wait would not begin again after a deletion.
-  const sinceMs = s.askedForMs(`register ${isNew ? "new" : "used"}`);
-  const isAnswered = !isNew || isTime(s, s.now + ANSWER_MS - sinceMs);
+  const offer = turnOnOffer(sight);
+  // ORDER: also without an offer. Else the wait would not begin again after a deletion.
+  const sinceMs = s.askedForMs(`register ${offer ?? "used"}`);
+  const isAnswered = offer === undefined || isTime(s, s.now + ANSWER_MS - sinceMs);
   if (needsTurn(ledger, concurrencyPolicy)) {
     const message = "the fleet has to know of the runs in this cluster";
     return later(behindHolder(s, sight) ?? byRank(s, "takeTurn", message));
@@ -108,6 +109,19 @@ export function inTurn(known: PolicyInput, alone: (known: PolicyInput) => Decisi
   }
   if (!isAnswered) return later(nothing(Reason.OtherCluster, "another cluster may run it"));
   return later(behindHolder(s, sight) ?? afterOthers(known, sight, step));
+}
+
+/**
+ * The last turn, if a namesake without spec.fleet may want the next one: the register is new, or such a namesake has begun to run
+ * while a silent cluster had the turn. It does not wait for the votes, so the members wait for it.
+ */
+function turnOnOffer({ seen, clusters }: Sight): number | undefined {
+  if (seen === undefined) return undefined;
+  const { turn, holder, shared } = seen.state ?? NEW;
+  const hasOutsider = shared.parts?.some(
+    ({ cluster, outside }) => outside === true && cluster !== clusters.cluster,
+  );
+  return turn === 0 || (holder === undefined && hasOutsider === true) ? turn : undefined;
 }
 
 /** It changes nothing that belongs to the fleet. */

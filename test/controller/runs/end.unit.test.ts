@@ -214,3 +214,16 @@ it.each([
     expect([lastTick < run.tick, consecutiveFailures]).toEqual([failures === undefined, failures]);
   },
 );
+
+it.each([
+  [0, 100],
+  [1_000, 500],
+  [3_600_000, 2_000],
+])("a pod that has outlived its Job for %d ms is looked for again in %d ms", async (waited, ms) => {
+  const job = aJobView({ outcome: "Failed" });
+  const run = aRun({ jobUID: job.uid, lockKey: "" });
+  const context = aContext({ jobs: { hasLivePods: async () => true } });
+  const input = aStepInput(aLedger({ runs: [run] }), { askedForMs: () => waited });
+  const result = await finish(context, input, { run, job });
+  expect(result).toMatchObject({ next: "again", at: context.correctedClock.now() + ms });
+});

@@ -86,6 +86,11 @@ describe("a cluster without the turn", () => {
     ["needs none for a Job that may overlap", inFleet("over", { ...running, ...allow }), idle()],
     ["needs none while nothing is due", inFleet("over", decided), idle()],
     ["asks for it when a run is due", inFleet("over"), ask({ message: saying("is due") })],
+    [
+      "asks for none before most votes have answered, as it may be drained",
+      inFleet("over", { fleet: aSight({ hasHeard: () => false }) }),
+      othersFirst(250),
+    ],
     ["asks at once on any replica if it goes first", inFleet("over", { rank: 1 }), ask()],
     [
       "counts for a missed run only the time since it saw that",
