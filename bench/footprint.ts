@@ -117,9 +117,9 @@ await inParallel(n, 16, async (i) => {
   const object = flags.runs ? common(i) : cron("ours", `idle-${i}`, "idle", "0 0 29 2 *");
   await create(object);
 });
+if (flags.history) await addHistory(s);
 await Promise.all([...s.replicas.keys()].map(s.start));
 await settled(s);
-if (flags.history) await addHistory(s);
 
 const begun = performance.now();
 await s.start("replica-d");
