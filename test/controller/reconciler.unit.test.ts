@@ -138,7 +138,7 @@ it("a run that is due in a moment goes before other work", async () => {
 it("and are looked at again, also when nothing else is to be done", async () => {
   const ledger = aLedger({ lastTick: NOON, runs: lingering.slice(0, 1) });
   const { reconcile, created, agenda } = aReconciler(aLockedCronJob(), ledger);
-  expect(await reconcile(KEY)).toEqual({ kind: "again", at: NOON + 3_000 });
+  expect(await reconcile(KEY)).toEqual({ kind: "again", at: NOON + 1_100 });
   expect(created).toEqual([]);
   expect(agenda.get(KEY)).toBe(NOON + HOUR);
 });
