@@ -18,17 +18,20 @@ export function createAgenda(): Agenda {
   /** No moment is earlier. */
   let earliest = Infinity;
 
-  function peek(until: number): string[] {
-    if (until < earliest) return [];
-    const due: [key: string, at: number][] = [];
+  /** The keys that are due by then, earliest first, and the earliest moment of the others. */
+  function split(until: number): { due: string[]; next: number } {
+    if (until < earliest) return { due: [], next: earliest };
+    const found: [key: string, at: number][] = [];
+    let next = Infinity;
     moments.forEach((at, key) => {
-      if (at <= until) due.push([key, at]);
+      if (at <= until) found.push([key, at]);
+      else next = Math.min(next, at);
     });
-    return due.sort(([, a], [, b]) => a - b).map(([key]) => key);
+    return { due: found.sort(([, a], [, b]) => a - b).map(([key]) => key), next };
   }
 
   return {
-    peek,
+    peek: (until) => split(until).due,
     set(key, at) {
       // NaN is never due, so the key would wait for ever.
       if (Number.isNaN(at)) throw new RangeError(`agenda: the moment of ${key} is not a number`);
@@ -37,11 +40,9 @@ export function createAgenda(): Agenda {
     },
     delete: (key) => void moments.delete(key),
     due(now) {
-      if (now < earliest) return [];
-      const due = peek(now);
+      const { due, next } = split(now);
       for (const key of due) moments.delete(key);
-      earliest = Infinity;
-      moments.forEach((at) => (earliest = Math.min(earliest, at)));
+      earliest = next;
       return due;
     },
   };
