@@ -128,13 +128,13 @@ export const OPTIONS = {
     min: 500,
     max: 60_000,
     fallback: 3_000,
-    help: "How long the Redis lock of a run is valid until the run is claimed, in milliseconds. If the replica dies before that, another one continues after this time.",
+    help: "How long the Redis lock of a run is valid until the run is claimed, in milliseconds. If the replica dies before that, another one continues after this time. No value causes a second Job: a short one costs extra requests, and a long one delays that run.",
   }),
   takeOverAfterMs: integer({
     min: 100,
     max: 600_000,
     fallback: 2_000,
-    help: "When a replica has claimed a run and created no Job after this many milliseconds, another replica creates it.",
+    help: "When a replica has claimed a run and created no Job after this many milliseconds, another replica creates it. No value causes a second Job: a short one costs extra requests, and a long one delays that run.",
   }),
   workers: integer({
     min: 1,
