@@ -30,7 +30,7 @@ export const EXEMPTIONS = {
   },
   unseenDeletion: {
     what: "a time between a deletion during a fault and the successor has no record",
-    page: "backup-and-restore.md#delete-and-create",
+    page: "guarantees.md#one-cluster",
     limit: 0.0005,
   },
   resultOfPredecessor: {
@@ -40,7 +40,7 @@ export const EXEMPTIONS = {
   },
   lateJobOfPredecessor: {
     what: "a POST of a deleted LockedCronJob arrives after a run of its successor",
-    page: "backup-and-restore.md#delete-and-create",
+    page: "guarantees.md#one-cluster",
     limit: 0.0002,
   },
   unseenResult: {
