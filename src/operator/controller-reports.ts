@@ -83,7 +83,7 @@ function onWatchHealth(
     log.info("watch recovered", { event: "WatchRecovered", resource });
     return;
   }
-  const { reason, message, consecutive } = lastError;
+  const { reason, message, shouldLog } = lastError;
   metrics.watchRestart({ resource, reason });
   const missing = reason === "NotFound" && resource.endsWith(`.${API_VERSION}`);
   const check = missing ? "crd" : reason === "Forbidden" ? "rbac" : "api-server";
@@ -94,8 +94,7 @@ function onWatchHealth(
     : WAY_OUT[check];
   if (isGone) troubles.clear(`watch ${watch}`);
   else troubles.set(`watch ${watch}`, check, `${resource}: ${message}; ${next}`);
-  // The first failure and then each tenth: an API server that is down for an hour must not fill the disk.
-  if (consecutive % 10 !== 1) return;
+  if (!shouldLog) return;
   const fields = { event: "WatchTrouble", resource, reason: `${reason}: ${message}`, next };
   log.warn("a watch fails", fields);
 }

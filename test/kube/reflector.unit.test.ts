@@ -151,6 +151,25 @@ describe("backing off", () => {
 });
 
 describe("health", () => {
+  it("asks to log each new reason and each tenth failure, and counts anew after a good watch", async () => {
+    const [down, forbidden] = [new Error("down"), errorOfStatus({ code: 403 })];
+    const errors = [down, down, forbidden, down, ...Array.from({ length: 8 }, () => forbidden)];
+    const fail = () => Promise.reject(errors.shift() ?? forbidden);
+    const { reflector, time, troubles } = setUp(({ onEvent }) => {
+      if (errors.length === 0) onEvent(ALL_SENT);
+      return fail();
+    }, fail);
+    await time.pass(60_000);
+    const logged = troubles.slice(0, 13).filter(({ lastError }) => lastError?.shouldLog);
+    expect(logged.map(({ lastError }) => [lastError?.consecutive, lastError?.reason])).toEqual([
+      [1, "Error"],
+      [3, "Forbidden"],
+      [11, "Forbidden"],
+      [1, "Forbidden"],
+    ]);
+    await reflector[Symbol.asyncDispose]();
+  });
+
   it("names the trouble, counts it, and clears it with the first success", async () => {
     let down = true;
     const forbidden = errorOfStatus({ code: 403, message: "cannot watch" });
@@ -163,7 +182,7 @@ describe("health", () => {
       resource: "configmaps.v1",
       watching: false,
       lastContact: -Infinity,
-      lastError: { reason: "Forbidden", message: "cannot watch", consecutive: 3 },
+      lastError: { reason: "Forbidden", message: "cannot watch", consecutive: 3, shouldLog: false },
     });
     expect(troubles).toHaveLength(3);
     down = false;

@@ -113,7 +113,7 @@ export function startLogKeeper(o: LogKeeperOptions): LogKeeper {
   };
 }
 
-/** Only the log keeper watches pods, so it reports the first of each series of failures. */
+/** Only the log keeper watches pods, so it reports the failures of these watches. */
 function watchPods(o: LogKeeperOptions, changed: (pod: Pod) => void, deleted: (pod: Pod) => void) {
   const { client, localClock, timers, random, watchNamespaces } = o;
   const namespaces = scopesOf(watchNamespaces);
@@ -132,7 +132,7 @@ function watchPods(o: LogKeeperOptions, changed: (pod: Pod) => void, deleted: (p
       changed,
       deleted,
       onHealth({ lastError }) {
-        if (lastError?.consecutive !== 1) return;
+        if (lastError?.shouldLog !== true) return;
         o.hooks.logFailed(keyOf(namespace ?? "*", "*"), lastError.message);
       },
     });

@@ -116,7 +116,7 @@ export function lazily<T extends KubeObject>(
       on.stateChanged();
     },
     onHealth({ resource, lastError }) {
-      if ((lastError?.consecutive ?? 0) > 1) return;
+      if (lastError?.shouldLog === false) return;
       if (lastError !== undefined) o.hooks.takeoverFailed?.(resource, lastError.message);
       on.stateChanged();
     },

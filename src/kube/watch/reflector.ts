@@ -27,8 +27,11 @@ export interface ReflectorHealth {
   watching: boolean;
   /** Monotonic ms of the last answer, event, bookmark or normal end of a watch; -Infinity when there was none. */
   lastContact: number;
-  /** Removed by the next success. */
-  lastError?: { reason: string; message: string; consecutive: number };
+  /**
+   * Removed by the next success. Among consecutive failures, `shouldLog` marks the first of each reason, and each tenth: an API
+   * server that is down for an hour must not fill the disk.
+   */
+  lastError?: { reason: string; message: string; consecutive: number; shouldLog: boolean };
 }
 
 export interface ReflectorOptions<T extends KubeObject>
@@ -92,6 +95,8 @@ function newState<T extends KubeObject>(options: ReflectorOptions<T>, signal: Ab
     resourceVersion: undefined as string | undefined,
     complete: Promise.withResolvers<void>(),
     failures: 0,
+    /** The reasons of those failures. */
+    reasons: new Set<string>(),
     /** It has lost the server since it last read all objects. */
     isInDoubt: false,
   };
@@ -273,11 +278,12 @@ function reportContact<T extends KubeObject>({ options, clock, health }: State<T
 }
 
 function reportFailure<T extends KubeObject>(state: State<T>, error: unknown): void {
-  const { options, health } = state;
-  health.lastError = {
-    reason: isKubeError(error) ? error.reason : "Error",
-    message: messageOf(error),
-    consecutive: ++state.failures,
-  };
+  const { options, health, reasons } = state;
+  const reason = isKubeError(error) ? error.reason : "Error";
+  if (state.failures === 0) reasons.clear();
+  const consecutive = ++state.failures;
+  const shouldLog = !reasons.has(reason) || consecutive % 10 === 1;
+  health.lastError = { reason, message: messageOf(error), consecutive, shouldLog };
+  reasons.add(reason);
   notify(options.onHealth, { ...health });
 }
