@@ -21,11 +21,24 @@ import { resources } from "../../src/kube/kinds.ts";
 import { leaseFor } from "../../src/controller/membership/lease.ts";
 import { runLockKey } from "../../src/domain/ledger/lock-terms.ts";
 import { hasReason, type KubeClient } from "../../src/kube/index.ts";
-import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
+import {
+  openCluster,
+  startCluster,
+  type ControlPlaneCluster,
+} from "../../tools/cluster/cluster.ts";
+import { installCrd, RBAC } from "../../tools/lab/fixture.ts";
 import { heapFlags, LIMIT_MB, memoryMb } from "../../tools/lab/limits.ts";
 import { itInAll } from "../harness/long.ts";
 import { until } from "../../tools/until.ts";
-import { clientOf, lockPrefix, manifest, NEVER, NEVER_FINISHES, useWorld } from "./world.ts";
+import {
+  clientOf,
+  lockPrefix,
+  manifest,
+  NEVER,
+  NEVER_FINISHES,
+  openWorld,
+  useWorld,
+} from "./world.ts";
 
 const world = useWorld();
 const ROLES = ["view", "edit", "admin"];
@@ -40,11 +53,11 @@ beforeAll(async () => {
 });
 
 /** A person with this role in this namespace alone. */
-async function tenant(role: string, namespace: string): Promise<KubeClient> {
+async function tenant(role: string, namespace: string, on = cluster): Promise<KubeClient> {
   const user = `${role}-of-${namespace}`;
   const binding = [`--clusterrole=${role}`, `--user=${user}`, `--namespace=${namespace}`];
-  await cluster.kubectl(["create", "rolebinding", role, ...binding]);
-  const client = clientOf((await cluster.userKubeconfig({ user })).path);
+  await on.kubectl(["create", "rolebinding", role, ...binding]);
+  const client = clientOf((await on.userKubeconfig({ user })).path);
   // A controller adds our rights to the built-in roles. The authorizer learns of the binding a moment later.
   await until(`${user} has the role`, () =>
     isAllowed(client.list(resources.mutexes, { namespace })),
@@ -185,10 +198,16 @@ it("a template that is too large to keep reaches each Job whole", async () => {
 itInAll(
   "300 objects of each kind, as large as an editor can make them, do not stop a replica",
   async () => {
-    await using victim = await world().lab();
-    await using evil = await world().lab(victim.system);
-    await using editor = await tenant("edit", evil.namespace);
+    // In the shared cluster, these objects would slow down each later test that lists all namespaces.
+    await using separate = await startCluster({ mode: "control-plane" });
+    await installCrd(separate);
+    await separate.kubectl(["apply", "--filename", RBAC]);
+    await using crowded = await openWorld(separate);
+    await using victim = await crowded.lab();
+    await using evil = await crowded.lab(victim.system);
+    await using editor = await tenant("edit", evil.namespace, separate);
     const { namespace } = evil;
+    const names: string[] = [];
     // One such character makes the whole text take two bytes for each.
     const text = (length: number, n: number): string => `€${n}`.padEnd(length, "x");
     for (let n = 0; n < 300; n++) {
@@ -217,17 +236,26 @@ itInAll(
       const job = { ...manifest(namespace, "x").spec.jobTemplate!.spec, suspend: true };
       const labelled = { ...metadata, labels: { [NAME_LABEL]: `own-${n}` } };
       await editor.create(resources.jobs, { metadata: labelled, spec: job } as never);
+      names.push(own.metadata.name, metadata.name);
     }
     const env = { NODE_OPTIONS: heapFlags() };
     const replica = await victim.replica("a", { watch: [victim.namespace, namespace], env });
     await victim.create("billing");
-    await until("each of them has a status", async () => {
-      const map = ({ status }: LockedCronJob) => ({ status }) as LockedCronJob;
-      const { items } = await editor.list(resources.lockedCronJobs, { namespace, map });
-      await victim.more("billing", 5);
-      return !replica.alive() || items.every(({ status }) => (status?.observedGeneration ?? 0) > 0);
-    });
+    // Each step has its own patience, because the time for all of them depends on the machine.
+    const ledgers = async () => (await editor.list(resources.ledgers, { namespace })).items.length;
+    for (let made = 0; made < names.length;) {
+      const before = made;
+      made = await until("more ledgers are made", ledgers, (count) => count > before);
+      await victim.more("billing", 1);
+    }
+    for (const name of names.toSorted()) {
+      await until(`${name} has a status`, async () => {
+        const { status } = await editor.get(resources.lockedCronJobs, { namespace, name });
+        return (status?.observedGeneration ?? 0) > 0;
+      });
+    }
     await victim.more("billing", 3);
     expect(memoryMb(replica.pid, "VmHWM")).toBeLessThan(LIMIT_MB);
   },
+  1_800_000,
 );

@@ -5,7 +5,9 @@ import { IS_QUICK } from "../../tools/ci/scope.ts";
 const leaveOut = (): void => {};
 
 /** A further variant of a rule that a test beside it, or the simulation, proves in `make test`. */
-export const itInAll: (name: string, body: TestFunction) => void = IS_QUICK ? leaveOut : it;
+export const itInAll: (name: string, body: TestFunction, timeoutMs?: number) => void = IS_QUICK
+  ? leaveOut
+  : it;
 
 /** A concurrent suite of such tests. */
 export const describeInAll: (name: string, body: () => void) => void = IS_QUICK
