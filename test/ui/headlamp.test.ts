@@ -155,14 +155,18 @@ it.each([
   expect(await other.getByRole("searchbox").inputValue()).toBe("first");
 });
 
+/** The grid has a filter with the same label. */
+const chooserOf = (page: Page) => page.locator("form").getByLabel("Namespace");
+
 it("lets a person with a role in one namespace choose it, and remembers that", async () => {
   const page = await open("#/", addressOfViewer);
   await page.getByText("cannot read the LockedCronJobs in namespace default").waitFor();
-  await page.getByLabel("Namespace").fill(TEAM);
+  await chooserOf(page).fill(TEAM);
   await page.getByRole("button", { name: "Show" }).click();
   await page.getByRole("link", { name: "first" }).first().waitFor();
   await page.reload();
-  expect(await page.getByLabel("Namespace").inputValue()).toBe(TEAM);
+  await page.getByRole("link", { name: "first" }).first().waitFor();
+  expect(await chooserOf(page).inputValue()).toBe(TEAM);
 });
 
 it("takes that namespace from the settings of Headlamp, or from a shared address", async () => {
@@ -172,5 +176,6 @@ it("takes that namespace from the settings of Headlamp, or from a shared address
   const settings = JSON.stringify({ allowedNamespaces: [TEAM] });
   await page.evaluate((text) => localStorage.setItem("cluster_settings.main", text), settings);
   await page.reload();
-  expect(await page.getByLabel("Namespace").inputValue()).toBe(TEAM);
+  await page.getByRole("link", { name: "first" }).first().waitFor();
+  expect(await chooserOf(page).inputValue()).toBe(TEAM);
 });
