@@ -227,9 +227,14 @@ describeInAll("with other features", () => {
         ),
       );
       for (const name of names) {
-        await until(`${name} has its ledger`, async () =>
-          (await mixed.kubectl(`get ledgers -o json`)).includes(`"name": "${name}"`),
-        );
+        // The old replica may create the ledger, and starts runs until the new one has marked it.
+        await until(`the ledger of ${name} is marked`, async () => {
+          const { items } = await mixed.client.list(resources.ledgers, {
+            namespace: mixed.namespace,
+          });
+          const ledger = items.find(({ metadata }) => metadata.name === name);
+          return JSON.parse(ledger?.spec.contents ?? "{}").coordinated !== undefined;
+        });
         await patch(name, { suspend: false }, mixed);
       }
       const counts = () => names.map((name) => mixed.jobsOf(name).length);
