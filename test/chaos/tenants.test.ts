@@ -251,7 +251,9 @@ itInAll(
     for (const name of names.toSorted()) {
       await until(`${name} has a status`, async () => {
         const { status } = await editor.get(resources.lockedCronJobs, { namespace, name });
-        return (status?.observedGeneration ?? 0) > 0;
+        if ((status?.observedGeneration ?? 0) > 0) return true;
+        await victim.more("billing", 5);
+        return false;
       });
     }
     await victim.more("billing", 3);
