@@ -68,6 +68,7 @@ itInAll(
         annotations: lease!.metadata.annotations,
       };
     };
+    expect(await withLease(replicaOf("bd616cb6"))).toBe(false);
     expect(await withLease(replicaOf("3fed74e7"))).toBe(false);
     expect(await withLease(replicaOf("75173a8"))).toBe(true);
     expect(await withLease({ name: "lockedcron.migration" })).toBe(true);

@@ -15,6 +15,7 @@ import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { startCluster } from "../../tools/cluster/cluster.ts";
 import { joinKubeconfigs } from "../../tools/cluster/kubeconfig.ts";
+import { run } from "../../tools/cluster/run.ts";
 import { clientOf, lockedCronJobs } from "../../tools/lab/fixture.ts";
 import { FAULTS_VARIABLE } from "../../tools/lab/faults.ts";
 import { startRedis } from "../../tools/redis/server.ts";
@@ -55,6 +56,17 @@ await using kubelet = await startKubelet(cluster, client, NODE);
 const redis = await startRedis();
 await using _redis = { [Symbol.asyncDispose]: () => redis.stop() };
 const kubectl = (words: string): Promise<string> => cluster.kubectl(words.split(" "));
+const markKeys = async (): Promise<string[]> =>
+  ((await redis.command("KEYS", "*:mark:*")) as string[]).toSorted();
+
+/** A hold has `byPolicy` only while the admission policies are in force. */
+async function applyPolicies(): Promise<void> {
+  const stdin = readFileSync(path.join(folder, "deploy/install/lockedcron.yaml"), "utf8")
+    .split(/^---\n/m)
+    .filter((document) => /^kind: ValidatingAdmissionPolicy/m.test(document))
+    .join("---\n");
+  await cluster.kubectl(["apply", "--filename=-"], { stdin });
+}
 
 async function startOperator(): Promise<ChildProcess> {
   const votes = path.join(cluster.dir, "votes.kubeconfig");
@@ -68,6 +80,7 @@ async function startOperator(): Promise<ChildProcess> {
     "--replica=replica-a",
     "--bind-address=127.0.0.1:0",
     "--log-level=warn",
+    ...(hasField("fallback") ? ["--takeover-by-label=true"] : []),
     ...(usesLeases
       ? []
       : ["--keep-failed-logs=3", "--fleet-cluster=east", `--fleet-votes=${votes}`]),
@@ -104,18 +117,31 @@ function stageOf(name: string): Stage {
   const key = { namespace: NAMESPACE, name };
   const patch = async (body: object): Promise<void> =>
     void (await client.patch(lockedCronJobs, key, { type: "merge", body }));
+  async function createCronJob(schedule: string, labels: Record<string, string>): Promise<void> {
+    const { jobTemplate } = manifestOf(name).spec;
+    const spec = { schedule, concurrencyPolicy: "Forbid", jobTemplate };
+    await client.create(resources.cronJobs, { metadata: { ...key, labels }, spec } as CronJob);
+  }
   return {
     create: async (...parts) =>
       void (await client.create(lockedCronJobs, manifestOf(name, ...parts))),
     async takeOver(schedule, more) {
-      const { metadata, spec, ...type } = manifestOf(name);
-      const own = { schedule, concurrencyPolicy: "Forbid", jobTemplate: spec.jobTemplate };
-      await client.create(resources.cronJobs, { metadata, spec: own } as CronJob);
+      await createCronJob(schedule, {});
       await client.create(lockedCronJobs, {
-        ...type,
-        metadata,
+        ...manifestOf(name),
         spec: { cronJobRef: { name, ...more } },
       });
+    },
+    takeOverByLabel: (schedule) => createCronJob(schedule, { "lockedcron.io/takeover": "true" }),
+    async command(verb, ...flags) {
+      const cli = path.join(folder, "src/cli/main.ts");
+      const where = [`--kubeconfig=${cluster.kubeconfigPath}`, `--namespace=${NAMESPACE}`];
+      await run(process.execPath, [cli, verb, name, ...flags, ...where]);
+    },
+    async holdInRedis(mutex) {
+      const mark = await until("a mark shows the prefix", async () => (await markKeys())[0]);
+      const lockKey = mark.replace(/:mark:.*/, `:mutex:${NAMESPACE}/${mutex}`);
+      await redis.command("SET", lockKey, "application", "EX", 3_600);
     },
     async backUp() {
       const { spec } = await client.get(resources.ledgers, key);
@@ -154,6 +180,7 @@ for (const name of [NAMESPACE, "lockedcron-system", "lockedcron-fleet"]) {
   await kubectl(`create namespace ${name}`);
 }
 await until("the CRDs are served", () => itemsOf(KINDS).catch(() => false));
+if (hasField("fallback")) await applyPolicies();
 using _logs = setInterval(() => {
   for (const log of kubelet.logs) if (!log.writableEnded) log.end("loading\nout of memory\n");
 }, 100);
@@ -180,7 +207,7 @@ const objects = [
 ];
 await writeJson(file, objects);
 if (hasMarks) {
-  const keys = ((await redis.command("KEYS", "*:mark:*")) as string[]).toSorted();
+  const keys = await markKeys();
   const marks = await Promise.all(keys.map(async (key) => [key, await redis.command("GET", key)]));
   await writeJson(
     path.join(path.dirname(file), "marks", path.basename(file)),

@@ -12,6 +12,12 @@ export interface Stage {
   create(spec?: object, job?: object, container?: object): Promise<void>;
   /** Creates a CronJob with its name, and itself with a reference to that. */
   takeOver(schedule: string, more?: object): Promise<void>;
+  /** Creates a CronJob with its name, and the label that asks for a takeover. */
+  takeOverByLabel(schedule: string): Promise<void>;
+  /** Runs a command of the release on this LockedCronJob. */
+  command(verb: string, ...flags: string[]): Promise<void>;
+  /** Holds a mutex in Redis, as an application does. */
+  holdInRedis(mutex: string): Promise<void>;
   /** Copies its Ledger. The result puts the copy back. */
   backUp(): Promise<() => Promise<void>>;
   edit(spec: object): Promise<void>;
@@ -45,6 +51,7 @@ const OFTEN = "*/5 * * * * *";
 const TWO_TIMES_MS = 11_000;
 const DAY = 86_400;
 const DB = { mutexes: ["db"], waitSeconds: 3_600 };
+const POOL = { semaphores: [{ name: "pool", slots: 2 }] };
 const STARTED = '"jobUID"';
 
 /** The first POST of a Job of these scenes is lost, so its attempt stays open. */
@@ -195,13 +202,75 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   coordinated: {
     needs: "maxActiveRuns",
     async play(s) {
-      const lock = { semaphores: [{ name: "pool", slots: 2 }] };
       const retry = { limit: 1, delaySeconds: DAY };
-      await s.create({ lock, retry, maxActiveRuns: 2 }, { backoffLimit: 0 });
+      await s.create({ lock: POOL, retry, maxActiveRuns: 2 }, { backoffLimit: 0 });
       await trigger(s, "a", STARTED);
       await s.failPod();
       await s.ledgerHas('"retries"');
       await trigger(s, "b", '"semaphores"');
+    },
+  },
+  // The second try takes the last slot of the semaphore.
+  retried: {
+    needs: "semaphores",
+    async play(s) {
+      await s.ledgerHas('"id":"b"', "coordinated");
+      await s.create({ lock: POOL, retry: { limit: 2, delaySeconds: 1 } }, { backoffLimit: 0 });
+      await trigger(s, "a", STARTED);
+      await s.failPod();
+      await s.ledgerHas('"kind":"retry"');
+    },
+  },
+  "no-slot": {
+    needs: "semaphores",
+    async play(s) {
+      await s.ledgerHas('"kind":"retry"', "retried");
+      await s.create({ lock: POOL });
+      await trigger(s, "a", '"on":');
+    },
+  },
+  application: {
+    needs: "semaphores",
+    async play(s) {
+      await s.holdInRedis("books");
+      await s.create({ lock: { mutexes: ["books"] } });
+      await trigger(s, "a", '"isExternal"');
+    },
+  },
+  follower: {
+    needs: "after",
+    async play(s) {
+      await s.ledgerHas(STARTED, "active");
+      const after = [{ name: "active", waitSeconds: DAY }];
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Queue", after });
+      await s.ledgerHas('"coordinated"');
+    },
+  },
+  // The trigger queue came with the same release as status.waiting.
+  queued: {
+    needs: "waiting",
+    async play(s) {
+      await s.create({ schedule: "@manual", manualRuns: { env: ["DAY"] } });
+      await trigger(s, "a", STARTED);
+      await s.command("trigger", "--id=c", "--env=DAY=monday");
+      await s.command("trigger", "--id=b");
+    },
+  },
+  // The schedule starts a time of the backfill, and the run misses its deadline.
+  overdue: {
+    needs: "successDeadlineSeconds",
+    async play(s) {
+      const time = new Date(Date.now() + 2 * TWO_TIMES_MS).toISOString().replace(/\.\d+/, "");
+      await s.create({ schedule: `@at ${time}`, successDeadlineSeconds: 1 });
+      await s.ask("backfill", { id: "a", from: time, to: time });
+      await s.ledgerHas(STARTED);
+    },
+  },
+  labelled: {
+    needs: "fallback",
+    async play(s) {
+      await s.takeOverByLabel("@every 30s");
+      await s.ledgerHas(STARTED);
     },
   },
   "taken-over": {
