@@ -17,13 +17,11 @@ WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
 RUN --mount=type=secret,id=npmrc,target=/run/npmrc \
     NPM_CONFIG_USERCONFIG=/run/npmrc npm ci --ignore-scripts --loglevel=error
-COPY LICENSE NOTICE ./
-COPY tools/image tools/image
-COPY tools/ui tools/ui
-COPY tsconfig.json ./
-COPY src src
+# .dockerignore lists these files. Without REVISION, the commit is that of .git/HEAD, if the context has one.
+COPY . .
+ARG REVISION
 # Copied files keep the mode that they have in the clone, and the operator is not their owner.
-RUN node tools/image/bundle.ts /app && chmod -R a+rX /app
+RUN node tools/image/bundle.ts /app $REVISION && chmod -R a+rX /app
 
 FROM ${RUNTIME_IMAGE}${RUNTIME_DIGEST:+@${RUNTIME_DIGEST}}
 ARG RUNTIME_IMAGE

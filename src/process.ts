@@ -1,5 +1,4 @@
 /** The operator as a process: settings in, signals in, exit code out. */
-import about from "../package.json" with { type: "json" };
 import { configSecrets, loadConfig, type Config } from "./config.ts";
 import { tzdataVersion } from "./domain/schedule/index.ts";
 import { messageOf } from "./base/text.ts";
@@ -12,6 +11,7 @@ import {
   createRedactor,
   startServer,
 } from "./telemetry/index.ts";
+import { thisBuild, versionText } from "./version.ts";
 
 /** Tests use these to cause failures at the steps of the protocol. */
 export type Seams = Pick<
@@ -31,7 +31,7 @@ export async function runProcess(
       process.stdout.write(loaded.text);
       return 0;
     case "version":
-      process.stdout.write(`${about.version}\n`);
+      process.stdout.write(versionText(argv, process.stdout.isTTY));
       return 0;
     case "invalid":
       process.stderr.write(loaded.text);
@@ -50,8 +50,10 @@ async function run(config: Config, warnings: readonly string[], seams: Seams): P
     replica: config.replica,
     redact,
   });
+  const build = thisBuild();
+  log.info("the replica starts", { event: "Starting", ...build });
   for (const warning of warnings) log.warn(warning, { event: "Config" });
-  const metrics = createMetrics({ version: about.version, tzdata: tzdataVersion });
+  const metrics = createMetrics({ ...build, tzdata: tzdataVersion });
   // The server answers before the operator starts. So each check fails until it has run.
   const health = createHealth(HEALTH_CHECKS);
   const server = await startServer({

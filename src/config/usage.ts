@@ -47,7 +47,13 @@ export function usage(): string {
       .filter(({ flag }) => flag === undefined)
       .map(({ variable, help }) => `${variable}: ${help}`),
   ].join("\n\n");
-  const flags = [...settingFlags(), { name: "version", help: "Show the version." }];
+  const flags = [
+    ...settingFlags(),
+    {
+      name: "version",
+      help: "Show the version. On a terminal or with --verbose, also the commit.",
+    },
+  ];
   return helpPage(
     "lockedcron operator",
     "--redis URL,URL,URL [flags]",

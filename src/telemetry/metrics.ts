@@ -10,6 +10,7 @@ export type Metrics = ReturnType<typeof createMetrics>;
 
 export interface MetricsOptions {
   version?: string;
+  commit?: string;
   /** The release of the time zone database that schedules are read with. */
   tzdata?: string;
   /** CPU, memory, garbage collection and event-loop lag of this process (`process_*`, `nodejs_*`). */
@@ -62,7 +63,7 @@ export function metricRows(): MetricRow[] {
   });
 }
 
-function define(registry: Registry, info: Pick<MetricsOptions, "version" | "tzdata">) {
+function define(registry: Registry, info: Pick<MetricsOptions, "version" | "commit" | "tzdata">) {
   const meters = createMeters(registry);
   defineInfo(meters, info);
   return {
@@ -76,9 +77,18 @@ function define(registry: Registry, info: Pick<MetricsOptions, "version" | "tzda
 
 function defineInfo(
   { gauge }: Meters,
-  { version = "unknown", tzdata = "unknown" }: Pick<MetricsOptions, "version" | "tzdata">,
+  {
+    version = "unknown",
+    commit = "unknown",
+    tzdata = "unknown",
+  }: Pick<MetricsOptions, "version" | "commit" | "tzdata">,
 ): void {
-  gauge("build_info", "Always 1. The version is in the label.", "version")(1, { version });
+  gauge(
+    "build_info",
+    "Always 1. The version and the commit are in the labels.",
+    "version",
+    "commit",
+  )(1, { version, commit });
   gauge(
     "tzdata_info",
     "Always 1. The release of the time zone database is in the label. All replicas should have the same.",

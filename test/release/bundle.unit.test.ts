@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { commitOf } from "../../src/version.ts";
 import { ROOT } from "../../tools/ci/command.ts";
 import { bundle, type Bundle } from "../../tools/image/bundle.ts";
 import { packagesOf } from "../../tools/image/third-party.ts";
@@ -51,6 +52,9 @@ it("needs no node_modules: operator and CLI run from it alone", async () => {
     version: string;
   };
   expect((await node("one/dist/main.js", "--version")).stdout).toBe(`${version}\n`);
+  for (const program of ["one/dist/main.js", "one/dist/cli.js"]) {
+    expect((await node(program, "--version", "--verbose")).stdout).toContain(commitOf(ROOT));
+  }
   const next = ["next", "--schedule=0 9 * * *", "--time-zone=Europe/Berlin", "--count=1"];
   const { stdout } = await node("one/dist/cli.js", ...next, "--after=2026-11-30T00:00:00Z");
   expect(stdout).toBe("2026-11-30T08:00:00Z   2026-11-30T09:00:00+01:00\n");

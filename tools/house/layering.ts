@@ -12,6 +12,7 @@ export interface SourceFile {
 export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   base: [],
   api: [],
+  version: [],
   domain: ["api"],
   kube: ["api", "domain"],
   lock: ["api", "domain"],
@@ -23,11 +24,11 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   config: ["api", "domain", "telemetry"],
   // oxfmt-ignore
   operator: ["api", "domain", "kube", "lock", "telemetry", "fleet", "upgrade", "controller", "config"],
-  process: ["api", "domain", "telemetry", "config", "operator"],
+  process: ["api", "domain", "telemetry", "config", "operator", "version"],
   client: ["api", "domain", "kube"],
   ui: ["api", "domain", "kube", "client"],
   // oxfmt-ignore
-  cli: ["api", "domain", "kube", "lock", "telemetry", "calendars", "fleet", "upgrade", "client", "config", "operator", "process"],
+  cli: ["api", "domain", "kube", "lock", "telemetry", "calendars", "fleet", "upgrade", "client", "config", "operator", "process", "version"],
   main: ["process"],
 };
 

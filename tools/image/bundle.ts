@@ -2,7 +2,7 @@
  * The operator and its command line as a few files of plain JavaScript, with every package in them. The image, the npm
  * package and the kubectl plugin all carry this folder.
  *
- *   node tools/image/bundle.ts DIR
+ *   node tools/image/bundle.ts DIR [COMMIT]      the default of COMMIT is HEAD of the clone
  *
  *   DIR/package.json            name, version, commands
  *   DIR/lockedcron.js           starts the command line
@@ -12,11 +12,12 @@
  *   DIR/dist/ui/                the page of `lockedcron ui`
  *   DIR/LICENSE NOTICE THIRD-PARTY.md
  *
- * The same sources give the same bytes on any machine and for any platform.
+ * The same sources and commit give the same bytes on any machine and for any platform.
  */
 import { cp, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { rolldown } from "rolldown";
+import { commitOf } from "../../src/version.ts";
 import { buildPage } from "../ui/build.ts";
 import { addLicences, packagesOf } from "./third-party.ts";
 
@@ -43,6 +44,7 @@ export async function bundle(
   dir: string,
   root = ROOT,
   more: Readonly<Record<string, string>> = {},
+  commit: string = commitOf(root),
 ): Promise<Bundle> {
   await rm(dir, { recursive: true, force: true });
   const dist = path.join(dir, "dist");
@@ -57,7 +59,7 @@ export async function bundle(
     },
     platform: "node",
     // The oldest that has what the packages need; lockedcron.js and `engines` name it too.
-    transform: { target: "node22" },
+    transform: { target: "node22", define: { BUNDLED_COMMIT: JSON.stringify(commit) } },
     tsconfig: false,
     treeshake: { moduleSideEffects: [{ test: PURE, sideEffects: false }] },
     // A package that is not found would only be missed at run time.
@@ -105,12 +107,12 @@ async function manifest(root: string): Promise<object> {
 }
 
 if (import.meta.main) {
-  const [dir] = process.argv.slice(2);
+  const [dir, commit] = process.argv.slice(2);
   if (dir === undefined) {
-    console.error("Usage: node tools/image/bundle.ts DIR");
+    console.error("Usage: node tools/image/bundle.ts DIR [COMMIT]");
     process.exitCode = 2;
   } else {
-    const { packages, size } = await bundle(path.resolve(dir));
+    const { packages, size } = await bundle(path.resolve(dir), ROOT, {}, commit);
     console.log(`${dir}: ${(size / 1e6).toFixed(1)} MB of code, with ${packages.length} packages`);
   }
 }

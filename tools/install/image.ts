@@ -2,6 +2,7 @@
 import { mkdtempDisposable, readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { commitOf } from "../../src/version.ts";
 import { ClusterError, codeOf } from "../cluster/errors.ts";
 import { reasonOf, run } from "../cluster/run.ts";
 import { partsOf } from "../release/name.ts";
@@ -122,7 +123,11 @@ export async function buildAndPush(order: ImageOrder, say: Say): Promise<string>
   const { builder, name } = order;
   await using work = await mkdtempDisposable(join(tmpdir(), "lockedcron-install-"));
   const bundle = join(work.path, "bundle");
-  const flags = [`--build-arg=VERSION=${order.version}`, `--build-context=bundle=${bundle}`];
+  const flags = [
+    `--build-arg=VERSION=${order.version}`,
+    `--build-arg=REVISION=${commitOf(order.root)}`,
+    `--build-context=bundle=${bundle}`,
+  ];
   const steps = builder === "docker" ? byDocker(order, flags) : byBuildah(order, flags, work.path);
   try {
     say(`Building for ${order.platforms.join(" and ")}`);

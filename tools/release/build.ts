@@ -79,10 +79,13 @@ async function basesOf({ stages, digests }: BuildOptions): Promise<Base[]> {
   return stages !== "offline" ? [runtime, await base("NODE_DIGEST", "node", "node")] : [runtime];
 }
 
-/** All that a build can see: .dockerignore hides everything, and then names the exceptions. */
+/**
+ * The sources that a build can see: .dockerignore hides everything, and then names the exceptions. .git is left out, so that the
+ * tests, which give no `revision`, share one image between commits of the same sources.
+ */
 async function contextOf(root: string): Promise<string[]> {
   const rules = await readFile(join(root, ".dockerignore"), "utf8");
-  return ["Dockerfile", ".dockerignore", ...(rules.match(/(?<=^!).+/gm) ?? [])];
+  return ["Dockerfile", ".dockerignore", ...(rules.match(/(?<=^!)(?!\.git\/).+/gm) ?? [])];
 }
 
 type Buildah = (...args: string[]) => Promise<string>;

@@ -2,6 +2,7 @@
 import { parseArgs } from "node:util";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { commitOf } from "../../src/version.ts";
 import { ROOT } from "../ci/command.ts";
 import { LOCAL_IMAGE } from "../package/addresses.ts";
 import { openCluster } from "../cluster/cluster.ts";
@@ -30,7 +31,13 @@ const { version } = JSON.parse(await readFile(join(ROOT, "package.json"), "utf8"
 };
 const { registry, repository, tag } = partsOf(values.name ?? `${LOCAL_IMAGE}:${version}`);
 const name = `${registry}/${repository}:${tag}`;
-const file = await buildImage({ name, stages, version, log: console.error });
+const file = await buildImage({
+  name,
+  stages,
+  version,
+  revision: commitOf(ROOT),
+  log: console.error,
+});
 console.log(`${name}: ${file}`);
 if (values.into !== undefined) {
   const cluster = await openCluster(values.into, "nodes");

@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import { copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { commitOf } from "../../src/version.ts";
 import { ROOT } from "../ci/command.ts";
 import { bundle } from "../image/bundle.ts";
 import { addressesOf, LOCAL_IMAGE, type Addresses } from "../package/addresses.ts";
@@ -16,7 +17,6 @@ import { makePackage } from "../package/package.ts";
 import { openHelm } from "../chart/helm.ts";
 import { STATIC_CRDS, staticManifest } from "../chart/static.ts";
 import { messageOf } from "../cluster/errors.ts";
-import { run } from "../cluster/run.ts";
 import { baseNames, digestsFor, type Bases } from "./bases.ts";
 import { buildImage } from "./build.ts";
 import { sbom } from "./sbom.ts";
@@ -35,7 +35,7 @@ try {
   console.error(messageOf(error));
   process.exit(2);
 }
-const revision = (await run("git", ["rev-parse", "HEAD"], { cwd: ROOT })).trim();
+const revision = commitOf(ROOT);
 const log = (line: string): void => console.error(line);
 
 await rm(DIR, { recursive: true, force: true });

@@ -24,7 +24,10 @@ export async function helpOf(name: string, spec: CommandSpec): Promise<string> {
 
 export function overview(): string {
   const about = "lockedcron COMMAND --help shows an example and all flags.";
-  const version = { name: "version", help: "Show the version." };
+  const version = {
+    name: "version",
+    help: "Show the version. On a terminal or with --verbose, also the commit.",
+  };
   const page = helpPage("lockedcron", "COMMAND [flags]", about, [version]).helpCommand(false);
   for (const [title, entries] of Object.entries(GROUPS)) {
     for (const { name, summary } of entries) {

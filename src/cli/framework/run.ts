@@ -1,5 +1,4 @@
 import { inCluster } from "../../api/commands.ts";
-import about from "../../../package.json" with { type: "json" };
 import { escapeOf } from "../../base/text.ts";
 import { closest } from "../../config/closest.ts";
 import { parseFlags } from "../../config/command-line.ts";
@@ -78,7 +77,10 @@ export async function runCli(words: readonly string[], given: Io): Promise<ExitC
     io.error(unknownCommand(rest));
     return 2;
   }
-  if (name === "--version") return print(io, `${about.version}\n`);
+  if (name === "--version") {
+    const { versionText } = await import("../../version.ts");
+    return print(io, versionText(rest, io.isTerminal));
+  }
   if (name === "__complete") {
     const { complete } = await import("./complete.ts");
     return print(io, await complete(rest));
