@@ -19,7 +19,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   podSelector:
     matchLabels:
@@ -52,7 +52,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -73,7 +73,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   maxUnavailable: 1
   selector:
@@ -93,7 +93,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -106,7 +106,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -119,7 +119,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -133,7 +133,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 type: Opaque
 ---
 apiVersion: v1
@@ -147,7 +147,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 type: Opaque
 ---
 apiVersion: v1
@@ -161,7 +161,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 data:
   redis.conf: |
     bind * -::*
@@ -282,7 +282,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   - apiGroups:
       - lockedcron.io
@@ -401,7 +401,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups:
@@ -428,7 +428,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
 rules:
   - apiGroups:
@@ -452,7 +452,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -473,7 +473,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   - apiGroups:
       - coordination.k8s.io
@@ -511,7 +511,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   - apiGroups:
       - ""
@@ -535,7 +535,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -556,7 +556,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -577,7 +577,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   clusterIP: None
   selector:
@@ -600,7 +600,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -623,7 +623,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   replicas: 3
   revisionHistoryLimit: 3
@@ -679,7 +679,7 @@ spec:
               app.kubernetes.io/component: operator
       containers:
         - name: operator
-          image: ghcr:io/lockedcron/lockedcron:0.1.0
+          image: ghcr:io/lockedcron/lockedcron:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - --max-old-space-size-percentage=65
@@ -777,7 +777,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   replicas: 3
   serviceName: lockedcron-redis
@@ -935,7 +935,7 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: lockedcron-credentials-61e631ae
+  name: lockedcron-credentials-aea7c5af
   namespace: lockedcron-system
   labels:
     app.kubernetes.io/component: credentials
@@ -943,7 +943,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
   annotations:
     argocd.argoproj.io/hook: Sync
 spec:
@@ -969,7 +969,7 @@ spec:
       enableServiceLinks: false
       containers:
         - name: certificate
-          image: ghcr:io/lockedcron/lockedcron:0.1.0
+          image: ghcr:io/lockedcron/lockedcron:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - /app/dist/cli.js
@@ -990,7 +990,7 @@ spec:
                 - ALL
             readOnlyRootFilesystem: true
         - name: password
-          image: ghcr:io/lockedcron/lockedcron:0.1.0
+          image: ghcr:io/lockedcron/lockedcron:0.2.0
           imagePullPolicy: IfNotPresent
           args:
             - /app/dist/cli.js
@@ -1021,7 +1021,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   schedule: 17 3 * * 1
   concurrencyPolicy: Replace
@@ -1049,7 +1049,7 @@ spec:
           enableServiceLinks: false
           containers:
             - name: certificate
-              image: ghcr:io/lockedcron/lockedcron:0.1.0
+              image: ghcr:io/lockedcron/lockedcron:0.2.0
               imagePullPolicy: IfNotPresent
               args:
                 - /app/dist/cli.js
@@ -1080,7 +1080,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -1121,7 +1121,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -1159,7 +1159,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   failurePolicy: Ignore
   paramKind:
@@ -1202,7 +1202,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   policyName: lockedcron-takeover
   validationActions:
@@ -1221,7 +1221,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   policyName: lockedcron-takeover-late
   validationActions:
@@ -1237,7 +1237,7 @@ metadata:
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: lockedcron
     app.kubernetes.io/part-of: lockedcron
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   policyName: lockedcron-takeover-replace
   validationActions:

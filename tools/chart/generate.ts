@@ -1,5 +1,5 @@
 /**
- * Writes the generated files of the chart: its schema, its README and its copies of the CRDs, which deploy/install has too.
+ * Writes the generated files of the chart: its version, its schema, its README and its copies of the CRDs, which deploy/install has too.
  * deploy/install/lockedcron.yaml needs Helm, so `make manifests` writes it.
  *
  *   node tools/chart/generate.ts            write
@@ -7,7 +7,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { parse } from "yaml";
+import about from "../../package.json" with { type: "json" };
 import { formatPage, generate } from "../generated.ts";
 import { chartReadme } from "./readme.ts";
 import { valuesSchema } from "./values-schema.ts";
@@ -18,7 +18,10 @@ const STATIC = path.join(ROOT, "deploy/install");
 const read = (...parts: string[]): string => readFileSync(path.join(...parts), "utf8");
 
 async function files(): Promise<Record<string, string>> {
-  const about = parse(read(CHART, "Chart.yaml")) as { version: string };
+  const chart = read(CHART, "Chart.yaml").replaceAll(
+    /(?<=^(?:version|appVersion): ).*/gm,
+    about.version,
+  );
   const readme = chartReadme(read(CHART, "values.yaml"), about);
   const crds = readdirSync(path.join(ROOT, "crds")).flatMap((file) => {
     const text = read(ROOT, "crds", file);
@@ -29,6 +32,7 @@ async function files(): Promise<Record<string, string>> {
     ];
   });
   return {
+    [path.join(CHART, "Chart.yaml")]: chart,
     [path.join(CHART, "README.md")]: await formatPage(readme),
     [path.join(CHART, "values.schema.json")]: `${JSON.stringify(valuesSchema, null, 2)}\n`,
     ...(Object.fromEntries(crds) as Record<string, string>),
