@@ -15,9 +15,9 @@ interface Workflow {
 }
 
 /** Steps that run scripts of the repository or of a package. */
-const RUNS_PACKAGES = /(^|\s)(make|node|npm|npx)\s/;
-/** Uploads an archive that another job has made. */
-const PUBLISHES = /^npm publish --ignore-scripts [^;&|\n]*$/;
+const RUNS_PACKAGES = /(^|[\s(;&|])(make|node|npm|npx)\s/;
+/** These read the registry, or upload an archive that another job has made. */
+const RUNS_NO_SCRIPT = /npm (view|publish --ignore-scripts) /g;
 
 function mayWrite(rights: Rights | undefined): boolean {
   // Without a word, the settings of the repository decide.
@@ -37,7 +37,7 @@ function faultsOf(text: string): string[] {
       if (uses.startsWith("actions/checkout@") && input?.["persist-credentials"] !== false) {
         return `${name}: the checkout keeps its token; set persist-credentials: false`;
       }
-      if (!writes || !RUNS_PACKAGES.test(run) || PUBLISHES.test(run)) return [];
+      if (!writes || !RUNS_PACKAGES.test(run.replaceAll(RUNS_NO_SCRIPT, ""))) return [];
       return `${name}: may write, and runs ${run}`;
     });
   });
@@ -64,6 +64,7 @@ describe("workflows", () => {
     ["permissions: { contents: write }", "run: npm ci", "may write, and runs npm ci"],
     ["permissions: write-all", "run: npm publish", "may write, and runs npm publish"],
     ["permissions: {}", "run: echo ${{ hashFiles('{a,b}/**') }}", "braces match no file"],
+    ["permissions: write-all", "run: npm view a $(npm ci)", "may write, and runs npm view"],
     ["name: x", "run: npm ci", "may write, and runs npm ci"],
   ])("are refused with %s and %s", (rights, step, says) => {
     const faults = faultsOf(`${rights}\njobs:\n  a:\n    steps:\n      - ${step}\n`);
