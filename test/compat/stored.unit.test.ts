@@ -4,24 +4,15 @@
  */
 import { describe, expect, it } from "vitest";
 import { HOLD_ANNOTATION, keyOf } from "../../src/api/names.ts";
-import type { LockedCronJob } from "../../src/api/types.ts";
 import { systemClock } from "../../src/base/clock.ts";
 import { createClocks } from "../../src/controller/clocks.ts";
 import { contentsOf } from "../../src/controller/ledger/object.ts";
 import { createMutexStore } from "../../src/controller/mutexes/store.ts";
-import { createQueues } from "../../src/controller/mutexes/queues.ts";
-import { resultsOf } from "../../src/domain/after/results.ts";
-import type { Upstreams } from "../../src/domain/after/upstream.ts";
-import { isPruned } from "../../src/domain/ledger/coordinated.ts";
-import { roomIn, type MutexQueues } from "../../src/domain/ledger/mutex-queue.ts";
-import { decideLabel } from "../../src/domain/takeover/label.ts";
-import { leaseIn } from "../../src/domain/takeover/lease.ts";
 import { decide } from "../../src/domain/decide/index.ts";
 import { learn } from "../../src/domain/fleet/learn.ts";
 import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
-import { buildJob, occasionOf } from "../../src/domain/job/build.ts";
-import { viewOf, type JobView } from "../../src/domain/job/job.ts";
+import { viewOf } from "../../src/domain/job/job.ts";
 import { backlogOf } from "../../src/domain/ledger/backlog.ts";
 import { digestOf } from "../../src/domain/ledger/requests-done.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
@@ -33,13 +24,11 @@ import {
   type Run,
 } from "../../src/domain/ledger/ledger.ts";
 import { holderOf, parseHolder } from "../../src/domain/ledger/lock-terms.ts";
-import { manualJobName, triggersOf } from "../../src/domain/manual/manual.ts";
+import { manualJobName } from "../../src/domain/manual/manual.ts";
 import { lineOf, runOfLine } from "../../src/domain/history/past-run.ts";
 import { processOf } from "../../src/domain/replicas/replica.ts";
-import { parseSpec, type ParseScheduleResult } from "../../src/domain/schedule/index.ts";
 import { buildStatus } from "../../src/domain/status/status.ts";
 import { holdOf, holdText } from "../../src/domain/takeover/hold.ts";
-import { specWith, type Resolved } from "../../src/domain/takeover/reference.ts";
 import { decideTakeover } from "../../src/domain/takeover/takeover.ts";
 import {
   descendsFrom,
@@ -57,62 +46,8 @@ import { aStanding } from "../builders/fleet.ts";
 import { aLedger } from "../../tools/samples/objects.ts";
 import { aSnapshot, present } from "../builders/snapshot.ts";
 import { NAMESPACE } from "./scenes.ts";
-import { recordingOf, recordings, type Recording } from "./stored.ts";
-
-interface Opened {
-  owner: LockedCronJob;
-  schedule: ParseScheduleResult;
-  text: string;
-  ledger: Ledger;
-  jobs: JobView[];
-  /** Of the last decision that it has stored, ms. */
-  now: number;
-}
-
-const usesLeases = ({ all }: Recording): boolean => all("Ledger").length === 0;
-
-/** As the controller sees it: with the fields of its CronJob. */
-function resolved(stored: Recording, name: string): Resolved {
-  const owner = stored.one("LockedCronJob", name);
-  if (owner.spec.cronJobRef === undefined) return owner;
-  const cronJob = { ...stored.one("CronJob", name), images: owner.status!.cronJob!.images! };
-  return {
-    ...owner,
-    spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate: cronJob.spec.jobTemplate! },
-    reference: { name, cronJob, holder: stored.one("Takeover", name).spec.holder, jobs: [] },
-  };
-}
-
-function open(stored: Recording, name: string): Opened {
-  const owner = resolved(stored, name);
-  const text = usesLeases(stored)
-    ? stored.one("Lease", `lockedcron-${name}`).metadata.annotations!["lockedcron.io/ledger"]!
-    : stored.one("Ledger", name).spec.contents!;
-  const parsed = parseLedger(text);
-  if (!parsed.ok) throw new Error(`${name}: ${parsed.message}`);
-  const { ledger } = parsed;
-  const jobs = stored
-    .all("Job")
-    .map(viewOf)
-    .filter(({ ownerUid }) => ownerUid === owner.metadata.uid);
-  const now = Math.max(ledger.anchor, ...ledger.decisions.map(({ at }) => at));
-  return {
-    owner,
-    schedule: parseSpec(owner.spec, keyOf(NAMESPACE, name)),
-    text,
-    ledger,
-    jobs,
-    now,
-  };
-}
-
-function jobFor({ owner, schedule }: Opened, run: Run): ReturnType<typeof buildJob> {
-  if (!schedule.ok) throw new Error(schedule.message);
-  return buildJob(owner, run, run.attempts.at(-1)?.n ?? 1, occasionOf(run, schedule.schedule));
-}
-
-const namesIn = ({ all }: Recording): string[] =>
-  all("LockedCronJob").map(({ metadata }) => metadata.name);
+import { recordingOf, recordings } from "./stored.ts";
+import { jobFor, namesIn, open, usesLeases } from "./open.ts";
 
 it("the recordings have the ledger in each released version", () => {
   const versions = recordings().flatMap((stored) =>
@@ -384,137 +319,6 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
     it("the mark of a mutex has its token", () => {
       const text = markAt(`mutex:${NAMESPACE}/db`);
       expect(parseToken(text)).toBe(stored.one("Mutex", "db").spec.token);
-    });
-  },
-);
-
-describe.each(recordings().filter((one) => namesIn(one).includes("coordinated")))(
-  "the coordination of $release",
-  (stored) => {
-    const all = namesIn(stored).map((name) => open(stored, name));
-    const end = Math.max(...all.map(({ now }) => now));
-
-    function queues(): MutexQueues {
-      const records = createMutexStore({
-        client: aClient({}),
-        ...createClocks(systemClock),
-        onChange() {},
-      });
-      for (const object of stored.all("Mutex")) records.observe(object);
-      const ledgers = new Map(
-        all.map(({ owner, ledger }) => [keyOf(NAMESPACE, owner.metadata.name), ledger]),
-      );
-      const runOf = (holder = ""): Run | undefined =>
-        ledgers.get(parseHolder(holder)!.key)?.runs[0];
-      return createQueues({ records, ledgers: { inUse: () => ledgers } }, runOf)();
-    }
-
-    function upstreamOf({ spec }: LockedCronJob): Upstreams | undefined {
-      const jobs = spec.after?.map(({ name, waitSeconds }) => {
-        const { owner, ledger, schedule } = open(stored, name);
-        if (!schedule.ok) throw new Error(schedule.message);
-        const results = resultsOf(owner, ledger, schedule.schedule, ledger.past?.lines ?? []);
-        return { ...results, name, waitMs: waitSeconds! * 1000, hasSameTimes: false };
-      });
-      return jobs && { ok: true, jobs };
-    }
-
-    it.each([
-      ["active", "JobAlreadyActive"],
-      ["queued", "JobAlreadyActive"],
-      ["follower", "UpstreamPending"],
-      ["coordinated", "RetryDelay"],
-      ["waiting", "MutexBusy"],
-      ["changes", "MutexBusy"],
-      ["no-slot", "MutexBusy"],
-      ["application", "MutexBusy"],
-    ])("%s: the same run still waits with %s", (name, reason) => {
-      const {
-        owner: { status, ...owner },
-        ...opened
-      } = open(stored, name);
-      const { waiting } = buildStatus({
-        ...opened,
-        owner,
-        now: end,
-        upstream: upstreamOf(owner),
-        mutexQueues: queues(),
-        lock: { quorum: true, message: "" },
-        template: undefined,
-        ledgerTrouble: undefined,
-      });
-      const { message: _, ...facts } = status!.waiting![0]!;
-      expect(waiting).toMatchObject([{ ...facts, reason }]);
-    });
-
-    it.each(["coordinated", "retried", "no-slot", "follower"])(
-      "%s: the ledger still stops older replicas, and shows pruned fields",
-      (name) => {
-        const { owner, ledger } = open(stored, name);
-        expect(JSON.parse(serializeLedger(ledger)).version).toBeGreaterThanOrEqual(5);
-        expect(isPruned(owner, ledger)).toBe(false);
-        expect(isPruned({ ...owner, spec: {} }, ledger)).toBe(true);
-      },
-    );
-
-    it("the slots of a semaphore stay with their runs", () => {
-      const { size, holders } = roomIn("stored/pool.*", queues());
-      expect([size, holders.length]).toEqual([2, 2]);
-      for (const { mutex, token, run } of holders) {
-        expect(run).toMatchObject({ token, lock: { mutexes: [mutex] } });
-      }
-    });
-
-    it("the waiters of a mutex keep their order", () => {
-      const since = (name: string): number => open(stored, name).ledger.runs[0]!.waiting!.since;
-      const oldestFirst = ["changes", "waiting"].toSorted((a, b) => since(a) - since(b));
-      const waiters = queues().waiters.filter(({ mutexes }) => mutexes.includes("stored/db"));
-      expect(waiters.map(({ key }) => key)).toEqual(
-        oldestFirst.map((name) => keyOf(NAMESPACE, name)),
-      );
-    });
-
-    it("a second try has the same Job, and may be followed by a third", () => {
-      const opened = open(stored, "retried");
-      const run = opened.ledger.runs[0]!;
-      expect(run).toMatchObject({ manual: { kind: "retry" }, mayRetry: true });
-      const { annotations } = stored.one(
-        "Job",
-        manualJobName("retried", run.manual!, run.tick),
-      ).metadata;
-      expect(jobFor(opened, run).metadata).toMatchObject({ annotations });
-    });
-
-    it("queued triggers keep their order and their variables", () => {
-      const { owner, ledger } = open(stored, "queued");
-      expect(triggersOf(owner, (id) => !ledger.triggers!.includes(id))).toMatchObject([
-        { value: { id: "c", changes: { env: { DAY: "monday" } } } },
-        { value: { id: "b" } },
-      ]);
-    });
-
-    it("a Job names the backfill whose time it has started", () => {
-      expect(open(stored, "overdue").jobs).toMatchObject([{ pendingBackfill: "a" }]);
-    });
-
-    it("a takeover with a fallback keeps its lease, its hold and its Job", () => {
-      const name = "falls-back";
-      const { owner, ledger, jobs } = open(stored, name);
-      expect(leaseIn(stored.one("Takeover", name))?.until).toBeGreaterThan(ledger.lastTick);
-      expect(holdOf(owner, stored.one("CronJob", name))).toMatchObject({ byPolicy: true });
-      expect(jobs).toMatchObject([{ uid: ledger.runs[0]!.jobUID }]);
-    });
-
-    it("a reference that a label has made lasts as long as the label", () => {
-      const cronJob = stored.one("CronJob", "labelled");
-      const facts = {
-        users: [stored.one("LockedCronJob", "labelled")],
-        isNamespaceLabelled: false,
-        now: end,
-      };
-      expect(decideLabel({ ...facts, cronJob })).toBeUndefined();
-      const unlabelled = { ...cronJob, metadata: { ...cronJob.metadata, labels: {} } };
-      expect(decideLabel({ ...facts, cronJob: unlabelled })?.do).toBe("giveBack");
     });
   },
 );

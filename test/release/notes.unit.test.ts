@@ -7,14 +7,14 @@ const CHANGELOG = `# Changelog
 ## 1.0.11
 ## 1.0.1 - 2027-01-01
 ### Added
-[a](docs/a.md#b), [c](https://example.org)
+[a](manual/a.md#b), [c](https://example.org)
 ## 1.0.0
 Old.
 `;
 
 it("the notes are the section of the version, with links to its pages", () => {
   expect(notesOf(CHANGELOG, "1.0.1", "https://example.com/v1/")).toBe(
-    "### Added\n[a](https://example.com/v1/docs/a.md#b), [c](https://example.org)",
+    "### Added\n[a](https://example.com/v1/manual/a.md#b), [c](https://example.org)",
   );
 });
 

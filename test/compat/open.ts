@@ -1,0 +1,66 @@
+/** Opens a job of a recording with the readers of today. */
+import { keyOf } from "../../src/api/names.ts";
+import type { LockedCronJob } from "../../src/api/types.ts";
+import { buildJob, occasionOf } from "../../src/domain/job/build.ts";
+import { viewOf, type JobView } from "../../src/domain/job/job.ts";
+import { parseLedger } from "../../src/domain/ledger/json.ts";
+import type { Ledger, Run } from "../../src/domain/ledger/ledger.ts";
+import { parseSpec, type ParseScheduleResult } from "../../src/domain/schedule/index.ts";
+import { specWith, type Resolved } from "../../src/domain/takeover/reference.ts";
+import { NAMESPACE } from "./scenes.ts";
+import type { Recording } from "./stored.ts";
+
+export interface Opened {
+  owner: LockedCronJob;
+  schedule: ParseScheduleResult;
+  text: string;
+  ledger: Ledger;
+  jobs: JobView[];
+  /** Of the last decision that it has stored, ms. */
+  now: number;
+}
+
+export const usesLeases = ({ all }: Recording): boolean => all("Ledger").length === 0;
+
+/** As the controller sees it: with the fields of its CronJob. */
+function resolved(stored: Recording, name: string): Resolved {
+  const owner = stored.one("LockedCronJob", name);
+  if (owner.spec.cronJobRef === undefined) return owner;
+  const cronJob = { ...stored.one("CronJob", name), images: owner.status!.cronJob!.images! };
+  return {
+    ...owner,
+    spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate: cronJob.spec.jobTemplate! },
+    reference: { name, cronJob, holder: stored.one("Takeover", name).spec.holder, jobs: [] },
+  };
+}
+
+export function open(stored: Recording, name: string): Opened {
+  const owner = resolved(stored, name);
+  const text = usesLeases(stored)
+    ? stored.one("Lease", `lockedcron-${name}`).metadata.annotations!["lockedcron.io/ledger"]!
+    : stored.one("Ledger", name).spec.contents!;
+  const parsed = parseLedger(text);
+  if (!parsed.ok) throw new Error(`${name}: ${parsed.message}`);
+  const { ledger } = parsed;
+  const jobs = stored
+    .all("Job")
+    .map(viewOf)
+    .filter(({ ownerUid }) => ownerUid === owner.metadata.uid);
+  const now = Math.max(ledger.anchor, ...ledger.decisions.map(({ at }) => at));
+  return {
+    owner,
+    schedule: parseSpec(owner.spec, keyOf(NAMESPACE, name)),
+    text,
+    ledger,
+    jobs,
+    now,
+  };
+}
+
+export function jobFor({ owner, schedule }: Opened, run: Run): ReturnType<typeof buildJob> {
+  if (!schedule.ok) throw new Error(schedule.message);
+  return buildJob(owner, run, run.attempts.at(-1)?.n ?? 1, occasionOf(run, schedule.schedule));
+}
+
+export const namesIn = ({ all }: Recording): string[] =>
+  all("LockedCronJob").map(({ metadata }) => metadata.name);
