@@ -15,23 +15,21 @@ help: ## this list
 	  /^[a-z][a-z0-9-]*:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: test
-test: setup ## what CI runs: checks, tests, the short demo; ends with the count (ten minutes)
+test: prerequisites-test setup ## what CI runs: checks, tests, the short demo; ends with the count (ten minutes): [NO_SKIPS=1]
 	@node tools/test.ts
 
 .PHONY: test-all
-test-all: setup-all ## the same with all variants, make e2e, and the oldest and newest Kubernetes (over an hour)
-	@node tools/test.ts --all
+test-all: prerequisites-test setup-all ## the same with all variants, make e2e, and the oldest and newest Kubernetes (over an hour); a skipped test fails it: [NO_SKIPS=0]
+	@NO_SKIPS="$${NO_SKIPS:-1}" node tools/test.ts --all
 
 .PHONY: demo
-demo: deps ## a cluster, five Redis, three replicas, a Sentinel failover and other faults: [DEMO_FLAGS=--help] [OFFLINE=1]
-	@NODE_USE_ENV_PROXY=1 node tools/setup.ts demo
+demo: prerequisites-demo deps ## a cluster, five Redis, three replicas, a Sentinel failover and other faults: [DEMO_FLAGS=--help] [OFFLINE=1]
 	@node tools/demo/main.ts $(DEMO_FLAGS)
 
 install: ## build, push, install and check it in your cluster: REGISTRY=registry.example.com/team [CONTEXT=] [NAMESPACE=] [VALUES=file]
 
 .PHONY: demo-fleet
-demo-fleet: deps ## three clusters run one LockedCronJob together, and whole clusters break: [DEMO_FLAGS=--short] [OFFLINE=1]
-	@NODE_USE_ENV_PROXY=1 node tools/setup.ts demo
+demo-fleet: prerequisites-demo deps ## three clusters run one LockedCronJob together, and whole clusters break: [DEMO_FLAGS=--short] [OFFLINE=1]
 	@node tools/demo/main.ts --fleet $(DEMO_FLAGS)
 
 .PHONY: demo-down
@@ -155,14 +153,19 @@ mutate: deps ## random faults in the ledger and decision code, and which of them
 
 ##@ Upkeep
 .PHONY: setup
-setup: deps ## install what is missing: packages, Redis, cluster binaries (once)
+setup: prerequisites-demo deps ## install what is missing: packages, Redis, cluster binaries (once)
 	@NODE_USE_ENV_PROXY=1 node tools/setup.ts
 
 # The packages alone. npm runs on the machine's own Node: the one in node_modules is being replaced.
 .PHONY: deps
 deps:
 	@node tools/installed.mjs 2>/dev/null || { \
-	  echo "installing npm packages (once, about a minute)"; PATH="$(MACHINE_PATH)" npm ci --loglevel=error; }
+	  PATH="$(MACHINE_PATH)" && sh tools/prerequisites.sh deps && \
+	  echo "installing npm packages (once, about a minute)" && npm ci --include=dev --loglevel=error; }
+
+.PHONY: prerequisites-demo prerequisites-test
+prerequisites-demo prerequisites-test:
+	@PATH="$(MACHINE_PATH)" sh tools/prerequisites.sh $(@:prerequisites-%=%)
 
 node_modules: deps
 

@@ -16,6 +16,7 @@ const NO_UNIT = ["**/*.unit.test.ts", ...LEFT_OUT];
 /** What the product writes is kept for each test. */
 const LOGS = ["test/harness/vitest-setup.ts"];
 
+const RUNNER = "tools/ci/runner.ts";
 const BUNDLE = "tools/lab/bundle.ts";
 
 /**
@@ -23,7 +24,7 @@ const BUNDLE = "tools/lab/bundle.ts";
  *   unit     nothing but Node
  *   redis    redis-server / redis-sentinel processes
  *   cluster  a real control plane (no root)
- *   nodes    real pods (root)
+ *   nodes    real pods (root), and the tools that set up and publish
  *   soak     what is random or needs load, many rounds of it (hours; not part of make test)
  *   fuzz     hostile texts, many of them (an hour; not part of make test)
  *   e2e      the chart on real nodes, whatever breaks (root; part of make test-all)
@@ -37,6 +38,7 @@ export default defineConfig({
         test: {
           name: "unit",
           ...PATIENT,
+          runner: RUNNER,
           include: [
             "test/{api,domain,telemetry,calendars,cli,house}/**/*.test.ts",
             "test/**/*.unit.test.ts",
@@ -53,6 +55,7 @@ export default defineConfig({
         test: {
           name: "redis",
           ...PATIENT,
+          runner: RUNNER,
           include: ["test/lock/**/*.test.ts"],
           exclude: NO_UNIT,
           isolate: false,
@@ -65,6 +68,7 @@ export default defineConfig({
         test: {
           name: "cluster",
           ...PATIENT,
+          runner: RUNNER,
           setupFiles: LOGS,
           globalSetup: [BUNDLE, "test/cluster/vitest-setup.ts"],
           include: [
@@ -79,6 +83,7 @@ export default defineConfig({
       {
         test: {
           name: "e2e",
+          runner: RUNNER,
           testTimeout: 1_800_000,
           hookTimeout: 1_800_000,
           setupFiles: LOGS,
@@ -109,9 +114,10 @@ export default defineConfig({
         test: {
           name: "nodes",
           ...PATIENT,
+          runner: RUNNER,
           setupFiles: LOGS,
           globalSetup: [BUNDLE],
-          include: ["test/{cluster,e2e,run-locks}/**/*.test.ts"],
+          include: ["test/{cluster,e2e,release,run-locks}/**/*.test.ts"],
           exclude: NO_UNIT,
           isolate: false,
           // Each file has a cluster of its own.

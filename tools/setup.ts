@@ -2,10 +2,15 @@
  * `make setup`, second half (the npm packages are there by now): downloads, builds and installs what the demo or the tests need of
  * this machine, so that nothing of it happens in the middle of a test. `node tools/setup.ts demo` leaves out what only tests need,
  * and `all` adds what only `make test-all` needs.
+ * It fails only without Redis, a control plane or Helm. The demo and the tests say what else they leave out.
  * It says how long builds will take, and which versions run. Quick when all is there.
  */
-import { messageOf } from "./cluster/errors.ts";
-import { ensurePackages, PROGRAMS } from "./cluster/packages.ts";
+import { ClusterError, exitWith, messageOf } from "./cluster/errors.ts";
+import { downloadModule, ensureGo } from "./cluster/go-build.ts";
+import { installPackages, whyMissing } from "./cluster/packages.ts";
+import { ensureCacheDir } from "./cluster/paths.ts";
+import { probeMachine } from "./cluster/probe.ts";
+import { PROGRAMS } from "./cluster/programs.ts";
 import {
   CONTROL_PLANE_TOOLS,
   downloadTools,
@@ -14,48 +19,90 @@ import {
   toolStatus,
   versionsOf,
 } from "./cluster/tools.ts";
-import type { Tool } from "./cluster/tools.ts";
+import type { Tool, ToolStatus } from "./cluster/tools.ts";
 import { inWords, showProgress, type Part } from "./ci/progress.ts";
 
-const isRoot = process.getuid?.() === 0;
+const { denied, installers } = await probeMachine();
+const hasPods = denied.length === 0;
 const isForDemo = process.argv[2] === "demo";
+const isForAll = process.argv[2] === "all";
 
 const programs = [
   ...PROGRAMS.redis,
-  ...(isRoot ? PROGRAMS.nodes : []),
-  ...(isForDemo ? [] : [...PROGRAMS.alerts, ...PROGRAMS.ui]),
-  ...(isRoot && !isForDemo ? PROGRAMS.nodeTests : []),
+  ...(hasPods ? PROGRAMS.nodes : []),
+  ...(isForDemo ? [] : [...PROGRAMS.alerts, ...PROGRAMS.ui, ...PROGRAMS.shells]),
+  ...(hasPods && !isForDemo ? PROGRAMS.nodeTests : []),
+];
+const required: Tool[] = [
+  ...CONTROL_PLANE_TOOLS,
+  ...(hasPods ? NODE_TOOLS : []),
+  ...(isForDemo ? [] : (["helm", "helm3"] as const)),
 ];
 const tools: Tool[] = [
-  ...CONTROL_PLANE_TOOLS,
-  ...(isRoot ? NODE_TOOLS : []),
-  ...(isRoot && !isForDemo ? (["coredns"] as const) : []),
-  ...(isForDemo ? [] : (["helm", "helm3", "glua"] as const)),
-  ...(process.argv[2] === "all" ? (["kwok"] as const) : []),
+  ...required,
+  ...(hasPods && !isForDemo ? (["coredns"] as const) : []),
+  ...(isForDemo ? [] : (["glua"] as const)),
+  ...(isForAll ? (["kwok"] as const) : []),
 ];
 
-function sayFailed(name: string, error: unknown): void {
-  console.error(`${name}: ${messageOf(error)}`);
-  console.error("Set-up goes on. What needs this part will fail and name it.");
+const lacking = async (wanted: readonly Tool[]): Promise<ToolStatus[]> =>
+  (await toolStatus(wanted)).filter(({ file }) => file === undefined);
+
+async function requireRedis(): Promise<void> {
+  const reason = await whyMissing(PROGRAMS.redis);
+  if (reason === undefined) return;
+  throw new ClusterError(`${reason}
+On Fedora: sudo dnf install valkey. On Arch: sudo pacman -S valkey.
+Without root, put micromamba on the PATH, and set-up installs Valkey into its cache.`);
 }
 
-// Meanwhile the binaries are downloaded, installed or built.
-const installing = ensurePackages(programs, console.log).catch((error: unknown) =>
-  sayFailed("Debian packages", error),
-);
-await downloadTools(tools, console.log);
-await installTools(tools, console.log);
-const parts: Part[] = (await toolStatus(tools))
-  .filter(({ file }) => file === undefined)
-  .map(({ tool, version, buildSeconds, make }) => ({
+/** What must be built, and can be. @throws ClusterError if a required program needs Go, and there is none */
+async function plannedBuilds(): Promise<Part[]> {
+  const missing = await lacking(tools);
+  const [first] = missing;
+  if (first === undefined) return [];
+  try {
+    await ensureGo(first.tool, console.log);
+  } catch (error) {
+    if (required.includes(first.tool)) throw error;
+    return [];
+  }
+  return missing.map(({ tool, version, buildSeconds, make }) => ({
     name: `${tool} ${version}`,
     seconds: buildSeconds,
     make,
   }));
-if (parts.length > 0) {
+}
+
+async function buildAll(parts: readonly Part[]): Promise<void> {
+  if (parts.length === 0) return;
   const total = parts.reduce((sum, { seconds }) => sum + seconds, 0);
   console.log(`building ${parts.length} programs; once, about ${inWords(total)}`);
+  for await (const { error } of showProgress(parts)) console.error(messageOf(error));
 }
-for await (const { part, error } of showProgress(parts)) sayFailed(part.name, error);
-await installing;
-console.log(`versions: ${versionsOf(await toolStatus(tools))}`);
+
+async function setUp(): Promise<void> {
+  // ORDER: what a person must install is named before anything that takes minutes.
+  await ensureCacheDir();
+  if (installers.length === 0) await requireRedis();
+  await downloadTools(tools, console.log);
+  // Without micromamba, the need for Go is certain by now.
+  if (!installers.includes("micromamba")) await plannedBuilds();
+  const installing = installPackages(programs, console.log);
+  try {
+    await installTools(tools, console.log);
+    await buildAll(await plannedBuilds());
+  } finally {
+    await installing;
+  }
+  await requireRedis();
+  const failed = await lacking(required);
+  if (failed.length > 0) throw new ClusterError(`set-up could not build ${versionsOf(failed)}`);
+  if (isForAll) {
+    await downloadModule("kubectl").catch((error: unknown) => console.error(messageOf(error)));
+  }
+  const ready = (await toolStatus(tools)).filter(({ file }) => file !== undefined);
+  console.log(`versions: ${versionsOf(ready)}`);
+}
+
+await setUp().catch(exitWith);

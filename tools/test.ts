@@ -1,15 +1,18 @@
 /**
  * `make test`, and with `--all` `make test-all`. It prints one line for each stage (tools/ci/stages.ts), then what failed, and
  * alone on the last line `N passed, N failed`. A failed stage does not keep the later ones from running.
- * `node tools/test.ts unit redis` runs only the named stages.
+ * `node tools/test.ts unit redis` runs only the named stages. With NO_SKIPS=1, a skipped test fails its stage.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { uncommitted } from "./ci/checks.ts";
 import { wasInterrupted } from "./ci/command.ts";
+import { leftOutHere } from "./ci/needs.ts";
 import { stagesAtOnce, stagesOf, type Stage } from "./ci/stages.ts";
-import { countOne, HEADER, rowOf, summarize, type Tally } from "./ci/tally.ts";
+import { countOne, HEADER, refuseSkips, rowOf, summarize, type Tally } from "./ci/tally.ts";
+
+const NO_SKIPS = process.env["NO_SKIPS"] || "0";
 
 function shown(tally: Tally): Tally {
   console.log(rowOf(tally));
@@ -23,7 +26,8 @@ async function runStages(stages: readonly Stage[], atOnce: number): Promise<Tall
   const work = async (): Promise<void> => {
     for (const { run } of queue) {
       if (wasInterrupted()) return;
-      tallies.push(shown(await run()));
+      const tally = await run();
+      tallies.push(shown(NO_SKIPS === "1" ? refuseSkips(tally) : tally));
     }
   };
   await Promise.all(Array.from({ length: atOnce }, work));
@@ -32,7 +36,13 @@ async function runStages(stages: readonly Stage[], atOnce: number): Promise<Tall
 
 async function main(words: readonly string[], scratch: string): Promise<number> {
   const names = words.filter((word) => word !== "--all");
-  const run = { isAll: words.includes("--all"), scratch };
+  if (NO_SKIPS !== "0" && NO_SKIPS !== "1") {
+    console.error(`NO_SKIPS=${NO_SKIPS}: write 1 to make a skipped test a failure, or 0`);
+    return 2;
+  }
+  const isAll = words.includes("--all");
+  const leftOut = await leftOutHere(isAll);
+  const run = { isAll, scratch, skipped: leftOut.files };
   const stages = stagesOf(run);
   const known = stages.map((stage) => stage.name);
   const unknown = names.filter((name) => !known.includes(name));
@@ -42,6 +52,11 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
   }
   const wasClean = (await uncommitted()) === "";
   const isMeant = ({ name }: Stage): boolean => names.length === 0 || names.includes(name);
+  if (leftOut.text !== undefined) {
+    const result =
+      NO_SKIPS === "1" ? "fail the run, unless you set NO_SKIPS=0" : "count as skipped";
+    console.log(`${leftOut.text} They ${result}.`);
+  }
   console.log(HEADER);
   const tallies = await runStages(stages.filter(isMeant), stagesAtOnce(run));
   if (wasInterrupted()) {

@@ -7,6 +7,9 @@ on:
   schedule: [{ cron: "17 4 * * 1" }]
 permissions:
   contents: read
+# A test that the runner cannot run is a failure.
+env:
+  NO_SKIPS: "1"
 concurrency:
   group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
@@ -64,6 +67,21 @@ jobs:
           node --input-type=module --eval '
             import { createQuorumLock } from "lockedcron-lock";
             await createQuorumLock({ nodes: ["redis://127.0.0.1:1"] }).close();'
+
+  # The npm package `node` does not publish each version for each platform.
+  platforms:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-15, macos-15-intel, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: { persist-credentials: false }
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with: { node-version: "20.19", cache: npm }
+      - run: make lint types package
 
   kind:
     runs-on: ubuntu-24.04

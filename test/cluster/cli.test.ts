@@ -61,15 +61,11 @@ describe("binaries cannot be built", () => {
 });
 
 describe("what a machine lacks is said in one message", () => {
-  test("real pods without root", async () => {
-    vi.spyOn(process, "getuid").mockReturnValue(1000);
-    try {
-      await expect(startCluster({ mode: "nodes" })).rejects.toThrow(
-        /needs root .* or use --mode simulated/,
-      );
-    } finally {
-      vi.restoreAllMocks();
-    }
+  test("real pods without the means to create namespaces", async () => {
+    vi.stubEnv("PATH", "");
+    await expect(startCluster({ mode: "nodes" })).rejects.toThrow(
+      /may not create network namespaces.* takes root.* use --mode simulated/,
+    );
   });
 
   test("an existing cluster without a kubeconfig", async () => {

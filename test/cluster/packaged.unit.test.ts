@@ -1,10 +1,11 @@
 /** The order in which the programs of the test cluster are got. Scripts stand in for micromamba and Go, and say how they were called. */
+import { spawnSync } from "node:child_process";
 import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { pinnedBinary } from "../../tools/cluster/binaries.ts";
-import { findProgram } from "../../tools/cluster/packages.ts";
+import { ensureProgram, findProgram } from "../../tools/cluster/packages.ts";
 import { ensureTools, toolStatus, type Tool } from "../../tools/cluster/tools.ts";
 
 /** Each program that it installs has the words of its command line. */
@@ -22,7 +23,7 @@ beforeEach(async () => {
   dir = await mkdtemp(join(tmpdir(), "lc-"));
   said = [];
   await mkdir(join(dir, "path"));
-  for (const name of ["flock", "mkdir"]) {
+  for (const name of ["flock", "mkdir", "cp"]) {
     await symlink((await findProgram(name)) ?? name, join(dir, "path", name));
   }
   vi.stubEnv("PATH", join(dir, "path"));
@@ -99,3 +100,48 @@ test("Go is asked for by the program that no package has", async () => {
     /^etcd must be built from Go modules, but go is not installed/,
   );
 });
+
+/** A micromamba whose one package has this program. */
+async function packaged(spec: string, name: string, script: string): Promise<void> {
+  await onPath("packaged", script);
+  await onPath(
+    "micromamba",
+    `case "$*" in *" ${spec}="*) ;; *) exit 1 ;; esac
+    while [ "$1" != --prefix ]; do shift; done
+    mkdir -p "$2/bin" && cp ${dir}/path/packaged "$2/bin/${name}"`,
+  );
+}
+
+test("conda-forge's Go builds a program if the machine's is too old", async () => {
+  await onPath("go", "echo go1.9.7");
+  await packaged("go-nocgo", "go", GO);
+  expect(await get("etcd")).toEqual(["built\n"]);
+});
+
+const redis = () => ensureProgram("redis-server", (line) => said.push(line));
+
+test("the machine's Valkey serves as Redis", async () => {
+  await onPath("valkey-server", "echo Valkey server v=10.0.1");
+  expect(await redis()).toBe(join(dir, "path/valkey-server"));
+});
+
+test("beside a Redis that is too old, Valkey is installed into the cache, once", async () => {
+  await onPath("redis-server", "echo Redis server v=6.0.16");
+  await packaged("valkey-server", "valkey-server", "echo Valkey server v=9.0.3");
+  const inCacheDir = join(dir, "cache/packages/bin/valkey-server");
+  expect([await redis(), await redis()]).toEqual([inCacheDir, inCacheDir]);
+  expect(said).toHaveLength(1);
+});
+
+test.each([
+  ["Redis", undefined, /^this machine lacks redis-server .*\n.*dnf install valkey/],
+  ["Go", "valkey-server", /^etcd must be built .* go is not installed.\nInstall Go/],
+])(
+  "set-up without %s ends before it installs anything, and says what to run",
+  async (_, has, says) => {
+    if (has) await onPath(has, "echo v=9.0.3");
+    const ended = spawnSync(process.execPath, ["tools/setup.ts", "demo"], { encoding: "utf8" });
+    expect(ended).toMatchObject({ status: 1, stdout: "", stderr: expect.stringMatching(says) });
+    expect(ended.stderr).not.toMatch(/^ +at /m);
+  },
+);

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { mkdtemp, mkdir, rm } from "node:fs/promises";
-import { tmpdir, userInfo } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { commandLine, defineComponent, openComponent } from "../../tools/cluster/component.ts";
@@ -111,7 +111,7 @@ describe("reservations", () => {
 
   test("of a folder that is gone are forgotten", async () => {
     const held = (): string[] =>
-      readdirSync(join(dir, `lockedcron-${userInfo().uid}-reserved`)).toSorted();
+      readdirSync(join(dir, `lockedcron-${process.getuid?.()}-reserved`)).toSorted();
     const [one, two] = [join(dir, "one"), join(dir, "two")];
     await take(one, 1);
     await take(two, 1);

@@ -14,7 +14,7 @@ import {
   type OpenApiSchema,
   type StructuralSchema,
 } from "../../tools/crd/openapi.ts";
-import { extractFromModule, EXTRACT, readExtract } from "../../tools/crd/source.ts";
+import { readExtract } from "../../tools/crd/source.ts";
 
 const CRD = path.resolve(import.meta.dirname, "../../crds/lockedcronjobs.yaml");
 const GENERATE = path.resolve(import.meta.dirname, "../../tools/crd/generate.ts");
@@ -68,12 +68,6 @@ describe("node tools/crd/generate.ts", () => {
     expect(code).toBe(2);
     expect(output).toContain("--chek");
   });
-});
-
-test("the extract is that of the Go module, where it is at hand", async (context) => {
-  const module = extractFromModule();
-  if ("unavailable" in module) return context.skip(module.unavailable);
-  expect(module.text === (await readFile(EXTRACT, "utf8"))).toBe(true);
 });
 
 describe("the manifest", () => {

@@ -2,14 +2,13 @@ import { expect, it } from "vitest";
 import { UsageError } from "../../tools/cluster/errors.ts";
 import { parseFlags } from "../../tools/demo/flags.ts";
 
-const PERSON = { root: false, tty: true };
+const PERSON = { tty: true };
 
 it.each([
-  ["as root pods really run", [], { root: true, tty: true }, { mode: "nodes", plain: false }],
-  ["without root there are no nodes", [], PERSON, { mode: "control-plane", keep: false }],
+  ["the machine decides the mode", [], PERSON, { mode: undefined, plain: false, keep: false }],
+  ["no nodes when asked for", ["--control-plane"], PERSON, { mode: "control-plane" }],
   ["or simulated ones", ["--simulated"], PERSON, { mode: "simulated", short: false }],
-  ["root may ask for it, too", ["--simulated"], { root: true, tty: true }, { mode: "simulated" }],
-  ["what is no terminal gets plain lines", [], { root: true, tty: false }, { plain: true }],
+  ["what is no terminal gets plain lines", [], { tty: false }, { plain: true }],
   ["a terminal when asked for", ["--plain", "--short"], PERSON, { plain: true, short: true }],
   ["three clusters instead of one", ["--fleet"], PERSON, { fleet: true, keep: false }],
 ])("%s", (_, argv, where, options) => {

@@ -18,16 +18,16 @@ e2e-upgrade: setup ## from each release and back, by Helm and kubectl; and two v
 KUBERNETES_VERSIONS := 1.30 1.37
 .PHONY: e2e-versions
 e2e-versions: setup-all ## e2e-core on the oldest and the newest Kubernetes, and the tests of the CRD on the newest; part of make test-all
-	@node tools/test.ts --all $(addprefix k8s-,$(KUBERNETES_VERSIONS)) api-$(lastword $(KUBERNETES_VERSIONS))
+	@NO_SKIPS=1 node tools/test.ts --all $(addprefix k8s-,$(KUBERNETES_VERSIONS)) api-$(lastword $(KUBERNETES_VERSIONS))
 
 .PHONY: setup-all
-setup-all: deps
+setup-all: prerequisites-demo deps
 	@NODE_USE_ENV_PROXY=1 node tools/setup.ts all
 	@for version in $(KUBERNETES_VERSIONS); do \
 	  LOCKEDCRON_KUBERNETES=$$version NODE_USE_ENV_PROXY=1 node tools/setup.ts demo; done
 
 .PHONY: kind-e2e
-kind-e2e: deps ## e2e-core on kind, for machines with Docker: [KIND_IMAGE=kindest/node:...]
+kind-e2e: prerequisites-demo deps ## e2e-core on kind, for Linux with Docker: [KIND_IMAGE=kindest/node:...]
 	@LOCKEDCRON_E2E=kind KIND_IMAGE=$(KIND_IMAGE) vitest run --project nodes test/e2e
 
 .PHONY: kind-demo

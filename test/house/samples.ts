@@ -19,6 +19,7 @@ export function openSamples(files: Readonly<Record<string, string>>) {
     exclude: [],
     include: ["test/*.test.js"],
     setupFiles: [path.join(ROOT, "test/harness/vitest-setup.ts")],
+    runner: path.join(ROOT, "tools/ci/runner.ts"),
     reporters: [path.join(ROOT, "tools/ci/reporter.ts")],
   };
   const config = path.join(folder, "vitest.config.js");

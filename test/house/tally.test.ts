@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Report } from "../../tools/ci/reporter.ts";
-import { countOne, rowOf, skipStage, summarize, tallyVitest } from "../../tools/ci/tally.ts";
+import { countOne, refuseSkips, rowOf, summarize, tallyVitest } from "../../tools/ci/tally.ts";
 
 const good = { code: 0, seconds: 1, timedOut: false };
 const bad = { ...good, code: 1 };
@@ -28,7 +28,7 @@ describe("a run of vitest", () => {
       {
         name: "unit",
         message: expect.stringContaining(message) as string,
-        command: "node tools/test.ts --all unit",
+        command: "npx node tools/test.ts --all unit",
         logs: [],
       },
     ]);
@@ -44,19 +44,27 @@ describe("the summary", () => {
     expect(passed).toBe(true);
   });
 
-  it("counts what was skipped, with the reason in the line of its stage", () => {
-    const nodes = skipStage("nodes", "needs root");
+  it("counts what was skipped, also in the line of its stage", () => {
+    const nodes = tallyVitest("nodes", report({ skipped: 1 }), good);
     const { text, good: passed } = summarize([unit, nodes]);
     expect(text.split("\n").at(-1)).toBe("10 passed, 0 failed, 1 skipped");
-    expect(rowOf(nodes)).toMatch(/^nodes .* needs root$/);
+    expect(rowOf(nodes)).toMatch(/^nodes +0 +0 +1 /);
     expect(passed).toBe(true);
+  });
+
+  it("is bad with NO_SKIPS=1 when one was skipped, and only then", () => {
+    const nodes = tallyVitest("nodes", report({ passed: 1, skipped: 2 }), good);
+    const { text, good: passed } = summarize([unit, nodes].map(refuseSkips));
+    expect(text).toContain("FAILED nodes: 2 skipped, and NO_SKIPS=1 allows none");
+    expect(text.split("\n").at(-1)).toBe("11 passed, 1 failed, 2 skipped");
+    expect(passed).toBe(false);
   });
 
   it("is bad when one failed, and says where to look", () => {
     const { text, good: passed } = summarize([unit, countOne("demo", false, 2, "exit code 1")]);
     expect(text.split("\n").at(-1)).toBe("10 passed, 1 failed");
     expect(text).toContain(
-      "  demo\n      exit code 1\n    run it alone: node tools/test.ts --all demo\n",
+      "  demo\n      exit code 1\n    run it alone: npx node tools/test.ts --all demo\n",
     );
     expect(passed).toBe(false);
   });
@@ -71,7 +79,10 @@ describe("the summary", () => {
     expect(last).toEqual(["FAILED a works: it does not", "", "0 passed, 1 failed"]);
   });
 
-  it.each([[[]], [[skipStage("nodes", "needs root")]]])("is bad when no test ran", (tallies) => {
-    expect(summarize(tallies).good).toBe(false);
-  });
+  it.each([[[]], [[tallyVitest("nodes", report({ skipped: 1 }), good)]]])(
+    "is bad when no test ran",
+    (tallies) => {
+      expect(summarize(tallies).good).toBe(false);
+    },
+  );
 });

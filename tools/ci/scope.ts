@@ -3,6 +3,9 @@
 /** Set by `make test`. */
 export const QUICK_VARIABLE = "TEST_QUICK";
 
+/** Set by `make test` and `make test-all`: the files that this machine cannot run, with commas between them. */
+export const SKIPPED_VARIABLE = "TEST_SKIPPED_FILES";
+
 export const IS_QUICK = process.env[QUICK_VARIABLE] === "1";
 
 /** The variants of one rule: in `make test` only those that `isQuick` picks. */
@@ -24,12 +27,14 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/cluster/nodes.test.ts": "test/cluster/hang.test.ts",
   "test/controller/model/safeguards.unit.test.ts": "test/controller/model/explore-two.unit.test.ts",
   "test/controller/model/walks.unit.test.ts": "test/controller/model/explore-two.unit.test.ts",
+  "test/crd/extract.test.ts": "test/crd/generate.unit.test.ts",
   "test/crd/interruptions.test.ts": "test/domain/ledger/decided.test.ts",
   "test/crd/migrate-deploys.test.ts": "test/crd/migrate.test.ts",
   "test/crd/migrate-many.test.ts": "test/crd/migrate.test.ts",
   "test/e2e/docs.test.ts": "test/docs/pages.unit.test.ts",
   "test/e2e/install.test.ts": "test/install/install.unit.test.ts",
   "test/fleet/join.test.ts": "test/chaos/fleet-metrics.test.ts",
+  "test/release/publish.test.ts": "test/house/workflows.test.ts",
   "test/restore/etcd.test.ts": "tools/demo/main.ts",
   "test/run-locks/pods.test.ts": "test/e2e/core.test.ts",
   "test/takeover/argocd.test.ts": "test/takeover/takeover.test.ts",

@@ -7,8 +7,8 @@ import { PATIENCE_VARIABLE, TEST_PATIENCE_MS } from "../until.ts";
 import { CHECKS, runCheck } from "./checks.ts";
 import { ROOT, runCommand, type Ended } from "./command.ts";
 import { REPORT_VARIABLE, type Report } from "./reporter.ts";
-import { QUICK_VARIABLE } from "./scope.ts";
-import { countOne, skipStage, tallyVitest, type Tally } from "./tally.ts";
+import { QUICK_VARIABLE, SKIPPED_VARIABLE } from "./scope.ts";
+import { countOne, tallyVitest, type Tally } from "./tally.ts";
 
 export interface Stage {
   readonly name: string;
@@ -20,6 +20,8 @@ export interface Run {
   readonly isAll: boolean;
   /** A folder that is removed after the run. */
   readonly scratch: string;
+  /** The test files that this machine cannot run. */
+  readonly skipped?: readonly string[];
 }
 
 type Env = Record<string, string>;
@@ -55,24 +57,20 @@ const checks = CHECKS.map((check): Stage => ({
   name: check.name,
   async run() {
     const { code, seconds, output } = await runCheck(check);
-    const command = `node tools/verify.ts ${check.name}`;
+    const command = `npx node tools/verify.ts ${check.name}`;
     return countOne(check.name, code === 0, seconds, output.trimEnd(), command);
   },
 }));
 
-const asRoot = (stage: Stage): Stage =>
-  process.getuid?.() === 0
-    ? stage
-    : { ...stage, run: () => Promise.resolve(skipStage(stage.name, "needs root for real pods")) };
-
 /** The stages in the order in which they begin. */
-export function stagesOf({ isAll, scratch }: Run): Stage[] {
+export function stagesOf({ isAll, scratch, skipped = [] }: Run): Stage[] {
   const start = (argv: readonly string[], env: Env): Promise<Ended> =>
     runCommand(argv, {
       quiet: true,
       limit: AbortSignal.timeout(isAll ? LONG_LIMIT_MS : QUICK_LIMIT_MS),
       env: {
         [QUICK_VARIABLE]: isAll ? "" : "1",
+        [SKIPPED_VARIABLE]: skipped.join(),
         // Tests start Node hundreds of times, and each start would strip and compile the same files.
         NODE_COMPILE_CACHE: path.join(scratch, "compiled"),
         NO_COLOR: "1",
@@ -111,7 +109,7 @@ export function stagesOf({ isAll, scratch }: Run): Stage[] {
 
   const versions = OTHER_KUBERNETES.flatMap((version, index, { length }) => {
     const [name, env] = [`k8s-${version}`, { LOCKEDCRON_KUBERNETES: version }];
-    const core = asRoot(vitest(name, ["--project=nodes", "test/e2e/core"], env));
+    const core = vitest(name, ["--project=nodes", "test/e2e/core"], env);
     // A stage of its own: vitest refuses two projects with different numbers of workers in one run.
     const api = vitest(`api-${version}`, ["--project=cluster", ...OF_NEWEST], env);
     return index === length - 1 ? [core, api] : [core];
@@ -119,14 +117,8 @@ export function stagesOf({ isAll, scratch }: Run): Stage[] {
 
   // The stage cluster fills most of two cores, so the light stages run beside it. Unit comes last, so that no core is idle at the end.
   const light = [demo("demo"), vitest("redis"), ...checks];
-  const more = [demo("demo-fleet", "--fleet"), asRoot(vitest("e2e")), ...versions];
-  return [
-    vitest("cluster"),
-    ...light,
-    asRoot(vitest("nodes")),
-    vitest("unit"),
-    ...(isAll ? more : []),
-  ];
+  const more = [demo("demo-fleet", "--fleet"), vitest("e2e"), ...versions];
+  return [vitest("cluster"), ...light, vitest("nodes"), vitest("unit"), ...(isAll ? more : [])];
 }
 
 /** How many stages two cores carry at a time. With all variants, one stage fills them. */

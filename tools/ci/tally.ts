@@ -7,13 +7,13 @@ export interface Tally {
   passed: number;
   skipped: number;
   seconds: number;
-  /** Why it was skipped or how it broke, in a few words. */
+  /** How it broke, in a few words. */
   note?: string;
   failures: Failure[];
 }
 
 /** `--all`, because it has every stage. */
-const alone = (stage: string): string => `node tools/test.ts --all ${stage}`;
+const alone = (stage: string): string => `npx node tools/test.ts --all ${stage}`;
 
 function broken(stage: string, message: string, command = alone(stage)): Failure {
   return { name: stage, message, command, logs: [] };
@@ -46,8 +46,12 @@ export function countOne(
   return { stage, passed: good ? 1 : 0, skipped: 0, seconds, failures };
 }
 
-export function skipStage(stage: string, note: string): Tally {
-  return { stage, passed: 0, skipped: 1, seconds: 0, note, failures: [] };
+/** Counts the skipped tests of a stage as one failure, whatever made them skip. A stage that has failed already stays as it is. */
+export function refuseSkips(tally: Tally): Tally {
+  const { stage, skipped, failures } = tally;
+  if (skipped === 0 || failures.length > 0) return tally;
+  const message = `${skipped} skipped, and NO_SKIPS=1 allows none. Provide what they need, or set NO_SKIPS=0`;
+  return { ...tally, failures: [broken(stage, message)] };
 }
 
 const inOneLine = (message: string): string => message.replaceAll(/\s+/g, " ").slice(0, 400);

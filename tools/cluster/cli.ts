@@ -5,6 +5,7 @@ import { startCluster } from "./cluster.ts";
 import type { Cluster, Mode } from "./cluster.ts";
 import { openComponent } from "./component.ts";
 import { ClusterError, messageOf, UsageError } from "./errors.ts";
+import { whyNoPods } from "./packages.ts";
 import { cacheDir, clusterDir } from "./paths.ts";
 import { isAlive } from "./proc.ts";
 import { checkName, listRecords, loadRecord, reap, removeCluster } from "./state.ts";
@@ -20,14 +21,14 @@ const MODES: Readonly<Record<Mode, string>> = {
   existing: "the cluster of KUBECONFIG or --kubeconfig; nothing of it is ever deleted",
 };
 
-const HELP = `usage: node tools/cluster/main.ts COMMAND [flags]
+const HELP = `usage: npx node tools/cluster/main.ts COMMAND [flags]
 
   up      start a cluster that stays       [--mode MODE] [--nodes N] [--name NAME] [--kubeconfig FILE]
   down    end one                          [--name NAME | --all] [--force]
   status  clusters, processes, how to use them
   tools   build binaries into the cache    [TOOL ...]   (${TOOLS.join(", ")})
 
-modes (default: nodes as root, else simulated):
+modes (default: nodes where the machine allows it, else simulated):
 ${Object.entries(MODES)
   .map(([mode, text]) => `  ${mode.padEnd(14)} ${text}`)
   .join("\n")}
@@ -90,8 +91,14 @@ function read(argv: readonly string[]): Request | undefined {
   return { command, words, flags: values };
 }
 
-function modeOf(text: string | undefined): Mode {
-  if (text === undefined) return process.getuid?.() === 0 ? "nodes" : "simulated";
+async function bestMode(): Promise<Mode> {
+  const reason = await whyNoPods(log);
+  if (reason === undefined) return "nodes";
+  log(`Left out: real pods (${reason}).`);
+  return "simulated";
+}
+
+function modeOf(text: string): Mode {
   if (Object.hasOwn(MODES, text)) return text as Mode;
   throw new UsageError(`--mode ${text}: must be one of ${Object.keys(MODES).join(", ")}`);
 }
@@ -116,9 +123,9 @@ const howTo = ({ dir, name }: { dir: string; name: string }): string =>
   ].join("\n");
 
 async function up({ flags }: Request): Promise<void> {
-  const mode = modeOf(flags.mode);
-  const nodes = numberOfNodes(mode, flags.nodes);
   const name = checkName(flags.name ?? DEFAULT_NAME);
+  const mode = flags.mode === undefined ? await bestMode() : modeOf(flags.mode);
+  const nodes = numberOfNodes(mode, flags.nodes);
   if (flags.kubeconfig !== undefined && mode !== "existing") {
     throw new UsageError(`--kubeconfig goes with --mode existing, not ${mode}`);
   }
@@ -229,7 +236,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     return 0;
   } catch (error) {
     if (error instanceof UsageError) {
-      console.error(`${error.message}\nnode tools/cluster/main.ts --help tells more`);
+      console.error(`${error.message}\nnpx node tools/cluster/main.ts --help tells more`);
       return 2;
     }
     if (error instanceof ClusterError) {

@@ -1,8 +1,9 @@
 /** Takes programs of the test cluster out of conda-forge's packages (tools/cluster/README.md#where-the-programs-come-from). */
-import { mkdir, rename, rm } from "node:fs/promises";
+import { mkdir, rename, rm, symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Binary } from "./binaries.ts";
-import { cacheDir } from "./paths.ts";
+import { cacheDir, installedDir } from "./paths.ts";
+import type { Program } from "./programs.ts";
 import { run } from "./run.ts";
 import { SOURCES, type Source } from "./sources.ts";
 
@@ -31,19 +32,7 @@ export async function installPrograms(
   await remove(); // what an interrupted run left
   await mkdir(root, { recursive: true });
   try {
-    const where = ["--root-prefix", root, "--prefix", prefix];
-    const from = ["--override-channels", "--channel", "conda-forge", "--no-deps"];
-    const specs = new Set(wanted.map(({ spec }) => spec));
-    // Copies: a link would lead into the folder that is removed.
-    await run("micromamba", [
-      "create",
-      "--yes",
-      "--quiet",
-      "--always-copy",
-      ...where,
-      ...from,
-      ...specs,
-    ]);
+    await create(root, prefix, ["--no-deps", ...new Set(wanted.map(({ spec }) => spec))]);
     for (const { program, file } of wanted) {
       await mkdir(dirname(file), { recursive: true });
       await rename(join(prefix, "bin", program), file);
@@ -51,4 +40,25 @@ export async function installPrograms(
   } finally {
     await remove();
   }
+}
+
+/** Gives each program an environment that stays in the cache, with its dependencies. */
+export async function installEnvironments(programs: readonly Program[]): Promise<void> {
+  for (const { command, alternative = command, conda = command } of programs) {
+    const root = installedDir(`conda-${alternative}`);
+    const prefix = join(root, "environment");
+    const entry = installedDir("bin", alternative);
+    for (const old of [entry, root]) await rm(old, { recursive: true, force: true });
+    await mkdir(root);
+    await create(root, prefix, [conda]);
+    await rm(join(root, "pkgs"), { recursive: true, force: true });
+    await symlink(join(prefix, "bin", alternative), entry);
+  }
+}
+
+/** Files are copied: a link would lead into the downloads below `root`, which are removed. */
+async function create(root: string, prefix: string, what: readonly string[]): Promise<void> {
+  const how = ["--yes", "--quiet", "--always-copy", "--root-prefix", root, "--prefix", prefix];
+  const from = ["--override-channels", "--channel", "conda-forge"];
+  await run("micromamba", ["create", ...how, ...from, ...what]);
 }

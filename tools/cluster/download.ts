@@ -17,6 +17,8 @@ export interface Pace {
   received(bytes: number): void;
 }
 
+export const isOffline = (): boolean => (process.env["OFFLINE"] || "0") !== "0";
+
 const WINDOW_MS = 10_000;
 /** 500 MB take nine minutes at this pace, and so does their build. */
 const LEAST_BYTES = 10_000_000;

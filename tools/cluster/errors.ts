@@ -21,3 +21,10 @@ export function codeOf(error: unknown): string | undefined {
   if (typeof error !== "object" || error === null || !("code" in error)) return undefined;
   return typeof error.code === "string" ? error.code : undefined;
 }
+
+/** Ends a program with the message of an error that is meant for people. Any other error keeps its stack. */
+export function exitWith(error: unknown): never {
+  if (!(error instanceof ClusterError || error instanceof UsageError)) throw error;
+  console.error(error.message);
+  process.exit(error instanceof UsageError ? 2 : 1);
+}

@@ -31,14 +31,9 @@ import type { ClusterRecord } from "./state.ts";
 import { CONTROL_PLANE_TOOLS, ensureTools, NODE_TOOLS } from "./tools.ts";
 import type { ClusterNode, Component, NodesCluster, NodesOptions } from "./types.ts";
 
-function checkHost(nodes: number): void {
+function checkCount(nodes: number): void {
   if (!Number.isInteger(nodes) || nodes < 1 || nodes > MAX_NODES) {
     throw new UsageError(`--nodes ${nodes}: must be a whole number from 1 to ${MAX_NODES}`);
-  }
-  if (process.getuid?.() !== 0) {
-    throw new ClusterError(
-      "mode nodes runs real pods and needs root (network namespaces, containerd): run it as root, or use --mode simulated, whose nodes and pods are simulated and need none",
-    );
   }
 }
 
@@ -71,7 +66,7 @@ async function toNodesCluster(
 /** N nodes on this host, each with containerd, kubelet and kube-proxy in a network namespace of its own. Needs root. */
 export async function startNodesMode(options: NodesOptions): Promise<NodesCluster> {
   const { log = silent, flags = {}, nodes: count = 1, kubelet = {}, lateDns } = options;
-  checkHost(count);
+  checkCount(count);
   const programs = await ensureNodePrograms(log);
   const binaries = await ensureTools([...CONTROL_PLANE_TOOLS, ...NODE_TOOLS], log);
   const images = await ensureNodeImages(programs.busybox);

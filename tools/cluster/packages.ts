@@ -1,140 +1,127 @@
-import { existsSync } from "node:fs";
-import { access, constants, rm, writeFile } from "node:fs/promises";
+/** Finds the programs of programs.ts, and installs the missing ones by the first installer that this machine allows. */
+import { access, constants, mkdir } from "node:fs/promises";
 import { delimiter, join } from "node:path";
-import { ClusterError, codeOf } from "./errors.ts";
+import { installDebian, unpackDebian } from "./apt.ts";
+import { installEnvironments } from "./conda.ts";
+import { ClusterError } from "./errors.ts";
 import { withFileLock } from "./flock.ts";
-import { cacheDir, searchPath } from "./paths.ts";
-import { run, RunError } from "./run.ts";
+import { cacheDir, installedDir, searchPath } from "./paths.ts";
+import { probeMachine, type Installer } from "./probe.ts";
+import { packagesOf, programNamed, PROGRAMS, type Program } from "./programs.ts";
+import { reasonOf } from "./run.ts";
 
-/** A program that is not built from Go modules, with the Debian package that has it. */
-export interface Program {
-  readonly command: string;
-  readonly package: string;
-  /** Folders to look in besides PATH. */
-  readonly also?: readonly string[];
+type Log = (line: string) => void;
+
+interface Method {
+  readonly title: string;
+  /** Undefined if it cannot bring the program. */
+  packageOf(program: Program): string | undefined;
+  install(programs: readonly Program[]): Promise<void>;
 }
 
-/** Where CNI plug-ins live: Debian's place, then the usual one. */
-const CNI_DIRS = ["/usr/lib/cni", "/opt/cni/bin"];
+const METHODS: Readonly<Record<Installer, Method>> = {
+  apt: {
+    title: "installing Debian packages",
+    packageOf: (program) => program.package,
+    install: installDebian,
+  },
+  "apt-unpack": {
+    title: "unpacking Debian packages into the cache",
+    packageOf: (program) => program.unpacked && program.package,
+    install: unpackDebian,
+  },
+  micromamba: {
+    title: "installing from conda-forge",
+    packageOf: (program) => program.conda,
+    install: installEnvironments,
+  },
+};
 
-const same = (command: string): Program => ({ command, package: command });
-
-/** By what needs them. */
-export const PROGRAMS = {
-  redis: [same("redis-server")],
-  /** Tests of the alerts. */
-  alerts: [{ command: "promtool", package: "prometheus" }, same("prometheus-alertmanager")],
-  /** Tests of the page. */
-  ui: [same("chromium-headless-shell")],
-  /** Real pods. */
-  nodes: [
-    same("containerd"),
-    { command: "ctr", package: "containerd" },
-    same("runc"),
-    same("iptables"),
-    { command: "ip", package: "iproute2" },
-    { command: "nsenter", package: "util-linux" },
-    same("mount"),
-    { command: "busybox", package: "busybox-static" },
-    { command: "ptp", package: "containernetworking-plugins", also: CNI_DIRS },
-  ],
-  /** What single tests of real pods use on top. */
-  nodeTests: [
-    same("buildah"),
-    same("docker-registry"),
-    { command: "pg_ctlcluster", package: "postgresql" },
-  ],
-} satisfies Record<string, readonly Program[]>;
-
-/** Absolute path of a program of this machine; undefined when it has none. */
-export async function findProgram(
-  command: string,
-  also: readonly string[] = [],
-): Promise<string | undefined> {
-  for (const dir of [...searchPath().split(delimiter), ...also]) {
-    const file = join(dir, command);
-    const found = await access(file, constants.X_OK).then(
-      () => true,
-      () => false,
-    );
-    if (found) return file;
+/** Absolute path of the first copy that will do. The machine's own comes before the cache's. */
+export async function locate(program: Program): Promise<string | undefined> {
+  const { command, alternative = [], also = [], accepts } = program;
+  const dirs = [...searchPath().split(delimiter), ...also, installedDir("bin")];
+  for (const dir of dirs) {
+    for (const name of [command, alternative].flat()) {
+      const file = join(dir, name);
+      const found = await access(file, constants.X_OK)
+        .then(() => accepts?.(file) ?? true)
+        .catch(() => false);
+      if (found) return file;
+    }
   }
   return undefined;
 }
 
-/** The Debian packages of those programs that this machine lacks. */
-export async function missingPackages(programs: readonly Program[]): Promise<string[]> {
-  const found = await Promise.all(programs.map((one) => findProgram(one.command, one.also)));
-  return [...new Set(programs.filter((_, i) => found[i] === undefined).map((one) => one.package))];
+/** Absolute path of a program of this machine; undefined when it has none. */
+export const findProgram = (command: string): Promise<string | undefined> =>
+  locate(programNamed(command));
+
+async function missingOf(programs: readonly Program[]): Promise<Program[]> {
+  const found = await Promise.all(programs.map(locate));
+  return programs.filter((_, i) => found[i] === undefined);
 }
 
-/** Debian's hook that decides whether an installed service is started (invoke-rc.d(8)): 101 means no. */
-const POLICY = "/usr/sbin/policy-rc.d";
+/** Names the missing programs and the command that brings them. Undefined if all are there. */
+export async function whyMissing(programs: readonly Program[]): Promise<string | undefined> {
+  const missing = await missingOf(programs);
+  if (missing.length === 0) return undefined;
+  const lack = `this machine lacks ${missing.map((one) => one.title ?? one.command).join(", ")}`;
+  const hasApt = (await probeMachine()).installers.includes("apt-unpack");
+  // Set-up needs no root for these, so sudo would not help.
+  if (hasApt && missing.every((one) => one.unpacked)) {
+    return `${lack}, which set-up has not got from apt; put a copy on the PATH`;
+  }
+  const command = `sudo apt-get install ${packagesOf(missing).join(" ")}`;
+  return `${lack}; ${hasApt ? "run" : "on Debian, the command is"}: ${command}`;
+}
 
-async function install(packages: readonly string[]): Promise<void> {
-  const apt = (...args: string[]): Promise<string> =>
-    run("apt-get", ["-o", "DPkg::Lock::Timeout=300", "-q", "-y", ...args], {
-      env: { DEBIAN_FRONTEND: "noninteractive" },
+/** Installs those programs that are missing. What fails is logged, and stays missing. */
+export async function installPackages(programs: readonly Program[], log: Log): Promise<void> {
+  if ((await missingOf(programs)).length === 0) return;
+  for (const installer of (await probeMachine()).installers) {
+    const { title, packageOf, install } = METHODS[installer];
+    await withFileLock(join(cacheDir(), "locks", `${installer}.lock`), async () => {
+      const missing = await missingOf(programs.filter(packageOf));
+      if (missing.length === 0) return;
+      log(`${title}: ${[...new Set(missing.map(packageOf))].join(", ")}`);
+      await mkdir(installedDir("bin"), { recursive: true });
+      await install(missing).catch((error: unknown) => log(`${title} failed: ${reasonOf(error)}`));
     });
-  // Redis and PostgreSQL would start on their usual ports.
-  const hasPolicy = existsSync(POLICY);
-  if (!hasPolicy) await writeFile(POLICY, "#!/bin/sh\nexit 101\n", { mode: 0o755 });
-  try {
-    await apt("update");
-    await apt("install", "--no-install-recommends", ...packages);
-  } finally {
-    if (!hasPolicy) await rm(POLICY, { force: true });
   }
 }
 
-/** @throws ClusterError that says what to install by hand */
-async function tryToInstall(packages: readonly string[]): Promise<void> {
-  const byHand = `install the Debian packages ${packages.join(", ")}, or what they hold`;
-  if (process.getuid?.() !== 0) {
-    throw new ClusterError(`programs are missing, and only root can install them: ${byHand}`);
-  }
-  try {
-    await install(packages);
-  } catch (error) {
-    if (codeOf(error) === "ENOENT") {
-      throw new ClusterError(`programs are missing, and this machine has no apt-get: ${byHand}`);
-    }
-    if (!(error instanceof RunError)) throw error;
-    throw new ClusterError(`installing ${packages.join(", ")} failed: ${error.stderr.trim()}`);
-  }
-}
-
-/** Installs the Debian packages of those programs that are missing. */
-export async function ensurePackages(
-  programs: readonly Program[],
-  log: (line: string) => void,
-): Promise<void> {
-  if ((await missingPackages(programs)).length === 0) return;
-  await withFileLock(join(cacheDir(), "locks", "apt.lock"), async () => {
-    const packages = await missingPackages(programs);
-    if (packages.length === 0) return; // installed while we waited
-    log(`installing Debian packages: ${packages.join(", ")}`);
-    await tryToInstall(packages);
-  });
-}
-
-/** Absolute path of a program; its Debian package is installed when it is missing. */
-export async function ensureProgram(command: string, log: (line: string) => void): Promise<string> {
-  const all: readonly Program[] = Object.values(PROGRAMS).flat();
-  const program = all.find((one) => one.command === command) ?? same(command);
-  await ensurePackages([program], log);
-  const file = await findProgram(command, program.also);
-  if (file === undefined) {
-    throw new ClusterError(`${command} is missing although ${program.package} is installed`);
-  }
+/**
+ * Absolute path of a program, which is installed when it is missing.
+ * @throws ClusterError that says what to install by hand
+ */
+export async function ensureProgram(command: string, log: Log): Promise<string> {
+  const program = programNamed(command);
+  await installPackages([program], log);
+  const file = await locate(program);
+  if (file === undefined) throw new ClusterError(await whyMissing([program]));
   return file;
 }
 
-/** Absolute paths of the programs that real pods need; installs the Debian packages of those that are missing. */
+/** Why this machine cannot run real pods; undefined if it can. If it has the privileges, the programs for them are installed. */
+export async function whyNoPods(log: Log): Promise<string | undefined> {
+  const { denied } = await probeMachine();
+  if (denied.length > 0) {
+    const what = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(denied);
+    return `this process may not create ${what}; that takes root, in a container with --privileged --cgroupns=host`;
+  }
+  await installPackages(PROGRAMS.nodes, log);
+  return whyMissing(PROGRAMS.nodes);
+}
+
+/** Absolute paths of the programs that real pods need. @throws ClusterError if this machine cannot run them */
 export async function ensureNodePrograms(
-  log: (line: string) => void,
+  log: Log,
 ): Promise<{ containerd: string; ctr: string; busybox: string; cniDir: string }> {
-  await ensurePackages(PROGRAMS.nodes, log);
+  const reason = await whyNoPods(log);
+  if (reason !== undefined) {
+    throw new ClusterError(`mode nodes runs real pods, but ${reason}. Or use --mode simulated`);
+  }
   const path = (command: string): Promise<string> => ensureProgram(command, log);
   return {
     containerd: await path("containerd"),

@@ -1,7 +1,10 @@
-import { mkdir, stat } from "node:fs/promises";
-import { homedir, tmpdir, userInfo } from "node:os";
+import { access, constants, mkdir, stat } from "node:fs/promises";
+import { homedir, tmpdir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import { ClusterError, UsageError } from "./errors.ts";
+import { ClusterError, codeOf, UsageError } from "./errors.ts";
+
+/** Not from `userInfo`, which fails in a container whose user is not in /etc/passwd. */
+export const UID: number = process.getuid?.() ?? 0;
 
 function absolute(variable: string, value: string): string {
   if (!isAbsolute(value)) {
@@ -17,13 +20,29 @@ export function cacheDir(env: NodeJS.ProcessEnv = process.env): string {
   return join(base && isAbsolute(base) ? base : join(homedir(), ".cache"), "lockedcron");
 }
 
+/** @throws ClusterError if the cache cannot be written */
+export async function ensureCacheDir(): Promise<void> {
+  const dir = cacheDir();
+  try {
+    await mkdir(join(dir, "locks"), { recursive: true });
+    await access(join(dir, "locks"), constants.W_OK);
+  } catch (error) {
+    throw new ClusterError(
+      `cannot write the cache ${dir} (${codeOf(error)}): set LOCKEDCRON_CACHE to a folder of your own`,
+    );
+  }
+}
+
+/** Where packages are installed without root. Its folder `bin` has their programs. */
+export const installedDir = (...parts: string[]): string => join(cacheDir(), "packages", ...parts);
+
 /**
  * Where running clusters keep their state, one folder per cluster. Short on purpose: containerd and its shims put unix
  * sockets below it, and a socket path ends at 107 bytes.
  */
 export function runDir(env: NodeJS.ProcessEnv = process.env): string {
   if (env["LOCKEDCRON_RUN"]) return absolute("LOCKEDCRON_RUN", env["LOCKEDCRON_RUN"]);
-  return join(tmpdir(), `lockedcron-${userInfo().uid}`);
+  return join(tmpdir(), `lockedcron-${UID}`);
 }
 
 export const clustersDir = (): string => join(runDir(), "clusters");
@@ -33,7 +52,7 @@ export const clusterDir = (name: string): string => join(clustersDir(), name);
 export async function ensureRunDir(): Promise<void> {
   await mkdir(runDir(), { recursive: true, mode: 0o700 });
   const { uid } = await stat(runDir());
-  if (uid !== userInfo().uid) {
+  if (uid !== UID) {
     throw new ClusterError(
       `${runDir()} belongs to uid ${uid}, not to you: set LOCKEDCRON_RUN to a folder of your own`,
     );

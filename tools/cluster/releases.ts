@@ -50,6 +50,11 @@ export function releaseOf(tool: string, version: string): Release | undefined {
       const address = `get.helm.sh/helm-${version}-linux-${arch}.tar.gz`;
       return { address, checksums: `${address}.sha256sum`, member: `linux-${arch}/helm` };
     }
+    case "argocd":
+      return {
+        address: github("argoproj/argo-cd", `argocd-linux-${arch}`),
+        checksums: github("argoproj/argo-cd", "cli_checksums.txt"),
+      };
     case "kind": {
       const address = github("kubernetes-sigs/kind", `kind-linux-${arch}`);
       return { address, checksums: `${address}.sha256sum` };

@@ -1,15 +1,16 @@
 import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir, userInfo } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withFileLock } from "./flock.ts";
+import { UID } from "./paths.ts";
 
 /**
  * Numbers (ports, address ranges) that clusters hold, so that none takes a number whose holder has only just stopped its server.
  * One file per number, naming the holder's folder; a reservation lasts as long as that folder. In a place of its own, since
  * LOCKEDCRON_RUN gives runs different folders but the same ports.
  */
-const folder = (): string => join(tmpdir(), `lockedcron-${userInfo().uid}-reserved`);
+const folder = (): string => join(tmpdir(), `lockedcron-${UID}-reserved`);
 
 /** Only valid inside `reserving`. */
 export interface Reservations {

@@ -5,8 +5,8 @@
 import { stat } from "node:fs/promises";
 import { isCached, makeOnce, packagedBinary, pinnedBinary, type Binary } from "./binaries.ts";
 import { installPackaged } from "./conda.ts";
-import { atGoodPace, download, downloadFailure } from "./download.ts";
-import { build, checkGo } from "./go-build.ts";
+import { atGoodPace, download, downloadFailure, isOffline } from "./download.ts";
+import { build, ensureGo } from "./go-build.ts";
 import { findProgram } from "./packages.ts";
 import { releaseOf } from "./releases.ts";
 import { reasonOf } from "./run.ts";
@@ -73,7 +73,7 @@ const isNew = (binary: Binary): boolean => !tried.has(binary.file) && !isCached(
 
 /** Downloads the published binaries that the cache lacks, all at once. What fails stays missing. OFFLINE=1 asks for none. */
 export async function downloadTools(wanted: readonly Tool[], log: Log): Promise<void> {
-  if (process.env["OFFLINE"]) return;
+  if (isOffline()) return;
   const asked = (await lacking(wanted))
     .flatMap(({ pinned }) => pinned.filter(isNew))
     .flatMap((binary) => {
@@ -116,11 +116,11 @@ export async function installTools(wanted: readonly Tool[], log: Log): Promise<v
 async function ensureBuilt(binary: Binary, log: Log): Promise<void> {
   if (isCached(binary)) return;
   const { tool, version, file } = binary;
-  await checkGo(tool);
+  const go = await ensureGo(tool, log);
   await makeOnce(tool, [binary], log, async () => {
     log(`building ${tool} ${version} (once; about ${SOURCES[tool].coldSeconds} s on two cores)`);
     const start = performance.now();
-    await build(binary);
+    await build(binary, go);
     const seconds = Math.round((performance.now() - start) / 1000);
     const { size } = await stat(file);
     log(`built ${tool} ${version} in ${seconds} s, ${Math.round(size / 1e6)} MB`);

@@ -5,6 +5,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { installedDir } from "../cluster/paths.ts";
 import { reachable, type OpenApiDocument } from "./openapi.ts";
 
 export const EXTRACT = path.join(import.meta.dirname, "openapi-batch-v1.json");
@@ -49,12 +50,14 @@ export function findModule(): { dir: string; version: string } | { unavailable: 
   if (!existsSync(path.join(PINNED_IN, "go.mod")))
     return { unavailable: `${path.relative(process.cwd(), PINNED_IN)}/go.mod does not exist` };
   const list = ["list", "-m", "-f", "{{.Version}} {{.Dir}}", MODULE];
+  // Set-up installs Go only if the machine has none that is new enough.
+  const PATH = `${installedDir("bin")}${path.delimiter}${process.env["PATH"]}`;
   let found: string;
   try {
     found = execFileSync("go", list, {
       cwd: PINNED_IN,
       // Without the network. If the module is not in the cache, Go prints no folder.
-      env: { ...process.env, GOPROXY: "off", GOFLAGS: "-mod=mod", GOTOOLCHAIN: "local" },
+      env: { ...process.env, PATH, GOPROXY: "off", GOFLAGS: "-mod=mod", GOTOOLCHAIN: "local" },
       encoding: "utf8",
       stdio: ["ignore", "pipe", "pipe"],
     }).trim();

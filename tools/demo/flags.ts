@@ -4,7 +4,8 @@ import { UsageError } from "../cluster/errors.ts";
 export type DemoMode = "nodes" | "simulated" | "control-plane";
 
 export interface DemoOptions {
-  readonly mode: DemoMode;
+  /** Undefined: the best that the machine allows. */
+  readonly mode: DemoMode | undefined;
   /** A third of the length: what CI runs. */
   readonly short: boolean;
   /** One line per tick, nothing is ever redrawn. */
@@ -28,14 +29,14 @@ const FLAGS = {
   keep: "leave everything running, and print how to use kubectl on it",
   down: "end what --keep left running",
   simulated: "kwok simulates the pods; it is built on first use",
-  "control-plane": "no nodes: the demo simulates the pods; the default without root",
+  "control-plane": "no nodes: the demo simulates the pods; the default where real pods cannot run",
   fleet: "three clusters run one LockedCronJob together, and whole clusters break",
   help: "this text",
 } as const;
 
-const HELP = `usage: node tools/demo/main.ts [flags]     or: make demo DEMO_FLAGS="flags"
+const HELP = `usage: make demo DEMO_FLAGS="flags"     or: npm run demo -- flags
 
-Starts a Kubernetes cluster, five Redis nodes and three replicas of the operator. As root, the pods really run.
+Starts a Kubernetes cluster, five Redis nodes and three replicas of the operator. With root and its privileges, the pods really run.
 Then it kills, freezes and cuts off replicas, and Sentinel replaces a Redis master. It counts the Jobs of each scheduled time.
 At the end etcd goes back to a snapshot: a CronJob runs twice, and a LockedCronJob once.
 
@@ -53,10 +54,7 @@ const spec = (flag: string) => [flag, { type: "boolean" as const }] as const;
 const OPTIONS = Object.fromEntries([...Object.keys(FLAGS), "background"].map(spec));
 
 /** @throws UsageError with every mistake */
-export function parseFlags(
-  argv: readonly string[],
-  where: { root: boolean; tty: boolean },
-): Command {
+export function parseFlags(argv: readonly string[], where: { tty: boolean }): Command {
   // Not strict: that would stop at the first mistake.
   const { values, positionals, tokens } = parseArgs({
     args: [...argv],
@@ -87,7 +85,7 @@ export function parseFlags(
   return {
     kind: on("background") ? "background" : "run",
     options: {
-      mode: given ?? (where.root ? "nodes" : "control-plane"),
+      mode: given,
       short: on("short"),
       plain: on("plain") || !where.tty,
       keep: on("keep"),

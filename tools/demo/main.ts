@@ -1,4 +1,6 @@
 /** `make demo`. See --help. */
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { ClusterError, UsageError } from "../cluster/errors.ts";
 import { runInBackground, stayInBackground } from "./background.ts";
 import { takeDown } from "./kept.ts";
@@ -17,6 +19,13 @@ const terminal: Terminal = {
   size: () => ({ columns: process.stdout.columns ?? 80, rows: process.stdout.rows ?? 24 }),
 };
 
+/** In a process of its own, because only its downloads may go through a proxy. @returns the exit code */
+function setUp(): number {
+  const words = [join(import.meta.dirname, "../setup.ts"), "demo"];
+  const env = { ...process.env, NODE_USE_ENV_PROXY: "1" };
+  return spawnSync(process.execPath, words, { env, stdio: "inherit" }).status ?? 1;
+}
+
 async function carryOut(command: Command, argv: readonly string[]): Promise<number> {
   switch (command.kind) {
     case "help":
@@ -28,6 +37,8 @@ async function carryOut(command: Command, argv: readonly string[]): Promise<numb
       return stayInBackground(command.options);
     case "run": {
       const { options } = command;
+      const code = setUp();
+      if (code !== 0) return code;
       if (options.keep) return runInBackground(argv, terminal);
       const { signal } = onInterrupt();
       const ended = options.fleet
@@ -40,15 +51,14 @@ async function carryOut(command: Command, argv: readonly string[]): Promise<numb
 
 async function main(argv: readonly string[]): Promise<number> {
   try {
-    const where = { root: process.getuid?.() === 0, tty: isTTY };
-    return await carryOut(parseFlags(argv, where), argv);
+    return await carryOut(parseFlags(argv, { tty: isTTY }), argv);
   } catch (error) {
     if (error instanceof Interrupted) {
       console.error(error.message);
       return error.code;
     }
     if (error instanceof UsageError) {
-      console.error(`${error.message}\nnode tools/demo/main.ts --help lists the flags`);
+      console.error(`${error.message}\nmake demo DEMO_FLAGS=--help lists the flags`);
       return 2;
     }
     console.error(error instanceof ClusterError ? error.message : error);

@@ -39,7 +39,8 @@ export async function playPods(
   async function play(name: string): Promise<void> {
     await say(name, { phase: "Running", startTime: new Date().toISOString() });
     await pause(runMs);
-    await say(name, { phase: "Succeeded" });
+    // The scheduler has called it unschedulable, which `lockedcron logs` would report.
+    await say(name, { phase: "Succeeded", conditions: null });
   }
 
   const stream = await openStream(client, resources.pods, namespace, (change, { metadata }) => {

@@ -2,10 +2,11 @@
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "../cluster/errors.ts";
+import { whyNoPods } from "../cluster/packages.ts";
 import { openBoard, type Board, type Row } from "./board.ts";
 import type { Failover } from "./failover.ts";
-import type { DemoOptions } from "./flags.ts";
-import { playOut, runFrame, type Ended } from "./frame.ts";
+import type { DemoMode, DemoOptions } from "./flags.ts";
+import { playOut, runFrame, type Ended, type Scenes } from "./frame.ts";
 import { openPipeline } from "./pipeline.ts";
 import { openBackup, type Backup } from "./restore.ts";
 import { wrap, type Screen, type Terminal } from "./screen.ts";
@@ -26,15 +27,18 @@ export function runDemo(o: {
   readonly name?: string | undefined;
 }): Promise<Ended<Stage>> {
   const { signal, name } = o;
-  const { mode, short, plain, keep } = o.options;
+  const { short, plain, keep } = o.options;
   return runFrame(
     { terminal: o.terminal, plain, keep, signal },
     {
       title: "LockedCronJob: one Job per scheduled time, whatever breaks.",
-      open: ({ step, busy }) => openStage({ mode, name, signal, step, busy }),
+      async open(scenes) {
+        const mode = o.options.mode ?? (await bestMode(scenes));
+        return openStage({ mode, name, signal, step: scenes.step, busy: scenes.busy });
+      },
       async play(stage, { screen, step }) {
         await using board = await openBoard(stage);
-        const { samples } = stage;
+        const { samples, mode } = stage;
         await step("samples", async () => {
           await stage.applySamples();
           const list = samples.map(({ name, expression }) => `${name} (${expression})`);
@@ -76,6 +80,13 @@ export function runDemo(o: {
       saveLogs,
     },
   );
+}
+
+async function bestMode({ screen, busy }: Scenes): Promise<DemoMode> {
+  const reason = await whyNoPods(busy);
+  if (reason === undefined) return "nodes";
+  screen.print(`Left out: real pods (${reason}).`, "");
+  return "control-plane";
 }
 
 async function withRestore(

@@ -6,7 +6,6 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { ROOT } from "../../tools/ci/command.ts";
-import { IS_QUICK } from "../../tools/ci/scope.ts";
 import { ID_TOKEN, MAINTAINER_TOKEN, startNpmRegistry, type NpmRegistry } from "./npm-registry.ts";
 
 interface Job {
@@ -87,46 +86,38 @@ const published = (): string[] =>
 
 const refusal = (text: string): Ended => ({ ok: false, output: expect.stringContaining(text) });
 
-/** `npm trust --allow-publish` needs npm 11.15. */
-function isNpmTooOld(): boolean {
-  const version = execFileSync("npm", ["--version"], { encoding: "utf8" });
-  return version.localeCompare("11.15", "en", { numeric: true }) < 0;
-}
-
-// These tests start npm some thirty times, so `make test` leaves them to `make test-all`.
-if (!IS_QUICK)
-  describe.skipIf(isNpmTooOld())("the job npm", () => {
-    beforeEach(async () => {
-      dir = mkdtempSync(path.join(tmpdir(), "lockedcron-publish-"));
-      registry = await startNpmRegistry();
-      build("first build");
-    });
-    afterEach(async () => {
-      await registry[Symbol.asyncDispose]();
-      rmSync(dir, { recursive: true });
-    });
-
-    it("publishes a first release after the documented steps, and nothing until both packages trust it", async () => {
-      expect(await publish()).toEqual(refusal("packaging.md#the-first-release"));
-      expect(await prepareAsDocumented()).toEqual({ ok: true, output: expect.any(String) });
-      registry.trusting.delete(PACKAGES.lock);
-      expect(await publish()).toEqual(refusal("does not trust this workflow with lockedcron-lock"));
-      expect(published()).toEqual([]);
-      registry.trusting.add(PACKAGES.lock);
-      expect(await publish()).toMatchObject({ ok: true });
-      expect(published()).toEqual(Object.values(PACKAGES));
-    });
-
-    it("completes a half-finished release, and refuses another build of a published version", async () => {
-      await prepareAsDocumented();
-      registry.failing.add(PACKAGES.lock);
-      expect(await publish()).toEqual(refusal("503"));
-      expect(published()).toEqual([PACKAGES.cli]);
-      registry.failing.clear();
-      expect(await publish()).toMatchObject({ ok: true });
-      expect(published()).toEqual(Object.values(PACKAGES));
-      expect(await publish()).toMatchObject({ ok: true });
-      build("second build");
-      expect(await publish()).toEqual(refusal("Release a higher version"));
-    });
+describe("the job npm", () => {
+  beforeEach(async () => {
+    dir = mkdtempSync(path.join(tmpdir(), "lockedcron-publish-"));
+    registry = await startNpmRegistry();
+    build("first build");
   });
+  afterEach(async () => {
+    await registry[Symbol.asyncDispose]();
+    rmSync(dir, { recursive: true });
+  });
+
+  it("publishes a first release after the documented steps, and nothing until both packages trust it", async () => {
+    expect(await publish()).toEqual(refusal("packaging.md#the-first-release"));
+    expect(await prepareAsDocumented()).toEqual({ ok: true, output: expect.any(String) });
+    registry.trusting.delete(PACKAGES.lock);
+    expect(await publish()).toEqual(refusal("does not trust this workflow with lockedcron-lock"));
+    expect(published()).toEqual([]);
+    registry.trusting.add(PACKAGES.lock);
+    expect(await publish()).toMatchObject({ ok: true });
+    expect(published()).toEqual(Object.values(PACKAGES));
+  });
+
+  it("completes a half-finished release, and refuses another build of a published version", async () => {
+    await prepareAsDocumented();
+    registry.failing.add(PACKAGES.lock);
+    expect(await publish()).toEqual(refusal("503"));
+    expect(published()).toEqual([PACKAGES.cli]);
+    registry.failing.clear();
+    expect(await publish()).toMatchObject({ ok: true });
+    expect(published()).toEqual(Object.values(PACKAGES));
+    expect(await publish()).toMatchObject({ ok: true });
+    build("second build");
+    expect(await publish()).toEqual(refusal("Release a higher version"));
+  });
+});
