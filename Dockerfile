@@ -40,8 +40,9 @@ LABEL org.opencontainers.image.title="lockedcron" \
 # The distroless image has its Node in /nodejs/bin, others elsewhere. Node finds /app/lockedcron.js for the word lockedcron.
 ENV PATH=/nodejs/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     NODE_ENV=production
-WORKDIR /app
+# ORDER: WORKDIR would create /app for the base's user, which fails in a rootless build without subordinate uids.
 COPY --from=bundle /app /app
+WORKDIR /app
 USER 65532:65532
 EXPOSE 8080
 ENTRYPOINT ["node"]

@@ -5,15 +5,16 @@
  */
 import { createHash } from "node:crypto";
 import { globSync } from "node:fs";
-import { mkdir, mkdtemp, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rename, stat, utimes, writeFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { bundle } from "../image/bundle.ts";
 import { ROOT } from "../ci/command.ts";
+import { ClusterError } from "../cluster/errors.ts";
 import { withFileLock } from "../cluster/flock.ts";
 import { keepNewest } from "../cluster/images.ts";
 import { ensureProgram } from "../cluster/packages.ts";
 import { cacheDir, machinePath } from "../cluster/paths.ts";
-import { run } from "../cluster/run.ts";
+import { reasonOf, run } from "../cluster/run.ts";
 import { baseNames, type Bases } from "./bases.ts";
 import { standIn, type StandIn } from "./stand-ins.ts";
 
@@ -101,10 +102,15 @@ export async function withBuildah<T>(
   return withFileLock(join(cacheDir(), "locks", "buildah.lock"), async () => {
     const work = await mkdtemp(join(home, "work-"));
     const store = [`--root=${work}/root`, `--runroot=${work}/run`, "--storage-driver=vfs"];
+    const buildah: Buildah = (...args) =>
+      run(program, [...store, ...args]).catch((error: unknown) => {
+        throw new ClusterError(`buildah ${args[0]} failed:\n${reasonOf(error)}`);
+      });
     try {
-      return await body((...args) => run(program, [...store, ...args]), work);
+      return await body(buildah, work);
     } finally {
-      await rm(work, { recursive: true, force: true });
+      // Without root, layers have read-only folders and files of subordinate uids. Only buildah's user namespace may remove those.
+      await run("rm", ["-rf", work]).catch(() => run(program, ["unshare", "rm", "-rf", work]));
     }
   });
 }

@@ -6,6 +6,7 @@ import { commitOf } from "../../src/version.ts";
 import { ROOT } from "../ci/command.ts";
 import { LOCAL_IMAGE } from "../package/addresses.ts";
 import { openCluster } from "../cluster/cluster.ts";
+import { exitWith } from "../cluster/errors.ts";
 import { linkBinaries } from "../cluster/lifecycle.ts";
 import { ensureTools } from "../cluster/tools.ts";
 import { buildImage } from "./build.ts";
@@ -37,7 +38,7 @@ const file = await buildImage({
   version,
   revision: commitOf(ROOT),
   log: console.error,
-});
+}).catch(exitWith);
 console.log(`${name}: ${file}`);
 if (values.into !== undefined) {
   const cluster = await openCluster(values.into, "nodes");

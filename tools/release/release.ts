@@ -16,7 +16,7 @@ import { makeLockPackage } from "../package/lock.ts";
 import { makePackage } from "../package/package.ts";
 import { openHelm } from "../chart/helm.ts";
 import { STATIC_CRDS, staticManifest } from "../chart/static.ts";
-import { messageOf } from "../cluster/errors.ts";
+import { exitWith, messageOf } from "../cluster/errors.ts";
 import { baseNames, digestsFor, type Bases } from "./bases.ts";
 import { buildImage } from "./build.ts";
 import { sbom } from "./sbom.ts";
@@ -49,7 +49,7 @@ const image = await buildImage({
   source: addresses?.home,
   digests,
   log,
-});
+}).catch(exitWith);
 const suffix = digests === undefined ? "-stand-in" : "";
 await copyFile(image, join(DIR, `lockedcron-image-${version}${suffix}.tar`));
 const names = await baseNames();
@@ -59,7 +59,7 @@ const pinned = Object.entries(names).map(([stage, base]) => {
 });
 await writeFile(join(DIR, "bases.txt"), pinned.join(""));
 
-const helm = await openHelm();
+const helm = await openHelm().catch(exitWith);
 const chart = join(DIR, "chart");
 await copyChart(chart, addresses);
 await helm(["package", chart, "--destination", DIR]);

@@ -5,7 +5,7 @@
 import { copyFile, cp, mkdir, realpath, stat, symlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { addBinary, ensureImage, fillBusybox, type ImageRecipe } from "../cluster/images.ts";
-import { findProgram } from "../cluster/packages.ts";
+import { ensureProgram } from "../cluster/packages.ts";
 import { run } from "../cluster/run.ts";
 import { redisProgram } from "../redis/program.ts";
 import { ROOT } from "../ci/command.ts";
@@ -13,11 +13,7 @@ import { ROOT } from "../ci/command.ts";
 const CA_BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 const NODE = join(ROOT, "node_modules/node/bin/node");
 
-async function must(command: string): Promise<string> {
-  const file = await findProgram(command);
-  if (file === undefined) throw new Error(`${command} is needed for the stand-in images`);
-  return file;
-}
+const must = (command: string): Promise<string> => ensureProgram(command, console.error);
 
 /** The shared libraries of a program, where the program looks for them. */
 async function libraries(file: string): Promise<string[]> {
