@@ -140,6 +140,14 @@ describe.each(recordings().filter((one) => namesIn(one).includes("coordinated"))
       expect(jobs).toMatchObject([{ uid: ledger.runs[0]!.jobUID }]);
     });
 
+    // No scene renews a lease late. The release writes `settled` in the form of `until`.
+    it("a lease that was renewed late keeps the time until which no run starts", () => {
+      const takeover = stored.one("Takeover", "falls-back");
+      const settled = takeover.spec.until!;
+      const late = { ...takeover, spec: { ...takeover.spec, settled } };
+      expect(leaseIn(late)?.settled).toBe(Date.parse(settled));
+    });
+
     it("a reference that a label has made lasts as long as the label", () => {
       const cronJob = stored.one("CronJob", "labelled");
       const facts = {
