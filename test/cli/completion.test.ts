@@ -1,16 +1,12 @@
-/** The TAB key: what is offered, and that real shells offer it. */
-import { execFile, execFileSync } from "node:child_process";
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+/** The TAB key: what is offered, and that bash offers it. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { call } from "../../tools/lab/call.ts";
-
-const MAIN = fileURLToPath(new URL("../../src/cli/main.ts", import.meta.url));
+import { runShell } from "./shell.ts";
 
 /** Without explanations. */
 async function offers(...words: string[]): Promise<string[]> {
@@ -140,54 +136,14 @@ describe("with a cluster", () => {
   });
 });
 
-describe("the script for", () => {
-  const dir = mkdtempSync(join(tmpdir(), "lockedcron-shell-"));
-  const program = join(dir, "lockedcron");
-  writeFileSync(program, `#!/bin/sh\nexec "${process.execPath}" "${MAIN}" "$@"\n`);
-  chmodSync(program, 0o755);
-  afterAll(() => rmSync(dir, { recursive: true }));
-
-  const has = (shell: string): boolean => {
-    try {
-      execFileSync(shell, ["-c", "exit"]);
-      return true;
-    } catch {
-      return false;
-    }
-  };
-  const run = async (shell: string, ...argv: string[]): Promise<string> => {
-    const env = { PATH: `${dir}:${process.env.PATH}`, HOME: dir, TERM: "xterm" };
-    return (await promisify(execFile)(shell, argv, { env, cwd: dir })).stdout;
-  };
-
-  test("bash completes", async () => {
-    const script = [
-      "source <(lockedcron completion bash)",
-      "complete -p lockedcron",
-      'COMP_WORDS=(lockedcron next --dst-policy = Ru) COMP_CWORD=4; _lockedcron; echo "${COMPREPLY[@]}"',
-      'touch "a b.yaml"; COMP_WORDS=(lockedcron lint a) COMP_CWORD=2; _lockedcron; echo "${COMPREPLY[@]}"',
-    ];
-    expect(await run("bash", "--norc", "-c", script.join("\n"))).toBe(
-      "complete -F _lockedcron lockedcron\nRunOnce\na b.yaml\n",
-    );
-  });
-
-  test.skipIf(!has("zsh"))("zsh completes", async () => {
-    // A terminal inside of zsh, in which the TAB key is pressed.
-    const script = `
-      zmodload zsh/zpty
-      zpty shell 'zsh -f -i'
-      zpty -w shell 'autoload -Uz compinit && compinit -u -D && source <(lockedcron completion zsh) && echo re''ady'
-      zpty -r shell line '*ready*'
-      zpty -w -n shell $'lockedcron next --dst-policy Ru\\t'
-      zpty -r shell line '*RunOnce*' && echo completed
-      zpty -d shell`;
-    expect(await run("zsh", "-f", "-c", script)).toBe("completed\n");
-  });
-
-  test.skipIf(!has("fish"))("fish completes", async () => {
-    const script =
-      "lockedcron completion fish | source; complete -C 'lockedcron next --dst-policy Ru'";
-    expect(await run("fish", "--no-config", "-c", script)).toBe("RunOnce\n");
-  });
+test("bash completes", async () => {
+  const script = [
+    "source <(lockedcron completion bash)",
+    "complete -p lockedcron",
+    'COMP_WORDS=(lockedcron next --dst-policy = Ru) COMP_CWORD=4; _lockedcron; echo "${COMPREPLY[@]}"',
+    'touch "a b.yaml"; COMP_WORDS=(lockedcron lint a) COMP_CWORD=2; _lockedcron; echo "${COMPREPLY[@]}"',
+  ];
+  expect(await runShell("bash", "--norc", "-c", script.join("\n"))).toBe(
+    "complete -F _lockedcron lockedcron\nRunOnce\na b.yaml\n",
+  );
 });

@@ -55,8 +55,7 @@ export const NEEDS: readonly Need[] = [
   },
   {
     name: "zsh and fish",
-    // Their two tests skip by themselves, because `make verify` runs them without set-up.
-    files: [],
+    files: ["test/release/shells.test.ts"],
     whyNot: () => whyMissing(PROGRAMS.shells),
   },
   {
@@ -97,7 +96,7 @@ export async function leftOutHere(isAll: boolean, needs = NEEDS): Promise<LeftOu
   const reasons: string[] = [];
   for (const need of needs) {
     const own = globSync(need.files, { cwd: ROOT }).filter((file) => isAll || !isLong(file));
-    const reason = own.length > 0 || need.files.length === 0 ? await need.whyNot() : undefined;
+    const reason = own.length > 0 ? await need.whyNot() : undefined;
     if (reason === undefined) continue;
     files.push(...own);
     reasons.push(`with ${need.name} (${reason})`);
