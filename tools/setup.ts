@@ -5,11 +5,12 @@
  * It fails only without Redis, a control plane or Helm. The demo and the tests say what else they leave out.
  * It says how long builds will take, and which versions run. Quick when all is there.
  */
+import { versionsOf } from "./cluster/binaries.ts";
 import { ClusterError, exitWith, messageOf } from "./cluster/errors.ts";
 import { downloadModule, ensureGo } from "./cluster/go-build.ts";
 import { installPackages, whyMissing } from "./cluster/packages.ts";
 import { ensureCacheDir } from "./cluster/paths.ts";
-import { probeMachine } from "./cluster/probe.ts";
+import { deniedPrivileges, usableInstallers } from "./cluster/probe.ts";
 import { PROGRAMS } from "./cluster/programs.ts";
 import {
   CONTROL_PLANE_TOOLS,
@@ -17,13 +18,11 @@ import {
   installTools,
   NODE_TOOLS,
   toolStatus,
-  versionsOf,
 } from "./cluster/tools.ts";
 import type { Tool, ToolStatus } from "./cluster/tools.ts";
 import { inWords, showProgress, type Part } from "./ci/progress.ts";
 
-const { denied, installers } = await probeMachine();
-const hasPods = denied.length === 0;
+const hasPods = (await deniedPrivileges()).length === 0;
 const isForDemo = process.argv[2] === "demo";
 const isForAll = process.argv[2] === "all";
 
@@ -84,6 +83,7 @@ async function buildAll(parts: readonly Part[]): Promise<void> {
 async function setUp(): Promise<void> {
   // ORDER: what a person must install is named before anything that takes minutes.
   await ensureCacheDir();
+  const installers = await usableInstallers();
   if (installers.length === 0) await requireRedis();
   await downloadTools(tools, console.log);
   // Without micromamba, the need for Go is certain by now.

@@ -6,19 +6,36 @@ import { join } from "node:path";
 import { ClusterError } from "./errors.ts";
 import { withFileLock } from "./flock.ts";
 import { cacheDir } from "./paths.ts";
-import { familyDir, ldflagsOf, SOURCES, type Source, type Tool } from "./sources.ts";
+import {
+  familyDir,
+  ldflagsOf,
+  SOURCES,
+  type CondaPackage,
+  type Source,
+  type Tool,
+} from "./sources.ts";
 
 /** One version of a program. */
-export interface Binary {
-  readonly tool: Tool;
+export interface Binary<Name extends string = Tool> {
+  readonly tool: Name;
   readonly version: string;
   /** Absolute path in the cache, whether it is there yet or not. */
   readonly file: string;
 }
 
+/** One that comes from conda-forge. */
+export interface PackagedBinary<Name extends string = Tool> extends Binary<Name> {
+  readonly family: string;
+  readonly conda: CondaPackage;
+}
+
 export const isCached = ({ file }: Pick<Binary, "file">): boolean => existsSync(file);
 
-const binaryOf = (tool: Tool, version: string, variant: string): Binary => ({
+export const binaryOf = <Name extends string>(
+  tool: Name,
+  version: string,
+  variant: string,
+): Binary<Name> => ({
   tool,
   version,
   file: join(cacheDir(), "bin", `${tool}-${version}-${variant}`, tool),
@@ -47,10 +64,19 @@ export async function pinnedBinary(tool: Tool): Promise<Binary> {
   return binaryOf(tool, version, hash.digest("hex").slice(0, 12));
 }
 
+export function condaBinary<Name extends string>(
+  tool: Name,
+  family: string,
+  conda: CondaPackage,
+): PackagedBinary<Name> {
+  const variant = `conda-${process.platform}-${process.arch}`;
+  return { ...binaryOf(tool, `v${conda.version}`, variant), family, conda };
+}
+
 /** The version that conda-forge has, if it has one. */
-export function packagedBinary(tool: Tool): Binary | undefined {
-  const { conda }: Source = SOURCES[tool];
-  return conda && binaryOf(tool, `v${conda.version}`, `conda-${process.platform}-${process.arch}`);
+export function packagedBinary(tool: Tool): PackagedBinary | undefined {
+  const { family, conda }: Source = SOURCES[tool];
+  return conda && condaBinary(tool, family, conda);
 }
 
 /** Runs `make` under the lock `name`, unless another run has made all `binaries` meanwhile. */
@@ -67,4 +93,11 @@ export function makeOnce(
     },
     () => log(`waiting for another run that makes ${name}`),
   );
+}
+
+/** "etcd, etcdutl v3.6.15; helm v4.2.0" */
+export function versionsOf(binaries: readonly Pick<Binary<string>, "tool" | "version">[]): string {
+  return [...Map.groupBy(binaries, ({ version }) => version)]
+    .map(([version, same]) => `${same.map(({ tool }) => tool).join(", ")} ${version}`)
+    .join("; ");
 }

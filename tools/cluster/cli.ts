@@ -4,7 +4,7 @@ import { parseArgs } from "node:util";
 import { startCluster } from "./cluster.ts";
 import type { Cluster, Mode } from "./cluster.ts";
 import { openComponent } from "./component.ts";
-import { ClusterError, messageOf, UsageError } from "./errors.ts";
+import { ClusterError, messageOf, printError, UsageError } from "./errors.ts";
 import { whyNoPods } from "./packages.ts";
 import { cacheDir, clusterDir } from "./paths.ts";
 import { isAlive } from "./proc.ts";
@@ -235,14 +235,6 @@ export async function main(argv: readonly string[]): Promise<number> {
     else console.log(HELP);
     return 0;
   } catch (error) {
-    if (error instanceof UsageError) {
-      console.error(`${error.message}\nnpx node tools/cluster/main.ts --help tells more`);
-      return 2;
-    }
-    if (error instanceof ClusterError) {
-      console.error(error.message);
-      return 1;
-    }
-    throw error;
+    return printError(error, { help: "npx node tools/cluster/main.ts --help tells more" });
   }
 }

@@ -1,41 +1,30 @@
 /** Takes programs of the test cluster out of conda-forge's packages (tools/cluster/README.md#where-the-programs-come-from). */
 import { mkdir, rename, rm, symlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import type { Binary } from "./binaries.ts";
+import type { PackagedBinary } from "./binaries.ts";
 import { cacheDir, installedDir } from "./paths.ts";
 import type { Program } from "./programs.ts";
 import { run } from "./run.ts";
-import { SOURCES, type Source } from "./sources.ts";
 
 /**
  * Puts binaries of one family into the cache, each one at once and whole. Only under the lock of that family.
  * They need nothing but the C library of the machine, so their dependencies are left out, and the environment is removed.
  */
-export async function installPackaged(family: string, binaries: readonly Binary[]): Promise<void> {
-  const wanted = binaries.flatMap(({ tool, file }) => {
-    const { conda }: Source = SOURCES[tool];
-    if (conda === undefined) return [];
-    const { name, version, program = tool } = conda;
-    return { spec: `${name}==${version}`, program, file };
-  });
-  await installPrograms(family, wanted);
-}
-
-/** @param wanted `spec` is a package as micromamba takes it, and `file` the place in the cache */
-export async function installPrograms(
+export async function installPackaged(
   family: string,
-  wanted: readonly { spec: string; program: string; file: string }[],
+  binaries: readonly PackagedBinary<string>[],
 ): Promise<void> {
+  const specs = new Set(binaries.map(({ conda }) => `${conda.name}==${conda.version}`));
   const root = join(cacheDir(), "conda", family);
   const prefix = join(root, "environment");
   const remove = (): Promise<void> => rm(root, { recursive: true, force: true });
   await remove(); // what an interrupted run left
   await mkdir(root, { recursive: true });
   try {
-    await create(root, prefix, ["--no-deps", ...new Set(wanted.map(({ spec }) => spec))]);
-    for (const { program, file } of wanted) {
+    await create(root, prefix, ["--no-deps", ...specs]);
+    for (const { tool, conda, file } of binaries) {
       await mkdir(dirname(file), { recursive: true });
-      await rename(join(prefix, "bin", program), file);
+      await rename(join(prefix, "bin", conda.program ?? tool), file);
     }
   } finally {
     await remove();

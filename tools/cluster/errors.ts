@@ -22,9 +22,22 @@ export function codeOf(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
-/** Ends a program with the message of an error that is meant for people. Any other error keeps its stack. */
-export function exitWith(error: unknown): never {
+/**
+ * Prints an error that is meant for people. Any other error is thrown again, and keeps its stack.
+ * `help` is a line that follows a UsageError.
+ * @returns the exit code
+ */
+export function printError(
+  error: unknown,
+  { prefix = "", help }: { prefix?: string; help?: string } = {},
+): number {
   if (!(error instanceof ClusterError || error instanceof UsageError)) throw error;
-  console.error(error.message);
-  process.exit(error instanceof UsageError ? 2 : 1);
+  console.error(prefix + error.message);
+  if (error instanceof ClusterError) return 1;
+  if (help !== undefined) console.error(help);
+  return 2;
+}
+
+export function exitWith(error: unknown): never {
+  process.exit(printError(error));
 }

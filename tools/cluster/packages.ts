@@ -6,7 +6,7 @@ import { installEnvironments } from "./conda.ts";
 import { ClusterError } from "./errors.ts";
 import { withFileLock } from "./flock.ts";
 import { cacheDir, installedDir, searchPath } from "./paths.ts";
-import { probeMachine, type Installer } from "./probe.ts";
+import { deniedPrivileges, usableInstallers, type Installer } from "./probe.ts";
 import { packagesOf, programNamed, PROGRAMS, type Program } from "./programs.ts";
 import { reasonOf } from "./run.ts";
 
@@ -67,7 +67,7 @@ export async function whyMissing(programs: readonly Program[]): Promise<string |
   const missing = await missingOf(programs);
   if (missing.length === 0) return undefined;
   const lack = `this machine lacks ${missing.map((one) => one.title ?? one.command).join(", ")}`;
-  const hasApt = (await probeMachine()).installers.includes("apt-unpack");
+  const hasApt = (await usableInstallers()).includes("apt-unpack");
   // Set-up needs no root for these, so sudo would not help.
   if (hasApt && missing.every((one) => one.unpacked)) {
     return `${lack}, which set-up has not got from apt; put a copy on the PATH`;
@@ -79,7 +79,7 @@ export async function whyMissing(programs: readonly Program[]): Promise<string |
 /** Installs those programs that are missing. What fails is logged, and stays missing. */
 export async function installPackages(programs: readonly Program[], log: Log): Promise<void> {
   if ((await missingOf(programs)).length === 0) return;
-  for (const installer of (await probeMachine()).installers) {
+  for (const installer of await usableInstallers()) {
     const { title, packageOf, install } = METHODS[installer];
     await withFileLock(join(cacheDir(), "locks", `${installer}.lock`), async () => {
       const missing = await missingOf(programs.filter(packageOf));
@@ -105,7 +105,7 @@ export async function ensureProgram(command: string, log: Log): Promise<string> 
 
 /** Why this machine cannot run real pods; undefined if it can. If it has the privileges, the programs for them are installed. */
 export async function whyNoPods(log: Log): Promise<string | undefined> {
-  const { denied } = await probeMachine();
+  const denied = await deniedPrivileges();
   if (denied.length > 0) {
     const what = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(denied);
     return `this process may not create ${what}; that takes root, in a container with --privileged --cgroupns=host`;

@@ -10,13 +10,6 @@ export type Privilege = "network namespaces" | "mounts" | "cgroups";
 /** `apt` installs for the whole machine. The others need no root, and install into the cache. */
 export type Installer = "apt" | "apt-unpack" | "micromamba";
 
-export interface Machine {
-  /** What real pods need, and this process may not create. */
-  readonly denied: readonly Privilege[];
-  /** In the order in which they are used. */
-  readonly installers: readonly Installer[];
-}
-
 const CGROUPS = "/sys/fs/cgroup";
 /** Its bit in a capability set (capabilities(7)). */
 const CAP_NET_ADMIN = 1n << 12n;
@@ -49,18 +42,22 @@ const passes = (trial: Promise<unknown>): Promise<boolean> =>
 const namesOf = <Name extends string>(facts: Readonly<Record<Name, boolean>>): Name[] =>
   (Object.keys(facts) as Name[]).filter((name) => facts[name]);
 
-/** Leaves nothing behind: each namespace ends with its process. */
-export async function probeMachine(): Promise<Machine> {
-  const [networks, mounts, cgroups, apt, dpkg, micromamba] = await Promise.all([
+/** What real pods need, and this process may not create. Leaves nothing behind: each namespace ends with its process. */
+export async function deniedPrivileges(): Promise<Privilege[]> {
+  const [networks, mounts, cgroups] = await Promise.all([
     passes(mayCreateNetworks()),
     passes(run("unshare", ["--mount", "mount", "-t", "tmpfs", "probe", tmpdir()])),
     passes(mayCreateCgroups()),
+  ]);
+  return namesOf({ "network namespaces": !networks, mounts: !mounts, cgroups: !cgroups });
+}
+
+/** In the order in which they are used. */
+export async function usableInstallers(): Promise<Installer[]> {
+  const [apt, dpkg, micromamba] = await Promise.all([
     passes(run("apt-get", ["--version"])),
     passes(access("/var/lib/dpkg/status", constants.W_OK)),
     passes(run("/bin/sh", ["-c", "command -v micromamba"])),
   ]);
-  return {
-    denied: namesOf({ "network namespaces": !networks, mounts: !mounts, cgroups: !cgroups }),
-    installers: namesOf({ apt: apt && dpkg, "apt-unpack": apt, micromamba }),
-  };
+  return namesOf({ apt: apt && dpkg, "apt-unpack": apt, micromamba });
 }

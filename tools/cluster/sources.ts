@@ -1,7 +1,7 @@
 /** The programs of the test cluster: the Go packages that they are built from, and conda-forge's packages that have them. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { UsageError } from "./errors.ts";
+import { exitWith, UsageError } from "./errors.ts";
 
 /** Where a binary comes from: a folder of `tools/` (one pinned go.mod per family) and a package of its tool list. */
 export interface Source {
@@ -12,8 +12,15 @@ export interface Source {
   /** Seconds on two cores with a cold build cache, to tell people what they wait for. */
   readonly coldSeconds: number;
   readonly ldflags?: (version: string) => string;
-  /** The package of conda-forge that spares the build. `program` is its name there, if that differs. */
-  readonly conda?: { readonly name: string; readonly version: string; readonly program?: string };
+  /** The package of conda-forge that spares the build. */
+  readonly conda?: CondaPackage;
+}
+
+export interface CondaPackage {
+  readonly name: string;
+  readonly version: string;
+  /** The name of the program there, if that differs. */
+  readonly program?: string;
 }
 
 export const familyDir = (family: string): string => join(import.meta.dirname, "tools", family);
@@ -44,14 +51,14 @@ export const OTHER_KUBERNETES: readonly string[] = readdirSync(familyDir(""))
 
 /**
  * The pinned module of another minor version: LOCKEDCRON_KUBERNETES=1.30 takes `tools/kubernetes-1.30`.
- * @throws UsageError with what there is
+ * A wrong value ends the process: this runs at import, where no caller can catch an error.
  */
 function kubernetesFamily(env: NodeJS.ProcessEnv = process.env): string {
   const wanted = env["LOCKEDCRON_KUBERNETES"];
   if (!wanted) return "kubernetes";
   if (!OTHER_KUBERNETES.includes(wanted)) {
     const known = OTHER_KUBERNETES.join(", ");
-    throw new UsageError(`LOCKEDCRON_KUBERNETES=${wanted}: write one of ${known}, or nothing`);
+    exitWith(new UsageError(`LOCKEDCRON_KUBERNETES=${wanted}: write one of ${known}, or nothing`));
   }
   return OTHER + wanted;
 }

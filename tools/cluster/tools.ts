@@ -3,13 +3,10 @@
  * The programs of one family that are asked for together have one version: a kubelet must not be newer than its API server.
  */
 import { stat } from "node:fs/promises";
-import { isCached, makeOnce, packagedBinary, pinnedBinary, type Binary } from "./binaries.ts";
-import { installPackaged } from "./conda.ts";
-import { atGoodPace, download, downloadFailure, isOffline } from "./download.ts";
+import { isCached, makeOnce, packagedBinary, pinnedBinary } from "./binaries.ts";
+import type { Binary, PackagedBinary } from "./binaries.ts";
 import { build, ensureGo } from "./go-build.ts";
-import { findProgram } from "./packages.ts";
-import { releaseOf } from "./releases.ts";
-import { reasonOf } from "./run.ts";
+import { downloadBinaries, installBinaries } from "./prebuilt.ts";
 import { SOURCES, type Tool } from "./sources.ts";
 
 export type { Tool };
@@ -29,19 +26,17 @@ type Log = (line: string) => void;
 
 /** The wanted programs of one family, in both versions. */
 interface Family {
-  readonly name: string;
   readonly pinned: readonly Binary[];
   /** Undefined unless conda-forge has all of them. */
-  readonly packaged: readonly Binary[] | undefined;
+  readonly packaged: readonly PackagedBinary[] | undefined;
 }
 
 function familiesOf(wanted: readonly Tool[]): Promise<Family[]> {
   const groups = Map.groupBy(wanted, (tool) => SOURCES[tool].family);
   return Promise.all(
-    [...groups].map(async ([name, tools]) => {
+    [...groups.values()].map(async (tools) => {
       const packaged = tools.flatMap((tool) => packagedBinary(tool) ?? []);
       return {
-        name,
         pinned: await Promise.all(tools.map(pinnedBinary)),
         packaged: packaged.length === tools.length ? packaged : undefined,
       };
@@ -60,57 +55,16 @@ const lacking = async (wanted: readonly Tool[]): Promise<Family[]> =>
 const chosen = async (wanted: readonly Tool[]): Promise<Binary[]> =>
   (await familiesOf(wanted)).flatMap((family) => cachedOf(family) ?? family.pinned);
 
-/** "etcd, etcdutl v3.6.15; helm v4.2.0" */
-export function versionsOf(binaries: readonly Pick<Binary, "tool" | "version">[]): string {
-  return [...Map.groupBy(binaries, ({ version }) => version)]
-    .map(([version, same]) => `${same.map(({ tool }) => tool).join(", ")} ${version}`)
-    .join("; ");
-}
-
-/** What this process has tried to download or install. A network that refused is not asked again. */
-const tried = new Set<string>();
-const isNew = (binary: Binary): boolean => !tried.has(binary.file) && !isCached(binary);
-
-/** Downloads the published binaries that the cache lacks, all at once. What fails stays missing. OFFLINE=1 asks for none. */
+/** Downloads the pinned version of each family that the cache lacks. */
 export async function downloadTools(wanted: readonly Tool[], log: Log): Promise<void> {
-  if (isOffline()) return;
-  const asked = (await lacking(wanted))
-    .flatMap(({ pinned }) => pinned.filter(isNew))
-    .flatMap((binary) => {
-      const release = releaseOf(binary.tool, binary.version);
-      return release ? { binary, release } : [];
-    });
-  if (asked.length === 0) return;
-  log(`downloading ${versionsOf(asked.map(({ binary }) => binary))}`);
-  const failed = new Map<string, string>();
-  await atGoodPace(async (pace) => {
-    const all = asked.map(async ({ binary, release }) => {
-      tried.add(binary.file);
-      await makeOnce(binary.tool, [binary], log, () => download(release, binary.file, pace)).catch(
-        (error: unknown) => failed.set(binary.tool, downloadFailure(error)),
-      );
-    });
-    await Promise.all(all);
-  });
-  if (failed.size === 0) return;
-  const reasons = [...new Set(failed.values())].join("; ");
-  log(`download failed (${reasons}): ${[...failed.keys()].join(", ")}`);
+  const binaries = (await lacking(wanted)).flatMap(({ pinned }) => pinned);
+  await downloadBinaries(binaries, log);
 }
 
-/** Installs from conda-forge what the cache lacks, if micromamba is on the PATH. What fails stays missing. */
+/** Installs conda-forge's version of each family that the cache lacks. */
 export async function installTools(wanted: readonly Tool[], log: Log): Promise<void> {
-  const asked = (await lacking(wanted))
-    .map(({ name, packaged = [] }) => ({ name, binaries: packaged.filter(isNew) }))
-    .filter(({ binaries }) => binaries.length > 0);
-  if (asked.length === 0 || (await findProgram("micromamba")) === undefined) return;
-  log(`installing from conda-forge: ${versionsOf(asked.flatMap(({ binaries }) => binaries))}`);
-  const all = asked.map(async ({ name, binaries }) => {
-    for (const { file } of binaries) tried.add(file);
-    await makeOnce(`conda-${name}`, binaries, log, () => installPackaged(name, binaries)).catch(
-      (error: unknown) => log(`conda-forge failed for ${name}: ${reasonOf(error)}`),
-    );
-  });
-  await Promise.all(all);
+  const binaries = (await lacking(wanted)).flatMap(({ packaged = [] }) => packaged);
+  await installBinaries(binaries, log);
 }
 
 async function ensureBuilt(binary: Binary, log: Log): Promise<void> {

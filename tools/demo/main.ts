@@ -1,7 +1,7 @@
 /** `make demo`. See --help. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
-import { ClusterError, UsageError } from "../cluster/errors.ts";
+import { printError } from "../cluster/errors.ts";
 import { runInBackground, stayInBackground } from "./background.ts";
 import { takeDown } from "./kept.ts";
 import { parseFlags, type Command } from "./flags.ts";
@@ -57,12 +57,7 @@ async function main(argv: readonly string[]): Promise<number> {
       console.error(error.message);
       return error.code;
     }
-    if (error instanceof UsageError) {
-      console.error(`${error.message}\nmake demo DEMO_FLAGS=--help lists the flags`);
-      return 2;
-    }
-    console.error(error instanceof ClusterError ? error.message : error);
-    return 1;
+    return printError(error, { help: "make demo DEMO_FLAGS=--help lists the flags" });
   }
 }
 
