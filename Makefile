@@ -163,8 +163,8 @@ deps:
 	  PATH="$(MACHINE_PATH)" && sh tools/prerequisites.sh deps && \
 	  echo "installing npm packages (once, about a minute)" && npm ci --include=dev --loglevel=error; }
 
-.PHONY: prerequisites-demo prerequisites-test
-prerequisites-demo prerequisites-test:
+.PHONY: prerequisites-tools prerequisites-demo prerequisites-test
+prerequisites-tools prerequisites-demo prerequisites-test:
 	@PATH="$(MACHINE_PATH)" sh tools/prerequisites.sh $(@:prerequisites-%=%)
 
 node_modules: deps

@@ -1,7 +1,8 @@
 #!/bin/sh
 # Names all that set-up cannot install by itself, with the command that brings it. It is a shell script because Node.js may be missing.
 #   sh tools/prerequisites.sh deps      what `npm ci` needs
-#   sh tools/prerequisites.sh demo      and what the demo, a local cluster or an image build needs
+#   sh tools/prerequisites.sh tools     and what a local cluster or an image build needs
+#   sh tools/prerequisites.sh demo      and what the demo needs
 #   sh tools/prerequisites.sh test      and what the tests need
 purpose=$1
 status=0
@@ -64,7 +65,18 @@ if [ "$purpose" != deps ]; then
       ;;
   esac
 fi
+if [ "$purpose" = demo ] || [ "$purpose" = test ]; then
+  # Set-up gets Redis from apt or micromamba, and may have done so before (installedDir in cluster/paths.ts).
+  PATH=$PATH:/usr/sbin:${LOCKEDCRON_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/lockedcron}/packages/bin
+  has redis-server || has valkey-server || has apt-get || has micromamba ||
+    refuse "Redis or Valkey is needed. Run: $(install_command) valkey" \
+      "  Without root, put micromamba on the PATH, and set-up installs Valkey into its cache."
+fi
 if [ "$purpose" = test ]; then
+  case ${NO_SKIPS:-0} in
+    0 | 1) ;;
+    *) refuse "NO_SKIPS=$NO_SKIPS: write 1 to make a skipped test a failure, or 0" ;;
+  esac
   need git
   if has git && ! answer=$(git rev-parse --git-dir 2>&1); then
     refuse "The tests need a folder that was made by git clone, and git says:" "$answer"

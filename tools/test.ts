@@ -12,7 +12,7 @@ import { leftOutHere } from "./ci/needs.ts";
 import { stagesAtOnce, stagesOf, type Stage } from "./ci/stages.ts";
 import { countOne, HEADER, refuseSkips, rowOf, summarize, type Tally } from "./ci/tally.ts";
 
-const NO_SKIPS = process.env["NO_SKIPS"] || "0";
+const NO_SKIPS = (process.env["NO_SKIPS"] || "0") !== "0";
 
 function shown(tally: Tally): Tally {
   console.log(rowOf(tally));
@@ -27,7 +27,7 @@ async function runStages(stages: readonly Stage[], atOnce: number): Promise<Tall
     for (const { run } of queue) {
       if (wasInterrupted()) return;
       const tally = await run();
-      tallies.push(shown(NO_SKIPS === "1" ? refuseSkips(tally) : tally));
+      tallies.push(shown(NO_SKIPS ? refuseSkips(tally) : tally));
     }
   };
   await Promise.all(Array.from({ length: atOnce }, work));
@@ -36,10 +36,6 @@ async function runStages(stages: readonly Stage[], atOnce: number): Promise<Tall
 
 async function main(words: readonly string[], scratch: string): Promise<number> {
   const names = words.filter((word) => word !== "--all");
-  if (NO_SKIPS !== "0" && NO_SKIPS !== "1") {
-    console.error(`NO_SKIPS=${NO_SKIPS}: write 1 to make a skipped test a failure, or 0`);
-    return 2;
-  }
   const isAll = words.includes("--all");
   const leftOut = await leftOutHere(isAll);
   const run = { isAll, scratch, skipped: leftOut.files };
@@ -53,8 +49,7 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
   const wasClean = (await uncommitted()) === "";
   const isMeant = ({ name }: Stage): boolean => names.length === 0 || names.includes(name);
   if (leftOut.text !== undefined) {
-    const result =
-      NO_SKIPS === "1" ? "fail the run, unless you set NO_SKIPS=0" : "count as skipped";
+    const result = NO_SKIPS ? "fail the run, unless you set NO_SKIPS=0" : "count as skipped";
     console.log(`${leftOut.text} They ${result}.`);
   }
   console.log(HEADER);

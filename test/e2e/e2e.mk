@@ -27,7 +27,7 @@ setup-all: prerequisites-demo deps
 	  LOCKEDCRON_KUBERNETES=$$version NODE_USE_ENV_PROXY=1 node tools/setup.ts demo; done
 
 .PHONY: kind-e2e
-kind-e2e: prerequisites-demo deps ## e2e-core on kind, for Linux with Docker: [KIND_IMAGE=kindest/node:...]
+kind-e2e: prerequisites-tools deps ## e2e-core on kind, for Linux with Docker: [KIND_IMAGE=kindest/node:...]
 	@LOCKEDCRON_E2E=kind KIND_IMAGE=$(KIND_IMAGE) vitest run --project nodes test/e2e
 
 .PHONY: kind-demo

@@ -2,7 +2,7 @@
 CLUSTER := node tools/cluster/main.ts
 
 .PHONY: cluster-up
-cluster-up: prerequisites-demo deps ## start one that stays: [MODE=nodes|simulated|control-plane|kind|existing] [NODES=2] [NAME=dev]
+cluster-up: prerequisites-tools deps ## start one that stays: [MODE=nodes|simulated|control-plane|kind|existing] [NODES=2] [NAME=dev]
 	@$(CLUSTER) up $(if $(MODE),--mode $(MODE)) $(if $(NODES),--nodes $(NODES)) $(if $(NAME),--name $(NAME))
 
 .PHONY: cluster-down
@@ -19,5 +19,5 @@ cluster-status: deps ## which there are, their processes, how to use them
 	@$(CLUSTER) status
 
 .PHONY: cluster-tools
-cluster-tools: prerequisites-demo deps ## get its binaries into the cache: [TOOLS="kubectl helm"], default all
+cluster-tools: prerequisites-tools deps ## get its binaries into the cache: [TOOLS="kubectl helm"], default all
 	@$(CLUSTER) tools $(TOOLS)

@@ -1,6 +1,6 @@
 ##@ Image, chart, release
 .PHONY: image
-image: prerequisites-demo deps ## the operator's image as an archive, by buildah, without a registry: [NAME=...:TAG] [STAGES=offline] [INTO=dev, a cluster]
+image: prerequisites-tools deps ## the operator's image as an archive, by buildah, without a registry: [NAME=...:TAG] [STAGES=offline] [INTO=dev, a cluster]
 	@node tools/release/main.ts $(if $(INTO),--into $(INTO)) $(if $(NAME),--name $(NAME)) $(if $(STAGES),--stages $(STAGES))
 
 .PHONY: package
@@ -12,7 +12,7 @@ manifests: deps ## write deploy/install from the chart
 	@node tools/chart/render.ts
 
 .PHONY: release
-release: prerequisites-demo deps ## image, chart, command line, lock, plugin for Headlamp, SBOM, licences, checksums into dist/release: NODE_DIGEST= RUNTIME_DIGEST= or BASES=stand-ins; [RELEASE_REPOSITORY=OWNER/NAME]
+release: prerequisites-tools deps ## image, chart, command line, lock, plugin for Headlamp, SBOM, licences, checksums into dist/release: NODE_DIGEST= RUNTIME_DIGEST= or BASES=stand-ins; [RELEASE_REPOSITORY=OWNER/NAME]
 	@node tools/release/release.ts
 
 .PHONY: audit
