@@ -14,7 +14,7 @@ it("set-up says what it makes, what is left on a machine of this speed, and goes
   const parts = [
     { name: "etcd", seconds: 20, make: lasting(40) },
     { name: "kubectl", seconds: 60, make: () => Promise.reject(new Error("no Go")) },
-    { name: "helm", seconds: 60, make: lasting(1) },
+    { name: "helm", seconds: 60, make: lasting(70) },
   ];
   const failures: string[] = [];
   const all = (async () => {
@@ -30,6 +30,8 @@ it("set-up says what it makes, what is left on a machine of this speed, and goes
     // It is half as fast as expected.
     "[2/3] kubectl; 4 min left",
     "[3/3] helm; 30 s left",
+    "[3/3] … after 30 s; slower than expected",
+    "[3/3] … after 60 s; slower than expected",
   ]);
   expect(failures).toEqual(["kubectl"]);
 });

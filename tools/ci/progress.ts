@@ -32,12 +32,14 @@ export async function* showProgress(
     const start = performance.now();
     const elapsed = (): number => (performance.now() - start) / 1_000;
     const later = parts.slice(index + 1).reduce((sum, { seconds }) => sum + seconds, 0);
-    const left = (): string =>
-      inWords(pace * (later + Math.max(0, part.seconds - elapsed() / pace)));
+    const left = (): string => {
+      const seconds = pace * later + Math.max(0, pace * part.seconds - elapsed());
+      return seconds > 0 ? `${inWords(seconds)} left` : "slower than expected";
+    };
     const number = `[${index + 1}/${parts.length}]`;
-    say(`${number} ${part.name}; ${left()} left`);
+    say(`${number} ${part.name}; ${left()}`);
     const beat = setInterval(
-      () => say(`${number} … after ${Math.round(elapsed())} s; ${left()} left`),
+      () => say(`${number} … after ${Math.round(elapsed())} s; ${left()}`),
       BEAT_MS,
     );
     try {
