@@ -81,7 +81,7 @@ export const PROGRAMS = {
     same("buildah"),
     same("docker-registry"),
     { command: "pg_ctlcluster", package: "postgresql" },
-    { command: "redis-cli", package: "redis-tools" },
+    { command: "redis-cli", alternative: "valkey-cli", package: "redis-tools" },
   ],
 } satisfies Record<string, readonly Program[]>;
 
