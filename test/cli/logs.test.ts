@@ -100,6 +100,14 @@ test("a run that is not there is named, with the way to find others", async () =
   expect((await logs({}, "--previous")).error).toContain("report has not run yet");
 });
 
+test("after a restore has lost the only Job, it names that run, and suggests no second one", async () => {
+  const object = { ...aLockedCronJob(), status: { lastScheduleTime: at(NOON) } };
+  const { code, error } = await logs({ object });
+  expect(code).toBe(1);
+  expect(error).toContain("report started the run of 2026-01-01T12:00:00Z");
+  expect(error).not.toContain("trigger");
+});
+
 test("when the pods are gone, it says since when, and prints the recorded end", async () => {
   const failed = { jobs: [run(1, ended("Failed"))] };
   const without = await logs(failed);

@@ -186,7 +186,7 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
     if (run !== undefined) return run;
     throw new Error(
       runs.length === 0
-        ? neverRan(object)
+        ? whyNoRun(object)
         : `${name} has run only once${here(object)}. Its log: ${commandFor(object.metadata, "logs")}`,
     );
   }
@@ -201,12 +201,17 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
   throw new Error([text, otherRuns(object)].filter(Boolean).join(". "));
 }
 
-function neverRan(object: LockedCronJob): string {
+function whyNoRun(object: LockedCronJob): string {
   const { metadata } = object;
   const newest = newestRun(object);
   const none = `${metadata.name} has not run${here(object)} yet`;
   if (newest !== undefined) return `${none}. ${newest.text}. ${askThere(newest.cluster)}`;
   if (hasLaterToken(object, [])) return `${none}. ${otherRuns(object)}`;
+  // A restore can lose both the Job and its history. A trigger would then do the work twice.
+  const last = object.status?.lastScheduleTime;
+  if (last !== undefined && !isInFleet(object)) {
+    return `${metadata.name} started the run of ${last}, but has no Job or history of it. For details: ${commandFor(metadata, "status")}`;
+  }
   return `${none}. ${noFleet(object) ?? `To start a run now: ${commandFor(metadata, "trigger")}`}`;
 }
 
