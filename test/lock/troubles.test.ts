@@ -1,4 +1,4 @@
-import { readdirSync, rmSync, statSync, truncateSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { QuorumLock, QuorumLockOptions } from "../../src/lock/index.ts";
@@ -127,7 +127,8 @@ describe("a node that comes back with older data", () => {
         folder,
         readdirSync(folder).find((name) => name.endsWith(".incr.aof"))!,
       );
-      truncateSync(file, statSync(file).size - 20);
+      // The lock probes the node with writes, so the key may not be the last entry.
+      truncateSync(file, readFileSync(file).indexOf(key));
       await server.start();
       await until("back", () => state(lock) === "quarantined");
       expect(await server.command("GET", key)).toBeNull();
