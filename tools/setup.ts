@@ -5,7 +5,7 @@
  * It fails only without Redis, a control plane or Helm. The demo and the tests say what else they leave out.
  * It says how long builds will take, and which versions run. Quick when all is there.
  */
-import { versionsOf } from "./cluster/binaries.ts";
+import { packagedBinary, versionsOf } from "./cluster/binaries.ts";
 import { ClusterError, exitWith, messageOf } from "./cluster/errors.ts";
 import { downloadModule, ensureGo } from "./cluster/go-build.ts";
 import { installPackages, whyMissing } from "./cluster/packages.ts";
@@ -56,8 +56,8 @@ Without root, put micromamba on the PATH, and set-up installs Valkey into its ca
 }
 
 /** What must be built, and can be. @throws ClusterError if a required program needs Go, and there is none */
-async function plannedBuilds(): Promise<Part[]> {
-  const missing = await lacking(tools);
+async function plannedBuilds(wanted: readonly Tool[]): Promise<Part[]> {
+  const missing = await lacking(wanted);
   const [first] = missing;
   if (first === undefined) return [];
   try {
@@ -86,15 +86,21 @@ async function setUp(): Promise<void> {
   const installers = await usableInstallers();
   if (installers.length === 0) await requireRedis();
   await downloadTools(tools, console.log);
+  const hasConda = installers.includes("micromamba");
   // Without micromamba, the need for Go is certain by now.
-  if (!installers.includes("micromamba")) await plannedBuilds();
-  const installing = installPackages(programs, console.log);
+  if (!hasConda) await plannedBuilds(tools);
+  const packaged = tools.filter((tool) => hasConda && packagedBinary(tool) !== undefined);
+  // What has no package takes longest, so it is built while the packages arrive.
+  const installing = Promise.all([
+    installPackages(programs, console.log),
+    installTools(packaged, console.log),
+  ]);
   try {
-    await installTools(tools, console.log);
-    await buildAll(await plannedBuilds());
+    await buildAll(await plannedBuilds(tools.filter((tool) => !packaged.includes(tool))));
   } finally {
     await installing;
   }
+  await buildAll(await plannedBuilds(packaged));
   await requireRedis();
   const failed = await lacking(required);
   if (failed.length > 0) throw new ClusterError(`set-up could not build ${versionsOf(failed)}`);
