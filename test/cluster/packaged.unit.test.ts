@@ -126,7 +126,7 @@ test("the machine's Valkey serves as Redis", async () => {
 });
 
 test("beside a Redis that is too old, Valkey is installed into the cache, once", async () => {
-  await onPath("redis-server", "echo Redis server v=6.0.16");
+  await onPath("redis-server", "echo Redis server v=6.2.6");
   await packaged("valkey-server", "valkey-server", "echo Valkey server v=9.0.3");
   const inCacheDir = join(dir, "cache/packages/bin/valkey-server");
   expect([await redis(), await redis()]).toEqual([inCacheDir, inCacheDir]);

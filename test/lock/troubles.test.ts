@@ -1,4 +1,4 @@
-import { globSync, readFileSync, rmSync, truncateSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { QuorumLock, QuorumLockOptions } from "../../src/lock/index.ts";
@@ -122,8 +122,11 @@ describe("a node that comes back with older data", () => {
       await lock.tryAcquire(key, value, LEASE_MS);
       await until("there", async () => (await server.command("GET", key)) === value);
       await server.kill();
-      // Redis 6.2 has one file, and later versions have a folder.
-      const file = globSync(join(server.dir, "{appendonly.aof,appendonlydir/*.incr.aof}"))[0]!;
+      const folder = join(server.dir, "appendonlydir");
+      const file = join(
+        folder,
+        readdirSync(folder).find((name) => name.endsWith(".incr.aof"))!,
+      );
       // The lock probes the node with writes, so the key may not be the last entry.
       truncateSync(file, readFileSync(file).indexOf(key));
       await server.start();

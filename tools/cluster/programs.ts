@@ -45,9 +45,10 @@ export const PROGRAMS = {
   redis: [
     {
       ...relocatable("redis-server"),
-      title: "redis-server 6.2+ or valkey-server",
+      title: "redis-server 7+ or valkey-server",
       alternative: "valkey-server",
-      accepts: async (file) => isAtLeast(await run(file, ["--version"]), "6.2"),
+      // The test servers start with enable-debug-command, which Redis 6.2 refuses.
+      accepts: async (file) => isAtLeast(await run(file, ["--version"]), "7.0"),
       conda: "valkey-server==9.0.3",
     },
   ],

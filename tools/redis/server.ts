@@ -211,7 +211,7 @@ export async function startRedis(options: RedisServerOptions = {}): Promise<Redi
     },
     async wipe() {
       await kill();
-      for (const name of ["dump.rdb", "appendonly.aof", "appendonlydir"]) {
+      for (const name of ["dump.rdb", "appendonlydir"]) {
         rmSync(join(dir, name), { recursive: true, force: true });
       }
       await start();
