@@ -1,7 +1,7 @@
 /** What the rules of docs/run-policies.md need to know of a history. */
-import { excusesOf, joined, type Span } from "../judge/faults.ts";
+import { covers, excusesOf, joined, type Span } from "../judge/faults.ts";
 import { has, modelOf, type Model } from "../judge/model.ts";
-import type { Entry, Run, Seen } from "../judge/seen.ts";
+import { activeSpan, type Entry, type Run, type Seen } from "../judge/seen.ts";
 import { withSuccessors } from "../judge/successors.ts";
 import { BEGIN } from "../world/time.ts";
 
@@ -62,3 +62,19 @@ export function sureTimes(job: Model): number[] {
 /** A person has deleted it or its Ledger, which loses tries and some results. */
 export const hasLostRecords = ({ gaps = [], ledgerDeletions = [] }: Model): boolean =>
   gaps.length + ledgerDeletions.length > 0;
+
+/** "A Job in the snapshot: Kubernetes may start its pods again." Then its first end is not its only one. */
+export const isRestored = ({ restoredAt }: Case, { createdAt }: Run): boolean =>
+  createdAt < restoredAt;
+
+/** When the job could claim nothing: a fault, a pause, or its own runs and claims. */
+export function busySpans(c: Case, job: Model): Span[] {
+  const own = [...job.runs.map(activeSpan), ...job.claims];
+  const moments = own.flatMap(({ from, to }) => [from, to]).sort((a, b) => a - b);
+  const full = moments.flatMap((from, i) =>
+    own.filter((span) => covers([span], from)).length >= limitOf(job)
+      ? [{ from, to: moments[i + 1] ?? Infinity }]
+      : [],
+  );
+  return [...c.excuses, ...job.pauses, ...job.holds, ...full].filter(({ from, to }) => from < to);
+}

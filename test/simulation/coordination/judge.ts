@@ -3,15 +3,10 @@ import { risingTokens } from "../judge/restores.ts";
 import type { Seen, Violation } from "../judge/seen.ts";
 import { neverTwice, noOverlap } from "../judge/starts.ts";
 import { caseOf } from "./case.ts";
-import {
-  allTimesDecided,
-  noDeadlock,
-  oncePerSuccess,
-  slotsInTurn,
-  triesFollow,
-  trueStatus,
-} from "./progress.ts";
-import { neverMoreThanSlots, onlyAfterSuccess, onlyAllowedTries, onlyOwnTimes } from "./safety.ts";
+import { allTimesDecided, noDeadlock, oncePerSuccess, trueStatus } from "./progress.ts";
+import { onlyAfterSuccess, onlyOwnTimes } from "./safety.ts";
+import { neverMoreThanSlots, slotsInTurn } from "./slots.ts";
+import { onlyAllowedTries, triesFollow } from "./tries.ts";
 
 export function judgeCoordination(all: Seen): Violation[] {
   const c = caseOf(all);

@@ -1,41 +1,19 @@
 /** Each run that is to start does start, in its turn, and without a needless wait. */
-import {
-  afterClear,
-  covers,
-  meets,
-  NOTICE_MS,
-  STATUS_MS,
-  STEP_MS,
-  type Span,
-} from "../judge/faults.ts";
+import { afterClear, covers, STATUS_MS, STEP_MS } from "../judge/faults.ts";
 import { isMiss, type Model } from "../judge/model.ts";
+import { clock, type Entry, type Violation } from "../judge/seen.ts";
 import {
-  activeSpan,
-  clock,
-  overAt,
-  type Claim,
-  type Entry,
-  type Run,
-  type Violation,
-} from "../judge/seen.ts";
-import {
+  busySpans,
   countedRuns,
   hasLostRecords,
   isScheduled,
   isTrigger,
-  isTry,
   jobNamed,
-  limitOf,
   sureTimes,
-  tryOf,
   type Case,
 } from "./case.ts";
-import { slotsAt } from "./safety.ts";
 
-const namesOf = ({ rules }: Model): string[] => [
-  ...(rules.mutexes ?? []).map((name) => `mutex ${name}`),
-  ...(rules.semaphores ?? []).map(({ name }) => name),
-];
+export const PIPELINE_EXEMPTIONS = {};
 
 /** The history goes on until it is at rest. */
 export function* noDeadlock({ seen }: Case, job: Model): Iterable<Violation> {
@@ -43,91 +21,6 @@ export function* noDeadlock({ seen }: Case, job: Model): Iterable<Violation> {
     ({ to }) => to === Infinity && job.deletedAt === Infinity,
   )) {
     yield { kind: "waits for ever", at: seen.end, text: claim.job };
-  }
-}
-
-/** When the job could claim nothing: a fault, a pause, or its own runs and claims. */
-function busySpans(c: Case, job: Model): Span[] {
-  const own = [...job.runs.map(activeSpan), ...job.claims];
-  const moments = own.flatMap(({ from, to }) => [from, to]).sort((a, b) => a - b);
-  const full = moments.flatMap((from, i) =>
-    own.filter((span) => covers([span], from)).length >= limitOf(job)
-      ? [{ from, to: moments[i + 1] ?? Infinity }]
-      : [],
-  );
-  return [...c.excuses, ...job.pauses, ...job.holds, ...full].filter(({ from, to }) => from < to);
-}
-
-/** To record the end of a run is one step, and to start the next run is another. `at` itself, if no run has ended then. */
-function recordedAt({ jobs }: Case, at: number): number {
-  const records = jobs.flatMap(({ runs, entries }) =>
-    runs
-      .filter((run) => activeSpan(run).to === at)
-      .map((run) => entries.find((entry) => entry.job === run.job)?.at ?? Infinity),
-  );
-  return Math.max(at, ...records);
-}
-
-/** The oldest claim of its queues takes its slots as soon as each has room. No younger one passes it where there is room for one. */
-export function* slotsInTurn(c: Case, job: Model): Iterable<Violation> {
-  const names = namesOf(job);
-  const usersOf = (name: string): Model[] =>
-    c.jobs.filter((other) => namesOf(other).includes(name));
-  const roomAt = (name: string, at: number): { least: number; most: number } => {
-    const { least, most } = name.startsWith("mutex ")
-      ? { least: 1, most: 1 }
-      : slotsAt(c, name, at);
-    const held = usersOf(name)
-      .flatMap(({ runs }) => runs.map(activeSpan))
-      .filter((span) => covers([span], at)).length;
-    return { least: least - held, most: most - held };
-  };
-  const olderAt = (name: string, own: Claim, at: number, slackMs: number): Claim[] =>
-    usersOf(name)
-      .flatMap(({ claims }) => claims)
-      .filter((claim) => claim !== own && claim.from < own.from + slackMs && covers([claim], at));
-  const ends = c.jobs.flatMap(({ runs, claims }) =>
-    [...runs.map(activeSpan), ...claims].map(({ to }) => to),
-  );
-  const blocked = [...c.excuses, ...job.holds];
-  for (const claim of names.length === 0
-    ? []
-    : job.claims.filter(({ from }) => from > c.restoredAt)) {
-    const mayGo = (at: number): boolean =>
-      names.every((name) => roomAt(name, at).least > olderAt(name, claim, at, NOTICE_MS).length);
-    for (const from of [claim.from, ...ends].filter((at) => covers([claim], at) && mayGo(at))) {
-      const to = Math.min(recordedAt(c, from), from + STEP_MS) + STEP_MS;
-      const isLasting = [1, 2, 3, 4, 5].every((n) => mayGo(from + (n * (to - from)) / 5));
-      if (to < claim.to && isLasting && !meets(blocked, from, to))
-        yield {
-          kind: "a slot stays free",
-          at: to,
-          text: `${claim.job} could start from ${clock(from)}`,
-        };
-    }
-    const run = job.runs.find((one) => one.createdAt === claim.to);
-    if (run === undefined || meets(blocked, claim.from, claim.to)) continue;
-    // "Runs that are claimed at the same moment may count in either order."
-    const startedWith = (name: string, at: number): number =>
-      usersOf(name)
-        .flatMap(({ claims }) => claims)
-        .filter(
-          ({ from, to }) =>
-            Math.abs(from - claim.from) < NOTICE_MS && at - NOTICE_MS < to && to <= at,
-        ).length;
-    // An older one may have had its slot already, and get its Job a moment later.
-    const at = run.createdAt - 1;
-    for (const name of names) {
-      const passed = olderAt(name, claim, at, -NOTICE_MS).filter(
-        ({ from, to }) => from > c.restoredAt && to > at + STEP_MS,
-      );
-      if (passed.length > 0 && passed.length >= roomAt(name, at).most + startedWith(name, at))
-        yield {
-          kind: "passes an older waiter",
-          at,
-          text: `${claim.job} starts before ${passed[0]!.job}`,
-        };
-    }
   }
 }
 
@@ -259,59 +152,6 @@ export function* oncePerSuccess(c: Case, job: Model): Iterable<Violation> {
         at: dueAt,
         text,
       };
-  }
-}
-
-/** The manual names each of these as a reason why no try follows. */
-function mayLackTry(job: Model, run: Run, dueAt: number): boolean {
-  const hasOther = job.runs.some(
-    (one) =>
-      one !== run && one.time === run.time && tryOf(job, one).first !== tryOf(job, run).first,
-  );
-  const isClaimedAgain = job.requests.some((request) =>
-    request.runs.some((one) => one.time === run.time && one.job !== tryOf(job, run).first),
-  );
-  const isOfSchedule = /-\d+$/.test(tryOf(job, run).first);
-  const isEdited = job.specs.some(({ isEdited: edited }) => edited);
-  const hasNewer =
-    job.rules.times === "after" ||
-    isEdited ||
-    job.times.some(({ time }) => run.time < time && time <= dueAt);
-  const recorded = job.entries.find((one) => one.job === run.job)?.at ?? Infinity;
-  return (
-    (run.deletedAt <= recorded && run.deletedByOperator !== true) ||
-    hasOther ||
-    isClaimedAgain ||
-    job.stops.length > 0 ||
-    (isOfSchedule && job.rules.catchUp !== "All" && hasNewer)
-  );
-}
-
-export function* triesFollow(c: Case, job: Model): Iterable<Violation> {
-  const { limit = 0, delaySeconds = 0 } = job.rules.retry ?? {};
-  if (hasLostRecords(job)) return;
-  for (const run of job.runs.filter(({ createdAt }) => createdAt > c.restoredAt)) {
-    const { first, n } = tryOf(job, run);
-    const line = job.entries.find((one) => one.job === run.job && one.outcome === "Failed");
-    if (line === undefined || n > limit || (c.restoredAt > 0 && run.time < c.restoredAt)) continue;
-    const next = job.runs.find(
-      (one) => tryOf(job, one).first === first && tryOf(job, one).n === n + 1,
-    );
-    const dueAt = afterClear(
-      busySpans(c, job),
-      Math.max(overAt(run), run.endedAt + 1000 * delaySeconds * 2 ** (n - 1)),
-      STEP_MS,
-    );
-    const given = job.entries.find(
-      (one) => isTry(one) && one.time === run.time && one.reason === "CreateRefused",
-    );
-    const claimedAt =
-      job.claims.find((claim) => claim.job === (next ?? given)?.job)?.from ?? Infinity;
-    if (
-      dueAt < Math.min(claimedAt, c.seen.end) &&
-      (next !== undefined || !mayLackTry(job, run, dueAt))
-    )
-      yield { kind: next ? "a try is late" : "no try follows", at: dueAt, text: run.job };
   }
 }
 
