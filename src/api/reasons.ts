@@ -57,6 +57,7 @@ export const EventReason = {
   CronJobInUse: "CronJobInUse",
   CronJobActive: "CronJobActive",
   SlotsDiffer: "SlotsDiffer",
+  FieldsConflict: "FieldsConflict",
 } as const;
 export type EventReason = (typeof EventReason)[keyof typeof EventReason];
 
@@ -78,6 +79,8 @@ export const ConditionType = {
   MutexesAvailable: "MutexesAvailable",
   /** Only with spec.lock.semaphores. */
   SemaphoresInSync: "SemaphoresInSync",
+  /** Only while fields defeat each other. Ready does not depend on it, because earlier releases accepted such a spec. */
+  FieldsConflict: "FieldsConflict",
   /** Only while a person has something to review after a restore. */
   Restored: "Restored",
   /** Only with spec.fleet. */
@@ -210,6 +213,7 @@ export const Reason = {
   CalendarRunsOut: "CalendarRunsOut",
   CalendarDoubtful: "CalendarDoubtful",
   ScheduleDoubtful: "ScheduleDoubtful",
+  FieldsConflict: "FieldsConflict",
   DaysAhead: "DaysAhead",
   NotOverdue: "NotOverdue",
   NoRecentSuccess: "NoRecentSuccess",

@@ -56,6 +56,10 @@ export const TROUBLE: Rows = {
     "Read the message. The operator tries again.",
   ],
   FailedDelete: ["An old Job could not be deleted.", "Read the message. The operator tries again."],
+  FieldsConflict: [
+    "The spec is valid, but one field defeats another, such as `after` with `@manual`.",
+    "Make one of the changes in the message. `lockedcron lint` finds the same conflicts in manifests.",
+  ],
   FieldsPruned: [
     "The job had `after`, `retry`, `maxActiveRuns` or `lock.semaphores`, and the CRD of an older release has dropped them. No run starts.",
     "Upgrade the chart and its CRDs, then apply the manifest again. To continue without these fields, edit anything in `spec`.",

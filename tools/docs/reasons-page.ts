@@ -84,6 +84,10 @@ const CONDITIONS = {
     "Scheduled times pass and no run succeeds, or `successDeadlineSeconds` are over. `Ready` does not depend on it.",
     "No success is overdue. It is `Unknown` while the job is suspended or the cluster is paused.",
   ],
+  FieldsConflict: [
+    "One field defeats another. `Ready` does not depend on it. Otherwise, it is absent.",
+    "",
+  ],
   Restored: ["A restore from a backup has left something to review. Otherwise, it is absent.", ""],
   Stalled: ["The job needs an edit. Otherwise, this condition is absent.", ""],
   Reconciling: ["The operator tries again to create a Job. Otherwise, it is absent.", ""],

@@ -12,7 +12,11 @@ const SEMAPHORE = object({
   description: "One semaphore.",
   properties: {
     name: required(
-      text({ description: "Name of the semaphore, shared like a mutex name.", ...SHARED_NAME }),
+      text({
+        description:
+          "Name of the semaphore, shared like a mutex name. A mutex of the same name is another lock.",
+        ...SHARED_NAME,
+      }),
     ),
     slots: required(
       integer({

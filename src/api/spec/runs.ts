@@ -150,7 +150,7 @@ export const RUN_FIELDS = {
     schema: integer({
       description:
         "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, " +
-        "until that time or a later one succeeds. It stops no run.",
+        "until that time or a later one succeeds. It stops no run, and a trigger has no deadline.",
       format: "int32",
       minimum: 1,
       absent: "no deadline",

@@ -10,6 +10,7 @@ const DOUBTS = [
   EventReason.CalendarDoubtful,
   EventReason.ScheduleDoubtful,
   EventReason.SlotsDiffer,
+  EventReason.FieldsConflict,
   EventReason.NoRecentSuccess,
   EventReason.SuccessDeadlineMissed,
 ];

@@ -58,6 +58,8 @@ export interface StatusFacts extends WaitFacts {
   setback?: Setback | undefined;
   /** How other jobs disagree with it on the slots of a semaphore. */
   disagreement?: string | undefined;
+  /** Which of its fields defeat each other. */
+  conflict?: string | undefined;
   /** The CronJob with the same name. */
   twin?: Reference | undefined;
   /** Another replica ranks first, and its words for the same trouble stay. */
@@ -122,6 +124,7 @@ export function conditions(
     toCondition(o, ConditionType.LockBackendAvailable, lock),
     ...(mutexes === undefined ? [] : [toCondition(o, ConditionType.MutexesAvailable, mutexes)]),
     ...(hasSemaphores(o) ? [toCondition(o, ConditionType.SemaphoresInSync, slotsVerdict(o))] : []),
+    ...conflictConditions(o),
     ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),
     ...(taken === undefined ? [] : [toCondition(o, ConditionType.CronJobTaken, taken)]),
     toCondition(o, ConditionType.Suspended, suspended(o)),
@@ -196,6 +199,17 @@ const slotsVerdict = ({ disagreement }: StatusFacts): Verdict =>
   disagreement === undefined
     ? yes(Reason.SlotsAgree, "all jobs of its semaphores agree on the slots")
     : no(Reason.SlotsDiffer, disagreement);
+
+const conflictConditions = (facts: StatusFacts): Condition[] =>
+  facts.conflict === undefined
+    ? []
+    : [
+        toCondition(
+          facts,
+          ConditionType.FieldsConflict,
+          yes(Reason.FieldsConflict, facts.conflict),
+        ),
+      ];
 
 const prunedOf = ({ owner, ledger }: StatusFacts): Verdict | undefined =>
   ledger !== undefined && isPruned(owner, ledger)

@@ -10,6 +10,7 @@ const TITLES: readonly (readonly [type: ConditionType, title: string, when?: "Tr
   [ConditionType.SuccessOverdue, "A success is overdue", "True"],
   [ConditionType.MutexesAvailable, "A run waits for a mutex or a slot"],
   [ConditionType.SemaphoresInSync, "Jobs disagree on the slots of a semaphore"],
+  [ConditionType.FieldsConflict, "One field defeats another", "True"],
   [ConditionType.FleetInSync, "The clusters of the fleet do not agree"],
   [ConditionType.LockBackendAvailable, "Most Redis nodes do not answer"],
   [ConditionType.ClockChangeSafe, "A clock change affects runs"],
