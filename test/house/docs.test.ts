@@ -3,7 +3,7 @@ import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { anchorsOf, brokenLinks } from "../docs/links.ts";
-import { EXEMPTIONS } from "../simulation/judge/exemptions.ts";
+import { ALLOWANCES } from "../simulation/limits.ts";
 import { committedFiles } from "./files.ts";
 
 const ROOT = path.resolve(import.meta.dirname, "../..");
@@ -53,7 +53,7 @@ it("every section that a comment, a text or an exemption of the simulation names
     .filter(({ path: at }) => !at.endsWith(".md") && at !== "test/house/docs.test.ts")
     .flatMap(({ text }) => text.match(/(?<![\w/.])docs\/[\w/-]+\.md#[\w-]+/g) ?? []);
   expect(named.length).toBeGreaterThan(20);
-  const links = [...named, ...Object.values(EXEMPTIONS).map(({ page }) => `docs/${page}`)];
+  const links = [...named, ...Object.values(ALLOWANCES).map(({ page }) => `docs/${page}`)];
   const page = { path: "named.md", text: links.map((link) => `[a](${link})`).join("\n") };
   expect(brokenLinks([page, ...pages], (file) => existsSync(path.join(ROOT, file)))).toEqual([]);
 });

@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { EXEMPTIONS, objectionTo } from "./judge/exemptions.ts";
 import { findingsIn, judge } from "./judge/judge.ts";
 import {
   nothingSeen,
@@ -93,28 +92,6 @@ const aRequest = (at: number, change: Partial<Request> = {}): Request => {
 const aManualRun = (startsAt: number, lasts = 5, change: Partial<Run> = {}): Run => {
   return { ...aRun(startsAt, startsAt, lasts), job: MANUAL_JOB, request: "one", ...change };
 };
-
-describe("the exemptions", () => {
-  it.each(Object.entries(EXEMPTIONS))("%s names a section of a user page", (_, { page }) => {
-    const [file = "", anchor] = page.split("#");
-    const text = readFileSync(join(import.meta.dirname, "../../docs", file), "utf8");
-    const anchors = [...text.matchAll(/^#+ (.*)/gm)].map(([, title = ""]) =>
-      title
-        .toLowerCase()
-        .replaceAll(/[^\w -]/g, "")
-        .replaceAll(" ", "-"),
-    );
-    expect([undefined, ...anchors]).toContain(anchor);
-  });
-
-  it("fail a large sweep when one is needed too often, or never", () => {
-    const most = EXEMPTIONS.recovery.limit * 1000;
-    expect(objectionTo("recovery", most, 1000)).toBeUndefined();
-    expect(objectionTo("recovery", most + 1, 1000)).toBe("above its limit");
-    expect(objectionTo("recovery", 0, 1000)).toBe("never needed");
-    expect(objectionTo("recovery", 0, 10)).toBeUndefined();
-  });
-});
 
 describe("the judge", () => {
   it("accepts a history in which all is well", () => {

@@ -8,7 +8,8 @@ import { burstPlanOf, planOf } from "./draw.ts";
 import { shrink, timelineOf } from "./explain.ts";
 import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
-import { EXEMPTIONS, objectionTo, type Exemption } from "./judge/exemptions.ts";
+import type { Exemption } from "./judge/exemptions.ts";
+import { ALLOWANCES, LIMITS, usageOf, type Limits } from "./limits.ts";
 import { RARE, ROWS } from "./rows.ts";
 import { takeoverPlanOf } from "./takeover/plan.ts";
 import { TAKEOVER_ROWS } from "./takeover/rows.ts";
@@ -18,16 +19,27 @@ interface Family {
   flags: string[];
   draw(seed: number): AnyPlan;
   fixed: Record<string, AnyPlan>;
+  limits: Limits;
 }
 
 const FAMILIES: Family[] = [
-  { flags: ["--takeover"], draw: takeoverPlanOf, fixed: TAKEOVER_ROWS },
-  { flags: ["--fleet"], draw: fleetPlanOf, fixed: { ...FLEET_ROWS, ...FLEET_RARE } },
-  { flags: ["--coordination"], draw: coordinationPlanOf, fixed: COORDINATION_RARE },
-  { flags: ["--burst"], draw: burstPlanOf, fixed: {} },
-  { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE } },
+  { flags: ["--takeover"], draw: takeoverPlanOf, fixed: TAKEOVER_ROWS, limits: LIMITS.takeover },
+  {
+    flags: ["--fleet"],
+    draw: fleetPlanOf,
+    fixed: { ...FLEET_ROWS, ...FLEET_RARE },
+    limits: LIMITS.fleet,
+  },
+  {
+    flags: ["--coordination"],
+    draw: coordinationPlanOf,
+    fixed: COORDINATION_RARE,
+    limits: LIMITS.coordination,
+  },
+  { flags: ["--burst"], draw: burstPlanOf, fixed: {}, limits: LIMITS.burst },
+  { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE }, limits: LIMITS.plain },
 ];
-const { flags, draw, fixed } = FAMILIES.find((one) =>
+const { flags, draw, fixed, limits } = FAMILIES.find((one) =>
   one.flags.every((flag) => process.argv.includes(flag)),
 )!;
 const ALL_ROWS: Record<string, AnyPlan> = {
@@ -56,22 +68,22 @@ const USAGE = `node test/simulation/main.ts [options]
 interface Tally {
   /** By the kind of violation. */
   seeds: Record<string, number[]>;
-  /** In how many histories each one was needed. */
-  exemptions: Partial<Record<Exemption, number>>;
+  /** Each exemption, once for each history that needed it. */
+  exemptions: { name: Exemption; seed: number }[];
   runs: number;
   virtualMs: number;
   cpuMs: number;
 }
 
 async function playAll(from: number, to: number): Promise<Tally> {
-  const tally: Tally = { seeds: {}, exemptions: {}, runs: 0, virtualMs: 0, cpuMs: 0 };
+  const tally: Tally = { seeds: {}, exemptions: [], runs: 0, virtualMs: 0, cpuMs: 0 };
   const before = process.cpuUsage();
   for (let seed = from; seed <= to; seed++) {
     const { violations, exemptions, runs, virtualMs } = await tryPlan(draw(seed));
     for (const kind of new Set(violations.map((one) => one.kind))) {
       (tally.seeds[kind] ??= []).push(seed);
     }
-    for (const name of exemptions) tally.exemptions[name] = (tally.exemptions[name] ?? 0) + 1;
+    for (const name of exemptions) tally.exemptions.push({ name, seed });
     tally.runs += runs;
     tally.virtualMs += virtualMs;
   }
@@ -114,23 +126,26 @@ async function printPlan(seed: number, wanted = ""): Promise<boolean> {
   return true;
 }
 
-/** The limits are those of the plans for one cluster. */
 function printExemptions(tallies: readonly Tally[], histories: number): boolean {
   const percent = (share: number): string => `${(100 * share).toFixed(2)} %`.padStart(8);
-  let isWell = true;
-  console.log("\nhistories   share    limit  exemption");
-  for (const name of Object.keys(EXEMPTIONS) as Exemption[]) {
-    const { limit, page } = EXEMPTIONS[name];
-    const count = tallies.reduce((sum, { exemptions }) => sum + (exemptions[name] ?? 0), 0);
-    const objection = draw === planOf ? objectionTo(name, count, histories) : undefined;
-    isWell &&= objection === undefined;
+  const needed = tallies.flatMap(({ exemptions }) => exemptions);
+  const usage = usageOf(
+    limits,
+    needed.map(({ name }) => name),
+    histories,
+  );
+  console.log("\nhistories   share    limit  exemption, and its first seeds");
+  for (const { name, count, limit, objection } of usage) {
     const figures = `${String(count).padStart(8)} ${percent(count / histories)} ${percent(limit)}`;
+    const seeds = needed.filter((one) => one.name === name).map(({ seed }) => seed);
+    const verdict = objection === undefined ? "" : `: FAILS, ${objection}`;
     console.log(
-      `${figures}  ${name} (docs/${page})${objection === undefined ? "" : `: FAILS, ${objection}`}`,
+      `${figures}  ${name} (docs/${ALLOWANCES[name].page})${verdict}`,
+      ...seeds.slice(0, 3),
     );
   }
   console.log();
-  return isWell;
+  return usage.every(({ objection }) => objection === undefined);
 }
 
 async function playMany(from: number, to: number, processes: number, brief: boolean) {

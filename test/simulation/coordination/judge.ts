@@ -3,10 +3,28 @@ import { risingTokens } from "../judge/restores.ts";
 import type { Seen, Violation } from "../judge/seen.ts";
 import { neverTwice, noOverlap } from "../judge/starts.ts";
 import { caseOf } from "./case.ts";
-import { allTimesDecided, noDeadlock, oncePerSuccess, trueStatus } from "./progress.ts";
+import {
+  allTimesDecided,
+  noDeadlock,
+  oncePerSuccess,
+  PIPELINE_EXEMPTIONS,
+  trueStatus,
+} from "./progress.ts";
 import { onlyAfterSuccess, onlyOwnTimes } from "./safety.ts";
-import { neverMoreThanSlots, slotsInTurn } from "./slots.ts";
-import { onlyAllowedTries, triesFollow } from "./tries.ts";
+import { neverMoreThanSlots, SLOT_EXEMPTIONS, slotsInTurn } from "./slots.ts";
+import { onlyAllowedTries, triesFollow, TRY_EXEMPTIONS } from "./tries.ts";
+
+export const COORDINATION_EXEMPTIONS = {
+  ...SLOT_EXEMPTIONS,
+  ...TRY_EXEMPTIONS,
+  ...PIPELINE_EXEMPTIONS,
+};
+
+declare module "../judge/exemptions.ts" {
+  interface ExemptionNames {
+    coordination: keyof typeof COORDINATION_EXEMPTIONS;
+  }
+}
 
 export function judgeCoordination(all: Seen): Violation[] {
   const c = caseOf(all);

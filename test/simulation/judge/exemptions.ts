@@ -1,5 +1,5 @@
 /** All that the judge of one cluster allows beyond its rules. A sweep counts the histories in which each one has changed a verdict. */
-interface Allowance {
+export interface Allowance {
   what: string;
   /** The user page that says so, in docs/. */
   page: string;
@@ -80,14 +80,9 @@ export const EXEMPTIONS = {
   },
 } as const satisfies Record<string, Allowance>;
 
-export type Exemption = keyof typeof EXEMPTIONS;
-
-/** A share says nothing until the limit stands for so many histories. */
-const ENOUGH = 30;
-
-/** Why this count of histories fails a sweep. An exemption that never applies has to go. */
-export function objectionTo(name: Exemption, count: number, histories: number): string | undefined {
-  const most = EXEMPTIONS[name].limit * histories;
-  if (count > Math.max(most, ENOUGH)) return "above its limit";
-  return count === 0 && most >= ENOUGH ? "never needed" : undefined;
+/** Each other checker adds its table by declaration merging, so that this folder imports none of them. */
+export interface ExemptionNames {
+  plain: keyof typeof EXEMPTIONS;
 }
+
+export type Exemption = ExemptionNames[keyof ExemptionNames];
