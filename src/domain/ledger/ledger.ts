@@ -13,6 +13,7 @@ import type { LockedCronJobSpec } from "../../api/types.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
+import { withoutOldest } from "./decisions.ts";
 import { semaphoreOf } from "./slots.ts";
 import type { FleetPart } from "../fleet/turn.ts";
 
@@ -327,7 +328,9 @@ export function replaceRun(ledger: Ledger, run: Run): Ledger {
 }
 
 export function withEntry(ledger: Ledger, entry: Entry): Ledger {
-  return { ...ledger, decisions: [...ledger.decisions, entry].slice(-MAX_DECISIONS) };
+  const before = ledger.decisions.slice(-MAX_DECISIONS);
+  const kept = before.length < MAX_DECISIONS ? before : withoutOldest(before, entry.at);
+  return { ...ledger, decisions: [...kept, entry] };
 }
 
 /**

@@ -1,0 +1,29 @@
+/** Which entries stay in status.decisions. The views and the alert find a lost run there, so later runs must not push it out. Pure. */
+import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
+
+interface Decision {
+  at: number;
+  tick: number;
+  decision: string;
+  reason: string;
+  job?: string | undefined;
+}
+
+/** A spec without limits tolerates the least. */
+const mayBeLost = (entry: Decision): boolean =>
+  entry.decision === "Missed" && kindOfMiss(entry, {}) === "lost";
+
+/** The oldest entry goes, except the newest lost run of each reason, until LOST_RUN_MS are over or its time has started. */
+export function withoutOldest<T extends Decision>(entries: readonly T[], now: number): T[] {
+  const supersedes = (later: Decision, lost: Decision): boolean =>
+    later.decision === "Launched"
+      ? later.tick === lost.tick
+      : mayBeLost(later) && later.reason === lost.reason;
+  const oldest = entries.findIndex(
+    (entry, index) =>
+      !mayBeLost(entry) ||
+      now >= entry.at + LOST_RUN_MS ||
+      entries.slice(index + 1).some((later) => supersedes(later, entry)),
+  );
+  return entries.toSpliced(Math.max(0, oldest), 1);
+}
