@@ -8,6 +8,10 @@ export { TROUBLE };
 
 /** A run is late or missed. The page writes the meaning behind "did not start:". */
 export const LATE: Rows = {
+  AlreadyPast: [
+    "The time of `@at` had passed when the schedule was set.",
+    "If the work is still to do: `lockedcron trigger NAME`. Otherwise delete the job.",
+  ],
   CatchUpLimit: [
     "More runs were late than `catchUp.limit` allows. The oldest do not start.",
     "To start more of them, raise `catchUp.limit`.",
@@ -75,15 +79,15 @@ export const LATE: Rows = {
     "To let runs start later, raise `startingDeadlineSeconds`.",
   ],
   UpstreamFailed: [
-    "A job in `after` has failed or missed this time. The run waits for a repair, and then it is missed.",
+    "A job in `after` has failed or missed this time, or had no run for it. The run waits for a repair, and then it is missed.",
     "Repair that job with `lockedcron retry` or `lockedcron backfill`. If this run was missed already, do the same for it.",
   ],
   UpstreamPending: [
-    "A job in `after` has still to start, finish or retry this time. The run waits.",
+    "A job in `after` has still to start, finish or retry this time, or the run that replaces it. The run waits.",
     "Look at the status of the job that the message names.",
   ],
   UpstreamSkipped: [
-    "A job in `after` has left out this time, as its own policy says, or did not exist yet.",
+    "A job in `after` with the same times has left out this one, as its own spec says.",
     "Nothing.",
   ],
 };
@@ -126,7 +130,9 @@ export const WELL: Rows = {
   ],
   LockTakenOver: ["This replica took over the lock renewal of a run."],
   MutexesFree: ["The run has its mutexes."],
-  NotDue: ["There is nothing to do before the next run."],
+  NotDue: [
+    "There is nothing to do before the next run. A trigger of a `@manual` job waits for the next second, so that each run has its own time.",
+  ],
   "NotSuspended Scheduled": ["Runs start as scheduled."],
   OnRequest: ["The schedule is `@manual`, so only a trigger starts a run."],
   OtherCluster: [

@@ -181,6 +181,7 @@ export const Reason = {
 
   // Why a run was missed.
   TooLate: "TooLate",
+  AlreadyPast: "AlreadyPast",
   Superseded: "Superseded",
   NotCaughtUp: "NotCaughtUp",
   CatchUpLimit: "CatchUpLimit",

@@ -52,7 +52,7 @@ export const DEFAULT_LEASE_SECONDS = 30;
 export const LONGEST_LEASE_MS = 3_600_000;
 const DEFAULT_RETRY_SECONDS = 1;
 /** A day: two jobs with a common mutex run one after the other. */
-const DEFAULT_WAIT_SECONDS = 86_400;
+export const DEFAULT_WAIT_SECONDS = 86_400;
 
 /**
  * How a run that is claimed now is locked.

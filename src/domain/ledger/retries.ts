@@ -12,7 +12,7 @@ import { withEntry, type Entry, type Ledger, type Retry, type Run } from "./ledg
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_RETRIES = 100;
-const DEFAULT_DELAY_SECONDS = 60;
+export const DEFAULT_DELAY_SECONDS = 60;
 const DEFAULT_MAX_DELAY_SECONDS = 86_400;
 
 export const requestOf = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
