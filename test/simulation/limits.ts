@@ -15,7 +15,13 @@ const limitsOf = (table: Record<string, Allowance>): Limits =>
 export const LIMITS = {
   plain: limitsOf(EXEMPTIONS),
   burst: { recovery: 0.5, lateStatus: 0.1 },
-  coordination: { launchAcrossRestore: 0.0002, ...limitsOf(COORDINATION_EXEMPTIONS) },
+  coordination: {
+    recovery: 0.4,
+    lostEvent: 0.001,
+    forgottenMiss: 0.001,
+    launchAcrossRestore: 0.0002,
+    ...limitsOf(COORDINATION_EXEMPTIONS),
+  },
   fleet: { ...limitsOf(EXEMPTIONS), recovery: 0.9 },
   takeover: {},
 } satisfies Record<string, Limits>;

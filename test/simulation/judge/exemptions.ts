@@ -78,6 +78,16 @@ export const EXEMPTIONS = {
     page: "run-policies.md#two-jobs-that-never-run-together",
     limit: 0.001,
   },
+  lostEvent: {
+    what: "a fault hits between the record of a missed run and its event",
+    page: "on-call.md#lockedcronjobmissed",
+    limit: 0.001,
+  },
+  forgottenMiss: {
+    what: "a restore, or the deletion of a job or its Ledger, ends the alert for a missed run",
+    page: "on-call.md#lockedcronjobmissed",
+    limit: 0.001,
+  },
 } as const satisfies Record<string, Allowance>;
 
 /** Each other checker adds its table by declaration merging, so that this folder imports none of them. */

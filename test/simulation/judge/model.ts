@@ -1,4 +1,5 @@
 /** What the user docs say about one LockedCronJob: which times it has, and when something holds them back. */
+import { allows } from "./allows.ts";
 import {
   afterClear,
   beforeClear,
@@ -16,6 +17,7 @@ import {
   blockingSpans,
   type Entry,
   type Request,
+  type Rules,
   type Run,
   type Seen,
   type Spec,
@@ -75,6 +77,10 @@ export const has = (
   time: number,
 ): boolean => (time - offsetMs) % (every * 1000) === 0 && !covers(except, time);
 
+/** concurrencyPolicy applies once so many runs are active. */
+export const mostActive = ({ maxActive, policy }: Rules): number =>
+  maxActive ?? (policy === "Allow" ? Infinity : 1);
+
 export const isMiss = ({ outcome }: Entry): boolean =>
   outcome === "Missed" || outcome === "Skipped";
 
@@ -126,7 +132,8 @@ export const believedAt = (m: Model, at: number): number => beforeClear(m.blind,
 
 /** A person has deleted the Ledger during a fault, after this moment. So no replica need have had its last version. */
 export const isLedgerLost = (m: Model, since = 0): boolean =>
-  (m.ledgerDeletions ?? []).some((at) => since <= noticedAt(m, at) && covers(m.excuses, at));
+  (m.ledgerDeletions ?? []).some((at) => since <= noticedAt(m, at) && covers(m.excuses, at)) &&
+  allows("unseenLedger");
 
 /** An edited schedule may count from before the edit: by onScheduleChange, or because the operator has no records. */
 export const mayCatchUp = (m: Model): boolean => m.rules.catchesUpEdits === true || isLedgerLost(m);
@@ -225,19 +232,20 @@ export const askedAt = (m: Model, at: number): Asked[] =>
 
 /** A run that the operator could start now, or for which it could stop another one. undefined: there is none. */
 export function startableAt(m: Model, at: number): Due | Asked | undefined {
-  const { policy, mutexes } = m.rules;
+  const { policy, mutexes, maxActive = 1 } = m.rules;
   const active = m.runs.filter((run) => covers(blockingSpans(run), at));
-  const isAlone = active.length === 0;
-  const mayOverlap = isAlone || mutexes === undefined;
+  const mayOverlap = active.length === 0 || mutexes === undefined;
+  const hasRoom = (limit: number): boolean => mayOverlap && active.length < limit;
   const isFree =
-    isAlone ||
-    (policy === "Allow" && mayOverlap) ||
+    hasRoom(mostActive(m.rules)) ||
     (policy === "Replace" &&
       active.some(
         (run) => at < Math.min(run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt),
       ));
-  const mayStart = ({ request: { kind, beside, policyOf }, time }: Asked): boolean =>
-    (beside ? mayOverlap : kind === "trigger" ? isFree : isAlone) &&
+  const mayStart = ({ request: { kind, beside, policyOf, site }, time }: Asked): boolean =>
+    (beside ? mayOverlap : kind === "trigger" ? isFree : hasRoom(maxActive)) &&
+    // In a fleet, only the owner can count the active runs. So a request runs "after any active run elsewhere".
+    (maxActive === 1 || active.every((run) => run.site === site)) &&
     // The operator may be about to remove the annotation that an earlier request has left.
     (policyOf === undefined || isFree) &&
     // A backfill does not pass a time that the schedule has still to decide.
@@ -245,8 +253,13 @@ export function startableAt(m: Model, at: number): Due | Asked | undefined {
       (due) => due.time <= time && at < decidedAt(due) && (due.isSure || decidedAt(due) < Infinity),
     );
 
-  const [due] = isFree && !covers(m.pauses, at) ? dueAt(m, at) : [];
-  const isRefused = covers(phasesOfKinds(m.seen.faults, "manualRefused"), at);
+  const waiting = isFree && !covers(m.pauses, at) ? dueAt(m, at) : [];
+  // "A manual run that starts while a time is due is stopped only by the next time."
+  const isSpared = (run: Run): boolean =>
+    at >= Math.min(run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt) ||
+    (run.request !== undefined && waiting.every(({ time }) => time < run.createdAt + NOTICE_MS));
+  const [due] = hasRoom(mostActive(m.rules)) || !active.every(isSpared) ? waiting : [];
+  const isRefused = covers(phasesOfKinds(m.seen.faults, "manualRefused"), at) && allows("recovery");
   const next = due ?? (isRefused ? undefined : askedAt(m, at).find(mayStart));
   return next === undefined || covers(m.holds, at) || isMutexTaken(m.seen, m, at)
     ? undefined
