@@ -80,6 +80,8 @@ export interface Relations {
   readTimes(key: Key): Promise<Schedule>;
   /** How other jobs disagree with it on the slots of a semaphore. */
   disagreementOf(key: Key): string | undefined;
+  /** undefined: no job has this semaphore. */
+  slotsOf(semaphore: string): number | undefined;
 }
 
 /** Prepares the CronJob of a reference for the POST of a Job. It does nothing for other LockedCronJobs. Nothing here rejects. */

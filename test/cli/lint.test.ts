@@ -58,6 +58,27 @@ describe("lockedcron lint", () => {
     expect(await among({ a: slots(2), b: slots(2), c: after("a") })).toEqual([]);
   });
 
+  test("warns of fields that defeat each other, at the line of the defeated one", async () => {
+    const upstream = lockedCronJob(
+      "schedule: '@hourly'",
+      "lock: {semaphores: [{name: db, slots: 2}]}",
+    );
+    const follower = lockedCronJob(
+      "after:",
+      "- name: import",
+      "  waitSeconds: 7200",
+      "lock: {mutexes: [db]}",
+      "retry: {limit: 1}",
+    );
+    const text = `${follower}---\n${upstream.replace("report", "import")}`;
+    expect(await findings(text)).toEqual([
+      expect.stringMatching(/^9: warning: spec.after\[0\].waitSeconds: .* within 3600 s/),
+      expect.stringMatching(/^10: warning: spec.lock.mutexes\[0\]: .* does not exclude/),
+      expect.stringMatching(/^11: warning: spec.retry: .* backoffLimit is 6/),
+    ]);
+    expect([(await lint(text)).code, (await lint(text, "--strict")).code]).toEqual([0, 1]);
+  });
+
   test("has nothing to say of a good manifest", async () => {
     const good = withJob(sound, "backoffLimit: 0", "activeDeadlineSeconds: 3600");
     expect(await lint(good)).toEqual({

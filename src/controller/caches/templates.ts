@@ -1,6 +1,7 @@
-/** How a replica keeps Job templates (docs/design/operator.md#memory): a small one as text, of a large one only its size. */
+/** How a replica keeps Job templates (docs/design/operator.md#memory): a small one as text, of a large one only its size and a few facts. */
 import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
+import { templateFactsOf, type TemplateFacts } from "../../domain/conflicts/template.ts";
 import { MAX_TEMPLATE } from "../../domain/job/job.ts";
 import { KubeError, noAnswer, undefinedIfGone } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -14,6 +15,7 @@ const MAX_KEPT_TEMPLATE = 16_384;
 interface Omitted {
   length: number;
   hash: number;
+  facts: TemplateFacts | undefined;
 }
 
 const TEMPLATE = Symbol("jobTemplate as JSON");
@@ -44,7 +46,16 @@ const holding = <S extends object>(spec: S, template: string | Omitted | undefin
 export function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, ...spec }: S): S {
   const text = JSON.stringify(jobTemplate) as string | undefined;
   if (text === undefined || text.length <= MAX_KEPT_TEMPLATE) return holding(spec as S, text);
-  return holding(spec as S, { length: text.length, hash: hashOf(spec, text) });
+  const facts = jobTemplate && templateFactsOf(jobTemplate);
+  return holding(spec as S, { length: text.length, hash: hashOf(spec, text), facts });
+}
+
+/** Also of a template that is not kept. undefined: the spec has none. */
+export function keptTemplateFacts(spec: LockedCronJob["spec"]): TemplateFacts | undefined {
+  const kept = templateIn(spec);
+  if (typeof kept === "object") return kept.facts;
+  const { jobTemplate } = spec;
+  return jobTemplate && templateFactsOf(jobTemplate);
 }
 
 /** @param source a spec that is kept already. Its template is not parsed */

@@ -5,7 +5,7 @@ import type { SharedOptions } from "../options.ts";
 import { createSemaphores, type Semaphores } from "./semaphores.ts";
 import { createUpstreams, type UpstreamParts } from "./upstreams.ts";
 
-export interface RelationCache extends Relations, Pick<Semaphores, "slotsOf" | "version"> {
+export interface RelationCache extends Relations, Pick<Semaphores, "version"> {
   ownerChanged(key: Key): void;
   ledgerChanged(key: Key): void;
   close(): void;

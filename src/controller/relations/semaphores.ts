@@ -1,14 +1,13 @@
 /** How many slots each semaphore has: the smallest number that a LockedCronJob gives it. */
 import { splitKey, type Key } from "../../api/names.ts";
 import { isAlive } from "../../domain/decide/index.ts";
-import { mayUse, semaphoresOf } from "../../domain/ledger/lock-terms.ts";
+import { mayUse, mutexNames, semaphoresOf } from "../../domain/ledger/lock-terms.ts";
 import { disagreementOn, type Semaphore } from "../../domain/ledger/slots.ts";
 import type { Relations } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
 import { createUsers } from "../caches/users.ts";
 
-export interface Semaphores extends Pick<Relations, "disagreementOf"> {
-  slotsOf(semaphore: string): number | undefined;
+export interface Semaphores extends Pick<Relations, "disagreementOf" | "slotsOf"> {
   /** Rises whenever an answer may have changed. */
   version(): number;
   ownerChanged(key: Key): void;
@@ -21,6 +20,8 @@ export function createSemaphores(
   changed: (semaphore: string, users: Iterable<Key>) => void,
 ): Semaphores {
   const users = createUsers<number>();
+  /** Their status warns of a semaphore with the name of their mutex. */
+  const mutexUsers = createUsers<true>();
   const known = new Map<string, { slots: number; disagreement: string | undefined }>();
   let version = 0;
 
@@ -39,6 +40,9 @@ export function createSemaphores(
         .map(({ name }) => known.get(name)?.disagreement)
         .find(Boolean),
     ownerChanged(key) {
+      const owner = owners().cached(key);
+      const mutexes = isAlive(owner) ? mutexNames(owner) : [];
+      mutexUsers.set(key, new Map(mutexes.map((name) => [name, true])));
       for (const name of users.set(key, new Map(usedBy(key).map((one) => [one.name, one.slots])))) {
         const [before, all] = [known.get(name), users.of(name)];
         const next = {
@@ -49,7 +53,7 @@ export function createSemaphores(
         else known.set(name, next);
         if (next.slots === before?.slots && next.disagreement === before.disagreement) continue;
         version++;
-        changed(name, all.keys());
+        changed(name, [...all.keys(), ...mutexUsers.of(name).keys()]);
       }
     },
   };

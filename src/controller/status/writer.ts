@@ -42,6 +42,7 @@ import type { SharedOptions } from "../options.ts";
 import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../health/setbacks.ts";
 import type { Takeovers } from "../takeover/index.ts";
+import { createConflictCheck } from "./conflicts.ts";
 import { tellOfWaits, warnOfDoubts } from "./events.ts";
 import type { LingeringPods } from "./lingering.ts";
 import { difference } from "./patch.ts";
@@ -100,6 +101,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   const lookAt = new Map<Key, number>();
   const requestAges = createRequestAges();
   const reportStuck = createStuckReports(o);
+  const conflictOf = createConflictCheck(o);
 
   async function reconcile(key: Key): Promise<Outcome> {
     const asked = o.owners.cached(key);
@@ -149,7 +151,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       key,
       Math.min(alarmAt, successAt, firstWaitAt(facts), calendars?.changesAt ?? Infinity),
     );
-    const status = buildStatus(facts);
+    const status = buildStatus({ ...facts, conflict: conflictOf(key, owner, now) });
     // ORDER: before the write, which may be what fails.
     const reportAt = await reportStuck(key, whyNotReady(status));
     const patch = difference(owner.status ?? {}, status);

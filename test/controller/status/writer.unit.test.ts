@@ -9,6 +9,7 @@ import type { TemplateVerdict } from "../../../src/domain/status/conditions.ts";
 import { rankOf } from "../../../src/domain/replicas/election.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { troublesOf } from "../../../src/ui/job/troubles.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
 import { aRecord } from "../../builders/context.ts";
 import {
@@ -167,6 +168,24 @@ describe("the first in line", () => {
     world.quorum = false;
     await writer.reconcile(KEY);
     expect(events).toEqual(["Warning ScheduleDoubtful"]);
+  });
+
+  it("warns once of fields that defeat each other, stays Ready, and forgets it after the edit", async () => {
+    const owner = aLockedCronJob({ schedule: "@manual", after: [{ name: "import" }] });
+    const { world, events, writerOf } = setUp({ owner, ledger: aLedger() });
+    const writer = writerOf(first);
+    await writer.reconcile(KEY);
+    expect(world.owner.status?.conditions?.[0]).toMatchObject({ type: "Ready", status: "True" });
+    expect(troublesOf(world.owner)).toMatchObject([
+      { message: expect.stringMatching(/^spec.after: .*remove schedule/) },
+    ]);
+    world.quorum = false;
+    await writer.reconcile(KEY);
+    expect(events).toEqual(["Warning FieldsConflict"]);
+    world.quorum = true;
+    world.owner = { ...world.owner, spec: aLockedCronJob({ schedule: "@manual" }).spec };
+    await writer.reconcile(KEY);
+    expect(troublesOf(world.owner)).toEqual([]);
   });
 
   it("writes nothing when it says so already", async () => {

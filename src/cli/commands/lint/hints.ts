@@ -19,23 +19,18 @@ export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
         "write * as the day of the month, and FRI#3",
     );
   }
-  const { delaySeconds = 0, maxDelaySeconds = Infinity } = spec.retry ?? {};
-  if (delaySeconds > maxDelaySeconds) {
-    hint(
-      ["spec", "retry", "delaySeconds"],
-      `${delaySeconds} has no effect, because maxDelaySeconds bounds each delay to ${maxDelaySeconds}. Raise or remove maxDelaySeconds`,
-    );
-  }
   const job = spec.jobTemplate.spec;
   const { backoffLimit, backoffLimitPerIndex, podFailurePolicy } = job;
-  if ((backoffLimit ?? backoffLimitPerIndex ?? podFailurePolicy) === undefined) {
+  // With retry, these two are conflicts, and get a warning.
+  const hasRetry = spec.retry !== undefined;
+  if (!hasRetry && (backoffLimit ?? backoffLimitPerIndex ?? podFailurePolicy) === undefined) {
     hint(
       JOB,
       "Kubernetes starts a failed pod again, up to 6 times. If the work must not be repeated, set backoffLimit: 0 and " +
         "restartPolicy: Never",
     );
   }
-  if (backoffLimit === 0 && job.template.spec.restartPolicy === "OnFailure") {
+  if (!hasRetry && backoffLimit === 0 && job.template.spec.restartPolicy === "OnFailure") {
     hint(
       [...JOB, "template", "spec", "restartPolicy"],
       "OnFailure may start a failed container again, although backoffLimit is 0. To prevent that, set it to Never",

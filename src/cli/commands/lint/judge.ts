@@ -13,6 +13,7 @@ import {
   judgeCalendar,
   type CalendarUse,
 } from "./calendars.ts";
+import { conflictFindings, outlineOf, type Outline } from "./conflicts.ts";
 import { relationFindings, relationsOf, type Relations } from "./coordination.ts";
 import type { Finding } from "./finding.ts";
 import { checkHints, explainSchedules } from "./hints.ts";
@@ -30,11 +31,18 @@ import { readInput, type Input, type Problem } from "../../manifests/input.ts";
 const DATE_LINE = /^\d{4}-\d\d-\d\d/m;
 const NO_MANIFEST = "is not a manifest. To check it: lockedcron next --schedule @daily --calendar";
 
+interface JudgedManifest {
+  findings: Finding[];
+  relations: Relations;
+  /** undefined: the manifest has an error. */
+  outline: Outline | undefined;
+}
+
 /** What is kept of the files. The manifests of LockedCronJobs are not, because they need much memory. */
 interface Judged {
   /** Of files, and of documents that are no manifests. */
   problems: (Problem & Pick<Finding, "severity">)[];
-  lockedCronJobs: { file: string; findings: Finding[]; use: MutexUse; relations: Relations }[];
+  lockedCronJobs: (JudgedManifest & { file: string; use: MutexUse })[];
   calendars: Manifest[];
   calendarUses: CalendarUse[];
   skipped: number;
@@ -64,10 +72,13 @@ export async function lintFiles({ operands, switches }: Call, io: Io): Promise<E
   for (const { place, severity, message } of problems) await print(place, severity, message);
   const ofMutexes = mixedMutexes(lockedCronJobs.map(({ use }) => use));
   const ofRelations = relationFindings(lockedCronJobs.map(({ relations }) => relations));
-  for (const { file, findings, use, relations } of lockedCronJobs) {
+  const outlines = lockedCronJobs.flatMap(({ outline }) => outline ?? []);
+  const ofConflicts = conflictFindings(outlines, io.now());
+  for (const { file, findings, use, relations, outline } of lockedCronJobs) {
+    const conflicts = outline === undefined ? [] : ofConflicts(outline);
     await printAll(
       file,
-      [...findings, ...ofMutexes(use), ...ofRelations(relations)].toSorted(
+      [...findings, ...ofMutexes(use), ...ofRelations(relations), ...conflicts].toSorted(
         (a, b) => a.line - b.line,
       ),
     );
@@ -126,7 +137,7 @@ function isOurs({ value }: Manifest): boolean {
   return value.kind === KIND || String(value.apiVersion).startsWith(`${GROUP}/`);
 }
 
-function judge(manifest: Manifest, now: number): { findings: Finding[]; relations: Relations } {
+function judge(manifest: Manifest, now: number): JudgedManifest {
   const findings: Finding[] = [];
   const reporter =
     (severity: Finding["severity"]): Report =>
@@ -172,7 +183,9 @@ function judge(manifest: Manifest, now: number): { findings: Finding[]; relation
       );
     }
   }
-  return { findings, relations: relationsOf(subject, manifest) };
+  const isValid = findings.every(({ severity }) => severity !== "error");
+  const outline = isValid ? outlineOf(subject, manifest) : undefined;
+  return { findings, relations: relationsOf(subject, manifest), outline };
 }
 
 function count(n: number, what: string): string {

@@ -1,0 +1,48 @@
+/** What ends the wait of spec.after too soon. */
+import { timesFrom } from "../after/graph.ts";
+import { catchUpOf } from "../gates/lateness.ts";
+import { isManual } from "../schedule/index.ts";
+import { latenessLimit, ON_TIME_SECONDS, waitCutShort } from "./late-runs.ts";
+import { conflictAt, type Conflict, type ConflictFacts } from "./rule.ts";
+import { nextDueWithin, scheduleOwner, siblingOf } from "./times.ts";
+
+/** A longer deadline may allow for the time of the other job. So may a short one, if the job runs each minute. */
+export function noTimeForUpstream(facts: ConflictFacts): Conflict[] {
+  const first = timesFrom(facts.spec);
+  const { seconds, setting } = latenessLimit(facts.spec);
+  if (first === undefined || seconds > ON_TIME_SECONDS) return [];
+  if (nextDueWithin(facts, ON_TIME_SECONDS) !== undefined) return [];
+  return conflictAt(
+    "after",
+    `a run is missed whenever ${first} takes over ${seconds} s, because ${setting} counts from the scheduled time of ${first}. Replace it with a startingDeadlineSeconds that allows for that job`,
+  );
+}
+
+export function noWaitForTrigger(facts: ConflictFacts): Conflict[] {
+  const { key, spec } = facts;
+  const first = timesFrom(spec);
+  return (spec.after ?? []).flatMap(({ name, waitSeconds }, index) => {
+    if (first === undefined || waitSeconds !== 0) return [];
+    const origins = [key, siblingOf(key, name)].map((job) => scheduleOwner(facts, job));
+    const areManual = origins.every((origin) => origin !== undefined && isManual(origin.spec));
+    if (!areManual || origins[0]?.key === origins[1]?.key) return [];
+    const message = `0 leaves no time to trigger ${name} after ${first} has ended, so such a run is missed. Raise or remove it`;
+    return [{ path: ["after", index, "waitSeconds"], message }];
+  });
+}
+
+export function repairWaitCutShort(facts: ConflictFacts): Conflict[] {
+  return (facts.spec.after ?? []).flatMap(({ waitSeconds }, index) => {
+    if (waitSeconds === undefined) return [];
+    const message = waitCutShort(facts.spec, waitSeconds) ?? endedByNextTime(facts, waitSeconds);
+    return message === undefined ? [] : [{ path: ["after", index, "waitSeconds"], message }];
+  });
+}
+
+function endedByNextTime(facts: ConflictFacts, waitSeconds: number): string | undefined {
+  const interval =
+    catchUpOf(facts.spec) === "All" ? undefined : nextDueWithin(facts, waitSeconds - 1);
+  return interval === undefined
+    ? undefined
+    : `no run waits ${waitSeconds} s, because the next scheduled time ends the wait within ${interval} s. Write at most ${interval}, or set concurrencyPolicy to Queue`;
+}

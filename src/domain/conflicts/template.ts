@@ -1,0 +1,56 @@
+/** The few facts of a Job template that can conflict with a field of the spec. */
+import type { JobTemplate } from "../../api/types.ts";
+
+export interface TemplateFacts {
+  /** How often Kubernetes replaces a failed pod, and the field that says so. */
+  backoff: { field: "backoffLimit" | "backoffLimitPerIndex"; limit: number };
+  /** Kubernetes replaces a pod as soon as its deletion begins. */
+  replacesTerminating: boolean;
+  restartsContainers: boolean;
+  /** podFailurePolicy fails the Job for each exit code but 0. */
+  isEachExitFinal: boolean;
+  activeDeadlineSeconds: number | undefined;
+}
+
+interface FailureRule {
+  action: string;
+  onExitCodes?: { containerName?: string; operator: string; values: number[] };
+}
+
+interface JobFields {
+  backoffLimit?: number;
+  backoffLimitPerIndex?: number;
+  activeDeadlineSeconds?: number;
+  podReplacementPolicy?: string;
+  podFailurePolicy?: { rules?: FailureRule[] | null };
+}
+
+const DEFAULT_BACKOFF_LIMIT = 6;
+
+export function templateFactsOf({ spec }: JobTemplate): TemplateFacts {
+  const job = spec as JobFields;
+  const { backoffLimit = DEFAULT_BACKOFF_LIMIT, backoffLimitPerIndex, podFailurePolicy } = job;
+  const { restartPolicy, containers } = spec.template.spec;
+  // The first rule that matches a pod decides.
+  const decisive = podFailurePolicy?.rules?.find(
+    (rule) => rule.action === "Count" || matchesEachExit(rule, containers),
+  );
+  return {
+    backoff:
+      backoffLimitPerIndex === undefined || backoffLimit === 0
+        ? { field: "backoffLimit", limit: backoffLimit }
+        : { field: "backoffLimitPerIndex", limit: backoffLimitPerIndex },
+    replacesTerminating: podFailurePolicy === undefined && job.podReplacementPolicy !== "Failed",
+    restartsContainers: restartPolicy === "OnFailure",
+    isEachExitFinal: decisive?.action === "FailJob",
+    activeDeadlineSeconds: job.activeDeadlineSeconds,
+  };
+}
+
+const matchesEachExit = (
+  { onExitCodes: codes }: FailureRule,
+  containers: readonly { name: string }[],
+): boolean =>
+  codes?.operator === "NotIn" &&
+  codes.values.every((code) => code === 0) &&
+  containers.every(({ name }) => name === (codes.containerName ?? name));
