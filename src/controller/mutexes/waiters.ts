@@ -36,12 +36,8 @@ export function createWaiters(
 
   function changed(names: readonly string[]): void {
     const { mutexes, now } = known();
-    const queues = mutexes.queues();
-    const front = (of: Iterable<string>) =>
-      [...new Set(of)].flatMap((name) => frontOf(name, queues, now));
-    // A waiter may now be idle, and then the runs behind it in its other queues may pass it.
-    const all = front([...names, ...front(names).flatMap((waiter) => waiter.mutexes)]);
-    new Set(all.map(({ key }) => key)).forEach((key) => wake(key));
+    const front = frontOf(names, mutexes.queues(), now);
+    new Set(front.map(({ key }) => key)).forEach((key) => wake(key));
   }
 
   return {

@@ -1,12 +1,13 @@
 /**
  * The order in which runs get their mutexes and slots: the oldest waiter goes first, also if it needs several. A run may go on when
- * each of its queues has more room than older waiters. A mutex has room for one. Pure.
+ * each of its queues has more room than older waiters. A mutex has room for one. A waiter that is behind others in one queue reserves
+ * no slot in another. The oldest waiter is behind none, so no waiter starves. Pure.
  */
 import type { Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Run } from "./ledger.ts";
 import { holderOf, holderText, parseHolder, queuesOf, type Busy } from "./lock-terms.ts";
-import { lockText } from "./slots.ts";
+import { lockText, semaphoreOf } from "./slots.ts";
 
 export interface Waiter {
   key: Key;
@@ -81,48 +82,85 @@ export interface Blocker extends Busy {
 /** Further back in the queue, a message names no run. Else each hand-over would rewrite the status of each waiter. */
 const MOST_NAMED = 5;
 
-/** The waiters to which a change of this queue may matter. For all others, it changes neither the answer nor its text. */
-export function frontOf(queue: string, queues: MutexQueues, now: number): Waiter[] {
+/** One queue at one moment. */
+interface Line extends ReturnType<typeof roomIn> {
+  queue: string;
+  /** The room that live runs leave. */
+  free: number;
+  holding: ReadonlySet<string>;
+  /** The waiters that younger ones have to leave room for, oldest first. */
+  reserving: Waiter[];
+}
+
+type LineOf = (queue: string) => Line;
+
+/** @param waiters the oldest ones of `queues` */
+function linesOf(waiters: readonly Waiter[], queues: MutexQueues, now: number): LineOf {
+  const lines = new Map<string, Line>();
+  function lineOf(queue: string): Line {
+    const line = lines.get(queue) ?? emptyLine(queue, queues);
+    lines.set(queue, line);
+    return line;
+  }
+  for (const waiter of waiters) {
+    if (now > waiter.until) continue;
+    const needed = waiter.mutexes.map(lineOf).filter(({ holding }) => !holding.has(waiter.holder));
+    const isNext = needed.length < waiter.mutexes.length || !needed.some(isReserved);
+    for (const line of needed) {
+      if (isNext || isReserved(line) || semaphoreOf(line.queue) === undefined)
+        line.reserving.push(waiter);
+    }
+  }
+  return lineOf;
+}
+
+function emptyLine(queue: string, queues: MutexQueues): Line {
   const { size, holders } = roomIn(queue, queues);
-  const waiters = queues.waiters.filter(({ mutexes }) => mutexes.includes(queue));
+  const free = size - holders.filter(({ run }) => run).length;
+  const holding = new Set(holders.map(({ holder }) => holder));
+  return { queue, size, holders, free, holding, reserving: [] };
+}
+
+/** A further waiter gets neither the room that is free, nor the next that becomes free. */
+const isReserved = ({ reserving, free }: Line): boolean => reserving.length >= Math.max(1, free);
+
+/**
+ * The waiters to which a change of these queues may matter. For all others, it changes neither the answer nor its text. A waiter at
+ * the front may now be idle, or reserve another slot, so the change reaches its other queues, too.
+ */
+export function frontOf(changed: readonly string[], queues: MutexQueues, now: number): Waiter[] {
+  const lineOf = linesOf(queues.waiters, queues, now);
   const holding = new Set(Array.from(queues.states.values(), ({ holder }) => holder));
-  const count = Math.max(0, size - holders.filter(({ run }) => run).length) + MOST_NAMED + 1;
-  const first = waiters.filter(({ until }) => now <= until).slice(0, count);
-  return waiters.filter((waiter) => first.includes(waiter) || holding.has(waiter.holder));
+  const reached = new Set(changed);
+  const front = new Set<Waiter>();
+  for (const queue of reached) {
+    const { free, reserving } = lineOf(queue);
+    const count = Math.max(0, free) + MOST_NAMED + 1;
+    const waiters = queues.waiters.filter(({ mutexes }) => mutexes.includes(queue));
+    for (const waiter of [
+      ...reserving.slice(0, count),
+      ...waiters.filter(({ until }) => now <= until).slice(0, count),
+      ...waiters.filter(({ holder }) => holding.has(holder)),
+    ]) {
+      front.add(waiter);
+      for (const other of waiter.mutexes) reached.add(other);
+    }
+  }
+  return [...front];
 }
 
 type Party = Pick<Waiter, "holder" | "mutexes">;
 
-/** The place of a run in one of its queues. */
-interface Place extends ReturnType<typeof roomIn> {
-  queue: string;
-  older: Waiter[];
-  /** The room that live runs leave. */
-  free: number;
-}
-
-/** Without the queues whose mutex or slot it holds already. */
-function placesOf(party: Party, queues: MutexQueues, now: number): Place[] {
-  const rooms = party.mutexes.map((queue) => ({ queue, ...roomIn(queue, queues) }));
-  const needed = rooms.filter(({ holders }) =>
-    holders.every(({ holder }) => holder !== party.holder),
-  );
+/** The queues of a run as the older waiters leave them. Without those whose mutex or slot it holds already. */
+function placesOf(party: Party, queues: MutexQueues, now: number): Line[] {
+  const needed = party.mutexes
+    .map((queue) => emptyLine(queue, queues))
+    .filter(({ holding }) => !holding.has(party.holder));
   // A run that holds one of its mutexes would deadlock with an older waiter.
-  const place =
-    needed.length < rooms.length
-      ? 0
-      : queues.waiters.findIndex(({ holder }) => holder === party.holder);
-  const before = queues.waiters.slice(0, Math.max(0, place)).filter(({ until }) => now <= until);
-  return needed.map((room) => {
-    const holding = new Set(room.holders.map(({ holder }) => holder));
-    const older = before.filter(
-      (one) => one.mutexes.includes(room.queue) && !holding.has(one.holder),
-    );
-    return { ...room, older, free: room.size - room.holders.filter(({ run }) => run).length };
-  });
+  if (needed.length < party.mutexes.length) return needed;
+  const place = queues.waiters.findIndex(({ holder }) => holder === party.holder);
+  return party.mutexes.map(linesOf(queues.waiters.slice(0, Math.max(0, place)), queues, now));
 }
-
-const isBehind = ({ older, free }: Place): boolean => older.length >= Math.max(1, free);
 
 /** What keeps a waiting run from its mutexes, by the caches. */
 export function blockerOf(
@@ -136,11 +174,11 @@ export function blockerOf(
     queues,
     now,
   );
-  const behind = places.filter(isBehind);
-  const ahead = new Set(behind.flatMap((place) => place.older));
+  const behind = places.filter(isReserved);
+  const ahead = new Set(behind.flatMap((place) => place.reserving));
   const older = queues.waiters.filter((waiter) => ahead.has(waiter));
   const last = older.findLast((waiter) => waiter.key === key) ?? older.at(-1);
-  const shared = last && behind.find((place) => place.older.includes(last));
+  const shared = last && behind.find((place) => place.reserving.includes(last));
   const isFar = older.length > MOST_NAMED;
   const queue = shared && queuedFor(shared.queue, isFar ? undefined : last);
   const shortensAt = Math.min(...older.map(({ until }) => until + 1));
@@ -152,7 +190,7 @@ export function blockerOf(
   if (queue === undefined) return undefined;
   const isIdle = (waiter: Waiter): boolean =>
     waiter.key !== key &&
-    placesOf(waiter, queues, now).every((place) => place.free > 0 && !isBehind(place));
+    placesOf(waiter, queues, now).every((place) => place.free > 0 && !isReserved(place));
   const tokensOf = (name: string): unknown[] =>
     (queues.pools?.get(name)?.slots ?? [name]).map((mutex) => queues.states.get(mutex)?.token);
   const turn = ({ holder, mutexes }: Waiter): string => `${holder} ${mutexes.map(tokensOf).join()}`;

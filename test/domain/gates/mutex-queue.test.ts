@@ -1,7 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { Run } from "../../../src/domain/ledger/ledger.ts";
 import { holderOf } from "../../../src/domain/ledger/lock-terms.ts";
-import { blockerOf, waitersIn, type MutexState } from "../../../src/domain/ledger/mutex-queue.ts";
+import {
+  blockerOf,
+  frontOf,
+  waitersIn,
+  type MutexState,
+} from "../../../src/domain/ledger/mutex-queue.ts";
+import { slotsOf } from "../../../src/domain/ledger/slots.ts";
 import { awaitedRequest } from "../../../src/domain/status/overdue.ts";
 import { aRun, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { OTHER_HOLDER } from "../../builders/mutex-queues.ts";
@@ -80,6 +86,50 @@ describe("of the runs that wait for a mutex", () => {
       blockerOf(`team/${name}`, runs[name]!, queuesOf(runs, { a: held }), NOON)?.message;
     expect(messageOf("j1")).toContain("Job other-29");
     expect(messageOf("j7")).toBe("older runs wait for mutex team/a");
+  });
+});
+
+describe("a run reserves a slot only when it is next in its other queues", () => {
+  /** `db` has three slots, and `api` two. The waiters are j0, j1 and so on. */
+  function scene(needs: string[][], states: Record<string, Partial<MutexState>>) {
+    const runs = Object.fromEntries(needs.map((names, n) => [`j${n}`, waiter(`j${n}`, n, names)]));
+    const pools = new Map(
+      Object.entries({ db: 3, api: 2 }).map(([name, size]) => [
+        `team/${name}.*`,
+        { size, slots: slotsOf({ name: `team/${name}`, slots: size }) },
+      ]),
+    );
+    const queues = { ...queuesOf(runs, states), pools };
+    const going = Object.keys(runs).filter(
+      (name) => !blockerOf(`team/${name}`, runs[name]!, queues, NOON),
+    );
+    return { queues, going };
+  }
+  const times = (count: number, ...names: string[]): string[][] =>
+    Array.from({ length: count }, () => names);
+
+  it.each([
+    ["a", { a: held }],
+    ["api.*", { "api.1": held, "api.2": held }],
+  ])("so three that wait for %s keep one slot free", (lock, states) => {
+    expect(scene([...times(3, lock, "db.*"), ...times(3, "db.*")], states).going).toEqual([
+      "j3",
+      "j4",
+    ]);
+  });
+
+  it("so the oldest keeps the last slot, and does not starve", () => {
+    const [needs, busy] = [[["a", "db.*"], ["db.*"]], { "db.1": held, "db.2": held }];
+    expect(scene(needs, { ...busy, a: held }).going).toEqual([]);
+    expect(scene(needs, busy).going).toEqual(["j0"]);
+  });
+
+  it("and a free slot wakes the run that gets it, however many older ones reserve none", () => {
+    const { queues, going } = scene([...times(30, "a", "db.*"), ["db.*"]], { a: held });
+    const woken = frontOf(["team/db.*"], queues, NOON).map(({ key }) => key);
+    expect(going).toEqual(["j30"]);
+    expect(woken).toContain("team/j30");
+    expect(woken).not.toContain("team/j29");
   });
 });
 
