@@ -74,6 +74,17 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas(STARTED);
     },
   },
+  passed: {
+    async play(s) {
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Queue" }, { backoffLimit: 0 });
+      await s.ledgerHas(STARTED);
+      await s.ask("trigger", "a");
+      await sleep(TWO_TIMES_MS);
+      await s.failPod();
+      await s.ledgerHas('"lastFailure"');
+      await s.ledgerHas(STARTED);
+    },
+  },
   skipped: {
     async play(s) {
       await s.create({ schedule: OFTEN, concurrencyPolicy: "Skip" });

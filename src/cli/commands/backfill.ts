@@ -29,7 +29,7 @@ export const backfill: CommandSpec = {
     {
       name: "policy",
       value: "POLICY",
-      help: "Forbid runs one at a time, and only while no other run is active. Allow starts all at once.",
+      help: "Forbid runs one at a time, and waits for active runs; on a job with concurrencyPolicy Allow, only until its next scheduled run. Allow starts all at once.",
       oneOf: ["Forbid", "Allow"],
       fallback: "Forbid",
     },

@@ -46,7 +46,7 @@ export async function abandon(
   }
   if (isOwn ? (again ?? later) === true : isOpen) return decideAgain("the placeholder has changed");
   // A manual run belongs to no scheduled time, so none is missed. But a person waits for it.
-  const isAwaited = run.manual !== undefined && reason !== Reason.Deleted;
+  const isAwaited = run.manual !== undefined && reason !== Reason.Deleted && later !== true;
   const past = {
     ...missedRun({ tick: run.tick, reason, replica: c.replica }, 1),
     job: run.jobName,

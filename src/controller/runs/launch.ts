@@ -9,6 +9,7 @@ import { isAlive } from "../../domain/decide/index.ts";
 import { buildJob, occasionOf, type NewJob } from "../../domain/job/build.ts";
 import { claim } from "../../domain/ledger/claim.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
+import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
 import type { Wait } from "../../domain/gates/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import {
@@ -19,7 +20,8 @@ import {
   type Entry,
   type Run,
 } from "../../domain/ledger/ledger.ts";
-import { locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import { leaseMsOf, locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import { withPassed } from "../../domain/ledger/request-order.ts";
 import { asJobOfCronJob } from "../../domain/takeover/jobs.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import {
@@ -76,7 +78,11 @@ export async function launch(
     void c.locks.release(candidate.lockKey, election.lockValue, election.leaseMs);
   };
   // Of a request, nothing shows since when it waits.
-  const restored = mayBeRestored(c, s, due.manual === undefined ? due.tick : 0);
+  const restored = mayBeRestored(
+    c,
+    s,
+    due.manual === undefined ? (due.outdated?.run ?? due).tick : 0,
+  );
   if (restored !== undefined) {
     giveUp();
     return restored;
@@ -104,6 +110,11 @@ export async function launch(
       entry: supersededIn(c, due.superseded),
       count: due.superseded.count,
     },
+    outdated: due.outdated && {
+      runId: due.outdated.run.runId,
+      entry: entryOf(c, due.outdated.run.tick, "Missed", due.outdated),
+    },
+    passed: due.passed,
     manual: due.manual,
     hasRetry: s.owner.spec.retry !== undefined,
     locks: locksOf(s.owner, mutexes.mutexes, {
@@ -124,9 +135,24 @@ export async function launch(
   }
   // CRASH WINDOW claimed -> created: the ledger has the claim, and any replica takes it over.
   await c.onStep("claimed", s.key);
+  if (due.outdated !== undefined) await afterOutdated(c, s, due.outdated);
 
   if (run.waiting !== undefined) return decideAgain("claimed; its mutexes are next");
   return send(c, written, run, 1);
+}
+
+/** Reports the claim that has given way, and frees what it had taken. */
+async function afterOutdated(
+  context: Context,
+  input: LaunchInput,
+  { run, reason, message, gaveUpAfterMs: ms }: OutdatedClaim,
+): Promise<void> {
+  if (ms !== undefined)
+    context.observe.mutexWait({ key: input.key, outcome: "gaveUp", ms, reason });
+  context.observe.missed({ key: input.key, reason, count: 1 });
+  recordEvent(context, input, "Warning", EventReason.MissSchedule, message);
+  void context.locks.release(run.lockKey, run.lockValue, leaseMsOf(run.lock));
+  await context.mutexes.freeAllOf(input.key, run);
 }
 
 async function elect(
@@ -175,9 +201,11 @@ function checkElection(
   s: LaunchInput,
   { lockKey, runId }: Candidate,
   { outcome, stuck, holder }: Election,
-  { tick }: DecisionTo<"launch">,
+  { tick, outdated }: DecisionTo<"launch">,
 ): StepResult | undefined {
   if (outcome === "won") return undefined;
+  // The lock of an outdated claim is released only after the ledger has ended that claim.
+  if (outdated !== undefined && holder === outdated.run.lockValue) return undefined;
   const redis = { on: { kind: "Redis", name: lockKey }, endsWhen: "BackendAnswers" } as const;
   if (outcome === "held" && stuck !== true) {
     // The winner's claim wakes this replica. Without news of it we ask less and less often.
@@ -382,6 +410,8 @@ async function refuse(
   const count = (run.refusal?.count ?? 0) + 1;
   const at = c.correctedClock.now();
   const retryAt = at + backoffMs(count, REFUSAL_BACKOFF.baseMs, REFUSAL_BACKOFF.maxMs);
-  const next = recordRefusal(s.ledger, run.runId, n, { ...refusal, at, retryAt });
+  // A request that went before the next scheduled run would be refused too, and be missed for it.
+  const ledger = run.manual === undefined ? withPassed(s.ledger, []) : s.ledger;
+  const next = recordRefusal(ledger, run.runId, n, { ...refusal, at, retryAt });
   return (await writeLedger(c, s, next)).lost ?? decideAgain(`refused: ${refusal.reason}`);
 }

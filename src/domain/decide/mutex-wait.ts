@@ -1,5 +1,6 @@
 import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
+import { outdatedClaims, type OutdatedClaim } from "../gates/outdated.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { queuesOf, type Waiting } from "../ledger/lock-terms.ts";
 import { lockText } from "../ledger/slots.ts";
@@ -10,6 +11,7 @@ import { stopOf } from "./rescue.ts";
 import {
   abandon,
   checkClaim,
+  gateInput,
   isGone,
   isTime,
   ledgerOf,
@@ -40,7 +42,12 @@ export function leftToSuccessor(s: DecisionInput, run: Run, end: Decision): Deci
 
 /** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
 export function whileSuspended(s: DecisionInput, run: Run, message: string): Decision {
-  const isWanted = (s.owner?.spec.onResume !== "FromNow" || runsElsewhere(s)) && mayPutBack(s, run);
+  // Any other run of its time takes the place of a try.
+  const isWanted =
+    run.manual?.kind === "retry"
+      ? ledgerOf(s)?.runs.every(({ runId, tick }) => runId === run.runId || tick !== run.tick) ===
+        true
+      : (s.owner?.spec.onResume !== "FromNow" || runsElsewhere(s)) && mayPutBack(s, run);
   return isWanted
     ? { do: "abandon", run, missed: false, later: true, reason: Reason.Suspended, message }
     : abandon(run, Reason.Suspended, message);
@@ -55,6 +62,27 @@ function endsLater(s: DecisionInput, run: Run): boolean {
     later.waiting !== undefined &&
     endWithoutJob(s, later) !== undefined;
   return turn !== undefined && run.manual === undefined && runs.some(endsAtOnce);
+}
+
+function outdatedIn(input: DecisionInput): OutdatedClaim[] {
+  const [{ owner }, ledger] = [input, ledgerOf(input)];
+  return owner && ledger ? outdatedClaims(gateInput({ s: input, owner, ledger })) : [];
+}
+
+/** The claim of the next time ends an outdated one. If none comes, the outdated claim ends alone, and the job loses its place. */
+function giveWay(
+  input: DecisionInput,
+  { run, reason, message, hasSuccessor }: OutdatedClaim,
+): Decision | undefined {
+  const { fleet, now } = input;
+  const { turn, token, lastTick } = ledgerOf(input) ?? {};
+  const isDrained =
+    turn !== undefined && fleet?.clusters.isDrained(fleet.clusters.cluster) === true;
+  const patienceMs = hasSuccessor && !isDrained ? IDLE_MS : 0;
+  const endsAt = now + patienceMs - input.askedForMs(`outdated ${token} ${lastTick}`);
+  return isTime(input, Math.max(endsAt, input.oursAt(run)))
+    ? abandon(run, reason, message)
+    : undefined;
 }
 
 /**
@@ -74,7 +102,8 @@ export function decideWaiting(
   if (stop !== undefined) return abandon(run, stop.reason, stop.message);
   // A wrong clock cannot tell whether lock.waitSeconds are over.
   if (isClockWrong(s)) return lookSoon(s);
-  if (ledgerOf(s)?.suspended === true && run.manual === undefined && s.clusterPause === undefined) {
+  const isRequest = run.manual !== undefined && run.manual.kind !== "retry";
+  if (ledgerOf(s)?.suspended === true && !isRequest && s.clusterPause === undefined) {
     return whileSuspended(
       s,
       run,
@@ -83,6 +112,8 @@ export function decideWaiting(
   }
   const answer = checkClaim(s, run);
   if (answer.is === "wait" && answer.isRetried !== true) return lookSoon(s);
+  const outdated = outdatedIn(s).find((claim) => claim.run.runId === run.runId);
+  if (outdated !== undefined) return giveWay(s, outdated);
   const { namespace = "", name = "" } = s.owner?.metadata ?? {};
   const busy = blockerOf(keyOf(namespace, name), run, s.mutexQueues, s.now);
   const idleMs = busy?.idle === undefined ? -Infinity : s.askedForMs(`queue ${busy.idle}`);

@@ -2,15 +2,16 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { ONLY_LATEST } from "../gates/backfill.ts";
 import { backfilledRun, retriedRuns, scheduledRun, triggeredRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
+import { ONLY_LATEST } from "../gates/lateness.ts";
+import { outdatedClaims } from "../gates/outdated.ts";
 import { whileStopped } from "../gates/pauses.ts";
 import { runText } from "../gates/texts.ts";
 import type { Answer, Candidate, Due, Gate } from "../gates/types.ts";
-import { isSkipped, runOfLine } from "../history/past-run.ts";
+import { isSkipped } from "../history/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { wasPassed } from "../ledger/request-order.ts";
 import { withRequested } from "../manual/requested.ts";
 import { missedRuns, missedText } from "./missed.ts";
 import { decideRequests } from "./requests.ts";
@@ -42,9 +43,14 @@ export function decideNextRun(known: PolicyInput): Decision {
     idle === undefined ? scheduledRun({ ...known, upstream: s.upstream }, s.now) : undefined;
   const scheduled = idle ?? byCalendar(known, due);
   const requests = decideRequests(known);
-  const isTriggerFirst = trigger !== undefined && isScheduleBehind(known, due?.due);
-  // A try is older than the times that are due, and there are only so many.
-  const inOrder = [requests, retry, isTriggerFirst ? trigger : undefined, scheduled];
+  const inOrder = [
+    requests,
+    // A try is older than the times that are due, and there are only so many.
+    retry,
+    wasPassed(ledger, "trigger") ? trigger : undefined,
+    wasPassed(ledger, "backfill") ? backfill : undefined,
+    passing(scheduled, manual),
+  ];
   // While another replica starts the scheduled run, this one must not start a manual one in its place.
   if (scheduled.reason !== Reason.StandBy) inOrder.push(trigger, backfill);
   const next = inOrder.find((one) => one !== undefined && one.do !== "nothing");
@@ -56,14 +62,9 @@ export function decideNextRun(known: PolicyInput): Decision {
   return event === undefined ? scheduled : { ...scheduled, event };
 }
 
-/** The schedule goes first. If its own runs leave no gap and fall behind, it would do so for ever. Then every other run is a trigger. */
-function isScheduleBehind({ owner, ledger }: PolicyInput, due: Due | undefined): boolean {
-  const past = due === undefined ? [] : (ledger.past?.lines ?? []).map(runOfLine);
-  const last = past.findLastIndex((run) => run?.job !== undefined);
-  if (due === undefined || last < 0) return false;
-  if (manualKindOf(owner.metadata.name, past[last]?.job ?? "") !== undefined) return false;
-  const { outcome, job } = past[last - 1] ?? {};
-  return due.schedule.next(due.from) !== due.latest || (outcome === "Missed" && job === undefined);
+function passing(scheduled: Decision, manual: readonly (Candidate | undefined)[]): Decision {
+  const passed = manual.flatMap((run) => run?.request?.kind ?? []);
+  return scheduled.do === "launch" && passed.length > 0 ? { ...scheduled, passed } : scheduled;
 }
 
 function byCalendar(known: PolicyInput, run: Candidate | undefined): Decision {
@@ -162,7 +163,8 @@ function miss(run: Candidate, due: Due, answer: Extract<Answer, { is: "skip" }>)
 
 const REASONS = { trigger: Reason.Triggered, backfill: Reason.Backfill, retry: Reason.Retry };
 
-function launch({ s, owner }: PolicyInput, run: Candidate): Decision {
+function launch(known: PolicyInput, run: Candidate): Decision {
+  const { s, owner } = known;
   const { tick, request, due, limit } = run;
   if (due === undefined) {
     const manual = request && withRequested(owner, request);
@@ -183,6 +185,7 @@ function launch({ s, owner }: PolicyInput, run: Candidate): Decision {
     do: "launch",
     tick,
     ...(before !== null && { superseded: supersededBy(due, before) }),
+    ...present({ outdated: outdatedClaims(gateInput(known))[0] }),
     reason: isLate ? Reason.CaughtUp : Reason.Due,
     message: `run ${rfc3339(tick)} ${isLate ? "starts late" : "is due"}`,
   };

@@ -4,6 +4,7 @@ import type { Upstreams } from "../after/upstream.ts";
 import type { Sight } from "../fleet/sight.ts";
 import { claimedRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
+import type { OutdatedClaim } from "../gates/outdated.ts";
 import { OPEN, type Answer, type GateInput } from "../gates/types.ts";
 import type { JobView } from "../job/job.ts";
 import type { Attempt, Ledger, Run } from "../ledger/ledger.ts";
@@ -151,6 +152,10 @@ export type Action =
       superseded?: { tick: number; count: number; message: string };
       manual?: Manual;
       beside?: boolean;
+      /** The run takes the place of this claim in the queue for its mutexes. */
+      outdated?: OutdatedClaim;
+      /** The kinds of request that wait while this scheduled run goes first. */
+      passed?: Manual["kind"][];
     }
   /** A claim ahead of time becomes this run. */
   | { do: "adopt"; run: Run }

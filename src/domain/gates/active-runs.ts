@@ -1,10 +1,12 @@
 /** concurrencyPolicy and maxActiveRuns: what a run does about the runs of its LockedCronJob that are active. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { activeRuns as activeIn, MAX_RUNS, type Run } from "../ledger/ledger.ts";
+import { activeRuns as activeIn, isUnlimited, MAX_RUNS, type Run } from "../ledger/ledger.ts";
+import { wasPassed, wentFirst } from "../ledger/request-order.ts";
 import type { JobView } from "../job/job.ts";
 import { jobsInTheWay } from "../takeover/reference.ts";
-import { holdsBack } from "./lateness.ts";
+import { dueAtOf, holdsBack } from "./lateness.ts";
+import { outdatedClaims } from "./outdated.ts";
 import { OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
 
 const onJob = (name: string, reason: Reason, state: string): Wait => ({
@@ -16,13 +18,15 @@ const onJob = (name: string, reason: Reason, state: string): Wait => ({
 
 export function activeRuns(run: Candidate, input: GateInput): Answer {
   if (run.claim !== undefined) return OPEN;
-  const active = activeIn(input.ledger);
+  // It takes the place of a claim, so it needs no room.
+  if (run.due !== undefined && outdatedClaims(input).length > 0) return OPEN;
+  const active = countedFor(run, input);
   const [oldest] = active;
   if (oldest === undefined || active.length < run.limit) return beside(run, active, input);
   if (run.policy === "Allow" && active.length >= MAX_RUNS) return tooMany(active, input);
   const waitBehind = (blocker: Run): Wait => withLimit(waitFor(blocker, input), run);
   const waits: Answer = { is: "wait", ...waitBehind(oldest) };
-  if (run.policy === "Replace") return replace(active, run.limit, input) ?? waits;
+  if (run.policy === "Replace") return replace(run, active, input) ?? waits;
   // A manual run costs no scheduled time, so Skip waits for it.
   const scheduled = active.filter(({ manual }) => manual === undefined).slice(0, run.limit);
   const [blocker] = scheduled;
@@ -34,6 +38,15 @@ export function activeRuns(run: Candidate, input: GateInput): Answer {
     : input.jobs.find(({ name, outcome }) => name === blocker.jobName && !outcome);
   const { message } = waitBehind(blocker);
   return { is: "skip", reason: Reason.JobAlreadyActive, message, behind };
+}
+
+/** With Allow, runs may overlap for ever. So a backfill that was passed waits only for other backfills, and for a run of its time. */
+function countedFor({ source, tick }: Candidate, { owner: { spec }, ledger }: GateInput): Run[] {
+  const active = activeIn(ledger);
+  const isItsTurn = source === "Backfill" && wasPassed(ledger, "backfill");
+  return isItsTurn && isUnlimited(spec) && active.length < MAX_RUNS
+    ? active.filter((run) => run.manual?.kind === "backfill" || run.tick === tick)
+    : active;
 }
 
 /** A run whose Job is being created may still be given up. One that is over may lack only its record. */
@@ -86,7 +99,12 @@ export function waitFor(run: Run, { jobs, lingering }: GateInput): Wait {
 }
 
 /** The oldest runs are stopped one by one, until there will be room. The new run starts when their pods are gone. */
-function replace(active: readonly Run[], limit: number, { jobs }: GateInput): Answer | undefined {
+function replace(
+  { source, tick, limit }: Candidate,
+  active: readonly Run[],
+  input: GateInput,
+): Answer | undefined {
+  const { jobs } = input;
   const jobOf = (run: Run): JobView | undefined => jobs.find(({ uid }) => uid === run.jobUID);
   const staying = active.filter(
     (run) => (run.stop ?? run.ended ?? jobOf(run)?.outcome) === undefined,
@@ -94,6 +112,7 @@ function replace(active: readonly Run[], limit: number, { jobs }: GateInput): An
   for (const run of staying.length < limit ? [] : staying) {
     const job = jobOf(run);
     if (job === undefined) continue;
+    if (source === "Schedule" && wentFirst(run, job, dueAtOf(input, tick))) continue;
     const wait = onJob(job.name, Reason.Replaced, "is being stopped");
     return { is: "wait", ...wait, replaces: { job, run } };
   }

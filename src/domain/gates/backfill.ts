@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { backlogOf, type Backlog } from "../ledger/backlog.ts";
 import { activeRuns } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
+import { ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
 
@@ -90,6 +91,3 @@ const leftTo = ({ id }: Remaining, tick: number): Skip & { is: "skip" } => ({
   message: `backfill ${id} has the same time, and starts it`,
   tick,
 });
-
-export const ONLY_LATEST =
-  "only the latest one starts late. Set catchUp.policy to All to start each of them";

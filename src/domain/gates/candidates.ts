@@ -75,6 +75,7 @@ const SOURCES = { trigger: "Trigger", backfill: "Backfill", retry: "Retry" } as 
 
 export function claimedRun(claim: Run): Candidate {
   const { tick, manual: request } = claim;
+  const waits = (claim.waiting ?? claim.refusal) !== undefined;
   return {
     source: sourceOf(request?.kind),
     tick,
@@ -82,5 +83,6 @@ export function claimedRun(claim: Run): Candidate {
     limit: MAX_RUNS,
     request,
     claim,
+    ...(waits && request?.kind === "retry" && { retry: { id: request.id, tick, at: 0 } }),
   };
 }

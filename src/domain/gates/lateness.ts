@@ -18,6 +18,27 @@ export function catchUpOf({ concurrencyPolicy, catchUp }: LockedCronJobSpec): Ca
   return catchUp?.policy ?? (concurrencyPolicy === "Queue" ? "All" : "Latest");
 }
 
+export const ONLY_LATEST =
+  "only the latest one starts late. Set catchUp.policy to All to start each of them";
+
+/** How many runs wait in a queue or start late, by default; the same as in the CRD. */
+const DEFAULT_LIMIT = 100;
+
+/** How many scheduled times may wait, and why the older ones are missed. */
+export function backlogRuleOf(spec: LockedCronJobSpec): {
+  limit: number;
+  reason: Reason;
+  message: string;
+} {
+  if (catchUpOf(spec) !== "All")
+    return { limit: 1, reason: Reason.Superseded, message: ONLY_LATEST };
+  const isQueue = spec.concurrencyPolicy === "Queue";
+  const limit = (isQueue ? spec.queueLimit : spec.catchUp?.limit) ?? DEFAULT_LIMIT;
+  const field = isQueue ? "queueLimit" : "catchUp.limit";
+  const message = `more than ${limit} runs were due. Raise ${field} to keep more`;
+  return { limit, reason: isQueue ? Reason.QueueFull : Reason.CatchUpLimit, message };
+}
+
 /** The last moment at which the run may still start; Infinity without startingDeadlineSeconds. */
 export function deadlineOf(s: Spec, tick: number): number {
   const seconds = s.owner?.spec.startingDeadlineSeconds;

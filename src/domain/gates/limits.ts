@@ -6,6 +6,7 @@ import { isStopped } from "../suspend/pause.ts";
 import { activeText } from "./active-runs.ts";
 import { upstreamText } from "./after.ts";
 import {
+  backlogRuleOf,
   catchUpOf,
   currentOf,
   deadlineOf,
@@ -17,9 +18,6 @@ import {
 } from "./lateness.ts";
 import { whyJobless } from "./texts.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
-
-/** How many runs wait in a queue or start late, by default; the same as in the CRD. */
-const DEFAULT_LIMIT = 100;
 
 /** startingDeadlineSeconds and catchUp None. A manual run is never too late. */
 export function deadline(run: Candidate, input: GateInput): Answer {
@@ -45,21 +43,17 @@ export function deadline(run: Candidate, input: GateInput): Answer {
 /** Every run is to start, but only so many wait. The oldest ones are missed. */
 export function backlogLimit({ due }: Candidate, { owner: { spec } }: GateInput): Answer {
   if (due === undefined || catchUpOf(spec) !== "All") return OPEN;
-  const isQueue = spec.concurrencyPolicy === "Queue";
-  const limit = (isQueue ? spec.queueLimit : spec.catchUp?.limit) ?? DEFAULT_LIMIT;
+  const { limit, reason, message } = backlogRuleOf(spec);
   if (due.schedule.countFires(due.from, due.latest, limit + 1) <= limit) return OPEN;
   const tick = due.schedule.lastFire(due.from, due.latest, limit);
-  if (tick === null) return OPEN;
-  const field = isQueue ? "queueLimit" : "catchUp.limit";
-  const message = `more than ${limit} runs were due. Raise ${field} to keep more`;
-  return { is: "skip", reason: isQueue ? Reason.QueueFull : Reason.CatchUpLimit, message, tick };
+  return tick === null ? OPEN : { is: "skip", reason, message, tick };
 }
 
 /** A claim that was refused or is long overdue makes room for the next scheduled run, unless every run is to start. */
 export function newerRun({ claim }: Candidate, input: GateInput): Answer {
-  if (claim === undefined || claim.waiting !== undefined) return OPEN;
+  if (claim === undefined) return OPEN;
   const { owner, ledger, now } = input;
-  const { tick, manual, refusal, lock } = claim;
+  const { tick, manual, refusal, waiting, lock } = claim;
   const schedule = currentOf(input);
   const skipAt = (at: number, reason: Reason, why = "a newer run is due"): Answer =>
     now < at
@@ -73,13 +67,15 @@ export function newerRun({ claim }: Candidate, input: GateInput): Answer {
     const at = isAwaited ? 0 : nextDue(input, backlogOf(ledger, schedule).from);
     return skipAt(at, Reason.CreateRefused, "a scheduled run is due");
   }
+  if ((refusal ?? waiting) !== undefined && tick <= ledger.anchor && !hasTime(schedule, tick)) {
+    return skipAt(0, Reason.ScheduleChanged, "the schedule was edited");
+  }
+  // A newer time takes its place in the queue: see outdated.ts.
+  if (waiting !== undefined) return OPEN;
   if (refusal === undefined) {
     // With spec.after, the newer time may never get a run.
     if (catchUpOf(owner.spec) === "All" || owner.spec.after !== undefined) return OPEN;
     return skipAt(Math.max(nextDue(input, tick), staleAt(input, claim)), Reason.Superseded);
-  }
-  if (tick <= ledger.anchor && !hasTime(schedule, tick)) {
-    return skipAt(0, Reason.ScheduleChanged, "the schedule was edited");
   }
   return holdsBack(input, claim) ? OPEN : skipAt(nextDue(input, tick), Reason.CreateRefused);
 }

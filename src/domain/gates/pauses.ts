@@ -34,7 +34,7 @@ export function prunedFields(_: Candidate, { owner, ledger }: GateInput): Answer
   };
 }
 
-/** Manual runs pass, and tries that are claimed. So does a run that was claimed a moment before the suspension, as it would without a crash. */
+/** Triggers and backfills pass. So does a run that was claimed a moment before the suspension, as it would without a crash. */
 export function suspension({ source, claim, retry }: Candidate, input: GateInput): Answer {
   if (source !== "Schedule" && retry === undefined) return OPEN;
   const isStarting =

@@ -29,7 +29,7 @@ export interface Candidate {
   request?: Manual | undefined;
   /** Only for a scheduled run that is not claimed. */
   due?: Due;
-  /** Only for a try that is not claimed. */
+  /** Only for a try that waits: before its claim, for a mutex, or after a refusal. */
   retry?: Retry;
   claim?: Run;
 }

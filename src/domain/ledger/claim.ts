@@ -2,6 +2,7 @@
 import { addMissed, MAX_REQUESTS, type Entry, type Ledger, type Run } from "./ledger.ts";
 import type { Manual } from "../manual/manual.ts";
 import { present } from "../../base/present.ts";
+import { withPassed, withTurnTaken } from "./request-order.ts";
 import { cursorOf, withRequest } from "./requests-done.ts";
 import { withoutRetries } from "./retries.ts";
 
@@ -14,6 +15,10 @@ export interface Claim extends Names {
   by: string;
   /** Earlier runs that this one replaces, and the entry that says so. */
   superseded?: { entry: Entry; count: number } | undefined;
+  /** A claim that waits for mutexes. It is missed, as the entry says, and this run takes its place. */
+  outdated?: { runId: string; entry: Entry } | undefined;
+  /** The kinds of request that a scheduled run passes. */
+  passed?: readonly string[] | undefined;
   /** How the run is locked. With mutexes (`waiting`) it gets no attempt before it holds them. */
   locks?: Pick<Run, "lock" | "waiting" | "lockedAt">;
   manual?: Manual | undefined;
@@ -23,7 +28,7 @@ export interface Claim extends Names {
 
 /** THE COMMIT POINT: adds the run with its first attempt, marks its scheduled time as decided, and gives it the next token. */
 export function claim(ledger: Ledger, claimed: Claim): Ledger {
-  const { by, superseded, locks, manual, hasRetry, ...names } = claimed;
+  const { by, superseded, outdated, passed, locks, manual, hasRetry, ...names } = claimed;
   const token = ledger.token + 1;
   const attempts = locks?.waiting === undefined ? [{ n: 1, by, settled: false }] : [];
   // The ledger does not keep the changes of a trigger, so no further try could have them.
@@ -34,12 +39,37 @@ export function claim(ledger: Ledger, claimed: Claim): Ledger {
   }
   // Any run of a time takes the place of its next try.
   const open = withoutRetries(ledger, ({ tick }) => tick === names.tick);
-  const told = superseded ? addMissed(open, superseded.entry, superseded.count) : open;
+  const ended = outdated ? addMissed(open, outdated.entry, 1) : open;
+  const told = superseded ? addMissed(ended, superseded.entry, superseded.count) : ended;
   return {
-    ...(manual ? carriedOut(told, manual, names.tick) : { ...told, ...decided(told, names.tick) }),
+    ...(manual
+      ? carriedOut(withTurnTaken(told, manual.kind), manual, names.tick)
+      : { ...withPassed(told, passed), ...decided(told, names.tick) }),
     token,
-    runs: [...ledger.runs, run],
+    runs: outdated ? inPlaceOf(ledger, outdated.runId, run) : [...ledger.runs, run],
   };
+}
+
+/** The scheduled runs that wait for mutexes, in the order of their claims. */
+export const waitingTimes = ({ runs }: Ledger): Run[] =>
+  runs.filter(
+    ({ waiting, manual, formerOwner, overruled }) =>
+      waiting !== undefined && (manual ?? formerOwner ?? overruled) === undefined,
+  );
+
+/** The job keeps its places in the queue: each later time moves up by one, and `added` gets the last place. */
+function inPlaceOf(ledger: Ledger, runId: string, added: Run): Run[] {
+  const claims = waitingTimes(ledger);
+  const first = claims.findIndex((run) => run.runId === runId);
+  // A run that waits has no attempt, so no POST of it can arrive.
+  if (first < 0) throw new Error(`run ${runId} does not wait for mutexes`);
+  return ledger.runs.map((run) => {
+    const place = claims.indexOf(run);
+    if (place < first) return run;
+    const next = claims[place + 1] ?? added;
+    if (next.waiting === undefined || run.waiting === undefined) return next;
+    return { ...next, waiting: { ...next.waiting, since: run.waiting.since } };
+  });
 }
 
 function decided({ lastTick }: Ledger, tick: number): Pick<Ledger, "lastTick"> {

@@ -43,9 +43,11 @@ export interface Ending {
 export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const run = findRun(before, runId);
   const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
-  const ledger = withStart(isOpen ? putBack(before, run.tick) : before, run, ending);
+  const ledger = withStart(isOpen ? reopened(before, run, ending.entry.at) : before, run, ending);
   const { past } = ending;
-  const entry = withResult(ending.entry, past);
+  // Without the name of the try, a ledger that is rebuilt from the status would take the scheduled time for open.
+  const ofTry = isOpen && run.manual !== undefined && { job: run.jobName };
+  const entry = withResult({ ...ending.entry, ...ofTry }, past);
   const told: Ledger = {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
     ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
@@ -58,14 +60,18 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   );
 }
 
+/** The scheduled time or the try waits again, as before its claim. */
+const reopened = (ledger: Ledger, { tick, manual }: Run, at: number): Ledger =>
+  manual?.kind === "retry" ? withRetry(ledger, { id: manual.id, tick, at }) : putBack(ledger, tick);
+
 function withOutcome(ledger: Ledger, run: Run | undefined, ending: Ending): Ledger {
-  const { success, failure, retry } = ending;
+  const { success, failure, retry, later } = ending;
   const { lastSuccess = 0, lastFailure = 0, consecutiveFailures = 0 } = ledger;
   if (success !== undefined) {
     return { ...ledger, lastSuccess: Math.max(success, lastSuccess), consecutiveFailures: 0 };
   }
   if (failure === undefined)
-    return run?.manual?.kind === "retry" ? countLastFailure(ledger) : ledger;
+    return run?.manual?.kind === "retry" && later !== true ? countLastFailure(ledger) : ledger;
   const failed = { ...ledger, lastFailure: Math.max(failure, lastFailure) };
   return retry === undefined
     ? { ...failed, consecutiveFailures: consecutiveFailures + 1 }

@@ -222,6 +222,7 @@ const LEDGER = openObject<Ledger>()({
   triggers: v.optional(texts),
   backfill: v.optional(BACKFILL),
   backfills: v.optional(v.array(BACKFILL)),
+  passed: v.optional(texts),
   done: v.optional(texts),
   restore: v.optional(openObject<Ledger["restore"]>()({ at: number, problem: v.optional(text) })),
   mayHaveRun: v.optional(

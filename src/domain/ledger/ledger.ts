@@ -154,6 +154,8 @@ export interface Ledger extends FleetPart {
   backfill?: { id: string; cursor: number };
   /** The ones before it, oldest first. */
   backfills?: { id: string; cursor: number }[];
+  /** The kinds of request that waited when the newest scheduled run was claimed: see request-order.ts. */
+  passed?: string[];
   /** Digests of older requests, and of those that a predecessor or a lost version carried out: see requests-done.ts. */
   done?: string[];
   /** When it was last found to be restored, ms. `problem`: what the backup lacked, and what to do. */

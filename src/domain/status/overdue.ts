@@ -18,6 +18,7 @@ import {
 } from "../ledger/ledger.ts";
 import { queuesOf } from "../ledger/lock-terms.ts";
 import { roomIn, type MutexQueues } from "../ledger/mutex-queue.ts";
+import { wentFirst } from "../ledger/request-order.ts";
 import { nextBackfill, nextTrigger } from "../ledger/requests-done.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { jobsInTheWay } from "../takeover/reference.ts";
@@ -106,6 +107,7 @@ function awaitedByOwnRule(o: RunFacts, ledger: Ledger, own: Schedule): string | 
   const { from, schedule } = backlogOf(ledger, own);
   const latest = upstream === undefined ? null : schedule.lastDue(from, now);
   if (latest === null || isHeldBack(o, active, policy)) return undefined;
+  if (isBehindRequest(o, active, own)) return undefined;
   const isInOrder = policy === "Queue" || catchUp?.policy === "All";
   const tick = newestReady(upstream, {
     from,
@@ -157,6 +159,7 @@ function awaitedHere(o: RunFacts): Awaited | undefined {
     !isOff &&
     owner.spec.after === undefined &&
     !isHeldBack(o, active, owner.spec.concurrencyPolicy) &&
+    !isBehindRequest(o, active, schedule) &&
     o.fleet?.elsewhere === undefined;
   const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
   if (tick === null) return undefined;
@@ -200,6 +203,21 @@ function firstOpen({ owner, ledger, fleet }: RunFacts, schedule: Schedule): numb
   if (ledger.schedule !== specText(owner.spec)) return null;
   const backlog = backlogOf(ledger, schedule);
   return backlog.schedule.next(Math.max(backlog.from, fleet?.lastTick ?? 0));
+}
+
+/** Replace does not stop the requests that have started since the newest time is due. */
+function isBehindRequest(facts: RunFacts, active: readonly Run[], own: Schedule): boolean {
+  const { owner, ledger, jobs, upstream, now } = facts;
+  if (ledger === undefined || owner.spec.concurrencyPolicy !== "Replace") return false;
+  const { from, schedule } = backlogOf(ledger, own);
+  const latest = schedule.lastDue(from, now);
+  if (latest === null) return false;
+  const dueAt = schedule.dueAt(newestReady(upstream, { from, schedule, latest }) ?? latest);
+  const spared = active.filter((run) => {
+    const job = jobOf(jobs, run.runId);
+    return job !== undefined && wentFirst(run, job, dueAt);
+  });
+  return isHeldBack(facts, spared, "Forbid");
 }
 
 /** By what Kubernetes says. A run that is over, and only stands in the ledger, is no reason. */

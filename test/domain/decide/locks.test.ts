@@ -99,9 +99,9 @@ describe("a run that waits for mutexes", () => {
     });
   });
 
-  it("keeps the next tick waiting under Forbid", () => {
-    const oursAt = () => Infinity;
-    expect(decide(aSnapshot({ ledger, oursAt, ...after(3_600_000) }))).toMatchObject({
+  it("keeps the next tick waiting under Queue", () => {
+    const [oursAt, owner] = [() => Infinity, aLockedCronJob({ concurrencyPolicy: "Queue" })];
+    expect(decide(aSnapshot({ owner, ledger, oursAt, ...after(3_600_000) }))).toMatchObject({
       do: "nothing",
       reason: "LaunchInProgress",
       message: expect.stringContaining("waits for a mutex") as string,

@@ -230,7 +230,9 @@ describe("after an edit, only the carried times of the past count", () => {
 });
 
 describe("behind an active run, the next one", () => {
-  const policy = (concurrencyPolicy: "Skip" | "Replace") => ({ spec: { concurrencyPolicy } });
+  const policy = (concurrencyPolicy: "Skip" | "Replace" | "Queue") => ({
+    spec: { concurrencyPolicy },
+  });
   const passOver = new Set([earlier.runId]);
   const ended = {
     ...active,
@@ -267,8 +269,8 @@ describe("behind an active run, the next one", () => {
       waits("LaunchInProgress", "is being created"),
     ],
     [
-      "waits for a run that waits",
-      { run: waiting, passOver },
+      "waits in a queue for a run that waits",
+      { run: waiting, passOver, ...policy("Queue") },
       waits("LaunchInProgress", "waits for a mutex"),
     ],
     [
@@ -278,8 +280,8 @@ describe("behind an active run, the next one", () => {
       NOON + 75,
     ],
     [
-      "is skipped for a run that waits for a mutex",
-      { run: waiting, passOver, ...policy("Skip") },
+      "is skipped for a run that waits for a mutex, if All keeps that run",
+      { run: waiting, passOver, spec: { concurrencyPolicy: "Skip", catchUp: { policy: "All" } } },
       skippedFor("waits for a mutex"),
     ],
     [

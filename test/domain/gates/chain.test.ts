@@ -206,20 +206,6 @@ describe("a manual run costs no scheduled time", () => {
       "nothing",
     );
   });
-
-  it("but a schedule that leaves no gap lets every other run be a trigger's", () => {
-    const after = (job: string, now: number, before: "Missed" | "Skipped" = "Skipped") => {
-      const lines = [
-        lineOf({ tick: NOON - HOUR, outcome: before, reason: "", replica: "" }),
-        lineOf({ tick: NOON - HOUR, outcome: "Succeeded", reason: "", replica: "", job }),
-      ];
-      return stepIn({ annotations: trigger, ledger: { past: { count: 1, lines } }, now }).reason;
-    };
-    expect(after("report-29454420", NOON)).toBe("Due");
-    expect(after("report-29454420", NOON, "Missed")).toBe("Triggered");
-    expect(after("report-29454420", NOON + HOUR)).toBe("Triggered");
-    expect(after(triggeredJob("report", "t0"), NOON + HOUR)).toBe("Due");
-  });
 });
 
 describe("a time that has not run when a backfill asks for it", () => {
