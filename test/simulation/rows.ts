@@ -1,6 +1,7 @@
 /** Fixed plans for the ordinary events after which a job can stand still. */
 import type { Rules } from "./judge/seen.ts";
 import type { Plan, Restore, Step } from "./plan.ts";
+import { POLICY_ROWS } from "./policy-rows.ts";
 import rare from "./rare.json" with { type: "json" };
 
 function plan(rules: Partial<Rules>, podMs: number, steps: Step[], lastsMs = 120_000): Plan {
@@ -31,6 +32,7 @@ const RESTORE: Restore = {
 };
 
 export const ROWS: Record<string, Plan> = {
+  ...POLICY_ROWS,
   "crash-replace": plan({ policy: "Replace" }, 60_000, [{ do: "kill", at: 17_000, podGoes: true }]),
   "crash-delete-job": plan({}, 60_000, [
     { do: "kill", at: 17_000, podGoes: true },

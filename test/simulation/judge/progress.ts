@@ -1,4 +1,5 @@
 /** No job stands still, and none says Ready while it does. */
+import { allowed, allows } from "./allows.ts";
 import {
   afterClear,
   covers,
@@ -98,10 +99,11 @@ export function* noStandstill(m: Model, pieces: readonly Piece[]): Iterable<Viol
 }
 
 /** No status can be written, or the writer does not know what is going on. */
-export const muteOf = ({ seen, gaps = [] }: Model): Span[] => [
-  ...phasesOfKinds(seen.faults, "outage", "apiAway", "unreliable", "oldWatches"),
-  ...gaps,
-];
+export const muteOf = ({ seen, gaps = [] }: Model): Span[] =>
+  allowed("lateStatus", [
+    ...phasesOfKinds(seen.faults, "outage", "apiAway", "unreliable", "oldWatches"),
+    ...gaps,
+  ]);
 
 /** A replica that takes over the status needs a step of its own for it. */
 export const takeoversOf = ({ seen }: Model): Span[] =>
@@ -138,7 +140,10 @@ export function* trueStatus(
   for (const trouble of [...stills, ...pending]) {
     // A replica that takes over may have to count for itself.
     // The cause of pods that wait goes through the ledger. If that fails, the failure shows after its own 30 s.
-    const isUnwritable = !("startable" in trouble) && meets(unwritable, trouble.from, trouble.to);
+    const isUnwritable =
+      !("startable" in trouble) &&
+      meets(unwritable, trouble.from, trouble.to) &&
+      allows("lateStatus");
     const patienceMs =
       (isUnwritable ? 2 : 1) * OVERDUE_MS + ("startable" in trouble ? moreMs(trouble) : 0);
     const overdueAt = afterClear([...mute, ...crashes], trouble.from, patienceMs);
@@ -195,14 +200,21 @@ const isLong = ({ from, to }: Span): boolean => to - from > STEP_MS;
 
 /** A Job that cannot lose its finalizer blocks nothing, but a person has to hear of it. */
 export function* warnsOfFinalizers(m: Model): Iterable<Violation> {
-  if (m.warnings.some(({ reason }) => reason === "FinalizerStuck") || m.gaps?.length) return;
+  if (m.warnings.some(({ reason }) => reason === "FinalizerStuck")) return;
   for (const { kind, from, to } of m.seen.faults) {
     const run = m.runs.find(({ createdAt }) => createdAt > from);
     if (kind !== "jobUpdatesFail" || run === undefined) continue;
     // After other faults the finalizer has to stay for minutes, and the operator does not try.
-    if (m.seen.faults.some((other) => other.kind !== kind && other.to > m.specs[0]!.from)) return;
+    const isTroubled =
+      (m.gaps ?? []).length > 0 ||
+      m.seen.faults.some((other) => other.kind !== kind && other.to > m.specs[0]!.from);
     const at = activeSpan(run).to + OVERDUE_MS + STEP_MS;
     if (at < Math.min(to, m.end))
-      yield { kind: "no warning of a stuck finalizer", at, text: run.job };
+      yield {
+        kind: "no warning of a stuck finalizer",
+        at,
+        text: run.job,
+        exemption: isTroubled ? "recovery" : undefined,
+      };
   }
 }

@@ -1,4 +1,5 @@
 /** The history: each time is accounted for, each reason is true, and each result is kept. */
+import { allows } from "./allows.ts";
 import { afterClear, beforeClear, covers, isCrash, meets, NOTICE_MS, STEP_MS } from "./faults.ts";
 import {
   believedAt,
@@ -12,6 +13,7 @@ import {
   type Model,
 } from "./model.ts";
 import { wasMutexDenied } from "./mutexes.ts";
+import { waitersAt } from "./places.ts";
 import { activeSpan, clock, overAt, type Entry, type Run, type Violation } from "./seen.ts";
 
 const DEFAULT_LIMIT = 100;
@@ -92,10 +94,12 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
         (catchUp !== "All" || policy === "Skip" || m.rules.mutexes !== undefined)
       );
     case "Suspended": {
-      const isGivenUp = wasRefused(m, time, at) || m.rules.mutexes !== undefined;
+      // With CatchUp, only a claim that cannot be put back is lost: a POST of it may arrive, or a fleet has gone on.
+      const isGivenUp = (): boolean =>
+        (wasRefused(m, time, at) || m.rules.mutexes !== undefined) && meets(m.excuses, time, at);
       return m.pauses.some(
         ({ from, to }) =>
-          from <= at && time <= noticedAt(m, to) && (onResume === "FromNow" || isGivenUp),
+          from <= at && time <= noticedAt(m, to) && (onResume === "FromNow" || isGivenUp()),
       );
     }
     case "ScheduleChanged":
@@ -103,7 +107,13 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
     case "MutexBusy":
     case "NoQuorum": {
       const waitMs = Math.min(m.mostLateMs, (m.rules.waitSeconds ?? Infinity) * 1000);
-      return at >= time + waitMs && wasMutexDenied(m, reason, { from: time, to: at });
+      // A run that gives way to a newer one tells for how long the job has waited.
+      const places = newer > 0 ? waitersAt(m, at - 1).filter(({ to }) => to === at) : [];
+      const from = Math.min(
+        time,
+        ...places.map(({ since }) => beforeClear(m.excuses, since, NOTICE_MS)),
+      );
+      return at >= from + waitMs && wasMutexDenied(m, reason, { from, to: at });
     }
     case "Backfill":
       // After an edit, a backfill has other times than at its request. Such a time counts only if the backfill starts it.
@@ -121,7 +131,8 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
       return (
         m.deletedAt <= at ||
         (m.gaps ?? []).some(
-          ({ from, to, isTroubled }) => isTroubled && from <= at && believedAt(m, time) <= to,
+          ({ from, to, isTroubled }) =>
+            isTroubled && from <= at && believedAt(m, time) <= to && allows("unseenDeletion"),
         )
       );
     default:
@@ -149,8 +160,7 @@ export function* allAccountedFor(m: Model): Iterable<Violation> {
   const lastStarted = m.times.findLast(({ run }) => run !== undefined);
   for (const due of m.times) {
     if ((!due.isSure && due.doubt === undefined) || decidedAt(due) < Infinity) continue;
-    const isPassed =
-      m.rules.mutexes === undefined && lastStarted !== undefined && lastStarted.time > due.time;
+    const isPassed = lastStarted !== undefined && lastStarted.time > due.time;
     if (!isPassed) continue;
     if (
       afterClear([...m.excuses, ...m.pauses, ...m.holds], decidedAt(lastStarted), 2 * STEP_MS) >
@@ -224,11 +234,16 @@ export function* trueFailures(m: Model): Iterable<Violation> {
     to: afterClear([...m.excuses, ...m.holds], from, STEP_MS),
   }));
   for (const at of [...m.entries.map((entry) => entry.at), ...resumes.map(({ to }) => to)]) {
-    if (at >= m.end || covers(resumes, at) || covers(m.excuses, at)) continue;
+    if (at >= m.end || covers(resumes, at)) continue;
     const { from = 0, to = 0 } = resumes.findLast((one) => one.to <= at) ?? {};
     const count = m.failures.findLast((one) => one.at <= at)?.count ?? 0;
     if (failedIn(to, at) <= count && count <= failedIn(from, at)) continue;
-    yield { kind: "false count of failures", at, text: `${count} and not ${failedIn(from, at)}` };
+    yield {
+      kind: "false count of failures",
+      at,
+      text: `${count} and not ${failedIn(from, at)}`,
+      exemption: covers(m.excuses, at) ? "recovery" : undefined,
+    };
   }
 }
 

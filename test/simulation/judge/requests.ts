@@ -1,19 +1,28 @@
 /** Manual runs: none is lost, none has the options of another one, and none takes the place of a scheduled run. */
-import { afterClear, beforeClear, meets, phasesOfKinds, STEP_MS } from "./faults.ts";
+import { afterClear, beforeClear, meets, NOTICE_MS, phasesOfKinds, STEP_MS } from "./faults.ts";
 import {
   askedAt,
   believedAt,
-  decidedAt,
   dueAt,
+  mostActive,
   noticedAt,
   type Asked,
   type Model,
 } from "./model.ts";
 import { wasMutexDenied } from "./mutexes.ts";
-import { clock, type Entry, type Run, type Violation } from "./seen.ts";
+import {
+  activeSpan,
+  clock,
+  type Claim,
+  type Entry,
+  type Request,
+  type Run,
+  type Violation,
+} from "./seen.ts";
 import { delaysOf } from "./starts.ts";
 
 export function* keepsRequests(m: Model): Iterable<Violation> {
+  yield* requestsInTurn(m);
   for (const asked of m.asked) {
     const { request, run, miss } = asked;
     if (miss !== undefined && run !== undefined) {
@@ -106,26 +115,66 @@ function* inOrder(
   const refusals = phasesOfKinds(m.seen.faults, "manualRefused");
   const since = believedAt(m, beforeClear([...delaysOf(m), ...refusals], sentAt, STEP_MS));
   const due = dueAt(m, at);
-  // "If the scheduled runs leave no gap and fall behind, every other run is a trigger."
-  const isBeside = (run: Run): boolean =>
-    m.requests.some(({ id, beside }) => id === run.request && beside);
-  const [before, last] = [
-    undefined,
-    undefined,
-    ...m.runs.filter((run) => run.createdAt < at && !isBeside(run)),
-  ].slice(-2);
-  const isBehind =
-    m.times.filter((one) => one.time <= at && decidedAt(one) >= since).length > 1 ||
-    m.times.some(
-      ({ miss }) => miss !== undefined && (before?.createdAt ?? 0) <= miss.at && miss.at <= at,
-    );
-  const isItsTurn = request.kind === "trigger" && last?.request === undefined && isBehind;
-  if (!isItsTurn && !meets(m.pauses, since, at) && due.some(({ time }) => time < since)) {
+  if (wasPassed(m, request.kind, job)) return;
+  if (!meets(m.pauses, since, at) && due.some(({ time }) => time < since)) {
     yield { kind: "a manual run passes a scheduled time", at, text: job };
   }
   const isOlderTrigger = ({ request: other }: Asked): boolean =>
     other.kind === "trigger" && other.at < since;
   if (request.kind === "backfill" && askedAt(m, at).some(isOlderTrigger)) {
     yield { kind: "a backfill passes a trigger", at, text: job };
+  }
+}
+
+const isOfKind = ({ job }: Claim, kind: Request["kind"]): boolean =>
+  (kind === "trigger" ? /-m[0-9a-z]{9}$/ : /-b[0-9a-z]{9}$/).test(job);
+
+/** "A request lets one scheduled run go first, and then goes before the next." */
+function wasPassed({ claims, requests }: Model, kind: Request["kind"], job: string): boolean {
+  const earlier = claims.slice(
+    0,
+    claims.findLastIndex((claim) => claim.job === job),
+  );
+  const last = earlier.findLast((claim) => !claim.isManual || isOfKind(claim, kind));
+  return (
+    last?.isManual === false && requests.some((one) => one.kind === kind && one.at <= last.from)
+  );
+}
+
+/** No two scheduled runs pass a request, unless a request of its kind goes between them. */
+export function* requestsInTurn(job: Model): Iterable<Violation> {
+  const started = job.claims.filter((claim) => job.runs.some((run) => run.job === claim.job));
+  for (const { request, time, job: name, decidedAt, wantedUntil } of job.asked) {
+    const claimedAt = job.claims.find((claim) => claim.job === name)?.from ?? Infinity;
+    const to = Math.min(claimedAt, decidedAt, wantedUntil);
+    const isBackfill = request.kind === "backfill";
+    // A backfill also waits for the schedule to decide its time, and for the jobs in `after`.
+    if (isBackfill && job.rules.after !== undefined) continue;
+    const passes = (claim: Claim): boolean =>
+      !claim.isManual && !job.runs.some((run) => run.job === claim.job && run.time <= time);
+    const ownKind = job.claims.filter((claim) => isOfKind(claim, request.kind));
+    // With Allow, the schedule goes on while the runs of a backfill wait for each other.
+    const isOneByOne = isBackfill && mostActive(job.rules) === Infinity;
+    const blockers = job.runs.filter(
+      (run) => isOneByOne && (run.time === time || ownKind.some((claim) => claim.job === run.job)),
+    );
+    const turns = [
+      ...ownKind.map((claim) => (isOneByOne ? claim : { from: claim.from, to: claim.from + 1 })),
+      ...blockers.map((run) => ({ from: 0, to: activeSpan(run).to + STEP_MS })),
+    ];
+    const passing = started.filter(
+      (claim) => passes(claim) && request.at + STEP_MS < claim.from && claim.from + NOTICE_MS < to,
+    );
+    for (const [index, { from: at, job: second }] of passing.entries()) {
+      const first = passing[index - 1];
+      if (first === undefined || meets(turns, first.from, at)) continue;
+      const deletions = (job.ledgerDeletions ?? []).map((from) => ({ from, to: from + STEP_MS }));
+      yield {
+        kind: "a request does not get its turn",
+        at,
+        text: `${first.job} and ${second} pass ${request.id}`,
+        exemption: meets([...job.excuses, ...deletions], first.from, at) ? "recovery" : undefined,
+      };
+    }
   }
 }

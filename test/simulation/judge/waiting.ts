@@ -1,4 +1,5 @@
 /** `status.waiting`: each published wait is true, and each long wait is published. */
+import { allows } from "./allows.ts";
 import {
   afterClear,
   beforeClear,
@@ -92,7 +93,7 @@ const TRUTHS: Readonly<Record<string, Truth>> = {
     endsWhen: ["BackendAnswers"],
     during: ({ gaps = [] }) =>
       gaps
-        .filter(({ isTroubled }) => isTroubled)
+        .filter(({ isTroubled }) => isTroubled && allows("unseenDeletion"))
         .map(({ from, to }) => ({ from, to: to + RECOVERY_MS })),
   },
   CreateRefused: {
