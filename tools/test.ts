@@ -12,7 +12,8 @@ import { leftOutHere } from "./ci/needs.ts";
 import { stagesAtOnce, stagesOf, type Stage } from "./ci/stages.ts";
 import { countOne, HEADER, refuseSkips, rowOf, summarize, type Tally } from "./ci/tally.ts";
 
-const NO_SKIPS = (process.env["NO_SKIPS"] || "0") !== "0";
+const NO_SKIPS_TEXT = process.env["NO_SKIPS"] || "0";
+const NO_SKIPS = NO_SKIPS_TEXT === "1";
 
 function shown(tally: Tally): Tally {
   console.log(rowOf(tally));
@@ -35,6 +36,10 @@ async function runStages(stages: readonly Stage[], atOnce: number): Promise<Tall
 }
 
 async function main(words: readonly string[], scratch: string): Promise<number> {
+  if (!NO_SKIPS && NO_SKIPS_TEXT !== "0") {
+    console.error(`NO_SKIPS=${NO_SKIPS_TEXT}: write 1 to make a skipped test a failure, or 0`);
+    return 2;
+  }
   const names = words.filter((word) => word !== "--all");
   const isAll = words.includes("--all");
   const leftOut = await leftOutHere(isAll);

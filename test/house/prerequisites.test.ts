@@ -1,11 +1,12 @@
 /** The first seconds of the two commands, on a PATH of scripts that answer as another machine's programs would. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import about from "../../package.json" with { type: "json" };
 import { findProgram } from "../../tools/cluster/packages.ts";
+import { installedDir } from "../../tools/cluster/paths.ts";
 
 const DEBIAN = {
   ...Object.fromEntries(
@@ -51,6 +52,7 @@ it.each<[string, Record<string, string | null>, RegExp]>([
   ["make setup", { "apt-get": null, micromamba: "" }, /^cannot write the cache/],
   ["make setup LOCKEDCRON_KUBERNETES=1.2", {}, /^LOCKEDCRON_KUBERNETES=1\.2: write one of 1\./],
   ["make test NO_SKIPS=yes", {}, /^NO_SKIPS=yes: write 1/],
+  [`NO_SKIPS=yes "${process.execPath}" tools/test.ts none`, {}, /^NO_SKIPS=yes: write 1/],
   ["make test TMPDIR=/nowhere", {}, /\/nowhere cannot be written/],
   ["make test", { git: null, openssl: null }, /sudo apt-get install openssl git\n/],
   ["make test", { git: "echo dubious ownership >&2; exit 128" }, /git says:\ndubious/],
@@ -79,3 +81,25 @@ it.each([
   const make = 'echo "$*:$DEMO_FLAGS"; exit 7';
   expect(runOn({ make }, command)).toMatchObject({ status: 7, stdout });
 });
+
+it.each(["LOCKEDCRON_CACHE", "XDG_CACHE_HOME", "HOME"])(
+  "finds the Redis that set-up has installed under %s",
+  (name) => {
+    const dir = mkdtempSync(join(tmpdir(), "lc-"));
+    onTestFinished(() => rmSync(dir, { recursive: true }));
+    const env = { LOCKEDCRON_CACHE: "", XDG_CACHE_HOME: "", [name]: dir };
+    for (const pair of Object.entries(env)) vi.stubEnv(...pair);
+    const bin = installedDir("bin");
+    vi.unstubAllEnvs();
+    expect(bin).toContain(dir);
+    const check = () =>
+      runOn(
+        { "apt-get": null },
+        `LOCKEDCRON_CACHE= ${name}="${dir}" sh tools/prerequisites.sh demo`,
+      ).status;
+    expect(check()).toBe(1);
+    mkdirSync(bin, { recursive: true });
+    writeFileSync(join(bin, "valkey-server"), "", { mode: 0o755 });
+    expect(check()).toBe(0);
+  },
+);

@@ -2,7 +2,7 @@
 import { isCached, makeOnce, versionsOf, type Binary, type PackagedBinary } from "./binaries.ts";
 import { installPackaged } from "./conda.ts";
 import { atGoodPace, download, downloadFailure, isOffline } from "./download.ts";
-import { findProgram } from "./packages.ts";
+import { usableInstallers } from "./probe.ts";
 import { releaseOf } from "./releases.ts";
 import { reasonOf } from "./run.ts";
 
@@ -45,7 +45,7 @@ export async function installBinaries(
   log: Log,
 ): Promise<void> {
   const asked = binaries.filter(isNew);
-  if (asked.length === 0 || (await findProgram("micromamba")) === undefined) return;
+  if (asked.length === 0 || !(await usableInstallers()).includes("micromamba")) return;
   log(`installing from conda-forge: ${versionsOf(asked)}`);
   for (const { file } of asked) tried.add(file);
   const all = [...Map.groupBy(asked, ({ family }) => family)].map(([family, members]) =>
