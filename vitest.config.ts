@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { IS_QUICK, LONG_FILES } from "./tools/ci/scope.ts";
+import { CLUSTER_FOLDERS, IS_QUICK, LONG_FILES } from "./tools/ci/scope.ts";
 import WaitingFirst from "./tools/ci/sequencer.ts";
 import { PATIENCE_VARIABLE, TEST_PATIENCE_MS } from "./tools/until.ts";
 
@@ -71,9 +71,7 @@ export default defineConfig({
           runner: RUNNER,
           setupFiles: LOGS,
           globalSetup: [BUNDLE, "test/cluster/vitest-setup.ts"],
-          include: [
-            "test/{kube,controller,chaos,crd,chart,conformance,ui,fleet,upgrade,compat,restore,takeover}/**/*.test.ts",
-          ],
+          include: [`test/{${CLUSTER_FOLDERS.join()}}/**/*.test.ts`],
           exclude: NO_UNIT,
           isolate: false,
           // They wait for the next tick, mostly.

@@ -15,6 +15,22 @@ export function variants<T>(all: readonly T[], isQuick: (one: T, index: number) 
   return IS_QUICK ? quick : [...all];
 }
 
+/** The folders in test/ that need a control plane. */
+export const CLUSTER_FOLDERS = [
+  "kube",
+  "controller",
+  "chaos",
+  "crd",
+  "chart",
+  "conformance",
+  "ui",
+  "fleet",
+  "upgrade",
+  "compat",
+  "restore",
+  "takeover",
+];
+
 /** The files that `make test` leaves out, each with the file or stage that covers its subject there. */
 export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/chaos/alerts.test.ts": "test/chart/alerts.test.ts",

@@ -7,7 +7,7 @@ import { PATIENCE_VARIABLE, TEST_PATIENCE_MS } from "../until.ts";
 import { CHECKS, runCheck } from "./checks.ts";
 import { ROOT, runCommand, type Ended } from "./command.ts";
 import { REPORT_VARIABLE, type Report } from "./reporter.ts";
-import { QUICK_VARIABLE, SKIPPED_VARIABLE } from "./scope.ts";
+import { CLUSTER_FOLDERS, QUICK_VARIABLE, SKIPPED_VARIABLE } from "./scope.ts";
 import { countOne, tallyVitest, type Tally } from "./tally.ts";
 
 export interface Stage {
@@ -115,10 +115,24 @@ export function stagesOf({ isAll, scratch, skipped = [] }: Run): Stage[] {
     return index === length - 1 ? [core, api] : [core];
   });
 
+  // Real nodes add network interfaces, and Chromium fails its open requests when one appears.
+  const apart = createExclusion();
+  const cluster = vitest("cluster", [
+    "--project=cluster",
+    ...CLUSTER_FOLDERS.filter((name) => name !== "ui").map((name) => `test/${name}/`),
+  ]);
+  const ui = vitest("ui", ["--project=cluster", "test/ui/"]);
+
   // The stage cluster fills most of two cores, so the light stages run beside it. Unit comes last, so that no core is idle at the end.
-  const light = [demo("demo"), vitest("redis"), ...checks];
+  const light = [apart(demo("demo")), apart(ui), vitest("redis"), ...checks];
   const more = [demo("demo-fleet", "--fleet"), vitest("e2e"), ...versions];
-  return [vitest("cluster"), ...light, vitest("nodes"), vitest("unit"), ...(isAll ? more : [])];
+  return [cluster, ...light, apart(vitest("nodes")), vitest("unit"), ...(isAll ? more : [])];
+}
+
+/** The stages that pass through the returned function never run side by side. */
+export function createExclusion(): (stage: Stage) => Stage {
+  let last: Promise<Tally> | undefined;
+  return ({ name, run }) => ({ name, run: () => (last = Promise.resolve(last).then(run)) });
 }
 
 /** How many stages two cores carry at a time. With all variants, one stage fills them. */
