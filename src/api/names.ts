@@ -17,6 +17,8 @@ export const OPERATOR_NAMESPACE = "lockedcron-system";
 
 /** On Jobs and their pods: the name of the LockedCronJob. The operator selects them by it. */
 export const NAME_LABEL = `${GROUP}/name`;
+/** On the pods of a run with spec.retry: the number of its try. The operator watches only these pods. */
+export const TRY_LABEL = `${GROUP}/try`;
 /** On a LockedCronJob, set by people: labels of its alerts. */
 export const SEVERITY_LABEL = `${GROUP}/severity`;
 export const RECEIVER_LABEL = `${GROUP}/receiver`;
@@ -100,6 +102,8 @@ export const TAKEOVER_LABEL = `${GROUP}/takeover`;
 export const MANUAL_ANNOTATION = `${GROUP}/manual`;
 /** On the Job of a scheduled run: the id of a backfill that had asked for the same time before. */
 export const PENDING_BACKFILL_ANNOTATION = `${GROUP}/pending-backfill`;
+/** On the Job of a run with spec.retry, before the uid of a pod: how that pod has ended. */
+export const POD_END_PREFIX = `${GROUP}/pod.`;
 /** `kubectl create job --from=cronjob/…` writes it, and tools recognise manual Jobs by it. */
 export const INSTANTIATE_ANNOTATION = "cronjob.kubernetes.io/instantiate";
 export const PROCESS_ANNOTATION = `${GROUP}/process`;

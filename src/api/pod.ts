@@ -2,6 +2,10 @@ import type { Pod } from "./types.ts";
 
 /** With the fields that tell why a pod has ended, or does not. */
 export interface DetailedPod extends Pod {
-  spec?: NonNullable<Pod["spec"]> & { restartPolicy?: string; containers?: { name: string }[] };
+  metadata: Pod["metadata"] & { managedFields?: unknown[] | undefined };
+  spec?: NonNullable<Pod["spec"]> & {
+    restartPolicy?: string;
+    containers?: { name: string; env?: { name: string }[] }[];
+  };
   status?: NonNullable<Pod["status"]> & { reason?: string; message?: string };
 }

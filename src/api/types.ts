@@ -134,6 +134,7 @@ interface ContainerState {
 
 export interface ContainerStatus {
   name: string;
+  containerID?: string;
   state?: ContainerState;
   lastState?: ContainerState;
   restartCount?: number;

@@ -115,7 +115,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
       // ORDER: a process that leaves an open attempt, or a claim in flight, keeps its Lease. The Lease can prove its death.
       const owes = unfinished.length > 0 || openLaunches(own.process, caches).length > 0;
       await (owes ? members[Symbol.asyncDispose]() : members.resign());
-      await watches[Symbol.asyncDispose]();
+      await Promise.all([watches, caches.jobs.podEnds].map((part) => part[Symbol.asyncDispose]()));
       return { unfinished };
     },
     abandon() {
@@ -123,7 +123,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
       caches.marks.keep(caches.ledgers);
       [calendars, caches.relations].forEach((part) => part.close());
       markSweep.stop();
-      const ends = [members, watches, watchdog, mutexSweep].map((part) =>
+      const ends = [members, watches, caches.jobs.podEnds, watchdog, mutexSweep].map((part) =>
         part[Symbol.asyncDispose](),
       );
       void Promise.allSettled([

@@ -6,6 +6,7 @@ import type { EventReason, Reason } from "../api/reasons.ts";
 import type { Event, KubeObject, LockedCronJob, Pod } from "../api/types.ts";
 import type { NewJob } from "../domain/job/build.ts";
 import type { LedgerState } from "../domain/decide/index.ts";
+import type { WorkOfRun } from "../domain/job/pod-end.ts";
 import type { JobView } from "../domain/job/job.ts";
 import type { Ledger } from "../domain/ledger/ledger.ts";
 import type { PastRun } from "../domain/history/past-run.ts";
@@ -83,10 +84,29 @@ export interface Jobs {
   podsOf(job: JobView): Promise<Pod[]>;
   /** The warnings about a Job or a pod, oldest first. Never rejects. */
   warningsAbout(namespace: string, name: string): Promise<Event[]>;
-  /** A pod that has outlived this Job, and has succeeded. Rejects only with `isNeeded`. */
-  successOf(namespace: string, jobUid: string, isNeeded?: boolean): Promise<Exit | undefined>;
-  /** How the newest failed container of this Job ended, if a pod still tells. Rejects only with `isNeeded`. */
-  exitOf(namespace: string, jobUid: string, isNeeded?: boolean): Promise<Exit | undefined>;
+  /** A pod that has outlived this Job, and has succeeded. Never rejects. */
+  successOf(namespace: string, jobUid: string): Promise<Exit | undefined>;
+  /** How the newest failed container of this Job ended, if a pod still tells. Never rejects. */
+  exitOf(namespace: string, jobUid: string): Promise<Exit | undefined>;
+  podEnds: PodEnds;
+}
+
+export type JobRef = Pick<JobView, "namespace" | "name" | "uid">;
+
+/** Only for runs with spec.retry. */
+export interface PodEnds {
+  /** Notes the pods that a Job has now, because a deleted Job no longer counts them. */
+  expect(job: JobRef): Promise<void>;
+  /** Of a failed Job without live pods; undefined while the end of a pod is being looked for. */
+  of(job: JobRef): Promise<Evidence | undefined>;
+}
+
+export interface Evidence {
+  work?: WorkOfRun | undefined;
+  /** Of the container whose log tells why it failed. */
+  exit?: Exit | undefined;
+  /** Why the end of a pod could not be looked for. */
+  error?: string | undefined;
 }
 
 export interface Owners {

@@ -6,6 +6,7 @@ export { loadKubeConfig } from "./auth/kubeconfig.ts";
 export { withProxies } from "./transport/proxy.ts";
 export { createReflector } from "./watch/reflector.ts";
 export type { Reflector, ReflectorHealth, ReflectorOptions } from "./watch/reflector.ts";
+export { replay } from "./watch/replay.ts";
 export { jobs, namespaces, objectKey, resourceType } from "./resources.ts";
 export type { KubeObject, ObjectKey, ResourceType } from "./resources.ts";
 export type { Transport } from "./transport/transport.ts";

@@ -1,5 +1,5 @@
 /** Two real nodes, three Redis nodes, replicas of the operator, and a witness of every pod from its first version on. */
-import { chmod, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
@@ -32,6 +32,8 @@ export interface Scene extends Seen {
   begin(name: string, o?: Workload): Promise<SeenRun>;
   /** Lets the containers end that LAST. */
   release(name: string): Promise<void>;
+  /** What its containers have written into a file in /gate. */
+  written(name: string, file: string): Promise<string>;
   /** The first pod of it that runs. */
   running(name: string): Promise<SeenPod>;
   over(name: string): Promise<SeenRun>;
@@ -127,7 +129,7 @@ export async function openScene(o: SceneOptions = {}): Promise<Scene> {
       const { name } = metadata;
       metadata.namespace = namespace;
       metadata.annotations = { [TRIGGER_ANNOTATION]: "once" };
-      spec.suspend = true;
+      spec.suspend ??= true;
       const pod = spec.jobTemplate!.spec.template.spec;
       await mkdir(join(gates, name));
       pod["volumes"] = [{ name: "gate", hostPath: { path: join(gates, name) } }];
@@ -139,6 +141,7 @@ export async function openScene(o: SceneOptions = {}): Promise<Scene> {
       );
     },
     release: (name) => writeFile(join(gates, name, "open"), ""),
+    written: (name, file) => readFile(join(gates, name, file), { encoding: "utf8", flag: "a+" }),
     running: (name) =>
       until(`a pod of ${name} runs`, async () =>
         scene.pods(name).find((pod) => pod.ranAt !== undefined && pod.goneAt === undefined),

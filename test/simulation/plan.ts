@@ -35,14 +35,29 @@ export interface JobPlan {
   excludesMs?: [from: number, to: number];
   /** Fields that must change nothing of what the judge expects. */
   spec?: LockedCronJobSpec;
+  /** More of the spec of its Jobs. */
+  job?: object;
   fleet?: FleetSpec;
 }
 
-export interface Work {
+/** What runs in one container. */
+export interface Program {
   lastsMs: number;
   /** From SIGTERM to its end. */
   stopsMs: number;
   fails: boolean;
+  exceedsMemory?: boolean;
+  /** It exits with 0, with or without its work, or has to be killed. Default: it exits with 143. */
+  onTerm?: "finishes" | "quits" | "hangs";
+}
+
+/** With the last two, the node is cut off first, and the program goes on. */
+export type Disruption = "drain" | "preemption" | "nodeDeleted" | "forceDeleted";
+
+export interface Work extends Program {
+  init?: Program;
+  sidecar?: Program;
+  disruption?: { how: Disruption; afterMs: number };
 }
 
 export type Step = Crash | Disturbance | Act | Restore;

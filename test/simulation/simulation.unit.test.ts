@@ -55,6 +55,12 @@ describe("what runs cost with three replicas", () => {
     expect(await costsOf(row)).toMatchObject({ runs: 6, "update lockedcronjobs": writes });
   });
 
+  it("no pod is watched without spec.retry", async () => {
+    const watches = Object.keys(await costsOf("short-runs")).join();
+    expect(watches).toContain("watch jobs");
+    expect(watches).not.toContain("watch pods");
+  });
+
   // Each history of a burst takes seconds.
   itInAll("in a slow burst without Redis, replicas compete only for the last runs", async () => {
     const costs = await costsOf("burst");

@@ -52,6 +52,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/fleet/join.test.ts": "test/chaos/fleet-metrics.test.ts",
   "test/release/publish.test.ts": "test/house/workflows.test.ts",
   "test/restore/etcd.test.ts": "tools/demo/main.ts",
+  "test/run-locks/pod-ends.test.ts": "test/simulation/pod-ends.unit.test.ts",
   "test/run-locks/pods.test.ts": "test/e2e/core.test.ts",
   "test/takeover/argocd.test.ts": "test/takeover/takeover.test.ts",
   "test/takeover/outages.test.ts": "test/simulation/simulation.unit.test.ts",

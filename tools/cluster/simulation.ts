@@ -67,7 +67,7 @@ const end = (name: string, failing: object, status: string) =>
 
 /**
  * How simulated pods live, for kwok (https://kwok.sigs.k8s.io/docs/user/stages-configuration/): run at once, end by themselves
- * when a Job owns them, go when deleted. Unlike kwok's defaults they last a while, and deletion leaves the Job controller's
+ * when a Job owns them, fail and go when deleted. Unlike kwok's defaults they last a while, and deletion leaves the Job controller's
  * finalizer alone. The nodes are kwok's defaults.
  */
 export function simulationConfig(): string {
@@ -83,8 +83,12 @@ export function simulationConfig(): string {
     }),
     end("pod-succeed", is(fails, "NotIn", ["true"]), ended("Succeeded", "Completed", 0)),
     end("pod-fail", is(fails, "In", ["true"]), ended("Failed", "Error", 1)),
+    stage("pod-terminate", {
+      selector: { matchExpressions: [isBeingDeleted, isRunning] },
+      next: { statusTemplate: ended("Failed", "Error", 143) },
+    }),
     stage("pod-delete", {
-      selector: { matchExpressions: [isBeingDeleted] },
+      selector: { matchExpressions: [isBeingDeleted, is(".status.phase", "NotIn", ["Running"])] },
       next: { delete: true },
     }),
   ];

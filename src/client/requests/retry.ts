@@ -5,6 +5,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsToStop, manualJobName, manualKindOf } from "../../domain/manual/manual.ts";
+import { MAY_HAVE_FINISHED } from "../../domain/history/in-doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
@@ -191,7 +192,7 @@ function refuseTriggered(object: LockedCronJob, run: Run): void {
 /** @param run of the time that is to run again */
 function refuseTwice(
   object: LockedCronJob,
-  { tick, outcome, job = "", reason, exitCode }: Run,
+  { tick, outcome, job = "", reason, exitCode, exitReason }: Run,
 ): void {
   const time = rfc3339(tick);
   if (outcome === "Active") {
@@ -207,6 +208,9 @@ function refuseTwice(
   }
   if (outcome === "Stopped" && exitCode === 0) {
     throw new Refusal(`Job ${job} was deleted, but a pod of it has succeeded. ${anyway}`);
+  }
+  if (exitReason === MAY_HAVE_FINISHED) {
+    throw new Refusal(`Job ${job} failed, but may have done its work. Check that first. ${anyway}`);
   }
   if (reason === Reason.OtherCluster) {
     throw new Refusal(`another cluster of the fleet may have run ${time}. Look there. ${anyway}`);

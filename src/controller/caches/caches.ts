@@ -1,5 +1,5 @@
 /** What one replica knows: ledgers, Jobs, mutexes, the other replicas, and the watches that keep all of it up to date. */
-import type { Key } from "../../api/names.ts";
+import { splitKey, type Key } from "../../api/names.ts";
 import { withClaims, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
 import { anySlotOf } from "../../domain/ledger/slots.ts";
 import { pauseOf, type Suspension } from "../../domain/suspend/suspension.ts";
@@ -20,11 +20,12 @@ import { createWaiters } from "../mutexes/waiters.ts";
 import type { InstanceOptions, SharedOptions } from "../options.ts";
 import { createRelations, type RelationCache } from "../relations/index.ts";
 import { createJobStore, type JobStore } from "../runs/jobs.ts";
+import { createPodEnds, type PodEndStore } from "../runs/pod-ends.ts";
 import { createTakeovers, type Takeovers } from "../takeover/index.ts";
 
 export interface Caches {
   ledgers: LedgerStore;
-  jobs: JobStore;
+  jobs: JobStore & { podEnds: PodEndStore };
   members: Membership;
   mutexes: MutexBook;
   mutexSweep: MutexSweep;
@@ -75,12 +76,9 @@ export function createCaches(
   );
   const ownerChanged = (key: Key): void =>
     [relations, on].forEach((part) => part.ownerChanged(key));
-  const jobs = createJobStore({
-    client: o.client,
-    onChange(key) {
-      on.changed(key);
-      takeovers.jobChanged(key);
-    },
+  const jobs = jobsOf(o, (key) => {
+    on.changed(key);
+    takeovers.jobChanged(key);
   });
   const members = membersOf(o, own, ledgers, on.changed);
   const { records, mutexes } = mutexPartsOf(
@@ -102,6 +100,7 @@ export function createCaches(
   const unresolved = createWatches({
     ...watchOptionsOf(o, own),
     ownerChanged(key) {
+      if (unresolved.owners.cached(key)?.spec.retry) jobs.podEnds.watch(splitKey(key).namespace);
       takeovers.ownerChanged(key);
       ownerChanged(key);
     },
@@ -121,6 +120,11 @@ export function createCaches(
   const { watches } = takeovers;
   const kept = { ledgers, jobs, members, mutexes, marks, calendars, takeovers, relations };
   return { ...kept, mutexSweep, markSweep, watches, clusterPause, declaredAt: orders.declaredAt };
+}
+
+function jobsOf(o: SharedOptions, onChange: (key: Key) => void): Caches["jobs"] {
+  const jobs = createJobStore({ client: o.client, onChange });
+  return { ...jobs, podEnds: createPodEnds(o, jobs) };
 }
 
 function watchOptionsOf(o: SharedOptions, { onWatchHealth: onHealth, onRewound }: InstanceOptions) {

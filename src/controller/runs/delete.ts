@@ -30,6 +30,7 @@ export async function stop(
     if (reason === Reason.NeverStarted)
       recordEvent(c, s, "Warning", EventReason.NeverStarted, message);
   }
+  if (run.mayRetry === true && reason === Reason.NeverStarted) await c.jobs.podEnds.expect(job);
   // CRASH WINDOW marked -> deleted: the mark makes any replica delete it.
   const failed = await remove(c, s, job, "Foreground");
   return failed === undefined ? decideAgain("stopped") : { ...failed, next: "pause" };

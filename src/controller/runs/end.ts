@@ -10,6 +10,8 @@ import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger/
 import { activeRuns, stopRun, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
+import { MAY_HAVE_FINISHED } from "../../domain/history/in-doubt.ts";
+import { isInDoubt } from "../../domain/job/pod-end.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
 import {
@@ -25,19 +27,19 @@ import { reportHold, type HoldEnd } from "../locks/held.ts";
 import { entryOf, writeLedger } from "../ledger/cas.ts";
 import { discard } from "./delete.ts";
 import { replicaOf } from "../membership/lease.ts";
-import type { Exit } from "./pods.ts";
+import type { Evidence } from "../interfaces.ts";
 import { putLabel } from "./record.ts";
 
 /** Between two looks for pods that outlive their Job, ms. */
 const PODS_POLL_MS = { least: 100, most: 2_000 };
+const POD_ENDS_POLL_MS = 500;
 const TIME_LIMITS: readonly string[] = ["DeadlineExceeded", Reason.AtMostExceeded];
 
-interface Ended extends Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {
+interface Ended
+  extends Evidence, Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {
   reason: Reason;
   message: string;
   past?: PastRun;
-  /** Of the container whose log tells why it failed. */
-  exit?: Exit | undefined;
   isDeleted?: boolean;
 }
 
@@ -56,7 +58,7 @@ export async function runEnded(
   run: Run,
   ended: Ended,
 ): Promise<StepResult | undefined> {
-  const { reason, message, exit, isDeleted: _, ...rest } = ended;
+  const { reason, message, exit, isDeleted: _, work: _work, error: _error, ...rest } = ended;
   const started = run.jobUID !== undefined;
   const keptUntil = started ? keptUntilOf(c, run) : undefined;
   const what = started ? "Finished" : (ended.again ?? ended.later) === true ? "Waiting" : "Missed";
@@ -87,11 +89,11 @@ export async function runEnded(
 function whatFollows(
   { owner, ledger, calendar: schedule }: StepInput,
   run: Run,
-  { failure, past, isDeleted }: Ended,
+  { failure, work, error, isDeleted }: Ended,
 ): ReturnType<typeof afterFailure> {
   return failure === undefined || !isAlive(owner)
     ? { note: "" }
-    : afterFailure({ owner, ledger, schedule }, run, { ...past, isDeleted, at: failure });
+    : afterFailure({ owner, ledger, schedule }, run, { work, error, isDeleted, at: failure });
 }
 
 function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun): string {
@@ -103,13 +105,13 @@ function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun
 /** What the history has of a run that started. */
 function pastOf(
   { tick, token, jobName, attempts }: Run,
-  how: Pick<PastRun, "outcome" | "reason"> & {
-    startedAt: number | undefined;
-    endedAt: number;
-    exit?: Exit | undefined;
-  },
+  how: Pick<PastRun, "outcome" | "reason"> &
+    Evidence & {
+      startedAt: number | undefined;
+      endedAt: number;
+    },
 ): PastRun {
-  const { outcome, reason, startedAt, endedAt, exit } = how;
+  const { outcome, reason, startedAt, endedAt, exit, work } = how;
   const { n, by = "" } = attempts.at(-1) ?? {};
   const seconds =
     startedAt === undefined ? undefined : Math.max(0, Math.round((endedAt - startedAt) / 1000));
@@ -119,7 +121,10 @@ function pastOf(
     reason,
     replica: replicaOf(by),
     ...present({ startedAt, seconds, attempt: n, token, job: jobName }),
-    ...present({ exitCode: exit?.exitCode, exitReason: exit?.exitReason }),
+    ...present({
+      exitCode: exit?.exitCode,
+      exitReason: isInDoubt(work) ? MAY_HAVE_FINISHED : exit?.exitReason,
+    }),
   };
 }
 
@@ -220,6 +225,12 @@ function podsPollMs({ askedForMs, ledger }: StepInput): number {
   return Math.round(pauseWhenLateMs(waitedMs, PODS_POLL_MS.least, PODS_POLL_MS.most, 1 / 2));
 }
 
+const needsPodEnds = ({ mayRetry }: Run, outcome: How["outcome"]): boolean =>
+  mayRetry === true && outcome === "Failed";
+
+const awaitPodEnds = (c: Context): StepResult =>
+  againIn(c, POD_ENDS_POLL_MS, "the end of a deleted pod is not known yet");
+
 export async function finish(
   c: Context,
   s: StepInput,
@@ -228,15 +239,21 @@ export async function finish(
   if (await hasLivePods(c, job.namespace, run, job.uid)) {
     return againIn(c, podsPollMs(s), "pods of the finished Job are still running");
   }
-  const exit =
-    job.outcome === "Failed"
-      ? await c.jobs.exitOf(job.namespace, job.uid, run.mayRetry)
-      : undefined;
   const at = job.finishedAt ?? c.correctedClock.now();
   const { outcome, why, ...told } = howItEnded(run, job, at);
-  const past = pastOf(run, { outcome, reason: why, startedAt: job.startedAt, endedAt: at, exit });
+  const evidence = needsPodEnds(run, outcome)
+    ? await c.jobs.podEnds.of(job)
+    : { exit: job.outcome === "Failed" ? await c.jobs.exitOf(job.namespace, job.uid) : undefined };
+  if (evidence === undefined) return awaitPodEnds(c);
+  const past = pastOf(run, {
+    outcome,
+    reason: why,
+    startedAt: job.startedAt,
+    endedAt: at,
+    ...evidence,
+  });
   const isDeleted = job.deleting && run.stop === undefined;
-  const lost = await runEnded(c, s, run, { ...told, past, exit, isDeleted });
+  const lost = await runEnded(c, s, run, { ...told, ...evidence, past, isDeleted });
   if (lost !== undefined) return lost;
   const message = `Saw completed job: ${job.name}, condition: ${job.outcome}`;
   recordEvent(c, s, "Normal", EventReason.SawCompletedJob, message);
@@ -301,16 +318,18 @@ export async function lookForJob(
   if (job?.placeholder !== undefined) return neverHadJob(c, s, run, job.placeholder);
   const endedAt = c.correctedClock.now();
   const { outcome, why, ...told } = howItStopped(run, endedAt);
-  const exit =
-    why === Reason.Replaced ? undefined : await c.jobs.successOf(namespace, jobUID, run.mayRetry);
+  const evidence = needsPodEnds(run, outcome)
+    ? await c.jobs.podEnds.of({ namespace, name: run.jobName, uid: jobUID })
+    : { exit: why === Reason.Replaced ? undefined : await c.jobs.successOf(namespace, jobUID) };
+  if (evidence === undefined) return awaitPodEnds(c);
   const past = pastOf(run, {
     outcome,
     reason: why,
     startedAt: createdAt(c, s, run),
     endedAt,
-    exit,
+    ...evidence,
   });
-  const lost = await runEnded(c, s, run, { ...told, past });
+  const lost = await runEnded(c, s, run, { ...told, ...evidence, past });
   if (lost !== undefined) return lost;
   if (run.stop === undefined) {
     recordEvent(c, s, "Normal", EventReason.MissingJob, `Active job went missing: ${run.jobName}`);

@@ -18,7 +18,7 @@ import { keptOfJob } from "../caches/kept.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
 import { exitOf, hasLivePods, livePods, podsOf, successOf, warningsAbout } from "./pods.ts";
 
-export interface JobStore extends Jobs {
+export interface JobStore extends Omit<Jobs, "podEnds"> {
   observe(job: Job): void;
   observeDeleted(job: Job): void;
   observeAll(all: ReadonlyMap<Key, Job>, version: string, namespace: string | undefined): void;

@@ -17,6 +17,8 @@ export interface Exit {
   exitReason: string | undefined;
 }
 
+export const JOB_UID_LABEL = "batch.kubernetes.io/controller-uid";
+
 /** The API server sorts pods by name. Of a Job with more failed pods, the newest may not be among these. */
 const FAILED_PODS = 100;
 /** Kubernetes combines similar events about one object. More than these come from a user. */
@@ -63,7 +65,7 @@ export async function livePods(client: Client, key: Key): Promise<Trace[]> {
 }
 
 export async function podsOf(client: Client, namespace: string, jobUid: string): Promise<Pod[]> {
-  const labelSelector = `batch.kubernetes.io/controller-uid=${jobUid}`;
+  const labelSelector = `${JOB_UID_LABEL}=${jobUid}`;
   const selection = { namespace, labelSelector, atMost: FAILED_PODS, priority: "low" } as const;
   return (await client.list(resources.pods, { ...selection, map: keptOfListedPod })).items;
 }
@@ -90,9 +92,8 @@ export async function successOf(
   client: Client,
   namespace: string,
   jobUid: string,
-  isNeeded = false,
 ): Promise<Exit | undefined> {
-  const pods = await endedPods(client, namespace, jobUid, "Succeeded", isNeeded);
+  const pods = await endedPods(client, namespace, jobUid, "Succeeded");
   // A program that is told to stop may end with 0 as well.
   const pod = pods.find(({ metadata }) => metadata.deletionTimestamp === undefined);
   return pod && { pod: pod.metadata.name, container: "", exitCode: 0, exitReason: "Completed" };
@@ -103,48 +104,50 @@ export async function exitOf(
   client: Client,
   namespace: string,
   jobUid: string,
-  isNeeded = false,
 ): Promise<Exit | undefined> {
-  const pods = await endedPods(client, namespace, jobUid, "Failed", isNeeded);
-  // The first failure ends a pod. Kubernetes stops its sidecars last, and they often fail then.
-  return byTime(pods.flatMap((pod) => byTime(exitsIn(pod)).slice(0, 1))).at(-1)?.exit;
+  const pods = await endedPods(client, namespace, jobUid, "Failed");
+  return newestExit(pods.map(firstExitOf));
 }
 
-/** @param isNeeded whether a try follows depends on them. Otherwise every error counts as "none". */
+/** The first failure ends a pod. Kubernetes stops its sidecars last, and they often fail then. */
+export const firstExitOf = (pod: DetailedPod): TimedExit | undefined => byTime(exitsIn(pod))[0];
+
+export const newestExit = (exits: readonly (TimedExit | undefined)[]): Exit | undefined =>
+  byTime(exits.filter((one) => one !== undefined)).at(-1)?.exit;
+
+/** They only explain, so every error counts as "none". */
 async function endedPods(
   client: Client,
   namespace: string,
   jobUid: string,
   phase: "Succeeded" | "Failed",
-  isNeeded: boolean,
 ): Promise<Pod[]> {
   try {
     const { items } = await client.list(resources.pods, {
       namespace,
-      labelSelector: `batch.kubernetes.io/controller-uid=${jobUid}`,
+      labelSelector: `${JOB_UID_LABEL}=${jobUid}`,
       fieldSelector: `status.phase=${phase}`,
       atMost: phase === "Failed" ? FAILED_PODS : 1,
       map: keptOfListedPod,
-      ...(isNeeded ? {} : { timeoutMs: EXIT_TIMEOUT_MS }),
+      timeoutMs: EXIT_TIMEOUT_MS,
     });
     return items;
-  } catch (error) {
-    if (isNeeded) throw error;
+  } catch {
     return [];
   }
 }
 
-interface Found {
+export interface TimedExit {
   exit: Exit;
   /** RFC 3339. */
   at: string;
 }
 
-const byTime = (found: readonly Found[]): Found[] =>
+const byTime = (found: readonly TimedExit[]): TimedExit[] =>
   found.toSorted((a, b) => a.at.localeCompare(b.at));
 
 /** Sidecars are init containers. They come last, because they often end in the same second as the others. */
-function exitsIn({ metadata, status = {} }: DetailedPod): Found[] {
+function exitsIn({ metadata, status = {} }: DetailedPod): TimedExit[] {
   return containersOf(status)
     .toReversed()
     .flatMap(({ name, state }) => {

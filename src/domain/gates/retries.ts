@@ -1,7 +1,8 @@
 /** spec.retry: whether a failed run gets another try, and when that may start. */
 import { Reason } from "../../api/reasons.ts";
-import { rfc3339 } from "../../base/text.ts";
-import type { PastRun } from "../history/past-run.ts";
+import { clipped, rfc3339 } from "../../base/text.ts";
+import { repeatCommand } from "../history/in-doubt.ts";
+import { isInDoubt, type WorkOfRun } from "../job/pod-end.ts";
 import type { Retry, Run } from "../ledger/ledger.ts";
 import { isOfSchedule, MAX_RETRIES, nextTry, tryOf } from "../ledger/retries.ts";
 import { jobsToStop, manualJobName } from "../manual/manual.ts";
@@ -17,8 +18,22 @@ function replacedAt(facts: Facts, retry: Retry): number {
   return (facts.ledger.lastLaunched ?? 0) > retry.tick ? 0 : nextDue(facts, retry.tick);
 }
 
-interface Failure extends Pick<PastRun, "exitCode" | "exitReason"> {
+const DOUBTS = {
+  Finished: "a container exited with 0",
+  Unknown: "the node of a pod did not report how it ended",
+  Unseen: "a pod was removed, and its end is not known",
+};
+
+/** The name of a trigger's Job has an `m` there, and the id of a try begins like that name. */
+const beganAsTrigger = ({ manual }: Run): boolean =>
+  manual?.kind === "trigger" || (manual?.kind === "retry" && manual.id.startsWith("m"));
+
+interface Failure {
   at: number;
+  /** undefined: its pods were not followed. */
+  work?: WorkOfRun | undefined;
+  /** Why the end of a pod could not be looked for. */
+  error?: string | undefined;
   /** By a person, who may have meant to stop it. Or by its TTL, and its pods with it. */
   isDeleted?: boolean | undefined;
 }
@@ -27,18 +42,21 @@ interface Failure extends Pick<PastRun, "exitCode" | "exitReason"> {
 export function afterFailure(
   facts: Facts,
   run: Run,
-  { at, exitCode, exitReason, isDeleted }: Failure,
+  { at, work, error, isDeleted }: Failure,
 ): { retry?: Retry; note: string } {
   const { owner, ledger } = facts;
   if (owner.spec.retry === undefined) return { note: "" };
   const none = (why: string): { note: string } => ({ note: `. No try follows, because ${why}` });
+  if (isInDoubt(work)) {
+    const command = repeatCommand(owner.metadata, run.tick, beganAsTrigger(run));
+    const why = DOUBTS[work] + (error === undefined ? "" : ` (${clipped(error, 200)})`);
+    return none(`${why}, so the work may be done. If it is not, run: ${command}`);
+  }
+  if (work === "Fatal") return none("podFailurePolicy calls this failure final");
   const retry = nextTry(owner, run, at);
   if (retry === undefined) return none(`retry.limit is ${owner.spec.retry.limit}`);
-  // A pod may outlive its Job. And the kubelet gives this reason for a container that it has lost, as after a restore.
-  if (exitCode === 0 || exitReason === "ContainerStatusUnknown")
-    return none("its pod may have done the work");
   if (isDeleted === true) return none("its Job was deleted");
-  if (run.mayRetry !== true || run.formerOwner !== undefined) {
+  if (work === undefined || run.mayRetry !== true || run.formerOwner !== undefined) {
     return none("the run had changes of a trigger, or began before retry was set or a restore");
   }
   if (ledger.runs.some((other) => other !== run && other.tick === run.tick && !other.ended)) {

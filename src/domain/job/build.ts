@@ -23,6 +23,7 @@ import {
   TOKEN_ANNOTATION,
   TOKEN_ENV,
   TRY_ENV,
+  TRY_LABEL,
   splitKey,
   type Key,
 } from "../../api/names.ts";
@@ -247,7 +248,11 @@ function withRun(
     ...template,
     metadata: {
       ...metadata,
-      labels: { ...metadata?.labels, [NAME_LABEL]: name },
+      labels: {
+        ...metadata?.labels,
+        [NAME_LABEL]: name,
+        ...(run.mayRetry && { [TRY_LABEL]: String(tryOf(run.manual)) }),
+      },
       annotations: { ...podAnnotations(run, names), ...metadata?.annotations },
     },
     spec: {

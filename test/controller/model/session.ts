@@ -139,7 +139,8 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       random: () => 0.5,
       clusterPause: () => undefined,
       ledgers,
-      jobs,
+      // No run of the model has spec.retry.
+      jobs: { ...jobs, podEnds: undefined as never },
       owners: {
         cached() {
           if (stepped) throw STEP_OVER;

@@ -29,19 +29,34 @@ describe("retry", () => {
   const after = (end: object, own = run, spec: World["spec"] = { retry }) =>
     afterFailure(factsOf({ spec, ledger: { lastTick: NOON, runs: [own] } }), own, {
       at: NOON + 60_000,
+      work: "Unfinished",
       ...end,
     });
 
   it("follows a failure after the delay, for the same time", () => {
-    expect(after({ exitCode: 1 }).retry).toMatchObject({ tick: NOON, at: NOON + 660_000 });
-    expect(after({ exitCode: 1 }, run, {})).toEqual({ note: "" });
+    expect(after({}).retry).toMatchObject({ tick: NOON, at: NOON + 660_000 });
+    expect(after({}, run, {})).toEqual({ note: "" });
   });
 
-  it.each([{ exitCode: 0 }, { exitCode: 137, exitReason: "ContainerStatusUnknown" }])(
-    "does not follow a pod that may have done the work: %j",
-    (end) =>
-      expect(after(end)).toEqual({ note: expect.stringContaining("may have done the work") }),
+  it.each(["Finished", "Unknown", "Unseen"])(
+    "does not follow work that is %s, and names the command",
+    (work) => {
+      expect(after({ work })).toEqual({
+        note: expect.stringMatching(
+          /may be done.*: lockedcron backfill \S+ -n \S+ --from (\S+T12:00:00Z) --to \1$/,
+        ),
+      });
+      const lastTry = aStartedRun({
+        mayRetry: true,
+        manual: { kind: "retry", id: "mstewc9wnj-4" },
+      });
+      expect(after({ work }, lastTry).note).toMatch(/may be done.*: lockedcron trigger /);
+    },
   );
+
+  it.each(["Fatal", undefined])("does not follow work that is %s", (work) => {
+    expect(after({ work }).retry).toBeUndefined();
+  });
 
   it("does not follow a Job that was deleted before its end was recorded", () => {
     expect(after({ isDeleted: true }).retry).toBeUndefined();
@@ -49,14 +64,14 @@ describe("retry", () => {
   });
 
   it("does not follow a run that began before the field was set", () => {
-    expect(after({ exitCode: 1 }, aStartedRun({ tick: NOON })).retry).toBeUndefined();
+    expect(after({}, aStartedRun({ tick: NOON })).retry).toBeUndefined();
   });
 
   it("yields to the next scheduled time, unless each time has to run", () => {
     const late = { retry: { limit: 1, delaySeconds: 7_200 } };
-    expect(after({ exitCode: 1 }, run, late).note).toContain("a newer run is due first");
+    expect(after({}, run, late).note).toContain("a newer run is due first");
     const all = { ...late, catchUp: { policy: "All" as const } };
-    expect(after({ exitCode: 1 }, run, all).retry).toBeDefined();
+    expect(after({}, run, all).retry).toBeDefined();
   });
 
   it("doubles the delay up to its bound, and ends at the limit", () => {

@@ -15,6 +15,7 @@ export interface Stored {
 
 export interface Change<T = Stored> {
   version: number;
+  at: number;
   before: T | undefined;
   after: T | undefined;
 }
@@ -72,7 +73,7 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
 
   function tell(plural: string, before: Stored | undefined, after: Stored | undefined): void {
     const { changes, listeners } = table(plural);
-    const change = { version, before, after };
+    const change = { version, at: time.now, before, after };
     changes.push(change);
     for (const listener of listeners) listener(change);
   }
@@ -81,13 +82,16 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
   function store(plural: string, before: Stored | undefined, next: Stored): Stored {
     const { metadata } = next;
     const isHeld = (metadata.finalizers?.length ?? 0) > 0 || isLivePod(next);
-    if (before !== undefined && metadata.deletionTimestamp !== undefined && !isHeld) {
+    const isOver = before !== undefined && metadata.deletionTimestamp !== undefined && !isHeld;
+    // A pod is removed by a further call, so watches see its last status.
+    if (isOver && next.kind !== "Pod") {
       remove(plural, before);
       return next;
     }
     metadata.resourceVersion = String(++version);
     table(plural).objects.set(keyOf(metadata), next);
     tell(plural, before, next);
+    if (isOver) remove(plural, next);
     if (isOrphan(next) || metadata.finalizers?.includes(FOREGROUND) === true) collectSoon();
     return next;
   }
@@ -236,9 +240,13 @@ const conflict = (plural: string, { name }: Place) =>
 
 const phaseOf = ({ status }: Stored) => (status as { phase?: string } | undefined)?.phase;
 
-/** It stays in deletion until the kubelet has ended it. */
+/** It stays in deletion until the kubelet has ended it, unless it has no node or is deleted by force. */
 const isLivePod = (object: Stored): boolean =>
-  object.kind === "Pod" && phaseOf(object) !== "Succeeded" && phaseOf(object) !== "Failed";
+  object.kind === "Pod" &&
+  (object.spec as { nodeName?: string } | undefined)?.nodeName !== undefined &&
+  !("deletionGracePeriodSeconds" in object.metadata) &&
+  phaseOf(object) !== "Succeeded" &&
+  phaseOf(object) !== "Failed";
 
 const REMOVE_FROM_LIST = "$deleteFromPrimitiveList/";
 

@@ -19,6 +19,8 @@ const QUOTA_REFUSAL = `jobs.batch is forbidden: ${QUOTA}: jobs, requested: count
 /** The default of Kubernetes for a webhook. */
 const WEBHOOK_TIMEOUT_MS = 10_000;
 const WATCH_MS = 3;
+/** So long the watch cache of a busy cluster keeps the changes of pods. */
+export const POD_HISTORY_MS = 75_000;
 
 const webhookFailed = (why: string) =>
   errorOfStatus({
@@ -33,7 +35,7 @@ const denied = (why: string) =>
   });
 const unreachable = () =>
   noAnswer("ConnectionRefused", "no answer from the API server: connect ECONNREFUSED", "rejected");
-const expired = () => errorOfStatus({ code: 410, reason: "Expired", message: "too old" });
+const expired = (message = "too old") => errorOfStatus({ code: 410, reason: "Expired", message });
 const connectionLost = () =>
   noAnswer("ConnectionLost", "no answer from the API server: socket hang up", "unknown");
 
@@ -202,7 +204,12 @@ export function createClient(
     function open(): void {
       if (!isOpen) return;
       if (fault("apiAway", host.slot) !== undefined) return close(unreachable());
-      if (Number(request.resourceVersion) < api.compacted()) return close(expired());
+      const since = Math.max(time.now - POD_HISTORY_MS, stage.startedAt);
+      const forgotten =
+        type.plural === "pods" ? changes.findLast(({ at }) => at < since) : undefined;
+      const oldest = Math.max(api.compacted(), forgotten?.version ?? 0);
+      if (Number(request.resourceVersion) < oldest)
+        return close(expired(`too old resource version: ${request.resourceVersion} (${oldest})`));
       request.onOpen?.();
       if (request.resourceVersion === undefined) {
         for (const object of objects.values()) if (matches(object)) send("ADDED", object);
@@ -220,7 +227,8 @@ export function createClient(
 
     watches.add(close);
     request.signal?.addEventListener("abort", onAbort);
-    host.after(randomWayMs(), open);
+    // Like the search for twins, a watch of pods draws no random number.
+    host.after(type.plural === "pods" ? WATCH_MS : randomWayMs(), open);
     return promise;
   }
 

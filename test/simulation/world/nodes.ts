@@ -1,15 +1,13 @@
-/** The Job controller, the controller for ttlSecondsAfterFinished, and the kubelet. Each Job has one pod and one try. */
+/** The Job controller, for Jobs with `backoffLimit: 0`, and the controller for ttlSecondsAfterFinished. test/run-locks/pod-ends.ts holds it to the real one. */
 import type { Job, Pod } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Work } from "../plan.ts";
 import type { Stored } from "./api-server.ts";
+import { isTerminal, startKubelet } from "./kubelet.ts";
 import type { Stage } from "./stage.ts";
 import { stamp } from "./time.ts";
 
-export const MISSING_IMAGE = "report:missing";
-
 const SYNC_MS = 40;
-const START_MS = 900;
 const LOST_MS = 8_000;
 /** The Job controller tries again to create a pod, later and later. */
 const FIRST_RETRY_MS = 1_000;
@@ -20,19 +18,33 @@ interface JobSpec {
   parallelism?: number;
   ttlSecondsAfterFinished?: number;
   activeDeadlineSeconds?: number;
+  podReplacementPolicy?: string;
+  /** Only FailJob with the operator In. */
+  podFailurePolicy?: { rules: { onExitCodes: { values: number[] } }[] };
   template: {
     metadata?: { labels?: object; annotations?: object };
-    spec: { containers: { image?: string }[] };
+    spec: { containers: { image?: string }[]; nodeSelector?: object };
   };
+}
+
+const BACKOFF = "BackoffLimitExceeded";
+
+function ownerOf({ metadata }: Pod): Job {
+  const { name, uid } = metadata.ownerReferences![0]!;
+  return { metadata: { ...metadata, name, uid } } as Job;
 }
 
 const deadlineOf = (job: Job | undefined): number | undefined =>
   (job?.spec as JobSpec | undefined)?.activeDeadlineSeconds;
 
 /** @param workOf what the next pod of this Job does */
-export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Work) {
-  /** By the uid of the pod. */
-  const works = new Map<string, Work>();
+export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
+  const { time, api, fault } = stage;
+  const kubelet = startKubelet(stage);
+  /** The uids of the pods that the status of their Job has. */
+  const counted = new Set<string>();
+  /** Why each Job is going to fail, by its uid. */
+  const failures = new Map<string, string>();
 
   /** This very object as it is now, if it still exists. */
   function current<T extends Stored>(plural: string, { metadata }: T): T | undefined {
@@ -47,7 +59,7 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
   function createPod(created: Job, retryMs = FIRST_RETRY_MS): void {
     const job = current("jobs", created);
     if (job === undefined || job.metadata.deletionTimestamp !== undefined) return;
-    const { suspend, parallelism, template } = job.spec as unknown as JobSpec;
+    const { suspend, parallelism = 1, template } = job.spec as unknown as JobSpec;
     if (suspend === true || parallelism === 0 || job.status?.conditions !== undefined) return;
     const startTime = job.status?.startTime ?? stamp(time.now);
     if (fault("podQuota") !== undefined) {
@@ -64,20 +76,23 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
       "batch.kubernetes.io/job-name": name,
     };
     const owner = { apiVersion: "batch/v1", kind: "Job", name, uid, blockOwnerDeletion: true };
-    const pod = api.create(resources.pods, {
-      metadata: {
-        name: `${name}-${uid.slice(3, 8)}`,
-        namespace,
-        labels,
-        annotations: template.metadata?.annotations,
-        ownerReferences: [owner],
-      },
-      spec: { nodeName: "node" },
-      status: { phase: "Pending" },
-    } as unknown as Stored);
-    setStatus("jobs", job, { startTime, active: 1, ready: 0 });
-    const canStart = template.spec.containers[0]?.image !== MISSING_IMAGE;
-    time.after(START_MS, () => (canStart ? run(job, pod) : failToPull(pod)));
+    // No node has a label.
+    const nodeName = template.spec.nodeSelector === undefined ? "node" : undefined;
+    for (let index = 0; index < parallelism; index++) {
+      const pod = api.create(resources.pods, {
+        metadata: {
+          name: `${name}-${uid.slice(3, 8)}${index || ""}`,
+          namespace,
+          labels,
+          annotations: template.metadata?.annotations,
+          ownerReferences: [owner],
+        },
+        spec: { ...template.spec, nodeName },
+        status: { phase: "Pending" },
+      } as unknown as Stored) as Pod;
+      if (nodeName) kubelet.start(pod, template.spec.containers[0]?.image, () => workOf(job));
+    }
+    setStatus("jobs", job, { startTime, active: parallelism, ready: 0 });
   }
 
   function warnOfQuota({ metadata: { name, namespace, uid } }: Job): void {
@@ -91,79 +106,77 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
     } as unknown as Stored);
   }
 
-  function failToPull(pod: Stored): void {
-    const message = `Back-off pulling image "${MISSING_IMAGE}"`;
-    const state = { waiting: { reason: "ImagePullBackOff", message } };
-    setStatus("pods", pod, { containerStatuses: [{ name: "main", state }] });
+  const podsOf = (job: Job): Pod[] =>
+    ([...api.table("pods").objects.values()] as Pod[]).filter(
+      ({ metadata }) => metadata.ownerReferences?.[0]?.uid === job.metadata.uid,
+    );
+  const livePodsOf = (job: Job): Pod[] => podsOf(job).filter((pod) => !isTerminal(pod));
+
+  /** Counts these pods, and ends the Job when none is alive. A pod counts once, however it ends later. */
+  function count(job: Job, pods: readonly Pod[], reason?: string): void {
+    const { uid } = job.metadata;
+    const { parallelism = 1 } = job.spec as unknown as JobSpec;
+    if (reason !== undefined && !failures.has(uid)) failures.set(uid, reason);
+    const failure = failures.get(uid);
+    const stopped = failure === undefined ? [] : livePodsOf(job);
+    let { succeeded = 0, failed = 0 } = job.status ?? {};
+    for (const { metadata, status } of [...pods, ...stopped]) {
+      if (counted.has(metadata.uid)) continue;
+      counted.add(metadata.uid);
+      if (status?.phase === "Succeeded") succeeded++;
+      else failed++;
+    }
+    for (const { metadata } of stopped) api.delete("pods", metadata);
+    const counts = { succeeded: succeeded || null, failed: failed || null };
+    const isOver =
+      livePodsOf(job).length === 0 && (failure !== undefined || succeeded >= parallelism);
+    if (isOver) finish(job, failure, counts);
+    else setStatus("jobs", job, counts);
   }
 
-  const isWanted = (pod: Stored): boolean => {
-    const now = current("pods", pod);
-    return now !== undefined && now.metadata.deletionTimestamp === undefined;
-  };
-
-  function run(job: Job, pod: Stored): void {
-    if (!isWanted(pod)) return;
-    const work = workOf(job);
-    works.set(pod.metadata.uid, work);
-    const containerStatuses = [{ name: "main", state: { running: {} } }];
-    setStatus("pods", pod, { phase: "Running", containerStatuses });
-    setStatus("jobs", job, { ready: 1 });
-    time.after(work.lastsMs, () => {
-      // The phase of a pod whose container was lost in a restore is final.
-      if (!isWanted(pod) || current("pods", pod as Pod)?.status?.phase === "Failed") return;
-      exit(pod, work.fails ? 1 : 0);
-      time.after(SYNC_MS, () => finish(job, work.fails));
-    });
-  }
-
-  function exit(
-    pod: Stored,
-    exitCode: number,
-    reason = exitCode === 0 ? "Completed" : "Error",
-  ): void {
-    const state = { terminated: { exitCode, reason, finishedAt: stamp(time.now) } };
-    const phase = exitCode === 0 ? "Succeeded" : "Failed";
-    setStatus("pods", pod, { phase, containerStatuses: [{ name: "main", state }] });
-  }
-
-  function finish(job: Job, fails: boolean): void {
+  function finish(job: Job, failure: string | undefined, counts: object): void {
     const at = stamp(time.now);
-    const condition = fails
-      ? { type: "Failed", reason: "BackoffLimitExceeded" }
-      : { type: "Complete", reason: "CompletionsReached" };
+    const how = { status: "True", reason: failure ?? "CompletionsReached", lastTransitionTime: at };
+    const types = failure === undefined ? ["Complete"] : ["FailureTarget", "Failed"];
     setStatus("jobs", job, {
       active: null,
       ready: 0,
-      conditions: [{ ...condition, status: "True", lastTransitionTime: at }],
-      ...(fails ? { failed: 1 } : { succeeded: 1, completionTime: at }),
+      conditions: types.map((type) => ({ type, ...how })),
+      ...counts,
+      ...(failure === undefined && { completionTime: at }),
     });
     expire(job);
   }
 
-  /** A pod that is ended for the deadline counts as failed. The Job fails when that pod is over. */
+  /** @param pod has ended, was restarted, or is deleted */
+  function sync(pod: Pod): void {
+    const job = current("jobs", ownerOf(pod));
+    if (job === undefined || job.status?.conditions !== undefined) return;
+    const { podFailurePolicy, podReplacementPolicy } = job.spec as unknown as JobSpec;
+    const isDeleted = pod.metadata.deletionTimestamp !== undefined;
+    const isOver = isTerminal(pod) || current("pods", pod) === undefined;
+    if (
+      isDeleted &&
+      job.metadata.deletionTimestamp !== undefined &&
+      !failures.has(job.metadata.uid)
+    )
+      return isOver ? setStatus("jobs", job, { active: null, ready: 0 }) : undefined;
+    // Without one of these policies, a pod has failed from its deletion on.
+    if (isDeleted && !isOver && (podFailurePolicy ?? podReplacementPolicy) !== undefined) return;
+    if (pod.status?.phase === "Succeeded") return count(job, [pod]);
+    const { exitCode = 0 } = pod.status?.containerStatuses?.[0]?.state?.terminated ?? {};
+    const isFinal = podFailurePolicy?.rules.some(({ onExitCodes }) =>
+      onExitCodes.values.includes(exitCode),
+    );
+    count(job, [pod], isFinal === true ? "PodFailurePolicy" : BACKOFF);
+  }
+
   function exceedDeadline(patched: Job): void {
     const job = current("jobs", patched);
     if (job === undefined || job.status?.conditions !== undefined) return;
     // The deadline does not run while the Job is suspended.
-    if ((job.spec as unknown as JobSpec).suspend === true) return;
-    const pods = [...api.table("pods").objects.values()].filter(
-      ({ metadata }) => metadata.ownerReferences?.[0]?.uid === job.metadata.uid,
-    );
-    for (const pod of pods) api.delete("pods", pod.metadata);
-    if (pods.length > 0) setStatus("jobs", job, { failed: pods.length });
-    const fail = (): void => {
-      const how = {
-        status: "True",
-        reason: "DeadlineExceeded",
-        lastTransitionTime: stamp(time.now),
-      };
-      const conditions = ["FailureTarget", "Failed"].map((type) => ({ type, ...how }));
-      setStatus("jobs", job, { active: null, ready: 0, conditions, failed: pods.length || null });
-      expire(job);
-    };
-    if (pods.length === 0) fail();
-    else time.after((works.get(pods[0]!.metadata.uid)?.stopsMs ?? SYNC_MS) + SYNC_MS, fail);
+    if ((job.spec as unknown as JobSpec).suspend !== true)
+      count(job, podsOf(job), "DeadlineExceeded");
   }
 
   function expire(job: Job): void {
@@ -184,19 +197,20 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
     time.after(Math.max(SYNC_MS, end - time.now), () => exceedDeadline(after!));
   });
   api.on<Pod>("pods", ({ before, after }) => {
-    if (after?.metadata.deletionTimestamp === undefined) return;
-    if (before?.metadata.deletionTimestamp !== undefined) return;
-    time.after(works.get(after.metadata.uid)?.stopsMs ?? SYNC_MS, () => {
-      exit(after, 143);
-      const { name, uid } = after.metadata.ownerReferences![0]!;
-      const job = { metadata: { ...after.metadata, name, uid } };
-      setStatus("jobs", job, { active: null, ready: 0 });
-    });
+    if (after?.metadata.ownerReferences === undefined) return;
+    const { phase, containerStatuses } = after.status ?? {};
+    if (phase === "Running" && before?.status?.phase !== phase)
+      setStatus("jobs", ownerOf(after), { ready: 1 });
+    const isRestarted = (containerStatuses?.[0]?.restartCount ?? 0) > 0;
+    if (isTerminal(after) || isRestarted || after.metadata.deletionTimestamp !== undefined)
+      time.after(SYNC_MS, () => sync(after));
   });
 
   return {
     /** The kubelets do not have the containers of the restored pods, and their Jobs fail. */
     restored(): void {
+      counted.clear();
+      failures.clear();
       const [jobs, pods] = ["jobs", "pods"].map((plural) => [
         ...api.table(plural).objects.values(),
       ]);
@@ -208,11 +222,11 @@ export function startNodes({ time, api, fault }: Stage, workOf: (job: Job) => Wo
       for (const job of unseen) time.after(SYNC_MS, () => createPod(job));
       time.after(LOST_MS, () => {
         for (const pod of pods!)
-          if (pod.metadata.ownerReferences !== undefined) exit(pod, 137, "ContainerStatusUnknown");
+          if (pod.metadata.ownerReferences !== undefined) kubelet.lose(pod as Pod);
         for (const job of jobs as Job[]) {
           const now = current("jobs", job);
           if (now === undefined || unseen.includes(job)) continue;
-          if (now.status?.conditions === undefined) finish(now, true);
+          if (now.status?.conditions === undefined) finish(now, BACKOFF, { failed: 1 });
         }
       });
     },

@@ -13,7 +13,7 @@ import { resources } from "../../../src/kube/kinds.ts";
 import { nothingSeen, type Seen, type Subject } from "../judge/seen.ts";
 import type { Act, JobPlan } from "../plan.ts";
 import type { Stored } from "./api-server.ts";
-import { MISSING_IMAGE } from "./nodes.ts";
+import { MISSING_IMAGE } from "./kubelet.ts";
 import { NAMESPACE } from "./replicas.ts";
 import { createRequests } from "./requests.ts";
 import { exceptOf, podSpecWith, scheduleOf, specOf } from "./spec.ts";

@@ -73,6 +73,7 @@ export function specOf(plan: JobPlan, suspend: boolean): LockedCronJobSpec {
         backoffLimit: 0,
         ttlSecondsAfterFinished: rules.ttlSeconds,
         template: { spec: podSpecWith("report:1") },
+        ...plan.job,
       },
     },
   };

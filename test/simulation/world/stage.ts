@@ -34,6 +34,7 @@ export function createStage(seed: number, tell: Tell, time = createTime(), index
     /** @returns how to end it */
     disturb(one: Ongoing): () => void {
       disturbances.add(one);
+      if (one.do === "apiAway" && (one.slot ?? one.only) === undefined) stage.startedAt = one.until;
       for (const listener of listeners) listener();
       return () => {
         disturbances.delete(one);
@@ -42,6 +43,10 @@ export function createStage(seed: number, tell: Tell, time = createTime(), index
     },
     /** A disturbance has begun or ended. */
     onChange: (listener: () => void): void => void listeners.push(listener),
+    /** When the API server has last started. */
+    startedAt: 0,
+    /** What programs have really done, which Kubernetes may never learn. */
+    programs: [] as { job: string; what: "finished" | "quit" | "lost"; at: number }[],
     /** How often etcd went down for a restore. No request outlasts that. */
     restores: 0,
     /** How often the operator has sent each kind of request, as "verb plural". */

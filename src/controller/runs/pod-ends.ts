@@ -1,0 +1,233 @@
+/**
+ * How the pods of runs with spec.retry have ended. Kubernetes removes a deleted pod as soon as it ends, so each replica watches these
+ * pods, and copies the end of a deleted one to its Job (docs/design/launch.md#retries).
+ */
+import { keyOf, NAME_LABEL, POD_END_PREFIX, TRY_LABEL } from "../../api/names.ts";
+import type { DetailedPod } from "../../api/pod.ts";
+import type { Job, KubeObject } from "../../api/types.ts";
+import { messageOf } from "../../base/text.ts";
+import {
+  endOfPod,
+  reportOf,
+  storedEnds,
+  workOfRun,
+  type PodReport,
+} from "../../domain/job/pod-end.ts";
+import {
+  createReflector,
+  replay,
+  undefinedIfGone,
+  type KubeClient,
+  type Reflector,
+} from "../../kube/index.ts";
+import { resources } from "../../kube/kinds.ts";
+import { keptOfListedPod, keptOfPod } from "../caches/kept.ts";
+import { isNewer } from "../caches/latest.ts";
+import { UNTRACKED } from "../caches/untracked.ts";
+import type { JobRef, Jobs, PodEnds } from "../interfaces.ts";
+import type { SharedOptions } from "../options.ts";
+import { firstExitOf, JOB_UID_LABEL, newestExit, type TimedExit } from "./pods.ts";
+
+export interface PodEndStore extends PodEnds, AsyncDisposable {
+  /** A job of this namespace has spec.retry. Until then, no pod is watched. */
+  watch(namespace: string): void;
+}
+
+type Options = Pick<
+  SharedOptions,
+  "client" | "localClock" | "timers" | "random" | "watchNamespaces"
+>;
+
+interface SeenPod extends KubeObject {
+  jobUid: string | undefined;
+  report: PodReport;
+  exit: TimedExit | undefined;
+}
+
+/** Of all namespaces together. A forgotten pod still exists, or its Job has its end. */
+const MOST_PODS = 5_000;
+/** Of one Job. These take a quarter of the size that its annotations may have. */
+const MOST_STORED = 1_000;
+/** The end of a run waits for so many replays, and so also for a late watch and for the other replicas. */
+const REPLAYS = 3;
+const REPLAY_PAUSE_MS = 1_000;
+
+const seenOf = (pod: DetailedPod): SeenPod => ({
+  ...keptOfPod(pod),
+  jobUid: pod.metadata.labels?.[JOB_UID_LABEL],
+  report: reportOf(pod),
+  exit: pod.status?.phase === "Failed" ? firstExitOf(keptOfListedPod(pod)) : undefined,
+});
+
+const podsOfJob = ({ namespace, uid }: JobRef) => ({
+  namespace,
+  labelSelector: `${JOB_UID_LABEL}=${uid}`,
+});
+
+export function createPodEnds(
+  options: Options,
+  jobs: Pick<Jobs, "cached" | "sawDeleted">,
+): PodEndStore {
+  const { client, localClock: clock, timers, random, watchNamespaces } = options;
+  const watches = new Map<string | undefined, Reflector<KubeObject>>();
+  const closed = new AbortController();
+  const pods = createSeenPods();
+  const store = createEndWriter(client, pods.of);
+  const searches = createSearches(options, pods.add, closed.signal);
+
+  function deleted(pod: SeenPod): void {
+    pods.add(pod);
+    const { namespace, labels } = pod.metadata;
+    const job = jobs
+      .cached(keyOf(namespace, labels?.[NAME_LABEL] ?? ""))
+      .find(({ uid }) => uid === pod.jobUid);
+    if (job?.deleting === false && job.outcome !== "Complete") store(job);
+  }
+
+  async function read(job: JobRef): Promise<SeenPod[]> {
+    const { items } = await client.list(resources.pods, {
+      ...podsOfJob(job),
+      atMost: MOST_PODS,
+      map: seenOf,
+    });
+    for (const pod of items) pods.add(pod as SeenPod);
+    return pods.of(job);
+  }
+
+  return {
+    watch(own) {
+      const namespace = watchNamespaces.length === 0 ? undefined : own;
+      if (watches.has(namespace) || closed.signal.aborted) return;
+      const reflector = createReflector<KubeObject>({
+        client,
+        clock,
+        timers,
+        random,
+        namespace,
+        type: resources.pods,
+        labelSelector: TRY_LABEL,
+        transform: seenOf,
+        changed: pods.add,
+        deleted,
+      });
+      watches.set(namespace, reflector);
+      reflector.start();
+    },
+    expect: async (job) => void (await read(job)),
+    async of(ref) {
+      const [seen, job] = await Promise.all([read(ref), readJob(client, ref)]);
+      const reports = seen.map(({ report }) => report);
+      const work = workOfRun(job, reports, jobs.sawDeleted(ref.uid) ? 0 : 1);
+      const exit = newestExit(seen.map((pod) => pod.exit));
+      if (work !== "Unseen") return { work, exit };
+      const { isOver, error } = searches(ref);
+      return isOver ? { work, exit, error } : undefined;
+    },
+    async [Symbol.asyncDispose]() {
+      closed.abort();
+      await Promise.all(Array.from(watches.values(), (one) => one[Symbol.asyncDispose]()));
+    },
+  };
+}
+
+async function readJob(
+  client: KubeClient,
+  { namespace, name, uid }: JobRef,
+): Promise<Job | undefined> {
+  const job = await undefinedIfGone(client.get(resources.jobs, { namespace, name }));
+  return job?.metadata.uid === uid ? job : undefined;
+}
+
+/** Sets an entry, and forgets the one that was set longest ago. */
+function setBounded<T>(map: Map<string, T>, key: string, value: T): void {
+  map.delete(key);
+  map.set(key, value);
+  const [oldest = ""] = map.keys();
+  if (map.size > MOST_PODS) map.delete(oldest);
+}
+
+/** The newest version of each pod, from watches, lists and replays. */
+function createSeenPods(): { add(pod: SeenPod): void; of(job: JobRef): SeenPod[] } {
+  const pods = new Map<string, SeenPod>();
+  return {
+    add(pod) {
+      const { uid, resourceVersion } = pod.metadata;
+      const known = pods.get(uid);
+      const isOld =
+        known !== undefined && !isNewer(resourceVersion, known.metadata.resourceVersion);
+      setBounded(pods, uid, isOld ? known : pod);
+    },
+    of: ({ namespace, uid }) =>
+      [...pods.values()].filter(
+        (pod) => pod.jobUid === uid && pod.metadata.namespace === namespace,
+      ),
+  };
+}
+
+/** Copies the ends of a Job's pods to its annotations, one Job at a time. */
+function createEndWriter(
+  client: KubeClient,
+  podsOf: (job: JobRef) => SeenPod[],
+): (job: JobRef) => void {
+  const queue = new Map<string, JobRef>();
+  let isWriting = false;
+
+  async function write(ref: JobRef): Promise<void> {
+    const job = await readJob(client, ref);
+    const stored = storedEnds(job);
+    const added = podsOf(ref)
+      .filter(({ report }) => report.isFinal && !stored.has(report.uid))
+      .slice(0, Math.max(0, MOST_STORED - stored.size))
+      .map(({ report }) => [POD_END_PREFIX + report.uid, endOfPod(report, job)] as const);
+    if (job === undefined || added.length === 0) return;
+    const metadata = { uid: ref.uid, annotations: Object.fromEntries(added), ...UNTRACKED };
+    await client.patch(resources.jobs, job.metadata, { type: "merge", body: { metadata } });
+  }
+
+  async function writeAll(): Promise<void> {
+    isWriting = true;
+    for (const [uid, job] of queue) {
+      queue.delete(uid);
+      // The end stays in memory, and the other replicas write it too. Without it, the run ends with an alert.
+      await write(job).catch(() => undefined);
+    }
+    isWriting = false;
+  }
+
+  return (job) => {
+    queue.set(job.uid, job);
+    if (!isWriting) void writeAll();
+  };
+}
+
+interface Search {
+  isOver: boolean;
+  /** Why the last replay has failed. */
+  error?: string | undefined;
+}
+
+/** Looks for pods that this replica has missed. Each call may start one replay, so an outage of the API server uses up only one. */
+function createSearches(
+  { client, localClock }: Options,
+  found: (pod: SeenPod) => void,
+  signal: AbortSignal,
+): (job: JobRef) => Search {
+  const searches = new Map<string, { count: number; nextAt: number; error?: string | undefined }>();
+  return (job) => {
+    const { count, nextAt, error } = searches.get(job.uid) ?? { count: 0, nextAt: -Infinity };
+    if (localClock.monotonic() < nextAt) return { isOver: false };
+    if (count === REPLAYS) return { isOver: true, error };
+    const pausedUntil = localClock.monotonic() + REPLAY_PAUSE_MS;
+    setBounded(searches, job.uid, { count, nextAt: Infinity });
+    void replay(client, resources.pods, {
+      ...podsOfJob(job),
+      signal,
+      onEvent: ({ type, object }) => (type === "BOOKMARK" ? undefined : found(seenOf(object))),
+    })
+      .then(() => undefined, messageOf)
+      .then((why) =>
+        setBounded(searches, job.uid, { count: count + 1, nextAt: pausedUntil, error: why }),
+      );
+    return { isOver: false };
+  };
+}

@@ -1,0 +1,82 @@
+import { expect, it, onTestFinished, vi } from "vitest";
+import { createPodEnds } from "../../../src/controller/runs/pod-ends.ts";
+import { errorOfStatus } from "../../../src/kube/errors.ts";
+import { replay } from "../../../src/kube/index.ts";
+import { resources } from "../../../src/kube/kinds.ts";
+import { until } from "../../../tools/until.ts";
+
+const REF = { namespace: "team", name: "bill-1", uid: "job" };
+const podOf = (uid: string, exitCode: number, namespace = "team") => ({
+  metadata: {
+    namespace,
+    name: uid,
+    uid,
+    resourceVersion: "5",
+    labels: { "batch.kubernetes.io/controller-uid": "job" },
+  },
+  spec: { nodeName: "node", restartPolicy: "Never", containers: [{ name: "main" }] },
+  status: {
+    phase: "Failed",
+    containerStatuses: [{ name: "main", state: { terminated: { exitCode } } }],
+  },
+});
+const aJob = () => ({ metadata: { ...REF, annotations: {} }, status: { failed: 1 } });
+
+/** Its watch reports the deletion of these pods, and the API server refuses each replay. */
+function replicaOf(job: ReturnType<typeof aJob>, deleted: object[] = []) {
+  let now = 0;
+  const client = {
+    get: async () => job,
+    list: async () => ({ items: [] }),
+    patch: vi.fn(async (_type, _key, { body }) =>
+      Object.assign(job.metadata.annotations, body.metadata.annotations),
+    ),
+    watch: vi.fn(async (_type, { resourceVersion, onEvent, signal }) => {
+      if (resourceVersion !== undefined) throw errorOfStatus({ code: 403, message: "forbidden" });
+      const annotations = { "k8s.io/initial-events-end": "true" };
+      onEvent({ type: "BOOKMARK", object: { metadata: { resourceVersion: "4", annotations } } });
+      for (const object of deleted)
+        for (const type of ["ADDED", "DELETED"]) onEvent({ type, object });
+      await new Promise((resolve) => signal.addEventListener("abort", resolve));
+    }),
+  };
+  const ends = createPodEnds(
+    { client, localClock: { monotonic: () => (now += 1_000) }, watchNamespaces: [] } as never,
+    { cached: () => [{ ...REF, deleting: false } as never], sawDeleted: () => false },
+  );
+  onTestFinished(async () => ends[Symbol.asyncDispose]());
+  return { ends, client };
+}
+
+it.each([
+  [0, "Finished"],
+  [143, "Unfinished"],
+])("the exit code %i of a deleted pod outlives the replica that saw it", async (code, work) => {
+  const job = aJob();
+  const first = replicaOf(job, [podOf("a", code)]);
+  first.ends.watch("team");
+  await until("the Job has it", () => first.client.patch.mock.calls.length > 0);
+  expect(job.metadata.annotations).toEqual({ "lockedcron.io/pod.a": work });
+  expect(await replicaOf(job).ends.of(REF)).toEqual({ work });
+});
+
+it("a pod of another namespace proves nothing, and the search ends with its error", async () => {
+  const { ends } = replicaOf(aJob(), [podOf("a", 1, "other")]);
+  ends.watch("other");
+  expect(await ends.of(REF)).toBeUndefined();
+  expect(await until("the end", () => ends.of(REF))).toEqual({
+    work: "Unseen",
+    error: expect.stringContaining("forbidden"),
+  });
+});
+
+it("a replay catches up with a watch cache that moves on", async () => {
+  let oldest = 1_000;
+  const watch = vi.fn(async (_type, { resourceVersion }) => {
+    oldest += 7;
+    const message = `too old resource version: ${resourceVersion} (${oldest})`;
+    if (Number(resourceVersion) < oldest) throw errorOfStatus({ code: 410, message });
+  });
+  await replay({ watch }, resources.pods, { onEvent: () => undefined });
+  expect(watch.mock.calls.map(([, one]) => one.resourceVersion)).toEqual(["1", "1007", "1028"]);
+});

@@ -1,0 +1,266 @@
+/** The ways in which a pod can end. pod-ends.test.ts plays them on real nodes, and test/simulation/pod-ends.unit.test.ts on simulated ones. */
+import type { Job, Pod } from "../../src/api/types.ts";
+import { containersOf } from "../../src/domain/job/pods.ts";
+
+/**
+ * What a container does in the first try. In the second one, it finishes at once.
+ * `finishesLate` ignores SIGTERM, and finishes after the disruption. `quits` exits with 0 on SIGTERM, without its work.
+ */
+export type Program =
+  | "finishes"
+  | "fails"
+  | "exceedsMemory"
+  | "finishesLate"
+  | "diesOnTerm"
+  | "quits"
+  | "hangs";
+
+/** With the last two, the node is cut off first. */
+export type Disruption =
+  | "drain"
+  | "timeLimit"
+  | "pendingTimeout"
+  | "preemption"
+  | "nodeDeleted"
+  | "forceDeleted";
+
+export interface Ending {
+  /** The main container of each pod. */
+  pods: Program[];
+  init?: Program;
+  sidecar?: Program;
+  /** Why no container of the first try starts. */
+  pending?: "image" | "node";
+  disruption?: Disruption;
+  /** More of the Job's spec. */
+  job?: object;
+  restartPolicy?: "OnFailure";
+  /** No replica runs from before the disruption until the pod is gone. The API server may restart then, too. */
+  outage?: "replicas" | "apiServer";
+  shows: Shown;
+}
+
+export interface Shown {
+  /** The first Job and its pods, as Kubernetes has last reported them. */
+  kubernetes: string;
+  /** How often a program has finished its work, by its own count. */
+  finished: number;
+  jobs: number;
+  /** The history says that the work may be done, and the failure raises the alert. */
+  isInDoubt: boolean;
+}
+
+const tried = (kubernetes: string, finished = 1): Shown => ({
+  kubernetes,
+  finished,
+  jobs: 2,
+  isInDoubt: false,
+});
+const final = (kubernetes: string, finished: number): Shown => ({
+  kubernetes,
+  finished,
+  jobs: 1,
+  isInDoubt: false,
+});
+const doubted = (kubernetes: string, finished = 1): Shown => ({
+  ...final(kubernetes, finished),
+  isInDoubt: true,
+});
+
+const failJobOn = (code: number) => ({
+  podFailurePolicy: {
+    rules: [{ action: "FailJob", onExitCodes: { operator: "In", values: [code] } }],
+  },
+});
+
+const FAILED = "BackoffLimitExceeded, 1 failed";
+const TOO_LONG = "DeadlineExceeded, 1 failed";
+
+export const ENDINGS: Record<string, Ending> = {
+  succeeds: { pods: ["finishes"], shows: final("Complete, 0 failed: Succeeded main=0", 1) },
+  fails: { pods: ["fails"], shows: tried(`${FAILED}: Failed main=1`) },
+  "out-of-memory": { pods: ["exceedsMemory"], shows: tried(`${FAILED}: Failed main=137`) },
+  "crash-loop": {
+    pods: ["fails"],
+    restartPolicy: "OnFailure",
+    shows: tried(`${FAILED}: deleted Failed main=1`),
+  },
+  "final-code": {
+    pods: ["fails"],
+    job: failJobOn(1),
+    shows: final("PodFailurePolicy, 1 failed: Failed main=1", 0),
+  },
+  "other-code": { pods: ["fails"], job: failJobOn(42), shows: tried(`${FAILED}: Failed main=1`) },
+  "drain-finishes": {
+    pods: ["finishesLate"],
+    disruption: "drain",
+    shows: doubted(`${FAILED}: deleted Succeeded main=0`),
+  },
+  "drain-quits": {
+    pods: ["quits"],
+    disruption: "drain",
+    shows: doubted(`${FAILED}: deleted Succeeded main=0`, 0),
+  },
+  "drain-terminates": {
+    pods: ["diesOnTerm"],
+    disruption: "drain",
+    shows: tried(`${FAILED}: deleted Failed main=143`),
+  },
+  "drain-kills": {
+    pods: ["hangs"],
+    disruption: "drain",
+    shows: tried(`${FAILED}: deleted Failed main=137`),
+  },
+  "drain-awaited": {
+    pods: ["finishesLate"],
+    disruption: "drain",
+    job: { podReplacementPolicy: "Failed" },
+    shows: final("Complete, 0 failed: deleted Succeeded main=0", 1),
+  },
+  "limit-finishes": {
+    pods: ["finishesLate"],
+    disruption: "timeLimit",
+    shows: doubted(`${TOO_LONG}: deleted Succeeded main=0`),
+  },
+  "limit-kills": {
+    pods: ["hangs"],
+    disruption: "timeLimit",
+    shows: tried(`${TOO_LONG}: deleted Failed main=137`),
+  },
+  "limit-without-image": {
+    pods: ["finishes"],
+    pending: "image",
+    disruption: "timeLimit",
+    shows: tried(`${TOO_LONG}: deleted Failed main=unknown`),
+  },
+  "limit-without-node": {
+    pods: ["finishes"],
+    pending: "node",
+    disruption: "timeLimit",
+    shows: tried(`${TOO_LONG}: deleted Pending`),
+  },
+  "pending-without-image": {
+    pods: ["finishes"],
+    pending: "image",
+    disruption: "pendingTimeout",
+    shows: tried("deleted: deleted Failed main=unknown"),
+  },
+  "pending-without-node": {
+    pods: ["finishes"],
+    pending: "node",
+    disruption: "pendingTimeout",
+    shows: tried("deleted: deleted Pending"),
+  },
+  "preempted-finishes": {
+    pods: ["finishesLate"],
+    disruption: "preemption",
+    shows: doubted(`${FAILED}: deleted Succeeded main=0`),
+  },
+  "preempted-terminates": {
+    pods: ["diesOnTerm"],
+    disruption: "preemption",
+    shows: tried(`${FAILED}: deleted Failed main=143`),
+  },
+  "node-deleted": {
+    pods: ["finishesLate"],
+    disruption: "nodeDeleted",
+    shows: doubted(`${FAILED}: deleted Failed main=running`),
+  },
+  "force-deleted": {
+    pods: ["finishesLate"],
+    disruption: "forceDeleted",
+    shows: doubted(`${FAILED}: deleted Running main=running`),
+  },
+  "init-fails": {
+    init: "fails",
+    pods: ["finishes"],
+    shows: tried(`${FAILED}: Failed init=1 main=waiting`),
+  },
+  "init-terminates": {
+    init: "diesOnTerm",
+    pods: ["finishes"],
+    disruption: "drain",
+    shows: tried(`${FAILED}: deleted Failed init=143 main=waiting`),
+  },
+  "init-quits": {
+    init: "quits",
+    pods: ["finishes"],
+    disruption: "drain",
+    shows: tried(`${FAILED}: deleted Failed init=0 main=waiting`),
+  },
+  "sidecar-quits": {
+    sidecar: "quits",
+    pods: ["diesOnTerm"],
+    disruption: "drain",
+    shows: tried(`${FAILED}: deleted Failed sidecar=0 main=143`),
+  },
+  "sidecar-terminates": {
+    sidecar: "diesOnTerm",
+    pods: ["finishesLate"],
+    disruption: "drain",
+    shows: doubted(`${FAILED}: deleted Succeeded sidecar=143 main=0`),
+  },
+  "one-of-two-finished": {
+    pods: ["finishes", "diesOnTerm"],
+    disruption: "drain",
+    shows: doubted(`${FAILED}: Succeeded main=0; deleted Failed main=143`),
+  },
+  "one-of-two-finishes": {
+    pods: ["finishesLate", "diesOnTerm"],
+    disruption: "drain",
+    shows: doubted(
+      "BackoffLimitExceeded, 2 failed: deleted Succeeded main=0; deleted Failed main=143",
+    ),
+  },
+  "none-of-two-finishes": {
+    pods: ["diesOnTerm", "diesOnTerm"],
+    disruption: "drain",
+    shows: tried(
+      "BackoffLimitExceeded, 2 failed: deleted Failed main=143; deleted Failed main=143",
+      2,
+    ),
+  },
+  "unwatched-finishes": {
+    pods: ["finishesLate"],
+    disruption: "drain",
+    outage: "replicas",
+    shows: doubted(`${FAILED}: deleted Succeeded main=0`),
+  },
+  "unwatched-terminates": {
+    pods: ["diesOnTerm"],
+    disruption: "drain",
+    outage: "replicas",
+    shows: tried(`${FAILED}: deleted Failed main=143`),
+  },
+  "forgotten-finishes": {
+    pods: ["finishesLate"],
+    disruption: "drain",
+    outage: "apiServer",
+    shows: doubted(`${FAILED}: deleted Succeeded main=0`),
+  },
+};
+
+export const RETRY = { limit: 1, delaySeconds: 1 };
+
+export const jobSpecOf = ({ pods: { length }, job }: Ending): object => ({
+  backoffLimit: 0,
+  ...(length > 1 && { completionMode: "Indexed", completions: length, parallelism: length }),
+  ...job,
+});
+
+export function reportOf(job: Job | undefined, pods: readonly Pod[]): string {
+  const { conditions, failed = 0 } = job?.status ?? {};
+  const { reason = "Complete" } = conditions?.find(({ type }) => type === "Failed") ?? {};
+  const texts = pods
+    .toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name))
+    .map(podText);
+  return `${job === undefined ? "deleted" : `${reason}, ${failed} failed`}: ${texts.join("; ")}`;
+}
+
+function podText({ metadata, status = {} }: Pod): string {
+  const states = containersOf(status).map(({ name, state = {} }) => {
+    const { exitCode = Object.keys(state)[0], reason } = state.terminated ?? {};
+    return `${name}=${reason === "ContainerStatusUnknown" ? "unknown" : exitCode}`;
+  });
+  return [...(metadata.deletionTimestamp ? ["deleted"] : []), status.phase, ...states].join(" ");
+}

@@ -1,0 +1,182 @@
+/** The kubelet, the programs in its containers, and what disrupts them. test/run-locks/pod-ends.ts holds it to a real kubelet. */
+import type { DetailedPod as Pod } from "../../../src/api/pod.ts";
+import type { Disruption, Program, Work } from "../plan.ts";
+import type { Stage } from "./stage.ts";
+import { stamp } from "./time.ts";
+
+export const MISSING_IMAGE = "report:missing";
+
+const START_MS = 900;
+const IDLE_STOP_MS = 40;
+/** From the loss of a node until the control plane or a person removes its pod. */
+const REMOVAL_MS = { nodeDeleted: 60_000, forceDeleted: 5_000 };
+const NOT_FOUND = { terminated: { exitCode: 137, reason: "ContainerStatusUnknown" } };
+const ON_TERM = { finishes: 0, quits: 0, hangs: 137 };
+
+type Name = "init" | "sidecar" | "main";
+
+interface Sandbox {
+  pod: Pod;
+  work: Work;
+  /** The container that the pod waits for; undefined when it has ended. */
+  active: "init" | "main" | undefined;
+  states: Partial<Record<Name, object>>;
+  isCutOff?: boolean;
+}
+
+export const isTerminal = ({ status }: Pod): boolean =>
+  status?.phase === "Succeeded" || status?.phase === "Failed";
+
+export function startKubelet(stage: Stage) {
+  const { time, api, say } = stage;
+  /** By the uid of the pod. */
+  const sandboxes = new Map<string, Sandbox>();
+
+  function current({ metadata }: Pod): Pod | undefined {
+    const found = api.find("pods", metadata) as Pod | undefined;
+    return found?.metadata.uid === metadata.uid ? found : undefined;
+  }
+
+  function isWanted(pod: Pod): boolean {
+    const now = current(pod);
+    return now !== undefined && now.metadata.deletionTimestamp === undefined && !isTerminal(now);
+  }
+
+  function write(pod: Pod, status: object, manager = "kubelet"): void {
+    const now = current(pod);
+    if (now === undefined) return;
+    const managedFields = [{ manager, fieldsV1: { "f:status": { "f:phase": {} } } }];
+    const metadata = { ...now.metadata, managedFields };
+    api.update("pods", {
+      ...now,
+      metadata,
+      status: { ...now.status, ...status },
+    });
+  }
+
+  function report({ pod, states, isCutOff }: Sandbox, phase: string, restartCount = 0): void {
+    const of = (...names: Name[]) =>
+      names.flatMap((name) => (states[name] ? [{ name, state: states[name], restartCount }] : []));
+    if (!isCutOff)
+      write(pod, {
+        phase,
+        initContainerStatuses: of("init", "sidecar"),
+        containerStatuses: of("main"),
+      });
+  }
+
+  const exited = (exitCode: number, reason = exitCode === 0 ? "Completed" : "Error") => ({
+    terminated: { exitCode, reason, finishedAt: stamp(time.now) },
+  });
+  const codeOnTerm = ({ onTerm }: Program): number => (onTerm ? ON_TERM[onTerm] : 143);
+
+  function note({ pod }: Sandbox, what: Stage["programs"][number]["what"]): void {
+    const job = pod.metadata.ownerReferences![0]!.name;
+    if (what !== "finished") say?.(`the program of ${job}: ${what}`);
+    stage.programs.push({ job, what, at: time.now });
+  }
+
+  function end(sandbox: Sandbox, name: "init" | "main", code: number, reason?: string): void {
+    const { states, work } = sandbox;
+    sandbox.active = undefined;
+    states[name] = exited(code, reason);
+    if (states.sidecar) states.sidecar = exited(codeOnTerm(work.sidecar!));
+    report(sandbox, name === "main" && code === 0 ? "Succeeded" : "Failed");
+  }
+
+  const programOf = ({ work }: Sandbox, name: Name): Program =>
+    name === "init" ? work.init! : work;
+
+  function run(sandbox: Sandbox, name: "init" | "main"): void {
+    const { pod, states, work } = sandbox;
+    const { lastsMs, fails, exceedsMemory } = programOf(sandbox, name);
+    sandbox.active = name;
+    states[name] = { running: {} };
+    if (name === "main" && work.sidecar) states.sidecar = { running: {} };
+    report(sandbox, name === "main" ? "Running" : "Pending");
+    time.after(lastsMs, () => {
+      if (!sandbox.isCutOff && !isWanted(pod)) return;
+      if (exceedsMemory) return end(sandbox, name, 137, "OOMKilled");
+      if (fails && pod.spec?.restartPolicy === "OnFailure") {
+        sandbox.active = undefined;
+        states[name] = exited(1);
+        return report(sandbox, "Running", 1);
+      }
+      if (fails) return end(sandbox, name, 1);
+      states[name] = exited(0);
+      if (name === "init") return run(sandbox, "main");
+      note(sandbox, "finished");
+      end(sandbox, name, 0);
+    });
+  }
+
+  function terminate(pod: Pod): void {
+    const sandbox = sandboxes.get(pod.metadata.uid);
+    if (sandbox?.isCutOff === true) return;
+    time.after(sandbox?.work.stopsMs ?? IDLE_STOP_MS, () => {
+      if (sandbox === undefined)
+        return write(pod, {
+          phase: "Failed",
+          containerStatuses: [{ name: "main", state: NOT_FOUND }],
+        });
+      const { active } = sandbox;
+      if (active === undefined) return report(sandbox, "Failed");
+      const program = programOf(sandbox, active);
+      if (active === "main" && codeOnTerm(program) === 0)
+        note(sandbox, program.onTerm === "finishes" ? "finished" : "quit");
+      end(sandbox, active, codeOnTerm(program));
+    });
+  }
+
+  function disrupt(sandbox: Sandbox, how: Disruption): void {
+    const { pod } = sandbox;
+    if (!isWanted(pod)) return;
+    say?.(`DISRUPTION of pod ${pod.metadata.name}: ${how}`);
+    const conditions = [{ type: "DisruptionTarget", status: "True" }];
+    if (how === "drain" || how === "preemption") {
+      write(pod, { conditions });
+      return api.delete("pods", pod.metadata);
+    }
+    sandbox.isCutOff = true;
+    note(sandbox, "lost");
+    time.after(REMOVAL_MS[how], () => {
+      if (how === "nodeDeleted")
+        write(pod, { phase: "Failed", conditions }, "kube-controller-manager");
+      if (current(pod))
+        api.patch("pods", pod.metadata, { metadata: { deletionGracePeriodSeconds: 0 } });
+      if (current(pod)) api.delete("pods", pod.metadata);
+    });
+  }
+
+  api.on<Pod>("pods", ({ before, after }) => {
+    if (after?.metadata.deletionTimestamp === undefined || isTerminal(after)) return;
+    if (before?.metadata.deletionTimestamp === undefined) terminate(after);
+  });
+
+  return {
+    start(pod: Pod, image: string | undefined, workOf: () => Work): void {
+      time.after(START_MS, () => {
+        if (!isWanted(pod)) return;
+        if (image === MISSING_IMAGE) {
+          const state = {
+            waiting: { reason: "ImagePullBackOff", message: `Back-off pulling image "${image}"` },
+          };
+          return write(pod, { containerStatuses: [{ name: "main", state }] });
+        }
+        const work = workOf();
+        const states = { main: { waiting: { reason: "PodInitializing" } } };
+        const sandbox: Sandbox = { pod, work, active: undefined, states };
+        sandboxes.set(pod.metadata.uid, sandbox);
+        run(sandbox, work.init ? "init" : "main");
+        const { disruption } = work;
+        if (disruption) time.after(disruption.afterMs, () => disrupt(sandbox, disruption.how));
+      });
+    },
+    /** It does not have the container of a restored pod. */
+    lose: (pod: Pod): void =>
+      write(pod, {
+        phase: "Failed",
+        containerStatuses: [{ name: "main", containerID: "lost", state: NOT_FOUND }],
+      }),
+  };
+}
