@@ -1,9 +1,9 @@
 /** What the jobs in spec.after have done, by the caches. Their changes wake the jobs after them, so nothing polls. */
 import { BACKFILL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { graphTrouble, namesAfter, originOf, type SpecOf } from "../../domain/after/graph.ts";
+import { graphTrouble, namesAfter, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
-import { DEFAULT_WAIT_SECONDS, type Upstreams } from "../../domain/after/upstream.ts";
+import { upstreamFor, type Upstreams } from "../../domain/after/upstream.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/index.ts";
 import { NO_TIMES } from "../../domain/schedule/index.ts";
 import { versionOf } from "../../domain/takeover/reference.ts";
@@ -64,18 +64,18 @@ export function createUpstreams(
 
   /** @param most so many of the jobs that it names */
   function upstreamOf(key: Key, most = Infinity): Upstreams | undefined {
-    const after = living(key)?.spec.after;
-    if (after === undefined) return undefined;
+    const owner = living(key);
+    const after = owner?.spec.after;
+    if (owner === undefined || after === undefined) return undefined;
     const { namespace, name } = splitKey(key);
     const specOf: SpecOf = (other) => living(keyOf(namespace, other))?.spec;
     const trouble = graphTrouble(name, specOf);
     if (trouble !== undefined) return { ok: false, ...trouble };
-    const jobs = after.slice(0, most).map(({ name: other, waitSeconds = DEFAULT_WAIT_SECONDS }) => {
-      const place = keyOf(namespace, other);
-      const hasSameTimes = originOf(other, specOf) === originOf(name, specOf);
-      const results = known.of(place, living(place) as LockedCronJob);
-      return { ...results, name: other, waitMs: waitSeconds * 1000, hasSameTimes };
-    });
+    const resultsFor = (job: string): Results => {
+      const place = keyOf(namespace, job);
+      return known.of(place, living(place) as LockedCronJob);
+    };
+    const jobs = after.slice(0, most).map((entry) => upstreamFor(owner, entry, specOf, resultsFor));
     return { ok: true, jobs };
   }
 

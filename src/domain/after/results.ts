@@ -1,4 +1,5 @@
 /** What a job has recorded of its scheduled times, for the jobs that come after it (docs/design/launch.md#after). Pure. */
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { runOfLine, type PastRun } from "../history/past-run.ts";
 import { withListed } from "../ledger/backlog.ts";
@@ -22,6 +23,19 @@ export interface Results {
 /** A triggered run has the time of its claim. That is a time of the job only if it has no others. */
 export const counts = ({ spec }: LockedCronJob, kind: Manual["kind"] | undefined): boolean =>
   kind !== "trigger" || isManual(spec);
+
+const BY_POLICY: readonly string[] = [
+  Reason.JobAlreadyActive,
+  Reason.Superseded,
+  Reason.ScheduleChanged,
+  Reason.Suspended,
+  Reason.UpstreamSkipped,
+];
+
+/** The job has left this time out on purpose, so no repair is to be expected. A missed request has a `job`, and was wanted. */
+export const isLeftOut = ({ reason, job }: PastRun): boolean =>
+  reason === Reason.Replaced ||
+  (BY_POLICY.includes(reason) && (job === undefined || reason === Reason.UpstreamSkipped));
 
 /** @param past of its history and its ledger, oldest first */
 export function resultsOf(

@@ -1,14 +1,18 @@
 /** How far the jobs in spec.after are with what one scheduled time needs of them. Pure. */
-import { Reason } from "../../api/reasons.ts";
+import { commandFor } from "../../api/commands.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { endOf, isSkipped, type PastRun } from "../history/past-run.ts";
+import { kindOfMiss } from "../history/misses.ts";
+import { endOf, type PastRun } from "../history/past-run.ts";
 import { backlogOf, type Backlog } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
+import { isManual } from "../schedule/index.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { jobsInTheWay } from "../takeover/reference.ts";
-import type { GraphTrouble } from "./graph.ts";
-import { counts, type Results } from "./results.ts";
+import { originOf, timesFrom, type GraphTrouble, type SpecOf } from "./graph.ts";
+import { counts, isLeftOut, type Results } from "./results.ts";
+import { pairRounds, type Partner } from "./rounds.ts";
 
 export interface Upstream extends Results {
   name: string;
@@ -16,30 +20,63 @@ export interface Upstream extends Results {
   waitMs: number;
   /** Both jobs have their times from the same one. */
   hasSameTimes: boolean;
+  /** The job that it has its times from, through all steps; absent when it has its own. */
+  origin?: Results | undefined;
+  /** Only if both jobs have their times from triggers, and from different ones. */
+  partnerOf?: ((tick: number) => Partner | undefined) | undefined;
 }
 
 export type Upstreams = { ok: true; jobs: readonly Upstream[] } | ({ ok: false } & GraphTrouble);
 
 export const DEFAULT_WAIT_SECONDS = 86_400;
 
+/** One entry of spec.after, as the follower sees it. Only for a graph without trouble. */
+export function upstreamFor(
+  { metadata, spec }: LockedCronJob,
+  { name, waitSeconds = DEFAULT_WAIT_SECONDS }: { name: string; waitSeconds?: number },
+  specOf: SpecOf,
+  resultsFor: (name: string) => Results,
+): Upstream {
+  const [ours, theirs] = [originOf(metadata.name, specOf), originOf(name, specOf)];
+  const waitMs = waitSeconds * 1000;
+  const upstream = { ...resultsFor(name), name, waitMs, hasSameTimes: ours === theirs };
+  if (upstream.hasSameTimes) return upstream;
+  const origin = theirs === name ? undefined : resultsFor(theirs);
+  const first = timesFrom(spec);
+  if (first === undefined || ![ours, theirs].every((job) => isManual(specOf(job) ?? {})))
+    return { ...upstream, origin };
+  const createdAt = Date.parse(metadata.creationTimestamp);
+  const pairsSince = (since: number): Map<number, Partner> =>
+    pairRounds(resultsFor(first), upstream, { since, waitMs });
+  let pairs: Map<number, Partner> | undefined;
+  // An older time comes from a backfill, or from a deleted job of the same name.
+  const partnerOf = (tick: number): Partner | undefined =>
+    (tick < createdAt ? pairsSince(0) : (pairs ??= pairsSince(createdAt))).get(tick);
+  return { ...upstream, origin, partnerOf };
+}
+
 export interface Progress {
   upstream: Upstream;
-  /** `skipped`: by the policy of that job, or because it did not exist yet. `failed` is each other end without a success. */
-  is: "succeeded" | "pending" | "failed" | "skipped";
+  /**
+   * `skipped`: it has the same times, and has left this one out on purpose. `absent`: it has had no run that could count. `failed`
+   * is each other end without a success.
+   */
+  is: "succeeded" | "pending" | "failed" | "skipped" | "absent";
   /** Its own scheduled time, ms. */
   time: number;
   /** When that ended, as far as it is known, ms. */
   endedAt: number;
   text: string;
+  /** A wait for a trigger ends then, ms. */
+  until?: number;
 }
 
 /** As far as a schedule looks ahead, ms. */
 const HORIZON_MS = 5 * 366 * 86_400_000;
 
 /** Its latest scheduled time at or before `tick`; null when it has had none. */
-function neededTime(upstream: Upstream, tick: number): number | null {
-  const { hasSameTimes, times, schedule, ledger, owner, lines } = upstream;
-  if (hasSameTimes) return tick;
+function latestTime(upstream: Results, tick: number): number | null {
+  const { times, schedule, ledger, owner, lines } = upstream;
   const listed = times.lastFire(0, tick);
   // A time may have no line of its own: it was missed with others, or it was before the creation of the job.
   const unlisted = schedule?.lastFire(listed ?? tick - HORIZON_MS, tick) ?? null;
@@ -50,7 +87,17 @@ function neededTime(upstream: Upstream, tick: number): number | null {
   return isBeforeEdit && count === 1 && !isInBackfill(upstream, unlisted) ? listed : unlisted;
 }
 
-function isInBackfill({ owner, ledger, schedule }: Upstream, time: number): boolean {
+function neededTime(upstream: Upstream, tick: number): number | null {
+  const { hasSameTimes, origin } = upstream;
+  if (hasSameTimes) return tick;
+  const own = latestTime(upstream, tick);
+  const inherited = origin && latestTime(origin, tick);
+  if (origin === undefined || typeof inherited !== "number" || inherited <= (own ?? 0)) return own;
+  // Of the times that its origin has missed together, a job inherits only the last one.
+  return missedWithOthers(origin, inherited)?.tick ?? own;
+}
+
+function isInBackfill({ owner, ledger, schedule }: Results, time: number): boolean {
   const backfill = ledger && schedule && nextBackfill(owner, ledger, schedule);
   if (backfill === undefined || schedule === undefined || time > backfill.to) return false;
   return time === backfill.next || schedule.lastFire(backfill.next, time) === time;
@@ -83,37 +130,68 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
     : `has not started ${run}`;
 }
 
-const BY_POLICY: readonly string[] = [Reason.Superseded, Reason.ScheduleChanged];
-
-export function progressOf(upstream: Upstream, tick: number, now: number): Progress {
-  const needed = neededTime(upstream, tick);
-  const time = needed ?? tick;
-  const progress = (is: Progress["is"], text: string, endedAt = time): Progress => ({
-    upstream,
-    is,
-    time,
-    endedAt,
-    text: `LockedCronJob ${upstream.name} ${text}`,
-  });
-  const pending = pendingText(upstream, time, now);
-  if (pending !== undefined) return progress("pending", pending);
-  const run = `run ${rfc3339(time)}`;
-  const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
-  const isNew = needed === null || time <= Date.parse(upstream.owner.metadata.creationTimestamp);
-  if (line === undefined && isNew)
-    return progress("skipped", `has no run at or before ${rfc3339(tick)}`);
-  if (line === undefined) return progress("failed", `has no result of ${run}`);
-  const { outcome, reason } = line;
-  if (outcome === "Succeeded") return progress("succeeded", `has succeeded in ${run}`, endOf(line));
-  const is = isSkipped(reason) || BY_POLICY.includes(reason) ? "skipped" : "failed";
-  return progress(
-    is,
-    `has ${outcome.toLowerCase()} ${run} (${reason})`,
-    endOf({ ...line, tick: time }),
-  );
+function progressAt(upstream: Upstream, time: number, is: Progress["is"], text: string): Progress {
+  return { upstream, is, time, endedAt: time, text: `LockedCronJob ${upstream.name} ${text}` };
 }
 
-function missedWithOthers({ lines, times }: Upstream, time: number): PastRun | undefined {
+/** How far the job is with one of its own times. */
+function resultAt(upstream: Upstream, time: number, now: number): Progress {
+  const pending = pendingText(upstream, time, now);
+  if (pending !== undefined) return progressAt(upstream, time, "pending", pending);
+  const run = `run ${rfc3339(time)}`;
+  const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
+  if (line === undefined) {
+    return time <= Date.parse(upstream.owner.metadata.creationTimestamp)
+      ? progressAt(upstream, time, "absent", `did not exist at the time of ${run}`)
+      : progressAt(upstream, time, "failed", `has no result of ${run}`);
+  }
+  const { outcome, reason } = line;
+  const endedAt = endOf({ ...line, tick: time });
+  if (outcome === "Succeeded")
+    return { ...progressAt(upstream, time, "succeeded", `has succeeded in ${run}`), endedAt };
+  const is = isLeftOut(line) || isLeftToNextRun(upstream, line) ? "skipped" : "failed";
+  const text = `has ${outcome.toLowerCase()} ${run} (${reason})`;
+  return { ...progressAt(upstream, time, is, text), endedAt };
+}
+
+/** The time was too late for the job's own limits, and its next run does the work. A job with the same times waits for a repair. */
+const isLeftToNextRun = ({ hasSameTimes, owner: { spec } }: Upstream, line: PastRun): boolean =>
+  !hasSameTimes &&
+  line.job === undefined &&
+  spec.concurrencyPolicy !== "Queue" &&
+  spec.catchUp?.policy !== "All" &&
+  kindOfMiss(line, spec) === "tolerated";
+
+function progressOfRound(upstream: Upstream, tick: number, now: number): Progress {
+  // Without a partner, the first job has no success of this time, and ends the wait.
+  const partner = upstream.partnerOf?.(tick) ?? { until: Infinity };
+  if (partner.time !== undefined) return resultAt(upstream, partner.time, now);
+  const { until } = partner;
+  const { metadata } = (upstream.origin ?? upstream).owner;
+  const round = `the round of ${rfc3339(tick)}`;
+  const waits = `has no run for ${round} yet. To start it: ${commandFor(metadata, "trigger")}`;
+  return now < until
+    ? { ...progressAt(upstream, tick, "pending", waits), until }
+    : { ...progressAt(upstream, tick, "absent", `had no run for ${round}`), until };
+}
+
+function progressOf(upstream: Upstream, tick: number, now: number): Progress {
+  if (upstream.ledger === undefined) return resultAt(upstream, tick, now);
+  if (upstream.partnerOf !== undefined) return progressOfRound(upstream, tick, now);
+  const needed = neededTime(upstream, tick);
+  let progress = resultAt(upstream, needed ?? tick, now);
+  if (needed === null && progress.is !== "pending")
+    return progressAt(upstream, tick, "absent", `has no run at or before ${rfc3339(tick)}`);
+  // For a job with other times, the next run takes the place of one that was left out.
+  while (progress.is === "skipped" && !upstream.hasSameTimes) {
+    const next = upstream.times.next(progress.time);
+    if (next === null) return { ...progress, is: "failed" };
+    progress = resultAt(upstream, next, now);
+  }
+  return progress;
+}
+
+function missedWithOthers({ lines, times }: Results, time: number): PastRun | undefined {
   const later = lines.get(times.next(time) ?? 0);
   return later?.count === undefined ? undefined : later;
 }
@@ -132,6 +210,10 @@ export function newestReady(
   while (tick !== null && upstream.ok) {
     const [obstacle] = obstaclesOf(upstream.jobs, tick, latest);
     if (obstacle === undefined) return tick;
+    if (obstacle.upstream.partnerOf !== undefined) {
+      tick = schedule.lastFire(from, tick - 1);
+      continue;
+    }
     // Each step goes back to a success, so a long backlog costs no more than a short one.
     const { lines, times } = obstacle.upstream;
     const successes = [...lines.values()].filter(

@@ -30,7 +30,7 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   if (until <= input.now) return { is: "skip", reason: REASONS[is], message, upstream: name };
   const on = { kind: "LockedCronJob", name } as const;
   const repair = canBeRepaired(obstacle)
-    ? `. To repair it: ${commandFor(obstacle.upstream.owner.metadata, "retry", "--run", rfc3339(obstacle.time))}`
+    ? `. A trigger does not count. To repair it: ${commandFor(obstacle.upstream.owner.metadata, "retry", "--run", rfc3339(obstacle.time))}`
     : "";
   const text =
     until === Infinity ? message : `${message}. This run gives up at ${rfc3339(until)}${repair}`;
@@ -52,6 +52,7 @@ const REASONS = {
   succeeded: Reason.Due,
   pending: Reason.UpstreamPending,
   failed: Reason.UpstreamFailed,
+  absent: Reason.UpstreamFailed,
   skipped: Reason.UpstreamSkipped,
 };
 
@@ -82,8 +83,10 @@ function obstacleOf(
 ): (Progress & { until: number }) | undefined {
   function untilOf(progress: Progress): number {
     const { is, endedAt, upstream } = progress;
+    if (progress.until !== undefined) return progress.until;
     if (is === "pending") return Infinity;
     if (due === undefined) return 0;
+    if (is === "skipped") return due.schedule.dueAt(tick);
     const end = Math.max(endedAt, due.schedule.dueAt(tick)) + upstream.waitMs;
     const holdsLaterTimes = canBeRepaired(progress) && catchUpOf(owner.spec) === "All";
     const next = holdsLaterTimes ? null : due.schedule.next(tick);

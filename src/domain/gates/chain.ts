@@ -10,6 +10,7 @@ import { mutexesAllowed, mutexesFree, refusedJob } from "./claims.ts";
 import { backlogLimit, deadline, newerRun } from "./limits.ts";
 import { clusterPause, cronJobHold, prunedFields, suspension } from "./pauses.ts";
 import { retryDelay, retryWanted } from "./retries.ts";
+import { ownSecond } from "./trigger-time.ts";
 import type { Answer, Candidate, Gate, GateInput } from "./types.ts";
 
 /** ORDER: limits come before waits for other runs, so that a run can expire while it waits. Waits that are retried come last. */
@@ -23,6 +24,7 @@ export const POLICY_GATES: readonly Gate[] = [
   retryDelay,
   upstreamSucceeded,
   activeRuns,
+  ownSecond,
   mutexesAllowed,
   mutexesFree,
   refusedJob,

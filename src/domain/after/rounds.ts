@@ -1,0 +1,84 @@
+/**
+ * Jobs that people trigger one by one share no times. Each success of the first job in spec.after is a round, and needs a run of each
+ * other such job that no earlier round has used. The pairs follow from the two histories, so nothing is stored. Pure.
+ */
+import { endOf } from "../history/past-run.ts";
+import { isLeftOut, type Results } from "./results.ts";
+
+/** The other job's run of this time belongs to the round. Or it has none yet, and must have one by `until`, ms. */
+export type Partner = { time: number } | { time?: undefined; until: number };
+
+interface TriggeredRun {
+  tick: number;
+  /** Infinity while it has no result. */
+  endedAt: number;
+  hasFailed: boolean;
+}
+
+/** A run that is claimed so soon after the end of the one before it has waited in a queue, ms. */
+const QUEUED_MS = 10_000;
+
+/** Oldest first. */
+function runsOf({ times, lines, ledger }: Results, since: number): TriggeredRun[] {
+  const { runs: claimed = [], retries = [] } = ledger ?? {};
+  const open = new Set(
+    [...claimed.filter(({ ended }) => ended !== true), ...retries].map(({ tick }) => tick),
+  );
+  const runs: TriggeredRun[] = [];
+  for (let tick = times.next(since - 1); tick !== null; tick = times.next(tick)) {
+    const line = open.has(tick) ? undefined : lines.get(tick);
+    if (line === undefined) runs.push({ tick, endedAt: Infinity, hasFailed: false });
+    else if (!isLeftOut(line))
+      runs.push({ tick, endedAt: endOf(line), hasFailed: line.outcome !== "Succeeded" });
+  }
+  return runs;
+}
+
+/**
+ * The partner of each round, by the time of the first job.
+ * @param since earlier runs belong to no round, ms
+ * @param waitMs how long the runs of a round may be apart
+ */
+export function pairRounds(
+  first: Results,
+  other: Results,
+  { since, waitMs }: { since: number; waitMs: number },
+): Map<number, Partner> {
+  const partners = new Map<number, Partner>();
+  const rounds = runsOf(first, since);
+  let unused = runsOf(other, since);
+  // A trigger of the other job may wait behind the run of the round before.
+  let busyUntil = 0;
+  for (const [index, round] of rounds.entries()) {
+    if (round.hasFailed) continue;
+    const nextAt = rounds[index + 1]?.tick ?? Infinity;
+    const freeAt = Math.max(round.endedAt, busyUntil);
+    // A round that has not waited in a queue is a new beginning, and ends the wait of all earlier ones.
+    const { tick: restartAt = Infinity } =
+      rounds.find(
+        ({ tick }, later) =>
+          later > index && tick > Math.max(freeAt, rounds[later - 1]?.endedAt ?? 0) + QUEUED_MS,
+      ) ?? {};
+    const isNextQueued = nextAt < restartAt;
+    const until = Math.min(freeAt + waitMs, restartAt);
+    unused = unused.filter((run) => run.endedAt + (run.hasFailed ? 0 : waitMs) >= round.tick);
+    // A newer run repairs a failure before the next round. It replaces a success unless further rounds need it.
+    const replaces = (newer: TriggeredRun, run: TriggeredRun): boolean =>
+      run.hasFailed
+        ? newer.endedAt <= nextAt && newer.tick <= run.endedAt + waitMs
+        : !isNextQueued && newer.tick <= round.endedAt;
+    const place = unused.findIndex((run, at) => {
+      const newer = unused[at + 1];
+      return newer === undefined || !replaces(newer, run);
+    });
+    const [oldest, partner] = [unused[0], unused[place]];
+    if (oldest === undefined || partner === undefined || oldest.tick >= until) {
+      partners.set(round.tick, { until });
+      continue;
+    }
+    partners.set(round.tick, { time: partner.tick });
+    busyUntil = partner.endedAt;
+    unused = unused.slice(place + 1);
+  }
+  return partners;
+}

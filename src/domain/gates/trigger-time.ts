@@ -1,0 +1,28 @@
+/** The jobs after a `@manual` job know its runs by their times, which have whole seconds. So no two triggers share a second. */
+import { Reason } from "../../api/reasons.ts";
+import { runOfLine } from "../history/past-run.ts";
+import { isManual } from "../schedule/index.ts";
+import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+
+/** A time that is further ahead comes from a wrong clock, and holds no trigger back, ms. */
+const MOST_AHEAD_MS = 10_000;
+
+export function ownSecond(
+  { source, claim, tick }: Candidate,
+  { owner, ledger }: GateInput,
+): Answer {
+  if (source !== "Trigger" || claim !== undefined || !isManual(owner.spec)) return OPEN;
+  const past = (ledger.past?.lines ?? []).flatMap((line) => runOfLine(line) ?? []);
+  const taken = [...past, ...ledger.runs]
+    .map((run) => run.tick)
+    .filter((time) => tick <= time && time <= tick + MOST_AHEAD_MS);
+  if (taken.length === 0) return OPEN;
+  return {
+    is: "wait",
+    reason: Reason.NotDue,
+    message: "another trigger has this second as its time",
+    on: { kind: "LockedCronJob", name: owner.metadata.name },
+    until: Math.max(...taken) + 1000,
+    endsWhen: "TimePasses",
+  };
+}

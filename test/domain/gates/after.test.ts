@@ -1,0 +1,233 @@
+import { describe, expect, it } from "vitest";
+import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
+import type { LockedCronJobSpec } from "../../../src/api/types.ts";
+import { timesFrom } from "../../../src/domain/after/graph.ts";
+import { resultsOf, type Results } from "../../../src/domain/after/results.ts";
+import { pairRounds } from "../../../src/domain/after/rounds.ts";
+import { upstreamFor } from "../../../src/domain/after/upstream.ts";
+import { lineOf, missedRun, type PastRun } from "../../../src/domain/history/past-run.ts";
+import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
+import {
+  aLedger,
+  aLockedCronJob,
+  aStartedRun,
+  at,
+  HOUR,
+  MINUTE,
+  NOON,
+} from "../../../tools/samples/objects.ts";
+import { behind, statusIn, stepIn, type World } from "./world.ts";
+
+const CREATED = NOON - 2.5 * HOUR;
+const HOURLY = { schedule: "0 * * * *" };
+const MANUAL = { schedule: "@manual" };
+const QUEUE = { concurrencyPolicy: "Queue" } as const;
+const after = (...names: string[]): LockedCronJobSpec => ({
+  after: names.map((name) => ({ name })),
+});
+
+/** A run that is over, or the time of an active one. */
+type Run = PastRun | number;
+const success = (tick: number, seconds = 1): PastRun => ({
+  tick,
+  seconds,
+  outcome: "Succeeded",
+  reason: "",
+  replica: "a",
+});
+const failure = (tick: number): PastRun => ({ ...success(tick), outcome: "Failed" });
+const missed = (tick: number, reason: string, count = 1): PastRun =>
+  missedRun({ tick, reason, replica: "a" }, count);
+
+/** @param first the job that it has its times from */
+function job(name: string, spec: LockedCronJobSpec, runs: Run[], first?: Results): Results {
+  const owner = { ...aLockedCronJob({}, { name, creationTimestamp: at(CREATED) }), spec };
+  const ledger = aLedger({
+    schedule: specText(spec),
+    anchor: CREATED,
+    lastTick: Math.max(0, ...runs.map((run) => (typeof run === "number" ? run : run.tick))),
+    runs: runs.filter((run) => typeof run === "number").map((tick) => aStartedRun({ tick })),
+  });
+  const parsed = parseSpec(spec, `team/${name}`);
+  const lines = runs.filter((run) => typeof run !== "number").map(lineOf);
+  return resultsOf(owner, ledger, first?.times ?? (parsed.ok ? parsed.schedule : undefined), lines);
+}
+
+/** A follower that has decided all times before noon. */
+function follower(spec: LockedCronJobSpec, jobs: Results[], now = NOON + 70 * MINUTE): World {
+  const own = job("report", spec, []);
+  const named = (name: string): Results =>
+    [own, ...jobs].find(({ owner }) => owner.metadata.name === name)!;
+  const parents = spec.after!.map((entry) =>
+    upstreamFor(own.owner, entry, (name) => named(name).owner.spec, named),
+  );
+  return {
+    owner: own.owner,
+    ledger: { anchor: NOON - 1, coordinated: 1 },
+    upstream: { ok: true, jobs: parents },
+    now,
+    ...(timesFrom(spec) !== undefined && { schedule: { ok: true, schedule: parents[0]!.times } }),
+  };
+}
+
+const REPLACED: PastRun = { ...success(NOON), outcome: "Stopped", reason: "Replaced", job: "a-1" };
+const LEFT_OUT = [
+  REPLACED,
+  ...["Superseded", "JobAlreadyActive", "Suspended", "UpstreamSkipped"].map((reason) =>
+    missed(NOON, reason),
+  ),
+];
+
+describe("a daily job after an hourly one", () => {
+  const DAILY = { schedule: "30 12 * * *", ...QUEUE };
+  const day = (runs: Run[], now?: number, hourly: LockedCronJobSpec = HOURLY): World =>
+    follower(
+      { ...DAILY, ...after("hour") },
+      [job("hour", hourly, [success(NOON - HOUR), ...runs])],
+      now,
+    );
+  const STARTS = { do: "launch", tick: NOON + 30 * MINUTE };
+
+  it.each([...LEFT_OUT, missed(NOON, "TooLate")])(
+    "runs after the success that replaces an hour with $reason",
+    (noon) => {
+      expect(stepIn(day([noon], NOON + 40 * MINUTE)).reason).toBe("UpstreamPending");
+      expect(stepIn(day([noon, NOON + HOUR])).reason).toBe("UpstreamPending");
+      expect(stepIn(day([noon, success(NOON + HOUR)]))).toMatchObject(STARTS);
+    },
+  );
+
+  it("waits through a step that has inherited several hours as one", () => {
+    const [before, later] = [success(NOON - HOUR), success(NOON + 2 * HOUR)];
+    const hour = job("hour", HOURLY, [before, missed(NOON + HOUR, "Superseded", 2), later]);
+    const dayAfter = (last: Run): World => {
+      const step = job(
+        "step",
+        after("hour"),
+        [before, missed(NOON + HOUR, "UpstreamSkipped"), last],
+        hour,
+      );
+      return follower({ ...DAILY, ...after("step") }, [hour, step], NOON + 3 * HOUR);
+    };
+    expect(stepIn(dayAfter(later.tick)).reason).toBe("UpstreamPending");
+    expect(stepIn(dayAfter(later))).toMatchObject(STARTS);
+  });
+
+  it("asks for a repair of the replacement if that fails", () => {
+    const [wait] = statusIn(day([REPLACED, failure(NOON + HOUR)])).waiting!;
+    expect(wait!.message).toContain(`--run ${at(NOON + HOUR)}`);
+  });
+
+  it("takes no later hour for one that has failed, or that had to run", () => {
+    const next = success(NOON + HOUR);
+    expect(stepIn(day([failure(NOON), next])).reason).toBe("UpstreamFailed");
+    const queued = day([missed(NOON, "TooLate"), next], undefined, { ...HOURLY, ...QUEUE });
+    expect(stepIn(queued).reason).toBe("UpstreamFailed");
+  });
+
+  it.each([
+    [
+      "no later hour comes",
+      day([REPLACED], NOON + 25 * HOUR, { ...HOURLY, notAfter: at(NOON + MINUTE) }),
+    ],
+    [
+      "the other job has never run",
+      follower({ ...DAILY, ...after("hand") }, [job("hand", MANUAL, [])], NOON + 25 * HOUR),
+    ],
+  ])("is missed, and not skipped, if %s", (_, world) => {
+    expect(stepIn(world)).toMatchObject({ do: "miss", reason: "UpstreamFailed" });
+  });
+});
+
+describe("a job that inherits its times", () => {
+  const stepAfter = (noon: PastRun) =>
+    stepIn(follower({ ...after("hour"), ...QUEUE }, [job("hour", HOURLY, [noon])], NOON + MINUTE));
+
+  it.each(LEFT_OUT)("skips a time with $reason at once", (noon) => {
+    expect(stepAfter(noon)).toMatchObject({ do: "miss", tick: NOON, reason: "UpstreamSkipped" });
+  });
+
+  it.each(["TooLate", "CreateRefused", "Backfill"])("waits for a repair after %s", (reason) => {
+    expect(stepAfter(missed(NOON, reason))).toMatchObject({
+      do: "nothing",
+      reason: "UpstreamFailed",
+    });
+  });
+});
+
+describe("manual parents", () => {
+  /** `0-5` runs from noon until five minutes later and succeeds, and `0x` fails at noon. */
+  const runsIn = (text: string): Run[] =>
+    text.split(" ").map((word) => {
+      const [from = 0, to = from] = word.split("-").map((minute) => Number.parseInt(minute, 10));
+      const tick = NOON + from * MINUTE;
+      return word.endsWith("x") ? failure(tick) : success(tick, (to - from) * 60);
+    });
+
+  it.each([
+    ["either one may begin a round", "0-1 22-23", "2-3 20-21", [2, 20]],
+    ["a success counts once", "0-1 20-21", "2-3", [2, undefined]],
+    ["queued triggers pair in order behind a fast job", "0-5 5-10 10-15", "0-1 1-2 2-3", [0, 1, 2]],
+    [
+      "queued triggers pair in order behind a slow job",
+      "0-1 1-2 2-3",
+      "0-50 50-99 99-150",
+      [0, 50, 99],
+    ],
+    ["the first job is repeated after its failure", "0x 10-11", "1-2", [1]],
+    ["the other job is repeated after its failure", "0-1", "1x 10-11", [10]],
+    [
+      "both are repeated after a failure of the first",
+      "0x 10-15 30-31",
+      "1-2 11-12",
+      [11, undefined],
+    ],
+    ["both are repeated after a failure of the other", "0-1 10-15", "1x 11-12", [1, 11]],
+    [
+      "a new round ends those without a partner",
+      "0-1 1-2 20-21",
+      "22-23",
+      [undefined, undefined, 22],
+    ],
+    ["a success expires after waitSeconds", "90-91", "0-1", [undefined]],
+  ])("%s", (_, left, right, minutes) => {
+    const pairs = pairRounds(
+      job("left", MANUAL, runsIn(left)),
+      job("right", MANUAL, runsIn(right)),
+      { since: 0, waitMs: HOUR },
+    );
+    expect([...pairs.values()].map(({ time }) => time && (time - NOON) / MINUTE)).toEqual(minutes);
+  });
+
+  it("the child waits for this round's run, and is missed without one", () => {
+    const last = success(NOON - HOUR);
+    const child = (right: Run[], now?: number) =>
+      stepIn(
+        follower(
+          after("left", "right"),
+          [job("left", MANUAL, [last, success(NOON)]), job("right", MANUAL, [last, ...right])],
+          now,
+        ),
+      );
+    expect(child([]).message).toContain("lockedcron trigger right");
+    expect(child([NOON + MINUTE]).reason).toBe("UpstreamPending");
+    expect(child([success(NOON + MINUTE)])).toMatchObject({ do: "launch", tick: NOON });
+    expect(child([], NOON + 25 * HOUR)).toMatchObject({ do: "miss", reason: "UpstreamFailed" });
+  });
+
+  it.each<[string, World]>([
+    ["is active", behind({ tick: NOON })],
+    ["is over", { ledger: { past: { count: 1, lines: [lineOf(success(NOON))] } } }],
+  ])("a trigger does not share its second with a run that %s", (_, before) => {
+    const world: World = {
+      ...before,
+      spec: { ...MANUAL, concurrencyPolicy: "Allow" },
+      annotations: { [TRIGGER_ANNOTATION]: "b" },
+    };
+    expect(stepIn({ ...world, now: NOON + 500 })).toMatchObject({ do: "nothing", at: NOON + 1000 });
+    expect(stepIn({ ...world, now: NOON + 1000 })).toMatchObject({
+      do: "launch",
+      tick: NOON + 1000,
+    });
+  });
+});
