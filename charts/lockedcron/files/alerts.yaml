@@ -129,7 +129,7 @@ groups:
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} missed a run, and none has started since."
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} missed a run. See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobmissed
       - alert: LockedCronJobSlow
         expr: |

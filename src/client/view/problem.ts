@@ -59,7 +59,7 @@ export function problemOf(
   if (success?.status === "True") return success.reason;
   // An older operator does not say whether the active run is within its usual time.
   if (success === undefined && ready.reason === Reason.JobAlreadyActive) return ready.reason;
-  if (missedAt(object) !== undefined) return "Missed";
+  if (missedAt(object, now) !== undefined) return "Missed";
   const slots = conditionOf(object, "SemaphoresInSync");
   return slots?.status === "False" ? slots.reason : disagreement(object)?.reason;
 }

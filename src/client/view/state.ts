@@ -37,7 +37,7 @@ export function stateOf(
   const waits = ready?.status === "True" && mutexes?.status === "False";
   const { consecutiveFailures: failures = 0 } = object.status ?? {};
   const failed = failures === 1 ? "; the last run failed" : `; the last ${failures} runs failed`;
-  const missed = missedAt(object) === undefined ? "" : "; a run was missed";
+  const missed = missedAt(object, now) === undefined ? "" : "; a run was missed";
   const { message, reason } = (waits ? mutexes : ready) ?? {
     message: "no replica of the operator has seen it yet",
   };

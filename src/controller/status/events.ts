@@ -52,7 +52,9 @@ export function tellOfWaits(
       (told) => told.source === source && told.request === request && told.reason === reason,
     );
     const run = job === undefined ? "A scheduled run" : `Job ${job}`;
+    // Unless a person repairs the other job, this run is lost.
+    const type = reason === Reason.UpstreamFailed ? "Warning" : "Normal";
     if (isTold !== true)
-      events.event(owner, "Normal", EventReason.RunWaiting, `${run} waits: ${message}`);
+      events.event(owner, type, EventReason.RunWaiting, `${run} waits: ${message}`);
   }
 }

@@ -8,6 +8,7 @@ import { decideAhead } from "./ahead.ts";
 import { clockSkewMessage, isClockWrong } from "./clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { inTurn, giveUpTurn, overtaken } from "./fleet.ts";
+import { decidePastTime } from "./past-time.ts";
 import { decidePause } from "./pause.ts";
 import { decideFollow } from "./reference.ts";
 import { decideInherit, decideRestore } from "./restore.ts";
@@ -193,5 +194,5 @@ function decideTick(known: PolicyInput): Decision {
     const message = `the schedule was edited: ${then}`;
     return { do: "rebase", schedule, reason: Reason.ScheduleChanged, message };
   }
-  return decidePause(known) ?? decideNextRun(known);
+  return decidePause(known) ?? decidePastTime(known) ?? decideNextRun(known);
 }

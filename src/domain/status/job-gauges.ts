@@ -97,8 +97,8 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
   {
     name: "missed_timestamp_seconds",
-    help: "When a run was missed, until a later run starts. Runs that you skipped by `concurrencyPolicy`, `suspend` or a new schedule do not count.",
-    of: (job) => seconds(missedAt(job.owner)),
+    help: "When a run was missed, until a later run starts. If the job's own spec did not ask for that: for at least an hour, or until that time is retried. Runs that you skipped by `concurrencyPolicy`, `suspend` or a new schedule do not count.",
+    of: (job) => seconds(missedAt(job.owner, job.now)),
   },
   {
     name: "never_succeeded_timestamp_seconds",

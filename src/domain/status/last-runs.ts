@@ -3,12 +3,12 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { lastResult } from "../fleet/state.ts";
+import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
 import { runOfLine, type PastRun } from "../history/past-run.ts";
 import type { Ledger, Run } from "../ledger/ledger.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
 import type { RunFacts } from "./overdue.ts";
 import { parseTime } from "../../base/text.ts";
-import { isLostInRestore } from "../restore/review.ts";
 
 type Facts = Pick<RunFacts, "owner" | "ledger" | "jobs">;
 
@@ -71,10 +71,9 @@ export function startOf({ ledger, jobs }: Facts, run: Run): number | undefined {
   const launch = decisions.findLast(
     ({ decision, tick }) => decision === "Launched" && tick === run.tick,
   );
-  // The scheduled time of a backfill can be long ago. Its launch was before all decisions that are left.
-  return (
-    launch?.at ?? ((run.manual?.kind ?? "trigger") === "trigger" ? run.tick : decisions[0]?.at)
-  );
+  // The scheduled time of a backfill can be long ago. Its launch was before all decisions that are left, except a lost run.
+  const oldest = decisions.find(({ decision }) => decision !== "Missed") ?? decisions[0];
+  return launch?.at ?? ((run.manual?.kind ?? "trigger") === "trigger" ? run.tick : oldest?.at);
 }
 
 /**
@@ -91,29 +90,30 @@ export function endsElsewhere({ spec, status = {} }: LockedCronJob): boolean {
   return spec.fleet !== undefined && isOpen && !isHere;
 }
 
-/** People wanted these runs to be skipped. */
-const WANTED: readonly string[] = [
-  Reason.JobAlreadyActive,
-  Reason.Backfill,
-  Reason.ScheduleChanged,
-  Reason.StopRequested,
-  Reason.UpstreamSkipped,
-];
-
-/** When a run was missed that a person wanted; undefined when a later run has started, or any has succeeded since. */
-export function missedAt(owner: LockedCronJob): number | undefined {
-  // A later run is in another cluster.
-  if (conditionOf(owner, ConditionType.Ready)?.reason === Reason.OtherCluster) return undefined;
+/**
+ * When the newest run was missed that is still a problem; undefined when none is. A later start or success ends the problem,
+ * but that of a lost run only after LOST_RUN_MS. A start of the same time ends it at once.
+ */
+export function missedAt(owner: LockedCronJob, now: number): number | undefined {
   const { lastScheduleTime, lastSuccessfulTime } = owner.status ?? {};
-  const missed = decisionsOf(owner.status).findLast(
-    ({ decision, reason }) =>
-      decision === "Missed" && !WANTED.includes(reason) && !isLostInRestore(reason),
-  );
-  if (missed === undefined) return undefined;
-  const at = Date.parse(missed.time);
-  const from = Math.max(parseTime(lastScheduleTime), resumedAt(owner));
-  const isOpen = Date.parse(missed.scheduledTime) > from;
-  return isOpen && at > parseTime(lastSuccessfulTime) ? at : undefined;
+  const decisions = decisionsOf(owner.status);
+  const missed = decisions.findLast((entry, index) => {
+    const kind = entry.decision === "Missed" ? kindOfMiss(entry, owner.spec) : "wanted";
+    if (kind === "wanted") return false;
+    const [at, tick] = [Date.parse(entry.time), Date.parse(entry.scheduledTime)];
+    const isRepaired = decisions
+      .slice(index)
+      .some(
+        (later) => later.decision === "Launched" && later.scheduledTime === entry.scheduledTime,
+      );
+    if (isRepaired) return false;
+    if (kind === "lost" && now < at + LOST_RUN_MS) return true;
+    // A later run is in another cluster.
+    if (conditionOf(owner, ConditionType.Ready)?.reason === Reason.OtherCluster) return false;
+    const isExpected = resumedAt(owner) < (kind === "lost" ? Infinity : tick);
+    return isExpected && tick > parseTime(lastScheduleTime) && at > parseTime(lastSuccessfulTime);
+  });
+  return missed && Date.parse(missed.time);
 }
 
 /** When it was created or last resumed. Earlier runs were not wanted. Infinity while it is suspended. */

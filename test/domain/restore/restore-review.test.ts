@@ -96,7 +96,7 @@ it.each([
   [Reason.MayHaveRun, false],
 ])("a time with the reason %s counts as missed: %s", (reason, isMissed) => {
   const decisions = [aDecision({ decision: "Missed", reason, tick: NOON + HOUR })];
-  expect(missedAt(job({ decisions }).owner) !== undefined).toBe(isMissed);
+  expect(missedAt(job({ decisions }).owner, NOON + HOUR) !== undefined).toBe(isMissed);
 });
 
 it("the newest restore is a metric, whatever the limit for jobs is", async () => {

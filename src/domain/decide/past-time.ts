@@ -1,0 +1,24 @@
+/** The time of `@at` had passed when the schedule was set. It gets no run, and its record tells a person so. */
+import { commandFor } from "../../api/commands.ts";
+import { Reason } from "../../api/reasons.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { timesFrom } from "../after/graph.ts";
+import { backlogOf } from "../ledger/backlog.ts";
+import { isOurTurn, type Decision, type PolicyInput } from "./types.ts";
+
+export function decidePastTime(known: PolicyInput): Decision | undefined {
+  const { s: input, owner, ledger, schedule, standsBack } = known;
+  const [tick] = schedule.listed ?? [];
+  if (tick === undefined || timesFrom(owner.spec) !== undefined) return undefined;
+  const { lastTick, lastSuccess = 0, restore, suspended } = ledger;
+  const isPassedOver =
+    Math.max(lastTick, lastSuccess) < tick && tick <= backlogOf(ledger, schedule).from;
+  // Before a restore it may have run, and a record would invite a second run.
+  if (!isPassedOver || restore !== undefined) return undefined;
+  const isPaused = suspended === true || (input.clusterPause ?? standsBack) !== undefined;
+  if (isPaused || !isOurTurn(input, `past time ${tick}`)) return undefined;
+  const message =
+    `run ${rfc3339(tick)} was missed: that time had passed when the schedule was set. ` +
+    `If its work is still to do: ${commandFor(owner.metadata, "trigger")}`;
+  return { do: "miss", tick, count: 1, reason: Reason.AlreadyPast, message };
+}
