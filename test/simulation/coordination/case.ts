@@ -1,6 +1,6 @@
 /** What the rules of docs/run-policies.md need to know of a history. */
 import { covers, excusesOf, joined, type Span } from "../judge/faults.ts";
-import { has, modelOf, type Model } from "../judge/model.ts";
+import { has, modelOf, type Due, type Model } from "../judge/model.ts";
 import { activeSpan, type Entry, type Run, type Seen } from "../judge/seen.ts";
 import { withSuccessors } from "../judge/successors.ts";
 import { BEGIN } from "../world/time.ts";
@@ -48,16 +48,23 @@ export const limitOf = ({ rules }: Model): number =>
 export const countedRuns = (job: Model): Run[] =>
   job.runs.filter((run) => job.rules.times === "manual" || !isTrigger(run));
 
-/** The scheduled times that the job has for sure. Those of a job without a schedule depend on results. */
-export function sureTimes(job: Model): number[] {
+/** The times of the job's own schedule, also those that an edit or a deletion leaves in doubt. */
+export function ownTimes(job: Model): Due[] {
   const { times } = job.rules;
   if (times === "after" || times === "manual") return [];
   const once = BEGIN + job.specs[0]!.every * 1000;
-  return job.times
-    .filter(({ isSure, time }) => isSure && (times !== "at" || time === once))
+  return job.times.filter(
+    ({ isSure, doubt, time }) =>
+      (isSure || doubt !== undefined) && (times !== "at" || time === once),
+  );
+}
+
+/** The scheduled times that the job has for sure. Those of a job without a schedule depend on results. */
+export const sureTimes = (job: Model): number[] =>
+  ownTimes(job)
+    .filter(({ isSure }) => isSure)
     .filter(({ time }) => job.versions.every((spec) => spec.to <= time || has(spec, time)))
     .map(({ time }) => time);
-}
 
 /** A person has deleted it or its Ledger, which loses tries and some results. */
 export const hasLostRecords = ({ gaps = [], ledgerDeletions = [] }: Model): boolean =>

@@ -93,6 +93,51 @@ function pipeline(dice: Dice, every: number, isLong: boolean): JobPlan[] {
   return [first, ...reports, ...last];
 }
 
+/** The first job outlasts two of its times. The last one has its own schedule, and follows it directly or through another. */
+function afterSlowJob(dice: Dice): JobPlan[] {
+  const { pick, chance, between } = dice;
+  const first = jobOf(dice, "import", 10, {});
+  first.work[0]!.lastsMs = between(21_000, 33_000);
+  const steps = chance(0.4)
+    ? [jobOf(dice, "report", 10, { after: [{ name: "import" }], times: "after" })]
+    : [];
+  const after = [{ name: steps[0]?.name ?? "import", ...(chance(0.5) && { waitSeconds: 20 }) }];
+  return [first, ...steps, jobOf(dice, "summary", pick(20, 20, 30), { after })];
+}
+
+function afterManualJobs(dice: Dice): JobPlan[] {
+  const parents = ["left", "right"].map((name) => jobOf(dice, name, 15, { times: "manual" }));
+  if (dice.chance(0.6)) for (const work of parents.flatMap((job) => job.work)) work.fails = false;
+  const after = parents.map(({ name }) => ({ name }));
+  return [...parents, jobOf(dice, "summary", 15, { after, times: "after" })];
+}
+
+/** Each round triggers all manual jobs, in any order. Some rounds begin within one second. */
+function triggersOf({ jobs, pick, chance, between, moment }: Frame): Step[] {
+  const manual = jobs.flatMap(({ rules }, job) => (rules.times === "manual" ? [job] : []));
+  if (manual.length === 0) return [];
+  const burstAt = chance(0.4) ? moment() : undefined;
+  const rounds = Array.from({ length: pick(1, 2, 3, 4) }, (_, round) =>
+    burstAt === undefined ? moment() : burstAt + 150 * round,
+  );
+  return manual.flatMap((job) => {
+    const delayMs = pick(0, between(0, 3_000));
+    return rounds.map((at): Step => ({
+      do: "trigger",
+      at: at + delayMs,
+      job,
+      beside: false,
+      by: "command",
+    }));
+  });
+}
+
+function jobsOf(dice: Dice, every: number): JobPlan[] {
+  if (dice.chance(0.35)) return pool(dice, every);
+  if (dice.chance(0.7)) return pipeline(dice, every, false);
+  return dice.pick(afterSlowJob, afterManualJobs)(dice);
+}
+
 const ACTS = [
   FIELDS.suspend,
   COMMANDS["trigger"],
@@ -122,11 +167,7 @@ function actsOf(frame: Frame): Step[] {
   const edits = jobs.flatMap(({ rules }, job): Step[] =>
     rules.semaphores ? [{ do: "editSlots", at, job, slots }] : [],
   );
-  const triggers = Array.from(
-    { length: jobs[0]!.rules.times === "manual" ? pick(1, 2, 3) : 0 },
-    (): Step => ({ do: "trigger", at: moment(), job: 0, beside: false, by: "command" }),
-  );
-  return [...acts.flat(), ...(chance(0.15) ? edits : []), ...triggers];
+  return [...acts.flat(), ...(chance(0.15) ? edits : []), ...triggersOf(frame)];
 }
 
 /** Of the four fields, a fleet allows only maxActiveRuns. */
@@ -146,7 +187,7 @@ export function coordinationPlanOf(seed: number): Plan | FleetPlan {
   const isLong = chance(0.01);
   const every = isLong ? 10 : pick(15, 20, 20, 30);
   const spanMs = every * 1000 * (isLong ? 15 : 2) + 5_000;
-  const jobs = isLong || chance(0.6) ? pipeline(dice, every, isLong) : pool(dice, every);
+  const jobs = isLong ? pipeline(dice, every, true) : jobsOf(dice, every);
   const isOneCrash = chance(0.3);
   const replicas = isOneCrash ? 2 : pick(1, 1, 2, 2, 2, 3);
   const focus = every * 1000 * between(1, Math.floor(spanMs / every / 1000));

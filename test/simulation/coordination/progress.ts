@@ -1,7 +1,9 @@
 /** Each run that is to start does start, in its turn, and without a needless wait. */
+import { dropsAreTold } from "../judge/drops.ts";
+import type { Allowance, Exemption } from "../judge/exemptions.ts";
 import { afterClear, covers, STATUS_MS, STEP_MS } from "../judge/faults.ts";
-import { isMiss, type Model } from "../judge/model.ts";
-import { clock, type Entry, type Violation } from "../judge/seen.ts";
+import { isManual, isMiss, type Model } from "../judge/model.ts";
+import { clock, type Entry, type Violation, type Wait } from "../judge/seen.ts";
 import {
   busySpans,
   countedRuns,
@@ -9,11 +11,83 @@ import {
   isScheduled,
   isTrigger,
   jobNamed,
+  ownTimes,
   sureTimes,
   type Case,
 } from "./case.ts";
+import {
+  hasEvenRounds,
+  inheritedAs,
+  isDeliberate,
+  isInRounds,
+  leftOutAt,
+  linesOf,
+  originOf,
+  parentsOf,
+  partnerTime,
+} from "./needs.ts";
 
-export const PIPELINE_EXEMPTIONS = {};
+export const PIPELINE_EXEMPTIONS = {
+  lateFollower: {
+    what: "a follower is late during a fault, or in the fixed time after it",
+    page: "run-policies.md#after-an-outage",
+    limit: 0.1,
+  },
+  notReadyInFault: {
+    what: "a job is not Ready during a fault, or in the fixed time after it",
+    page: "run-policies.md#after-an-outage",
+    limit: 0.3,
+  },
+  overdueAtLaunch: {
+    what: "a run of an old time is overdue for the moment of its launch: after a pause, in a backfill, or with a new Ledger",
+    page: "on-call.md#lockedcronjoblate",
+    limit: 0.01,
+  },
+  timeBeforeRestore: {
+    what: "a time before a restore has no record, or its success is not followed",
+    page: "guarantees.md#restores",
+    limit: 0.05,
+  },
+  restoredSuccess: {
+    what: "a follower starts after a restored Job, whose first end was no success",
+    page: "guarantees.md#restores",
+    limit: 0.001,
+  },
+  deletedResults: {
+    what: "a person deletes a job or its Ledger, and results that a follower needs with it",
+    page: "backup-and-restore.md#delete-and-create",
+    limit: 0.02,
+  },
+  editedTimes: {
+    what: "an edit leaves in doubt whether a job had a time",
+    page: "schedules.md#after-you-edit-a-schedule",
+    limit: 0.02,
+  },
+  unevenRounds: {
+    what: "after a failure, a delay or a lone trigger, a round has another run of a manual parent than the one with its number",
+    page: "run-policies.md#run-b-after-a",
+    limit: 0.02,
+  },
+} as const satisfies Record<string, Allowance>;
+
+const withAncestors = (history: Case, job: Model): Model[] => [
+  job,
+  ...parentsOf(history, job).flatMap((parent) => withAncestors(history, parent)),
+];
+
+/** Why the records of this time, or of the time that it needs, may be missing. */
+function doubtAbout(history: Case, job: Model, time: number, needed = time): Exemption | undefined {
+  const jobs = withAncestors(history, job);
+  if (Math.min(time, needed) <= history.restoredAt) return "timeBeforeRestore";
+  if (jobs.some(hasLostRecords)) return "deletedResults";
+  const isEdited = ({ specs }: Model): boolean => specs.some((spec) => spec.isEdited);
+  const origin = originOf(history, job);
+  // `@every` counts from the last scheduled time, and that may be one of an edit that a restore has lost.
+  const hasOtherTimes = history.restoredAt > 0 && job.specs[0]!.offsetMs !== 0 && isEdited(job);
+  const isUnsure = !sureTimes(job).includes(time) || jobs.slice(1).some(isEdited);
+  if (origin === job && (hasOtherTimes || isUnsure)) return "editedTimes";
+  return undefined;
+}
 
 /** The history goes on until it is at rest. */
 export function* noDeadlock({ seen }: Case, job: Model): Iterable<Violation> {
@@ -24,24 +98,32 @@ export function* noDeadlock({ seen }: Case, job: Model): Iterable<Violation> {
   }
 }
 
-const hasRecord = ({ entries }: Model, time: number): boolean =>
-  entries.some(
-    (one) => !isTrigger(one) && (one.time === time || (one.count > 1 && one.time > time)),
+/** The times that the job has to start or to record. One without a schedule has those that its first parent has recorded. */
+function timesToDecide(history: Case, job: Model): number[] {
+  if (job.rules.times !== "after") return ownTimes(job).map(({ time }) => time);
+  const first = parentsOf(history, job)[0]!;
+  const lines = first.entries.filter((line) =>
+    first.rules.times === "manual" ? isTrigger(line) && !isMiss(line) : !isManual(line),
   );
+  return [...new Set(lines.map(({ time }) => time))];
+}
 
+/** Each time has a record, or still waits for a parent. A person learns of each dropped one that the job's spec does not ask for. */
 export function* allTimesDecided(c: Case, job: Model): Iterable<Violation> {
-  if (job.rules.after !== undefined || hasLostRecords(job)) return;
-  // `@every` counts from the last scheduled time, and that may be one of an edit that a restore has lost.
-  const hasOtherTimes =
-    c.restoredAt > 0 && job.specs[0]!.offsetMs !== 0 && job.specs.some(({ isEdited }) => isEdited);
-  if (hasOtherTimes) return;
-  for (const time of sureTimes(job).filter(
-    (one) => one > c.restoredAt && !covers(job.pauses, c.seen.end - 1),
-  )) {
-    if (!hasRecord(job, time))
-      yield { kind: "unrecorded time", at: c.seen.end, text: `${job.name} ${clock(time)}` };
+  yield* dropsAreTold(job);
+  if (covers([...job.pauses, ...job.holds], c.seen.end - 1)) return;
+  // trueStatus checks this wait.
+  const { scheduledTime = "" } =
+    job.waits.at(-1)?.entries.find((one) => one.source === "Schedule" && isForParent(one)) ?? {};
+  for (const time of timesToDecide(c, job)) {
+    if (linesOf(job, time).length > 0 || time >= Date.parse(scheduledTime)) continue;
+    const exemption = job.deletedAt < Infinity ? "deletedResults" : doubtAbout(c, job, time);
+    const text = `${job.name} ${clock(time)}`;
+    yield { kind: "unrecorded time", at: c.seen.end, text, exemption };
   }
 }
+
+const isForParent = ({ reason }: Wait): boolean => reason.startsWith("Upstream");
 
 /** From when the newest run of this time is a success, for good; Infinity if it is none. */
 function succeededAt(job: Model, time: number): number {
@@ -58,46 +140,44 @@ function succeededAt(job: Model, time: number): number {
     : Infinity;
 }
 
-/** The times of a job with `after`, and from when each is ready. */
-function readyTimes(c: Case, job: Model): { time: number; at: number }[] {
-  const before = job.rules.after!.map(({ name }) => jobNamed(c, name));
-  const first = before[0]!;
-  if (job.rules.times === "after") {
-    const times = new Set(
-      countedRuns(first)
-        .filter((run) => isScheduled(run) || first.rules.times === "manual")
-        .map(({ time }) => time),
-    );
-    return [...times].map((time) => ({
-      time,
-      at: Math.max(...before.map((one) => succeededAt(one, time))),
-    }));
-  }
-  return sureTimes(job).flatMap((time) => {
-    const needed = first.times.findLast((due) => due.time <= time);
-    const isSure =
-      needed !== undefined &&
-      needed.time > c.restoredAt &&
-      sureTimes(first).includes(needed.time) &&
-      !first.specs.some(({ isEdited }) => isEdited);
-    return isSure ? [{ time, at: Math.max(time, succeededAt(first, needed.time)) }] : [];
-  });
+/** The parent's times that this time depends on: those that it has left out, and last the one that has to succeed. */
+function neededTimes(history: Case, job: Model, parent: Model, time: number): number[] {
+  if (isInRounds(history, job, parent))
+    return [partnerTime(parentsOf(history, job)[0]!, parent, time)];
+  if (job.rules.times === "after") return [time];
+  const all = ownTimes(originOf(history, parent)).map((due) => due.time);
+  const times = all.map((one) => inheritedAs(history, parent, one));
+  const latest = times[all.findLastIndex((one) => one <= time)] ?? NaN;
+  const last = times.find((one) => one >= latest && leftOutAt(parent, one) === Infinity);
+  return last === undefined ? [latest] : times.filter((one) => latest <= one && one <= last);
+}
+
+/** From when this parent lets the time start. */
+function readyAt(history: Case, job: Model, parent: Model, time: number): number {
+  const needed = neededTimes(history, job, parent, time);
+  const leftOut = needed.slice(0, -1).map((one) => leftOutAt(parent, one));
+  return Math.max(time, ...leftOut, succeededAt(parent, needed.at(-1)!));
+}
+
+/** Why the follower may see other results of its parents than the checker. */
+function doubtAboutParents(history: Case, job: Model, time: number): Exemption | undefined {
+  const parents = parentsOf(history, job);
+  const needed = parents.flatMap((parent) => neededTimes(history, job, parent, time));
+  const isUneven =
+    parents.some((parent) => isInRounds(history, job, parent)) && !hasEvenRounds(history, job);
+  const doubt = doubtAbout(history, job, time, Math.min(...needed.filter(Number.isFinite)));
+  return doubt ?? (isUneven ? "unevenRounds" : undefined);
 }
 
 /** Why the job may leave out a time for which the others have succeeded. */
 function isRightMiss(c: Case, job: Model, time: number, { reason, at }: Entry): boolean {
-  const { catchUp, policy, after = [] } = job.rules;
-  const hadNoSuccess = after.some(({ name }) =>
-    jobNamed(c, name).entries.some(
-      (one) =>
-        one.outcome !== "Succeeded" &&
-        one.at <= at &&
-        (job.rules.times === "after"
-          ? one.time === time || (one.count > 1 && one.time > time)
-          : one.time <= time),
-    ),
-  );
-  if (reason === "UpstreamFailed" || reason === "UpstreamSkipped") return hadNoSuccess;
+  const { catchUp, policy } = job.rules;
+  const lines = parentsOf(c, job)
+    .flatMap((parent) => linesOf(parent, neededTimes(c, job, parent, time).at(-1)!))
+    .filter((line) => line.outcome !== "Succeeded" && line.at <= at);
+  const inherits = job.rules.times === "after";
+  if (reason === "UpstreamSkipped") return inherits && lines.some(isDeliberate);
+  if (reason === "UpstreamFailed") return lines.some((line) => !inherits || !isDeliberate(line));
   if (reason === "Superseded") return catchUp !== "All";
   if (reason === "JobAlreadyActive") return policy === "Skip";
   if (reason === "CreateRefused") return c.seen.faults.some(({ kind }) => kind === "createFails");
@@ -129,10 +209,12 @@ function heldUntil(c: Case, job: Model, time: number): number {
 }
 
 export function* oncePerSuccess(c: Case, job: Model): Iterable<Violation> {
-  if (job.rules.after === undefined || c.jobs.some(hasLostRecords)) return;
-  for (const { time, at } of readyTimes(c, job).filter(
-    (one) => one.at < Infinity && one.time > c.restoredAt,
-  )) {
+  const parents = parentsOf(c, job);
+  for (const time of parents.length === 0 ? [] : timesToDecide(c, job)) {
+    yield* inheritsOnlySkips(c, job, time);
+    const at = Math.max(...parents.map((parent) => readyAt(c, job, parent, time)));
+    if (at === Infinity) continue;
+    const exemption = doubtAboutParents(c, job, time);
     const run = job.runs.find((one) => isScheduled(one) && one.time === time);
     const lines = job.entries.filter((one) => isMiss(one) && one.job === "");
     const miss = run
@@ -141,18 +223,51 @@ export function* oncePerSuccess(c: Case, job: Model): Iterable<Violation> {
         lines.find((one) => one.time > time && one.count > 1));
     const text = `${job.name} ${clock(time)}, ready since ${clock(at)}`;
     if (miss !== undefined && !isRightMiss(c, job, time, miss))
-      yield { kind: `missed as ${miss.reason} after a success`, at: miss.at, text };
+      yield { kind: `missed as ${miss.reason} after a success`, at: miss.at, text, exemption };
     const names = [1_000, 60_000].map((unitMs) => `${job.name}-${time / unitMs}`);
     const claimedAt = job.claims.find((claim) => names.includes(claim.job))?.from;
     const decidedAt = (run ?? miss) === undefined ? Infinity : (claimedAt ?? miss!.at);
-    const dueAt = afterClear(busySpans(c, job), Math.max(at, heldUntil(c, job, time)), STEP_MS);
-    if (dueAt < Math.min(decidedAt, c.seen.end))
+    const dueAt = (excuses: Case["excuses"]): number =>
+      afterClear(busySpans({ ...c, excuses }, job), Math.max(at, heldUntil(c, job, time)), STEP_MS);
+    const end = Math.min(decidedAt, c.seen.end);
+    if (dueAt([]) < end)
       yield {
         kind: decidedAt === Infinity ? "no run after a success" : "late after a success",
-        at: dueAt,
+        at: Math.min(end, dueAt(c.excuses)),
         text,
+        exemption: dueAt(c.excuses) < end ? exemption : "lateFollower",
       };
   }
+}
+
+/** A follower with inherited times skips those that a parent has left out on purpose, at once, and no others. */
+function* inheritsOnlySkips(history: Case, job: Model, time: number): Iterable<Violation> {
+  if (job.rules.times !== "after") return;
+  const text = `${job.name} ${clock(time)}`;
+  const [line] = linesOf(job, time);
+  if (line?.reason === "UpstreamSkipped" && !isRightMiss(history, job, time, line)) {
+    const exemption = doubtAbout(history, job, time);
+    yield { kind: "inherits a skip that no parent has", at: line.at, text, exemption };
+  }
+  const parents = parentsOf(history, job).filter((parent) => !isInRounds(history, job, parent));
+  const skippedAt = Math.min(...parents.map((parent) => leftOutAt(parent, time)));
+  if (skippedAt === Infinity) return;
+  // Times are decided in their order.
+  const earlier = timesToDecide(history, job)
+    .filter((one) => one < time)
+    .map(
+      (one) =>
+        job.runs.find((run) => run.time === one && isScheduled(run))?.createdAt ??
+        linesOf(job, one)[0]?.at ??
+        Infinity,
+    );
+  const from = Math.max(skippedAt, ...earlier);
+  const pauses = [...job.pauses, ...job.holds];
+  const end = line?.at ?? job.end;
+  if (afterClear(pauses, from, STEP_MS) >= end) return;
+  const at = afterClear([...pauses, ...history.excuses], from, STEP_MS);
+  const exemption = at < end ? doubtAbout(history, job, time) : "lateFollower";
+  yield { kind: "waits for a skipped time", at: Math.min(at, end), text, exemption };
 }
 
 /** Without a fault, a job that waits for others is Ready. At rest, it waits only for a job that has not succeeded. */
@@ -163,37 +278,32 @@ export function* trueStatus(c: Case, job: Model): Iterable<Violation> {
   ];
   const isOneGone = c.jobs.some(({ deletedAt }) => deletedAt < Infinity);
   for (const [i, { at, ready, reason, message }] of job.statuses.entries()) {
-    if (reason === "UpstreamNotFound" && isOneGone) continue;
-    const calmAt = afterClear(
-      troubles,
+    if (ready || (reason === "UpstreamNotFound" && isOneGone)) continue;
+    const graceMs = reason === "TemplateRejected" ? 60_000 + STATUS_MS : STATUS_MS;
+    const end = job.statuses[i + 1]?.at ?? job.end;
+    const hadFault = c.seen.faults.some(({ from, to }) => from <= at && to >= job.specs[0]!.from);
+    const hasOldTime =
+      job.holds.length > 0 ||
+      job.requests.some(({ kind }) => kind === "backfill") ||
+      job.ledgerDeletions?.some((deletedAt) => deletedAt <= at && at < deletedAt + STEP_MS) ===
+        true;
+    const isOverdue = reason === "RunOverdue";
+    if (!isOverdue && end <= at + graceMs) continue;
+    const ofLaunch = hasOldTime ? "overdueAtLaunch" : undefined;
+    const excuse = hadFault || !isOverdue ? "notReadyInFault" : ofLaunch;
+    yield {
+      kind: `not Ready for ${reason} while all is well`,
       at,
-      reason === "TemplateRejected" ? 60_000 + STATUS_MS : STATUS_MS,
-    );
-    // A run that has waited for a pause, or that has an old time, is overdue for the moment of its launch.
-    const isUnprovoked =
-      reason === "RunOverdue" &&
-      job.holds.length === 0 &&
-      job.requests.every(({ kind }) => kind !== "backfill") &&
-      !job.ledgerDeletions?.some((deletedAt) => deletedAt <= at && at < deletedAt + STEP_MS) &&
-      c.seen.faults.every(({ from, to }) => from > at || to < job.specs[0]!.from);
-    if (!ready && (isUnprovoked || calmAt < (job.statuses[i + 1]?.at ?? job.end)))
-      yield {
-        kind: `not Ready for ${reason} while all is well`,
-        at,
-        text: `${job.name}: ${message}`,
-      };
+      text: `${job.name}: ${message}`,
+      exemption: afterClear(troubles, at, graceMs) < end ? undefined : excuse,
+    };
   }
   for (const { reason, on, scheduledTime = "", source } of job.deletedAt < Infinity
     ? []
     : (job.waits.at(-1)?.entries ?? [])) {
     const time = Date.parse(scheduledTime);
     const other = reason.startsWith("Upstream") ? jobNamed(c, on.name) : undefined;
-    const isUnready =
-      other !== undefined &&
-      (job.rules.times !== "after" ||
-        succeededAt(other, time) === Infinity ||
-        time < c.restoredAt ||
-        hasLostRecords(other));
+    const isUnready = other !== undefined && readyAt(c, job, other, time) === Infinity;
     const isPaused = covers([...job.pauses, ...job.holds], c.seen.end - 1);
     const isBehind = source === "Backfill" && job.waits.at(-1)!.entries.length > 1;
     if (!isUnready && !isPaused && !isBehind)
@@ -201,6 +311,7 @@ export function* trueStatus(c: Case, job: Model): Iterable<Violation> {
         kind: `false wait ${reason} at rest`,
         at: c.seen.end,
         text: `${job.name} ${clock(time)}`,
+        exemption: other && doubtAboutParents(c, job, time),
       };
   }
 }

@@ -10,6 +10,8 @@ export interface Seen {
   faults: Fault[];
   /** Exceptions that the operator did not expect. */
   errors: string[];
+  /** What programs have really done, which Kubernetes may never learn. Only in the simulation of one cluster. */
+  programs?: { job: string; what: "finished" | "quit" | "lost"; at: number }[];
   /** When an administrator had paused all runs. */
   clusterPauses?: Span[];
   /** What had been seen when etcd went down for a restore. */
@@ -87,6 +89,8 @@ export interface Subject {
   entries: Entry[];
   statuses: { at: number; ready: boolean; reason: string; message: string }[];
   warnings: { at: number; reason: string }[];
+  /** When the views and the metric showed a missed run. Absent where they are not watched: in a merged fleet, and with real processes. */
+  alerts?: Span[];
   claims: Claim[];
   /** Each version of `status.waiting`. */
   waits: { at: number; entries: Wait[] }[];
@@ -256,6 +260,7 @@ export interface Entry {
   outcome: string;
   reason: string;
   job: string;
+  exitReason?: string | undefined;
   /** So many times up to `time` were missed together. */
   count: number;
   /** In a fleet: the cluster that has it. */
@@ -266,7 +271,15 @@ export interface Entry {
 export function entryOfLine(line: string, at: number): Entry {
   const [time = "", outcome = "", reason = "", ...rest] = line.split(",");
   const [job = "", count = ""] = rest.slice(7);
-  return { at, time: Date.parse(time), outcome, reason, job, count: Number(count) || 1 };
+  return {
+    at,
+    time: Date.parse(time),
+    outcome,
+    reason,
+    exitReason: rest[3],
+    job,
+    count: Number(count) || 1,
+  };
 }
 
 export interface Violation {

@@ -30,6 +30,12 @@ export function withSuccessors({ subjects, faults }: Seen): Subject[] {
       entries: [...old.entries, ...next.entries],
       statuses: [...old.statuses, gone, ...next.statuses],
       warnings: [...old.warnings, ...next.warnings],
+      ...(old.alerts && {
+        alerts: [
+          ...old.alerts.map((alert) => ({ ...alert, to: Math.min(alert.to, from) })),
+          ...(next.alerts ?? []),
+        ],
+      }),
       claims: [...old.claims, ...next.claims],
       waits: [...old.waits, { at: from, entries: [] }, ...next.waits],
       failures: [...old.failures, ...next.failures],

@@ -4,6 +4,7 @@ import type { Fault, Seen } from "../judge/seen.ts";
 import type { Disturbance, JobPlan, Step } from "../plan.ts";
 import { LEDGER_REFUSAL, QUOTA, WEBHOOK } from "./client.ts";
 import { startNodes } from "./nodes.ts";
+import { watchAlerts } from "./alerts.ts";
 import { createPeople } from "./people.ts";
 import { createReplicas, type Connect } from "./replicas.ts";
 import { backUpAndRestore } from "./restore.ts";
@@ -31,6 +32,7 @@ export function createCluster(stage: Stage, jobs: readonly JobPlan[], connect?: 
   const { time, say } = stage;
   const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
   const witness = startWitness(stage, seen);
+  watchAlerts(stage, seen);
   const replicas = createReplicas(stage, seen, connect);
   const people = createPeople(stage, seen, jobs);
   const started = jobs.map(() => 0);
