@@ -156,11 +156,14 @@ export function* requestsInTurn(job: Model): Iterable<Violation> {
     // With Allow, the schedule goes on while the runs of a backfill wait for each other.
     const isOneByOne = isBackfill && mostActive(job.rules) === Infinity;
     const blockers = job.runs.filter(
-      (run) => isOneByOne && (run.time === time || ownKind.some((claim) => claim.job === run.job)),
+      (run) =>
+        isOneByOne &&
+        (request.runs.some((one) => one.time === run.time) ||
+          ownKind.some((claim) => claim.job === run.job)),
     );
     const turns = [
       ...ownKind.map((claim) => (isOneByOne ? claim : { from: claim.from, to: claim.from + 1 })),
-      ...blockers.map((run) => ({ from: 0, to: activeSpan(run).to + STEP_MS })),
+      ...blockers.map((run) => ({ from: run.createdAt, to: activeSpan(run).to + STEP_MS })),
     ];
     const passing = started.filter(
       (claim) => passes(claim) && request.at + STEP_MS < claim.from && claim.from + NOTICE_MS < to,
