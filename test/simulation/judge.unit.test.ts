@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { allows, withExemptions } from "./judge/allows.ts";
 import { findingsIn, judge } from "./judge/judge.ts";
 import {
   nothingSeen,
@@ -12,27 +13,14 @@ import {
   type Subject,
   type Wait,
 } from "./judge/seen.ts";
+import { aRun, resultOf, RULES, S, SPEC } from "./samples.ts";
 
-const S = 1_000;
-
-function aRun(second: number, startsAt = second, lasts = 5): Run {
-  const [at, over] = [startsAt * S, (startsAt + lasts) * S];
-  const start = { sentAt: at, createdAt: at, podAt: at, runningAt: at };
-  const end = { podOverAt: over, endedAt: over, stoppingAt: Infinity, deletedAt: Infinity };
-  return { job: `report-${second}`, time: second * S, outcome: "Succeeded", ...start, ...end };
-}
-
-const resultOf = ({ job, time, endedAt }: Run): Entry => {
-  return { at: endedAt, time, job, outcome: "Succeeded", reason: "", count: 1 };
-};
 const aMiss = (second: number, reason: string, at = second): Entry => {
   return { at: at * S, time: second * S, job: "", outcome: "Missed", reason, count: 1 };
 };
 
 const [FIRST, SECOND, THIRD] = [aRun(100), aRun(200), aRun(300)];
 const READY = { at: 2 * S, ready: true, reason: "Scheduled", message: "" };
-const RULES = { policy: "Forbid", catchUp: "Latest", onResume: "CatchUp" } as const;
-const SPEC = { from: S, every: 100, suspended: false };
 
 /** Every 100 s, and all is well. */
 function aSubject(change: Partial<Subject> = {}, misses: Entry[] = []): Subject {
@@ -92,6 +80,52 @@ const aRequest = (at: number, change: Partial<Request> = {}): Request => {
 const aManualRun = (startsAt: number, lasts = 5, change: Partial<Run> = {}): Run => {
   return { ...aRun(startsAt, startsAt, lasts), job: MANUAL_JOB, request: "one", ...change };
 };
+
+describe("an exemption that leaves no finding", () => {
+  const countedIf = (isExcused: () => boolean) =>
+    withExemptions(() => (isExcused() ? [] : [{ kind: "late", at: 0, text: "" }])).map(
+      ({ exemption }) => exemption,
+    );
+
+  it("counts only if the verdict depends on it", () => {
+    expect(countedIf(() => allows("recovery"))).toEqual(["recovery"]);
+    expect(countedIf(() => [allows("recovery"), true].includes(true))).toEqual([]);
+  });
+
+  it("counts once if another one would do as well", () => {
+    expect(countedIf(() => [allows("recovery"), allows("staleSpec")].includes(true))).toHaveLength(
+      1,
+    );
+  });
+
+  it("hides no violation", () => {
+    expect(countedIf(() => !allows("recovery"))).toEqual([undefined]);
+  });
+});
+
+describe("after a restore", () => {
+  const faults = [{ kind: "restore" as const, backupAt: 100 * S, from: 110 * S, to: 120 * S }];
+  const revived = { ...FIRST, revived: { from: 120 * S, to: 350 * S } };
+  const overlapsIn = (...subjects: Subject[]): string[] =>
+    findingsIn({ end: 390 * S, subjects, faults, errors: [] })
+      .filter(({ kind }) => kind.startsWith("overlap"))
+      .map(({ kind, exemption }) => exemption ?? kind);
+
+  it("runs must not overlap", () => {
+    expect(overlapsIn(withSecond(aRun(200, 200, 130)))).toEqual(["overlap"]);
+    const holder = { rules: { ...RULES, mutexes: ["books"] }, runs: [THIRD] };
+    expect(
+      overlapsIn(aSubject(holder), aSubject({ ...holder, name: "export", runs: [aRun(300, 301)] })),
+    ).toEqual(["overlap in a mutex"]);
+  });
+
+  it("a Job that has come back excuses only its own overlap", () => {
+    expect(overlapsIn(aSubject({ runs: [revived, aRun(200, 200, 130), THIRD] }))).toEqual([
+      "revivedJob",
+      "overlap",
+    ]);
+  });
+});
 
 describe("the judge", () => {
   it("accepts a history in which all is well", () => {

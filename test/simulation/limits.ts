@@ -1,8 +1,15 @@
 /** How often each family of plans may need each exemption, and when a count fails a sweep. */
 import { COORDINATION_EXEMPTIONS } from "./coordination/judge.ts";
 import { EXEMPTIONS, type Allowance, type Exemption } from "./judge/exemptions.ts";
+import { FLEET_EXEMPTIONS } from "./judge/fleet/exemptions.ts";
+import { TAKEOVER_EXEMPTIONS } from "./takeover/judge/exemptions.ts";
 
-export const TABLES: Record<string, Allowance>[] = [EXEMPTIONS, COORDINATION_EXEMPTIONS];
+export const TABLES: Record<string, Allowance>[] = [
+  EXEMPTIONS,
+  COORDINATION_EXEMPTIONS,
+  FLEET_EXEMPTIONS,
+  TAKEOVER_EXEMPTIONS,
+];
 export const ALLOWANCES = Object.assign({}, ...TABLES) as Record<Exemption, Allowance>;
 
 /** Shares of the histories of a sweep. A family may never need an exemption that it does not list. */
@@ -11,19 +18,55 @@ export type Limits = Partial<Record<Exemption, number>>;
 const limitsOf = (table: Record<string, Allowance>): Limits =>
   Object.fromEntries(Object.entries(table).map(([name, { limit }]) => [name, limit]));
 
+const FLEET_LIMITS: Limits = {
+  recovery: 0.27,
+  restore: 0.065,
+  launchAcrossRestore: 0.0002,
+  revivedJob: 0.0005,
+  staleSpec: 0.003,
+  unseenSuspension: 0.001,
+  unseenEdit: 0.035,
+  unseenDeletion: 0.002,
+  resultOfPredecessor: 0.002,
+  lateJobOfPredecessor: 0.0002,
+  unseenResult: 0.001,
+  lateStatus: 0.015,
+  stuckWaiter: 0.0002,
+  causeInOtherStatus: 0.004,
+  ...limitsOf(FLEET_EXEMPTIONS),
+};
+
+/** This share of the coordination plans are fleets with maxActiveRuns. */
+const FLEET_SHARE = 0.01;
+
 /** A table has the limits for the family of its checker. A family that borrows rules sets its own limits for them here. */
 export const LIMITS = {
   plain: limitsOf(EXEMPTIONS),
-  burst: { recovery: 0.5, lateStatus: 0.1 },
+  burst: { recovery: 0.5, lateStatus: 0.1, staleSpec: 0.01, lostEvent: 0.01 },
   coordination: {
+    ...Object.fromEntries(
+      Object.entries(FLEET_LIMITS).map(([name, limit]) => [name, limit * FLEET_SHARE]),
+    ),
+    runOfIdleCluster: 0.045 * FLEET_SHARE,
     recovery: 0.4,
+    launchAcrossRestore: 0.0002,
+    revivedJob: 0.0005,
+    staleSpec: 0.001,
+    unseenLedger: 0.0005,
     lostEvent: 0.001,
     forgottenMiss: 0.001,
-    launchAcrossRestore: 0.0002,
     ...limitsOf(COORDINATION_EXEMPTIONS),
   },
-  fleet: { ...limitsOf(EXEMPTIONS), recovery: 0.9 },
-  takeover: {},
+  fleet: FLEET_LIMITS,
+  takeover: {
+    recovery: 0.14,
+    restore: 0.003,
+    staleSpec: 0.005,
+    unseenEdit: 0.002,
+    unseenDeletion: 0.006,
+    nextRank: 0.025,
+    ...limitsOf(TAKEOVER_EXEMPTIONS),
+  },
 } satisfies Record<string, Limits>;
 
 /** The chance that a sweep fails for an exemption whose true share is exactly its limit. */

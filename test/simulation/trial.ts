@@ -1,8 +1,9 @@
 /** Plays the plan of a cluster or of a fleet, and puts it before the judge. */
 import "./world/stand-ins.ts";
-import { holdsWithMaxActive, judgeCoordination } from "./coordination/judge.ts";
+import { judgeCoordination } from "./coordination/judge.ts";
 import type { FleetPlan } from "./fleet/plan.ts";
 import { playFleet } from "./fleet/world.ts";
+import { withExemptions } from "./judge/allows.ts";
 import type { Exemption } from "./judge/exemptions.ts";
 import { judgeFleet } from "./judge/fleet/judge.ts";
 import { findingsIn, isViolation } from "./judge/judge.ts";
@@ -29,26 +30,28 @@ export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
   if ("cronJob" in plan) {
     const seen = await playTakeover(plan, tell);
     const virtualMs = seen.end - seen.begin;
-    return { ...verdictOf(judgeTakeover(plan, seen)), runs: seen.runs.length, virtualMs };
+    return { ...verdictOf(() => judgeTakeover(plan, seen)), runs: seen.runs.length, virtualMs };
   }
   if ("sites" in plan) {
     const seen = await playFleet(plan, tell);
-    const isLimited = plan.jobs.some(({ rules }) => rules.maxActive !== undefined);
     return {
-      ...verdictOf(judgeFleet(seen).filter((one) => !isLimited || holdsWithMaxActive(one))),
+      ...verdictOf(() => judgeFleet(seen)),
       runs: runsIn(seen.sites),
       virtualMs: seen.end - BEGIN,
     };
   }
   const seen = await play(plan, tell);
-  const found = plan.isCoordinated === true ? judgeCoordination(seen) : findingsIn(seen);
-  return { ...verdictOf(found), runs: runsIn([seen]), virtualMs: seen.end - BEGIN };
+  const check = plan.isCoordinated === true ? judgeCoordination : findingsIn;
+  return { ...verdictOf(() => check(seen)), runs: runsIn([seen]), virtualMs: seen.end - BEGIN };
 }
 
-const verdictOf = (found: Violation[]): Pick<Verdict, "violations" | "exemptions"> => ({
-  violations: found.filter(isViolation),
-  exemptions: [...new Set(found.flatMap(({ exemption }) => exemption ?? []))],
-});
+function verdictOf(check: () => Violation[]): Pick<Verdict, "violations" | "exemptions"> {
+  const found = withExemptions(check);
+  return {
+    violations: found.filter(isViolation),
+    exemptions: [...new Set(found.flatMap(({ exemption }) => exemption ?? []))],
+  };
+}
 
 const runsIn = (clusters: readonly Seen[]): number =>
   clusters.flatMap(({ subjects }) => subjects.flatMap(({ runs }) => runs)).length;

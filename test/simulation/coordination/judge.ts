@@ -48,7 +48,3 @@ export function judgeCoordination(all: Seen): Violation[] {
     ]),
   ].sort((a, b) => a.at - b.at);
 }
-
-/** The other rules of the judge of fleets expect one active run, or any number. */
-export const holdsWithMaxActive = ({ kind }: Violation): boolean =>
-  /^(exception|twice|overlap|a token falls)/.test(kind);

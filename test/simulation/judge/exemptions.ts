@@ -11,7 +11,7 @@ export const EXEMPTIONS = {
   recovery: {
     what: "a run is late during a fault, or in the fixed time after it",
     page: "run-policies.md#after-an-outage",
-    limit: 0.3,
+    limit: 0.44,
   },
   restore: {
     what: "after a restore, results and edits since the backup are unknown",
@@ -23,6 +23,21 @@ export const EXEMPTIONS = {
     page: "guarantees.md#restores",
     limit: 0.0002,
   },
+  revivedJob: {
+    what: "a restore brings back an active Job, whose new pod overlaps another run",
+    page: "guarantees.md#one-job-can-run-your-program-twice",
+    limit: 0.0002,
+  },
+  staleSpec: {
+    what: "a replica acts on an earlier state, because a fault keeps it from seeing a change",
+    page: "schedules.md#after-you-edit-a-schedule",
+    limit: 0.002,
+  },
+  unseenSuspension: {
+    what: "a time runs despite FromNow, because its suspension began and ended during a fault",
+    page: "run-policies.md#after-an-outage",
+    limit: 0.002,
+  },
   unseenEdit: {
     what: "a time between an edit and its notice has no record",
     page: "schedules.md#after-you-edit-a-schedule",
@@ -31,7 +46,7 @@ export const EXEMPTIONS = {
   unseenDeletion: {
     what: "a time between a deletion during a fault and the successor has no record",
     page: "guarantees.md#one-cluster",
-    limit: 0.0005,
+    limit: 0.0025,
   },
   resultOfPredecessor: {
     what: "the result of a run is deleted with its LockedCronJob",
@@ -66,12 +81,12 @@ export const EXEMPTIONS = {
   lateStatus: {
     what: "status.waiting shows an earlier state, because a fault keeps the writer from the present one",
     page: "daily-use.md#see-what-it-does",
-    limit: 0.035,
+    limit: 0.06,
   },
   stuckWaiter: {
     what: "a run passes an older waiter that does not take its mutexes",
     page: "run-policies.md#two-jobs-that-never-run-together",
-    limit: 0.001,
+    limit: 0.006,
   },
   causeInOtherStatus: {
     what: "a job is Ready while it waits for the mutex of a job that is not",

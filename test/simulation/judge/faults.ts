@@ -2,6 +2,7 @@
  * The two phases. From a fault until RECOVERY_MS after its end, a run may be late, and only safety and true reasons count.
  * Outside of that phase nothing is excused. A single crash begins no such phase.
  */
+import { allows } from "./allows.ts";
 import type { Fault, Span } from "./seen.ts";
 
 export type { Span };
@@ -60,7 +61,9 @@ export function excusesOf(faults: readonly Fault[]): Span[] {
   }));
   const isSingleCrash = (span: Span, i: number): boolean =>
     isCrash(harmful[i]!) && !meets(spans.toSpliced(i, 1), span.from, span.to);
-  return joined(spans.filter((span, i) => !isSingleCrash(span, i)));
+  const isExcused = (span: Span, i: number): boolean =>
+    STATED.has(harmful[i]!.kind) || (!isSingleCrash(span, i) && allows("recovery"));
+  return joined(spans.filter(isExcused));
 }
 
 /** In a fleet: for how long the clusters that start nothing may delay a step. */
@@ -75,6 +78,7 @@ export const calmAt = (faults: readonly Fault[]): number =>
 export const blindOf = (faults: readonly Fault[]): Span[] =>
   faults
     .filter(({ kind }) => ["oldWatches", "apiAway", "freeze", "rollout"].includes(kind))
+    .filter(({ kind }) => STATED.has(kind) || allows("staleSpec"))
     .map(({ from, to }) => ({ from, to: to + STEP_MS + NOTICE_MS }));
 
 /** The moment at which `ms` in a row have passed outside of the spans, counted from `at`. */

@@ -6,6 +6,7 @@
  * needs a reason that is true (records.ts). The same holds for manual runs (requests.ts), and each wait is published with its
  * true reason (waiting.ts). faults.ts has the two phases, and exemptions.ts all that is allowed beyond these rules.
  */
+import { dropsAreTold } from "./drops.ts";
 import { modelOf } from "./model.ts";
 import { mutexOrder } from "./mutexes.ts";
 import { noStandstill, piecesOf, trueStatus, warnsOfFinalizers } from "./progress.ts";
@@ -37,6 +38,7 @@ export function findingsIn(all: Seen): Violation[] {
     ...seen.errors.map((text) => ({ kind: "exception", at: seen.end, text })),
     ...neverTwice(seen),
     ...risingTokens(seen),
+    ...noOverlap(seen),
     ...(restore === undefined ? allRules(seen) : afterRestore(seen, restore)),
     ...(all.beforeRestore === undefined ? [] : findingsIn(all.beforeRestore)),
   ];
@@ -44,7 +46,7 @@ export function findingsIn(all: Seen): Violation[] {
 }
 
 function allRules(seen: Seen): Violation[] {
-  const found = [...noOverlap(seen)];
+  const found: Violation[] = [];
   for (const subject of seen.subjects) {
     const m = modelOf(seen, subject);
     // ORDER: the other checks need to know which times were missed.
@@ -55,6 +57,7 @@ function allRules(seen: Seen): Violation[] {
       ...onlyAllowedStarts(m),
       ...trueReasons(m),
       ...allAccountedFor(m),
+      ...dropsAreTold(m),
       ...resultsKept(m),
       ...trueFailures(m),
       ...rightStops(m),

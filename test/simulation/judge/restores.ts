@@ -60,20 +60,14 @@ function since(subject: Subject, from: number): Subject {
 
 /** Each time since the backup has a Job, or a line in the history. */
 function* recorded(seen: Seen, subject: Subject, { backupAt = 0 }: Fault): Iterable<Violation> {
-  const { specs, runs, entries, gaps = [], rules } = subject;
+  const { specs, runs, entries, gaps = [] } = subject;
   const { every, offsetMs = 0 } = specs[0]!;
   const isPlain =
     gaps.length === 0 &&
     specs.every(
       (spec) => spec.every === every && (spec.offsetMs ?? 0) === offsetMs && !spec.suspended,
     );
-  if (
-    !isPlain ||
-    rules.mutexes !== undefined ||
-    rules.pauseAfter !== undefined ||
-    specs[0]!.from > backupAt
-  )
-    return;
+  if (!isPlain || specs[0]!.from > backupAt) return;
   const isScheduled = ({ request }: Run): boolean => request === undefined;
   const excuses = excusesOf(seen.faults);
   const last = runs.findLast(

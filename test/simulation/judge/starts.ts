@@ -1,7 +1,9 @@
 /** What must not start, and what must not run together. */
+import { allows } from "./allows.ts";
 import {
   afterClear,
   beforeClear,
+  covers,
   isCrash,
   joined,
   meets,
@@ -10,7 +12,7 @@ import {
   STEP_MS,
   type Span,
 } from "./faults.ts";
-import { believedAt, has, mayCatchUp, type Model } from "./model.ts";
+import { believedAt, has, mayCatchUp, mostActive, type Model } from "./model.ts";
 import { sharesMutex } from "./mutexes.ts";
 import {
   activeSpan,
@@ -61,31 +63,49 @@ function isUntraceable(
   );
 }
 
-export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
-  const all = subjects.flatMap((subject) => subject.runs.map((run) => ({ subject, run })));
-  for (const a of all) {
-    for (const b of all) {
-      const at = b.run.podAt;
-      if (a === b || at === Infinity || at < a.run.podAt || at >= a.run.podOverAt) continue;
+interface Pod extends Span {
+  subject: Subject;
+  run: Run;
+  /** Kubernetes started it for a Job that a restore had brought back. */
+  isRevived: boolean;
+}
 
-      if (a.run.site !== b.run.site && apartFrom(a.run, b.run) <= at) continue;
-      const { policy, maxActive = policy === "Allow" ? Infinity : 1 } = a.subject.rules;
-      const isOwn = a.subject === b.subject;
-      const text = `${b.run.job} runs beside ${a.run.job}`;
-      if (sharesMutex(a.subject, b.subject)) {
-        yield { kind: "overlap in a mutex", at, text };
-      } else if (isOwn && !isBeside(a) && !isBeside(b)) {
-        const live = a.subject.runs.filter(
-          (run) =>
-            run.podAt <= at &&
-            at < run.podOverAt &&
-            !isBeside({ subject: a.subject, run }) &&
-            (run.site === b.run.site || at < apartFrom(run, b.run)),
-        );
-        if (new Set([...live, b.run]).size > maxActive) yield { kind: "overlap", at, text };
-      }
-    }
+const podsOf = (subject: Subject): Pod[] =>
+  subject.runs.flatMap((run) => [
+    { subject, run, from: run.podAt, to: run.podOverAt, isRevived: false },
+    ...(run.revived === undefined ? [] : [{ subject, run, ...run.revived, isRevived: true }]),
+  ]);
+
+/** Also across a restore. An overlap is exempt only if there is none without the revived pods. */
+export function* noOverlap({ subjects }: Seen): Iterable<Violation> {
+  const pods = subjects.flatMap(podsOf);
+  for (const pod of pods) {
+    const { run, from: at } = pod;
+    const live = pods.filter(
+      (other) =>
+        other !== pod &&
+        covers([other], at) &&
+        (other.run.site === run.site || at < apartFrom(other.run, run)),
+    );
+    const ordinary = live.filter(({ isRevived }) => !isRevived && !pod.isRevived);
+    const violation = overlapOf(pod, ordinary);
+    const found = violation ?? overlapOf(pod, live);
+    if (found !== undefined) yield violation ?? { ...found, exemption: "revivedJob" };
   }
+}
+
+/** @param live the pods of other runs when this one starts */
+function overlapOf(pod: Pod, live: readonly Pod[]): Violation | undefined {
+  const finding = (kind: string, others: readonly Pod[]): Violation => ({
+    kind,
+    at: pod.from,
+    text: `${pod.run.job} runs beside ${others.map(({ run }) => run.job).join(", ")}`,
+  });
+  const holders = live.filter(({ subject }) => sharesMutex(subject, pod.subject));
+  if (holders.length > 0) return finding("overlap in a mutex", holders);
+  const own = live.filter((other) => other.subject === pod.subject && !isBeside(other));
+  const hasRoom = isBeside(pod) || own.length < mostActive(pod.subject.rules);
+  return hasRoom ? undefined : finding("overlap", own);
 }
 
 /** Its POST was on its way when its LockedCronJob was deleted. Kubernetes deletes the Job at once. */
@@ -117,7 +137,7 @@ function whyNoRun(m: Model, run: Run): string | undefined {
   const since = believedAt(m, beforeClear(m.excuses, sentAt, STEP_MS));
   if (m.seen.clusterPauses?.some(({ from, to }) => from < since && sentAt < to))
     return "while the cluster is paused";
-  const mayOverlap = m.rules.policy === "Allow" || isBeside({ subject: m, run });
+  const mayOverlap = mostActive(m.rules) > 1 || isBeside({ subject: m, run });
   // A run takes its own lock before its claim is written, and that write may arrive late.
   const lateWrites = phasesOfKinds(m.seen.faults, "unreliable");
   const isKept = ({ runs, claims, rules: { atLeastSeconds = 0 }, gaps = [] }: Subject): boolean =>
@@ -125,7 +145,7 @@ function whyNoRun(m: Model, run: Run): string | undefined {
       ({ job, from }) =>
         sentAt < beforeClear(lateWrites, from, 0) + atLeastSeconds * 1000 - NOTICE_MS &&
         runs.some((other) => other.job === job && other.createdAt < sentAt) &&
-        !meets(gaps, believedAt(m, from), sentAt),
+        !(meets(gaps, believedAt(m, from), sentAt) && allows("resultOfPredecessor")),
     );
   const holders = [...(mayOverlap && m.rules.mutexes === undefined ? [] : [m]), ...m.rivals];
   return holders.some(isKept) ? "before atLeastSeconds are over" : undefined;
@@ -172,7 +192,10 @@ function whyNot(m: Model, run: Run): string | undefined {
   }
   // "If you pause and resume a job while all replicas are down, the operator does not notice the pause."
   const isSkipped = ({ from, to }: Span): boolean =>
-    from <= believedAt(m, time) && time < to && afterClear(m.excuses, from, STEP_MS) <= to;
+    from <= believedAt(m, time) &&
+    time < to &&
+    from + STEP_MS <= to &&
+    !(to < afterClear(m.excuses, from, STEP_MS) && allows("unseenSuspension"));
   if (onResume === "FromNow" && m.pauses.some(isSkipped)) return "a suspended time with FromNow";
   // In a fleet, Skip has skipped them while another cluster had a Job without a pod for this time.
   const hasMoved = m.runs.some((other) => other.time === time && other.site !== run.site);
@@ -189,7 +212,7 @@ function whyNot(m: Model, run: Run): string | undefined {
   const isOvertaken = others.some(
     (other) => other.request === undefined && other.time > time && other.createdAt < run.createdAt,
   );
-  if (policy !== "Allow" && isOvertaken) return "out of order";
+  if (mostActive(m.rules) === 1 && isOvertaken) return "out of order";
   const hasWaited = others
     .filter((other) => other.request === undefined)
     .filter((other) => other.site === run.site || sentAt < apartFrom(run, other))

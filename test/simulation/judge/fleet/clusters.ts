@@ -1,4 +1,5 @@
 /** What each cluster of a fleet has to do by itself: keep its results, stand back, and tell the truth. */
+import { allowed, allows } from "../allows.ts";
 import {
   afterClear,
   beforeClear,
@@ -11,7 +12,7 @@ import {
   STEP_MS,
   type Span,
 } from "../faults.ts";
-import { believedAt, type Model } from "../model.ts";
+import { believedAt, mostActive, type Model } from "../model.ts";
 import { piecesOf, trueStatus } from "../progress.ts";
 import { resultsKept, rightStops } from "../records.ts";
 import { activeSpan, type Fault, type Run, type Subject, type Violation } from "../seen.ts";
@@ -100,7 +101,8 @@ function isLeaving(phase: Phase, { phases, subject }: Merged, at: number): boole
   return (
     since > phases[0]!.from &&
     since <= phase.from &&
-    at < afterClear(runs, since, STEP_MS) + REPORT_MS
+    at < afterClear(runs, since, STEP_MS) + REPORT_MS &&
+    allows("ownerKeepsJob")
   );
 }
 
@@ -109,12 +111,13 @@ function* givesUpWithoutPods(i: number, { phases }: Merged, m: Model): Iterable<
   for (const run of m.runs.filter(({ request }: Run) => request === undefined)) {
     const spans = [...m.excuses, ...phases.filter(isAlone)];
     const at = afterClear(spans, run.createdAt, NO_POD_MS + 2 * STEP_MS);
-    // With Allow, the next run does not wait for it. After that it cannot move.
-    if (m.runs.some(({ sentAt }) => run.sentAt < sentAt && sentAt < at)) continue;
-    if (m.rules.policy === "Allow" && m.times.some(({ time }) => run.time < time && time < at))
-      continue;
     if (at >= Math.min(run.podAt, activeSpan(run).to, m.end)) continue;
-    yield { kind: "a Job without a pod keeps the turn", at, text: run.job };
+    // If runs may overlap, the next run does not wait for it. After that it cannot move.
+    const isOvertaken =
+      m.runs.some(({ sentAt }) => run.sentAt < sentAt && sentAt < at) ||
+      (mostActive(m.rules) > 1 && m.times.some(({ time }) => run.time < time && time < at));
+    const exemption = isOvertaken ? "overtakenWithoutPod" : undefined;
+    yield { kind: "a Job without a pod keeps the turn", at, text: run.job, exemption };
   }
 }
 
@@ -151,7 +154,10 @@ function trueReady(
   const m = {
     ...own,
     rivals: [...own.rivals, ...stuck],
-    seen: { ...own.seen, faults: [...faults, ...off, ...unaware] },
+    seen: {
+      ...own.seen,
+      faults: [...faults, ...allowed("ownSuspension", off), ...allowed("lateAlert", unaware)],
+    },
     excuses: joined([
       ...own.excuses,
       ...excusesOf(silences.filter(({ kind }) => kind === "cutOff")),
@@ -166,21 +172,37 @@ function trueReady(
   const isIdle = ({ from, to }: Span): boolean =>
     phases.some((phase) => phase.able.length === 0 && meets([phase], from, to));
   const taken = all.runs
-    .filter((run) => isVoid(run) || (all.rules.policy === "Replace" && isIdle(activeSpan(run))))
+    .filter(
+      (run) =>
+        isVoid(run) ||
+        (all.rules.policy === "Replace" && isIdle(activeSpan(run)) && allows("runOfIdleCluster")),
+    )
     .map(activeSpan);
+  // With maxActiveRuns, the others wait for an owner that is suspended or drained as they do under Forbid.
+  const isOwnerIdle = (at: number): boolean =>
+    all.rules.maxActive !== undefined &&
+    all.runs.some(
+      (run) =>
+        covers([activeSpan(run)], at) &&
+        covers(
+          phases.filter(({ able }) => !able.includes(run.site!)),
+          at,
+        ),
+    ) &&
+    allows("runOfIdleCluster");
   const pieces = piecesOf({
     ...all,
     asked: all.asked.filter(({ request }) => request.site === i),
-  }).filter(({ from }) => !covers(taken, from));
+  }).filter(({ from }) => !covers(taken, from) && !isOwnerIdle(from));
   // The holder tells the others when its first try has failed.
   const refusals = sites.flatMap((site) =>
     site.faults.filter(({ kind }) => kind === "createFails"),
   );
-  const found = trueStatus(m, pieces, ({ from, to }) =>
-    meets(silences, from, to)
-      ? TELL_SILENT_MS
-      : ranksMs + (meets(refusals, from, to) ? FIRST_TRY_MS : 0),
-  );
+  const found = trueStatus(m, pieces, ({ from, to }) => {
+    if (!allows("lateAlert")) return 0;
+    if (meets(silences, from, to)) return TELL_SILENT_MS;
+    return ranksMs + (meets(refusals, from, to) ? FIRST_TRY_MS : 0);
+  });
   const others = sites.flatMap((site, n) => (n === i ? [] : copiesOf(site, own.name)));
   return [...found].filter(
     ({ kind, at }) =>
@@ -236,7 +258,7 @@ function syncOf({ sites, end }: FleetSeen, i: number, phase: Phase, merged: Merg
   const hasOutside = subject.runs.some(
     (run) => specs[run.site!]?.isOutside !== false && meets([activeSpan(run)], from, to),
   );
-  if (hasOutside) return [usual, "RunsOutsideFleet"];
+  if (hasOutside && allows("runOfIdleCluster")) return [usual, "RunsOutsideFleet"];
   if (specs.every((spec) => spec === undefined || spec.every === phase.every)) {
     // The cluster that has the turn finds out when its run ends that the rollout is over.
     const isRollout = merged.phases.some(({ every }) => every !== phase.every);
@@ -244,7 +266,7 @@ function syncOf({ sites, end }: FleetSeen, i: number, phase: Phase, merged: Merg
       (run) =>
         run.site === i && run.sentAt < from && Math.min(to, end) - REPORT_MS < activeSpan(run).to,
     );
-    return isRollout && hasOldRun ? [usual, "ScheduleDiffers"] : [usual];
+    return isRollout && hasOldRun && allows("editWaits") ? [usual, "ScheduleDiffers"] : [usual];
   }
   return ["ScheduleDiffers", ...(isUnknown === true ? [usual] : [])];
 }

@@ -1,4 +1,5 @@
 /** What the faults of its clusters mean for a fleet as a whole. Most of them may cost it only some seconds. */
+import { allowed, allows } from "../allows.ts";
 import {
   afterClear,
   covers,
@@ -10,9 +11,9 @@ import {
   STEP_MS,
   type Span,
 } from "../faults.ts";
-import { decidedAt, has, modelOf, type Model } from "../model.ts";
+import { decidedAt, has, modelOf, mostActive, type Model } from "../model.ts";
 import { assignMisses } from "../records.ts";
-import { activeSpan, type Fault, type Subject } from "../seen.ts";
+import { activeSpan, type Fault, type Run, type Subject } from "../seen.ts";
 import { isVoid } from "./merge.ts";
 import type { Phase } from "./phases.ts";
 import {
@@ -54,7 +55,8 @@ const followsSilentPost = ({ from, to }: Fault, faults: readonly Fault[]): boole
   to - from < UNANSWERED_MS &&
   faults.some(
     (one) => one.kind === "unreliable" && one.from < from && from < one.to + NO_ANSWER_MS,
-  );
+  ) &&
+  allows("unansweredPost");
 
 export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
   // The cluster is heard, and may have the turn while it is slow.
@@ -67,13 +69,14 @@ export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
     const m = modelOf(seen, merged.subject);
     void [...assignMisses(m)];
     const waits = [
-      ...withoutCluster(fleet, merged),
+      ...allowed("noAbleCluster", withoutCluster(fleet, merged)),
       ...forSilent(fleet, merged, m),
       ...forVoid(m),
-      ...forOutside(merged),
+      ...allowed("runOfIdleCluster", forIdleOwner(fleet, merged)),
+      ...allowed("runOfIdleCluster", forOutside(merged)),
     ];
     const known = excusesOf([...slow, ...waits]);
-    return [...waits, ...rolloutsOf(fleet, merged, known)];
+    return [...waits, ...allowed("editWaits", rolloutsOf(fleet, merged, known))];
   });
   return [...slow, ...own, ...ranksOf(fleet, all)];
 }
@@ -89,17 +92,17 @@ function* ranksOf({ sites }: FleetSeen, all: readonly Merged[]): Iterable<Fault>
       .filter(({ kind }) => kind === "createFails" || kind === "noPods" || kind === "restore")
       .map(({ from, to }) => ({ from, to: to + LAST_FOR_MS }));
     for (const { from, to } of joined([...idle, ...last, ...unableOf(site)])) {
-      if (to <= site.builtAt) continue;
+      if (to <= site.builtAt || !allows("nextRank")) continue;
       yield { kind: "standsBy", from: Math.max(from, site.builtAt), to, delayMs: RANK_MS };
     }
-    for (const { from, to } of joined(site.faults.filter(isRefusal))) {
+    for (const { from, to } of allowed("refusedJob", joined(site.faults.filter(isRefusal)))) {
       yield { kind: "standsBy", from, to: to + HAND_OVER_MS, delayMs: HAND_OVER_MS - RANK_MS };
     }
   }
   // "The first run after the very first join may be up to 5 s late."
   for (const { job, phases, subject } of all) {
     const first = phases.find(({ specs }) => specs.some((spec) => spec && spec.isOutside !== true));
-    if (first === undefined) continue;
+    if (first === undefined || !allows("firstRun")) continue;
     const run = subject.runs.find(({ sentAt }) => sentAt > first.from);
     // With `@every`, each cluster has other times until then. So none of those before it starts the run.
     const ranks = job.isInterval === true ? sites.length - 1 : 1;
@@ -132,8 +135,10 @@ function* withoutCluster({ sites }: FleetSeen, { phases }: Merged): Iterable<Fau
 function* forSilent(fleet: FleetSeen, merged: Merged, m: Model): Iterable<Fault> {
   for (const [i, site] of fleet.sites.entries()) {
     for (const { from, recoveredAt, mustEndAt } of silencesOf(fleet, site, merged.job)) {
-      if (!mayHaveTurn(site, i, merged.phases, m, from) && !isCutAtSlowVote(fleet, site, m, from))
-        continue;
+      const mayOwn =
+        (mayHaveTurn(site, i, merged.phases, m, from) && allows("silentOwner")) ||
+        (isCutAtSlowVote(fleet, site, m, from) && allows("cutOffWhileAcquiring"));
+      if (!mayOwn) continue;
       yield { kind: "rollout", from, to: Math.min(recoveredAt, mustEndAt) };
     }
   }
@@ -165,17 +170,37 @@ function* forOutside({ phases, subject }: Merged): Iterable<Fault> {
   }
 }
 
+/** With maxActiveRuns, a cluster that starts no further run still "owns a job until its run ends". */
+function* forIdleOwner({ sites }: FleetSeen, { phases, subject }: Merged): Iterable<Fault> {
+  if (subject.rules.maxActive === undefined) return;
+  for (const run of subject.runs) {
+    const { from, to } = activeSpan(run);
+    const idle = phases.filter(({ able }) => !able.includes(run.site!));
+    const refusals = excusesOf(sites[run.site!]!.faults.filter(isRefusal));
+    for (const span of [...idle, ...refusals].filter((one) => meets([one], from, to))) {
+      yield { kind: "waits", from: Math.max(from, span.from), to: Math.min(to, span.to) };
+    }
+  }
+}
+
+/** A cluster owns a job until it has recorded the end of its run, which may take a step. */
+function releasedAt({ entries }: Model, run: Run): number {
+  const { to } = activeSpan(run);
+  const line = entries.find(({ job, site }) => job === run.job && site === run.site);
+  return Math.max(to, Math.min(line?.at ?? Infinity, to + STEP_MS));
+}
+
 /** It has a run, or was about to start one, or had something else to settle. */
 function mayHaveTurn(site: SiteSeen, i: number, phases: readonly Phase[], m: Model, at: number) {
   const recent = phases.filter((phase) => meets([phase], at - ORDER_MS, at));
   if (recent.every(({ specs }) => specs[i] === undefined) && !m.runs.some((run) => run.site === i))
     return false;
   if (recent.some(({ specs }) => specs[i]?.isOutside === true && !specs[i].suspended)) return true;
-  const excludes = m.rules.policy !== "Allow" || m.rules.mutexes !== undefined;
+  const excludes = mostActive(m.rules) < Infinity || m.rules.mutexes !== undefined;
   const turns = m.runs.map((run) => ({
     site: run.site,
     from: run.sentAt,
-    to: (excludes ? activeSpan(run).to : Math.min(run.runningAt, activeSpan(run).to)) + NOTICE_MS,
+    to: (excludes ? releasedAt(m, run) : Math.min(run.runningAt, activeSpan(run).to)) + NOTICE_MS,
   }));
   if (turns.some((turn) => turn.site === i && covers([turn], at))) return true;
   if (turns.some(({ from, to }) => from < at - NOTICE_MS && at + NOTICE_MS < to)) {

@@ -2,6 +2,7 @@
  * "Seen from outside, a fleet behaves like one cluster." So what was seen in all clusters is merged (merge.ts, delays.ts), and gets the
  * rules for one cluster. clusters.ts has what each of them owes by itself.
  */
+import { allows } from "../allows.ts";
 import { covers } from "../faults.ts";
 import { modelOf, type Due, type Model } from "../model.ts";
 import { noStandstill, piecesOf } from "../progress.ts";
@@ -11,7 +12,7 @@ import type { Seen, Violation } from "../seen.ts";
 import { neverTwice, noOverlap, onlyAllowedStarts } from "../starts.ts";
 import { ofCluster } from "./clusters.ts";
 import { faultsOf, type Merged } from "./delays.ts";
-import { isSplit, mergedOf } from "./merge.ts";
+import { isSplit, mergedOf, resumedRequests } from "./merge.ts";
 import { phasesOf } from "./phases.ts";
 import { specAt, type FleetSeen } from "./seen.ts";
 
@@ -32,6 +33,7 @@ export function judgeFleet(fleet: FleetSeen): Violation[] {
     ...seen.errors.map((text) => ({ kind: "exception", at: seen.end, text })),
     ...neverTwice(seen),
     ...risingTokens(seen),
+    ...noOverlap(seen),
     ...(restore === undefined ? allRules(fleet, all, seen) : afterRestore(seen, restore)),
     ...(fleet.beforeRestore === undefined ? [] : judgeFleet(fleet.beforeRestore)),
   ];
@@ -39,7 +41,7 @@ export function judgeFleet(fleet: FleetSeen): Violation[] {
 }
 
 function allRules(fleet: FleetSeen, all: readonly Merged[], seen: Seen): Violation[] {
-  const found = [...noOverlap(seen)];
+  const found: Violation[] = [];
   for (const merged of all) {
     const m = modelOf(seen, merged.subject);
     // ORDER: the other checks need to know which times were missed.
@@ -53,7 +55,7 @@ function allRules(fleet: FleetSeen, all: readonly Merged[], seen: Seen): Violati
         ? [...misses, ...trueReasons(withoutPauses(fleet, m)), ...allAccountedFor(m)]
         : []),
       ...onlyAllowedStarts(m),
-      ...noStandstill(m, piecesOf(m)),
+      ...noStandstill(m, piecesOf({ ...m, asked: [...m.asked, ...resumedRequests(fleet, m)] })),
       ...fleet.sites.flatMap((_, i) => [...ofCluster(fleet, i, merged, m)]),
     ];
     found.push(...own.map((one) => ({ ...one, text: `${m.name}: ${one.text}` })));
@@ -68,7 +70,8 @@ function withoutPauses({ sites }: FleetSeen, m: Model): Model {
     miss?.reason === "Suspended" &&
     m.rules.onResume === "FromNow" &&
     covers(waits, time) &&
-    specAt(sites[miss.site!]!, m.name, time)?.suspended === true;
+    specAt(sites[miss.site!]!, m.name, time)?.suspended === true &&
+    allows("ownSuspension");
   const times = m.times.map(({ miss, ...due }) =>
     miss === undefined || isOwnPause({ ...due, miss }) ? due : { ...due, miss },
   );

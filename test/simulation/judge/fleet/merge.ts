@@ -1,4 +1,5 @@
 /** The copies of a LockedCronJob in all clusters, as one. */
+import { allowed, allows } from "../allows.ts";
 import {
   afterClear,
   beforeClear,
@@ -7,10 +8,11 @@ import {
   joined,
   meets,
   NOTICE_MS,
+  RECOVERY_MS,
   STEP_MS,
   type Span,
 } from "../faults.ts";
-import { isMiss } from "../model.ts";
+import { has, isMiss, type Asked, type Model } from "../model.ts";
 import {
   activeSpan,
   nothingSeen,
@@ -85,7 +87,7 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     deletedAt: absences.find(({ to }) => to === Infinity)?.from ?? Infinity,
     gaps: [
       ...absences,
-      ...unheardStarts(fleet, name, runs),
+      ...allowed("firstClusterCutOff", unheardStarts(fleet, name, runs)),
       ...fleet.sites.flatMap((site) => forgottenIn(site, name)),
     ]
       .filter(({ to }) => to < Infinity)
@@ -128,10 +130,12 @@ function forgottenIn(site: SiteSeen, name: string): Span[] {
     const joinedAt = specs.find(({ isOutside }) => isOutside !== true)?.from;
     const isAlone = specs.at(-1)!.isOutside === true;
     return [
-      ...(wasPassive && joinedAt !== undefined ? during(joinedAt) : []),
+      ...(wasPassive && joinedAt !== undefined ? allowed("joinedSuspended", during(joinedAt)) : []),
       // As in one cluster: a fault may hide what a deleted LockedCronJob has done with its turn.
-      ...during(deletedAt),
-      ...(isAlone ? [{ from: deletedAt - NOTICE_MS, to: deletedAt + NOTICE_MS }] : []),
+      ...allowed("unseenDeletion", during(deletedAt)),
+      ...(isAlone && deletedAt < Infinity && allows("unseenDeletion")
+        ? [{ from: deletedAt - NOTICE_MS, to: deletedAt + NOTICE_MS }]
+        : []),
     ];
   });
 }
@@ -165,13 +169,16 @@ function isGivenUp(
   const refusals = faults.filter(({ kind }) => kind === "createFails");
   const isManual = job !== "" && !/-\d+$/.test(job);
   return (
-    isManual && reason === "CreateRefused" && requests.some((one) => meets(refusals, one.at, at))
+    isManual &&
+    reason === "CreateRefused" &&
+    requests.some((one) => meets(refusals, one.at, at)) &&
+    allows("refusedRequest")
   );
 }
 
 /** Its Job has failed without a pod. So its time moves on. */
 export const hasNeverBegun = ({ outcome, podAt }: Run): boolean =>
-  outcome === "Failed" && podAt === Infinity;
+  outcome === "Failed" && podAt === Infinity && allows("refusedPod");
 
 const untilGone = (run: Run, { goneAt }: SiteSeen): Run => ({
   ...run,
@@ -179,12 +186,45 @@ const untilGone = (run: Run, { goneAt }: SiteSeen): Run => ({
   podOverAt: Math.min(run.podOverAt, goneAt),
 });
 
-/** "They run in the cluster in which you ask for them." So a request need not start any more when that cluster cannot start it. */
-function ableUntil(site: SiteSeen, { deletedAt }: Subject, at: number): number {
-  const faults = site.faults.filter((one) => isSilence(one) || one.kind === "createFails");
-  const quotas = site.faults.filter(({ kind }) => kind === "noPods");
-  const spans = [...faults, ...quotas, ...drainsOf(site)].filter(({ to }) => to + 70_000 > at);
-  return Math.min(deletedAt, ...spans.map(({ from }) => from));
+/** "Triggers and backfills run where you ask." So a request waits while that cluster cannot start it. */
+function holdsAfter(site: SiteSeen, at: number): Span[] {
+  const faults = site.faults.filter(
+    (one) => isSilence(one) || one.kind === "createFails" || one.kind === "noPods",
+  );
+  const holds = [...faults, ...drainsOf(site)].map(({ from, to }) => ({
+    from,
+    to: to + RECOVERY_MS,
+  }));
+  return allowed(
+    "requestWaits",
+    holds.filter(({ to }) => to > at),
+  );
+}
+
+const ableUntil = (site: SiteSeen, { deletedAt }: Subject, at: number): number =>
+  Math.min(deletedAt, ...holdsAfter(site, at).map(({ from }) => from));
+
+/** The requests that have waited for their cluster, as if a person made them when it works again. */
+export function resumedRequests({ sites }: FleetSeen, { name, asked, versions }: Model): Asked[] {
+  return asked.flatMap((one) => {
+    const { request, job, time } = one;
+    const site = sites[request.site!]!;
+    const holds = holdsAfter(site, request.at);
+    if (holds.length === 0) return [];
+    const { deletedAt, runs, entries } = copiesOf(site, name).find(({ requests }) =>
+      requests.some(({ id }) => id === request.id),
+    )!;
+    // The merged job lacks a run that was given up, or that never had a pod.
+    const decidedAt = Math.min(
+      one.decidedAt,
+      runs.find((run) => run.job === job)?.createdAt ?? Infinity,
+      entries.find((entry) => entry.job === job)?.at ?? Infinity,
+    );
+    const edit = versions.find((spec) => request.kind === "backfill" && !has(spec, time));
+    const wantedUntil = Math.min(deletedAt, request.replacedAt ?? Infinity, edit?.from ?? Infinity);
+    const at = Math.max(...holds.map(({ to }) => to));
+    return [{ ...one, request: { ...request, at }, decidedAt, wantedUntil }];
+  });
 }
 
 /** From when the other clusters may act as if this run did not exist. */
@@ -239,7 +279,7 @@ function unheardOf(
     const to = afterClear(troubles, since, NOTICE_MS);
     // A new register waits for it.
     if (since > span.from && to === since + NOTICE_MS) return [];
-    if (since > span.to) return [];
+    if (since > span.to || !allows("unreportedOutsider")) return [];
     // "One that appears beside a fleet that already runs the job runs as well."
     const isLate = since > span.from && runs.some((run) => run.site !== i && run.sentAt < to);
     return [

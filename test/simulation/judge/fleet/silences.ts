@@ -1,4 +1,5 @@
 /** A cluster that is silent: whether the others have to wait for it, and until when. */
+import { allows } from "../allows.ts";
 import { afterClear, covers, excusesOf, joined, isCrash, NOTICE_MS, type Span } from "../faults.ts";
 import { isSilence, ORDER_MS, type FleetJob, type FleetSeen, type SiteSeen } from "./seen.ts";
 
@@ -39,7 +40,7 @@ export function silencesOf(fleet: FleetSeen, site: SiteSeen, job: FleetJob): Sil
       from,
       to,
       recoveredAt: recoveries.find((one) => covers([one], from))?.to ?? to,
-      mayEndAt: mayEndAt < to ? mayEndAt : Infinity,
+      mayEndAt: mayEndAt < to && allows("lostCluster") ? mayEndAt : Infinity,
       mustEndAt: mustEndAt + TAKE_OVER_MS < to ? mustEndAt + TAKE_OVER_MS : Infinity,
     };
   });

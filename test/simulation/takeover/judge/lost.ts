@@ -1,4 +1,5 @@
 /** Each time gets a run. */
+import { allowed, allows } from "../../judge/allows.ts";
 import { afterClear, covers, meets, NOTICE_MS, STEP_MS, type Span } from "../../judge/faults.ts";
 import { clock } from "../../judge/seen.ts";
 import { scheduleOf } from "../cron-controller.ts";
@@ -56,9 +57,9 @@ export function* lost(c: Case): Found {
       ...c.excuses,
       ...pausesOf(c, name),
       ...busy,
-      ...backOffOf(c),
-      ...doubtsOf(c),
-      ...ownCollisionsOf(c),
+      ...allowed("controllerBacksOff", backOffOf(c)),
+      ...allowed("moveBackWaits", doubtsOf(c)),
+      ...allowed("controllerBacksOff", ownCollisionsOf(c)),
     ].sort((a, b) => a.from - b.from);
     for (let time = c.begin + 60_000; time < c.end - PATIENCE_MS; time += 60_000) {
       const specs = c.sites
@@ -69,15 +70,15 @@ export function* lost(c: Case): Found {
       );
       if (!exists || specs.some((spec) => scheduleOf(spec).next(time - 1) !== time)) continue;
       const run = runs.find((one) => one.time === time);
-      const isCalm =
-        !meets(spans, time - PATIENCE_MS, time - 1) &&
-        !c.acts.some(({ at }) => time - PATIENCE_MS < at && at < time + STEP_MS);
-      const slackMs = c.plan.isFleet === true ? 3 * STEP_MS : STEP_MS;
+      const isCalm = !meets(spans, time - PATIENCE_MS, time - 1);
+      const isChanged = c.acts.some(({ at }) => time - PATIENCE_MS < at && at < time + STEP_MS);
+      const slackMs = c.plan.isFleet === true && allows("nextRank") ? 3 * STEP_MS : STEP_MS;
       const isHit = c.sites.some(({ faults }) =>
         faults.some(({ from }) => Math.abs(from - time) < PATIENCE_MS),
       );
       const isQueued = runs.some((one) => one.time < time && one.createdAt >= time);
-      if (isCalm && !isHit && !isQueued && (run?.createdAt ?? Infinity) > time + slackMs) {
+      const isLate = isCalm && !isQueued && (run?.createdAt ?? Infinity) > time + slackMs;
+      if (isLate && !((isHit || isChanged) && allows("lateHold"))) {
         yield {
           kind: run ? "late" : "lost in calm",
           at: time + slackMs,
@@ -140,20 +141,21 @@ function mayBeLost(c: Case, time: number, by: number): boolean {
     (time <= afterClear(c.excuses, joinedAt, NOTICE_MS) ||
       (isFirst && did(c, time - SETTLE_MS, by, "deploy")));
   return (
-    isRestored ||
-    isBeforeFleet ||
+    (isRestored && allows("restore")) ||
+    (isBeforeFleet && allows("timeBeforeFleet")) ||
     // No replica has seen the hold that the tool has removed.
     c.acts.some(
       (act) =>
         /^(replace|applyExport)$/.test(act.do) &&
         held < act.at &&
         act.at < by &&
-        covers(c.excuses, act.at),
+        covers(c.excuses, act.at) &&
+        allows("writtenAhead"),
     ) ||
-    did(c, held, by, "uninstall") ||
-    did(c, isSlow ? held : time - STEP_MS, by, "delete") ||
-    (isPointed && did(c, held, by, "refer")) ||
-    did(c, time - NOTICE_MS, by, "deleteCronJob") ||
-    did(c, edited, by, "editSchedule")
+    (did(c, held, by, "uninstall") && allows("writtenAhead")) ||
+    (did(c, isSlow ? held : time - STEP_MS, by, "delete") && allows("unseenDeletion")) ||
+    (isPointed && did(c, held, by, "refer") && allows("editedReference")) ||
+    (did(c, time - NOTICE_MS, by, "deleteCronJob") && allows("deletedWithOwner")) ||
+    (did(c, edited, by, "editSchedule") && allows("unseenEdit"))
   );
 }

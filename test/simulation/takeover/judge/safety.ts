@@ -1,5 +1,6 @@
 /** No time starts twice, wrongly, or beside another run, and no run is cut short. */
-import { covers, meets, NOTICE_MS, STEP_MS } from "../../judge/faults.ts";
+import { allows } from "../../judge/allows.ts";
+import { beforeClear, covers, meets, NOTICE_MS, STEP_MS } from "../../judge/faults.ts";
 import { stamp } from "../../world/time.ts";
 import { imageOf, type Run } from "../seen.ts";
 import {
@@ -24,14 +25,21 @@ const wasTaken = (c: Case, { site, of, createdAt }: Run): boolean =>
     return users.length > 0 && !users.some(isBack);
   });
 
+/** Nothing refuses the Jobs of the CronJob controller while the operator is away. */
+const isUnguarded = ({ plan }: Case): boolean => plan.fallsBack === true || !plan.hasPolicy;
+
 export function* twice(c: Case): Found {
   const runs = c.runs.filter(({ by, hadPod }) => by !== "hand" && hadPod);
   for (const [i, run] of runs.entries()) {
     const first = runs.slice(0, i).findLast(({ of, time }) => of === run.of && time === run.time);
     if (first === undefined) continue;
     // The CronJob controller repeats its own time when it cannot write the status.
-    if (first.by === "cronjob" && run.by === "cronjob") continue;
-    if (isForgotten(c, first, run) || isUnknownToFleet(c, first, run)) continue;
+    if (first.by === "cronjob" && run.by === "cronjob" && allows("controllerRepeats")) continue;
+    if (
+      isForgotten(c, first, run) ||
+      (isUnknownToFleet(c, first, run) && allows("cronJobOutsideFleet"))
+    )
+      continue;
     if (isBeyondLimits(c, first, run)) continue;
     const kind = `twice: ${first.by}, then ${run.by}${first.site === run.site ? "" : " elsewhere"}`;
     yield { kind, at: run.createdAt, text: textOf(run) };
@@ -45,19 +53,8 @@ function isBeyondLimits(c: Case, first: Run, run: Run): boolean {
   const isBehind = faults.some(
     ({ kind, from, to }) => kind === "waits" && from + SETTLE_MS < at && at <= to + STEP_MS,
   );
-  // A copy is guarded from when the operator has seen it.
-  const copiedAt = c.acts.find((act) => act.do === "copy")?.at ?? Infinity;
-  if (first.by === "cronjob" && copiedAt < at && covers(c.excuses, at)) return true;
-  if (first.by === "cronjob" && hasLeftNoTrace(c, first)) return true;
-  const isRace = !c.plan.hasPolicy && !wasTaken(c, first) && first.by === "cronjob";
-  const isUnseen = c.plan.steps.some(
-    (step) =>
-      step.do === "oldWatches" &&
-      (step.only ?? "jobs") === "jobs" &&
-      c.begin + step.at <= at &&
-      at + SETTLE_MS - STEP_MS < c.begin + step.at + step.forMs,
-  );
-  return (isBehind && run.by === "cronjob" && !wasTaken(c, run)) || (isRace && isUnseen);
+  if (first.by === "cronjob" && hasLeftNoTrace(c, first) && allows("unrecordedJob")) return true;
+  return isBehind && run.by === "cronjob" && !wasTaken(c, run) && allows("controllerLags");
 }
 
 /** The CronJob controller could not write its status, and its Job was gone before a replica could see it. */
@@ -78,21 +75,18 @@ function isForgotten(c: Case, first: Run, run: Run): boolean {
   const restore = c.sites[run.site]!.faults.find(({ kind }) => kind === "restore");
   if (restore === undefined || first.createdAt > restore.to || run.createdAt < restore.to)
     return false;
-  const isMoved = did(
-    c,
-    restore.backupAt! - PATIENCE_MS,
-    run.createdAt,
-    "refer",
-    "delete",
-    "giveBack",
-  );
   // docs/guarantees.md#restores: no replica and no Redis node has a mark.
   const hasNoMark =
     c.plan.steps.some(
       (step) =>
         step.do === "redisAway" && step.expires === true && c.begin + step.at > first.createdAt,
     ) && c.plan.steps.some((step) => step.do === "restore" && step.restarts);
-  return first.by === "cronjob" || run.by === "cronjob" || isMoved || hasNoMark;
+  const theirs = [first, run].find(({ by }) => by === "cronjob");
+  return (
+    (theirs !== undefined && !wasTaken(c, theirs) && allows("restoredCronJob")) ||
+    (theirs !== undefined && isUnguarded(c) && allows("unguardedRestore")) ||
+    (hasNoMark && allows("noCheckpoint"))
+  );
 }
 
 /** A CronJob that is not taken over knows nothing of the fleet, nor the fleet of it. */
@@ -106,21 +100,26 @@ function isUnknownToFleet(c: Case, first: Run, run: Run): boolean {
   return run.time > since(run.site) - NOTICE_MS;
 }
 
+function mayControllerStart(history: Case, { time, createdAt }: Run): boolean {
+  if (!meets(history.excuses, time - 2 * PATIENCE_MS, createdAt)) return false;
+  if (isUnguarded(history)) return allows("controllerStarts");
+  const troubledSince = beforeClear(history.excuses, createdAt, PATIENCE_MS);
+  return did(history, troubledSince, createdAt, "refer", "deploy", "copy") && allows("notYetTaken");
+}
+
 /** The image of that moment, and no start in a suspension. */
 export function* wrongStart(c: Case): Found {
   for (const run of c.runs) {
     const { by, of, sentAt, createdAt: at } = run;
     if (run.time > at) yield { kind: "too early", at, text: textOf(run) };
-    if (by === "cronjob" && wasTaken(c, run) && !meets(c.excuses, run.time - 2 * PATIENCE_MS, at)) {
-      const isLateHold =
-        !c.plan.hasPolicy && did(c, at - PATIENCE_MS, at, "editSchedule", "deploy");
-      const isCopy = usersIn(scenesIn(c.sites[run.site]!, at, at)[0]!, of).some(
-        ({ spec }) => !spec.cronJobRef,
-      );
-      if (!isLateHold && !isCopy)
-        yield { kind: "the CronJob runs while it is taken over", at, text: textOf(run) };
+    if (by === "cronjob" && wasTaken(c, run) && !mayControllerStart(c, run)) {
+      yield { kind: "the CronJob runs while it is taken over", at, text: textOf(run) };
     }
-    if (by !== "operator" || !run.hadPod || meets([...c.blind, ...c.excuses], run.time, sentAt))
+    if (
+      by !== "operator" ||
+      !run.hadPod ||
+      (meets([...c.blind, ...c.excuses], run.time, sentAt) && allows("staleSpec"))
+    )
       continue;
     const scenes = scenesIn(c.sites[run.site]!, sentAt - NOTICE_MS, at);
     const sources = scenes.flatMap((scene) =>
@@ -132,13 +131,7 @@ export function* wrongStart(c: Case): Found {
     if (!sources.some(({ from }) => from && imageOf(from.jobTemplate!.spec) === run.image)) {
       yield { kind: "an old image", at, text: `${textOf(run)} has ${run.image}` };
     }
-    const isClaimed = c.sites[run.site]!.faults.some(
-      (one) => run.time - STEP_MS < one.from && one.from < at,
-    );
-    if (
-      !isClaimed &&
-      sources.every(({ spec, from }) => spec.suspend === true || from?.suspend === true)
-    ) {
+    if (sources.every(({ spec, from }) => spec.suspend === true || from?.suspend === true)) {
       yield { kind: "starts while it is suspended", at, text: textOf(run) };
     }
   }
@@ -152,7 +145,11 @@ function isUnlisted(c: Case, ours: Run, theirs: Run): boolean {
       !c.plan.hasPolicy ||
       theirs.createdAt > c.uninstalledAt ||
       did(c, ours.createdAt - NOTICE_MS, theirs.createdAt, "refer");
-    return isAlone && !(isBack && theirs.createdAt < c.uninstalledAt);
+    return (
+      isAlone &&
+      !(isBack && theirs.createdAt < c.uninstalledAt) &&
+      allows("controllerIgnoresReference")
+    );
   }
   const wasListed = scenesIn(c.sites[ours.site]!, ours.createdAt, theirs.createdAt).some((scene) =>
     cronJobIn(scene, ours.of)?.status?.active?.some(({ uid }) => uid === ours.uid),
@@ -161,7 +158,13 @@ function isUnlisted(c: Case, ours: Run, theirs: Run): boolean {
   const isLetGo =
     !c.plan.hasPolicy ||
     did(c, ours.createdAt - NOTICE_MS, theirs.createdAt, "delete", "uninstall");
-  return !wasListed && isLetGo && isAway(ours.createdAt + NOTICE_MS) && isAway(theirs.createdAt);
+  return (
+    !wasListed &&
+    isLetGo &&
+    isAway(ours.createdAt + NOTICE_MS) &&
+    isAway(theirs.createdAt) &&
+    allows("unlistedJob")
+  );
 }
 
 export function* overlap(c: Case): Found {
@@ -172,9 +175,14 @@ export function* overlap(c: Case): Found {
     const { sentAt, createdAt: at } = run;
     const other = c.runs.find((one) => {
       if (one.of !== run.of || one.createdAt > sentAt - NOTICE_MS || one.overAt <= at) return false;
-      if (one.site !== run.site) return one.by === "operator" && run.by === "operator";
+      if (one.site !== run.site)
+        return (one.by === "operator" && run.by === "operator") || !allows("cronJobOutsideFleet");
       if (run.by === "operator")
-        return !meets([...c.blind, ...c.excuses], one.createdAt, one.createdAt + NOTICE_MS);
+        return !(
+          meets([...c.blind, ...c.excuses], one.createdAt, one.createdAt + NOTICE_MS) &&
+          one.by !== "operator" &&
+          allows("jobWithoutLock")
+        );
       return one.by === "operator" && !isUnlisted(c, one, run) && !isBeyondLimits(c, one, run);
     });
     if (other !== undefined) {
@@ -190,12 +198,12 @@ export function* overlap(c: Case): Found {
 export function* cutShort(c: Case): Found {
   if (c.plan.cronJob.concurrencyPolicy === "Replace") return;
   for (const run of c.runs.filter(({ isCut, hadPod }) => isCut === true && hadPod)) {
-    if (did(c, 0, run.overAt, "delete", "deleteCronJob")) continue;
+    if (did(c, 0, run.overAt, "delete", "deleteCronJob") && allows("deletedWithOwner")) continue;
     // The CronJob controller has repeated its own time, and prunes by name.
     const isRepeat = c.runs.some(
       (one) => one !== run && one.time === run.time && one.by === "cronjob",
     );
-    if (run.by === "cronjob" && isRepeat) continue;
+    if (run.by === "cronjob" && isRepeat && allows("controllerRepeats")) continue;
     yield { kind: "a run is cut short", at: run.overAt, text: textOf(run) };
   }
 }

@@ -1,5 +1,6 @@
 /** The fallback, the status of the CronJob, and the state at rest. */
 import type { LockedCronJob } from "../../../../src/api/types.ts";
+import { allows } from "../../judge/allows.ts";
 import { meets, NOTICE_MS, STEP_MS } from "../../judge/faults.ts";
 import { clock } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
@@ -57,12 +58,16 @@ export function* fallsBack(c: Case): Found {
     const owner = onlyReferenceIn(c, outage.from - PATIENCE_MS, time + FALLBACK_MS);
     const { spec } = cronJobIn(scenesIn(c.sites[0]!, time, time)[0]!, "payout") ?? {};
     if (time < outage.from || !owner || !spec || spec.suspend === true) continue;
-    if (scheduleOf(spec).next(time - 1) !== time || did(c, 0, time, "editSchedule")) continue;
+    if (scheduleOf(spec).next(time - 1) !== time) continue;
     const isAnnounced = time - outage.from < LEAD_MS + STEP_MS;
     const startsLate =
       mayBeTrue(c.plan) && owner.metadata.name === "payout" && seconds * 1000 > FALLBACK_MS;
     const isBusy = c.runs.some((run) => run.createdAt < time && run.overAt > time - LEAD_MS);
-    if ((isAnnounced && !startsLate) || (isBusy && concurrencyPolicy === "Forbid")) continue;
+    if (
+      (isAnnounced && !startsLate && allows("writtenAhead")) ||
+      (isBusy && concurrencyPolicy === "Forbid")
+    )
+      continue;
     if (!c.runs.some((run) => run.time === time && run.createdAt < time + FALLBACK_MS)) {
       yield { kind: "does not fall back", at: time + FALLBACK_MS, text: clock(time) };
     }
@@ -148,12 +153,7 @@ function wrongStatus(c: Case, scene: Scene, name: string): string | undefined {
     return i === 0 ? "Ready" : "CronJobInUse";
   });
   const [is, should] = [told, wanted].map((reasons) => reasons.toSorted().join());
-  const wasBack =
-    did(c, 0, c.end, "giveBack") &&
-    c.sites[0]!.scenes.some(
-      (one) => one.from > scene.from - PATIENCE_MS && one.owners.some(isBack),
-    );
-  return is === should || wasBack ? undefined : `${is}, not ${should}`;
+  return is === should ? undefined : `${is}, not ${should}`;
 }
 
 export function* asExpected({ plan, runs, end: at, sites }: Case): Found {
