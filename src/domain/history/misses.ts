@@ -37,8 +37,7 @@ export function kindOfMiss({ reason, job }: Miss, spec: LockedCronJobSpec): Miss
     case Reason.Restored:
     case Reason.MayHaveRun:
       return "wanted";
-    // The job did not exist, or the run before this try counts as a failure.
-    case Reason.Deleted:
+    // The run before this try counts as a failure.
     case Reason.RetryCancelled:
       return "tolerated";
     case Reason.Superseded:

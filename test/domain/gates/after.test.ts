@@ -121,6 +121,7 @@ describe("a daily job after an hourly one", () => {
   it("takes no later hour for one that has failed, or that had to run", () => {
     const next = success(NOON + HOUR);
     expect(stepIn(day([failure(NOON), next])).reason).toBe("UpstreamFailed");
+    expect(stepIn(day([missed(NOON, "Deleted"), next])).reason).toBe("UpstreamFailed");
     const queued = day([missed(NOON, "TooLate"), next], undefined, { ...HOURLY, ...QUEUE });
     expect(stepIn(queued).reason).toBe("UpstreamFailed");
   });

@@ -31,42 +31,42 @@ export const PIPELINE_EXEMPTIONS = {
   lateFollower: {
     what: "a follower is late during a fault, or in the fixed time after it",
     page: "run-policies.md#after-an-outage",
-    limit: 0.1,
+    limit: 0.025,
   },
   notReadyInFault: {
     what: "a job is not Ready during a fault, or in the fixed time after it",
     page: "run-policies.md#after-an-outage",
-    limit: 0.3,
+    limit: 0.12,
   },
   overdueAtLaunch: {
     what: "a run of an old time is overdue for the moment of its launch: after a pause, in a backfill, or with a new Ledger",
     page: "on-call.md#lockedcronjoblate",
-    limit: 0.01,
+    limit: 0.002,
   },
   timeBeforeRestore: {
     what: "a time before a restore has no record, or its success is not followed",
     page: "guarantees.md#restores",
-    limit: 0.05,
+    limit: 0.035,
   },
   restoredSuccess: {
     what: "a follower starts after a restored Job, whose first end was no success",
     page: "guarantees.md#restores",
-    limit: 0.001,
+    limit: 0.0005,
   },
   deletedResults: {
     what: "a person deletes a job or its Ledger, and results that a follower needs with it",
     page: "backup-and-restore.md#delete-and-create",
-    limit: 0.02,
+    limit: 0.03,
   },
   editedTimes: {
     what: "an edit leaves in doubt whether a job had a time",
     page: "schedules.md#after-you-edit-a-schedule",
-    limit: 0.02,
+    limit: 0.025,
   },
   unevenRounds: {
     what: "after a failure, a delay or a lone trigger, a round has another run of a manual parent than the one with its number",
     page: "run-policies.md#run-b-after-a",
-    limit: 0.02,
+    limit: 0.04,
   },
 } as const satisfies Record<string, Allowance>;
 

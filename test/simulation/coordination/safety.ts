@@ -29,7 +29,8 @@ function isNeeded(history: Case, job: Model, parent: Model, run: Run, time: numb
   const times = sureTimes(originOf(history, parent));
   if (time <= run.time) return !times.some((later) => time < later && later <= run.time);
   // A later success replaces times that were left out. The latest time may be one that an edit leaves in doubt.
-  const known = [...times, ...parent.entries.filter(isDeliberate).map((line) => line.time)];
+  const leftOut = parent.entries.filter((line) => isDeliberate(line) && !isTrigger(line));
+  const known = [...times, ...leftOut.map((line) => line.time)];
   const latest = Math.max(...known.filter((one) => one <= run.time));
   return [latest, ...times.filter((one) => latest < one && one < time)].every((one) =>
     linesOf(parent, inheritedAs(history, parent, one)).some(

@@ -26,8 +26,6 @@ function isAskedFor({ rules, pauses, stops, requests, specs }: Model, entry: Ent
       return pauses.length > 0;
     case "ScheduleChanged":
       return specs.length > 1;
-    case "Deleted":
-      return true;
     case "StopRequested":
       return stops.length > 0;
     case "Backfill":
@@ -49,13 +47,16 @@ export function* dropsAreTold(job: Model): Iterable<Violation> {
   const drops = job.entries.filter(
     (entry) => isMiss(entry) && !mayHaveStarted(entry) && !isAskedFor(job, entry),
   );
+  const faults = seen.faults.map((fault) =>
+    fault.isForGood === true ? { ...fault, to: Infinity } : fault,
+  );
   for (const { at, time, reason } of drops) {
     const text = `${job.name} ${clock(time)}`;
     const hasEvent = job.warnings.some(
       (event) => event.reason === "MissSchedule" && at <= event.at && event.at <= at + STEP_MS,
     );
     if (!hasEvent && at + STEP_MS < job.end) {
-      const exemption = meets([...seen.faults, ...job.excuses], at, at + STEP_MS)
+      const exemption = meets([...faults, ...job.excuses], at, at + STEP_MS)
         ? "lostEvent"
         : undefined;
       yield { kind: `dropped as ${reason} without an event`, at, text, exemption };

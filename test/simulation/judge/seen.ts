@@ -70,6 +70,8 @@ export interface Fault {
   arrivesUntil?: number;
   /** It hits only one replica. */
   isPartial?: boolean;
+  /** That replica is never healed, so `to` holds only for the others. */
+  isForGood?: boolean;
 }
 
 /** One LockedCronJob. One that is created again is another subject with the same name. */

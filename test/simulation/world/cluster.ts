@@ -55,6 +55,7 @@ export function createCluster(stage: Stage, jobs: readonly JobPlan[], connect?: 
       from: time.now,
       to: one.until,
       arrivesUntil: one.until + (step.delayMs ?? 0),
+      isForGood: step.forGood === true,
       isPartial: step.slot !== undefined,
     };
     if (step.only !== "configmaps") seen.faults.push(fault);
