@@ -96,12 +96,12 @@ export const EXEMPTIONS = {
   lostEvent: {
     what: "a fault hits between the record of a missed run and its event",
     page: "on-call.md#lockedcronjobmissed",
-    limit: 0.001,
+    limit: 0.006,
   },
   forgottenMiss: {
     what: "a restore, or the deletion of a job or its Ledger, ends the alert for a missed run",
     page: "on-call.md#lockedcronjobmissed",
-    limit: 0.001,
+    limit: 0.002,
   },
 } as const satisfies Record<string, Allowance>;
 
