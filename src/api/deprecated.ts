@@ -19,7 +19,7 @@ export function decisionsOf(status: LockedCronJobStatus | undefined): Decided[] 
 
 type Told = Pick<DecisionRecord, "decision" | "reason" | "message" | "job" | "outcome">;
 
-const FAILURES = new Set(["JobFinished", "AtMostExceeded", "NeverStarted"]);
+const FAILURES = new Set(["JobFinished", "AtMostExceeded", "NeverStarted", "MayHaveFinished"]);
 
 /**
  * A decision of a status or a ledger. Releases up to d0ec88d have the Job and the outcome only in the message, and their replicas

@@ -2,7 +2,10 @@ import type { Pod } from "./types.ts";
 
 /** With the fields that tell why a pod has ended, or does not. */
 export interface DetailedPod extends Pod {
-  metadata: Pod["metadata"] & { managedFields?: unknown[] | undefined };
+  metadata: Pod["metadata"] & {
+    deletionGracePeriodSeconds?: number;
+    managedFields?: unknown[] | undefined;
+  };
   spec?: NonNullable<Pod["spec"]> & {
     restartPolicy?: string;
     containers?: { name: string; env?: { name: string }[] }[];

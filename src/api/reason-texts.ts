@@ -96,6 +96,10 @@ export const WELL: Rows = {
   AtLeastKept: [
     "The run is over. `lock.atLeastSeconds` keeps its lock, and later runs wait for that.",
   ],
+  MayHaveFinished: [
+    "Its work may be done all the same, so no try follows.",
+    "Check its results [before you repeat it](../on-call.md#lockedcronjobmayhavefinished).",
+  ],
   AtMostExceeded: ["It ran longer than `lock.atMostSeconds`, and was stopped."],
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],
   Backfill: ["You asked for this time with a backfill, which starts it."],

@@ -104,6 +104,7 @@ export const Reason = {
   JobGone: "JobGone",
   Replaced: "Replaced",
   AtMostExceeded: "AtMostExceeded",
+  MayHaveFinished: "MayHaveFinished",
   AtLeastKept: "AtLeastKept",
   StopRequested: "StopRequested",
   PodsPending: "PodsPending",

@@ -116,6 +116,12 @@ test.each<Row>([
     ["LockedCronJobNeedsReview"],
   ],
   [
+    "a run may have finished, and the next one has succeeded",
+    { ...FINE, [JOB("may_have_finished_info")]: "1x70" },
+    1,
+    ["LockedCronJobMayHaveFinished"],
+  ],
+  [
     "a calendar ends in more than 30 days",
     { ...FINE, [JOB("calendar_end_timestamp_seconds")]: `${30 * 86_400 + 600}x70` },
     5,
@@ -430,6 +436,29 @@ test.each([
     expect(await evaluated(series, asked, "alert_rule_test")).not.toBeInstanceOf(RunError);
   },
 );
+
+test("the alert about a run that may have finished names the command", async () => {
+  const description = "If it is not, run: lockedcron trigger report -n team";
+  const alert = {
+    exp_labels: {
+      job_namespace: "team",
+      lockedcronjob: "report",
+      namespace: "team",
+      severity: "warning",
+    },
+    exp_annotations: {
+      summary: "A run of team/report failed, but may have done its work. Check its results.",
+      description,
+      runbook: "docs/on-call.md#lockedcronjobmayhavefinished",
+    },
+  };
+  const series = {
+    ...RUNNING,
+    [JOB("may_have_finished_info", `,message="${description}"`)]: "1x9",
+  };
+  const asked = { alertname: "LockedCronJobMayHaveFinished", eval_time: "2m", exp_alerts: [alert] };
+  expect(await evaluated(series, asked, "alert_rule_test")).not.toBeInstanceOf(RunError);
+});
 
 /** @returns the error of promtool when it finds other values */
 async function evaluated(

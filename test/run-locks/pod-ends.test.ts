@@ -1,6 +1,7 @@
 /** spec.retry on real nodes: each way in which a pod can end, judged by what its program has counted. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Pod } from "../../src/api/types.ts";
+import { problemOf } from "../../src/client/view/problem.ts";
 import { containersOf } from "../../src/domain/job/pods.ts";
 import type { Ledger } from "../../src/domain/ledger/ledger.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
@@ -208,18 +209,23 @@ async function play(scene: Scene, name: string, ending: Ending): Promise<Shown> 
   const run = runOf(scene, name, (await scene.beginOnce(manifestOf(name, ending))).run.jobName);
   if (ending.disruption !== undefined) await disrupt(run, ending, ending.disruption);
   const key = { namespace: scene.namespace, name };
-  const { past, consecutiveFailures } = await until(
+  await until(
     "no run and no try is left",
     async () =>
       JSON.parse((await scene.client.get(resources.ledgers, key)).spec.contents!) as Ledger,
     ({ runs, retries }) => runs.length === 0 && retries === undefined,
+  );
+  const object = await until(
+    "the status has the result",
+    () => scene.client.get(resources.lockedCronJobs, key),
+    ({ status }) => Boolean(status?.lastSuccessfulTime ?? status?.consecutiveFailures),
   );
   await until("each end is seen", () => scene.pods(name).every(({ goneAt }) => goneAt));
   return {
     kubernetes: reportOf(await run.job(), run.pods()),
     finished: await run.count("finished"),
     jobs: new Set(scene.pods(name).map(({ job }) => job)).size,
-    isInDoubt: past!.lines.join().includes("MayHaveFinished") && consecutiveFailures === 1,
+    isInDoubt: problemOf(object, Date.now()) === "MayHaveFinished",
   };
 }
 

@@ -46,7 +46,7 @@ export interface Shown {
   /** How often a program has finished its work, by its own count. */
   finished: number;
   jobs: number;
-  /** The history says that the work may be done, and the failure raises the alert. */
+  /** A person is told that the work may be done. */
   isInDoubt: boolean;
 }
 

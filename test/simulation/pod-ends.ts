@@ -1,7 +1,7 @@
 /** Plays the table of test/run-locks/pod-ends.ts on simulated nodes, and prints what each row shows as JSON. */
 import { lendTime } from "./world/stand-ins.ts";
-import type { Job, Pod, StoredRecord } from "../../src/api/types.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { Job, LockedCronJob, Pod } from "../../src/api/types.ts";
+import { problemOf } from "../../src/client/view/problem.ts";
 import { mulberry32 } from "../builders/random.ts";
 import {
   ENDINGS,
@@ -94,14 +94,13 @@ async function play(ending: Ending): Promise<Shown> {
 
   const { runs } = seen.subjects[0]!;
   const name = runs[0]!.job;
-  const { metadata, spec } = only("ledgers") as StoredRecord;
-  const { past, consecutiveFailures } = JSON.parse(spec.contents!) as Ledger;
+  const object = only("lockedcronjobs") as LockedCronJob;
   const own = [...pods.values()].filter((pod) => pod.metadata.ownerReferences?.[0]?.name === name);
   return {
-    kubernetes: reportOf(api.find("jobs", { ...metadata, name }) as Job | undefined, own),
+    kubernetes: reportOf(api.find("jobs", { ...object.metadata, name }) as Job | undefined, own),
     finished: stage.programs.filter(({ what }) => what === "finished").length,
     jobs: runs.length,
-    isInDoubt: past!.lines.join().includes("MayHaveFinished") && consecutiveFailures === 1,
+    isInDoubt: problemOf(object, time.now) === "MayHaveFinished",
   };
 }
 

@@ -113,6 +113,15 @@ groups:
             Cause: {{ .Labels.cause }}. Log: `lockedcron logs {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }} --run {{ .Labels.run }}`
             {{- end }}{{ else }}See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.{{ end }}
           runbook: docs/on-call.md#lockedcronjobfailing
+      - alert: LockedCronJobMayHaveFinished
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_may_have_finished_info)
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} failed, but may have done its work. Check its results."
+          description: >-
+            {{ with printf "lockedcron_job_may_have_finished_info{job_namespace='%s',lockedcronjob='%s'}" $labels.job_namespace $labels.lockedcronjob | query }}{{ (first .).Labels.message }}{{ end }}
+          runbook: docs/on-call.md#lockedcronjobmayhavefinished
       - alert: LockedCronJobLate
         expr: max by (job_namespace, lockedcronjob, severity, receiver) (timestamp(lockedcron_job_next_run_timestamp_seconds) - lockedcron_job_next_run_timestamp_seconds > 30)
         for: 30s

@@ -5,7 +5,6 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsToStop, manualJobName, manualKindOf } from "../../domain/manual/manual.ts";
-import { MAY_HAVE_FINISHED } from "../../domain/history/in-doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
@@ -209,7 +208,7 @@ function refuseTwice(
   if (outcome === "Stopped" && exitCode === 0) {
     throw new Refusal(`Job ${job} was deleted, but a pod of it has succeeded. ${anyway}`);
   }
-  if (exitReason === MAY_HAVE_FINISHED) {
+  if (exitReason === Reason.MayHaveFinished) {
     throw new Refusal(`Job ${job} failed, but may have done its work. Check that first. ${anyway}`);
   }
   if (reason === Reason.OtherCluster) {

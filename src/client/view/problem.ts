@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
-import { endsElsewhere, missedAt } from "../../domain/status/last-runs.ts";
+import { endsElsewhere, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import type { Presence } from "./presence.ts";
@@ -51,6 +51,7 @@ export function problemOf(
   if (ready.reason === Reason.UpstreamFailed) return ready.reason;
   const restored = conditionOf(object, "Restored");
   if (restored !== undefined) return restored.reason;
+  if (runInDoubt(object, now) !== undefined) return Reason.MayHaveFinished;
   // After spec.notAfter, people want no runs.
   if (ready.reason === Reason.NeverFires && object.spec.notAfter === undefined) return ready.reason;
   const success = conditionOf(object, "SuccessOverdue");

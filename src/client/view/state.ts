@@ -2,7 +2,7 @@ import { kubectlIn } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
-import { endsElsewhere, missedAt } from "../../domain/status/last-runs.ts";
+import { endsElsewhere, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
 import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
 import { podTrouble, type Found } from "../../domain/job/pods.ts";
@@ -41,8 +41,9 @@ export function stateOf(
   const { message, reason } = (waits ? mutexes : ready) ?? {
     message: "no replica of the operator has seen it yet",
   };
+  const doubt = runInDoubt(object, now)?.message;
   const isSaid = failures === 0 || reason === Reason.PausedAfterFailures || endsElsewhere(object);
-  return `${message}${isSaid ? "" : failed}${missed}${overdueSuccess(object)}${restored(object)}${otherClusters(object, message)}`;
+  return `${message}${isSaid ? "" : failed}${missed}${overdueSuccess(object)}${restored(object)}${otherClusters(object, message)}${doubt === undefined ? "" : `; ${doubt}`}`;
 }
 
 /** Without a replica, the status of a LockedCronJob does not have the runs of the CronJob controller. */

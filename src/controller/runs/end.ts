@@ -10,7 +10,6 @@ import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger/
 import { activeRuns, stopRun, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
-import { MAY_HAVE_FINISHED } from "../../domain/history/in-doubt.ts";
 import { isInDoubt } from "../../domain/job/pod-end.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
@@ -58,12 +57,15 @@ export async function runEnded(
   run: Run,
   ended: Ended,
 ): Promise<StepResult | undefined> {
-  const { reason, message, exit, isDeleted: _, work: _work, error: _error, ...rest } = ended;
+  const { reason, message, exit, isDeleted: _, work, error: _error, ...rest } = ended;
   const started = run.jobUID !== undefined;
   const keptUntil = started ? keptUntilOf(c, run) : undefined;
   const what = started ? "Finished" : (ended.again ?? ended.later) === true ? "Waiting" : "Missed";
   const { retry, note } = whatFollows(s, run, ended);
-  const entry = entryOf(c, run.tick, what, { reason, message: message + note });
+  const told = isInDoubt(work)
+    ? { reason: Reason.MayHaveFinished, message: `Job ${run.jobName} failed${note}` }
+    : { reason, message: message + note };
+  const entry = entryOf(c, run.tick, what, told);
   const next = endRun(s.ledger, run.runId, { ...rest, entry, retry, ...present({ keptUntil }) });
   const { lost } = await writeLedger(c, s, next);
   if (lost !== undefined) return lost;
@@ -123,7 +125,7 @@ function pastOf(
     ...present({ startedAt, seconds, attempt: n, token, job: jobName }),
     ...present({
       exitCode: exit?.exitCode,
-      exitReason: isInDoubt(work) ? MAY_HAVE_FINISHED : exit?.exitReason,
+      exitReason: isInDoubt(work) ? Reason.MayHaveFinished : exit?.exitReason,
     }),
   };
 }

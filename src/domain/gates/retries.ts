@@ -1,7 +1,7 @@
 /** spec.retry: whether a failed run gets another try, and when that may start. */
+import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { clipped, rfc3339 } from "../../base/text.ts";
-import { repeatCommand } from "../history/in-doubt.ts";
 import { isInDoubt, type WorkOfRun } from "../job/pod-end.ts";
 import type { Retry, Run } from "../ledger/ledger.ts";
 import { isOfSchedule, MAX_RETRIES, nextTry, tryOf } from "../ledger/retries.ts";
@@ -24,9 +24,12 @@ const DOUBTS = {
   Unseen: "a pod was removed, and its end is not known",
 };
 
-/** The name of a trigger's Job has an `m` there, and the id of a try begins like that name. */
-const beganAsTrigger = ({ manual }: Run): boolean =>
-  manual?.kind === "trigger" || (manual?.kind === "retry" && manual.id.startsWith("m"));
+/** `lockedcron retry` refuses a run that may have finished. The id of a trigger's try begins with `m`, like the end of its Job's name. */
+function repeatCommand({ owner }: Facts, { tick, manual }: Run): string {
+  return manual?.kind === "trigger" || (manual?.kind === "retry" && manual.id.startsWith("m"))
+    ? commandFor(owner.metadata, "trigger")
+    : commandFor(owner.metadata, "backfill", "--from", rfc3339(tick), "--to", rfc3339(tick));
+}
 
 interface Failure {
   at: number;
@@ -48,7 +51,7 @@ export function afterFailure(
   if (owner.spec.retry === undefined) return { note: "" };
   const none = (why: string): { note: string } => ({ note: `. No try follows, because ${why}` });
   if (isInDoubt(work)) {
-    const command = repeatCommand(owner.metadata, run.tick, beganAsTrigger(run));
+    const command = repeatCommand(facts, run);
     const why = DOUBTS[work] + (error === undefined ? "" : ` (${clipped(error, 200)})`);
     return none(`${why}, so the work may be done. If it is not, run: ${command}`);
   }

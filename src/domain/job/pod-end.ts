@@ -12,7 +12,7 @@ export type PodEnd = (typeof ENDS)[number];
 /** What one version of a pod says. */
 export interface PodReport {
   uid: string;
-  /** No later version can say more. */
+  /** The pod has ended, or is removed without waiting for its node. */
   isFinal: boolean;
   work: Extract<PodEnd, "Finished" | "Unknown" | "Unfinished">;
   /** The exit codes above 0, by container. */
@@ -38,7 +38,7 @@ export function reportOf(pod: DetailedPod): PodReport {
   const conditions = (status.conditions ?? []).map((one) => `${one.type}=${one.status}`);
   return {
     uid: metadata.uid,
-    isFinal: isTerminal || isUnbound,
+    isFinal: isTerminal || isUnbound || metadata.deletionGracePeriodSeconds === 0,
     work: isUnbound ? "Unfinished" : workOf(pod),
     codes: codes.slice(0, MOST_DETAILS),
     conditions: conditions.slice(0, MOST_DETAILS),

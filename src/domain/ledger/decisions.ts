@@ -1,4 +1,5 @@
 /** Which entries stay in status.decisions. The views and the alert find a lost run there, so later runs must not push it out. Pure. */
+import { Reason } from "../../api/reasons.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
 
 interface Decision {
@@ -11,7 +12,8 @@ interface Decision {
 
 /** A spec without limits tolerates the least. */
 const mayBeLost = (entry: Decision): boolean =>
-  entry.decision === "Missed" && kindOfMiss(entry, {}) === "lost";
+  entry.reason === Reason.MayHaveFinished ||
+  (entry.decision === "Missed" && kindOfMiss(entry, {}) === "lost");
 
 /** The oldest entry goes, except the newest lost run of each reason, until LOST_RUN_MS are over or its time has started. */
 export function withoutOldest<T extends Decision>(entries: readonly T[], now: number): T[] {

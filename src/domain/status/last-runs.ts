@@ -1,6 +1,7 @@
 /** How the last runs ended and how long they took, for the status, the metrics, the reports and the command line. */
 import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
+import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { lastResult } from "../fleet/state.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
@@ -97,16 +98,11 @@ export function endsElsewhere({ spec, status = {} }: LockedCronJob): boolean {
 export function missedAt(owner: LockedCronJob, now: number): number | undefined {
   const { lastScheduleTime, lastSuccessfulTime } = owner.status ?? {};
   const decisions = decisionsOf(owner.status);
-  const missed = decisions.findLast((entry, index) => {
+  const missed = decisions.findLast((entry) => {
     const kind = entry.decision === "Missed" ? kindOfMiss(entry, owner.spec) : "wanted";
     if (kind === "wanted") return false;
     const [at, tick] = [Date.parse(entry.time), Date.parse(entry.scheduledTime)];
-    const isRepaired = decisions
-      .slice(index)
-      .some(
-        (later) => later.decision === "Launched" && later.scheduledTime === entry.scheduledTime,
-      );
-    if (isRepaired) return false;
+    if (hasStartedAgain(entry, decisions)) return false;
     if (kind === "lost" && now < at + LOST_RUN_MS) return true;
     // A later run is in another cluster.
     if (conditionOf(owner, ConditionType.Ready)?.reason === Reason.OtherCluster) return false;
@@ -114,6 +110,24 @@ export function missedAt(owner: LockedCronJob, now: number): number | undefined 
     return isExpected && tick > parseTime(lastScheduleTime) && at > parseTime(lastSuccessfulTime);
   });
   return missed && Date.parse(missed.time);
+}
+
+const hasStartedAgain = (entry: DecisionRecord, all: readonly DecisionRecord[]): boolean =>
+  all
+    .slice(all.indexOf(entry))
+    .some((later) => later.decision === "Launched" && later.scheduledTime === entry.scheduledTime);
+
+/** The newest failed run that may have done its work. It is a problem for as long as a lost run, and until a run succeeds. */
+export function runInDoubt({ status }: LockedCronJob, now: number): DecisionRecord | undefined {
+  if (status?.decisions?.some(({ reason }) => reason === Reason.MayHaveFinished) !== true)
+    return undefined;
+  const since = Math.min(now - LOST_RUN_MS, parseTime(status.lastSuccessfulTime));
+  return decisionsOf(status).findLast(
+    (entry, _, all) =>
+      entry.reason === Reason.MayHaveFinished &&
+      Date.parse(entry.time) > since &&
+      !hasStartedAgain(entry, all),
+  );
 }
 
 /** When it was created or last resumed. Earlier runs were not wanted. Infinity while it is suspended. */

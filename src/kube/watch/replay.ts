@@ -3,7 +3,7 @@ import { isExpired } from "../errors.ts";
 import type { KubeObject, ResourceType } from "../resources.ts";
 import type { KubeClient, WatchRequest } from "../verbs.ts";
 
-const REPLAY_SECONDS = 2;
+const REPLAY_SECONDS = 1;
 const MOST_WATCHES = 6;
 /** The watch cache names its oldest version only in this refusal. */
 const OLDEST = /too old resource version: \d+ \((\d+)\)/;

@@ -14,7 +14,6 @@ import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { duration } from "../../base/text.ts";
 import { goesOnElsewhere, isInFleet, standsBack, withoutUs } from "../../client/view/fleet.ts";
 import { Reason } from "../../api/reasons.ts";
-import { MAY_HAVE_FINISHED } from "../../domain/history/in-doubt.ts";
 import { exitText } from "../parts/exit.ts";
 import { withTimes } from "../parts/message.ts";
 import { timeText } from "../parts/time.tsx";
@@ -122,8 +121,8 @@ function podCauseOf({ reason, message = "" }: Run): string | undefined {
 }
 
 const failedBy = ({ object, run: { reason, exitReason } }: Asked): string | undefined =>
-  exitReason === MAY_HAVE_FINISHED
-    ? "its work may be done all the same, so no try follows. Check that before you start it again"
+  exitReason === Reason.MayHaveFinished
+    ? meaningOf(exitReason, object)
     : (JOB_REASONS[reason] ?? meaningOf(reason, object));
 
 /** Only the why, for a table that has the time and the outcome. undefined: there is nothing to explain. */

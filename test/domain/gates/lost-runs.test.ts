@@ -59,6 +59,13 @@ describe("while later runs succeed", () => {
     expect(problemAfter(1, [miss(reason)], spec)).toBeUndefined();
   });
 
+  it("a run that may have finished is a problem for an hour, or until it starts again", () => {
+    const doubt = entryAt(NOON, { decision: "Finished", reason: "MayHaveFinished" });
+    expect(problemAfter(59, [doubt])).toBe("MayHaveFinished");
+    expect(problemAfter(60, [doubt])).toBeUndefined();
+    expect(problemAfter(1, [doubt, entryAt(NOON)])).toBeUndefined();
+  });
+
   it("a miss that the spec asks for hides no lost run", () => {
     expect(problemAfter(30, [miss("UpstreamFailed"), miss("QueueFull")], { queueLimit: 1 })).toBe(
       "Missed",

@@ -13,6 +13,7 @@ import {
   type Plan,
   type Step,
 } from "../plan.ts";
+import { withDisruptions } from "./disruptions.ts";
 import rare from "./rare.json" with { type: "json" };
 
 export const COORDINATION_RARE = rare as unknown as Record<string, Plan>;
@@ -217,7 +218,7 @@ export function coordinationPlanOf(seed: number): Plan | FleetPlan {
         offBeat(Math.max(spanMs + 15_000, calmMs - 5_000)),
       ];
   }
-  return {
+  return withDisruptions({
     seed,
     replicas,
     jobs,
@@ -225,5 +226,5 @@ export function coordinationPlanOf(seed: number): Plan | FleetPlan {
     lastsMs,
     endsMs: notAfterMs + STEP_MS,
     isCoordinated: true,
-  };
+  });
 }

@@ -1,18 +1,45 @@
 /** spec.retry: a try follows each failure that may have one, and no other run. */
+import { allows } from "../judge/allows.ts";
 import { afterClear, NOTICE_MS, STEP_MS } from "../judge/faults.ts";
 import type { Model } from "../judge/model.ts";
-import { overAt, type Run, type Violation } from "../judge/seen.ts";
+import { overAt, type Entry, type Run, type Violation } from "../judge/seen.ts";
 import {
   busySpans,
   hasLostRecords,
   isRestored,
   isTrigger,
   isTry,
+  jobNamed,
   tryOf,
   type Case,
 } from "./case.ts";
 
-export const TRY_EXEMPTIONS = {};
+export const TRY_EXEMPTIONS = {
+  unseenPodEnd: {
+    what: "a killed pod gets an alert and no try, because no replica saw its end, and the API server has forgotten it",
+    page: "run-policies.md#try-a-failed-run-again",
+    limit: 0.002,
+  },
+  lostTry: {
+    what: "a try is lost with a Ledger, or its run was claimed before a restore",
+    page: "run-policies.md#try-a-failed-run-again",
+    limit: 0.03,
+  },
+  restoredFailure: {
+    what: "a try follows a failure whose Job a restore has changed",
+    page: "guarantees.md#restores",
+    limit: 0.001,
+  },
+};
+
+/** What the program of a run has done until then. A restore can start it again later. */
+const programsOf = ({ seen }: Case, run: Run, until: number): string[] =>
+  (seen.programs ?? [])
+    .filter(({ job, at }) => job === run.job && at <= until)
+    .map(({ what }) => what);
+
+const isFinal = ({ entries }: Model, run: Run): boolean =>
+  entries.some(({ job, reason }) => job === run.job && reason === "PodFailurePolicy");
 
 export function* onlyAllowedTries(c: Case, job: Model): Iterable<Violation> {
   for (const run of job.runs.filter(isTry)) {
@@ -29,9 +56,15 @@ function whyNoTry(c: Case, job: Model, run: Run): string | undefined {
     (one) => tryOf(job, one).first === first && tryOf(job, one).n === n - 1,
   );
   if (before === undefined) return "without a failure";
-  if (!isRestored(c, before) || before.programFailed !== true) {
-    if (before.outcome !== "Failed") return "without a failure";
-    if (before.deletedAt < before.endedAt) return "after a stop";
+  const programs = programsOf(c, before, run.createdAt);
+  if (programs.includes("finished")) return "after the work was done";
+  if (programs.length > 0) return "although the work may be done";
+  if (isFinal(job, before)) return "after a final exit code";
+  const isStopped = before.deletedAt < before.endedAt;
+  if (before.outcome !== "Failed" || isStopped) {
+    const isChanged = isRestored(c, before) && before.programFailed === true;
+    if (!(isChanged && allows("restoredFailure")))
+      return isStopped ? "after a stop" : "without a failure";
   }
   if (run.sentAt < overAt(before)) return "beside the try before it";
   // The end of a Job has whole seconds.
@@ -53,38 +86,65 @@ function whyNoTry(c: Case, job: Model, run: Run): string | undefined {
 const isClaimedAfter = ({ claims }: Model, run: Run, other: Run): boolean =>
   (claims.findLast(({ job }) => job === run.job)?.from ?? 0) > other.createdAt;
 
-/** The manual names each of these as a reason why no try follows. */
-function mayLackTry(job: Model, run: Run, dueAt: number): boolean {
-  const hasOther = job.runs.some(
-    (one) =>
-      one !== run && one.time === run.time && tryOf(job, one).first !== tryOf(job, run).first,
+/** The user has asked for no try: by a deletion, a stop, another run of the time, or a policy that prefers a newer time. */
+function isUnwanted(c: Case, job: Model, run: Run, line: Entry, dueAt: number): boolean {
+  const { first } = tryOf(job, run);
+  const others = [
+    ...job.runs.filter((one) => tryOf(job, one).first !== first),
+    ...job.requests.flatMap(({ runs }) => runs).filter((one) => one.job !== first),
+  ];
+  const isStopped = job.entries.some(
+    (one) => isTry(one) && one.time === run.time && one.reason === "StopRequested",
   );
-  const isClaimedAgain = job.requests.some((request) =>
-    request.runs.some((one) => one.time === run.time && one.job !== tryOf(job, run).first),
-  );
-  const isOfSchedule = /-\d+$/.test(tryOf(job, run).first);
-  const isEdited = job.specs.some(({ isEdited: edited }) => edited);
-  const hasNewer =
-    job.rules.times === "after" ||
-    isEdited ||
-    job.times.some(({ time }) => run.time < time && time <= dueAt);
-  const recorded = job.entries.find((one) => one.job === run.job)?.at ?? Infinity;
   return (
-    (run.deletedAt <= recorded && run.deletedByOperator !== true) ||
-    hasOther ||
-    isClaimedAgain ||
-    job.stops.length > 0 ||
-    (isOfSchedule && job.rules.catchUp !== "All" && hasNewer)
+    isFinal(job, run) ||
+    (run.deletedAt <= line.at && run.deletedByOperator !== true) ||
+    others.some(({ time }) => time === run.time) ||
+    (isStopped && job.stops.length > 0) ||
+    (/-\d+$/.test(first) &&
+      job.rules.catchUp !== "All" &&
+      timesOf(c, job).some((time) => run.time < time && time <= dueAt))
   );
 }
 
+/** Each time that its schedule has had. An edit or a deletion may have removed one later. */
+function timesOf(c: Case, job: Model): number[] {
+  if (job.rules.times === "after") return timesOf(c, jobNamed(c, job.rules.after![0]!.name));
+  return [...job.times, ...job.runs, ...job.entries].map(({ time }) => time);
+}
+
+/** The API server has restarted since the pod was removed, or that is longer ago than its watch cache reaches. */
+const isForgotten = ({ seen }: Case, { podOverAt }: Run, { at }: Entry): boolean =>
+  at - podOverAt > 60_000 ||
+  seen.faults.some(
+    ({ kind, isPartial, from, to }) =>
+      kind === "apiAway" && !isPartial && from <= at && podOverAt <= to,
+  );
+
 export function* triesFollow(c: Case, job: Model): Iterable<Violation> {
   const { limit = 0, delaySeconds = 0 } = job.rules.retry ?? {};
-  if (hasLostRecords(job)) return;
-  for (const run of job.runs.filter(({ createdAt }) => createdAt > c.restoredAt)) {
+  for (const run of limit === 0 ? [] : job.runs) {
     const { first, n } = tryOf(job, run);
     const line = job.entries.find((one) => one.job === run.job && one.outcome === "Failed");
-    if (line === undefined || n > limit || (c.restoredAt > 0 && run.time < c.restoredAt)) continue;
+    if (line === undefined) continue;
+    const isLost = hasLostRecords(job) || Math.min(run.time, run.createdAt) < c.restoredAt;
+    const found = {
+      text: run.job,
+      at: line.at,
+      exemption: isLost ? "lostTry" : undefined,
+    } as const;
+    const isInDoubt = line.exitReason === "MayHaveFinished";
+    const mayBeDone = programsOf(c, run, line.at).length > 0;
+    if (mayBeDone || isInDoubt) {
+      const isAlerted = job.failures.some(({ at, count }) => at === line.at && count > 0);
+      if (!isInDoubt || !isAlerted)
+        yield { ...found, kind: "no alert says that the work may be done" };
+      const exemption = isForgotten(c, run, line) ? "unseenPodEnd" : found.exemption;
+      const isDeleted = run.deletedAt <= line.at;
+      if (!mayBeDone && !isDeleted) yield { ...found, kind: "a failed pod is in doubt", exemption };
+      continue;
+    }
+    if (n > limit) continue;
     const next = job.runs.find(
       (one) => tryOf(job, one).first === first && tryOf(job, one).n === n + 1,
     );
@@ -94,14 +154,19 @@ export function* triesFollow(c: Case, job: Model): Iterable<Violation> {
       STEP_MS,
     );
     const given = job.entries.find(
-      (one) => isTry(one) && one.time === run.time && one.reason === "CreateRefused",
+      (one) =>
+        isTry(one) &&
+        one.time === run.time &&
+        one.at >= line.at &&
+        (one.reason === "CreateRefused" ||
+          (one.reason === "RetryCancelled" && isUnwanted(c, job, run, line, one.at))),
     );
     const claimedAt =
       job.claims.find((claim) => claim.job === (next ?? given)?.job)?.from ?? Infinity;
     if (
       dueAt < Math.min(claimedAt, c.seen.end) &&
-      (next !== undefined || !mayLackTry(job, run, dueAt))
+      (next !== undefined || !isUnwanted(c, job, run, line, dueAt))
     )
-      yield { kind: next ? "a try is late" : "no try follows", at: dueAt, text: run.job };
+      yield { ...found, kind: next ? "a try is late" : "no try follows", at: dueAt };
   }
 }

@@ -187,7 +187,9 @@ export function createClient(
     }
 
     function send(kind: "ADDED" | "MODIFIED" | "DELETED", object: Stored): void {
-      deliver(() => request.onEvent({ type: kind, object: shaped(object, request) as Stored }));
+      // A reflector deletes the field managers, and only pods have some.
+      const own = object.kind === "Pod" ? { ...object, metadata: { ...object.metadata } } : object;
+      deliver(() => request.onEvent({ type: kind, object: shaped(own, request) as Stored }));
     }
 
     function report({ version, before, after }: Change): void {

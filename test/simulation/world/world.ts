@@ -62,6 +62,7 @@ export async function play(plan: Plan, tell?: Tell): Promise<Seen> {
   });
   giveBack();
   seen.end = time.now;
+  seen.programs = stage.programs;
   stage.say?.(`REQUESTS ${JSON.stringify(Object.fromEntries(stage.requests))}`);
   return seen;
 }
