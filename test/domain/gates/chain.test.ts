@@ -5,7 +5,6 @@ import { describe as statusText } from "../../../src/cli/commands/status.ts";
 import { GATES } from "../../../src/domain/gates/chain.ts";
 import type { Gate } from "../../../src/domain/gates/types.ts";
 import { EMPTY } from "../../../src/domain/history/history.ts";
-import { lineOf } from "../../../src/domain/history/past-run.ts";
 import { triggeredJob } from "../../../src/domain/manual/manual.ts";
 import { awaitedRequest } from "../../../src/domain/status/overdue.ts";
 import { runsOf } from "../../../src/ui/runs/runs.ts";

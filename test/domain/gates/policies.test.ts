@@ -34,21 +34,19 @@ function waiter(manual?: Manual, tick = NOON): Run {
   });
 }
 
-const merged = (...worlds: World[]): World =>
-  worlds.reduce(
-    (all, world) => ({
-      ...all,
-      ...world,
-      spec: { ...all.spec, ...world.spec },
-      annotations: { ...all.annotations, ...world.annotations },
-      ledger: { ...all.ledger, ...world.ledger },
-    }),
-    {
-      now: NOON + 5 * MINUTE,
-      spec: { retry: { limit: 1 } },
-      ledger: { coordinated: 1, lastTick: NOON },
-    },
-  );
+function merged(...worlds: World[]): World {
+  const all: World = { now: NOON + 5 * MINUTE };
+  const spec = { retry: { limit: 1 } };
+  const ledger = { coordinated: 1, lastTick: NOON };
+  const annotations = {};
+  for (const world of worlds) {
+    Object.assign(all, world);
+    Object.assign(spec, world.spec);
+    Object.assign(ledger, world.ledger);
+    Object.assign(annotations, world.annotations);
+  }
+  return { ...all, spec, ledger, annotations };
+}
 
 interface Kind {
   request?: Manual;

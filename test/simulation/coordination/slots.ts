@@ -13,7 +13,7 @@ export const SLOT_EXEMPTIONS = {
   unseenSlots: {
     what: "after a fault or a deletion, a replica counts the slots of another job or of an earlier spec",
     page: "run-policies.md#at-most-n-jobs-at-once",
-    limit: 0.01,
+    limit: 0.002,
   },
   slotBeforeEdit: {
     what: "a run got its slot before the number was lowered, and a fault has delayed its Job",
@@ -23,12 +23,12 @@ export const SLOT_EXEMPTIONS = {
   queueInFault: {
     what: "a waiter is late, passed or stale during a fault, or in the fixed time after it",
     page: "run-policies.md#after-an-outage",
-    limit: 0.2,
+    limit: 0.15,
   },
   queueAcrossRestore: {
     what: "a waiter from before a restore is late, passed or stale",
     page: "guarantees.md#restores",
-    limit: 0.05,
+    limit: 0.002,
   },
 } as const satisfies Record<string, Allowance>;
 
