@@ -22,7 +22,7 @@ import { DAY, dayOf, instantOf, readDuration, readTime, type Time } from "./ics-
 import { UTC, zonesOf, type Zones } from "./ics-zones.ts";
 
 const YEAR = 366 * DAY;
-/** Events count for so long. The operator reads a calendar again after a week. */
+/** Repetitions count for so long. The operator reads a calendar again after a week. */
 const YEARS_BACK = 2;
 const YEARS_AHEAD = 10;
 const MAX_TIMES = 10_000;
@@ -63,7 +63,7 @@ export function readIcs({ text, isGuessed }: Decoded, now: number): CalendarEven
       const found = isCancelled ? [] : spansOf(part, file, part === series ? moved : [], series);
       // By RFC 5545, an event without an end takes no time. Reminders are like that.
       const spans = found.filter(({ from, to }) => to > from);
-      count += spans.filter(({ from }) => from <= range.to).length;
+      count += spans.filter(({ from, to }) => to >= dayOf(range.from) && from <= range.to).length;
       if (count > MAX_TIMES) {
         throw wrong(
           part.begin,
@@ -168,7 +168,9 @@ function spansOf(part: Part, file: File, moved: readonly Line[], series: Part | 
   const length = lengthOf(start, end, end?.value ?? "", file);
   const range = { from: file.range.from - Math.max(0, length), to: file.range.to };
   const startsBy = (rule: Line): number[] =>
-    startsOf(rule, start, start.zone, range).filter((at) => at <= range.to);
+    startsOf(rule, start, start.zone, range).filter(
+      (at) => at + length >= dayOf(file.range.from) && at <= range.to,
+    );
   // Some programs copy the rule of a series into the entry that changes one time of it.
   const isChange = series !== undefined && part !== series;
   const rules = isChange ? [] : all(part, "RRULE");
@@ -189,7 +191,7 @@ function spansOf(part: Part, file: File, moved: readonly Line[], series: Part | 
   const isGone = ({ from, zone }: Span): boolean =>
     gone.starts.has(from) ||
     (gone.days.size > 0 && gone.days.has(dayOf(from + (zone?.spanAt(from).offset ?? 0))));
-  return spans.filter((span) => span.to >= dayOf(file.range.from) && !isGone(span));
+  return spans.filter((span) => !isGone(span));
 }
 
 /** One value of RDATE: a date, a time, or a time with its own end. */

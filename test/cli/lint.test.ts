@@ -149,7 +149,7 @@ describe("lockedcron lint", () => {
       "a quantity that is none",
       `${sound}              resources: {limits: {cpu: many}}\n`,
       [
-        /^17: error: spec\.jobTemplate\.spec\.template\.spec\.containers\[0\]\.resources\.limits\.cpu: Invalid value: "many": should match/,
+        /^17: error: spec\.jobTemplate\.spec\.template\.spec\.containers\[0\]\.resources\.limits\.cpu: Invalid value: "many": must be a quantity/,
       ],
     ],
     [

@@ -161,7 +161,9 @@ function wordRows(object: LockedCronJob): string[][] {
   const { spec } = object;
   const parsed = parseWritten(object);
   if (!parsed.ok || (timesFrom(spec) && !object.status?.resolvedSchedules?.length)) return [];
-  const words = parsed.schedule.resolved.map(({ schedule }) => inWords(schedule));
+  const words = parsed.schedule.resolved.map(({ schedule, timeZone }) =>
+    inWords(schedule, timeZone),
+  );
   return [
     ["In words:", words.join("; ")],
     ...doubtsIn(spec).map(({ message }) => ["Warning:", message]),

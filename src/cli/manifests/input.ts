@@ -4,6 +4,7 @@ import { createReadStream } from "node:fs";
 import { utf16ByMark } from "../../base/utf16.ts";
 import { messageOf, shellWord } from "../../base/text.ts";
 import type { Io } from "../framework/command.ts";
+import { crontabText } from "./other-schedulers.ts";
 
 /** Of one file, or of standard input. */
 export const MAX_FILE_MB = 64;
@@ -64,6 +65,8 @@ function decoded(name: string, bytes: Buffer): Pick<Input, "text" | "doubts"> {
     );
   }
   const text = read.includes("\n") ? read : read.replaceAll("\r", "\n");
+  const crontab = crontabText(text);
+  if (crontab !== undefined) throw new Error(crontab);
   if (encoding !== undefined || isUtf8(bytes)) return { text, doubts: [] };
   const line = 1 + linesIn(text, 0, text.indexOf("\uFFFD"));
   const message =

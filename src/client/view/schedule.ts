@@ -1,14 +1,14 @@
 /** A schedule in words. */
 import cronstrue from "cronstrue";
-import { parseExpression, type CronFields } from "../../domain/schedule/index.ts";
-import { duration, rfc3339 } from "../../base/text.ts";
+import { localTime, parseExpression, type CronFields } from "../../domain/schedule/index.ts";
+import { duration } from "../../base/text.ts";
 
 /** @param expression valid, and with a number for each H */
-export function inWords(expression: string): string {
+export function inWords(expression: string, timeZone = "UTC"): string {
   const parsed = parseExpression(expression, "auto");
   if ("times" in parsed) {
     const [time] = parsed.times;
-    return time === undefined ? "Only on request" : `Once, at ${rfc3339(1_000 * time)}`;
+    return time === undefined ? "Only on request" : `Once, at ${localTime(1_000 * time, timeZone)}`;
   }
   const { fields, intervalSeconds } = parsed;
   if (fields === null) return `Every ${duration(1_000 * intervalSeconds)}`;

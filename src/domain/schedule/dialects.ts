@@ -3,7 +3,14 @@
  * second first, and may have the year last. Both count Sunday as 1, and need `?` in one of the day fields. A crontab and Spring take 7
  * for Sunday.
  */
-import { DAY_OF_WEEK, layoutOf, parseExpression, Refused, splitFields } from "./expression.ts";
+import {
+  DAY_OF_WEEK,
+  layoutOf,
+  MANUAL,
+  parseExpression,
+  Refused,
+  splitFields,
+} from "./expression.ts";
 
 /** How an expression differs from ours. */
 export interface Dialect {
@@ -102,11 +109,17 @@ export function withAdvice(expression: string, refusal: string): string {
   return ours === undefined ? refusal : `${refusal}. ${advice} ${JSON.stringify(ours)}`;
 }
 
+const ON_REQUEST = /^@(?:manual(?:ly)?|never|none|on[- ]?demand)$/;
+
 /** What a person may have meant, the likeliest first. */
 function repairsOf(words: readonly string[]): [advice: string, expression: string][] {
   const last = words.at(-1) ?? "";
   const sunday = last.replace(/\b0-7\b/, "0-6").replaceAll(/(?<![/#\d])7\b/g, "0");
+  const descriptor = words.join(" ").toLowerCase().replace(/^@? ?/, "@");
   const repairs: [string, string][] = [
+    ON_REQUEST.test(descriptor)
+      ? ["To run only on a trigger, write", MANUAL]
+      : ["Write", descriptor],
     [
       sunday === last ? "To go round the end, write" : "Write",
       unwrapped([...words.slice(0, -1), sunday]).join(" "),

@@ -1,5 +1,6 @@
 /** Valid expressions that hardly mean what their author thinks. Each text names a way to write the same times without a doubt. */
 import type { ScheduleSpec } from "../../api/types.ts";
+import { atMistake, atOffsetMismatch } from "./at-advice.ts";
 import {
   dialectOf,
   dialectText,
@@ -23,17 +24,17 @@ interface SpecDoubt extends ExpressionDoubt {
 }
 
 /** Only for a spec whose expressions are valid. */
-export function doubtsIn({ schedule, schedules }: ScheduleSpec): SpecDoubt[] {
+export function doubtsIn({ schedule, schedules, timeZone }: ScheduleSpec): SpecDoubt[] {
   const entries = schedules ?? [{ schedule: schedule ?? "" }];
   return entries.flatMap((entry, i) => {
-    const doubt = doubtOf(entry.schedule);
+    const doubt = doubtOf(entry.schedule, timeZone);
     return doubt === undefined ? [] : [{ ...doubt, index: schedules && i }];
   });
 }
 
 /** Only for a valid expression. */
-export function doubtOf(expression: string): ExpressionDoubt | undefined {
-  if (expression.startsWith("@")) return undefined;
+export function doubtOf(expression: string, timeZone = "UTC"): ExpressionDoubt | undefined {
+  if (expression.startsWith("@")) return atDoubt(expression, timeZone);
   const words = splitFields(expression);
   const quoted = JSON.stringify(words.join(" "));
   const dialect = dialectOf(expression);
@@ -49,6 +50,13 @@ export function doubtOf(expression: string): ExpressionDoubt | undefined {
     layout.map((bounds, i) => longStep(words, i, bounds)).find((one) => one !== undefined) ??
     openFirstField(words, layout);
   return text === undefined ? undefined : { isMistake: false, message: `${quoted} ${text}` };
+}
+
+function atDoubt(expression: string, timeZone: string): ExpressionDoubt | undefined {
+  const mistake = atMistake(expression, timeZone);
+  if (mistake !== undefined) return { isMistake: true, message: mistake };
+  const mismatch = atOffsetMismatch(expression, timeZone);
+  return mismatch?.isMeant === false ? { isMistake: false, message: mismatch.text } : undefined;
 }
 
 const written = (words: readonly string[]): string => JSON.stringify(words.join(" "));

@@ -147,7 +147,7 @@ function readAt(text: string): Expression {
   const second = (parseInstant(text.slice(AT.length)) ?? NaN) / 1000;
   if (!Number.isInteger(second)) {
     throw new Refused(
-      `${quote(text)} has no valid time. Write a date that exists, whole seconds and an offset, such as @at 2027-01-04T06:00:00+01:00`,
+      `${quote(text)} has no valid time. Write a date that exists, whole seconds and an offset, such as @at 2027-01-04T06:00:00Z`,
     );
   }
   return { fields: null, intervalSeconds: null, subMinute: second % 60 !== 0, times: [second] };

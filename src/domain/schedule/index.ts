@@ -1,5 +1,6 @@
 /** The calendar: when a schedule runs (docs/design/scheduling.md#cron). */
 export type { DstPolicy, ScheduleSpec } from "../../api/types.ts";
+export { atOffsetMismatch, localTime } from "./at-advice.ts";
 export { dayOfDate, SECONDS_PER_DAY } from "./civil.ts";
 export {
   comparePolicies,

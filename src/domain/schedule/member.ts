@@ -1,5 +1,6 @@
 /** One cron expression in one time zone. A schedule has one or several of them. */
 import type { DstPolicy } from "../../api/types.ts";
+import { atMistake } from "./at-advice.ts";
 import { cronTicks } from "./cron.ts";
 import { withAdvice } from "./dialects.ts";
 import type { TickSource } from "./tick-source.ts";
@@ -88,7 +89,7 @@ export function readMember(expression: string, options: ReadOptions): MemberResu
     return { ok: true, member };
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    const message = withAdvice(expression, error.message);
+    const message = atMistake(expression, timeZone) ?? withAdvice(expression, error.message);
     return { ok: false, reason: "UnparseableSchedule", message };
   }
 }

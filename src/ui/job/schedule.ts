@@ -32,7 +32,7 @@ export function partsOf(object: LockedCronJob): Part[] {
     return {
       name: "name" in entry ? entry.name : undefined,
       expression,
-      words: schedule === undefined ? "" : inWords(expression),
+      words: schedule === undefined ? "" : inWords(expression, timeZone),
       timeZone,
       schedule,
     };

@@ -10,6 +10,7 @@ import {
   type Path,
 } from "../../manifests/manifests.ts";
 import { partsOf, readPart, type Part } from "../../manifests/documents.ts";
+import { otherScheduledKind, REWRITE } from "../../manifests/other-schedulers.ts";
 import { applyEdits, editsBetween } from "./edit.ts";
 import { asOther, type Fields, type Role } from "./kinds.ts";
 import { isOfKustomize, nameReferences, retargeted } from "./references.ts";
@@ -124,7 +125,16 @@ function convertObject(manifest: Manifest, task: Task, context: Context, result:
     if (String(value.kind).trim().toLowerCase() === from.kind.toLowerCase()) {
       const message = `not converted: it is ${quote(value.kind)} of ${quote(value.apiVersion ?? "")}, not ${from.kind} of ${from.apiVersion}`;
       result.lines.push({ place, message });
-    } else if (!isOf(value, task.to)) nameReferences(value, path, context);
+    } else if (!isOf(value, task.to)) {
+      const other = from.kind === "CronJob" ? otherScheduledKind(value) : undefined;
+      if (other !== undefined) {
+        result.lines.push({
+          place,
+          message: `not converted: its kind is ${other}, not CronJob. ${REWRITE}`,
+        });
+      }
+      nameReferences(value, path, context);
+    }
     return value;
   }
   const { object, lost, notes } = asOther(value, task.now, role);

@@ -1,6 +1,7 @@
 /** Schedules and defaults of Kubernetes that surprise people who need each run once (docs/design/packaging.md#defaults). */
 import type { LockedCronJobSpec } from "../../../api/types.ts";
-import { parseSpec } from "../../../domain/schedule/index.ts";
+import { duration } from "../../../base/text.ts";
+import { atOffsetMismatch, parseSpec } from "../../../domain/schedule/index.ts";
 import { inWords } from "../../../client/view/schedule.ts";
 import { schedulePath, type Subject } from "./rules.ts";
 import type { Report } from "./schema.ts";
@@ -53,6 +54,36 @@ export function explainSchedules({ name, namespace, spec }: Subject, note: Repor
   const parsed = parseSpec(spec, `${namespace}/${name}`);
   if (!parsed.ok) return;
   for (const [i, { schedule, timeZone }] of parsed.schedule.resolved.entries()) {
-    note(schedulePath(spec.schedules && i), `${inWords(schedule)} (${timeZone})`);
+    note(schedulePath(spec.schedules && i), `${inWords(schedule, timeZone)} (${timeZone})`);
+    const mismatch = spec.timeZone === undefined ? undefined : atOffsetMismatch(schedule, timeZone);
+    if (mismatch?.isMeant === true) note(["spec", "timeZone"], mismatch.text);
+  }
+}
+
+const DEADLINES = [
+  ["startingDeadlineSeconds", "start"],
+  ["successDeadlineSeconds", "succeed"],
+] as const;
+/** A longer deadline is a way to write "none", and may end beyond the calendar. */
+const LONGEST_DEADLINE_SECONDS = 366 * 86_400;
+
+/** Says each deadline as a time of day, for the first run after `now`. */
+export function explainDeadlines(
+  { name, namespace, spec }: Subject,
+  now: number,
+  note: Report,
+): void {
+  const parsed = parseSpec(spec, `${namespace}/${name}`);
+  if (!parsed.ok) return;
+  const { next, dueAt, timestamp } = parsed.schedule;
+  for (const [field, verb] of DEADLINES) {
+    const seconds = spec[field] ?? Infinity;
+    const tick = seconds > LONGEST_DEADLINE_SECONDS ? null : next(now);
+    if (tick === null) continue;
+    const deadline = (verb === "start" ? dueAt(tick) : tick) + seconds * 1000;
+    note(
+      ["spec", field],
+      `${duration(seconds * 1000)}, so the run of ${timestamp(tick)} must ${verb} by ${timestamp(deadline)}`,
+    );
   }
 }

@@ -4,9 +4,9 @@ import { FILENAME } from "../../framework/flags.ts";
 
 export const lint: CommandSpec = {
   example: "lockedcron lint report.yaml",
-  details: `Finds what the API server would refuse in LockedCronJobs and in their Jobs, and schedules that may surprise you. It also finds what is wrong in calendars, and skips other kinds of objects. Each finding is one line: FILE:LINE: error, warning or hint: FIELD: MESSAGE. The exit code is 1 if there is an error.
+  details: `Finds what the API server would refuse in LockedCronJobs and in their Jobs, fields that defeat each other, and schedules that may surprise you. It also finds what is wrong in calendars, and skips other kinds of objects. Each finding is one line: FILE:LINE: error, warning or hint: FIELD: MESSAGE. The exit code is 1 if there is an error.
 
-Notes on standard error say each schedule in words, and list the days that each calendar excludes.
+Notes on standard error say each schedule in words and each deadline as a time of day, and list the days that each calendar excludes.
 
 Quotas, admission plugins and images are known only to a cluster. To check them too, use kubectl apply --dry-run=server.`,
   operand: { value: "FILE", many: true, suggest: "file" },

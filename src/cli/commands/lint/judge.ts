@@ -16,16 +16,18 @@ import {
 import { conflictFindings, outlineOf, type Outline } from "./conflicts.ts";
 import { relationFindings, relationsOf, type Relations } from "./coordination.ts";
 import type { Finding } from "./finding.ts";
-import { checkHints, explainSchedules } from "./hints.ts";
+import { checkHints, explainDeadlines, explainSchedules } from "./hints.ts";
 import { checkJob } from "./job.ts";
 import { checkMetadata } from "./metadata.ts";
 import { mixedMutexes, mutexUseOf, type MutexUse } from "./mutexes.ts";
+import { checkOctal } from "./octal.ts";
 import { checkRepeated } from "./repeated.ts";
 import { checkDoubts, checkName, checkRules, checkSchedule } from "./rules.ts";
 import { checkSchema, withoutNulls, type Report, type Schema } from "./schema.ts";
 import { pathText, readDocument, type Manifest, type Path } from "../../manifests/manifests.ts";
 import { partsOf } from "../../manifests/documents.ts";
 import { readInput, type Input, type Problem } from "../../manifests/input.ts";
+import { otherScheduledKind, REWRITE } from "../../manifests/other-schedulers.ts";
 
 /** Only a list of dates has it. */
 const DATE_LINE = /^\d{4}-\d\d-\d\d/m;
@@ -115,7 +117,9 @@ function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judge
       } else if (isCalendar(manifest)) judged.calendars.push(manifest);
       else {
         judged.skipped += 1;
-        if (manifest.value.kind === "CronJob") cronJob ??= `${name}:${manifest.lineOf(["kind"])}`;
+        const place = `${name}:${manifest.lineOf(["kind"])}`;
+        if (manifest.value.kind === "CronJob") cronJob ??= place;
+        judged.problems.push(...uncheckedNotes(manifest, place));
       }
     }
   }
@@ -130,6 +134,12 @@ function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judge
     judged.problems.push({ ...problem, severity: "error" });
   }
   for (const problem of warnings) judged.problems.push({ ...problem, severity: "warning" });
+}
+
+function uncheckedNotes({ value }: Manifest, place: string): Judged["problems"] {
+  const kind = otherScheduledKind(value);
+  const message = `this ${kind} is not checked. ${REWRITE}`;
+  return kind === undefined ? [] : [{ place, severity: "note", message }];
 }
 
 /** Also with a wrong version, which is then an error. */
@@ -169,8 +179,10 @@ function judge(manifest: Manifest, now: number): JudgedManifest {
     checkRules(subject, error);
     if (subject.spec.jobTemplate !== undefined) checkJob(subject.spec.jobTemplate, error);
     checkDoubts(subject, now, reporter("warning"));
+    checkOctal(manifest.node, [], reporter("warning"));
     checkHints(subject.spec, reporter("hint"));
     explainSchedules(subject, reporter("note"));
+    explainDeadlines(subject, now, reporter("note"));
   } else if (isRecord(value.spec)) {
     // People should not find a wrong schedule only after they have corrected everything else.
     const { schedule, timeZone } = value.spec;

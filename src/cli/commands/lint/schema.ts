@@ -2,9 +2,9 @@
  * What a structural schema of a CustomResourceDefinition refuses, in the words of the API server. It knows the keywords
  * that the CRD of LockedCronJob uses. The CEL rules are in rules.ts.
  */
-import { closest } from "../../../config/closest.ts";
 import { isRecord } from "../../../base/is-record.ts";
 import type { Path } from "../../manifests/manifests.ts";
+import { meantField, patternInWords, secondsAdvice } from "./advice.ts";
 
 export interface Schema {
   type?: "object" | "array" | "string" | "integer" | "number" | "boolean";
@@ -40,7 +40,7 @@ export function checkSchema(schema: Schema, value: unknown, path: Path, report: 
   if (value === null || value === undefined) return;
   const wrong = wrongType(schema, value);
   if (wrong !== undefined) {
-    const advice = adviceFor(schema, value, wrong);
+    const advice = adviceFor(schema, value, wrong, path);
     report(
       path,
       `Invalid value: ${JSON.stringify(typeOf(value))}: must be of type ${wrong}${advice}`,
@@ -57,10 +57,12 @@ export function checkSchema(schema: Schema, value: unknown, path: Path, report: 
   else if (typeof value === "object") checkObject(schema, value as Fields, path, report);
 }
 
-function adviceFor(schema: Schema, value: unknown, wanted: string): string {
+function adviceFor(schema: Schema, value: unknown, wanted: string, path: Path): string {
   if (typeof value === "object") return "";
   const text = JSON.stringify(value);
   if (wanted === "string") return `. YAML reads ${text} here. Put the value in quotes`;
+  const inSeconds = secondsAdvice(path, value);
+  if (inSeconds !== undefined) return `. ${inSeconds}`;
   const meant = formOf(schema, value);
   return meant === undefined ? "" : `. Write ${meant}`;
 }
@@ -113,7 +115,9 @@ function checkString(s: Schema, value: string, path: Path, report: Report): void
   if (length > maxLength) {
     report(path, `Too long: may not be more than ${maxLength} bytes`);
   } else if (pattern !== undefined && !new RegExp(pattern, "u").test(value)) {
-    report(path, `Invalid value: ${quoted}: should match '${pattern}'`);
+    // Of the fields with a pattern, only a quantity may also be a number.
+    const form = patternInWords(path, value, s.type === undefined) ?? `should match '${pattern}'`;
+    report(path, `Invalid value: ${quoted}: ${form}`);
   }
 }
 
@@ -172,7 +176,7 @@ function checkObject(s: Schema, value: Fields, path: Path, report: Report): void
     else if (typeof additionalProperties === "object") {
       checkSchema(additionalProperties, field, [...path, name], report);
     } else if (!open) {
-      const meant = closest(name, Object.keys(properties));
+      const meant = meantField(path, name, field, Object.keys(properties));
       const hint = meant === undefined ? "" : `. Did you mean ${meant}?`;
       report([...path, name], `unknown field${hint}`);
     }

@@ -10,8 +10,8 @@ import { messageOf } from "../../../base/text.ts";
 
 type Answer =
   | { ok: false; message: string }
-  /** `warnings` is for the scheduled times after an instant, in ms. */
-  | { ok: true; times: ExcludedTimes; warnings(after: number): string[] };
+  /** `warnings` is for the scheduled times after an instant and up to the last one shown, in ms. */
+  | { ok: true; times: ExcludedTimes; warnings(after: number, last?: number): string[] };
 
 export async function calendarIn(file: string, choice: EventChoice, now: number): Promise<Answer> {
   let bytes: Uint8Array;
@@ -38,8 +38,11 @@ export async function calendarIn(file: string, choice: EventChoice, now: number)
   return {
     ok: true,
     times,
-    warnings: (after) =>
-      [...warningsOf(all, choice, after, wayOut), runsOut(endsAt, after) ?? []]
+    warnings: (after, last = after) =>
+      [
+        ...warningsOf(all, choice, after, wayOut),
+        runsOut(endsAt, last >= endsAt ? last : after) ?? [],
+      ]
         .flat()
         .map((text) => `${file} ${text}`),
   };

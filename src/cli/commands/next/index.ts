@@ -115,23 +115,24 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
   async run({ values, lists, switches }, io) {
     if (switches.has("jsonl")) return answerLines(io);
     const [only, except] = CHOICES.map((name) => (lists[name]?.length ? lists[name] : undefined));
+    // Repetitions are read for some years around this instant.
+    const from = parseInstant(values.after ?? "") ?? io.now();
     const calendar =
       values.calendar === undefined
         ? undefined
-        : await (
-            await import("./calendar.ts")
-          ).calendarIn(values.calendar, { only, except }, io.now());
+        : await (await import("./calendar.ts")).calendarIn(values.calendar, { only, except }, from);
     if (calendar?.ok === false) {
       io.error(`lockedcron next: --calendar: ${calendar.message}\n`);
       return 1;
     }
     const { question } = checkFlags(values, switches, io.now(), calendar?.times);
     if (question === undefined) return 2;
-    const doubt = doubtOf(values.schedule ?? "")?.message ?? [];
-    for (const text of [doubt, calendar?.warnings(question.after) ?? []].flat()) {
+    const doubt = doubtOf(values.schedule ?? "", values["time-zone"])?.message ?? [];
+    const times = nextTimes(question);
+    for (const text of [doubt, calendar?.warnings(question.after, times.at(-1)) ?? []].flat()) {
       io.error(`lockedcron next: warning: ${text}.\n`);
     }
-    return answerOne(io, question);
+    return answerOne(io, question, times);
   },
 };
 
@@ -163,8 +164,7 @@ function checkFlags(
   return checked;
 }
 
-async function answerOne(io: Io, question: Question): Promise<ExitCode> {
-  const times = nextTimes(question);
+async function answerOne(io: Io, question: Question, times: readonly number[]): Promise<ExitCode> {
   await io.out(times.map((time) => `${onClocks(question.schedule, time).join("   ")}\n`).join(""));
   if (times.length === 0) {
     const after = formatInstant(question.after);

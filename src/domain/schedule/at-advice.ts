@@ -1,0 +1,83 @@
+/** `@at` beside a time zone. Its offset alone decides the instant, and people expect the zone to. */
+import { SECONDS_PER_DAY } from "./civil.ts";
+import { formatInstant, parseInstant } from "./rfc3339.ts";
+import { loadZone, type Zone } from "./zone.ts";
+
+/** A time as people type it. Each part but the date may be missing. */
+const TYPED =
+  /^(?:@?at +)?(\d{4}-\d\d-\d\d)(?:[T ](\d\d?):(\d\d)(?::(\d\d)(?:\.\d+)?)?)? ?(?:(Z|UTC)|([+-]\d\d)(?::?(\d\d))?)?$/i;
+
+interface TypedTime {
+  /** Such as 2027-01-04T06:00:00. */
+  reading: string;
+  /** `Z`, or such as +01:00. */
+  offset: string | undefined;
+}
+
+function typedTime(expression: string): TypedTime | undefined {
+  const [, date, hour = "0", minute = "00", second = "00", utc, hours, minutes = "00"] =
+    TYPED.exec(expression.trim()) ?? [];
+  if (date === undefined) return undefined;
+  return {
+    reading: `${date}T${hour.padStart(2, "0")}:${minute}:${second}`,
+    offset: utc === undefined ? hours && `${hours}:${minutes}` : "Z",
+  };
+}
+
+/** What the clocks of a zone show at an instant, with their offset. UTC for an unknown zone. */
+export function localTime(ms: number, timeZone: string): string {
+  const loaded = loadZone(timeZone);
+  return formatInstant(ms, loaded.ok ? loaded.zone.spanAt(ms / 1000).offset : 0);
+}
+
+/** The first instant at which the clocks show `reading`. If a clock change skips it: at which they would have, ms. */
+function instantIn(zone: Zone, reading: string): number {
+  const shown = Date.parse(`${reading}Z`) / 1000;
+  const before = zone.spanAt(shown - SECONDS_PER_DAY).offset;
+  const after = zone.spanAt(shown + SECONDS_PER_DAY).offset;
+  const offset = [before, after].find((one) => zone.spanAt(shown - one).offset === one) ?? before;
+  return 1000 * (shown - offset);
+}
+
+function forLocalTime(reading: string, timeZone: string): string {
+  const loaded = loadZone(timeZone);
+  const time = loaded.ok ? localTime(instantIn(loaded.zone, reading), timeZone) : `${reading}Z`;
+  const clock = reading.slice(reading.indexOf("T") + 1).replace(/:00$/, "");
+  return time.startsWith(reading)
+    ? `For ${clock} in ${timeZone}, write "@at ${time}"`
+    : `A clock change skips ${clock} in ${timeZone}. Write "@at ${time}"`;
+}
+
+/** Why a typed time is no valid `@at`, and its valid form; undefined if it is valid, or no time at all. */
+export function atMistake(expression: string, timeZone: string): string | undefined {
+  const { reading, offset } = typedTime(expression) ?? {};
+  if (reading === undefined) return undefined;
+  const quoted = JSON.stringify(expression);
+  if (parseInstant(reading + (offset ?? "Z")) === null) {
+    return `${quoted} has a date, a time or an offset that does not exist. Correct it, with the date as year-month-day`;
+  }
+  if (offset === undefined) {
+    return `${quoted} has no offset, and timeZone does not apply to @at. ${forLocalTime(reading, timeZone)}`;
+  }
+  const valid = `@at ${reading}${offset}`;
+  return valid === expression ? undefined : `${quoted} is not in the form of @at. Write "${valid}"`;
+}
+
+/**
+ * For a valid `@at` whose time the clocks of the zone do not show. With UTC on either side, that is probably meant.
+ * undefined for any other expression.
+ */
+export function atOffsetMismatch(
+  expression: string,
+  timeZone: string,
+): { isMeant: boolean; text: string } | undefined {
+  const { reading, offset } = typedTime(expression) ?? {};
+  const instant = parseInstant(`${reading}${offset}`);
+  if (reading === undefined || instant === null) return undefined;
+  const local = localTime(instant, timeZone);
+  if (local.startsWith(reading)) return undefined;
+  return {
+    isMeant: offset === "Z" || timeZone.endsWith("UTC"),
+    text: `${JSON.stringify(expression)} is ${local} in ${timeZone}, because timeZone does not move @at. ${forLocalTime(reading, timeZone)}`,
+  };
+}
