@@ -32,17 +32,18 @@ export function noWaitForTrigger(facts: ConflictFacts): Conflict[] {
 }
 
 export function repairWaitCutShort(facts: ConflictFacts): Conflict[] {
-  return (facts.spec.after ?? []).flatMap(({ waitSeconds }, index) => {
-    if (waitSeconds === undefined) return [];
-    const message = waitCutShort(facts.spec, waitSeconds) ?? endedByNextTime(facts, waitSeconds);
+  const { spec } = facts;
+  const waits = (spec.after ?? []).map(({ waitSeconds = 0 }) => waitSeconds);
+  const longest = Math.max(0, ...waits);
+  if (longest === 0) return [];
+  const interval = catchUpOf(spec) === "All" ? undefined : nextDueWithin(facts, longest - 1);
+  return waits.flatMap((seconds, index) => {
+    const message = waitCutShort(spec, seconds) ?? endedByNextTime(seconds, interval);
     return message === undefined ? [] : [{ path: ["after", index, "waitSeconds"], message }];
   });
 }
 
-function endedByNextTime(facts: ConflictFacts, waitSeconds: number): string | undefined {
-  const interval =
-    catchUpOf(facts.spec) === "All" ? undefined : nextDueWithin(facts, waitSeconds - 1);
-  return interval === undefined
-    ? undefined
-    : `no run waits ${waitSeconds} s, because the next scheduled time ends the wait within ${interval} s. Write at most ${interval}, or set concurrencyPolicy to Queue`;
-}
+const endedByNextTime = (waitSeconds: number, interval = Infinity): string | undefined =>
+  waitSeconds > interval
+    ? `no run waits ${waitSeconds} s, because the next scheduled time ends the wait within ${interval} s. Write at most ${interval}, or set concurrencyPolicy to Queue`
+    : undefined;

@@ -29,17 +29,20 @@ export function nextTimeCancelsTries(facts: ConflictFacts): Conflict[] {
   );
 }
 
+/** A written limit that replaces only failed pods is a choice, as on nodes that vanish without notice. */
 export function podsAreReplaced({ spec, template }: ConflictFacts): Conflict[] {
   const job = spec.retry && template();
   if (job === undefined || job.backoff.limit === 0) return [];
   const { field, limit } = job.backoff;
-  const evicted = job.replacesTerminating
-    ? " It even replaces an evicted pod that then finishes, so the work can be done twice."
-    : "";
-  return conflictAt(
-    "retry",
-    `Kubernetes also repeats the work within each try, because ${field} is ${limit}.${evicted} Set ${field}: 0 in the Job template`,
-  );
+  const cause = `Kubernetes also repeats the work within each try, because ${field} is ${limit}`;
+  const wayOut = `Set ${field}: 0 in the Job template`;
+  if (job.replacesTerminating) {
+    return conflictAt(
+      "retry",
+      `${cause}. It even replaces an evicted pod that then finishes, so the work can be done twice. ${wayOut}, or your own limit with podReplacementPolicy: Failed`,
+    );
+  }
+  return job.hasDefaultBackoff ? conflictAt("retry", `${cause} by default. ${wayOut}`) : [];
 }
 
 export function containersRestart({ spec, template }: ConflictFacts): Conflict[] {

@@ -4,6 +4,7 @@ import type { JobTemplate } from "../../api/types.ts";
 export interface TemplateFacts {
   /** How often Kubernetes replaces a failed pod, and the field that says so. */
   backoff: { field: "backoffLimit" | "backoffLimitPerIndex"; limit: number };
+  hasDefaultBackoff: boolean;
   /** Kubernetes replaces a pod as soon as its deletion begins. */
   replacesTerminating: boolean;
   restartsContainers: boolean;
@@ -40,6 +41,7 @@ export function templateFactsOf({ spec }: JobTemplate): TemplateFacts {
       backoffLimitPerIndex === undefined || backoffLimit === 0
         ? { field: "backoffLimit", limit: backoffLimit }
         : { field: "backoffLimitPerIndex", limit: backoffLimitPerIndex },
+    hasDefaultBackoff: (job.backoffLimit ?? backoffLimitPerIndex) === undefined,
     replacesTerminating: podFailurePolicy === undefined && job.podReplacementPolicy !== "Failed",
     restartsContainers: restartPolicy === "OnFailure",
     isEachExitFinal: decisive?.action === "FailJob",

@@ -145,13 +145,14 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
   },
   podsAreReplaced: {
     broken: [
+      [{ ...RETRY, job: { backoffLimit: 1 } }, "your own limit with podReplacementPolicy: Failed"],
       [
         { ...RETRY, job: { backoffLimit: undefined } },
         "backoffLimit is 6. It even replaces an evicted pod",
       ],
       [
-        { ...RETRY, job: { backoffLimit: 1, podReplacementPolicy: "Failed" } },
-        "is 1. Set backoffLimit: 0",
+        { ...RETRY, job: { backoffLimit: undefined, podReplacementPolicy: "Failed" } },
+        "is 6 by default. Set backoffLimit: 0",
       ],
       [
         { ...RETRY, job: { backoffLimit: undefined, backoffLimitPerIndex: 2 } },
@@ -160,6 +161,7 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
     ],
     sound: [
       { job: { backoffLimit: 6 } },
+      { ...RETRY, job: { backoffLimit: 2, podReplacementPolicy: "Failed" } },
       { ...RETRY, job: { backoffLimit: undefined, backoffLimitPerIndex: 0 } },
     ],
   },
