@@ -36,10 +36,11 @@ export function reportOf(pod: DetailedPod): PodReport {
     return exitCode === 0 ? [] : [[name, exitCode] as const];
   });
   const conditions = (status.conditions ?? []).map((one) => `${one.type}=${one.status}`);
+  const work = workOf(pod);
   return {
     uid: metadata.uid,
     isFinal: isTerminal || isUnbound || metadata.deletionGracePeriodSeconds === 0,
-    work: isUnbound ? "Unfinished" : workOf(pod),
+    work: isUnbound && work === "Unknown" ? "Unfinished" : work,
     codes: codes.slice(0, MOST_DETAILS),
     conditions: conditions.slice(0, MOST_DETAILS),
   };

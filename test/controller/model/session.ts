@@ -139,8 +139,11 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       random: () => 0.5,
       clusterPause: () => undefined,
       ledgers,
-      // No run of the model has spec.retry.
-      jobs: { ...jobs, podEnds: undefined as never },
+      // A Job of the model fails only when its program does.
+      jobs: {
+        ...jobs,
+        podEnds: { expect: async () => undefined, of: async () => ({ work: "Unfinished" }) },
+      },
       owners: {
         cached() {
           if (stepped) throw STEP_OVER;
