@@ -57,6 +57,8 @@ export interface Context {
   /** Only in a fleet. */
   fleet?: Fleet | undefined;
   beforePost?: BeforePost | undefined;
+  /** The last time that the CronJob of a copy has run itself. 0 if there is none, and undefined while its watch loads. */
+  originalRanUntil?: ((key: Key, owner: LockedCronJob) => number | undefined) | undefined;
   /** A large template is not kept. This reads it, for a Job that is about to be built. */
   withTemplate?: ((owner: LockedCronJob) => Promise<LockedCronJob>) | undefined;
   onStep: StepHook;

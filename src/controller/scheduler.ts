@@ -177,6 +177,7 @@ function contextOf(
     relations: caches.relations,
     marks: caches.marks,
     beforePost: caches.takeovers.beforePost,
+    originalRanUntil: caches.takeovers.originalRanUntil,
     withTemplate: (owner) => withTemplate(o.client, owner),
     clusterPause: caches.clusterPause,
     declaredAt: caches.declaredAt,

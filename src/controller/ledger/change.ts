@@ -189,8 +189,12 @@ export async function resume(
   if (calendar === undefined || owner === undefined || isStopped(owner, s.ledger, now)) {
     return againIn(c, 1_000, STALE);
   }
+  // A deploy may have resumed the CronJob of a copy before any replica could guard it.
+  const ranUntil = c.originalRanUntil === undefined ? 0 : c.originalRanUntil(s.key, owner);
+  if (ranUntil === undefined) return againIn(c, 200, "its CronJob is not known yet");
   const { suspended: _, ...marked } = s.ledger;
-  const doneUntil = parseTime(owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION]);
+  const movedAt = parseTime(owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION]);
+  const doneUntil = Math.max(movedAt, ranUntil);
   // Our clock may be behind the one that wrote the time.
   const latest = now + MAX_CLOCK_SKEW_MS;
   const created = parseTime(owner.metadata.creationTimestamp);

@@ -1,8 +1,10 @@
 /** CronJobs that LockedCronJobs take over (docs/design/extensions.md#takeovers). The rest of the controller uses only this file. */
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
+import { ranUntil } from "../../domain/takeover/hold.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
+import { isCopy } from "../../domain/takeover/takeover.ts";
 import type { Watches } from "../caches/watches.ts";
-import type { BeforePost } from "../context.ts";
+import type { BeforePost, Context } from "../context.ts";
 import type { SharedOptions } from "../options.ts";
 import { createKeeper, type KeeperParts } from "./keeper.ts";
 import { createLabelTakeovers } from "./labels.ts";
@@ -30,6 +32,7 @@ export interface Takeovers {
   jobChanged(key: Key): void;
   clusterPaused(): void;
   beforePost: BeforePost;
+  originalRanUntil: Context["originalRanUntil"];
   /** How many CronJobs no LockedCronJob has taken over. */
   uncovered(): number;
   twinOf(key: Key): Reference | undefined;
@@ -90,6 +93,13 @@ export function createTakeovers(
       [...watches.owners.keys()].filter(refers).map(cronJobOf).forEach(keeper.changed),
     uncovered: () => twins.uncovered() + references.uncovered(),
     beforePost: createBeforePost(o, references, keeper),
+    originalRanUntil(key, owner) {
+      if (!isCopy(owner) || owner.spec.cronJobRef !== undefined) return 0;
+      references.watchTwin(key);
+      if (references.isLoading(key)) return undefined;
+      const cronJob = references.twinOf(key)?.cronJob;
+      return cronJob === undefined ? 0 : ranUntil(owner, cronJob);
+    },
     twinOf: references.twinOf,
     isLoading: (key) => references.isLoading(key),
     start: () => [keeper, labels].forEach((part) => part?.start()),

@@ -88,6 +88,13 @@ export function holdOf(owner: LockedCronJob, cronJob: CronJob): Hold | undefined
   return hold?.uid === owner.metadata.uid && hold.until === lastTimeOf(cronJob) ? hold : undefined;
 }
 
+/** The last time that the CronJob has run itself. Its lastScheduleTime may be a later one that this holder has written. */
+export function ranUntil({ metadata }: LockedCronJob, cronJob: HeldCronJob): number {
+  const last = lastTimeOf(cronJob);
+  const hold = [cronJob.lostHold, holdIn(cronJob)].find((one) => one?.uid === metadata.uid);
+  return hold?.until === last ? hold.after : last;
+}
+
 const schedules = new WeakMap<CronJob["spec"], Schedule | undefined>();
 
 /** As the CronJob controller reads it. */

@@ -61,7 +61,12 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
       const isActive = ([...api.table("jobs").objects.values()] as Job[]).some(
         (job) => job.metadata.ownerReferences?.[0]?.uid === metadata.uid && !job.status?.conditions,
       );
-      if (isActive) return void time.after(STEP_MS, finish);
+      // "The command waits for the condition Suspended", so it needs a replica to have seen the copy.
+      const owner = api.find("lockedcronjobs", metadata) as LockedCronJob | undefined;
+      const isSeen = owner?.status?.conditions?.some(
+        ({ type, status }) => type === "Suspended" && status === "True",
+      );
+      if (isActive || isSeen !== true) return void time.after(STEP_MS, finish);
       const jobs = api
         .table("jobs")
         .changes.map(({ after }) => after?.metadata.annotations?.[SCHEDULED]);

@@ -411,6 +411,27 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 3o"), ready: "CronJobActive" },
     { hasPolicy: true },
   ),
+  "copy-resumed-in-outage": plan(
+    4,
+    [
+      { do: "copy", ...at(1, 20) },
+      { do: "outage", ...at(1, 22), forMs: 2 * MINUTE },
+      { do: "resumeCronJob", ...at(1, 40) },
+    ],
+    { runs: runs("1c 2c 3c 4o"), ready: "CronJobActive" },
+    { hasPolicy: true },
+  ),
+  "copy-suspended-beside-hold": plan(
+    3,
+    [
+      { do: "copy", ...at(1, 10) },
+      { do: "resumeCronJob", ...at(1, 20) },
+      { do: "suspend", ...at(1, 30) },
+      { do: "resume", ...at(2, 10) },
+    ],
+    { runs: runs("1c 2o 3o") },
+    { hasPolicy: true },
+  ),
   "ref-other-schedule": plan(
     3,
     [
