@@ -48,7 +48,7 @@ export const LIMITS = {
       Object.entries(FLEET_LIMITS).map(([name, limit]) => [name, limit * FLEET_SHARE]),
     ),
     runOfIdleCluster: 0.045 * FLEET_SHARE,
-    recovery: 0.4,
+    recovery: 0.21,
     launchAcrossRestore: 0.0002,
     revivedJob: 0.0005,
     staleSpec: 0.001,

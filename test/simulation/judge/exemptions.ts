@@ -11,7 +11,7 @@ export const EXEMPTIONS = {
   recovery: {
     what: "a run is late during a fault, or in the fixed time after it",
     page: "run-policies.md#after-an-outage",
-    limit: 0.44,
+    limit: 0.38,
   },
   restore: {
     what: "after a restore, results and edits since the backup are unknown",

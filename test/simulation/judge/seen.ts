@@ -159,7 +159,7 @@ export interface Rules {
   /** onScheduleChange is CatchUp. */
   catchesUpEdits?: boolean;
   pauseAfter?: number;
-  /** Only coordination/judge.ts knows these, and maxActive in noOverlap. */
+  /** Only coordination/judge.ts knows these. The checker of fleets also knows maxActive. */
   maxActive?: number;
   semaphores?: { name: string; slots: number }[];
   retry?: { limit: number; delaySeconds: number };

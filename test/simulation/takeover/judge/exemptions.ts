@@ -20,12 +20,12 @@ export const TAKEOVER_EXEMPTIONS = {
   unguardedRestore: {
     what: "a time repeats after a restore, with fallback or without the admission policy",
     page: "guarantees.md#cronjobs-that-are-taken-over",
-    limit: 0.008,
+    limit: 0.006,
   },
   restoredCronJob: {
     what: "a restore repeats a time of a CronJob that is not taken over then",
     page: "backup-and-restore.md#backup-and-restore",
-    limit: 0.005,
+    limit: 0.002,
   },
   noCheckpoint: {
     what: "a time repeats after a restore that no replica or checkpoint survives",
@@ -45,7 +45,7 @@ export const TAKEOVER_EXEMPTIONS = {
   notYetTaken: {
     what: "the CronJob goes on while a fault keeps the operator from taking it over",
     page: "migrate.md#move-many-cronjobs",
-    limit: 0.005,
+    limit: 0.009,
   },
   controllerIgnoresReference: {
     what: "a run of the CronJob controller overlaps, because only the reference forbids that",
@@ -90,7 +90,7 @@ export const TAKEOVER_EXEMPTIONS = {
   controllerBacksOff: {
     what: "the CronJob controller is late, because it backs off",
     page: "migrate.md#back-to-cronjob",
-    limit: 0.005,
+    limit: 0.003,
   },
   moveBackWaits: {
     what: "a move back waits for a run whose POST got no answer",
