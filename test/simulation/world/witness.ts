@@ -199,7 +199,12 @@ export function startWitness(stage: Scene, seen: Seen) {
 
   return {
     /** What the snapshot does not have is gone. What it has may be in the way again, for a short time. */
-    restored(): void {
+    restored(backupAt = Infinity): void {
+      // No watch tells of the restored status, and the operator does not write one that is still true.
+      for (const { waits } of seen.subjects) {
+        const saved = waits.findLast(({ at }) => at <= backupAt);
+        if (saved !== waits.at(-1)) waits.push({ at: time.now, entries: saved?.entries ?? [] });
+      }
       for (const run of runs.values()) {
         run.deletedAt = Math.min(run.deletedAt, time.now);
         run.podOverAt = Math.min(run.podOverAt, time.now);
