@@ -42,7 +42,8 @@ const FLEET_SHARE = 0.01;
 /** A table has the limits for the family of its checker. A family that borrows rules sets its own limits for them here. */
 export const LIMITS = {
   plain: limitsOf(EXEMPTIONS),
-  burst: { recovery: 0.5, lateStatus: 0.1, staleSpec: 0.01, lostEvent: 0.01 },
+  // Bursts are too slow for a sweep that could give them limits of their own.
+  burst: limitsOf(EXEMPTIONS),
   coordination: {
     ...Object.fromEntries(
       Object.entries(FLEET_LIMITS).map(([name, limit]) => [name, limit * FLEET_SHARE]),
