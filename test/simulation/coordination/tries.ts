@@ -26,8 +26,8 @@ export const TRY_EXEMPTIONS = {
     limit: 0.03,
   },
   restoredFailure: {
-    what: "a try follows a failure whose Job a restore has changed",
-    page: "guarantees.md#restores",
+    what: "a restore brings back an active Job, its program runs again and fails, and a try follows",
+    page: "guarantees.md#one-job-can-run-your-program-twice",
     limit: 0.001,
   },
 };
@@ -48,6 +48,13 @@ export function* onlyAllowedTries(c: Case, job: Model): Iterable<Violation> {
   }
 }
 
+function objectionTo({ outcome, deletedAt, endedAt }: Run, programs: string[]): string | undefined {
+  if (programs.includes("finished")) return "after the work was done";
+  if (programs.length > 0) return "although the work may be done";
+  if (outcome !== "Failed") return "without a failure";
+  return deletedAt < endedAt ? "after a stop" : undefined;
+}
+
 function whyNoTry(c: Case, job: Model, run: Run): string | undefined {
   const { first, n } = tryOf(job, run);
   const { limit = 0, delaySeconds = 0 } = job.rules.retry ?? {};
@@ -56,16 +63,10 @@ function whyNoTry(c: Case, job: Model, run: Run): string | undefined {
     (one) => tryOf(job, one).first === first && tryOf(job, one).n === n - 1,
   );
   if (before === undefined) return "without a failure";
-  const programs = programsOf(c, before, run.createdAt);
-  if (programs.includes("finished")) return "after the work was done";
-  if (programs.length > 0) return "although the work may be done";
+  const objection = objectionTo(before, programsOf(c, before, run.createdAt));
+  const hasFailedAgain = isRestored(c, before) && before.programFailed === true;
+  if (objection !== undefined && !(hasFailedAgain && allows("restoredFailure"))) return objection;
   if (isFinal(job, before)) return "after a final exit code";
-  const isStopped = before.deletedAt < before.endedAt;
-  if (before.outcome !== "Failed" || isStopped) {
-    const isChanged = isRestored(c, before) && before.programFailed === true;
-    if (!(isChanged && allows("restoredFailure")))
-      return isStopped ? "after a stop" : "without a failure";
-  }
   if (run.sentAt < overAt(before)) return "beside the try before it";
   // The end of a Job has whole seconds.
   if (run.sentAt < before.endedAt + 1000 * delaySeconds * 2 ** (n - 2) - 1000) return "early";

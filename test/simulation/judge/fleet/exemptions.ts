@@ -64,7 +64,7 @@ export const FLEET_EXEMPTIONS = {
   },
   lateAlert: {
     what: "a cluster that waits for another one stays Ready for more than 30 seconds",
-    page: "fleet.md#a-cluster-is-lost",
+    page: "guarantees.md#fleets",
     limit: 0.05,
   },
   noAbleCluster: {
