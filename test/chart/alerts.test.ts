@@ -437,8 +437,9 @@ test.each([
   },
 );
 
-test("the alert about a run that may have finished names the command", async () => {
-  const description = "If it is not, run: lockedcron trigger report -n team";
+test("the alert about a run that may have finished leads to the status", async () => {
+  const description =
+    "`lockedcron status report -n team` says why, and names the command that repeats the run.";
   const alert = {
     exp_labels: {
       job_namespace: "team",
@@ -454,7 +455,7 @@ test("the alert about a run that may have finished names the command", async () 
   };
   const series = {
     ...RUNNING,
-    [JOB("may_have_finished_info", `,message="${description}"`)]: "1x9",
+    [JOB("may_have_finished_info")]: "1x9",
   };
   const asked = { alertname: "LockedCronJobMayHaveFinished", eval_time: "2m", exp_alerts: [alert] };
   expect(await evaluated(series, asked, "alert_rule_test")).not.toBeInstanceOf(RunError);

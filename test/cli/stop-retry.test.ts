@@ -93,6 +93,8 @@ describe("retry", () => {
   it("refuses a failed run that may have done its work", () => {
     const past = [over(1, "Failed", { exitReason: "MayHaveFinished" })];
     expect(() => retry({ past })).toThrow(/may have done its work.*anyway: lockedcron backfill/);
+    const triggered = [{ ...past[0]!, job: "report-mstewc9wnj" }];
+    expect(() => retry({ past: triggered })).toThrow(/may have done its work.*lockedcron trigger/);
   });
 
   it("takes a run by its time or its Job, also if the Job never existed", () => {

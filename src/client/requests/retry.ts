@@ -184,6 +184,9 @@ function refuseTriggered(object: LockedCronJob, run: Run): void {
   const first = run.outcome === "Active" ? ` ${stop}, then` : "";
   throw new Refusal(
     `Job ${run.job} was started by trigger, so it has no scheduled time to run again. ` +
+      (run.exitReason === Reason.MayHaveFinished
+        ? "It may have done its work, so check that first. "
+        : "") +
       `To start another one:${first} ${commandFor(object.metadata, "trigger")}`,
   );
 }

@@ -63,9 +63,8 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
   {
     name: "may_have_finished_info",
-    help: "1 after a failed run that gets no try because it may have done its work: until its time starts again, or an hour has passed and a run has succeeded. The label `message` says why, and how to repeat it.",
+    help: "1 after a failed run that gets no try because it may have done its work: until its time starts again, or an hour has passed and a run has succeeded.",
     of: ({ owner, now }) => (runInDoubt(owner, now) === undefined ? undefined : 1),
-    labelsOf: ({ owner, now }) => ({ message: runInDoubt(owner, now)?.message ?? "" }),
   },
   {
     name: "paused_after_failures",
