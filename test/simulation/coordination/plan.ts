@@ -71,6 +71,18 @@ function pool(dice: Dice, every: number): JobPlan[] {
   );
 }
 
+/** Most jobs also wait for one mutex, and a run of each outlasts its interval. */
+function crowdedPool(dice: Dice): JobPlan[] {
+  const { pick, chance, between } = dice;
+  const semaphores = [{ name: "db", slots: pick(2, 3, 3) }];
+  return Array.from({ length: 4 }, (_, i) => {
+    const locks = { semaphores, ...(i < 3 && chance(0.8) && { mutexes: ["books"] }) };
+    const job = jobOf(dice, `job${i}`, pick(10, 15), locks);
+    job.work[0]!.lastsMs = between(10_000, 35_000);
+    return job;
+  });
+}
+
 function pipeline(dice: Dice, every: number, isLong: boolean): JobPlan[] {
   const { pick, chance } = dice;
   const after = (names: string[]): Partial<Rules> => ({
@@ -133,7 +145,8 @@ function triggersOf({ jobs, pick, chance, between, moment }: Frame): Step[] {
   });
 }
 
-function jobsOf(dice: Dice, every: number): JobPlan[] {
+function jobsOf(seed: number, dice: Dice, every: number): JobPlan[] {
+  if (seed % 20 === 0) return crowdedPool(dice);
   if (dice.chance(0.35)) return pool(dice, every);
   if (dice.chance(0.7)) return pipeline(dice, every, false);
   return dice.pick(afterSlowJob, afterManualJobs)(dice);
@@ -188,7 +201,7 @@ export function coordinationPlanOf(seed: number): Plan | FleetPlan {
   const isLong = chance(0.01);
   const every = isLong ? 10 : pick(15, 20, 20, 30);
   const spanMs = every * 1000 * (isLong ? 15 : 2) + 5_000;
-  const jobs = isLong ? pipeline(dice, every, true) : jobsOf(dice, every);
+  const jobs = isLong ? pipeline(dice, every, true) : jobsOf(seed, dice, every);
   const isOneCrash = chance(0.3);
   const replicas = isOneCrash ? 2 : pick(1, 1, 2, 2, 2, 3);
   const focus = every * 1000 * between(1, Math.floor(spanMs / every / 1000));

@@ -99,6 +99,8 @@ export function* mutexOrder(m: Placed & { times: Timed[] }): Iterable<Violation>
             placeOf(rival, claim, at) + NOTICE_MS < since &&
             at < rival.deletedAt,
         )
+        // The deadline of its predecessor may have ended the job's wait a moment before.
+        .filter(({ from }) => rival.rules.deadlineSeconds === undefined || from + NOTICE_MS < at)
         // A waiter whose time is over needs a step to be recorded as missed.
         .filter(
           ({ to }) => at < to - (rival.runs.some((run) => run.createdAt === to) ? 0 : STEP_MS),
