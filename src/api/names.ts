@@ -69,6 +69,8 @@ export const TAKEN_ANNOTATION = `${GROUP}/taken`;
 export const REVIEWED_ANNOTATION = `${GROUP}/restore-reviewed`;
 /** On a LockedCronJob, set by people: end the runs with these Jobs, also before their Job exists. Names, separated by commas. */
 export const STOP_ANNOTATION = `${GROUP}/stop`;
+/** On a LockedCronJob, set by people: these Jobs failed as MayHaveFinished, and have done their work. Names, separated by commas. */
+export const CONFIRMED_ANNOTATION = `${GROUP}/confirmed`;
 /** On a Job that only holds the name of a run that was given up: why it was given up. Such a Job never has a pod. */
 export const PLACEHOLDER_ANNOTATION = `${GROUP}/placeholder`;
 /** On a LockedCronJob, set by people: go on after failures (spec.pauseAfterFailures), once for each value. */

@@ -98,7 +98,7 @@ export const WELL: Rows = {
   ],
   MayHaveFinished: [
     "Its work may be done all the same, so no try follows.",
-    "Check its results [before you repeat it](../on-call.md#lockedcronjobmayhavefinished).",
+    "Check its results, and [confirm or repeat it](../on-call.md#lockedcronjobmayhavefinished).",
   ],
   AtMostExceeded: ["It ran longer than `lock.atMostSeconds`, and was stopped."],
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],

@@ -90,13 +90,6 @@ describe("retry", () => {
     expect(() => retry({ past })).toThrow(/a pod of it has succeeded\. To run it anyway/);
   });
 
-  it("refuses a failed run that may have done its work", () => {
-    const past = [over(1, "Failed", { exitReason: "MayHaveFinished" })];
-    expect(() => retry({ past })).toThrow(/may have done its work.*anyway: lockedcron backfill/);
-    const triggered = [{ ...past[0]!, job: "report-mstewc9wnj" }];
-    expect(() => retry({ past: triggered })).toThrow(/may have done its work.*lockedcron trigger/);
-  });
-
   it("takes a run by its time or its Job, also if the Job never existed", () => {
     const past = [failed, over(2, "Missed"), over(3, "Failed")];
     expect(retry({ past }, "j1").tick).toBe(hour(1));

@@ -7,6 +7,7 @@ import type { Ledger } from "../../src/domain/ledger/ledger.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
+import { doubts } from "./doubts.ts";
 import {
   ENDINGS,
   jobSpecOf,
@@ -236,6 +237,8 @@ describe.concurrent("work is done once, or a person is told", () => {
     expect(await play(shared, name, ending)).toEqual(ending.shows);
   });
 });
+
+doubts(() => shared);
 
 describe("the same holds when the only replica dies at that moment", () => {
   it.each(ROWS.filter(([, { outage }]) => outage))("%s", async (name, ending) => {

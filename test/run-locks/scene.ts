@@ -26,7 +26,7 @@ export interface Scene extends Seen {
   start(name: string): Promise<Replica>;
   /** Of each replica, by name, if they were asked for. */
   ways: ReadonlyMap<string, Ways>;
-  /** Creates a LockedCronJob and asks for one run of it, which it waits for. */
+  /** Creates a LockedCronJob and waits for its first run. One without annotations gets a trigger. */
   beginOnce(object: LockedCronJob): Promise<SeenRun>;
   /** The same with a LockedCronJob of this workload. */
   begin(name: string, o?: Workload): Promise<SeenRun>;
@@ -128,7 +128,7 @@ export async function openScene(o: SceneOptions = {}): Promise<Scene> {
       const { metadata, spec } = object;
       const { name } = metadata;
       metadata.namespace = namespace;
-      metadata.annotations = { [TRIGGER_ANNOTATION]: "once" };
+      metadata.annotations ??= { [TRIGGER_ANNOTATION]: "once" };
       spec.suspend ??= true;
       const pod = spec.jobTemplate!.spec.template.spec;
       await mkdir(join(gates, name));

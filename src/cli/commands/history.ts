@@ -1,5 +1,7 @@
 /** `lockedcron history`: the runs of one LockedCronJob that are over, also when their Jobs are deleted. */
 import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { isConfirmed } from "../../domain/history/doubt.ts";
 import type { Kept } from "../../domain/history/object.ts";
 import { addRuns, DAY_COLUMNS } from "../../domain/history/history.ts";
 import { parseLedger } from "../../domain/ledger/json.ts";
@@ -81,7 +83,7 @@ In a fleet, each cluster has only its own runs.`,
     } else if (lines.length === 0) {
       const isFiltered = (values.from ?? values.to ?? values.outcome) !== undefined;
       io.error(`No run${here(kept.object)} ${isFiltered ? "matches" : "has ended yet"}.\n`);
-    } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(lines));
+    } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(kept.object, lines));
     const others = otherRuns(kept.object);
     if (others !== undefined) io.error(`${others}.\n`);
     return 0;
@@ -134,13 +136,13 @@ function objectOf(head: readonly string[], line: string): object {
   return Object.fromEntries(cells.filter(([, cell]) => cell !== ""));
 }
 
-function runsTable(lines: readonly string[]): string {
+function runsTable(object: LockedCronJob, lines: readonly string[]): string {
   const runs = lines.flatMap((line) => runOfLine(line) ?? []);
   const more = OF_MANUAL_RUNS.filter(([, textOf]) => runs.some((run) => textOf(run.requested)));
   return table([
     ["SCHEDULED", "OUTCOME", "STARTED", "TOOK", "REASON", "JOB", ...more.map(([name]) => name)],
     ...runs.map((run) => [
-      ...rowOf(run),
+      ...rowOf(run, isConfirmed(object, run)),
       ...more.map(([, textOf]) => textOf(run.requested) || "-"),
     ]),
   ]);
@@ -152,7 +154,10 @@ const OF_MANUAL_RUNS = [
   ["CHANGED", changesText],
 ] as const;
 
-function rowOf({ tick, outcome, count = 1, startedAt, seconds, ...run }: PastRun): string[] {
+function rowOf(
+  { tick, outcome, count = 1, startedAt, seconds, ...run }: PastRun,
+  isDone: boolean,
+): string[] {
   const exit = run.exitCode === undefined ? "" : `exit code ${run.exitCode}`;
   // "Missed" would read as a call to run it again.
   const what = run.reason === Reason.MayHaveRun ? "May have run" : outcome;
@@ -162,7 +167,7 @@ function rowOf({ tick, outcome, count = 1, startedAt, seconds, ...run }: PastRun
     count > 1 ? `${what} (${count} runs up to this one)` : what,
     startedAt === undefined ? "-" : rfc3339(startedAt),
     seconds === undefined ? "-" : span(seconds * 1000),
-    [run.reason, exit, exitReason].filter(Boolean).join(", ") || "-",
+    [run.reason, exit, exitReason, isDone && "confirmed as done"].filter(Boolean).join(", ") || "-",
     run.job ?? "-",
   ];
 }

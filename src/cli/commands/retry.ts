@@ -23,13 +23,21 @@ export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
   details: `Runs its scheduled time again, with the present Job template. It also works if the LockedCronJob is suspended. If another run is active, the new run waits for it, unless concurrencyPolicy is Allow.
 
-It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill. It also refuses a time from before a restore.`,
+It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill. It also refuses a triggered run, a time from before a restore, and without --unfinished a run that may have finished.`,
   operand: NAME,
   flags: [
     { ...RUN, fallback: "the newest run that failed, was stopped or was missed" },
+    {
+      name: "unfinished",
+      help: "The run failed as MayHaveFinished, and you have checked that its work is not done. Needs --run.",
+    },
     { name: "wait", help: "Wait until the run has ended. The exit code is 1 unless it succeeded." },
     ...CLUSTER,
   ],
+  problems: ({ values, switches }) =>
+    switches.has("unfinished") && values.run === undefined
+      ? ["--unfinished needs --run, with the Job whose results you have checked."]
+      : [],
   run: withCluster(retryRun),
 };
 
@@ -37,7 +45,11 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   const { client, namespace } = cluster;
   const [name = ""] = call.operands;
   const named = { ...cluster, name };
-  const wanted = { id: randomUUID(), run: call.values.run };
+  const wanted = {
+    id: randomUUID(),
+    run: call.values.run,
+    isUnfinished: call.switches.has("unfinished"),
+  };
   const before = await readSeen(client, named);
   if (awaitsStop(before)) {
     await warnIfUnheard(cluster, [before.object], io, { isUrgent: true, isOpen: awaitsStop });
@@ -105,8 +117,9 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
 
 function failureOf({ object, ledger }: Records, job: string, reason: string): string {
   const end = ledger.decisions.map(withJobAndOutcome).findLast((told) => told.job === job);
-  // It has no log.
-  if (end?.reason === Reason.NeverStarted) return end.message;
+  // The first has no log, and the second needs a decision.
+  if (end?.reason === Reason.NeverStarted || end?.reason === Reason.MayHaveFinished)
+    return end.message;
   return `Job ${job} has failed: ${reason}. Log: ${commandFor(object.metadata, "logs", "--run", job)}`;
 }
 

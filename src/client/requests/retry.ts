@@ -4,8 +4,10 @@ import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
-import { jobsToStop, manualJobName, manualKindOf } from "../../domain/manual/manual.ts";
+import { jobsToStop, manualJobName } from "../../domain/manual/manual.ts";
+import { choicesText, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
+import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
@@ -28,6 +30,8 @@ export interface Retry {
   id: string;
   /** The name of a Job, or a scheduled time. Default: the newest run that did not succeed. */
   run?: string | undefined;
+  /** That run may have finished, and a person has found that it has not. */
+  isUnfinished?: boolean;
 }
 
 export interface Retried extends Change {
@@ -40,24 +44,26 @@ export interface Retried extends Change {
 interface Run extends Omit<PastRun, "outcome" | "reason" | "replica"> {
   outcome: PastRun["outcome"] | "Active" | "Ending";
   reason?: string;
+  /** It is a trigger, or a try of one. */
+  isTriggered?: boolean;
 }
 
 /** @throws Refusal when the time could run twice by accident, or would not start */
-export function retryRequested(records: Records, { id, run: wanted }: Retry, now: number): Retried {
+export function retryRequested(
+  records: Records,
+  { id, run: wanted, isUnfinished }: Retry,
+  now: number,
+): Retried {
   const { object } = records;
   refuseStuck(object);
-  const runs: Run[] = [
-    ...records.past,
-    ...openRuns(records).map(({ job, tick = NaN, isEnding }): Run => {
-      return { job, tick, outcome: isEnding === true ? "Ending" : "Active" };
-    }),
-  ];
+  const runs = runsIn(records);
   refuseListed(records, parseInstant(wanted ?? "") ?? NaN);
   const run = wanted === undefined ? newest(object, runs) : named(object, runs, wanted);
   const { tick } = run;
   refuseTriggered(object, run);
-  const same = runs.filter((one) => one.tick === tick && !isTriggered(object, one));
+  const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
   for (const one of same) refuseTwice(object, one);
+  refuseDoubt(object, same, isUnfinished === true ? run : undefined);
   refuseListed(records, tick);
   refuseLost(records, same.at(-1) ?? run);
   if (timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined) {
@@ -92,6 +98,16 @@ export function retryRequested(records: Records, { id, run: wanted }: Retry, now
   ].join("\n");
   const annotations = backfillAnnotations({ id, from, to: tick, policy });
   return { job, tick, text, body: { annotations, isExact: true } };
+}
+
+/** Oldest first. */
+function runsIn(records: Records): Run[] {
+  const open = openRuns(records).map(({ job, tick = NaN, isEnding }): Run => {
+    return { job, tick, outcome: isEnding === true ? "Ending" : "Active" };
+  });
+  const runs = [...records.past, ...open];
+  const triggered = jobsOfTriggers(records.object.metadata.name, runs);
+  return runs.map((run) => ({ ...run, isTriggered: triggered.has(run.job ?? "") }));
 }
 
 const ENDS: Readonly<Record<Run["outcome"], string>> = {
@@ -165,7 +181,7 @@ function named(object: LockedCronJob, runs: readonly Run[], wanted: string): Run
       ? [true, false].some((isFine) => jobName(name, run.tick, isFine) === wanted)
       : run.job === wanted;
   const found = runs.filter((run) => run.tick === tick || isNamed(run));
-  const run = found.findLast((one) => !isTriggered(object, one)) ?? found.at(-1);
+  const run = found.findLast((one) => !one.isTriggered) ?? found.at(-1);
   if (run !== undefined) return run;
   const other =
     tick === null
@@ -175,27 +191,20 @@ function named(object: LockedCronJob, runs: readonly Run[], wanted: string): Run
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
 }
 
-const isTriggered = ({ metadata }: LockedCronJob, { job = "" }: Run): boolean =>
-  manualKindOf(metadata.name, job) === "trigger";
-
 function refuseTriggered(object: LockedCronJob, run: Run): void {
-  if (!isTriggered(object, run)) return;
+  if (!run.isTriggered) return;
+  if (!isConfirmed(object, run)) refuseDoubt(object, [run], undefined);
   const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");
   const first = run.outcome === "Active" ? ` ${stop}, then` : "";
   throw new Refusal(
     `Job ${run.job} was started by trigger, so it has no scheduled time to run again. ` +
-      (run.exitReason === Reason.MayHaveFinished
-        ? "It may have done its work, so check that first. "
-        : "") +
       `To start another one:${first} ${commandFor(object.metadata, "trigger")}`,
   );
 }
 
 /** @param run of the time that is to run again */
-function refuseTwice(
-  object: LockedCronJob,
-  { tick, outcome, job = "", reason, exitCode, exitReason }: Run,
-): void {
+function refuseTwice(object: LockedCronJob, run: Run): void {
+  const { tick, outcome, job = "", reason, exitCode } = run;
   const time = rfc3339(tick);
   if (outcome === "Active") {
     throw new Refusal(
@@ -211,12 +220,27 @@ function refuseTwice(
   if (outcome === "Stopped" && exitCode === 0) {
     throw new Refusal(`Job ${job} was deleted, but a pod of it has succeeded. ${anyway}`);
   }
-  if (exitReason === Reason.MayHaveFinished) {
-    throw new Refusal(`Job ${job} failed, but may have done its work. Check that first. ${anyway}`);
+  if (isConfirmed(object, run)) {
+    throw new Refusal(`a person has confirmed that Job ${job} has done its work. ${anyway}`);
   }
   if (reason === Reason.OtherCluster) {
     throw new Refusal(`another cluster of the fleet may have run ${time}. Look there. ${anyway}`);
   }
+}
+
+/**
+ * A run that began after the one in doubt was a person's decision.
+ * @param same the runs of one time
+ */
+function refuseDoubt(object: LockedCronJob, same: readonly Run[], checked: Run | undefined): void {
+  const doubt = same.findLast(mayHaveFinished);
+  if (doubt === undefined || doubt === checked) return;
+  const { job = "", startedAt = Infinity, seconds = 0, isTriggered = false } = doubt;
+  if (same.some((run) => run !== doubt && (run.startedAt ?? 0) >= startedAt + seconds * 1000))
+    return;
+  throw new Refusal(
+    `Job ${job} failed, but may have done its work. ${choicesText(object, job, isTriggered)}`,
+  );
 }
 
 /** It may have run before a restore, and no person has started it since. */

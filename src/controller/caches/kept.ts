@@ -42,7 +42,8 @@ import { packed } from "./templates.ts";
 const MAX_KEPT_TEXT = MAX_TEXT + 1;
 const MAX_KEPT_SCHEDULE = MAX_EXPRESSION + 1;
 /** The names of as many Jobs as can be active. */
-const MAX_KEPT_STOPS = 16_384;
+const MAX_KEPT_JOBS = 16_384;
+const JOB_LISTS: readonly string[] = [STOP_ANNOTATION, NAMES.CONFIRMED_ANNOTATION];
 /** Of all queued triggers of one job. The others are read when these have been taken and removed. */
 const MAX_KEPT_QUEUE = 32_768;
 
@@ -210,7 +211,7 @@ export function keptMetadata(metadata: ObjectMeta): ObjectMeta {
     .filter(([name]) => KNOWN_ANNOTATIONS.has(name))
     .map(([name, text]): [string, string] => [
       name,
-      clipped(text, name === STOP_ANNOTATION ? MAX_KEPT_STOPS : MAX_KEPT_TEXT),
+      clipped(text, JOB_LISTS.includes(name) ? MAX_KEPT_JOBS : MAX_KEPT_TEXT),
     ]);
   return {
     ...identityOf(metadata),

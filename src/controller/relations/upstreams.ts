@@ -1,5 +1,11 @@
 /** What the jobs in spec.after have done, by the caches. Their changes wake the jobs after them, so nothing polls. */
-import { BACKFILL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
+import {
+  BACKFILL_ANNOTATION,
+  CONFIRMED_ANNOTATION,
+  keyOf,
+  splitKey,
+  type Key,
+} from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { graphTrouble, namesAfter, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
@@ -56,8 +62,8 @@ export function createUpstreams(
     const owner = living(key);
     if (owner === undefined) known.forget(key);
     // At each change, so that no line of its ledger passes unseen.
-    const { ledger } = (owner && known.of(key, owner)) ?? {};
-    const shape = `${versionOf(owner)} ${ledger?.schedule}`;
+    const { ledger, schedule } = (owner && known.of(key, owner)) ?? {};
+    const shape = `${versionOf(owner)} ${ledger?.schedule} ${schedule === undefined}`;
     wakeAfter(key, shapes.get(key) !== shape);
     shapes.set(key, shape);
   }
@@ -126,8 +132,10 @@ function createResults(parts: UpstreamParts, pasts: Pasts) {
       const { lines, isLoading } = pasts.of(key, own);
       // With only some of its times, a job after it would pass over the others.
       const ledger = isLoading ? undefined : own;
-      const backfill = owner.metadata.annotations?.[BACKFILL_ANNOTATION];
-      const [last, sources] = [known.get(key), [owner.spec, backfill, ledger, schedule, lines]];
+      const requests = [BACKFILL_ANNOTATION, CONFIRMED_ANNOTATION].map(
+        (name) => owner.metadata.annotations?.[name],
+      );
+      const [last, sources] = [known.get(key), [owner.spec, ...requests, ledger, schedule, lines]];
       const isSame = last?.sources.every((source, i) => source === sources[i]) === true;
       const results = isSame
         ? { ...last.results, owner }

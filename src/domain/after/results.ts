@@ -1,11 +1,13 @@
 /** What a job has recorded of its scheduled times, for the jobs that come after it (docs/design/launch.md#after). Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { withConfirmation } from "../history/doubt.ts";
 import { runOfLine, type PastRun } from "../history/past-run.ts";
 import { withListed } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
-import { manualKindOf, type Manual } from "../manual/manual.ts";
+import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
+import { manualKindOf } from "../manual/manual.ts";
 import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
 
 export interface Results {
@@ -21,8 +23,8 @@ export interface Results {
 }
 
 /** A triggered run has the time of its claim. That is a time of the job only if it has no others. */
-export const counts = ({ spec }: LockedCronJob, kind: Manual["kind"] | undefined): boolean =>
-  kind !== "trigger" || isManual(spec);
+export const counts = ({ spec }: LockedCronJob, isTriggered: boolean): boolean =>
+  !isTriggered || isManual(spec);
 
 const BY_POLICY: readonly string[] = [
   Reason.JobAlreadyActive,
@@ -45,17 +47,19 @@ export function resultsOf(
   past: readonly string[],
 ): Results {
   const lines = new Map<number, PastRun>();
-  for (const run of past.flatMap((line) => runOfLine(line) ?? [])) {
+  const recorded = past.flatMap((line) => runOfLine(line) ?? []);
+  const uncounted = jobsOfTriggers(owner.metadata.name, isManual(owner.spec) ? [] : recorded);
+  for (const run of recorded.map((one) => withConfirmation(owner, one))) {
     const kind = manualKindOf(owner.metadata.name, run.job ?? "");
     const before = lines.get(run.tick);
-    // A try has the time of its first Job, which may have been a trigger.
-    if (!counts(owner, kind) || (kind === "retry" && before === undefined)) continue;
+    // Without the line of its first Job, a try may be that of a trigger.
+    if (uncounted.has(run.job ?? "") || (kind === "retry" && before === undefined)) continue;
     if (hasStarted(run) || before === undefined || !hasStarted(before)) lines.set(run.tick, run);
   }
   const schedule = ledger?.schedule === specText(owner.spec) ? own : undefined;
   const { runs = [], carried = [], lastTick = 0 } = ledger ?? {};
   const claimed = runs.filter(
-    ({ manual }) => manual?.kind !== "retry" && counts(owner, manual?.kind),
+    ({ manual }) => manual?.kind !== "retry" && counts(owner, isOfTrigger(manual)),
   );
   const known = new Set([
     ...lines.keys(),

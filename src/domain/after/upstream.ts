@@ -7,6 +7,7 @@ import { endOf, type PastRun } from "../history/past-run.ts";
 import { backlogOf, type Backlog } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
+import { isOfTrigger, requestOf } from "../ledger/retries.ts";
 import { isManual } from "../schedule/index.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { jobsInTheWay } from "../takeover/reference.ts";
@@ -109,11 +110,14 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
   if (ledger === undefined) return "has records that are not known yet";
   const run = `run ${rfc3339(time)}`;
   const isActive = ledger.runs.some(
-    ({ tick, ended, manual }) => tick === time && ended !== true && counts(owner, manual?.kind),
+    ({ tick, ended, manual }) =>
+      tick === time && ended !== true && counts(owner, isOfTrigger(manual)),
   );
   if (isActive || jobsInTheWay(owner).some(({ tick }) => tick === time))
     return `has not finished ${run}`;
-  const retry = ledger.retries?.find(({ tick }) => tick === time);
+  const retry = ledger.retries?.find(
+    (one) => one.tick === time && counts(owner, isOfTrigger(requestOf(one))),
+  );
   if (retry !== undefined) return `has failed ${run}, and tries again at ${rfc3339(retry.at)}`;
   if (isInBackfill(upstream, time)) return `has still to start ${run} for a backfill`;
   if (schedule === undefined) {
@@ -177,6 +181,12 @@ function progressOfRound(upstream: Upstream, tick: number, now: number): Progres
 
 function progressOf(upstream: Upstream, tick: number, now: number): Progress {
   if (upstream.ledger === undefined) return resultAt(upstream, tick, now);
+  const { origin } = upstream;
+  // Without the times of its origin, an older success would pass for the latest one.
+  if (origin !== undefined && origin.schedule === undefined) {
+    const text = `has its times from ${origin.owner.metadata.name}, whose schedule or records are not known yet`;
+    return progressAt(upstream, tick, "pending", text);
+  }
   if (upstream.partnerOf !== undefined) return progressOfRound(upstream, tick, now);
   const needed = neededTime(upstream, tick);
   let progress = resultAt(upstream, needed ?? tick, now);

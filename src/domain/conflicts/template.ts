@@ -1,5 +1,6 @@
 /** The few facts of a Job template that can conflict with a field of the spec. */
 import type { JobTemplate } from "../../api/types.ts";
+import type { FailureRule } from "../job/pod-end.ts";
 
 export interface TemplateFacts {
   /** How often Kubernetes replaces a failed pod, and the field that says so. */
@@ -11,11 +12,6 @@ export interface TemplateFacts {
   /** podFailurePolicy fails the Job for each exit code but 0. */
   isEachExitFinal: boolean;
   activeDeadlineSeconds: number | undefined;
-}
-
-interface FailureRule {
-  action: string;
-  onExitCodes?: { containerName?: string; operator: string; values: number[] };
 }
 
 interface JobFields {

@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { outdatedClaims, type OutdatedClaim } from "../gates/outdated.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { queuesOf, type Waiting } from "../ledger/lock-terms.ts";
+import { isSameWork } from "../ledger/retries.ts";
 import { lockText } from "../ledger/slots.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
 import { isClockWrong } from "./clock.ts";
@@ -45,7 +46,7 @@ export function whileSuspended(s: DecisionInput, run: Run, message: string): Dec
   // Any other run of its time takes the place of a try.
   const isWanted =
     run.manual?.kind === "retry"
-      ? ledgerOf(s)?.runs.every(({ runId, tick }) => runId === run.runId || tick !== run.tick) ===
+      ? ledgerOf(s)?.runs.every((other) => other.runId === run.runId || !isSameWork(other, run)) ===
         true
       : (s.owner?.spec.onResume !== "FromNow" || runsElsewhere(s)) && mayPutBack(s, run);
   return isWanted

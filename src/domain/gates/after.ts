@@ -3,7 +3,9 @@ import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { obstaclesOf, type Progress, type Upstream } from "../after/upstream.ts";
+import { choicesText, mayHaveFinished } from "../history/doubt.ts";
 import { hasTime } from "../ledger/backlog.ts";
+import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type Due, type GateInput } from "./types.ts";
 
@@ -29,11 +31,10 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   const { name } = obstacle.upstream;
   if (until <= input.now) return { is: "skip", reason: REASONS[is], message, upstream: name };
   const on = { kind: "LockedCronJob", name } as const;
-  const repair = canBeRepaired(obstacle)
-    ? `. A trigger does not count. To repair it: ${commandFor(obstacle.upstream.owner.metadata, "retry", "--run", rfc3339(obstacle.time))}`
-    : "";
   const text =
-    until === Infinity ? message : `${message}. This run gives up at ${rfc3339(until)}${repair}`;
+    until === Infinity
+      ? message
+      : `${message}. This run gives up at ${rfc3339(until)}${repairText(obstacle)}`;
   return {
     is: "wait",
     reason: REASONS[is],
@@ -42,6 +43,15 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
     until,
     endsWhen: "UpstreamSucceeds",
   };
+}
+
+function repairText(progress: Progress): string {
+  const { owner, lines } = progress.upstream;
+  const line = progress.is === "failed" ? lines.get(progress.time) : undefined;
+  if (line?.job !== undefined && mayHaveFinished(line))
+    return `. Job ${line.job} may have finished. ${choicesText(owner, line.job, isManual(owner.spec))}`;
+  const command = commandFor(owner.metadata, "retry", "--run", rfc3339(progress.time));
+  return canBeRepaired(progress) ? `. A trigger does not count. To repair it: ${command}` : "";
 }
 
 /** Only a time of its present schedule can run again. So a trigger cannot. */

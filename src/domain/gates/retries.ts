@@ -1,10 +1,17 @@
 /** spec.retry: whether a failed run gets another try, and when that may start. */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { clipped, rfc3339 } from "../../base/text.ts";
+import { choicesText } from "../history/doubt.ts";
 import { isInDoubt, type WorkOfRun } from "../job/pod-end.ts";
 import type { Retry, Run } from "../ledger/ledger.ts";
-import { isOfSchedule, MAX_RETRIES, nextTry, tryOf } from "../ledger/retries.ts";
+import {
+  isOfSchedule,
+  isOfTrigger,
+  isSameWork,
+  MAX_RETRIES,
+  nextTry,
+  tryOf,
+} from "../ledger/retries.ts";
 import { jobsToStop, manualJobName } from "../manual/manual.ts";
 import { catchUpOf, nextDue } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
@@ -23,13 +30,6 @@ const DOUBTS = {
   Unknown: "the node of a pod did not report how it ended",
   Unseen: "a pod was removed, and its end is not known",
 };
-
-/** `lockedcron retry` refuses a run that may have finished. The id of a trigger's try begins with `m`, like the end of its Job's name. */
-function repeatCommand({ owner }: Facts, { tick, manual }: Run): string {
-  return manual?.kind === "trigger" || (manual?.kind === "retry" && manual.id.startsWith("m"))
-    ? commandFor(owner.metadata, "trigger")
-    : commandFor(owner.metadata, "backfill", "--from", rfc3339(tick), "--to", rfc3339(tick));
-}
 
 interface Failure {
   at: number;
@@ -51,9 +51,9 @@ export function afterFailure(
   if (owner.spec.retry === undefined) return { note: "" };
   const none = (why: string): { note: string } => ({ note: `. No try follows, because ${why}` });
   if (isInDoubt(work)) {
-    const command = repeatCommand(facts, run);
+    const choices = choicesText(owner, run.jobName, isOfTrigger(run.manual));
     const why = DOUBTS[work] + (error === undefined ? "" : ` (${clipped(error, 200)})`);
-    return none(`${why}, so the work may be done. If it is not, run: ${command}`);
+    return none(`${why}, so the work may be done. ${choices}`);
   }
   if (work === "Fatal") return none("podFailurePolicy calls this failure final");
   const retry = nextTry(owner, run, at);
@@ -62,7 +62,7 @@ export function afterFailure(
   if (work === undefined || run.mayRetry !== true || run.formerOwner !== undefined) {
     return none("the run had changes of a trigger, or began before retry was set or a restore");
   }
-  if (ledger.runs.some((other) => other !== run && other.tick === run.tick && !other.ended)) {
+  if (ledger.runs.some((other) => other !== run && isSameWork(other, run) && !other.ended)) {
     return none("another run has the same time");
   }
   if ((ledger.retries ?? []).length >= MAX_RETRIES) return none(`${MAX_RETRIES} tries wait`);

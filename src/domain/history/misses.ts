@@ -1,6 +1,7 @@
 /** Whether a job's own spec asks for a run that never started to be left out. If it does not, a person has to learn of it. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
+import { DEFAULT_WAIT_SECONDS } from "../ledger/lock-terms.ts";
 
 /** `job` is set only for a trigger, a backfill or a try. */
 interface Miss {
@@ -17,9 +18,6 @@ export type MissKind = "wanted" | "tolerated" | "lost";
 
 /** A lost run is a problem for at least so long, ms. The alert LockedCronJobMissed needs ten minutes. */
 export const LOST_RUN_MS = 3_600_000;
-
-/** The API server fills in this value of lock.waitSeconds, so only another one is a choice of the user. */
-const DEFAULT_LOCK_WAIT_SECONDS = 86_400;
 
 const toleratedIf = (isAsked: boolean): MissKind => (isAsked ? "tolerated" : "lost");
 
@@ -50,9 +48,10 @@ export function kindOfMiss({ reason, job }: Miss, spec: LockedCronJobSpec): Miss
     case Reason.CatchUpLimit:
       return toleratedIf(spec.catchUp?.limit !== undefined);
     case Reason.MutexBusy: {
-      const { waitSeconds = DEFAULT_LOCK_WAIT_SECONDS } = spec.lock ?? {};
+      // The API server fills in the default, so only another value is a choice of the user.
+      const { waitSeconds = DEFAULT_WAIT_SECONDS } = spec.lock ?? {};
       const hasLimit =
-        waitSeconds !== DEFAULT_LOCK_WAIT_SECONDS ||
+        waitSeconds !== DEFAULT_WAIT_SECONDS ||
         spec.startingDeadlineSeconds !== undefined ||
         spec.catchUp?.policy === "None";
       return toleratedIf(hasLimit && hasLaterRuns(spec));

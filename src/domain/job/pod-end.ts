@@ -85,7 +85,7 @@ function isFailedByKubelet({ metadata, status = {} }: DetailedPod): boolean {
   return status.phase === "Failed" && (valueAt(writer, "manager") === "kubelet" || hasReason);
 }
 
-interface FailureRule {
+export interface FailureRule {
   action: string;
   onExitCodes?: { containerName?: string | null; operator: string; values: number[] } | null;
   onPodConditions?: { type: string; status?: string }[] | null;

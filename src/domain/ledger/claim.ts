@@ -4,7 +4,7 @@ import type { Manual } from "../manual/manual.ts";
 import { present } from "../../base/present.ts";
 import { withPassed, withTurnTaken } from "./request-order.ts";
 import { cursorOf, withRequest } from "./requests-done.ts";
-import { withoutRetries } from "./retries.ts";
+import { isSameWork, withoutRetries, workOfTry } from "./retries.ts";
 
 export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
   [...old, added].slice(-MAX_REQUESTS);
@@ -38,7 +38,7 @@ export function claim(ledger: Ledger, claimed: Claim): Ledger {
     throw new Error(`try ${manual.id} is decided already`);
   }
   // Any run of a time takes the place of its next try.
-  const open = withoutRetries(ledger, ({ tick }) => tick === names.tick);
+  const open = withoutRetries(ledger, (retry) => isSameWork(workOfTry(retry), run));
   const ended = outdated ? addMissed(open, outdated.entry, 1) : open;
   const told = superseded ? addMissed(ended, superseded.entry, superseded.count) : ended;
   return {

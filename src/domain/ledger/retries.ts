@@ -7,7 +7,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { orNone, present } from "../../base/present.ts";
 import { addPast, missedRun } from "../history/past-run.ts";
-import { manualJobName, type Manual } from "../manual/manual.ts";
+import { manualJobName, manualKindOf, type Manual } from "../manual/manual.ts";
 import { withEntry, type Entry, type Ledger, type Retry, type Run } from "./ledger.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
@@ -23,6 +23,41 @@ export const tryOf = (request: Manual | undefined): number =>
 
 /** The first try was a run of the schedule, whose Job has digits there. */
 export const isOfSchedule = ({ id }: Pick<Retry, "id">): boolean => /^\d/.test(id);
+
+/** A trigger, or a try of one. The id of such a try begins with `m`, like the end of the trigger's Job name. */
+export const isOfTrigger = (request: Manual | undefined): boolean =>
+  request?.kind === "trigger" || (request?.kind === "retry" && request.id.startsWith("m"));
+
+type Work = Pick<Run, "tick" | "manual">;
+
+/** All runs of one scheduled time do the same work. A trigger has its own, also if it shares its second with another run. */
+export function isSameWork(one: Work, other: Work): boolean {
+  if (!isOfTrigger(one.manual) && !isOfTrigger(other.manual)) return one.tick === other.tick;
+  return one.manual?.kind === other.manual?.kind && one.manual?.id === other.manual?.id;
+}
+
+export const workOfTry = (retry: Retry): Work => ({ tick: retry.tick, manual: requestOf(retry) });
+
+/**
+ * The Jobs of triggers and of their tries. The history has only names, and that of a try follows from the Job before it.
+ * @param name of the LockedCronJob
+ * @param runs oldest first
+ */
+export function jobsOfTriggers(
+  name: string,
+  runs: readonly { job?: string | undefined; tick?: number | undefined }[],
+): Set<string> {
+  const tries = new Map<string, { first: string; number: number }>();
+  for (const { job = "", tick = 0 } of runs) {
+    if (manualKindOf(name, job) === "trigger")
+      tries.set(job, { first: job.slice(name.length + 1), number: 1 });
+    const { first, number = 0 } = tries.get(job) ?? {};
+    if (first === undefined) continue;
+    const next = manualJobName(name, requestOf({ id: `${first}-${number + 1}` }), tick);
+    tries.set(next, { first, number: number + 1 });
+  }
+  return new Set(tries.keys());
+}
 
 /** The try that follows when this run has failed at `failedAt`; undefined when it was the last one. */
 export function nextTry(

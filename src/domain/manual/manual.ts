@@ -134,12 +134,14 @@ export function triggersOf(
   });
 }
 
-/** The Jobs that people have asked to stop. Some may be over. */
-export const jobsToStop = ({ metadata }: Annotated): string[] =>
-  (metadata.annotations?.[STOP_ANNOTATION] ?? "")
+export const jobsNamedIn = ({ metadata }: Annotated, annotation: string): string[] =>
+  (metadata.annotations?.[annotation] ?? "")
     .split(",")
     .map((name) => name.trim())
     .filter(Boolean);
+
+/** The Jobs that people have asked to stop. Some may be over. */
+export const jobsToStop = (owner: Annotated): string[] => jobsNamedIn(owner, STOP_ANNOTATION);
 
 const BACKFILL_FORM =
   '{"id": …, "from": RFC 3339, "to": RFC 3339, "policy": "Forbid" (default) or "Allow"}';

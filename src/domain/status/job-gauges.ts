@@ -63,7 +63,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
   {
     name: "may_have_finished_info",
-    help: "1 after a failed run that gets no try because it may have done its work: until its time starts again, or an hour has passed and a run has succeeded.",
+    help: "1 after a failed run that gets no try because it may have done its work: until a person confirms or repeats it, or an hour has passed and a run has succeeded.",
     of: ({ owner, now }) => (runInDoubt(owner, now) === undefined ? undefined : 1),
   },
   {

@@ -4,9 +4,11 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { lastResult } from "../fleet/state.ts";
+import { confirmedJobs, isConfirmed } from "../history/doubt.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
-import { runOfLine, type PastRun } from "../history/past-run.ts";
+import { endOf, runOfLine, type PastRun } from "../history/past-run.ts";
 import type { Ledger, Run } from "../ledger/ledger.ts";
+import { triggeredJob } from "../manual/manual.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
 import type { RunFacts } from "./overdue.ts";
 import { parseTime } from "../../base/text.ts";
@@ -19,7 +21,14 @@ export function lastSuccessOf({ owner, ledger, jobs }: Facts): number {
     ({ ownerUid, outcome }) => ownerUid === owner.metadata.uid && outcome === "Complete",
   );
   const told = parseTime(owner.status?.lastSuccessfulTime);
-  return Math.max(ledger?.lastSuccess ?? 0, told, ...its.map((job) => job.finishedAt ?? 0));
+  const lines = confirmedJobs(owner).length === 0 ? [] : pastRunsOf(ledger);
+  const confirmed = lines.filter((run) => isConfirmed(owner, run)).map(endOf);
+  return Math.max(
+    ledger?.lastSuccess ?? 0,
+    told,
+    ...confirmed,
+    ...its.map((job) => job.finishedAt ?? 0),
+  );
 }
 
 /** Whether an instant is after a time of the status, which has whole seconds. */
@@ -117,8 +126,9 @@ const hasStartedAgain = (entry: DecisionRecord, all: readonly DecisionRecord[]):
     .slice(all.indexOf(entry))
     .some((later) => later.decision === "Launched" && later.scheduledTime === entry.scheduledTime);
 
-/** The newest failed run that may have done its work. It is a problem for as long as a lost run, and until a run succeeds. */
-export function runInDoubt({ status }: LockedCronJob, now: number): DecisionRecord | undefined {
+/** The newest failed run that may have done its work. Unless a person decides, it is a problem for as long as a lost run, and until a run succeeds. */
+export function runInDoubt(owner: LockedCronJob, now: number): DecisionRecord | undefined {
+  const { status, metadata } = owner;
   if (status?.decisions?.some(({ reason }) => reason === Reason.MayHaveFinished) !== true)
     return undefined;
   const since = Math.min(now - LOST_RUN_MS, parseTime(status.lastSuccessfulTime));
@@ -126,6 +136,8 @@ export function runInDoubt({ status }: LockedCronJob, now: number): DecisionReco
     (entry, _, all) =>
       entry.reason === Reason.MayHaveFinished &&
       Date.parse(entry.time) > since &&
+      !confirmedJobs(owner).includes(entry.job ?? "") &&
+      !all.some(({ job }) => job === triggeredJob(metadata.name, entry.job ?? "")) &&
       !hasStartedAgain(entry, all),
   );
 }

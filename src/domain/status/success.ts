@@ -7,6 +7,7 @@
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
+import { isConfirmed } from "../history/doubt.ts";
 import { endOf } from "../history/past-run.ts";
 import { lastResult } from "../fleet/state.ts";
 import { lastClusterOf } from "../fleet/turns.ts";
@@ -200,9 +201,11 @@ function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | nu
  * The newest scheduled time whose run has succeeded, ms. A success without a line in this ledger, such as one in another cluster,
  * has no known scheduled time. That success counts for each time before its end.
  */
-function newestSucceededTime({ ledger, jobs }: KnownFacts): number {
+function newestSucceededTime({ owner, ledger, jobs }: KnownFacts): number {
   const { lastSuccess = 0 } = ledger;
-  const recorded = pastRunsOf(ledger).filter(({ outcome }) => outcome === "Succeeded");
+  const recorded = pastRunsOf(ledger).filter(
+    (run) => run.outcome === "Succeeded" || isConfirmed(owner, run),
+  );
   const complete = ledger.runs.filter(({ jobUID }) =>
     jobs.some(({ uid, outcome }) => uid === jobUID && outcome === "Complete"),
   );

@@ -86,7 +86,9 @@ export function runFor(
   runs: readonly Run[],
   time: number,
 ): Run | undefined {
-  const own = runs.filter(({ manual }) => object !== undefined && counts(object, manual));
+  const own = runs.filter(
+    ({ manual }) => object !== undefined && counts(object, manual === "trigger"),
+  );
   const near = {
     same: undefined,
     before: own.findLast(({ tick }) => tick <= time),

@@ -30,7 +30,7 @@ export function Related({ object }: { object: LockedCronJob }) {
 
 function Graph({ object, pipeline }: { object: LockedCronJob; pipeline: Pipeline }) {
   const { nodes, edges, more } = pipeline;
-  const runs = useRuns(object).filter(({ manual }) => counts(object, manual));
+  const runs = useRuns(object).filter(({ manual }) => counts(object, manual === "trigger"));
   const times = [...new Set(runs.map(({ tick }) => tick))].slice(-MOST_TIMES).toReversed();
   const [chosen, choose] = useState<number>();
   const time = chosen ?? runs.findLast(({ state }) => state !== "Planned")?.tick ?? times[0] ?? 0;

@@ -4,6 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
+import { withConfirmation } from "../../domain/history/doubt.ts";
 import { addRuns, type History } from "../../domain/history/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
 import { manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
@@ -39,7 +40,7 @@ export interface Known {
 export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
   const past = addRuns(history, ledger?.past?.lines ?? []).runs.flatMap((line) => {
     const run = runOfLine(line);
-    return run === undefined ? [] : [pastRun(object, run)];
+    return run === undefined ? [] : [pastRun(object, withConfirmation(object, run))];
   });
   const known = ledger === undefined ? [...past, ...runsOfStatus(object, past)] : past;
   // The locks of a run that is over may be kept. The history has such a run already.

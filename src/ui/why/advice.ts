@@ -2,6 +2,7 @@
 import { commandFor } from "../../api/commands.ts";
 import { textOf } from "../../api/reason-texts.ts";
 import { Reason } from "../../api/reasons.ts";
+import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { overdueSince } from "../../client/view/problem.ts";
 import type { Asked } from "./explain.ts";
@@ -22,6 +23,11 @@ export function adviceFor({ object, run, now, trouble }: Asked): Advice | undefi
     return { text, command: commandFor(metadata, "restored") };
   }
   if (reason === Reason.Restored) return { text: "For the result, look in the data of the job." };
+  if (state === "Failed" && mayHaveFinished(run)) {
+    const text =
+      "Look in the data of the job. If the work is not done, `lockedcron retry` names the command that repeats it. If it is:";
+    return { text, command: commandFor(metadata, "confirm", "--run", run.job ?? "") };
+  }
   switch (state) {
     case "Waiting":
       if (overdueSince(object, now) !== undefined) {

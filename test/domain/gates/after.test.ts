@@ -6,6 +6,7 @@ import { resultsOf, type Results } from "../../../src/domain/after/results.ts";
 import { pairRounds } from "../../../src/domain/after/rounds.ts";
 import { upstreamFor } from "../../../src/domain/after/upstream.ts";
 import { lineOf, missedRun, type PastRun } from "../../../src/domain/history/past-run.ts";
+import { manualJobName } from "../../../src/domain/manual/manual.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import {
   aLedger,
@@ -116,6 +117,16 @@ describe("a daily job after an hourly one", () => {
   it("asks for a repair of the replacement if that fails", () => {
     const [wait] = statusIn(day([REPLACED, failure(NOON + HOUR)])).waiting!;
     expect(wait!.message).toContain(`--run ${at(NOON + HOUR)}`);
+  });
+
+  it("does not count the try of a trigger that has the second of a failed hour", () => {
+    const tried = manualJobName("hour", { kind: "retry", id: "m123456789-2" }, NOON);
+    const runs = [
+      failure(NOON),
+      { ...failure(NOON), job: "hour-m123456789" },
+      { ...success(NOON), job: tried },
+    ];
+    expect(stepIn(day(runs)).reason).toBe("UpstreamFailed");
   });
 
   it("takes no later hour for one that has failed, or that had to run", () => {

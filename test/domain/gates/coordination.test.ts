@@ -43,7 +43,7 @@ describe("retry", () => {
     (work) => {
       expect(after({ work })).toEqual({
         note: expect.stringMatching(
-          /may be done.*: lockedcron backfill \S+ -n \S+ --from (\S+T12:00:00Z) --to \1$/,
+          /may be done.* lockedcron confirm .* --run (\S+) .*: lockedcron retry .* --run \1 --unfinished$/,
         ),
       });
       const lastTry = aStartedRun({

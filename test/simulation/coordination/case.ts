@@ -41,12 +41,17 @@ export function tryOf({ name }: Model, run: Run): { first: string; n: number } {
     : { first: `${name}-${first}`, n: Number(n) };
 }
 
+/** A trigger, or a try of one. It does not do the work of a scheduled time, also if it has the same second. */
+export const isOfTrigger = (job: Model, one: Run | Entry): boolean =>
+  isTrigger(one) ||
+  (isTry(one) && job.runs.some((run) => run.job === one.job && run.request!.startsWith("m")));
+
 export const limitOf = ({ rules }: Model): number =>
   rules.maxActive ?? (rules.policy === "Allow" ? Infinity : 1);
 
 /** The runs that count for the jobs after it. */
 export const countedRuns = (job: Model): Run[] =>
-  job.runs.filter((run) => job.rules.times === "manual" || !isTrigger(run));
+  job.runs.filter((run) => job.rules.times === "manual" || !isOfTrigger(job, run));
 
 /** The times of the job's own schedule, also those that an edit or a deletion leaves in doubt. */
 export function ownTimes(job: Model): Due[] {

@@ -2,7 +2,7 @@
 import { STEP_MS } from "../judge/faults.ts";
 import { isManual, isMiss, type Model } from "../judge/model.ts";
 import type { Entry, Run } from "../judge/seen.ts";
-import { isTrigger, jobNamed, type Case } from "./case.ts";
+import { isOfTrigger, isTrigger, jobNamed, type Case } from "./case.ts";
 
 export const parentsOf = (history: Case, { rules }: Model): Model[] =>
   (rules.after ?? []).map(({ name }) => jobNamed(history, name));
@@ -13,7 +13,9 @@ export const originOf = (history: Case, job: Model): Model =>
 
 /** The lines of the history that are about this time. A line for several times names only the last one. */
 export function linesOf(job: Model, time: number): Entry[] {
-  const lines = job.entries.filter((line) => job.rules.times === "manual" || !isTrigger(line));
+  const lines = job.entries.filter(
+    (line) => job.rules.times === "manual" || !isOfTrigger(job, line),
+  );
   const own = lines.filter((line) => line.time === time);
   const hasOwn = [...own, ...job.runs].some((one) => one.time === time && !isManual(one));
   const shared = lines.find((line) => line.time > time && line.count > 1);

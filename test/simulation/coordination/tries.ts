@@ -6,8 +6,8 @@ import { overAt, type Entry, type Run, type Violation } from "../judge/seen.ts";
 import {
   busySpans,
   hasLostRecords,
+  isOfTrigger,
   isRestored,
-  isTrigger,
   isTry,
   jobNamed,
   tryOf,
@@ -75,13 +75,13 @@ function whyNoTry(c: Case, job: Model, run: Run): string | undefined {
   const isRepaired = job.runs.some(
     (one) =>
       one.time === run.time &&
-      !isTrigger(one) &&
+      !isOfTrigger(job, one) &&
       one.outcome === "Succeeded" &&
       one.createdAt > before.endedAt &&
       one.endedAt < run.sentAt - NOTICE_MS &&
       isClaimedAfter(job, run, one),
   );
-  return isRepaired ? "after a success" : undefined;
+  return isRepaired && !isOfTrigger(job, run) ? "after a success" : undefined;
 }
 
 const isClaimedAfter = ({ claims }: Model, run: Run, other: Run): boolean =>
@@ -91,8 +91,11 @@ const isClaimedAfter = ({ claims }: Model, run: Run, other: Run): boolean =>
 function isUnwanted(c: Case, job: Model, run: Run, line: Entry, dueAt: number): boolean {
   const { first } = tryOf(job, run);
   const others = [
-    ...job.runs.filter((one) => tryOf(job, one).first !== first),
-    ...job.requests.flatMap(({ runs }) => runs).filter((one) => one.job !== first),
+    ...job.runs.filter((one) => tryOf(job, one).first !== first && !isOfTrigger(job, one)),
+    ...job.requests
+      .filter(({ kind }) => kind !== "trigger")
+      .flatMap(({ runs }) => runs)
+      .filter((one) => one.job !== first),
   ];
   const isStopped = job.entries.some(
     (one) => isTry(one) && one.time === run.time && one.reason === "StopRequested",
@@ -100,7 +103,7 @@ function isUnwanted(c: Case, job: Model, run: Run, line: Entry, dueAt: number): 
   return (
     isFinal(job, run) ||
     (run.deletedAt <= line.at && run.deletedByOperator !== true) ||
-    others.some(({ time }) => time === run.time) ||
+    (!isOfTrigger(job, run) && others.some(({ time }) => time === run.time)) ||
     (isStopped && job.stops.length > 0) ||
     (/-\d+$/.test(first) &&
       job.rules.catchUp !== "All" &&

@@ -1,0 +1,76 @@
+/** Says that a failed run, which may have finished, has done its work. */
+import { commandFor } from "../../api/commands.ts";
+import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../api/names.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { confirmedJobs, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
+import type { PastRun } from "../../domain/history/past-run.ts";
+import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { triggeredJob } from "../../domain/manual/manual.ts";
+import { parseInstant } from "../../domain/schedule/index.ts";
+import type { Records } from "../view/may-have-run.ts";
+import { openBackfill, openRuns } from "../view/runs.ts";
+import { waitingTriggers } from "../view/waiting.ts";
+
+/** The operator reads no more of the longest names. */
+const MOST_CONFIRMED = 250;
+
+/**
+ * @param wanted the name of a Job, or a scheduled time. Default: the newest such run, also if it is confirmed already
+ * @throws Refusal when the run is not in doubt, or is being repeated
+ */
+export function confirmRequested(
+  records: Records,
+  wanted: string | undefined,
+  now: number,
+): Change {
+  const { object, past, ledger } = records;
+  const doubts = past.filter(mayHaveFinished);
+  const run = doubts.findLast(
+    ({ job, tick }) => wanted === undefined || job === wanted || tick === parseInstant(wanted),
+  );
+  if (run?.job === undefined) {
+    const which = wanted === undefined ? "" : ` "${wanted}"`;
+    throw new Refusal(
+      `${object.metadata.name} has no run${which} that failed as MayHaveFinished. To list its runs: ${commandFor(object.metadata, "history")}`,
+    );
+  }
+  const { job, tick } = run;
+  if (isConfirmed(object, run)) return { text: `Job ${job} is confirmed already` };
+  const repeat = repeatOf(records, run, now);
+  if (repeat !== undefined) {
+    throw new Refusal(
+      `Job ${repeat} repeats Job ${job}, and only the newer result counts. See ${commandFor(object.metadata, "status")}`,
+    );
+  }
+  const older = confirmedJobs(object).filter((name) => doubts.some((one) => one.job === name));
+  const isLastFailure =
+    (ledger.consecutiveFailures ?? 0) > 0 &&
+    past.findLast(({ outcome }) => outcome === "Failed") === run;
+  const annotations = {
+    [CONFIRMED_ANNOTATION]: [...older, job].slice(-MOST_CONFIRMED).join(),
+    ...(isLastFailure && { [RESUME_ANNOTATION]: job }),
+  };
+  const text = `confirmed that Job ${job} has done its work. The run of ${rfc3339(tick)} counts as a success`;
+  return { text, body: { annotations, isExact: true } };
+}
+
+/** The Job that does the work of this run again, or is requested to. */
+function repeatOf(records: Records, run: PastRun, now: number): string | undefined {
+  const { object, past } = records;
+  const { name } = object.metadata;
+  const { job = "", tick } = run;
+  const open = openRuns(records);
+  const started = past.slice(past.indexOf(run) + 1).filter(({ outcome }) => outcome !== "Missed");
+  const later = [...started, ...open];
+  const triggered = jobsOfTriggers(name, [...past, ...open]);
+  if (triggered.has(job)) {
+    const repeat = triggeredJob(name, job);
+    const isWaiting = waitingTriggers(records).some(({ id }) => id === job);
+    return isWaiting || later.some((one) => one.job === repeat) ? repeat : undefined;
+  }
+  const backfill = openBackfill(records, now);
+  return backfill?.next === tick
+    ? backfill.job
+    : later.findLast((one) => one.tick === tick && !triggered.has(one.job ?? ""))?.job;
+}

@@ -1,0 +1,121 @@
+/** A person decides about a run that may have finished: `confirm`, or `retry --unfinished`. */
+import { describe, expect, it } from "vitest";
+import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../src/api/names.ts";
+import { confirmRequested } from "../../src/client/requests/confirm.ts";
+import { retryRequested } from "../../src/client/requests/retry.ts";
+import type { PastRun } from "../../src/domain/history/past-run.ts";
+import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import { manualJobName, triggeredJob } from "../../src/domain/manual/manual.ts";
+import {
+  aLedger,
+  aLockedCronJob,
+  aStartedRun,
+  at,
+  HOUR,
+  NOON,
+} from "../../tools/samples/objects.ts";
+
+const NOW = NOON + 9 * HOUR;
+const failed = (job: string, more: Partial<PastRun> = {}): PastRun => ({
+  job,
+  tick: NOON,
+  startedAt: NOON,
+  seconds: 10,
+  outcome: "Failed",
+  reason: "",
+  replica: "a",
+  ...more,
+});
+const doubt = (job: string, more: Partial<PastRun> = {}) =>
+  failed(job, { exitReason: "MayHaveFinished", ...more });
+const LATER = { startedAt: NOON + HOUR };
+const TRIGGERED = triggeredJob("report", "x");
+
+const recordsOf = (past: PastRun[], annotations = {}, ledger: Partial<Ledger> = {}) => ({
+  object: { ...aLockedCronJob({}, { annotations }), status: { observedGeneration: 1 } },
+  ledger: aLedger({ lastTick: NOW, consecutiveFailures: 1, ...ledger }),
+  past,
+});
+type Records = ReturnType<typeof recordsOf>;
+const confirm = (records: Records, run?: string) => confirmRequested(records, run, NOW);
+const retry = (records: Records, checked?: string) =>
+  retryRequested(records, { id: "a", run: checked, isUnfinished: checked !== undefined }, NOW);
+
+describe("confirm", () => {
+  const two = [doubt("first"), doubt("second", { tick: NOON + HOUR })];
+
+  it("takes the newest run and ends the count of failures, but takes no other when typed twice", () => {
+    const { annotations } = confirm(recordsOf(two)).body!;
+    expect(annotations).toEqual({
+      [CONFIRMED_ANNOTATION]: "second",
+      [RESUME_ANNOTATION]: "second",
+    });
+    expect(confirm(recordsOf(two, annotations))).toEqual({
+      text: "Job second is confirmed already",
+    });
+  });
+
+  it.each(["first", at(NOON)])(
+    "adds the older run %s, and forgets what has left the history",
+    (run) => {
+      const records = recordsOf(two, { [CONFIRMED_ANNOTATION]: "ancient,second" });
+      expect(confirm(records, run).body?.annotations).toEqual({
+        [CONFIRMED_ANNOTATION]: "second,first",
+      });
+    },
+  );
+
+  it("refuses a run that is known to have failed", () => {
+    expect(() => confirm(recordsOf([failed("first")]), "first")).toThrow(
+      'has no run "first" that failed as MayHaveFinished',
+    );
+  });
+
+  it.each<[string, Records]>([
+    [
+      "requested",
+      recordsOf([doubt("first")], retry(recordsOf([doubt("first")]), "first").body!.annotations),
+    ],
+    ["active", recordsOf([doubt("first")], {}, { runs: [aStartedRun({ tick: NOON })] })],
+    ["over", recordsOf([doubt("first"), failed("again", LATER)])],
+    [
+      "a trigger",
+      recordsOf([doubt(TRIGGERED), failed(triggeredJob("report", TRIGGERED), { tick: NOW })]),
+    ],
+  ])("refuses a run whose repetition is %s", (_, records) => {
+    expect(() => confirm(records)).toThrow(/^Job \S+ repeats Job/);
+  });
+});
+
+describe("retry of a run that may have finished", () => {
+  it("needs --unfinished", () => {
+    const records = recordsOf([doubt("first")]);
+    expect(() => retry(records)).toThrow(
+      /lockedcron confirm .* retry .* --run first --unfinished$/,
+    );
+    expect(retry(records, "first").tick).toBe(NOON);
+  });
+
+  it.each<[string, Records]>([
+    ["has confirmed", recordsOf([doubt("first")], { [CONFIRMED_ANNOTATION]: "first" })],
+    [
+      "has succeeded",
+      recordsOf([doubt("first"), failed("again", { ...LATER, outcome: "Succeeded" })]),
+    ],
+    ["Job again failed, but may", recordsOf([doubt("first"), doubt("again", LATER)])],
+  ])("is refused when a second person pastes the command: %s", (text, records) => {
+    expect(() => retry(records, "first")).toThrow(text);
+  });
+
+  it("needs no flag when the repetition is known to have failed", () => {
+    expect(retry(recordsOf([doubt("first"), failed("again", LATER)])).tick).toBe(NOON);
+    expect(() => retry(recordsOf([doubt("first"), failed("beside")]))).toThrow("may have done");
+  });
+
+  it("names trigger for the try of a trigger, also in the second of a scheduled time", () => {
+    const job = manualJobName("report", { kind: "retry", id: `${TRIGGERED.slice(-10)}-2` }, NOON);
+    expect(() => retry(recordsOf([failed(TRIGGERED), doubt(job)]), job)).toThrow(
+      `lockedcron trigger report -n team --id ${job}`,
+    );
+  });
+});
