@@ -62,11 +62,12 @@ export function pairRounds(
     const isNextQueued = nextAt < restartAt;
     const until = Math.min(freeAt + waitMs, restartAt);
     unused = unused.filter((run) => run.endedAt + (run.hasFailed ? 0 : waitMs) >= round.tick);
-    // A newer run repairs a failure before the next round. It replaces a success unless further rounds need it.
+    // A newer run repairs a failure before the next round. It replaces a success unless further rounds need it. It replaces no
+    // active run: a round that is claimed a moment later would change the pairs, and one success would count twice.
     const replaces = (newer: TriggeredRun, run: TriggeredRun): boolean =>
       run.hasFailed
         ? newer.endedAt <= nextAt && newer.tick <= run.endedAt + waitMs
-        : !isNextQueued && newer.tick <= round.endedAt;
+        : run.endedAt < Infinity && !isNextQueued && newer.tick <= round.endedAt;
     const place = unused.findIndex((run, at) => {
       const newer = unused[at + 1];
       return newer === undefined || !replaces(newer, run);

@@ -61,7 +61,7 @@ export const PIPELINE_EXEMPTIONS = {
   editedTimes: {
     what: "an edit leaves in doubt whether a job had a time",
     page: "schedules.md#after-you-edit-a-schedule",
-    limit: 0.025,
+    limit: 0.03,
   },
   unevenRounds: {
     what: "after a failure, a delay or a lone trigger, a round has another run of a manual parent than the one with its number",

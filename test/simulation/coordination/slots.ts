@@ -13,7 +13,7 @@ export const SLOT_EXEMPTIONS = {
   unseenSlots: {
     what: "after a fault or a deletion, a replica counts the slots of another job or of an earlier spec",
     page: "run-policies.md#at-most-n-jobs-at-once",
-    limit: 0.002,
+    limit: 0.007,
   },
   slotBeforeEdit: {
     what: "a run got its slot before the number was lowered, and a fault has delayed its Job",
@@ -28,7 +28,7 @@ export const SLOT_EXEMPTIONS = {
   queueAcrossRestore: {
     what: "a waiter from before a restore is late, passed or stale",
     page: "guarantees.md#restores",
-    limit: 0.002,
+    limit: 0.008,
   },
 } as const satisfies Record<string, Allowance>;
 

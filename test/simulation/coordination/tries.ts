@@ -21,7 +21,7 @@ export const TRY_EXEMPTIONS = {
     limit: 0.002,
   },
   lostTry: {
-    what: "a try is lost with a Ledger, or its run was claimed before a restore",
+    what: "a try is lost with a Ledger, or its run was claimed before the operator noticed a restore",
     page: "run-policies.md#try-a-failed-run-again",
     limit: 0.03,
   },
@@ -131,7 +131,13 @@ export function* triesFollow(c: Case, job: Model): Iterable<Violation> {
     const { first, n } = tryOf(job, run);
     const line = job.entries.find((one) => one.job === run.job && one.outcome === "Failed");
     if (line === undefined) continue;
-    const isLost = hasLostRecords(job) || Math.min(run.time, run.createdAt) < c.restoredAt;
+    const isBeforeRestore =
+      Math.min(run.time, run.createdAt) < c.restoredAt ||
+      (c.restoredAt > 0 &&
+        job.warnings.some(
+          ({ reason, at }) => reason === "Restored" && run.createdAt < at && at < line.at,
+        ));
+    const isLost = hasLostRecords(job) || isBeforeRestore;
     const found = {
       text: run.job,
       at: line.at,

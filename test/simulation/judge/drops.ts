@@ -1,5 +1,5 @@
 /** "A run that never starts is either asked for by that job's own spec, or it is a problem", with an event and an alert. */
-import { afterClear, meets, STATUS_MS, STEP_MS } from "./faults.ts";
+import { afterClear, meets, NOTICE_MS, STATUS_MS, STEP_MS } from "./faults.ts";
 import { isLedgerLost, isManual, isMiss, type Model } from "./model.ts";
 import { clock, type Entry, type Violation } from "./seen.ts";
 
@@ -56,7 +56,8 @@ export function* dropsAreTold(job: Model): Iterable<Violation> {
       (event) => event.reason === "MissSchedule" && at <= event.at && event.at <= at + STEP_MS,
     );
     if (!hasEvent && at + STEP_MS < job.end) {
-      const exemption = meets([...faults, ...job.excuses], at, at + STEP_MS)
+      // The write of a replica may arrive after its death.
+      const exemption = meets([...faults, ...job.excuses], at - NOTICE_MS, at + STEP_MS)
         ? "lostEvent"
         : undefined;
       yield { kind: `dropped as ${reason} without an event`, at, text, exemption };
