@@ -48,11 +48,15 @@ export function* onlyAllowedTries(c: Case, job: Model): Iterable<Violation> {
   }
 }
 
-function objectionTo({ outcome, deletedAt, endedAt }: Run, programs: string[]): string | undefined {
+function objectionTo(
+  { outcome, deletedAt, deletedByOperator, endedAt }: Run,
+  programs: string[],
+): string | undefined {
   if (programs.includes("finished")) return "after the work was done";
   if (programs.length > 0) return "although the work may be done";
   if (outcome !== "Failed") return "without a failure";
-  return deletedAt < endedAt ? "after a stop" : undefined;
+  // A restore sets deletedAt, too, although nobody has deleted the Job.
+  return deletedByOperator !== undefined && deletedAt < endedAt ? "after a stop" : undefined;
 }
 
 function whyNoTry(c: Case, job: Model, run: Run): string | undefined {
