@@ -18,15 +18,13 @@ import { resultsKept, rightStops } from "../records.ts";
 import { activeSpan, type Fault, type Run, type Subject, type Violation } from "../seen.ts";
 import { delaysOf } from "../starts.ts";
 import { withSuccessors } from "../successors.ts";
-import { RANK_MS, type Merged } from "./delays.ts";
+import { NO_POD_MS, RANK_MS, type Merged } from "./delays.ts";
 import { hasNeverBegun, isVoid } from "./merge.ts";
 import { failuresOf, type Phase } from "./phases.ts";
 import { copiesOf, drainsOf, isSilence, ORDER_MS, troublesOf, type FleetSeen } from "./seen.ts";
 
 /** "After 60 s of silence", and the next look at the votes. Its signs may go on until its Lease is over. */
 const TELL_SILENT_MS = 60_000;
-/** A Job that has had no pod for 30 s is ended. */
-const NO_POD_MS = 30_000;
 /** A POST without an answer ends after this time. */
 const FIRST_TRY_MS = 10_000;
 /** Until all clusters report a change of the fleet. */
@@ -178,18 +176,20 @@ function trueReady(
         (all.rules.policy === "Replace" && isIdle(activeSpan(run)) && allows("runOfIdleCluster")),
     )
     .map(activeSpan);
-  // With maxActiveRuns, the others wait for an owner that is suspended or drained as they do under Forbid.
+  // With maxActiveRuns or without spec.fleet, the others wait for an owner that is suspended or drained as they do under Forbid.
   const isOwnerIdle = (at: number): boolean =>
-    all.rules.maxActive !== undefined &&
     all.runs.some(
       (run) =>
         covers([activeSpan(run)], at) &&
         covers(
-          phases.filter(({ able }) => !able.includes(run.site!)),
+          phases.filter(
+            ({ able, specs }) =>
+              !able.includes(run.site!) &&
+              (all.rules.maxActive !== undefined || specs[run.site!]?.isOutside === true),
+          ),
           at,
         ),
-    ) &&
-    allows("runOfIdleCluster");
+    ) && allows("runOfIdleCluster");
   const pieces = piecesOf({
     ...all,
     asked: all.asked.filter(({ request }) => request.site === i),

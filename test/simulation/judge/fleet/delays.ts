@@ -72,6 +72,7 @@ export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
       ...allowed("noAbleCluster", withoutCluster(fleet, merged)),
       ...forSilent(fleet, merged, m),
       ...forVoid(m),
+      ...allowed("requestWaits", forJobWithoutPod(m)),
       ...allowed("runOfIdleCluster", forIdleOwner(fleet, merged)),
       ...allowed("runOfIdleCluster", forOutside(merged)),
     ];
@@ -80,6 +81,21 @@ export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
   });
   return [...slow, ...own, ...ranksOf(fleet, all)];
 }
+
+/** A Job that has had no pod for 30 s is ended. */
+export const NO_POD_MS = 30_000;
+
+/** "Triggers and backfills run where you ask, after any active run elsewhere." With Allow, that holds only until the run has a pod. */
+const forJobWithoutPod = ({ runs, requests }: Model): Fault[] =>
+  runs.flatMap((run) => {
+    const to = Math.min(run.podAt, activeSpan(run).to, run.createdAt + NO_POD_MS);
+    const isOpen = (id: string): boolean =>
+      !runs.some((own) => own.request === id && own.createdAt < run.createdAt);
+    return requests
+      .filter(({ site, id }) => site !== run.site && isOpen(id))
+      .map(({ at }): Fault => ({ kind: "waits", from: Math.max(at, run.createdAt), to }))
+      .filter(({ from }) => from + STEP_MS < to);
+  });
 
 /** When it starts nothing, and while it recovers. */
 const unableOf = ({ faults }: SiteSeen): Span[] =>

@@ -93,7 +93,7 @@ export const FLEET_EXEMPTIONS = {
     limit: 0.004,
   },
   requestWaits: {
-    what: "a request waits while its cluster is drained or cannot start it",
+    what: "a request waits while its cluster is drained or cannot start it, or the owner has a Job without a pod",
     page: "fleet.md#work-on-a-cluster",
     limit: 0.015,
   },
