@@ -439,7 +439,7 @@ test.each([
 
 test("the alert about a run that may have finished leads to the status", async () => {
   const description =
-    "`lockedcron status report -n team` says why, and names the command that repeats the run.";
+    "`lockedcron status report -n team` says why, and names the commands that confirm or repeat the run.";
   const alert = {
     exp_labels: {
       job_namespace: "team",
