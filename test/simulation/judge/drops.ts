@@ -39,7 +39,7 @@ function isAskedFor({ rules, pauses, stops, requests, specs }: Model, entry: Ent
 
 /** The time has had a Job, or the review of a restore lists it. */
 const mayHaveStarted = ({ reason }: Entry): boolean =>
-  ["RetryCancelled", "Restored", "MayHaveRun"].includes(reason);
+  ["RetryCancelled", "Restored", "MayHaveRun", "StartedByCronJob"].includes(reason);
 
 export function* dropsAreTold(job: Model): Iterable<Violation> {
   const { alerts, seen, gaps = [] } = job;

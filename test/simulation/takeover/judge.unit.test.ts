@@ -50,6 +50,7 @@ function verdictsOn(runs: Run[], fault: Fault, change: Partial<TakeoverPlan> = {
   ];
   const site = {
     scenes,
+    subjects: [],
     acts: [],
     faults: [fault],
     refusals: [],

@@ -519,6 +519,20 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 3o 4o 5o 6o"), ready: "Scheduled" },
     { hasPolicy: true },
   ),
+  // The administrator suspends the CronJob before its controller starts, until the reference is back.
+  "ref-restore-before-takeover": plan(
+    6,
+    [
+      REFER,
+      { ...RESTORE, ...at(1, 10) },
+      { do: "lag", ...at(3, 20), forMs: 15 * SECOND },
+      { do: "suspendCronJob", ...at(3, 32) },
+      { do: "refer", ...at(3, 40) },
+      { do: "resumeCronJob", ...at(3, 50) },
+    ],
+    { runs: runs("1c 2o 3o 4o 5o 6o"), ready: "Scheduled" },
+    { hasPolicy: true },
+  ),
   "ref-name-of-another": plan(
     0,
     [

@@ -3,7 +3,7 @@ import type { CronJob, Takeover } from "../../../src/api/cron-job.ts";
 import { PLACEHOLDER_ANNOTATION, TICK_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
 import type { Span } from "../judge/faults.ts";
-import type { Fault } from "../judge/seen.ts";
+import { nothingSeen, type Fault, type Subject } from "../judge/seen.ts";
 import type { Stage } from "../world/stage.ts";
 import { SCHEDULED } from "./cron-controller.ts";
 import type { Act } from "./plan.ts";
@@ -34,6 +34,8 @@ export interface Scene {
 
 export interface SiteSeen {
   scenes: Scene[];
+  /** Its LockedCronJobs, with their history, events and alerts. */
+  subjects: Subject[];
   acts: Act[];
   faults: Fault[];
   /** When the policy has refused a Job. */
@@ -116,6 +118,21 @@ export function watchSite(stage: Stage, site: number, seen: SiteSeen, all: Run[]
     look();
     for (const run of runs.values()) run.overAt = Math.min(run.overAt, time.now);
   };
+}
+
+/** Lets the witness of the cluster follow each LockedCronJob. The judge takes its rules and specs from the scenes. */
+export function watchSubjects({ api, time }: Stage, subjects: Subject[]): void {
+  api.on<LockedCronJob>("lockedcronjobs", ({ before, after }) => {
+    const { name, uid } = (after ?? before)!.metadata;
+    const subject = subjects.find((one) => one.uid === uid);
+    if (subject === undefined) {
+      const rules = { policy: "Forbid", catchUp: "Latest", onResume: "CatchUp" } as const;
+      const specs = [{ from: time.now, every: 60, suspended: false }];
+      subjects.push({ ...nothingSeen(), name, uid, rules, specs });
+    } else if (after === undefined || after.metadata.deletionTimestamp !== undefined) {
+      subject.deletedAt = Math.min(subject.deletedAt, time.now);
+    }
+  });
 }
 
 export const readyOf = (owner: LockedCronJob | undefined) =>

@@ -9,7 +9,7 @@ import { noteErrors } from "../world/world.ts";
 import { startCronController } from "./cron-controller.ts";
 import { createPeople } from "./people.ts";
 import type { Act, TakeoverPlan, TakeoverStep } from "./plan.ts";
-import { watchSite, type SiteSeen, type TakeoverSeen } from "./seen.ts";
+import { watchSite, watchSubjects, type SiteSeen, type TakeoverSeen } from "./seen.ts";
 import { startUninstallHook } from "./uninstall-hook.ts";
 
 type Cluster = ReturnType<typeof createCluster>;
@@ -75,9 +75,11 @@ function openSite(plan: TakeoverPlan, cluster: Cluster, all: TakeoverSeen) {
   const { time, say, requests } = stage;
   const controller = startCronController(stage, plan);
   const { state } = controller;
-  const { faults } = cluster.seen;
+  const { faults, subjects } = cluster.seen;
+  watchSubjects(stage, subjects);
   const seen: SiteSeen = {
     scenes: [],
+    subjects,
     acts: [],
     faults,
     refusals: state.refusals,
@@ -115,7 +117,8 @@ function openSite(plan: TakeoverPlan, cluster: Cluster, all: TakeoverSeen) {
       cluster.take(step);
       time.after(step.ageMs + step.downMs + 1, () => {
         restored();
-        controller.restart();
+        if (state.deafUntil > time.now) time.after(state.deafUntil - time.now, controller.restart);
+        else controller.restart();
         if (!isInstalled) replicas.killAll(true);
       });
     } else if ("forMs" in step || ["kill", "stop", "freeze"].includes(step.do)) {

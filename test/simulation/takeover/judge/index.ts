@@ -4,6 +4,7 @@ import { type Violation } from "../../judge/seen.ts";
 import type { TakeoverPlan } from "../plan.ts";
 import { type TakeoverSeen } from "../seen.ts";
 import { twice, wrongStart, overlap, cutShort } from "./safety.ts";
+import { toldDrops } from "./drops.ts";
 import { lost } from "./lost.ts";
 import { fallsBack, trueStatus, atRest, asExpected } from "./status.ts";
 
@@ -23,6 +24,6 @@ export function judgeTakeover(plan: TakeoverPlan, seen: TakeoverSeen): Violation
   const rules = plan.expected ? [asExpected] : [lost, atRest, fallsBack, trueStatus];
   return [
     ...seen.errors.map((text) => ({ kind: "error", at: seen.end, text })),
-    ...[twice, wrongStart, overlap, cutShort, ...rules].flatMap((rule) => [...rule(c)]),
+    ...[twice, wrongStart, overlap, cutShort, toldDrops, ...rules].flatMap((rule) => [...rule(c)]),
   ];
 }
