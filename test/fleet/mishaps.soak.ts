@@ -1,7 +1,9 @@
 /** Mistakes of people that take minutes to show, in three real clusters. */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { keyOf } from "../../src/api/names.ts";
+import { keyOf, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
+import type { LockedCronJobSpec } from "../../src/api/types.ts";
+import { triggeredJob } from "../../src/domain/manual/manual.ts";
 import { registerOf } from "../../src/fleet/names.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { conditionOf, manifest, NEVER_FINISHES } from "../../tools/lab/lab.ts";
@@ -95,6 +97,44 @@ it("the others are not Ready while the cluster with the turn cannot read its led
   await store(good);
   expect((await says("OtherCluster")).status).toBe("True");
   expect(us.seen.jobs("stuck")).toEqual([]);
+});
+
+/** Each run of eu-1 keeps its lock beyond the next scheduled time. Then a person triggers the job in us-1. */
+async function triggerBehindOwner(name: string, more: Partial<LockedCronJobSpec>) {
+  const spec = { schedule: "*/2 * * * * *", concurrencyPolicy: "Queue", ...more } as const;
+  const busy = { lock: { atLeastSeconds: 5 }, fleet: { prefer: ["eu-1"] } };
+  await lab.create(manifest(NAMESPACE, name, { ...spec, ...busy }));
+  const [eu, us] = [lab.member("eu-1"), lab.member("us-1")];
+  await until("eu-1 is busy", () => eu.seen.jobs(name)[2]);
+  const edit = ({ client }: typeof eu, body: object) =>
+    client.patch(resources.lockedCronJobs, { namespace: NAMESPACE, name }, { type: "merge", body });
+  await edit(us, { metadata: { annotations: { [TRIGGER_ANNOTATION]: "now" } } });
+  const suspend = (member: typeof eu) => edit(member, { spec: { suspend: true } });
+  return {
+    started: () => us.seen.jobs(name).find((job) => job.name === triggeredJob(name, "now")),
+    suspend,
+    [Symbol.asyncDispose]: async () => void (await Promise.all(lab.members.map(suspend))),
+  };
+}
+
+it("a trigger gets its turn while the owner has a backlog, and the runs then return", async () => {
+  await using trigger = await triggerBehindOwner("backlog", {});
+  await until("the trigger starts in us-1", trigger.started);
+  const { seen } = lab.member("eu-1");
+  const before = seen.jobs("backlog").length;
+  await until("eu-1 runs it again", () => seen.jobs("backlog")[before]);
+  const names = lab.members.flatMap((one) => one.seen.jobs("backlog").map(({ name }) => name));
+  expect(names).toEqual([...new Set(names)]);
+});
+
+it("a trigger that overlapping runs keep out makes its cluster not Ready, and names the cure", async () => {
+  await using trigger = await triggerBehindOwner("overlap", { maxActiveRuns: 6 });
+  const ready = () => conditionOf(lab.member("us-1").seen.owner("overlap"), "Ready");
+  const told = await until("us-1 is not Ready", ready, (one) => one?.status === "False");
+  expect(told?.message).toMatch(/cluster eu-1 keeps the job.*lockedcron suspend overlap/);
+  await trigger.suspend(lab.member("eu-1"));
+  await until("the trigger starts in us-1", trigger.started);
+  await until("us-1 is Ready", ready, (one) => one?.status === "True");
 });
 
 it("two clusters with the same name and id say so, and leave the runs to the others", async () => {

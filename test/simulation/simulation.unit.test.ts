@@ -90,12 +90,13 @@ describe("a fleet on virtual time", () => {
   });
 
   it.each([
-    ["holder-cannot-write", "cluster eu owns the job, and is not Ready: "],
-    ["delete-holder-pod-stays", "cluster eu has deleted the job"],
+    ["holder-cannot-write", "ClusterStuck: cluster eu owns the job, and is not Ready: "],
+    ["delete-holder-pod-stays", "ClusterStuck: cluster eu has deleted the job"],
+    ["no-gap-two-active", "RunOverdue: trigger now is due, and cluster eu keeps the job"],
   ])("%s: the cluster that waits says so, until the runs go on", async (row, message) => {
     const { output } = await simulate("--row", row);
     const told = output.match(/(?<= us +STATUS of report: Ready=).*/g) ?? [];
-    expect(told.join("\n")).toContain(`False ClusterStuck: ${message}`);
+    expect(told.join("\n")).toContain(`False ${message}`);
     expect(told.at(-1)).toMatch(/^True/);
   });
 

@@ -5,7 +5,7 @@ import { backlogOf } from "../ledger/backlog.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { hasToLearn } from "../fleet/learn.ts";
 import { keepersOf, passedTrigger, runsAlone, type Here } from "../fleet/own-part.ts";
-import { ableIn, HEAD_START_MS, placeOf, resumedIn } from "../fleet/place.ts";
+import { ableIn, askingIn, HEAD_START_MS, placeOf, resumedIn } from "../fleet/place.ts";
 import { isLostFor, otherHolder, type Sight } from "../fleet/sight.ts";
 import {
   HAS_TWIN,
@@ -211,6 +211,9 @@ function headStartMs({ s, owner, ledger }: PolicyInput, sight: Sight, step: Deci
     const pauseMs = backoffMs(ledger.handedOver?.count ?? 0, HEAD_START_MS, LONGEST_PAUSE_MS);
     return Math.max((rank + others + 1) * HEAD_START_MS, pauseMs) + forReplicas;
   }
+  const asking = askingIn(sight);
+  if (asking[0] === sight.clusters.cluster) return forReplicas;
+  if (asking.length > 0) return Math.max(rank, 1) * HEAD_START_MS + forReplicas;
   // The clusters before it have not taken the run before this one.
   const { endedAt = 0 } = turnOf(ledger);
   const isBacklog = step.do === "launch" && dueAtOf(s, step.tick) <= endedAt;

@@ -1,5 +1,6 @@
 /** What this cluster has to say of itself, and whether its schedule counts. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
+import { waitingRequest } from "../gates/candidates.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { shortUid } from "../restore/mark.ts";
 import { isStopped } from "../suspend/pause.ts";
@@ -8,7 +9,7 @@ import { hasRequest, nextTrigger, wasDoneBefore } from "../ledger/requests-done.
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
-import { scheduleId, type Part } from "./state.ts";
+import { GOES_FIRST, scheduleId, type Part } from "./state.ts";
 import { partOf } from "./tell.ts";
 import { lastUntil, turnOf } from "./turn.ts";
 
@@ -60,13 +61,27 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
     ...who,
     schedule,
     wants: wants === schedule ? undefined : wants,
-    lastUntil: lastUntil(ledger),
+    lastUntil: goesFirst(sight, here) ? GOES_FIRST : lastUntil(ledger),
     // Until it has lost the mark, it has not obeyed onResume.
     off: isOff(here) || ledger.suspended === true ? (true as const) : undefined,
     resumedAt: ledger.suspended === true && !isOff(here) ? ledger.suspendedUntil : undefined,
     asks: isAsking ? asks : undefined,
     took: orNone(took),
   });
+}
+
+/** A request waits behind another owner, or has let a scheduled run of this cluster pass. Otherwise a backlog would keep it out for ever. */
+function goesFirst(sight: Sight, here: Here): boolean {
+  const { owner, ledger, schedule, clusterPause, now } = here;
+  if (schedule?.ok !== true || clusterPause !== undefined || now < (lastUntil(ledger) ?? 0))
+    return false;
+  const request = waitingRequest({ owner, ledger, schedule: schedule.schedule }, now);
+  if (request === undefined) return false;
+  if (otherHolder(sight) !== undefined || (ledger.passed ?? []).length > 0) return true;
+  // A cluster that starts no scheduled runs goes first for one run only, so that a long backfill leaves room for them.
+  const { is, behind } = turnOf(ledger);
+  const isServed = (is === "ours" || is === "ended") && (behind === true || isOff(here));
+  return !isServed && partOf(sight.seen?.state, sight.clusters.cluster)?.lastUntil === GOES_FIRST;
 }
 
 /** In one cluster it would not wait for an active run. Its changes may be secret, so one with changes stays here. */

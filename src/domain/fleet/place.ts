@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { rankOf } from "../replicas/election.ts";
 import { mutexNames } from "../ledger/lock-terms.ts";
 import type { Sight } from "./sight.ts";
-import { nameOf, type Cluster, type Part } from "./state.ts";
+import { GOES_FIRST, nameOf, type Cluster, type Part } from "./state.ts";
 import { partOf } from "./tell.ts";
 
 /** Each cluster leaves a step to each cluster before it for so long, ms. */
@@ -58,6 +58,14 @@ export function resumedIn({ clusters, seen }: Sight): number {
   );
   return Math.min(...others.map(({ resumedAt = Infinity }) => resumedAt));
 }
+
+/** The clusters in which a request waits for ownership, the longest wait first. */
+export const askingIn = ({ clusters, seen }: Sight): Cluster[] =>
+  (seen?.state?.shared.parts ?? [])
+    .filter(
+      ({ cluster, lastUntil }) => lastUntil === GOES_FIRST && clusters.ready().includes(cluster),
+    )
+    .map(({ cluster }) => cluster);
 
 /**
  * A cluster without a part does not have the LockedCronJob, unless it has an older release, or the register is not known.

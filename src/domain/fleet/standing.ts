@@ -96,6 +96,10 @@ function overdueText(sight: Sight): string {
   return `${who}.${drained} To see the clusters, run: lockedcron fleet status`;
 }
 
+/** Ends the message of a request that the overlapping runs of another cluster keep waiting. */
+export const noGapText = ({ metadata }: LockedCronJob, holder = "CLUSTER"): string =>
+  `cluster ${holder} keeps the job, because its runs overlap without a gap. Suspend it there until this run has started: ${commandFor(metadata, "suspend", ...IN_OTHER_CLUSTER)}`;
+
 /** Most runs of other clusters are over so soon, ms. */
 const BRIEF_MS = 10_000;
 

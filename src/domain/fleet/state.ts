@@ -75,7 +75,7 @@ export interface Part {
   schedule: string;
   /** The schedule of its spec, if that is another one. */
   wants?: string;
-  /** It could not start a run, and goes behind the others until then, ms. */
+  /** It could not start a run, and goes behind the others until then, ms. Or GOES_FIRST. */
   lastUntil?: number;
   /** It starts no scheduled runs: it is suspended there, the cluster is paused, or the schedule has no times. */
   off?: true;
@@ -88,6 +88,12 @@ export interface Part {
   /** The newest triggers that it has started for others. */
   took?: string[];
 }
+
+/**
+ * As `lastUntil`: a request of this cluster waits for ownership, so it goes before the others. Older releases refuse a register with
+ * a new field, and read this value as a time that has passed.
+ */
+export const GOES_FIRST = -1;
 
 /** @param text as the ledger has it */
 export const scheduleId = (text: string): string =>

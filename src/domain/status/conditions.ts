@@ -7,12 +7,12 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition } from "../../api/types.ts";
 import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf } from "./condition-of.ts";
-import { NO_FLEET_TEXT } from "../fleet/standing.ts";
+import { NO_FLEET_TEXT, noGapText } from "../fleet/standing.ts";
 import { activeLimit, MAX_RUNS, type Run } from "../ledger/ledger.ts";
 import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 import { withoutNextTime } from "./no-next-time.ts";
 import { resumedAt } from "./last-runs.ts";
-import { awaitedRun, OVERDUE_MS, type Setback } from "./overdue.ts";
+import { awaitedRun, requestOverdueAt, OVERDUE_MS, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "../suspend/pause.ts";
 import { referenceOf, type Reference } from "../takeover/reference.ts";
 import type { RedisNode } from "../replicas/replica.ts";
@@ -268,8 +268,7 @@ function podsPending({ owner, jobs }: StatusFacts, runs: readonly Run[]): Verdic
 
 /** From when it stands still, unless something happens until then, ms. */
 export function standsStillAt(o: StatusFacts): number {
-  const since = Math.min(o.setback?.since ?? Infinity, o.request?.since ?? Infinity);
-  return Math.min(overdueAt(o), since + OVERDUE_MS);
+  return Math.min(overdueAt(o), requestOverdueAt(o), (o.setback?.since ?? Infinity) + OVERDUE_MS);
 }
 
 /** Runs that were due during a suspension get their time after it. */
@@ -293,9 +292,12 @@ function standsStill(o: StatusFacts): Verdict | undefined {
   if (!isStill) return undefined;
   const error = setback === undefined ? "" : `. Last error: ${setback.message}`;
   const { tick } = (overdueAt(o) <= now && awaitedRun(o)) || {};
-  const request = (o.request?.since ?? Infinity) + OVERDUE_MS <= now ? o.request?.name : undefined;
+  const request = requestOverdueAt(o) <= now ? o.request?.name : undefined;
   const run = tick === undefined ? request : `run ${rfc3339(tick)}`;
-  const where = o.fleet?.overdue ?? "has no Job";
+  const isKeptOut = tick === undefined && o.fleet?.elsewhere !== undefined;
+  const where = isKeptOut
+    ? noGapText(owner, o.fleet?.status.turn)
+    : (o.fleet?.overdue ?? "has no Job");
   return run === undefined
     ? no(Reason.ReconcileFailed, `the operator cannot continue, and tries again${error}`)
     : no(Reason.RunOverdue, `${run} is due, and ${where}${error}`);

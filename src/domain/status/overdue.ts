@@ -6,6 +6,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import type { Standing } from "../fleet/standing.ts";
+import { waitingRequest } from "../gates/candidates.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { newestReady, obstaclesOf, type Upstreams } from "../after/upstream.ts";
 import {
@@ -71,7 +72,8 @@ export function awaitedRun(o: RunFacts): Awaited | undefined {
 export function awaitedRequest(o: RunFacts): string | undefined {
   const { owner, ledger, schedule, fleet } = o;
   if (ledger === undefined || !schedule.ok || o.clusterPause !== undefined) return undefined;
-  if (fleet?.elsewhere !== undefined || fleet?.status.drained === true) return undefined;
+  if (fleet?.status.drained === true) return undefined;
+  if (fleet?.elsewhere !== undefined) return requestBehindOwner(o, ledger, schedule.schedule);
   const active = activeRuns(ledger);
   const unblocked = active.find(
     (run) => waitsForNothing(o, run) || (isJobless(o, run) && !isTimed(o, run)),
@@ -94,6 +96,26 @@ export function awaitedRequest(o: RunFacts): string | undefined {
   const isDecided = !isClaimed && backfill.next <= backlogOf(ledger, schedule.schedule).from;
   const isAwaited = isDecided && isReady(o, backfill.next);
   return isAwaited ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
+}
+
+/** With maxActiveRuns, another cluster owns the job for as long as its runs overlap. */
+function requestBehindOwner(
+  facts: RunFacts,
+  ledger: Ledger,
+  schedule: Schedule,
+): string | undefined {
+  const { owner, fleet, now } = facts;
+  if (fleet?.elsewhere?.reason !== Reason.OtherCluster || (owner.spec.maxActiveRuns ?? 1) === 1)
+    return undefined;
+  const { request } = waitingRequest({ owner, ledger, schedule }, now) ?? {};
+  return request && `${request.kind} ${request.id}`;
+}
+
+/** From when the awaited request is overdue, ms. Behind another cluster, that needs a later scheduled run to have ended there. */
+export function requestOverdueAt({ request, fleet }: RunFacts): number {
+  if (request === undefined) return Infinity;
+  const isPassed = fleet?.elsewhere === undefined || fleet.lastTick > request.since;
+  return isPassed ? request.since + OVERDUE_MS : Infinity;
 }
 
 /** A try whose delay is over, or a time for which the jobs in spec.after have succeeded. */

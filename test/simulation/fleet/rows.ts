@@ -60,7 +60,21 @@ const blueGreen = plan(
   310_000,
 );
 
+/** Each run lasts for more than two scheduled times, and a person asks the cluster that does not own the job. */
+const noGap = (rules: Partial<Rules>, ...steps: FleetStep[]): FleetPlan =>
+  plan({ podMs: 45_000, rules }, steps, 220_000);
+const BACKFILL: FleetStep = { ...US, do: "backfill", at: 50_000, id: "again", beside: false };
+
 export const FLEET_ROWS: Record<string, FleetPlan> = {
+  "no-gap-trigger": noGap({}, trigger(US, 50_000, "now")),
+  "no-gap-backfill": noGap(QUEUE, BACKFILL),
+  "no-gap-replace": noGap({ policy: "Replace" }, BACKFILL),
+  "no-gap-two-active": noGap({ maxActive: 2 }, trigger(US, 50_000, "now"), {
+    ...EU,
+    do: "suspend",
+    at: 150_000,
+  }),
+  "no-gap-standby": noGap(QUEUE, { ...US, do: "suspend", at: 3_000 }, BACKFILL),
   "delete-holder": plan({ podMs: 15_000 }, [{ ...EU, do: "delete", at: 25_000 }]),
   "delete-holder-pod-stays": plan(
     { work: [{ lastsMs: 300_000, stopsMs: 150_000, fails: false }] },

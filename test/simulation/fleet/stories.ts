@@ -206,6 +206,16 @@ function failures(f: FleetFrame): Story {
   return { steps: [...created(f), ...steps], faults: f.pick(0, 0, 1), moreMs: 1_000 * job!.every };
 }
 
+/** Each run lasts into the next scheduled time, and a person asks any cluster for one more. */
+function noGap(f: FleetFrame): Story {
+  const [job] = f.jobs.splice(0, Infinity, f.jobs[0]!);
+  const everyMs = 1_000 * job!.every;
+  for (const one of job!.work) one.lastsMs = f.between(everyMs, 2 * everyMs);
+  const on = { at: f.moment(), site: f.between(0, f.clusters - 1), job: 0 };
+  const request = { do: f.pick("trigger", "backfill"), beside: false, id: "no-gap" } as const;
+  return { ...usual(f, [{ ...on, ...request }]), moreMs: 4 * everyMs };
+}
+
 function restore(f: FleetFrame): Story {
   const step = { ...restoreOf(f, []), site: f.site() };
   const steps: FleetStep[] = [...created(f), step];
@@ -261,7 +271,7 @@ function replacement(f: FleetFrame): Story {
 const COMMON = [
   [everyday, everyday, everyday, partLost, partLost, partLost, mostVotesLost],
   [staggeredCreation, scheduleEdit, scheduleEdit, suspension, joining, joining, leaving],
-  [deletion, deletion, quota, quota, interval, failures, restore, replacement],
+  [deletion, deletion, quota, quota, interval, failures, restore, replacement, noGap],
 ].flat();
 const LONG = [takeOver, takeOver, takeOver, falseAlarm, replacement, replacement, restore];
 

@@ -9,9 +9,11 @@ import {
   isCrash,
   meets,
   NOTICE_MS,
+  STATUS_MS,
   STEP_MS,
   type Span,
 } from "../faults.ts";
+import { dropsAreTold } from "../drops.ts";
 import { believedAt, mostActive, type Model } from "../model.ts";
 import { piecesOf, trueStatus } from "../progress.ts";
 import { resultsKept, rightStops } from "../records.ts";
@@ -21,6 +23,7 @@ import { withSuccessors } from "../successors.ts";
 import { NO_POD_MS, RANK_MS, type Merged } from "./delays.ts";
 import { hasNeverBegun, isVoid } from "./merge.ts";
 import { failuresOf, type Phase } from "./phases.ts";
+import { behindOwner } from "./requests.ts";
 import { copiesOf, drainsOf, isSilence, ORDER_MS, troublesOf, type FleetSeen } from "./seen.ts";
 
 /** "After 60 s of silence", and the next look at the votes. Its signs may go on until its Lease is over. */
@@ -54,10 +57,13 @@ export function* ofCluster(fleet: FleetSeen, i: number, merged: Merged, m: Model
     ...standsBack(fleet, i, merged, own),
     ...givesUpWithoutPods(i, merged, own),
     ...trueReady(fleet, i, merged, { own, all: m }),
+    ...dropsAreTold({ ...own, ...reportsOf(copy), runs: m.runs }),
     ...trueReports(fleet, i, merged, copy),
   ];
   for (const one of found) yield { ...one, text: `in ${site.name}: ${one.text}` };
 }
+
+const reportsOf = ({ warnings, alerts = [], specs }: Subject) => ({ warnings, alerts, specs });
 
 /** A cluster starts no scheduled run while it is drained, suspended, has another schedule, or a namesake runs outside the fleet. */
 function* standsBack(fleet: FleetSeen, i: number, merged: Merged, m: Model): Iterable<Violation> {
@@ -204,9 +210,11 @@ function trueReady(
     return ranksMs + (meets(refusals, from, to) ? FIRST_TRY_MS : 0);
   });
   const others = sites.flatMap((site, n) => (n === i ? [] : copiesOf(site, own.name)));
-  return [...found].filter(
-    ({ kind, at }) =>
-      !kind.includes("ClusterStuck") || !others.some((copy) => isStuck(copy, at, all)),
+  const passed = all.asked.flatMap((one) => (one.request.site === i ? behindOwner(all, one) : []));
+  return [...found].filter(({ kind, at }) =>
+    kind.includes("RunOverdue")
+      ? !meets(passed, at - STATUS_MS, at)
+      : !kind.includes("ClusterStuck") || !others.some((copy) => isStuck(copy, at, all)),
   );
 }
 

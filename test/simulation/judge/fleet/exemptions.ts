@@ -97,6 +97,11 @@ export const FLEET_EXEMPTIONS = {
     page: "fleet.md#work-on-a-cluster",
     limit: 0.015,
   },
+  ownerLeavesNoGap: {
+    what: "with maxActiveRuns, the overlapping runs of the owner pass a request in another cluster",
+    page: "guarantees.md#fleets",
+    limit: 0.0002,
+  },
   refusedRequest: {
     what: "a request whose Job is refused is missed",
     page: "run-policies.md#manual-runs",

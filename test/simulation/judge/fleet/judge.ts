@@ -14,6 +14,7 @@ import { ofCluster } from "./clusters.ts";
 import { faultsOf, type Merged } from "./delays.ts";
 import { isSplit, mergedOf, resumedRequests } from "./merge.ts";
 import { phasesOf } from "./phases.ts";
+import { requestsInTurnOfFleet } from "./requests.ts";
 import { specAt, type FleetSeen } from "./seen.ts";
 
 /** The earliest one first, with those that a user page allows. */
@@ -56,6 +57,7 @@ function allRules(fleet: FleetSeen, all: readonly Merged[], seen: Seen): Violati
         : []),
       ...onlyAllowedStarts(m),
       ...noStandstill(m, piecesOf({ ...m, asked: [...m.asked, ...resumedRequests(fleet, m)] })),
+      ...requestsInTurnOfFleet(m),
       ...fleet.sites.flatMap((_, i) => [...ofCluster(fleet, i, merged, m)]),
     ];
     found.push(...own.map((one) => ({ ...one, text: `${m.name}: ${one.text}` })));

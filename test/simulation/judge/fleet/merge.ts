@@ -95,7 +95,7 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     requests,
     runs,
     entries: entries.filter((entry) => !isUnheard(entry)),
-    claims: ofAll(({ claims }) => claims),
+    claims: ofAll(({ claims }) => claims).toSorted((a, b) => a.from - b.from),
   };
 }
 
