@@ -1,11 +1,11 @@
 /** What this cluster has to say of itself, and whether its schedule counts. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { waitingRequest } from "../gates/candidates.ts";
-import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { activeRuns, isUnlimited, ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { mutexNames } from "../ledger/lock-terms.ts";
 import { shortUid } from "../restore/mark.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
-import { hasRequest, nextTrigger, wasDoneBefore } from "../ledger/requests-done.ts";
+import { hasRequest, nextTrigger, waitingRequest, wasDoneBefore } from "../ledger/requests-done.ts";
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
@@ -75,8 +75,9 @@ function goesFirst(sight: Sight, here: Here): boolean {
   const { owner, ledger, schedule, clusterPause, now } = here;
   if (schedule?.ok !== true || clusterPause !== undefined || now < (lastUntil(ledger) ?? 0))
     return false;
-  const request = waitingRequest({ owner, ledger, schedule: schedule.schedule }, now);
-  if (request === undefined) return false;
+  // Such a job has an owner only while a Job is being created.
+  if (isUnlimited(owner.spec) && mutexNames(owner).length === 0) return false;
+  if (waitingRequest(owner, ledger, schedule.schedule, now) === undefined) return false;
   if (otherHolder(sight) !== undefined || (ledger.passed ?? []).length > 0) return true;
   // A cluster that starts no scheduled runs goes first for one run only, so that a long backfill leaves room for them.
   const { is, behind } = turnOf(ledger);

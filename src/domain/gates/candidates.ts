@@ -59,12 +59,6 @@ export function backfilledRun({ owner, ledger, schedule }: Sources): Candidate |
   return { source: "Backfill", tick: next, policy, limit, request: { id, kind: "backfill" } };
 }
 
-/** The next trigger, or else the next run of a backfill whose time has come. */
-export function waitingRequest(sources: Sources, now: number): Candidate | undefined {
-  const run = triggeredRun(sources, now) ?? backfilledRun(sources);
-  return run !== undefined && run.tick <= now ? run : undefined;
-}
-
 /** A try stops no other run, and is not skipped for one. */
 export function retriedRuns({ owner, ledger }: Sources): Candidate[] {
   const limit = activeLimit(owner.spec);

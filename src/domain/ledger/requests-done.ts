@@ -143,6 +143,19 @@ export function nextBackfill(
   return next === null || next > to ? undefined : { ...backfill.value, next };
 }
 
+/** The next trigger, or else a backfill whose next time has come. */
+export function waitingRequest(
+  owner: LockedCronJob,
+  ledger: Ledger,
+  schedule: Schedule,
+  now: number,
+): Manual | undefined {
+  const trigger = nextTrigger(owner, ledger);
+  if (trigger !== undefined) return { kind: "trigger", id: trigger.id };
+  const backfill = nextBackfill(owner, ledger, schedule);
+  return backfill && backfill.next <= now ? { kind: "backfill", id: backfill.id } : undefined;
+}
+
 /**
  * The changes of the annotations after the ledger has taken requests. `taken` names each present request that stays. A queued
  * trigger is removed, and so is the option of a trigger, which must not apply to the next one.

@@ -6,7 +6,6 @@ import { Reason } from "../../api/reasons.ts";
 import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import type { Standing } from "../fleet/standing.ts";
-import { waitingRequest } from "../gates/candidates.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { newestReady, obstaclesOf, type Upstreams } from "../after/upstream.ts";
 import {
@@ -20,7 +19,7 @@ import {
 import { queuesOf } from "../ledger/lock-terms.ts";
 import { roomIn, type MutexQueues } from "../ledger/mutex-queue.ts";
 import { wentFirst } from "../ledger/request-order.ts";
-import { nextBackfill, nextTrigger } from "../ledger/requests-done.ts";
+import { nextBackfill, nextTrigger, waitingRequest } from "../ledger/requests-done.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { jobsInTheWay } from "../takeover/reference.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
@@ -107,7 +106,7 @@ function requestBehindOwner(
   const { owner, fleet, now } = facts;
   if (fleet?.elsewhere?.reason !== Reason.OtherCluster || (owner.spec.maxActiveRuns ?? 1) === 1)
     return undefined;
-  const { request } = waitingRequest({ owner, ledger, schedule }, now) ?? {};
+  const request = waitingRequest(owner, ledger, schedule, now);
   return request && `${request.kind} ${request.id}`;
 }
 

@@ -1,14 +1,20 @@
 /** What the register and a ledger tell each other, and what people read of it. */
 import { describe, expect, it } from "vitest";
+import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job, LockedCronJobSpec } from "../../../src/api/types.ts";
 import { keptOfJob } from "../../../src/controller/caches/kept.ts";
 import { hasToLearn, learn } from "../../../src/domain/fleet/learn.ts";
 import { withNews } from "../../../src/domain/fleet/news.ts";
-import { keepersOf } from "../../../src/domain/fleet/own-part.ts";
+import { keepersOf, ownPart } from "../../../src/domain/fleet/own-part.ts";
 import { placeOf } from "../../../src/domain/fleet/place.ts";
 import type { Clusters } from "../../../src/domain/fleet/sight.ts";
 import { isBriefTurn, standingOf } from "../../../src/domain/fleet/standing.ts";
-import { scheduleId, type FleetState, type Part } from "../../../src/domain/fleet/state.ts";
+import {
+  GOES_FIRST,
+  scheduleId,
+  type FleetState,
+  type Part,
+} from "../../../src/domain/fleet/state.ts";
 import { withPart, withResults } from "../../../src/domain/fleet/tell.ts";
 import { turnEnded, turnTaken } from "../../../src/domain/fleet/turns.ts";
 import { viewOf } from "../../../src/domain/job/job.ts";
@@ -181,6 +187,38 @@ describe("the second cluster goes first", () => {
     ["not when the first one is too old to tell", without(true), 1],
   ])("%s", (_, sight, rank) => {
     expect(placeOf(sight, owner, NOON).rank).toBe(rank);
+  });
+});
+
+describe("a cluster with a waiting trigger goes first", () => {
+  const held = aSight({}, aState({ turn: 4, holder: US }));
+  const told = aSight(
+    {},
+    aState({ turn: 4 }, { parts: [{ cluster: EU, schedule: "", lastUntil: GOES_FIRST }] }),
+  );
+  const refused = over(3, { handedOver: { at: NOON, count: 1 } });
+  it.each<[string, ReturnType<typeof aSight>, ReturnType<typeof here>, boolean]>([
+    ["behind another owner", held, here({}), true],
+    ["also when that one has released the job", told, here({}), true],
+    ["not if it has never waited", aSight({}, aState({ turn: 3 })), here({}), false],
+    ["not after it could not start a run", held, here({}, refused), false],
+    ["not with Allow", held, here({ concurrencyPolicy: "Allow" }), false],
+    [
+      "with Allow and a mutex",
+      held,
+      here({ concurrencyPolicy: "Allow", lock: { mutexes: ["a"] } }),
+      true,
+    ],
+    ["also after its first run", told, here({}, ended(4)), true],
+    ["not then if it is suspended", told, here({ suspend: true }, ended(4)), false],
+  ])("%s", (_, sight, facts, goesFirst) => {
+    const metadata = { ...facts.owner.metadata, annotations: { [TRIGGER_ANNOTATION]: "now" } };
+    const part = ownPart(sight, { ...facts, owner: { ...facts.owner, metadata } });
+    expect(part?.lastUntil === GOES_FIRST).toBe(goesFirst);
+  });
+
+  it("not once the trigger has started", () => {
+    expect(ownPart(told, here({}))?.lastUntil).toBeUndefined();
   });
 });
 
