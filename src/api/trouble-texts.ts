@@ -48,8 +48,8 @@ export const TROUBLE: Rows = {
     "Create the CronJob again, or delete the LockedCronJob.",
   ],
   CronJobNotHeld: [
-    "The operator has not yet [kept the CronJob controller](../migrate.md#what-your-tools-show) from the next time. The run waits.",
-    "This takes seconds. If it stays, correct what the message names. Often a right or a CRD is missing.",
+    "The operator has not yet [kept the CronJob controller](../migrate.md#what-your-tools-show) from the next time. The run waits. With `Queue` or `All`, it is missed if that controller starts a later one first.",
+    "This takes seconds. If it stays, correct what the message names. Often a right or a CRD is missing. Repeat a missed run with `lockedcron retry`.",
   ],
   FailedCreate: [
     "The API server refuses the Job. This is the event for `CreateRefused`.",

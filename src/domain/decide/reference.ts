@@ -3,6 +3,7 @@
  * (docs/design/extensions.md#takeovers).
  */
 import { Reason } from "../../api/reasons.ts";
+import { catchUpOf } from "../gates/lateness.ts";
 import { notHeldText } from "../gates/pauses.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
@@ -42,10 +43,12 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
     return { do: "follow", tick: next?.tick ?? tick, reason: Reason.CronJobHeld, message };
   }
   const { count, text } = missedRuns(schedule, from, missed);
+  // A job that wants each time has lost these, and Superseded would raise no alert.
+  const passed = catchUpOf(owner.spec) === "All" ? Reason.CronJobNotHeld : Reason.Superseded;
   const [reason, why] =
     missed <= created
       ? [Reason.CronJobNotFound, "was deleted"]
-      : [Reason.Superseded, "has started a later run while the operator was away"];
+      : [passed, "has started a later run while the operator was away"];
   return {
     do: "miss",
     tick: missed,

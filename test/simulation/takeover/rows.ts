@@ -533,6 +533,13 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 3o 4o 5o 6o"), ready: "Scheduled" },
     { hasPolicy: true },
   ),
+  // The time 12:03 is written ahead, and the controller goes on with the next ones.
+  "ref-queue-loses-a-time": plan(
+    8,
+    [REFER, outage(2, 50, 150)],
+    { runs: runs("1c 2o 4c 5c 6o 7o 8o"), missed: 1 },
+    { own: { concurrencyPolicy: "Queue" } },
+  ),
   "ref-name-of-another": plan(
     0,
     [
