@@ -189,7 +189,9 @@ function afterOthers(known: PolicyInput, sight: Sight, step: Decision): Decision
     s.wait(s.now + FIRST_ANSWERS_MS);
     return nothing(Reason.OtherCluster, "the voters have not answered yet");
   }
-  const waitedMs = s.askedForMs(`turn ${step.do} ${ledger.lastTick} ${ledger.token}`);
+  // Each run in the fleet restarts the wait. A ledger that has had no run may have a higher token than the fleet.
+  const { token } = sight.seen?.state?.shared ?? ledger;
+  const waitedMs = s.askedForMs(`turn ${step.do} ${ledger.lastTick} ${token}`);
   if (isTime(s, s.now + headStartMs(known, sight, step) - waitedMs)) {
     return stepOf("takeTurn", step.message);
   }

@@ -97,14 +97,14 @@ export function awaitedRequest(o: RunFacts): string | undefined {
   return isAwaited ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
 }
 
-/** With maxActiveRuns, another cluster owns the job for as long as its runs overlap. */
+/** With maxActiveRuns, or with Allow and a mutex, another cluster owns the job for as long as its runs overlap. */
 function requestBehindOwner(
   facts: RunFacts,
   ledger: Ledger,
   schedule: Schedule,
 ): string | undefined {
   const { owner, fleet, now } = facts;
-  if (fleet?.elsewhere?.reason !== Reason.OtherCluster || (owner.spec.maxActiveRuns ?? 1) === 1)
+  if (fleet?.elsewhere?.reason !== Reason.OtherCluster || activeLimit(owner.spec) === 1)
     return undefined;
   const request = waitingRequest(owner, ledger, schedule, now);
   return request && `${request.kind} ${request.id}`;

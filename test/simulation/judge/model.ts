@@ -242,10 +242,12 @@ export function startableAt(m: Model, at: number): Due | Asked | undefined {
       active.some(
         (run) => at < Math.min(run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt),
       ));
+  const isOwned = mostActive(m.rules) < Infinity;
   const mayStart = ({ request: { kind, beside, policyOf, site }, time }: Asked): boolean =>
     (beside ? mayOverlap : kind === "trigger" ? isFree : hasRoom(maxActive)) &&
-    // In a fleet, only the owner can count the active runs. So a request runs "after any active run elsewhere".
-    (maxActive === 1 || active.every((run) => run.site === site)) &&
+    // In a fleet, only the owner can count the active runs, and no backfill is forwarded. So they run "after any active run elsewhere".
+    (active.every((run) => run.site === site) ||
+      (maxActive === 1 && !(kind === "backfill" && isOwned && allows("requestWaits")))) &&
     // The operator may be about to remove the annotation that an earlier request has left.
     (policyOf === undefined || isFree) &&
     // A backfill does not pass a time that the schedule has still to decide.

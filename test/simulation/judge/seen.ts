@@ -126,6 +126,8 @@ export const nothingSeen = () => ({
 export interface Claim extends Span {
   job: string;
   isManual: boolean;
+  /** In a fleet: its cluster. */
+  site?: number;
 }
 
 /** An entry of `status.waiting`. */

@@ -69,7 +69,8 @@ export function createRequests({ time, api, say }: Stage) {
 
   function backfill(subject: Subject, object: LockedCronJob, step: Asking, id: string): Written {
     const spec = subject.specs.at(-1)!;
-    const { every, offsetMs = 0 } = spec;
+    // The clusters of a fleet get one id with one range, whichever of them has an edit already.
+    const { every, offsetMs = 0 } = step.id === undefined ? spec : subject.specs[0]!;
     const { beside, by, latest } = step;
     const stepMs = every * 1000;
     const end = latest === undefined ? BEGIN : time.now;
@@ -84,7 +85,13 @@ export function createRequests({ time, api, say }: Stage) {
         : {
             [BACKFILL_ANNOTATION]: JSON.stringify({ id, from: stamp(from), to: stamp(to), policy }),
           };
-    return { kind: "backfill", beside, annotations, times: all.filter((one) => has(spec, one)) };
+    const seconds = Array.from({ length: (to - from) / 1000 + 1 }, (_, i) => from + i * 1000);
+    return {
+      kind: "backfill",
+      beside,
+      annotations,
+      times: seconds.filter((one) => has(spec, one)),
+    };
   }
 
   function retry(object: LockedCronJob, id: string): Written {

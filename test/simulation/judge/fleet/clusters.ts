@@ -57,13 +57,22 @@ export function* ofCluster(fleet: FleetSeen, i: number, merged: Merged, m: Model
     ...standsBack(fleet, i, merged, own),
     ...givesUpWithoutPods(i, merged, own),
     ...trueReady(fleet, i, merged, { own, all: m }),
-    ...dropsAreTold({ ...own, ...reportsOf(copy), runs: m.runs }),
+    ...dropsAreTold({ ...own, ...reportsOf(copy, m), runs: m.runs }),
     ...trueReports(fleet, i, merged, copy),
   ];
   for (const one of found) yield { ...one, text: `in ${site.name}: ${one.text}` };
 }
 
-const reportsOf = ({ warnings, alerts = [], specs }: Subject) => ({ warnings, alerts, specs });
+/** A cluster tells of the times that it has dropped itself, and its own spec may ask for them. */
+const reportsOf = ({ warnings, alerts = [], specs }: Subject, { pauses }: Model) => ({
+  warnings,
+  alerts,
+  specs,
+  pauses: [
+    ...pauses,
+    ...specs.filter((one) => one.suspended).map(({ from }) => ({ from, to: from })),
+  ],
+});
 
 /** A cluster starts no scheduled run while it is drained, suspended, has another schedule, or a namesake runs outside the fleet. */
 function* standsBack(fleet: FleetSeen, i: number, merged: Merged, m: Model): Iterable<Violation> {

@@ -247,7 +247,11 @@ function* rolloutsOf(fleet: FleetSeen, merged: Merged, waits: Span[]): Iterable<
     const before = phases[i - 1];
     if (before === undefined || before.every === phase.every) continue;
     const hasIt = (site: number): boolean => phase.specs[site]?.every === phase.every;
-    const others = subject.runs.filter(({ site }) => !hasIt(site!)).map(activeSpan);
+    const others = [
+      ...subject.runs.filter(({ site }) => !hasIt(site!)).map(activeSpan),
+      // A run that waits for a mutex is active, too.
+      ...subject.claims.filter(({ site }) => !hasIt(site!) && subject.rules.mutexes !== undefined),
+    ];
     const troubles = fleet.sites.flatMap((site, n) =>
       phase.specs[n] === before.specs[n] && !hasIt(n) ? [] : troublesOf(site),
     );

@@ -93,12 +93,12 @@ export const FLEET_EXEMPTIONS = {
     limit: 0.004,
   },
   requestWaits: {
-    what: "a request waits while its cluster is drained or cannot start it, or the owner has a Job without a pod",
+    what: "a request waits while its cluster is drained or cannot start it, or for the owner although it may overlap",
     page: "fleet.md#work-on-a-cluster",
     limit: 0.015,
   },
   ownerLeavesNoGap: {
-    what: "with maxActiveRuns, the overlapping runs of the owner pass a request in another cluster",
+    what: "the overlapping runs of the owner pass a request in another cluster",
     page: "guarantees.md#fleets",
     limit: 0.0002,
   },

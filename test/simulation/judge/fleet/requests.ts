@@ -1,7 +1,7 @@
 /** "A request lets one scheduled run go first", also in a cluster that does not own the job. */
 import { allowed } from "../allows.ts";
 import type { Span } from "../faults.ts";
-import type { Asked, Model } from "../model.ts";
+import { mostActive, type Asked, type Model } from "../model.ts";
 import { requestsInTurn } from "../requests.ts";
 import { activeSpan, type Violation } from "../seen.ts";
 
@@ -11,11 +11,12 @@ export function requestsInTurnOfFleet(job: Model): Iterable<Violation> {
   return requestsInTurn({ ...job, asked: job.asked.filter((one) => !isKeptOut(one)) });
 }
 
-/** With maxActiveRuns: from the start of each run in another cluster that passes the request, until the request is decided. */
+/** With maxActiveRuns, or Allow and a mutex: from the start of each run in another cluster that passes the request, until the request is decided. */
 export function behindOwner({ rules, runs }: Model, asked: Asked): Span[] {
   const { request, decidedAt, wantedUntil } = asked;
   const to = Math.min(decidedAt, wantedUntil);
   const others = runs.filter(({ site }) => site !== request.site).map(activeSpan);
   const passing = others.filter(({ from }) => request.at < from && from < to);
-  return (rules.maxActive ?? 1) > 1 ? passing.map(({ from }) => ({ from, to })) : [];
+  const mayOverlap = mostActive(rules) > 1 && (rules.maxActive ?? rules.mutexes) !== undefined;
+  return mayOverlap ? passing.map(({ from }) => ({ from, to })) : [];
 }
