@@ -13,8 +13,7 @@ export function requestsInTurnOfFleet(job: Model): Iterable<Violation> {
 
 /** With maxActiveRuns, or Allow and a mutex: from the start of each run in another cluster that passes the request, until the request is decided. */
 export function behindOwner({ rules, runs }: Model, asked: Asked): Span[] {
-  const { request, decidedAt, wantedUntil } = asked;
-  const to = Math.min(decidedAt, wantedUntil);
+  const { request, decidedAt: to } = asked;
   const others = runs.filter(({ site }) => site !== request.site).map(activeSpan);
   const passing = others.filter(({ from }) => request.at < from && from < to);
   const mayOverlap = mostActive(rules) > 1 && (rules.maxActive ?? rules.mutexes) !== undefined;
