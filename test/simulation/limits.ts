@@ -49,6 +49,7 @@ export const LIMITS = {
       Object.entries(FLEET_LIMITS).map(([name, limit]) => [name, limit * FLEET_SHARE]),
     ),
     runOfIdleCluster: 0.045 * FLEET_SHARE,
+    ownerLeavesNoGap: 0.035 * FLEET_SHARE,
     recovery: 0.21,
     launchAcrossRestore: 0.0002,
     revivedJob: 0.0005,

@@ -2,6 +2,7 @@
 import type { JobView } from "../job/job.ts";
 import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
 import { ownPart, runsAlone, type Here } from "./own-part.ts";
+import { mergeRequests } from "./requests.ts";
 import type { Sight } from "./sight.ts";
 import { NEW, type FleetState } from "./state.ts";
 import { join, withPart, withResults, withRunBegun } from "./tell.ts";
@@ -73,7 +74,10 @@ function withEndedRuns(state: FleetState, ledger: Ledger): FleetState {
     ledger.decisions.findLast((one) => one.decision === "Finished" && one.tick < before) ?? {};
   if (open.length === 0 || tick <= state.shared.lastTick) return state;
   const { shared } = withResults(state, ledger);
-  return { ...state, shared: { ...shared, lastTick: tick } };
+  // Another cluster may have got the same request, and must not report it as kept out. One without a Job may still be given up.
+  const isSure = activeRuns(ledger).every(({ manual, jobUID }) => !manual || jobUID !== undefined);
+  const requests = isSure ? mergeRequests(shared, ledger) : {};
+  return { ...state, shared: { ...shared, ...requests, lastTick: tick } };
 }
 
 /**

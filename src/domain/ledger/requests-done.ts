@@ -149,11 +149,11 @@ export function waitingRequest(
   ledger: Ledger,
   schedule: Schedule,
   now: number,
-): Manual | undefined {
+): Trigger | (Backfill & { next: number }) | undefined {
   const trigger = nextTrigger(owner, ledger);
-  if (trigger !== undefined) return { kind: "trigger", id: trigger.id };
+  if (trigger !== undefined) return trigger;
   const backfill = nextBackfill(owner, ledger, schedule);
-  return backfill && backfill.next <= now ? { kind: "backfill", id: backfill.id } : undefined;
+  return backfill && backfill.next <= now ? backfill : undefined;
 }
 
 /**

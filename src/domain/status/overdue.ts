@@ -107,7 +107,11 @@ function requestBehindOwner(
   if (fleet?.elsewhere?.reason !== Reason.OtherCluster || activeLimit(owner.spec) === 1)
     return undefined;
   const request = waitingRequest(owner, ledger, schedule, now);
-  return request && `${request.kind} ${request.id}`;
+  if (request === undefined) return undefined;
+  // Other names than without an owner, so that the wait counts anew when the owner releases the job.
+  return "next" in request
+    ? `backfill ${request.id} of ${rfc3339(request.next)}`
+    : `trigger ${request.id}`;
 }
 
 /** From when the awaited request is overdue, ms. Behind another cluster, that needs a later scheduled run to have ended there. */
