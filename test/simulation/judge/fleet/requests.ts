@@ -6,9 +6,8 @@ import { requestsInTurn } from "../requests.ts";
 import { activeSpan, type Violation } from "../seen.ts";
 
 export function requestsInTurnOfFleet(job: Model): Iterable<Violation> {
-  const isKeptOut = (asked: Asked): boolean =>
-    allowed("ownerLeavesNoGap", behindOwner(job, asked)).length > 0;
-  return requestsInTurn({ ...job, asked: job.asked.filter((one) => !isKeptOut(one)) });
+  const asked = job.asked.filter((one) => behindOwner(job, one).length === 0);
+  return requestsInTurn({ ...job, asked });
 }
 
 /** With maxActiveRuns, or Allow and a mutex: from the start of each run in another cluster that passes the request, until the request is decided. */
@@ -17,5 +16,5 @@ export function behindOwner({ rules, runs }: Model, asked: Asked): Span[] {
   const others = runs.filter(({ site }) => site !== request.site).map(activeSpan);
   const passing = others.filter(({ from }) => request.at < from && from < to);
   const mayOverlap = mostActive(rules) > 1 && (rules.maxActive ?? rules.mutexes) !== undefined;
-  return mayOverlap ? passing.map(({ from }) => ({ from, to })) : [];
+  return allowed("ownerLeavesNoGap", mayOverlap ? passing.map(({ from }) => ({ from, to })) : []);
 }
