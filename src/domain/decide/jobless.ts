@@ -4,7 +4,7 @@ import { backoffMs } from "../../base/backoff.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { hasNameOfRun } from "../takeover/jobs.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, isLeft, leavesLater, leftInstead } from "./hand-over.ts";
+import { handOver, isLeft, leavesLater, leftInstead } from "../fleet/hand-over.ts";
 import { whyJobless } from "../gates/texts.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";

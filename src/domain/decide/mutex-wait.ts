@@ -7,7 +7,7 @@ import { isSameWork } from "../ledger/retries.ts";
 import { lockText } from "../ledger/slots.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, leavesLater, mayPutBack, overruled, runsElsewhere } from "./hand-over.ts";
+import { handOver, leavesLater, mayPutBack, overruled, runsElsewhere } from "../fleet/hand-over.ts";
 import { stopOf } from "./rescue.ts";
 import {
   abandon,

@@ -4,7 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { isClockWrong } from "./clock.ts";
-import { hasOthers, mayMove } from "./hand-over.ts";
+import { hasOthers, mayMove } from "../fleet/hand-over.ts";
 import { isTime, lookSoon, unlessPaused, type Decision, type DecisionInput } from "./types.ts";
 
 /** Why the run has to end now; undefined when it goes on. */

@@ -6,7 +6,7 @@ import { hasUnsettled, type Run } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { keepsResult } from "../takeover/jobs.ts";
 import { isClockWrong } from "./clock.ts";
-import { mayMove } from "./hand-over.ts";
+import { mayMove } from "../fleet/hand-over.ts";
 import { decideJobless } from "./jobless.ts";
 import { decideWaiting } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";

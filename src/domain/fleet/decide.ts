@@ -3,23 +3,17 @@ import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { backoffMs } from "../../base/backoff.ts";
-import { hasToLearn } from "../fleet/learn.ts";
-import { keepersOf, passedTrigger, runsAlone, type Here } from "../fleet/own-part.ts";
-import { ableIn, askingIn, HEAD_START_MS, placeOf, resumedIn } from "../fleet/place.ts";
-import { isLostFor, otherHolder, type Sight } from "../fleet/sight.ts";
-import {
-  HAS_TWIN,
-  NO_FLEET_TEXT,
-  standingBehind,
-  TELL_AFTER_MS,
-  VOTES_LOST,
-} from "../fleet/standing.ts";
-import { NEW } from "../fleet/state.ts";
-import { turnOf } from "../fleet/turn.ts";
-import { hasUsedTurn, needsTurn } from "../fleet/turns.ts";
+import { hasToLearn } from "./learn.ts";
+import { keepersOf, passedTrigger, runsAlone, type Here } from "./own-part.ts";
+import { ableIn, askingIn, HEAD_START_MS, placeOf, resumedIn } from "./place.ts";
+import { isLostFor, otherHolder, type Sight } from "./sight.ts";
+import { HAS_TWIN, NO_FLEET_TEXT, standingBehind, TELL_AFTER_MS, VOTES_LOST } from "./standing.ts";
+import { NEW } from "./state.ts";
+import { turnOf } from "./turn.ts";
+import { hasUsedTurn, needsTurn } from "./turns.ts";
 import { activeRuns, type Ledger } from "../ledger/ledger.ts";
 import { specText } from "../schedule/index.ts";
-import { isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
+import { isClockWrong, MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
 import { awaitsPod, goesLast } from "./hand-over.ts";
 import { dueAtOf } from "../gates/lateness.ts";
 import {
@@ -32,11 +26,11 @@ import {
   type FleetStep,
   type PolicyInput,
   type DecisionInput,
-} from "./types.ts";
+} from "../decide/types.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { scheduledRun } from "../gates/candidates.ts";
 import { POLICY_GATES } from "../gates/chain.ts";
-import { decideCandidate } from "./next-run.ts";
+import { decideCandidate } from "../decide/next-run.ts";
 
 /** In a cluster that waits, each replica leaves the step to the replicas before it for so long, ms. */
 const REPLICA_HEAD_START_MS = 3_000;

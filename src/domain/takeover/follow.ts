@@ -7,13 +7,13 @@ import { catchUpOf } from "../gates/lateness.ts";
 import { notHeldText } from "../gates/pauses.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { holdOf, SETTLE_MS } from "../takeover/hold.ts";
+import { holdOf, SETTLE_MS } from "./hold.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
-import { jobsInTheWay, referenceOf } from "../takeover/reference.ts";
+import { jobsInTheWay, referenceOf } from "./reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { missedRuns } from "./missed.ts";
-import { isOurTurn, nothing, type Decision, type PolicyInput } from "./types.ts";
+import { missedRuns } from "../decide/missed.ts";
+import { isOurTurn, nothing, type Decision, type PolicyInput } from "../decide/types.ts";
 
 const notHeld = (name: string): Decision => nothing(Reason.CronJobNotHeld, notHeldText(name));
 

@@ -1,10 +1,10 @@
 /** In a fleet, a run that has not begun may be left to another cluster. */
 import { Reason } from "../../api/reasons.ts";
-import { ableIn, placeOf } from "../fleet/place.ts";
-import { lastUntil, type Turn } from "../fleet/turn.ts";
+import { ableIn, placeOf } from "./place.ts";
+import { lastUntil, type Turn } from "./turn.ts";
 import type { JobView } from "../job/job.ts";
 import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger/ledger.ts";
-import { abandon, ledgerOf, type Decision, type DecisionInput } from "./types.ts";
+import { abandon, ledgerOf, type Decision, type DecisionInput } from "../decide/types.ts";
 
 /** After so many tries, another cluster starts the run. If the API server refuses it, that takes a few seconds. */
 const MOST_TRIES = 3;
