@@ -30,8 +30,9 @@ export function decideJobless(s: DecisionInput, run: Run): Decision | undefined 
     // It gets no new Job. Its open claims only have to end.
     const left = leftToSuccessor(s, run, end);
     if (closed) return left;
-    // A late Job of a predecessor would run beside those of its successor.
-    const isInTheWay = hasMutexes(run) || (run.formerOwner !== undefined && left === end);
+    // A late Job of a predecessor would run beside those of its successor. Other clusters wait for the owner.
+    const isAwaited = hasMutexes(run) || ledgerOf(s)?.turn?.is === "ours";
+    const isInTheWay = isAwaited || (run.formerOwner !== undefined && left === end);
     if (end.reason === Reason.Deleted && isInTheWay) return giveUp(s, run, end, closed);
     lookSoon(s);
     return settleOver(s, run);
