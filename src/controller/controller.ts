@@ -57,6 +57,9 @@ export function createController(o: ControllerOptions): Controller {
   return {
     start(until) {
       signal = until;
+      // The signal outlives each instance, so none of them may listen to it.
+      until.addEventListener("abort", () => started.reject(until.reason), { once: true });
+      if (until.aborted) started.reject(until.reason);
       start(until);
       return started.promise;
     },

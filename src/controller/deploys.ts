@@ -8,6 +8,7 @@ import { suspensionOf } from "../domain/suspend/suspension.ts";
 import { hasReason } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import type { Context } from "./context.ts";
+import type { JobState } from "./job-state.ts";
 import type { SharedOptions } from "./options.ts";
 import { createReports } from "./queue/reports.ts";
 import { done, type Outcome } from "./queue/workqueue.ts";
@@ -28,10 +29,11 @@ export interface Deploys {
 export function createDeploys(
   o: Pick<SharedOptions, "client" | "correctedClock" | "timers" | "random" | "hooks">,
   c: Pick<Context, "owners" | "members" | "events" | "replica">,
+  jobState: JobState,
   busy: () => boolean,
 ): Deploys {
-  /** The uid of each LockedCronJob that a person has suspended. */
-  const suspended = new Map<Key, string>();
+  /** The LockedCronJobs that a person has suspended. */
+  const suspended = jobState.whileJobExists<true>();
 
   async function release(key: Key): Promise<Outcome> {
     if (!deploysOf(c.owners.cached(key)).hasFieldsToRelease) return done();
@@ -55,17 +57,15 @@ export function createDeploys(
 
   function ownerChanged(key: Key): void {
     const owner = c.owners.cached(key);
-    const { hasFieldsToRelease, isSuspendedByHand, resumedBy } = deploysOf(owner);
-    const before = suspended.get(key);
-    // A deploy may take the suspension over, and its rollback then ends it.
-    const goesOn = owner?.spec.suspend === true && before === owner.metadata.uid;
-    if (owner !== undefined && (isSuspendedByHand || goesOn))
-      suspended.set(key, owner.metadata.uid);
-    else suspended.delete(key);
     if (owner === undefined) return;
+    const { hasFieldsToRelease, isSuspendedByHand, resumedBy } = deploysOf(owner);
+    const wasSuspended = suspended.has(key);
+    // A deploy may take the suspension over, and its rollback then ends it.
+    if (isSuspendedByHand) suspended.set(key, true);
+    else if (owner.spec.suspend !== true) suspended.delete(key);
     const rank = (): number => rankOf(c.replica, c.members.live(owner.metadata.namespace), key);
     if (hasFieldsToRelease) queue.addAfter(key, rank() * STAND_BY_MS);
-    if (resumedBy === undefined || before !== owner.metadata.uid || rank() > 0) return;
+    if (resumedBy === undefined || !wasSuspended || rank() > 0) return;
     if (suspensionOf(owner, o.correctedClock.now()) !== undefined) return;
     const message = `A deploy by ${resumedBy} has ended the suspension that a person had set. If that was not intended, set suspend: true in the manifest`;
     c.events.event(owner, "Warning", EventReason.SuspensionUndone, message);

@@ -6,6 +6,7 @@ import { createDeploys } from "./deploys.ts";
 import { attachFleet, fleetSpecs } from "./fleet/index.ts";
 import { jobFacts } from "./health/job-facts.ts";
 import { createCaches, withAttemptsOf, type Caches } from "./caches/caches.ts";
+import { createJobState, type JobState } from "./job-state.ts";
 import { lockLost } from "./locks/lost.ts";
 import { createWatchdog } from "./locks/watchdog.ts";
 import type { Controller, ControllerStats, InstanceOptions, SharedOptions } from "./options.ts";
@@ -25,23 +26,32 @@ type Phase = "starting" | "running" | "stopping";
 type Parts = ReturnType<typeof createParts>;
 
 function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase) {
+  const exists = (key: Key): boolean => watches.owners.cached(key) !== undefined;
+  const jobState: JobState = createJobState(exists);
   const schedules: ScheduleCache = createScheduleCache(
     (name) => calendars.of(name),
     (key) => caches.relations.timesFor(key),
+    jobState,
   );
   const changed = (key: Key): void => scheduler.changed(key);
-  const caches: Caches = createCaches(o, own, schedules, {
-    changed,
-    ownerChanged(key) {
-      changed(key);
-      if (watches.knows(key)) status.edited(key);
-      deploys.ownerChanged(key);
+  const caches: Caches = createCaches(
+    o,
+    own,
+    { schedules, jobState },
+    {
+      changed,
+      ownerChanged(key) {
+        if (!exists(key)) jobState.jobDeleted(key);
+        changed(key);
+        if (watches.knows(key)) status.edited(key);
+        deploys.ownerChanged(key);
+      },
+      batchMs: (): number => batchMs(sweeper.dueAtOnce()),
+      ledgerDeleted: (key, last) => watchdog.ledgerDeleted(key, last),
+      clusterPaused: () => sweeper.pauseSeen(),
+      restoreDeclared: () => Array.from(watches.owners.keys(), changed),
     },
-    batchMs: (): number => batchMs(sweeper.dueAtOnce()),
-    ledgerDeleted: (key, last) => watchdog.ledgerDeleted(key, last),
-    clusterPaused: () => sweeper.pauseSeen(),
-    restoreDeclared: () => Array.from(watches.owners.keys(), changed),
-  });
+  );
   const { watches, calendars, members } = caches;
   const scheduler = createScheduler(o, own, caches, schedules, {
     phase,
@@ -72,7 +82,7 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
     takeovers: caches.takeovers,
     keys: () => [...watches.owners.keys()].filter(watches.knows),
   });
-  const deploys = createDeploys(o, context, scheduler.busy);
+  const deploys = createDeploys(o, context, jobState, scheduler.busy);
   const progress = watchProgress(o.localClock, members, watches, queue);
   const beat = (): void =>
     [sweeper, scheduler.earlyMarks, status, progress, caches.takeovers].forEach((part) =>
@@ -93,7 +103,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     async start(signal) {
       stopPulse = (o.startPulse ?? startPulse)(beat);
       watches.start();
-      await Promise.all([members.start(), watches.synced(signal).then(calendars.settled)]);
+      await Promise.all([members.start(), watches.synced().then(calendars.settled)]);
       signal.throwIfAborted();
       if (phase === "stopping") return;
       phase = "running";
@@ -106,37 +116,25 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     },
     async stop(graceMs) {
       phase = "stopping";
-      [calendars, caches.relations].forEach((part) => part.close());
-      markSweep.stop();
-      await stopPulse();
       const until = o.localClock.monotonic() + graceMs;
-      const unfinished = await endLaunches(o, own.process, caches, scheduler, until);
-      const leftMs = Math.max(0, until - o.localClock.monotonic());
-      await Promise.all([status, parts.deploys, context.history].map((part) => part.stop(leftMs)));
-      await watchdog[Symbol.asyncDispose]();
-      await mutexSweep[Symbol.asyncDispose]();
-      // ORDER: a process that leaves an open attempt, or a claim in flight, keeps its Lease. The Lease can prove its death.
-      const owes = unfinished.length > 0 || openLaunches(own.process, caches).length > 0;
-      await (owes ? members[Symbol.asyncDispose]() : members.resign());
-      await Promise.all([watches, caches.jobs.podEnds].map((part) => part[Symbol.asyncDispose]()));
+      const leftMs = (): number => Math.max(0, until - o.localClock.monotonic());
+      let unfinished: Key[] = [];
+      const steps = teardown(parts, stopPulse, {
+        leftMs,
+        async endLaunches() {
+          unfinished = await finishLaunches(o.timers, own.process, caches, scheduler, leftMs);
+        },
+        // ORDER: a process that leaves an open attempt, or a claim in flight, keeps its Lease. The Lease can prove its death.
+        mayResign: () => unfinished.length === 0 && openLaunches(own.process, caches).length === 0,
+      });
+      for (const step of steps) await step();
       return { unfinished };
     },
     abandon() {
       phase = "stopping";
       caches.marks.keep(caches.ledgers);
-      [calendars, caches.relations].forEach((part) => part.close());
-      markSweep.stop();
-      const ends = [members, watches, caches.jobs.podEnds, watchdog, mutexSweep].map((part) =>
-        part[Symbol.asyncDispose](),
-      );
-      void Promise.allSettled([
-        ...ends,
-        stopPulse(),
-        queue.drain(0),
-        status.stop(0),
-        parts.deploys.stop(0),
-        context.history.stop(0),
-      ]);
+      const atOnce = { leftMs: () => 0, endLaunches: () => queue.drain(0), mayResign: () => false };
+      void Promise.allSettled(teardown(parts, stopPulse, atOnce).map(async (step) => step()));
     },
     lockBackendChanged() {
       markSweep.again();
@@ -148,6 +146,38 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     facts: () => jobFacts(context, caches, schedules, status.hasPods),
     fleetSpecs: () => (phase === "running" ? fleetSpecs(o, members, watches.owners) : undefined),
   };
+}
+
+interface Ending {
+  /** How long a step may still wait for its work, ms. */
+  leftMs(): number;
+  endLaunches(): Promise<unknown>;
+  mayResign(): boolean;
+}
+
+/**
+ * The end of everything that an instance has started. ORDER: a stop takes these steps one after the other, so that the launches and
+ * the reports still have the Lease, the renewal of locks and the watches.
+ */
+function teardown(
+  { caches, scheduler, status, deploys, watchdog }: Parts,
+  stopPulse: () => Promise<void>,
+  { leftMs, endLaunches, mayResign }: Ending,
+): (() => unknown)[] {
+  const dispose = (...all: AsyncDisposable[]) =>
+    Promise.all(all.map((part) => part[Symbol.asyncDispose]()));
+  const reports = [status, deploys, scheduler.context.history];
+  return [
+    caches.calendars.close,
+    caches.relations.close,
+    caches.markSweep.stop,
+    stopPulse,
+    endLaunches,
+    () => Promise.all(reports.map((part) => part.stop(leftMs()))),
+    () => dispose(watchdog, caches.mutexSweep),
+    () => (mayResign() ? caches.members.resign() : dispose(caches.members)),
+    () => dispose(caches.watches, caches.jobs.podEnds),
+  ];
 }
 
 function setGauges(metrics: Metrics, { caches, scheduler, watchdog }: Parts): void {
@@ -177,19 +207,18 @@ const openLaunches = (process: string, { ledgers }: Caches): Key[] =>
   withAttemptsOf(ledgers, (by) => by === process);
 
 /** Starts no more reconciles, and finishes the launches that have begun. @returns the keys that still run after that time */
-async function endLaunches(
-  o: Pick<SharedOptions, "localClock" | "timers">,
+async function finishLaunches(
+  timers: SharedOptions["timers"],
   process: string,
   caches: Caches,
   { queue, reconciler }: Scheduler,
-  until: number,
+  leftMs: () => number,
 ): Promise<Key[]> {
-  const leftMs = (): number => Math.max(0, until - o.localClock.monotonic());
   const running = await queue.drain(leftMs());
   // ORDER: only launches between two steps. Two reconciles of one key could send an attempt twice.
   const open = openLaunches(process, caches).filter((key) => !running.includes(key));
   const { promise: deadline, resolve } = Promise.withResolvers<void>();
-  const cancel = o.timers.after(leftMs(), resolve);
+  const cancel = timers.after(leftMs(), resolve);
   await Promise.race([Promise.allSettled(open.map(reconciler.reconcile)), deadline]);
   cancel();
   return running;

@@ -10,6 +10,7 @@ import { mutexesOf } from "../domain/ledger/lock-terms.ts";
 import { recordEvent, type Context, type StepResult } from "./context.ts";
 import { carryOut, type ReconcileInput } from "./effects.ts";
 import { inSight } from "./fleet/index.ts";
+import type { JobState } from "./job-state.ts";
 import { ledgerFor } from "./ledger/make.ts";
 import type { Agenda } from "./queue/agenda.ts";
 import { duePriority } from "./queue/sweeper.ts";
@@ -20,6 +21,7 @@ import type { Setbacks } from "./health/setbacks.ts";
 
 export interface ReconcilerOptions {
   context: Context;
+  jobState: JobState;
   schedules: ScheduleCache;
   standBy: StandBy;
   setbacks: Setbacks;
@@ -62,10 +64,10 @@ const SOON_MS = 1_000;
 export function createReconciler(o: ReconcilerOptions): Reconciler {
   const { context: c } = o;
   /** What the last event of a key was about. */
-  const lastEvent = new Map<Key, string>();
+  const lastEvent = o.jobState.whileJobExists<string>();
 
   function rest(input: ReconcileInput, decision: Decision, later: number): Outcome {
-    const { key, owner } = input;
+    const { key, owner, record, snapshot } = input;
     const { at = Infinity, event } = decision;
     if (event === undefined) lastEvent.delete(key);
     else if (lastEvent.get(key) !== event.once) {
@@ -73,13 +75,16 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
       recordEvent(c, input, event.type, event.reason, event.message);
     }
     o.setbacks.rested(key);
-    if (owner === undefined) forget(o, input, at);
+    if (owner === undefined && record === undefined) c.ledgers.forget(key);
+    // Not while a step waits: a head start that begins again at each look never ends.
+    const hasWork = owner !== undefined || snapshot.jobs.length > 0 || at !== Infinity;
+    if (!hasWork) o.jobState.workEnded(key);
     o.onSettled(key);
     const soonAt = c.correctedClock.now() + SOON_MS;
     note(o, key, decision, soonAt);
     if (at > soonAt && later === Infinity) return done();
-    const { rank } = input.snapshot;
-    const priority = at === decision.nextRunAt && at < later ? duePriority(rank) : undefined;
+    const priority =
+      at === decision.nextRunAt && at < later ? duePriority(snapshot.rank) : undefined;
     return again(Math.min(at, later), priority);
   }
 
@@ -122,15 +127,6 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
   }
 
   return { reconcile };
-}
-
-/** The LockedCronJob is gone. @param at when a step is due that still waits */
-function forget(o: ReconcilerOptions, { key, record, snapshot }: ReconcileInput, at: number): void {
-  // A head start that begins again at each look never ends.
-  if (at === Infinity) o.standBy.forget(key);
-  if (snapshot.jobs.length === 0 && at === Infinity) o.setbacks.forget(key);
-  o.schedules.forget(key);
-  if (record === undefined) o.context.ledgers.forget(key);
 }
 
 /** Notes when to look at the key again. The work queue has its own timer for what comes soon. */

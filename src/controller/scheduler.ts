@@ -56,7 +56,7 @@ export function createScheduler(
   on: SchedulerHooks,
 ): Scheduler {
   const { localClock, correctedClock, timers, rankDelayMs } = o;
-  const { watches, members, marks } = caches;
+  const { watches, members, marks, jobState } = caches;
   const { rank } = members;
   const [agenda, chores] = [createAgenda(), createAgenda()];
   const sweeper = sweeperOf(o, caches, { agenda, chores, add });
@@ -82,8 +82,9 @@ export function createScheduler(
   });
   const busy = (): boolean => on.phase() === "starting" || queue.waiting(PRIORITY.dueLater) > 0;
   const context = contextOf(o, caches, { process, elections, busy });
-  const setbacks = createSetbacks(correctedClock);
+  const setbacks = createSetbacks(correctedClock, jobState);
   const standBy = createStandBy({
+    jobState,
     process,
     correctedClock,
     members,
@@ -93,6 +94,7 @@ export function createScheduler(
   });
   const reconciler = createReconciler({
     context,
+    jobState,
     schedules,
     standBy,
     setbacks,

@@ -6,6 +6,5 @@ export function noStandBy(): StandBy {
     oursAt: () => 0,
     askedForMs: () => 0,
     keep: () => undefined,
-    forget: () => undefined,
   };
 }

@@ -36,7 +36,7 @@ function aServer() {
   return { client, looks, sendJobs };
 }
 
-it("looks at a LockedCronJob when every cache is complete, and not before", async () => {
+function aController() {
   const { client, looks, sendJobs } = aServer();
   const ignore = (): void => undefined;
   const { localClock, correctedClock, timers, pass } = manualTime(NOON);
@@ -70,6 +70,24 @@ it("looks at a LockedCronJob when every cache is complete, and not before", asyn
       logFailed: ignore,
     },
   });
+  return { controller, looks, sendJobs, pass, metrics };
+}
+
+it("gives up its start when the signal aborts, and starts no run afterwards", async () => {
+  const { controller, looks, sendJobs, pass } = aController();
+  const abort = new AbortController();
+  const started = controller.start(abort.signal);
+  abort.abort(new Error("enough"));
+  await expect(started).rejects.toThrow("enough");
+  sendJobs();
+  await settle();
+  await pass(75);
+  expect(looks).toEqual([]);
+  await controller.stop(0);
+});
+
+it("looks at a LockedCronJob when every cache is complete, and not before", async () => {
+  const { controller, looks, sendJobs, pass, metrics } = aController();
   const started = controller.start(new AbortController().signal);
   await settle();
   expect([controller.stats().lockedCronJobs, looks]).toEqual([1, []]);

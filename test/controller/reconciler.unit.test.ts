@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import type { LedgerRecord } from "../../src/controller/interfaces.ts";
+import { createJobState } from "../../src/controller/job-state.ts";
 import { createReconciler } from "../../src/controller/reconciler.ts";
 import { createAgenda } from "../../src/controller/queue/agenda.ts";
 import { PRIORITY } from "../../src/controller/queue/sweeper.ts";
@@ -63,6 +64,7 @@ function aReconciler(
     context,
     schedules: createScheduleCache(calendarOf),
     standBy: noStandBy(),
+    jobState: createJobState(),
     setbacks: createSetbacks(context.correctedClock),
     rankDelayMs: 75,
     rank: () => 0,

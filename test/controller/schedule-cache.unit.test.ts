@@ -1,16 +1,18 @@
 import { expect, it } from "vitest";
 import { createScheduleCache } from "../../src/controller/caches/schedules.ts";
+import { createJobState } from "../../src/controller/job-state.ts";
 import { excludedTimes, type CalendarResult } from "../../src/domain/schedule/index.ts";
 import { aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 
 const KEY = "team/report";
 
 it("reads a schedule once, however often the object changes otherwise", () => {
-  const cache = createScheduleCache();
+  const jobState = createJobState();
+  const cache = createScheduleCache(undefined, undefined, jobState);
   const first = cache.of(KEY, aLockedCronJob({ schedule: "H * * * *" }));
   expect(cache.of(KEY, aLockedCronJob({ schedule: "H * * * *", suspend: true }))).toBe(first);
   expect(cache.of("team/other", aLockedCronJob({ schedule: "H * * * *" }))).not.toBe(first);
-  cache.forget(KEY);
+  jobState.jobDeleted(KEY);
   expect(cache.of(KEY, aLockedCronJob({ schedule: "H * * * *" }))).not.toBe(first);
 });
 

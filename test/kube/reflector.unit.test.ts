@@ -192,14 +192,4 @@ describe("health", () => {
     expect(reflector.health().lastError).toBeUndefined();
     await reflector[Symbol.asyncDispose]();
   });
-
-  it("waiting for the objects can be given up", async () => {
-    const { reflector } = setUp(() => Promise.reject(new Error("down")));
-    const abort = new AbortController();
-    const waiting = reflector.synced(abort.signal);
-    abort.abort(new Error("enough"));
-    await expect(waiting).rejects.toThrow("enough");
-    await expect(reflector.synced(abort.signal)).rejects.toThrow("enough");
-    await reflector[Symbol.asyncDispose]();
-  });
 });

@@ -8,6 +8,7 @@ import { calendarUsers, createCalendars, type Calendars } from "./calendars.ts";
 import type { ScheduleCache } from "./schedules.ts";
 import { createWatches, type Watches } from "./watches.ts";
 import type { MutexBook } from "../context.ts";
+import type { JobState } from "../job-state.ts";
 import { createLedgerStore, type LedgerStore } from "../ledger/store.ts";
 import { createMarkBook, recordMarkIgnored, type MarkBook } from "../marks/book.ts";
 import { createMarkSweep, type MarkSweep } from "../marks/sweep.ts";
@@ -24,6 +25,7 @@ import { createPodEnds, type PodEndStore } from "../runs/pod-ends.ts";
 import { createTakeovers, type Takeovers } from "../takeover/index.ts";
 
 export interface Caches {
+  jobState: JobState;
   ledgers: LedgerStore;
   jobs: JobStore & { podEnds: PodEndStore };
   members: Membership;
@@ -55,7 +57,7 @@ interface CacheHooks {
 export function createCaches(
   o: SharedOptions,
   own: InstanceOptions,
-  schedules: ScheduleCache,
+  { schedules, jobState }: { schedules: ScheduleCache; jobState: JobState },
   on: CacheHooks,
 ): Caches {
   const { correctedClock, timers } = o;
@@ -118,7 +120,17 @@ export function createCaches(
     ownerChanged,
   );
   const { watches } = takeovers;
-  const kept = { ledgers, jobs, members, mutexes, marks, calendars, takeovers, relations };
+  const kept = {
+    jobState,
+    ledgers,
+    jobs,
+    members,
+    mutexes,
+    marks,
+    calendars,
+    takeovers,
+    relations,
+  };
   return { ...kept, mutexSweep, markSweep, watches, clusterPause, declaredAt: orders.declaredAt };
 }
 

@@ -11,10 +11,10 @@ import {
   type ParseScheduleResult,
   type Schedule,
 } from "../../domain/schedule/index.ts";
+import { createJobState } from "../job-state.ts";
 
 export interface ScheduleCache {
   of(key: Key, owner: LockedCronJob): ParseScheduleResult;
-  forget(key: Key): void;
 }
 
 interface Parsed {
@@ -42,8 +42,9 @@ const LONG_TEXT = 1_000;
 export function createScheduleCache(
   calendarOf?: CalendarOf,
   timesFor?: (key: Key) => Schedule | undefined,
+  jobState = createJobState(),
 ): ScheduleCache {
-  const known = new Map<Key, { spec: object; parsed: Parsed }>();
+  const known = jobState.whileJobExists<{ spec: object; parsed: Parsed }>();
   const shared = new Map<string, Parsed>();
 
   function parse(key: Key, spec: LockedCronJob["spec"], text: string): Parsed {
@@ -87,9 +88,6 @@ export function createScheduleCache(
       }
       known.set(key, { spec, parsed });
       return parsed.result;
-    },
-    forget(key) {
-      known.delete(key);
     },
   };
 }

@@ -87,7 +87,7 @@ export interface Watches extends AsyncDisposable {
    * Resolves when all objects are known. It waits for no namespace that refuses its watches: its team may have deleted it, or
    * its Role. At least one must answer.
    */
-  synced(signal: AbortSignal): Promise<void>;
+  synced(): Promise<void>;
   /** Whether all objects of the key's namespace are known. */
   knows(key: Key): boolean;
   /** A watch of the key's namespace has been broken for longer than it takes to open it again. */
@@ -129,14 +129,14 @@ export function createWatches(o: WatchesOptions): Watches {
     start() {
       for (const reflector of all) reflector.start();
     },
-    async synced(signal) {
+    async synced() {
       const wait = (group: Group) => {
-        const known = group.synced(signal);
+        const known = group.synced();
         return { known, settled: Promise.race([known, group.refused]) };
       };
       const ofAreas = areas.map(wait);
       await Promise.all([
-        replicas.synced(signal),
+        replicas.synced(),
         Promise.any(ofAreas.map(({ known }) => known)),
         ...[...ofAreas, ...others.map(wait)].map(({ settled }) => settled),
       ]);
@@ -199,8 +199,8 @@ function createGroup<W extends Watched[]>(
     refused: refused.promise,
     /** Whether all objects are known. */
     isKnown: () => isKnown,
-    async synced(signal: AbortSignal) {
-      await Promise.all(reflectors.map((reflector) => reflector.synced(signal)));
+    async synced() {
+      await Promise.all(reflectors.map((reflector) => reflector.synced()));
       isKnown = true;
     },
   };

@@ -8,6 +8,7 @@ import type { Setback } from "../../domain/status/overdue.ts";
 import { messageOf } from "../../base/text.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { StepResult } from "../context.ts";
+import { createJobState, type JobMap } from "../job-state.ts";
 
 export interface Setbacks {
   note(key: Key, step: Decision, result: StepResult): void;
@@ -18,7 +19,6 @@ export interface Setbacks {
   of(key: Key): Setback | undefined;
   /** Why Redis has refused the last election, if that was a moment ago. */
   electionWait(key: Key): Wait | undefined;
-  forget(key: Key): void;
 }
 
 interface Failure extends Setback {
@@ -50,9 +50,9 @@ const CLEANING: readonly Decision["do"][] = [
 ];
 const STARTING: readonly Decision["do"][] = ["launch", "send", "takeOver", "takeTurn"];
 
-export function createSetbacks(clock: CorrectedClock): Setbacks {
-  const pauses = createPauses(clock);
-  const last = new Map<Key, Failure>();
+export function createSetbacks(clock: CorrectedClock, jobState = createJobState()): Setbacks {
+  const pauses = createPauses(clock, jobState.whileWorkRemains());
+  const last = jobState.whileWorkRemains<Failure>();
 
   function current(key: Key): Failure | undefined {
     if (clock.monotonic() - (last.get(key)?.at ?? Infinity) > FORGET_MS) last.delete(key);
@@ -93,10 +93,6 @@ export function createSetbacks(clock: CorrectedClock): Setbacks {
       const { wait, at = -Infinity } = current(key)?.election ?? {};
       return clock.monotonic() - at < ELECTION_MS ? wait : undefined;
     },
-    forget(key) {
-      last.delete(key);
-      pauses.forget(key);
-    },
   };
 }
 
@@ -106,9 +102,7 @@ function textOf(error: unknown): string {
   return isUnanswered ? `no answer from the API server (${error.reason})` : messageOf(error);
 }
 
-function createPauses(clock: CorrectedClock) {
-  const all = new Map<Key, Map<string, Pause>>();
-
+function createPauses(clock: CorrectedClock, all: JobMap<Map<string, Pause>>) {
   function sweep(
     key: Key,
     isOver = (_id: string, { until }: Pause): boolean => until < clock.monotonic() - FORGET_MS,
@@ -120,7 +114,6 @@ function createPauses(clock: CorrectedClock) {
 
   return {
     sweep: (key: Key): void => sweep(key),
-    forget: (key: Key): void => void all.delete(key),
     until(key: Key): ((step: string) => number) | undefined {
       const pauses = all.get(key);
       if (pauses === undefined) return undefined;

@@ -6,6 +6,7 @@
 import type { Attempt, Run } from "../../domain/ledger/ledger.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { Members } from "../interfaces.ts";
+import type { JobState } from "../job-state.ts";
 
 export interface StandBy {
   /**
@@ -15,8 +16,6 @@ export interface StandBy {
   oursAt(key: string, run: Run, standByMs: number, pauseMs?: number): number;
   /** How long ago this manual request was first seen, ms. Of each kind (its first word) only the newest is remembered. */
   askedForMs(key: string, request: string): number;
-  /** Forgets a key that is gone. */
-  forget(key: string): void;
   /** Forgets the other runs of the key. */
   keep(key: string, runs: readonly Run[]): void;
 }
@@ -42,6 +41,7 @@ function attemptOf(run: Run): string {
 }
 
 export function createStandBy(o: {
+  jobState: JobState;
   process: string;
   correctedClock: CorrectedClock;
   members: Pick<Members, "stateOf">;
@@ -49,8 +49,8 @@ export function createStandBy(o: {
   /** More patience for this run, ms: a replica that has to start a thousand runs records them late. */
   burstMs?: (key: string, run: Run) => number;
 }): StandBy {
-  const runs = new Map<string, Map<string, SeenRun>>();
-  const requests = new Map<string, Map<string, Seen>>();
+  const runs = o.jobState.whileWorkRemains<Map<string, SeenRun>>();
+  const requests = o.jobState.whileWorkRemains<Map<string, Seen>>();
 
   /** The entry of this id, with the moment at which this state was first seen. */
   function firstSeen(of: typeof runs, key: string, id: string, state: string): SeenRun {
@@ -82,10 +82,6 @@ export function createStandBy(o: {
       // ORDER: before the clock is read. Else a new request would lie in the future.
       const since = firstSeen(requests, key, kind, request).at;
       return o.correctedClock.monotonic() - since;
-    },
-    forget(key) {
-      requests.delete(key);
-      runs.delete(key);
     },
     keep(key, open) {
       const known = runs.get(key);

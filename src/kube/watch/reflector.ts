@@ -16,8 +16,8 @@ export interface Reflector<T extends KubeObject> extends AsyncDisposable {
   /** The known objects by key. They are shared: readers must not change them. */
   readonly store: ReadonlyMap<string, T>;
   health(): ReflectorHealth;
-  /** Resolves when all objects are known. Rejects when the signal aborts. */
-  synced(signal?: AbortSignal): Promise<void>;
+  /** Resolves when all objects are known. */
+  synced(): Promise<void>;
   start(): void;
 }
 
@@ -140,12 +140,7 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
   return {
     store: state.store.objects,
     health: () => ({ ...state.health }),
-    async synced(until) {
-      until?.throwIfAborted();
-      const aborted = Promise.withResolvers<never>();
-      until?.addEventListener("abort", () => aborted.reject(until.reason as Error), { once: true });
-      await Promise.race([state.complete.promise, aborted.promise]);
-    },
+    synced: () => state.complete.promise,
     start() {
       running ??= run();
     },

@@ -5,6 +5,7 @@
  * replica waits for another one.
  */
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
+import { createJobState } from "../../../src/controller/job-state.ts";
 import { createClocks } from "../../../src/controller/clocks.ts";
 import { createSetbacks } from "../../../src/controller/health/setbacks.ts";
 import type { LockedCronJob } from "../../../src/api/types.ts";
@@ -192,6 +193,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
     },
     // Nobody waits for anybody: in the model any process may act at any moment.
     standBy: noStandBy(),
+    jobState: createJobState(),
     setbacks: createSetbacks(createClocks(clock).correctedClock),
     rankDelayMs: 0,
     rank: () => 0,

@@ -5,6 +5,7 @@
 import { keyOf } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob } from "../../../src/api/types.ts";
 import { createClocks } from "../../../src/controller/clocks.ts";
+import { createJobState } from "../../../src/controller/job-state.ts";
 import { createReconciler } from "../../../src/controller/reconciler.ts";
 import { createAttemptBook } from "../../../src/controller/runs/attempts.ts";
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
@@ -151,6 +152,7 @@ export function createTestCluster(o: {
         return 0;
       },
     },
+    jobState: createJobState(),
     setbacks: createSetbacks(createClocks(clock).correctedClock),
     rankDelayMs: 75,
     rank: () => 0,

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createClocks } from "../../../src/controller/clocks.ts";
+import { createJobState } from "../../../src/controller/job-state.ts";
 import type { Members } from "../../../src/controller/interfaces.ts";
 import { burstMs } from "../../../src/domain/replicas/election.ts";
 import { createStandBy } from "../../../src/controller/runs/standby.ts";
@@ -11,21 +12,23 @@ const TAKE_OVER_MS = 2_000;
 
 function setUp(state: ReturnType<Members["stateOf"]> = "alive", burst?: () => number) {
   const time = manualTime(0);
+  const jobState = createJobState();
   const standBy = createStandBy({
+    jobState,
     process: "me/1",
     correctedClock: time.correctedClock,
     members: { stateOf: () => state },
     takeOverAfterMs: TAKE_OVER_MS,
     ...(burst === undefined ? {} : { burstMs: burst }),
   });
-  return { time, standBy };
+  return { time, standBy, jobState };
 }
 
 const theirs = aRun({ attempts: [anAttempt({ by: "other/1" })] });
 
 describe("what is asked for", () => {
   it("is known from when it was first looked at; something newer of its kind counts anew", async () => {
-    const { time, standBy } = setUp();
+    const { time, standBy, jobState } = setUp();
     standBy.askedForMs(KEY, "trigger a");
     standBy.askedForMs(KEY, "suspend 1");
     await time.pass(500);
@@ -34,7 +37,7 @@ describe("what is asked for", () => {
     await time.pass(500);
     expect(standBy.askedForMs(KEY, "suspend 1")).toBe(1_000);
     expect(standBy.askedForMs(KEY, "trigger b")).toBe(500);
-    standBy.forget(KEY);
+    jobState.workEnded(KEY);
     expect(standBy.askedForMs(KEY, "suspend 1")).toBe(0);
   });
 
@@ -43,6 +46,7 @@ describe("what is asked for", () => {
     const clock = { now: () => ms, monotonic: () => ms++ };
     const members = { stateOf: () => "alive" as const };
     const standBy = createStandBy({
+      jobState: createJobState(),
       process: "me/1",
       ...createClocks(clock),
       members,
