@@ -1,13 +1,8 @@
 /** What the controller does for each decision. */
 import type { Key } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import {
-  isFleetStep,
-  ledgerOf,
-  type Decision,
-  type FleetStep,
-  type Snapshot,
-} from "../domain/decide/index.ts";
+import { hasTrait, ledgerOf, type Decision, type Snapshot } from "../domain/decide/index.ts";
+import type { FleetStep } from "../domain/decide/steps.ts";
 import { withClaims, type Ledger } from "../domain/ledger/ledger.ts";
 import { localStamp } from "./clocks.ts";
 import { againIn, decideAgain, type Context, type StepResult, type StepInput } from "./context.ts";
@@ -43,8 +38,8 @@ export interface ReconcileInput {
   snapshot: Snapshot;
 }
 
-/** These record times as missed. `launch` asks together with its election. */
-const NEEDS_MARK: readonly Decision["do"][] = ["miss", "rebase", "resume", "follow", "skipRun"];
+// oxfmt-ignore
+const isFleetStep = (step: Decision): step is Decision & { do: FleetStep } => ["takeTurn", "endTurn", "dropTurn", "learn", "takeSchedule", "noteResume", "tellFleet", "leaveFleet"].includes(step.do);
 
 /** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
 function timeInDoubt(d: Decision, ledger: Ledger): number | undefined {
@@ -56,7 +51,7 @@ function timeInDoubt(d: Decision, ledger: Ledger): number | undefined {
   );
   // ORDER: before a failure stores the next try. The run may have succeeded in a version that a restore has lost.
   const mayRetry = (d.do === "finish" || d.do === "lookForJob") && d.run.mayRetry === true;
-  if (claim === undefined && !mayRetry && !NEEDS_MARK.includes(d.do)) return undefined;
+  if (claim === undefined && !mayRetry && !hasTrait(d, "misses")) return undefined;
   return Math.min(
     claim?.tick ?? Infinity,
     d.do === "miss" ? d.tick : mayRetry ? d.run.tick : Infinity,

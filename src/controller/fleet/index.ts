@@ -1,18 +1,14 @@
 /** All that the rest of the controller needs of a fleet. In a cluster that is in none, each function does nothing. */
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import {
-  goneAt,
-  ledgerOf,
-  type FleetStep,
-  type LedgerState,
-  type Snapshot,
-} from "../../domain/decide/index.ts";
+import { ledgerOf, type LedgerState, type Snapshot } from "../../domain/decide/index.ts";
+import type { FleetStep } from "../../domain/decide/steps.ts";
+import { goneAt } from "../../domain/fleet/decide-news.ts";
 import { withoutCluster } from "../../domain/fleet/news.ts";
 import type { Sight } from "../../domain/fleet/sight.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
 import { partOf } from "../../domain/fleet/tell.ts";
-import { turnOf } from "../../domain/fleet/turn.ts";
+import { turnOf } from "../../domain/ledger/turn.ts";
 import { againIn, decideAgain, type Context, type StepResult, type StepInput } from "../context.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
 import { hasChanged } from "../ledger/cas.ts";

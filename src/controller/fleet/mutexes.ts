@@ -11,7 +11,7 @@ import {
   type FleetState,
   type MutexUser,
 } from "../../domain/fleet/state.ts";
-import { turnOf } from "../../domain/fleet/turn.ts";
+import { turnOf } from "../../domain/ledger/turn.ts";
 import { tokenAfterLoss } from "../../domain/fleet/turns.ts";
 import type { Run } from "../../domain/ledger/ledger.ts";
 import type { Busy } from "../../domain/ledger/lock-terms.ts";

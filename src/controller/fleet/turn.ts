@@ -7,7 +7,7 @@ import { runsAlone } from "../../domain/fleet/own-part.ts";
 import { isLostFor, type Sight } from "../../domain/fleet/sight.ts";
 import { nameOf, NEW, type FleetState } from "../../domain/fleet/state.ts";
 import { join } from "../../domain/fleet/tell.ts";
-import { turnOf, withTurn } from "../../domain/fleet/turn.ts";
+import { turnOf, withTurn } from "../../domain/ledger/turn.ts";
 import { outsideTaken, turnEnded, turnTaken, withCalendarOf } from "../../domain/fleet/turns.ts";
 import { ledgerOf, type Snapshot } from "../../domain/decide/index.ts";
 import { activeRuns, skipTo, type Ledger } from "../../domain/ledger/ledger.ts";

@@ -5,7 +5,8 @@ import type { Run } from "../ledger/ledger.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { dueAtOf } from "../gates/lateness.ts";
-import { isTime, ledgerOf, nothing, type Decision, type DecisionInput } from "./types.ts";
+import { isTime, ledgerOf, type DecisionInput } from "./types.ts";
+import { nothing, type Decision } from "./steps.ts";
 
 /**
  * At its time it becomes a run with an open attempt. Nothing else may start until then, ten seconds at most.

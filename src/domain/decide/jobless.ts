@@ -2,14 +2,11 @@
 import { Reason } from "../../api/reasons.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import type { Run } from "../ledger/ledger.ts";
-import { hasNameOfRun } from "../takeover/jobs.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, isLeft, leavesLater, leftInstead } from "../fleet/hand-over.ts";
 import { whyJobless } from "../gates/texts.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
 import {
-  abandon,
   checkClaim,
   isTime,
   ledgerOf,
@@ -18,20 +15,21 @@ import {
   settleOver,
   unlessPaused,
   type AttemptFate,
-  type Decision,
   type DecisionInput,
 } from "./types.ts";
+import { abandon, type Decision } from "./steps.ts";
 
 export function decideJobless(s: DecisionInput, run: Run): Decision | undefined {
   const fates = run.attempts.map((a) => (a.settled ? "past" : s.fateOf(run, a)));
   const closed = !fates.some(mayArrive);
+  const handOver = s.extensions.handOver(s, run);
   const end = endWithoutJob(s, run);
   if (end !== undefined) {
     // It gets no new Job. Its open claims only have to end.
     const left = leftToSuccessor(s, run, end);
     if (closed) return left;
-    // A late Job of a predecessor would run beside those of its successor. Other clusters wait for the owner.
-    const isAwaited = hasMutexes(run) || ledgerOf(s)?.turn?.is === "ours";
+    // A late Job of a predecessor would run beside those of its successor.
+    const isAwaited = hasMutexes(run) || handOver.isAwaited;
     const isInTheWay = isAwaited || (run.formerOwner !== undefined && left === end);
     if (end.reason === Reason.Deleted && isInTheWay) return giveUp(s, run, end, closed);
     lookSoon(s);
@@ -39,9 +37,9 @@ export function decideJobless(s: DecisionInput, run: Run): Decision | undefined 
   }
   const stop = stopOf(s, run);
   if (stop !== undefined) return giveUp(s, run, abandon(run, stop.reason, stop.message), closed);
-  if (leavesLater(s, run)) return lookSoon(s);
-  const handedOver = closed ? handOver(s, run) : undefined;
-  if (handedOver !== undefined) return handedOver;
+  const { awaitsLater, leaves, whenRefused, isNameTaken } = handOver;
+  if (awaitsLater) return lookSoon(s);
+  if (closed && leaves !== undefined) return leaves;
   // A wrong clock cannot tell whether the run is too late.
   if (isClockWrong(s)) return lookSoon(s);
   const answer = checkClaim(s, run);
@@ -50,9 +48,9 @@ export function decideJobless(s: DecisionInput, run: Run): Decision | undefined 
   }
   if (answer.is !== "skip") return createJob(s, run, fates, answer.until);
   const missed = abandon(run, answer.reason, answer.message);
-  const isNameTaken = answer.reason === Reason.StartedByCronJob && hasNameOfRun(s.owner, run);
-  if (isNameTaken) return isTime(s, s.oursAt(run)) ? missed : undefined;
-  const left = closed && missed.reason === Reason.CreateRefused ? leftInstead(s, run) : undefined;
+  if (isNameTaken && answer.reason === Reason.StartedByCronJob)
+    return isTime(s, s.oursAt(run)) ? missed : undefined;
+  const left = closed && missed.reason === Reason.CreateRefused ? whenRefused : undefined;
   return left ?? giveUp(s, run, missed, closed);
 }
 
@@ -117,7 +115,7 @@ function createJob(
   if (s.ledger.state === "present" && s.ledger.leaving !== undefined) return lookSoon(s);
   if (run.refusal !== undefined) return retry(s, run, run.refusal, !fates.some(mayArrive), endsAt);
   // Its last attempts are in doubt. When none of them can arrive any more, another cluster starts the run.
-  const probes = isLeft(s, run);
+  const probes = s.extensions.handOver(s, run).leaves !== undefined;
   const { n = 0, by } = run.attempts.at(-1) ?? {};
   if (probes) lookSoon(s);
   if (probes && n >= MOST_PROBED) return undefined;

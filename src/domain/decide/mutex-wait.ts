@@ -7,26 +7,24 @@ import { isSameWork } from "../ledger/retries.ts";
 import { lockText } from "../ledger/slots.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
 import { isClockWrong } from "./clock.ts";
-import { handOver, leavesLater, mayPutBack, overruled, runsElsewhere } from "../fleet/hand-over.ts";
 import { stopOf } from "./rescue.ts";
 import {
-  abandon,
   checkClaim,
   gateInput,
-  isGone,
+  isOrphan,
   isTime,
   ledgerOf,
   lookSoon,
-  type Decision,
   type DecisionInput,
 } from "./types.ts";
+import { abandon, type Decision } from "./steps.ts";
 
 /** An older waiter that could take its mutexes, and has not for so long, holds up no other run, ms. */
 const IDLE_MS = 15_000;
 
 /** How a run ends that gets no Job any more; undefined when it may get one. */
 export function endWithoutJob(s: DecisionInput, run: Run): Decision | undefined {
-  if (!isGone(s) && run.formerOwner === undefined) return overruled(s, run);
+  if (!isOrphan(s, run)) return s.extensions.handOver(s, run).overruled;
   return abandon(run, Reason.Deleted, "the LockedCronJob was deleted before its Job was created");
 }
 
@@ -37,32 +35,22 @@ export function leftToSuccessor(s: DecisionInput, run: Run, end: Decision): Deci
   const hasGoneOn =
     lastLaunched > run.tick ||
     runs.some(({ formerOwner }) => formerOwner === undefined && run.formerOwner !== undefined);
-  const isOpen = run.manual === undefined && mayPutBack(s, run) && !hasGoneOn;
+  const isOpen = run.manual === undefined && s.extensions.handOver(s, run).mayPutBack && !hasGoneOn;
   return isOpen ? { ...end, missed: false, later: true } : end;
 }
 
 /** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
 export function whileSuspended(s: DecisionInput, run: Run, message: string): Decision {
+  const { runsElsewhere, mayPutBack } = s.extensions.handOver(s, run);
   // Any other run of its time takes the place of a try.
   const isWanted =
     run.manual?.kind === "retry"
       ? ledgerOf(s)?.runs.every((other) => other.runId === run.runId || !isSameWork(other, run)) ===
         true
-      : (s.owner?.spec.onResume !== "FromNow" || runsElsewhere(s)) && mayPutBack(s, run);
+      : (s.owner?.spec.onResume !== "FromNow" || runsElsewhere) && mayPutBack;
   return isWanted
     ? { do: "abandon", run, missed: false, later: true, reason: Reason.Suspended, message }
     : abandon(run, Reason.Suspended, message);
-}
-
-/** In a fleet, times are put back from the newest one on. So the later runs of a deleted LockedCronJob end first. */
-function endsLater(s: DecisionInput, run: Run): boolean {
-  const { turn, runs = [] } = ledgerOf(s) ?? {};
-  const endsAtOnce = (later: Run): boolean =>
-    later.manual === undefined &&
-    later.tick > run.tick &&
-    later.waiting !== undefined &&
-    endWithoutJob(s, later) !== undefined;
-  return turn !== undefined && run.manual === undefined && runs.some(endsAtOnce);
 }
 
 function outdatedIn(input: DecisionInput): OutdatedClaim[] {
@@ -75,12 +63,10 @@ function giveWay(
   input: DecisionInput,
   { run, reason, message, hasSuccessor }: OutdatedClaim,
 ): Decision | undefined {
-  const { fleet, now } = input;
-  const { turn, token, lastTick } = ledgerOf(input) ?? {};
-  const isDrained =
-    turn !== undefined && fleet?.clusters.isDrained(fleet.clusters.cluster) === true;
+  const { token, lastTick } = ledgerOf(input) ?? {};
+  const { isDrained } = input.extensions.handOver(input, run);
   const patienceMs = hasSuccessor && !isDrained ? IDLE_MS : 0;
-  const endsAt = now + patienceMs - input.askedForMs(`outdated ${token} ${lastTick}`);
+  const endsAt = input.now + patienceMs - input.askedForMs(`outdated ${token} ${lastTick}`);
   return isTime(input, Math.max(endsAt, input.oursAt(run)))
     ? abandon(run, reason, message)
     : undefined;
@@ -95,9 +81,9 @@ export function decideWaiting(
   run: Run,
   { until, on }: Waiting,
 ): Decision | undefined {
-  const gone = endWithoutJob(s, run);
-  if (gone === undefined ? leavesLater(s, run) : endsLater(s, run)) return lookSoon(s);
-  const end = gone ?? handOver(s, run);
+  const { awaitsLater, leaves } = s.extensions.handOver(s, run);
+  if (awaitsLater) return lookSoon(s);
+  const end = endWithoutJob(s, run) ?? leaves;
   if (end !== undefined) return leftToSuccessor(s, run, end);
   const stop = stopOf(s, run);
   if (stop !== undefined) return abandon(run, stop.reason, stop.message);

@@ -16,15 +16,8 @@ import { withRequested } from "../manual/requested.ts";
 import { missedRuns, missedText } from "./missed.ts";
 import { decideRequests } from "./requests.ts";
 import { unexpectedJob } from "./strays.ts";
-import {
-  gateInput,
-  isOurTurn,
-  nothing,
-  standBy,
-  warning,
-  type Decision,
-  type PolicyInput,
-} from "./types.ts";
+import { gateInput, isOurTurn, standBy, warning, type PolicyInput } from "./types.ts";
+import { nothing, type Decision } from "./steps.ts";
 
 /** A run that starts later than this is reported as CaughtUp, ms. */
 const LATE_MS = 10_000;

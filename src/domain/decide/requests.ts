@@ -21,7 +21,8 @@ import {
   type Manual,
 } from "../manual/manual.ts";
 import { replacedIn, type Replaced } from "../manual/replaced.ts";
-import { isOurTurn, warning, type Decision, type PolicyInput } from "./types.ts";
+import { isOurTurn, warning, type PolicyInput } from "./types.ts";
+import type { Decision } from "./steps.ts";
 
 export function decideRequests(known: PolicyInput): Decision | undefined {
   const { s, owner, ledger } = known;

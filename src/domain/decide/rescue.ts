@@ -4,8 +4,8 @@ import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { isClockWrong } from "./clock.ts";
-import { hasOthers, mayMove } from "../fleet/hand-over.ts";
-import { isTime, lookSoon, unlessPaused, type Decision, type DecisionInput } from "./types.ts";
+import { isTime, lookSoon, unlessPaused, type DecisionInput } from "./types.ts";
+import type { Decision } from "./steps.ts";
 
 /** Why the run has to end now; undefined when it goes on. */
 export function stopOf(
@@ -42,10 +42,7 @@ export function lookAtPods(s: DecisionInput, run: Run): Decision | undefined {
   // The start of a Job has a time in whole seconds, and no run gets less than its time.
   const isLate = isTime(s, job.startedAt + (seconds + 1) * 1000 + s.rank * HEAD_START_MS);
   if (!isLate && !isTime(s, job.startedAt + FIRST_LOOK_MS)) return undefined;
-  const moves = mayMove(s, run, job) && hasOthers(s);
-  return isLate || s.rank === 0
-    ? unlessPaused(s, { ...step, isLate, ...(moves && { moves }) })
-    : lookSoon(s);
+  return isLate || s.rank === 0 ? unlessPaused(s, { ...step, isLate }) : lookSoon(s);
 }
 
 /** The end of a run whose time is over does not wait until the next run can start. */

@@ -4,15 +4,8 @@ import type { Ledger } from "../ledger/ledger.ts";
 import { descendsFrom, isAhead, type Loss } from "../restore/mark.ts";
 import { isToInherit } from "../restore/succession.ts";
 import { isClockWrong } from "./clock.ts";
-import {
-  isGone,
-  isTime,
-  lookSoon,
-  nothing,
-  type Decision,
-  type DecisionInput,
-  type Snapshot,
-} from "./types.ts";
+import { isGone, isTime, lookSoon, type DecisionInput, type Snapshot } from "./types.ts";
+import { nothing, type Decision } from "./steps.ts";
 
 /** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */
 const AWAIT_OWNER_MS = 600_000;

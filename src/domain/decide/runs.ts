@@ -4,23 +4,20 @@ import { occasionOf } from "../job/build.ts";
 import { reasonOfPlaceholder, type JobView } from "../job/job.ts";
 import { hasUnsettled, type Run } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
-import { keepsResult } from "../takeover/jobs.ts";
 import { isClockWrong } from "./clock.ts";
-import { mayMove } from "../fleet/hand-over.ts";
 import { decideJobless } from "./jobless.ts";
 import { decideWaiting } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
 import { dropFinalizer } from "./strays.ts";
 import {
-  abandon,
   isTime,
   ledgerOf,
   lookSoon,
   settleOver,
   unlessPaused,
-  type Decision,
   type DecisionInput,
 } from "./types.ts";
+import { abandon, type Decision } from "./steps.ts";
 
 /** The Job controller may still create a pod so long after the deletion of its Job, which has a time in whole seconds, ms. */
 const DELETION_SEEN_MS = 2_000;
@@ -94,7 +91,8 @@ function releaseJob(s: DecisionInput, run: Run, job: JobView | undefined): Decis
   if (job?.hasLaunchFinalizer !== true) return undefined;
   // It would be gone before a replica that is away could record its result.
   const mayHaveResult = job.outcome !== undefined || !job.deleting;
-  if (keepsResult(s.owner, job) && run.ended !== true && mayHaveResult) return undefined;
+  if (s.extensions.keepsResult(s.owner, job) && run.ended !== true && mayHaveResult)
+    return undefined;
   if (!isOurs(s, run, job)) return undefined;
   return dropFinalizer(s, job, false, "its launch is complete, nothing can create it again");
 }
@@ -143,10 +141,6 @@ function decideEnd(
     const message = `Job ${run.jobName} seems to be deleted: ask the API server`;
     const stop = run.stop === undefined ? stopOf(s, run) : undefined;
     return { do: "lookForJob", run, ...(stop && { stop }), reason: Reason.JobGone, message };
-  }
-  if (mayMove(s, run, job)) {
-    const message = `Job ${job.name} got no pod, so another cluster may start the run`;
-    return { do: "finish", run, job, again: true, reason: Reason.OtherCluster, message };
   }
   const message = `Job ${job.name} finished: ${job.outcome}`;
   return { do: "finish", run, job, reason: Reason.JobFinished, message };

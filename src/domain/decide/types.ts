@@ -1,19 +1,18 @@
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Upstreams } from "../after/upstream.ts";
-import type { Sight } from "../fleet/sight.ts";
 import { claimedRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
-import type { OutdatedClaim } from "../gates/outdated.ts";
 import { OPEN, type Answer, type GateInput } from "../gates/types.ts";
 import type { JobView } from "../job/job.ts";
 import type { Attempt, Ledger, Run } from "../ledger/ledger.ts";
-import type { Busy, Mutexes } from "../ledger/lock-terms.ts";
+import type { Mutexes } from "../ledger/lock-terms.ts";
 import type { MutexQueues } from "../ledger/mutex-queue.ts";
-import type { Manual, Trigger } from "../manual/manual.ts";
-import type { Loss, Mark } from "../restore/mark.ts";
+import type { Trigger } from "../manual/manual.ts";
+import type { Mark } from "../restore/mark.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
+import { nothing, stepId, type Decision } from "./steps.ts";
 
 /**
  * What is known of an attempt's POST.
@@ -96,118 +95,7 @@ export interface Snapshot {
   mutexQueues?: MutexQueues | undefined;
   /** Only with spec.after. */
   upstream?: Upstreams | undefined;
-  /** Only if this cluster is in a fleet. */
-  fleet?: Sight | undefined;
 }
-
-/** See controller/fleet. */
-const FLEET_STEPS = [
-  "takeTurn",
-  "endTurn",
-  "dropTurn",
-  "learn",
-  "takeSchedule",
-  "noteResume",
-  "tellFleet",
-  "leaveFleet",
-] as const;
-export type FleetStep = (typeof FLEET_STEPS)[number];
-export const isFleetStep = (step: Action): step is { do: FleetStep } =>
-  FLEET_STEPS.includes(step.do as FleetStep);
-
-/** One step. The controller carries it out, then decides again. */
-export type Action =
-  | { do: "nothing" }
-  | { do: "initLedger" }
-  /** Moves a ledger forward that has lost versions. */
-  | { do: "restore"; loss: Loss }
-  /** A Job that still runs becomes an active run. */
-  | { do: "inherit"; job: JobView }
-  /** The request was carried out before. */
-  | { do: "passRequest"; request: Manual; cursor: number }
-  /** `count` runs of the request, up to `tick`, never start. `jobName`: the name that the next one would have had. */
-  | { do: "dropRequest"; request: Manual; jobName: string; tick: number; count: number }
-  | { do: "rebase"; schedule: string }
-  /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
-  | { do: "noteCoordinated" }
-  /** The next run of the backfill, or this try, never starts. Later ones may. `upstream`: as in `miss`. */
-  | { do: "skipRun"; request: Manual; tick: number; upstream?: string | undefined }
-  /** The times up to `tick` were those of the CronJob controller. */
-  | { do: "follow"; tick: number }
-  /** The history gets the result of a run that the CronJob controller has started. */
-  | { do: "recordOfCronJob"; job: JobView }
-  /** Deletes a Job that the CronJob owns. */
-  | { do: "replaceJob"; job: JobView }
-  | { do: "releaseLedger" }
-  /** Marks the ledger as suspended. */
-  | { do: "noteSuspend"; until: number }
-  /** Removes this mark. `keepsTimes`: whatever onResume says. `since`: it ended then at the latest, ms. */
-  | { do: "resume"; keepsTimes?: true; since?: number }
-  /** A person has asked to go on after failures. */
-  | { do: "resetFailures"; request: string }
-  /** `superseded`: so many earlier runs, up to `tick`, which this one replaces. `beside`: it may run beside any other run. */
-  | {
-      do: "launch";
-      tick: number;
-      superseded?: { tick: number; count: number; message: string };
-      manual?: Manual;
-      beside?: boolean;
-      /** The run takes the place of this claim in the queue for its mutexes. */
-      outdated?: OutdatedClaim;
-      /** The kinds of request that wait while this scheduled run goes first. */
-      passed?: Manual["kind"][];
-    }
-  /** A claim ahead of time becomes this run. */
-  | { do: "adopt"; run: Run }
-  | { do: FleetStep }
-  /** `behind`: the Job that the times are skipped for, which runs by the cache. `upstream`: the same of a job in spec.after. */
-  | { do: "miss"; tick: number; count: number; behind?: JobView; upstream?: string }
-  | { do: "send"; run: Run; n: number }
-  /** `probes`: only if a dry run shows that the API server takes the Job now. */
-  | { do: "takeOver"; run: Run; probes?: true }
-  /** Take all mutexes of a waiting run, then send its first attempt. `queue`: it is not its turn, so it takes none. */
-  | { do: "lockMutexes"; run: Run; queue?: Busy }
-  /** `backfill`: the id of a backfill whose next time this scheduled run has. */
-  | {
-      do: "recordStarted";
-      run: Run;
-      jobUID: string;
-      n: number;
-      names: readonly string[];
-      backfill?: string;
-    }
-  | { do: "settle"; run: Run; ns: number[] }
-  | { do: "dropFinalizer"; job: JobView; stray: boolean }
-  /** Stop the run: mark it, then delete its Job. */
-  | { do: "stop"; run: Run; job: JobView }
-  /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
-  | { do: "lookForJob"; run: Run; stop?: Run["stop"] }
-  /** Finds out why no pod of the Job is ready. `isLate`: a time limit is over. `moves`: see hand-over.ts. */
-  | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean; moves?: boolean }
-  /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */
-  | { do: "takeName"; run: Run }
-  /** Deletes a placeholder. Its finalizer keeps it while it is needed. */
-  | { do: "discard"; job: JobView }
-  /** Only after a live read shows that no pod of the Job runs. `again`: it never began, and its time is open again. */
-  | { do: "finish"; run: Run; job: JobView; again?: true }
-  /** lock.atLeastSeconds are over. */
-  | { do: "releaseLock"; run: Run }
-  | { do: "close"; run: Run }
-  /** `again`: another cluster of the fleet starts it. `later`: its time waits for the end of a suspension. */
-  | { do: "abandon"; run: Run; missed: boolean; again?: true; later?: true }
-  | { do: "prune"; jobs: JobView[] };
-
-export type Decision = Action & {
-  reason: Reason;
-  /** One sentence for logs and status. */
-  message: string;
-  /** When to look again even if nothing changes, wall clock ms. */
-  at?: number;
-  /** When the next run is due, wall clock ms; only when the schedule was looked at. */
-  nextRunAt?: number | undefined;
-  /** An event about it. It is not repeated while the next decisions have the same `once`. */
-  event?: { reason: EventReason; type: "Normal" | "Warning"; message: string; once: string };
-};
 
 /** undefined while there is none, or none that can be used. */
 export function ledgerOf({ ledger }: Pick<Snapshot, "ledger">): Ledger | undefined {
@@ -220,6 +108,46 @@ export interface DecisionInput extends Snapshot {
   wait(at: number): void;
   /** The Jobs by name. */
   jobsByName: ReadonlyMap<string, JobView>;
+  extensions: DecisionExtensions;
+}
+
+/** Where fleets and takeovers join a decision; index.ts connects them. For a job that uses neither, each one changes nothing. */
+export interface DecisionExtensions {
+  /** A step that the ledger needs before its runs go on. */
+  beforeRuns(input: DecisionInput, ledger: Ledger | undefined): Decision | undefined;
+  /** The job is gone, or can start no run until a person acts. */
+  whenBlocked(input: DecisionInput, ledger: Ledger): Decision | undefined;
+  /** May hold back the step for the next run, or put another one first. */
+  nextRun(known: PolicyInput, decideHere: (known: PolicyInput) => Decision): Decision;
+  /** A step for when no run needs one. */
+  upkeep(input: DecisionInput): Decision | undefined;
+  /** The last word on the step that was decided. */
+  amend(input: DecisionInput, step: Decision): Decision;
+  handOver(input: DecisionInput, run: Run): HandOver;
+  /** Whether the launch finalizer stays until the end of the run is recorded, because Kubernetes would delete the result first. */
+  keepsResult(owner: LockedCronJob | undefined, job: JobView): boolean;
+}
+
+/** What it means for a claim without a Job that another cluster or controller could start its time. */
+export interface HandOver {
+  /** It gets no Job here any more. */
+  overruled: Decision | undefined;
+  /** Other clusters wait for its end. */
+  isAwaited: boolean;
+  /** It may end only after later claims. */
+  awaitsLater: boolean;
+  /** It ends like this as soon as no POST can arrive. */
+  leaves: Decision | undefined;
+  /** It ends like this if it has to be given up after a refusal. */
+  whenRefused: Decision | undefined;
+  /** A Job of another controller has its name, and so does what a placeholder would do. */
+  isNameTaken: boolean;
+  /** Its time can be open again. */
+  mayPutBack: boolean;
+  /** Others start scheduled runs, whatever this cluster does. */
+  runsElsewhere: boolean;
+  /** No further claim follows in this cluster. */
+  isDrained: boolean;
 }
 
 /** A LockedCronJob whose ledger and schedule are known. */
@@ -273,10 +201,6 @@ export function checkClaim(s: DecisionInput, run: Run): Answer {
   return answer;
 }
 
-export function nothing(reason: Reason, message: string): Decision {
-  return { do: "nothing", reason, message };
-}
-
 /** Nothing can be done until a person fixes something. The first replica in rank reports it as an event. */
 export function warning(
   s: DecisionInput,
@@ -287,14 +211,6 @@ export function warning(
 ): Decision {
   const told = { event: { reason: event, type: "Warning" as const, message, once } };
   return { ...nothing(reason, message), ...(s.rank > 0 ? {} : told) };
-}
-
-/** The run ends without a Job. A scheduled run counts as missed, unless its LockedCronJob is gone without a successor, or another cluster has it. */
-export function abandon(run: Run, reason: Reason, message: string): Decision {
-  const isDeleted = reason === Reason.Deleted && run.formerOwner === undefined;
-  const isOver = isDeleted || reason === Reason.OtherCluster || reason === Reason.StartedByCronJob;
-  const missed = !isOver && run.manual === undefined;
-  return { do: "abandon", run, missed, reason, message };
 }
 
 /** Settles the attempts whose POST cannot arrive any more. */
@@ -317,12 +233,6 @@ export function lookSoon(s: DecisionInput): undefined {
 export function isTime(s: DecisionInput, at: number): boolean {
   if (s.now < at) s.wait(at);
   return s.now >= at;
-}
-
-/** Names a step on a Job. After it has failed or found nothing, it has a pause, and all other steps go on. */
-export function stepId(step: Action): string {
-  const of = "job" in step ? step.job.uid : "run" in step ? step.run.runId : "";
-  return `${step.do} ${of}${"isLate" in step && step.isLate ? " late" : ""}`;
 }
 
 export function unlessPaused(s: DecisionInput, step: Decision): Decision | undefined {
@@ -352,3 +262,7 @@ export function isAlive(owner: LockedCronJob | undefined): owner is LockedCronJo
 }
 
 export const isGone = (s: Snapshot): boolean => !isAlive(s.owner);
+
+/** The LockedCronJob that claimed the run was deleted. */
+export const isOrphan = (s: Snapshot, { formerOwner }: Run): boolean =>
+  isGone(s) || formerOwner !== undefined;

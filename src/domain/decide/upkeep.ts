@@ -2,26 +2,12 @@
 import { Reason } from "../../api/reasons.ts";
 import { mustStay, type Ledger } from "../ledger/ledger.ts";
 import { lookAtPods } from "./rescue.ts";
-import {
-  isAlive,
-  isGone,
-  isOurTurn,
-  ledgerOf,
-  lookSoon,
-  unlessPaused,
-  type Decision,
-  type DecisionInput,
-  type Snapshot,
-} from "./types.ts";
+import { isGone, ledgerOf, lookSoon, type DecisionInput, type Snapshot } from "./types.ts";
+import type { Decision } from "./steps.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";
-import { withNews, withoutCluster } from "../fleet/news.ts";
-import { turnOf } from "../fleet/turn.ts";
-import { isClockWrong } from "./clock.ts";
 
 export function upkeepOf(s: DecisionInput): Decision | undefined {
-  const news = decideNews(s);
-  if (news !== undefined) return news;
   for (const run of ledgerOf(s)?.runs ?? []) {
     const look = s.passOver?.has(run.runId) === true ? undefined : lookAtPods(s, run);
     if (look !== undefined) return look;
@@ -76,28 +62,4 @@ export function beyondHistory(
     ...oldest("Complete", owner.spec.successfulJobsHistoryLimit ?? 3),
     ...oldest("Failed", owner.spec.failedJobsHistoryLimit ?? 1),
   ];
-}
-
-/** Since when this cluster surely starts no run of a LockedCronJob that is gone, ms. Without a ledger, nothing can be claimed. */
-export const goneAt = ({ ledger, now, fleet, askedForMs }: Snapshot): number =>
-  ledger.state === "absent" ? Math.ceil(now - askedForMs(`gone ${fleet?.seen?.version}`)) : now;
-
-/** When no run needs a step: the register gets what it lacks of this cluster. */
-function decideNews(s: DecisionInput): Decision | undefined {
-  const { fleet: sight, owner } = s;
-  if (sight?.seen === undefined || !sight.clusters.isConnected() || isClockWrong(s))
-    return undefined;
-  if (sight.clusters.hasTwin()) return undefined;
-  const { state, version } = sight.seen;
-  const ledger = ledgerOf(s);
-  let step: "tellFleet" | "leaveFleet" | undefined;
-  if (isAlive(owner)) {
-    const next = ledger && withNews(state, sight, { ...s, owner, ledger });
-    if (ledger !== undefined && next !== state) step = "tellFleet";
-  } else if (state !== undefined && turnOf(ledger ?? {}).is === "over") {
-    if (withoutCluster(state, sight.clusters.cluster, goneAt(s)) !== state) step = "leaveFleet";
-  }
-  if (step === undefined || !isOurTurn(s, `${step} ${version}`)) return undefined;
-  const message = "the fleet has old news of this cluster";
-  return unlessPaused(s, { do: step, reason: Reason.OtherCluster, message });
 }

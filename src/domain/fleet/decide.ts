@@ -9,24 +9,15 @@ import { ableIn, askingIn, HEAD_START_MS, placeOf, resumedIn } from "./place.ts"
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
 import { HAS_TWIN, NO_FLEET_TEXT, standingBehind, TELL_AFTER_MS, VOTES_LOST } from "./standing.ts";
 import { NEW } from "./state.ts";
-import { turnOf } from "./turn.ts";
+import { turnOf } from "../ledger/turn.ts";
 import { hasUsedTurn, needsTurn } from "./turns.ts";
 import { activeRuns, type Ledger } from "../ledger/ledger.ts";
 import { specText } from "../schedule/index.ts";
 import { isClockWrong, MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
-import { awaitsPod, goesLast } from "./hand-over.ts";
+import { awaitsPod, goesLast, type FleetInput } from "./hand-over.ts";
 import { dueAtOf } from "../gates/lateness.ts";
-import {
-  isOurTurn,
-  isTime,
-  lookSoon,
-  nothing,
-  warning,
-  type Decision,
-  type FleetStep,
-  type PolicyInput,
-  type DecisionInput,
-} from "../decide/types.ts";
+import { isOurTurn, isTime, lookSoon, warning, type PolicyInput } from "../decide/types.ts";
+import { hasTrait, nothing, type Decision, type FleetStep } from "../decide/steps.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { scheduledRun } from "../gates/candidates.ts";
 import { POLICY_GATES } from "../gates/chain.ts";
@@ -61,7 +52,7 @@ export function inTurn(known: PolicyInput, alone: (known: PolicyInput) => Decisi
   // Only the cluster that has the turn can count the active runs.
   const concurrencyPolicy = maxActiveRuns === undefined ? owner.spec.concurrencyPolicy : undefined;
   if (fleet === undefined && ledger.turn === undefined) return alone(known);
-  const sight = s.fleet;
+  const { fleet: sight }: FleetInput = s;
   if (sight === undefined) {
     return fleet ? warning(s, Reason.NoFleet, EventReason.NoFleet, NO_FLEET_TEXT) : DROP_TURN;
   }
@@ -129,14 +120,14 @@ function isLocal({ s, owner, ledger, schedule }: PolicyInput, step: Decision): b
   );
 }
 
-function byRank(s: DecisionInput, step: FleetStep, message: string): Decision {
+function byRank(s: FleetInput, step: FleetStep, message: string): Decision {
   const isOurs = isOurTurn(s, `${step} ${s.fleet?.seen?.version}`);
   return isOurs ? stepOf(step, message) : nothing(Reason.StandBy, message);
 }
 
 /** The ledger, which has no turn, follows the register. */
 function decideFollow(
-  s: DecisionInput,
+  s: FleetInput,
   { seen, clusters }: Sight,
   { owner, ledger }: Here,
 ): Decision | undefined {
@@ -160,7 +151,7 @@ function decideFollow(
 }
 
 /** Another cluster has the turn, and is not lost. The watch of the registers ends the wait. */
-function behindHolder(s: DecisionInput, sight: Sight): Decision | undefined {
+function behindHolder(s: FleetInput, sight: Sight): Decision | undefined {
   if (!sight.clusters.isConnected()) return nothing(Reason.VotesLost, VOTES_LOST);
   const holder = otherHolder(sight);
   if (holder === undefined || isLostFor(sight, s.owner?.spec, holder)) return undefined;
@@ -192,13 +183,11 @@ function afterOthers(known: PolicyInput, sight: Sight, step: Decision): Decision
   return nothing(Reason.OtherCluster, `another cluster of the fleet goes first: ${step.message}`);
 }
 
-/** Mostly a person has asked only this cluster for them. It does them even while it is drained. */
-const EDITS: readonly Decision["do"][] = ["rebase", "resetFailures", "takeSchedule", "dropRequest"];
-
 /** How long this replica leaves the step to the clusters before this one, and to the replicas before it, ms. */
 function headStartMs({ s, owner, ledger }: PolicyInput, sight: Sight, step: Decision): number {
   const forReplicas = s.rank * REPLICA_HEAD_START_MS;
-  if (EDITS.includes(step.do)) return forReplicas;
+  // A cluster carries out an edit even while it is drained.
+  if (hasTrait(step, "isEdit")) return forReplicas;
   const isLast = goesLast(s, ledger);
   const { rank, others } = placeOf(sight, owner, isLast ? Infinity : s.now);
   if (rank === Infinity) return Infinity;
@@ -217,7 +206,7 @@ function headStartMs({ s, owner, ledger }: PolicyInput, sight: Sight, step: Deci
 }
 
 /** spec.fleet was removed. It waits for the run of another cluster, unless that cluster is silent. */
-function leave(s: DecisionInput, sight: Sight, here: Here): Decision {
+function leave(s: FleetInput, sight: Sight, here: Here): Decision {
   const holder = otherHolder(sight);
   const { clusters, seen } = sight;
   const isRunning = holder !== undefined && seen?.state?.outside !== true;
@@ -226,7 +215,7 @@ function leave(s: DecisionInput, sight: Sight, here: Here): Decision {
 }
 
 /** Another cluster has taken over. The ledger has to know before its runs go on. */
-export function overtaken(s: DecisionInput, ledger: Ledger | undefined): Decision | undefined {
+export function overtaken(s: FleetInput, ledger: Ledger | undefined): Decision | undefined {
   const { turn = 0, holder } = s.fleet?.seen?.state ?? {};
   const isOver = ledger?.turn?.is === "ours" && turn > ledger.turn.n;
   return isOver && holder !== s.fleet?.clusters.cluster
@@ -235,7 +224,7 @@ export function overtaken(s: DecisionInput, ledger: Ledger | undefined): Decisio
 }
 
 /** It can start nothing now. So a turn that it still has must end. */
-export function giveUpTurn(s: DecisionInput, ledger: Ledger): Decision | undefined {
+export function giveUpTurn(s: FleetInput, ledger: Ledger): Decision | undefined {
   const { n, is } = turnOf(ledger);
   if (is !== "over") {
     return s.fleet === undefined ? DROP_TURN : goOn(s, ledger, !needsTurn(ledger, undefined));
@@ -248,7 +237,7 @@ export function giveUpTurn(s: DecisionInput, ledger: Ledger): Decision | undefin
 }
 
 /** The next step of a turn that has begun; undefined while it lasts. */
-function goOn(s: DecisionInput, ledger: Ledger, isIdle: boolean): Decision | undefined {
+function goOn(s: FleetInput, ledger: Ledger, isIdle: boolean): Decision | undefined {
   const { n, is } = turnOf(ledger);
   if (is === "asked") {
     const message = `ownership term ${n} is requested`;

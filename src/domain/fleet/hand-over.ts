@@ -1,33 +1,58 @@
 /** In a fleet, a run that has not begun may be left to another cluster. */
 import { Reason } from "../../api/reasons.ts";
 import { ableIn, placeOf } from "./place.ts";
-import { lastUntil, type Turn } from "./turn.ts";
+import { lastUntil, type Turn } from "../ledger/turn.ts";
 import type { JobView } from "../job/job.ts";
 import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger/ledger.ts";
-import { abandon, ledgerOf, type Decision, type DecisionInput } from "../decide/types.ts";
+import { isOrphan, ledgerOf, type DecisionInput, type HandOver } from "../decide/types.ts";
+import { abandon, type Decision } from "../decide/steps.ts";
+import type { InSight } from "./sight.ts";
+
+export type FleetInput = DecisionInput & InSight;
+
+export function handOverOf(s: FleetInput, run: Run): Omit<HandOver, "isNameTaken"> {
+  const [{ turn } = {}, { clusters } = {}] = [ledgerOf(s), s.fleet];
+  return {
+    overruled: overruled(s, run),
+    isAwaited: turn?.is === "ours",
+    awaitsLater: getsNoJob(s, run) ? endsLater(s, run) : leavesLater(s, run),
+    leaves: handOver(s, run),
+    whenRefused: leftInstead(s, run),
+    mayPutBack: mayPutBack(s, run),
+    runsElsewhere: s.fleet !== undefined && ableIn(s.fleet).length > 0,
+    isDrained: turn !== undefined && clusters?.isDrained(clusters.cluster) === true,
+  };
+}
+
+/** A Job that has had no pod does not use up its time, if the run can still move. */
+export function withMove(s: FleetInput, step: Decision): Decision {
+  if (step.do === "finish" && mayMove(s, step.run, step.job)) {
+    const message = `Job ${step.job.name} got no pod, so another cluster may start the run`;
+    return { ...step, again: true, reason: Reason.OtherCluster, message };
+  }
+  if (step.do !== "lookAtPods" || step.reason !== Reason.PodsPending) return step;
+  const moves = step.job.unready === true && mayMove(s, step.run, step.job) && hasOthers(s);
+  return moves ? { ...step, moves } : step;
+}
 
 /** After so many tries, another cluster starts the run. If the API server refuses it, that takes a few seconds. */
 const MOST_TRIES = 3;
 const REFUSED = "this cluster cannot create the Job";
 
 /** One that could not start a run goes last for a while. So does one with a run whose pods wait. */
-export const goesLast = ({ now }: DecisionInput, ledger: Ledger): boolean =>
+export const goesLast = ({ now }: FleetInput, ledger: Ledger): boolean =>
   now < (lastUntil(ledger) ?? 0) ||
   ledger.runs.some(({ pending, ended }) => pending !== undefined && ended !== true);
 
 /** Another cluster may get runs. */
-export const hasOthers = (s: DecisionInput): boolean =>
+const hasOthers = (s: FleetInput): boolean =>
   s.fleet !== undefined && placeOf(s.fleet, s.owner).others > 0;
-
-/** Another cluster says that it starts scheduled runs. */
-export const runsElsewhere = ({ fleet }: DecisionInput): boolean =>
-  fleet !== undefined && ableIn(fleet).length > 0;
 
 /** The time of a run from before the turn is decided for the others. */
 const isOfTurn = ({ from = 0 }: Turn, { token }: Run): boolean => token > from;
 
 /** This cluster has tried often enough to create the Job, and another one may run it. */
-export function isLeft(s: DecisionInput, run: Run, tries = MOST_TRIES): boolean {
+function isLeft(s: FleetInput, run: Run, tries = MOST_TRIES): boolean {
   const ledger = ledgerOf(s);
   if (ledger?.turn?.is !== "ours" || !isOfTurn(ledger.turn, run) || !hasOthers(s)) return false;
   const { refusal, attempts } = run;
@@ -48,18 +73,31 @@ const isRefusedBefore = ({ refusal, manual, tick }: Run, later: Run): boolean =>
   refusal !== undefined && manual === undefined && tick < later.tick;
 
 /** Times are left to the others from the newest one back. So the runs behind this one, which wait for its mutexes, go first. */
-export function leavesLater(s: DecisionInput, run: Run): boolean {
+function leavesLater(s: FleetInput, run: Run): boolean {
   const { lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
   const later = runs.filter(({ manual, tick }) => manual === undefined && tick > run.tick);
   if (run.manual !== undefined || later.length === 0 || lastLaunched > run.tick) return false;
   return isLeft(s, run, 1) && later.every((one) => one.waiting !== undefined && isLeft(s, one));
 }
 
+const getsNoJob = (s: FleetInput, run: Run): boolean => isOrphan(s, run) || run.overruled === true;
+
+/** For the same reason, the later runs of a deleted LockedCronJob end first. */
+function endsLater(s: FleetInput, run: Run): boolean {
+  const { turn, runs = [] } = ledgerOf(s) ?? {};
+  const endsAtOnce = (later: Run): boolean =>
+    later.manual === undefined &&
+    later.tick > run.tick &&
+    later.waiting !== undefined &&
+    getsNoJob(s, later);
+  return turn !== undefined && run.manual === undefined && runs.some(endsAtOnce);
+}
+
 /**
  * This cluster cannot create the Job, or an administrator has paused it. A run that waits for it would hold up all clusters. So
  * another one starts it, if no later run has started here. Else, and for manual runs, it ends.
  */
-export function handOver(s: DecisionInput, run: Run): Decision | undefined {
+function handOver(s: FleetInput, run: Run): Decision | undefined {
   if (!isLeft(s, run)) return undefined;
   const isPaused = s.clusterPause !== undefined;
   const why = isPaused ? "this cluster is paused" : REFUSED;
@@ -71,37 +109,37 @@ export function handOver(s: DecisionInput, run: Run): Decision | undefined {
 }
 
 /** A refused run has to make room for a newer one. The policy may still let another cluster start it. */
-export const leftInstead = (s: DecisionInput, run: Run): Decision | undefined =>
+const leftInstead = (s: FleetInput, run: Run): Decision | undefined =>
   isLeft(s, run, 1) ? leave(s, run, `${REFUSED}, so another cluster may start the run`) : undefined;
 
 /** Another cluster took over while this run had no Job. It gets none any more. */
-export function overruled(s: DecisionInput, run: Run): Decision | undefined {
+function overruled(s: FleetInput, run: Run): Decision | undefined {
   if (run.overruled !== true) return undefined;
   const message = "another cluster of the fleet took over before its Job was created";
   return leave(s, run, message) ?? abandon(run, Reason.OtherCluster, message);
 }
 
 /** The run ends here, and its scheduled time is open again: the fleet knows whether another cluster has run it. */
-function leave(s: DecisionInput, run: Run, message: string): Decision | undefined {
+function leave(s: FleetInput, run: Run, message: string): Decision | undefined {
   if (!isNewest(s, run)) return undefined;
   return { do: "abandon", run, missed: false, again: true, reason: Reason.OtherCluster, message };
 }
 
 /** A scheduled run, and no later one was claimed. The other clusters learn only `lastTick`, and would start those again. */
-function isNewest(s: DecisionInput, { tick, manual }: Run): boolean {
+function isNewest(s: FleetInput, { tick, manual }: Run): boolean {
   const { lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
   const isLater = (run: Run): boolean => run.manual === undefined && run.tick > tick;
   return manual === undefined && lastLaunched <= tick && !runs.some(isLater);
 }
 
 /** Whether its time can be open again. Always in a cluster that is alone. */
-export function mayPutBack(s: DecisionInput, run: Run): boolean {
+function mayPutBack(s: FleetInput, run: Run): boolean {
   const { turn } = ledgerOf(s) ?? {};
   return turn === undefined || (isOfTurn(turn, run) && isNewest(s, run));
 }
 
 /** Its Job has had no pod, and the fleet has not heard of the run. So it can still move to another cluster. */
-export function mayMove(s: DecisionInput, run: Run, job: JobView | undefined): boolean {
+function mayMove(s: FleetInput, run: Run, job: JobView | undefined): boolean {
   const { turn } = ledgerOf(s) ?? {};
   // The Job exists, so a doubt must keep it here.
   if (turn?.is !== "ours" || turn.from === undefined || !isOfTurn(turn, run)) return false;
@@ -112,5 +150,5 @@ export function mayMove(s: DecisionInput, run: Run, job: JobView | undefined): b
 }
 
 /** The turn lasts until the run cannot move any more. */
-export const awaitsPod = (s: DecisionInput, ledger: Ledger): boolean =>
+export const awaitsPod = (s: FleetInput, ledger: Ledger): boolean =>
   hasOthers(s) && activeRuns(ledger).some((run) => mayMove(s, run, s.jobsByName.get(run.jobName)));

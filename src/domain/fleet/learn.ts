@@ -12,7 +12,7 @@ import {
   type Cluster,
   type FleetState,
 } from "./state.ts";
-import { turnOf, type Turn } from "./turn.ts";
+import { turnOf, type Turn } from "../ledger/turn.ts";
 
 /**
  * The ledger with what the others have decided, and with the part that this cluster has now.

@@ -6,7 +6,7 @@ import { mergeRequests } from "./requests.ts";
 import type { Sight } from "./sight.ts";
 import { NEW, type FleetState } from "./state.ts";
 import { join, withPart, withResults, withRunBegun } from "./tell.ts";
-import { turnOf } from "./turn.ts";
+import { turnOf } from "../ledger/turn.ts";
 import { outsideTaken, turnEnded, turnLost } from "./turns.ts";
 
 export interface Teller extends Here {

@@ -11,7 +11,7 @@ import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
 import { GOES_FIRST, scheduleId, type Part } from "./state.ts";
 import { partOf } from "./tell.ts";
-import { lastUntil, turnOf } from "./turn.ts";
+import { lastUntil, turnOf } from "../ledger/turn.ts";
 
 /** One LockedCronJob in this cluster. */
 export interface Here {

@@ -59,3 +59,9 @@ export function isLostFor(
 ): boolean {
   return clusters.isLost(holder, (spec?.fleet?.takeOverAfterSeconds ?? Infinity) * 1000);
 }
+
+/** What a fleet adds to the snapshot of a decision. */
+export interface InSight {
+  /** Only if this cluster is in a fleet. */
+  fleet?: Sight | undefined;
+}

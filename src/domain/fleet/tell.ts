@@ -14,7 +14,7 @@ import {
   type Part,
   type Shared,
 } from "./state.ts";
-import { turnOf } from "./turn.ts";
+import { turnOf } from "../ledger/turn.ts";
 
 /** What it has decided when it was alone. */
 export function join(state: FleetState = NEW, ledger: Ledger): FleetState {

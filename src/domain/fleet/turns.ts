@@ -17,7 +17,7 @@ import {
   type FleetState,
   type Shared,
 } from "./state.ts";
-import { turnOf } from "./turn.ts";
+import { turnOf } from "../ledger/turn.ts";
 
 /** No cluster starts so many runs in one turn. So the runs after a lost cluster have higher tokens than all of its runs. */
 const TOKENS_OF_A_TURN = 1_000_000;

@@ -1,7 +1,7 @@
 /** How a run leaves the ledger. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { putBack } from "./backlog.ts";
-import { hasFailedToStart, withTurn } from "../fleet/turn.ts";
+import { hasFailedToStart, withTurn } from "./turn.ts";
 import {
   activeRuns,
   addMissed,

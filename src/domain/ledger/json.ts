@@ -4,12 +4,21 @@ import { parseJson } from "../../base/json.ts";
 import { DNS_LABEL } from "../../api/names.ts";
 import type { Reason } from "../../api/reasons.ts";
 import { isRecord } from "../../base/is-record.ts";
-import type { Turn } from "../fleet/turn.ts";
+import type { Turn } from "./turn.ts";
 import type { MayHaveRun, Past, Requested } from "../history/past-run.ts";
 import { areChanges, type Changes } from "../job/container-changes.ts";
 import type { Manual } from "../manual/manual.ts";
-import { anyName, fits, integer, number, openObject, text, texts } from "../stored.ts";
-import { problemIn, type Schema } from "../stored.ts";
+import {
+  anyName,
+  fits,
+  integer,
+  number,
+  openObject,
+  problemIn,
+  text,
+  texts,
+  type Schema,
+} from "../stored.ts";
 import {
   LEDGER_VERSION,
   type Attempt,

@@ -15,7 +15,7 @@ import { withoutChanges, type Manual } from "../manual/manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
 import { withoutOldest } from "./decisions.ts";
 import { semaphoreOf } from "./slots.ts";
-import type { FleetPart } from "../fleet/turn.ts";
+import type { FleetPart } from "./turn.ts";
 
 /**
  * Version of its JSON (json.ts). The second version has runs that wait for mutexes or keep their locks. The third one has

@@ -13,7 +13,9 @@ import { jobsInTheWay, referenceOf } from "./reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { missedRuns } from "../decide/missed.ts";
-import { isOurTurn, nothing, type Decision, type PolicyInput } from "../decide/types.ts";
+import { isOurTurn, type PolicyInput } from "../decide/types.ts";
+import { nothing, type Decision } from "../decide/steps.ts";
+import { isClockWrong } from "../decide/clock.ts";
 
 const notHeld = (name: string): Decision => nothing(Reason.CronJobNotHeld, notHeldText(name));
 
@@ -21,7 +23,7 @@ const notHeld = (name: string): Decision => nothing(Reason.CronJobNotHeld, notHe
 export function decideFollow(known: PolicyInput): Decision | undefined {
   const { s, owner, ledger } = known;
   const { cronJob, lastStarted = 0, name = "" } = referenceOf(owner) ?? {};
-  if (cronJob === undefined || known.standsBack !== undefined) return undefined;
+  if (cronJob === undefined || known.standsBack !== undefined || isClockWrong(s)) return undefined;
   const hold = holdOf(owner, cronJob);
   const isEdited = ledger.schedule !== specText(owner.spec);
   // ORDER: a rebase would count from now on, and not from the last time of the CronJob.

@@ -3,7 +3,7 @@ import { describe } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
 import { nameOf } from "../../../src/domain/fleet/state.ts";
-import type { Turn } from "../../../src/domain/fleet/turn.ts";
+import type { Turn } from "../../../src/domain/ledger/turn.ts";
 import { AS, aSight, EU, US } from "../../builders/fleet.ts";
 import {
   aJobView,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
 import { releaseLedger } from "../../../src/controller/ledger/change.ts";
-import { decide } from "../../../src/domain/decide/index.ts";
+import { decide, EXTENSIONS } from "../../../src/domain/decide/index.ts";
 import { upkeepOf } from "../../../src/domain/decide/upkeep.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
 import { conflict } from "../../builders/client.ts";
@@ -26,7 +26,12 @@ function look(ledger: Ledger, fields: Parameters<typeof aSnapshot>[0] = {}, held
 }
 
 const upkeep = (...args: Parameters<typeof look>) =>
-  upkeepOf({ ...look(...args), wait: () => undefined, jobsByName: new Map() });
+  upkeepOf({
+    ...look(...args),
+    wait: () => undefined,
+    jobsByName: new Map(),
+    extensions: EXTENSIONS,
+  });
 
 describe("a ledger that was deleted and is held by its finalizer", () => {
   type Case = [

@@ -1,4 +1,4 @@
-/** What a ledger knows of the fleet: see state.ts. */
+/** The fields that a ledger has only in a fleet: see fleet/state.ts. */
 export interface FleetPart {
   /** The name of the cluster that started the newest run. */
   lastCluster?: string;

@@ -1,0 +1,124 @@
+/**
+ * What to do next for one LockedCronJob: a pure function from everything that is known to one step with its reason. The order
+ * of the questions follows CronJob's syncCronJob (kubernetes, pkg/controller/cronjob).
+ */
+import { EventReason, Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { decideAhead } from "./ahead.ts";
+import { clockSkewMessage, isClockWrong } from "./clock.ts";
+import { decideNextRun } from "./next-run.ts";
+import { decidePastTime } from "./past-time.ts";
+import { decidePause } from "./pause.ts";
+import { decideInherit, decideRestore } from "./restore.ts";
+import { afterTimeLimit } from "./rescue.ts";
+import { decideRun } from "./runs.ts";
+import { decideStrays } from "./strays.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { specText } from "../schedule/index.ts";
+import {
+  isGone,
+  ledgerOf,
+  lookSoon,
+  warning,
+  type DecisionExtensions,
+  type DecisionInput,
+  type PolicyInput,
+  type Snapshot,
+} from "./types.ts";
+import { nothing, type Decision } from "./steps.ts";
+import { upkeepOf } from "./upkeep.ts";
+import { decideCoordinated, initLedger, ledgerTroubleOf } from "./ledger.ts";
+
+/** As long as a request may take by default, ms. */
+const HANGS_MS = 10_000;
+
+/** A step that has failed may hang again, at a webhook. So it comes after all others, and not right before a run. */
+export function decideWith(extensions: DecisionExtensions, snapshot: Snapshot): Decision {
+  const { pausedUntil, now } = snapshot;
+  if (pausedUntil === undefined) return decideStep(extensions, snapshot);
+  const forEver = (id: string): number => (pausedUntil(id) > 0 ? Infinity : 0);
+  const fresh = decideStep(extensions, { ...snapshot, pausedUntil: forEver });
+  if (fresh.do !== "nothing") return fresh;
+  const again = decideStep(extensions, snapshot);
+  const isNear = (fresh.nextRunAt ?? Infinity) - now < HANGS_MS;
+  return again.do === "dropFinalizer" && isNear ? fresh : again;
+}
+
+function decideStep(extensions: DecisionExtensions, snapshot: Snapshot): Decision {
+  let at = Infinity;
+  const wait = (when: number): void => {
+    at = Math.min(at, when);
+  };
+  const jobsByName = new Map(snapshot.jobs.map((job) => [job.name, job]));
+  const s = { ...snapshot, wait, jobsByName, extensions };
+  const now = decideNow(s);
+  const upkeep = now.do === "nothing" ? (extensions.upkeep(s) ?? upkeepOf(s)) : undefined;
+  const decision = extensions.amend(s, upkeep ? { ...upkeep, nextRunAt: now.nextRunAt } : now);
+  return at === Infinity ? decision : { ...decision, at };
+}
+
+function decideNow(s: DecisionInput): Decision {
+  const ledger = ledgerOf(s);
+  if (s.ledger.state === "newer") {
+    return nothing(Reason.LedgerUnreadable, s.ledger.message);
+  }
+  // ORDER: first. A restored ledger has claims whose runs are long over.
+  const restore = decideRestore(s) ?? s.extensions.beforeRuns(s, ledger);
+  if (restore !== undefined) return restore;
+  for (const run of ledger?.runs ?? []) {
+    if (s.passOver?.has(run.runId) === true) continue;
+    const step = decideRun(s, run) ?? afterTimeLimit(s, run);
+    if (step !== undefined) return step;
+  }
+  const owner = isGone(s) ? undefined : s.owner;
+  // ORDER: a lost ledger is rebuilt before any finalizer is judged. Until then the Job may be the only record of its run, and
+  // without the finalizer it may disappear.
+  if (ledger === undefined && owner !== undefined) return initLedger(s, owner);
+  const step = decideStrays(s, ledger?.runs ?? []);
+  if (step !== undefined) return step;
+  if (ledger?.ahead !== undefined) return decideAhead(s, ledger.ahead);
+  if (ledger === undefined) return DELETED;
+  const known = prepare(s, owner, ledger);
+  if (!("do" in known)) return s.extensions.nextRun(known, decideTick);
+  return known.do === "nothing" ? (s.extensions.whenBlocked(s, ledger) ?? known) : known;
+}
+
+const DELETED = nothing(Reason.Deleted, "the LockedCronJob is being deleted");
+
+/** What the next run is decided on. Or else the step that comes first, or why no run can start. */
+function prepare(
+  s: DecisionInput,
+  owner: LockedCronJob | undefined,
+  ledger: Ledger,
+): PolicyInput | Decision {
+  const { schedule } = s;
+  if (owner === undefined || schedule === undefined) return DELETED;
+  const trouble = ledgerTroubleOf(s.ledger);
+  if (trouble) return warning(s, trouble.reason, EventReason.LedgerBlocked, trouble.message);
+  const first = decideCoordinated(owner, ledger) ?? decideInherit(s, ledger);
+  if (first !== undefined) return first;
+  if (schedule.ok) return { s, owner, ledger, schedule: schedule.schedule };
+  const { reason, message } = schedule;
+  const once = owner.spec.cronJobRef ? message : `generation ${owner.metadata.generation ?? 0}`;
+  return warning(s, reason, reason, message, once);
+}
+
+function decideTick(known: PolicyInput): Decision {
+  const { s, owner, ledger } = known;
+  // ORDER: before anything that our clock measures is written. A claimed run of the future, or an anchor in the future, would
+  // stop all runs until then.
+  if (isClockWrong(s)) {
+    lookSoon(s);
+    return nothing(Reason.ClockSkew, clockSkewMessage(s.clockSkewMs));
+  }
+  const schedule = specText(owner.spec);
+  if (ledger.schedule !== schedule && known.standsBack === undefined) {
+    const then =
+      owner.spec.onScheduleChange === "CatchUp"
+        ? "missed runs of the new one start late"
+        : "runs count from now on";
+    const message = `the schedule was edited: ${then}`;
+    return { do: "rebase", schedule, reason: Reason.ScheduleChanged, message };
+  }
+  return decidePause(known) ?? decidePastTime(known) ?? decideNextRun(known);
+}

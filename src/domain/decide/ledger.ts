@@ -1,0 +1,70 @@
+/** A ledger that is missing, cannot be used, or has to change its version. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { coordinatedOf, isPruned } from "../ledger/coordinated.ts";
+import { isFromVelero } from "../ledger/first.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { isTime, type DecisionInput, type LedgerState } from "./types.ts";
+import { nothing, type Decision } from "./steps.ts";
+
+/** No rank waits for another, because a replica of an older release may rank first. */
+export function decideCoordinated(owner: LockedCronJob, ledger: Ledger): Decision | undefined {
+  if (coordinatedOf(owner) === ledger.coordinated || isPruned(owner, ledger)) return undefined;
+  const message = "the ledger has to show whether replicas of an older release may start runs";
+  return { do: "noteCoordinated", reason: Reason.LedgerVersion, message };
+}
+
+/** What is wrong with a ledger that only a person can fix, and what to do. */
+export function ledgerTroubleOf(
+  state: LedgerState,
+): { reason: Reason; message: string } | undefined {
+  if (state.state === "present" && state.leaving !== undefined) {
+    const message =
+      "no run can start: its Ledger was deleted, and finalizers of other programs keep it. " +
+      `Remove them from the Ledger: ${state.leaving.join(", ")}`;
+    return { reason: Reason.LedgerBlocked, message };
+  }
+  if (state.state === "newer") return { reason: Reason.LedgerUnreadable, message: state.message };
+  if (state.state !== "orphan" || state.why === "namesake" || !state.held) return undefined;
+  const message =
+    "no run can start: the ledger is corrupt, and a Job creation may still be in flight. Restore spec.contents of " +
+    "its Ledger. Or restart all replicas, and then remove the finalizer lockedcron.io/launch from it";
+  return { reason: Reason.LedgerUnreadable, message: withProblem(message, state) };
+}
+
+/** Adds what is wrong with a corrupt ledger. */
+export const withProblem = (message: string, state: LedgerState): string =>
+  "problem" in state ? `${message}. The cause: ${state.problem}` : message;
+
+/** What each rank leaves to the one before it, ms. */
+const LEDGER_HEAD_START_MS = 10_000;
+/** Velero does not replace what exists. So it gets this time for the Ledger, the History and the Jobs, ms. */
+const AWAIT_VELERO_MS = 20_000;
+
+export function initLedger(s: DecisionInput, owner: LockedCronJob): Decision {
+  // Any replica may do it. Each rank waits longer, because the next one would only meet AlreadyExists. Thousands may be new.
+  const createdAt = Date.parse(owner.metadata.creationTimestamp);
+  if (isFromVelero(owner) && !isTime(s, createdAt + AWAIT_VELERO_MS)) {
+    return nothing(Reason.Restored, "Velero may still restore its records");
+  }
+  // A predecessor may have left a time that is due already.
+  const isSuccessor =
+    s.mark !== undefined || (s.ledger.state === "orphan" && s.ledger.why === "namesake");
+  const next = s.schedule?.ok === true ? s.schedule.schedule.next(createdAt) : null;
+  const first = isSuccessor ? createdAt : next;
+  // The first run must not wait for a replica that is dead.
+  const headStartMs = Math.min(
+    LEDGER_HEAD_START_MS * s.rank,
+    (first ?? Infinity) - createdAt + s.standByMs,
+  );
+  if (s.rank > 0 && !isTime(s, createdAt + headStartMs)) {
+    return nothing(Reason.StandBy, "another replica creates the ledger");
+  }
+  const why = s.ledger.state === "orphan" ? s.ledger.why : "empty";
+  if (why === "namesake") {
+    const message = "the ledger belongs to a deleted LockedCronJob";
+    return { do: "initLedger", reason: Reason.LedgerOfNamesake, message };
+  }
+  const message = why === "corrupt" ? "the ledger is corrupt" : "there is no ledger";
+  return { do: "initLedger", reason: Reason.LedgerMissing, message };
+}

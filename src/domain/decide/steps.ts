@@ -1,0 +1,184 @@
+/** The steps that a decision can ask for, and their traits. */
+import { Reason, type EventReason } from "../../api/reasons.ts";
+import type { OutdatedClaim } from "../gates/outdated.ts";
+import type { JobView } from "../job/job.ts";
+import type { Run } from "../ledger/ledger.ts";
+import type { Busy } from "../ledger/lock-terms.ts";
+import type { Manual } from "../manual/manual.ts";
+import type { Loss } from "../restore/mark.ts";
+
+/** One step. The controller carries it out, then decides again. */
+export type Action =
+  | { do: "nothing" }
+  | { do: "initLedger" }
+  /** Moves a ledger forward that has lost versions. */
+  | { do: "restore"; loss: Loss }
+  /** A Job that still runs becomes an active run. */
+  | { do: "inherit"; job: JobView }
+  /** The request was carried out before. */
+  | { do: "passRequest"; request: Manual; cursor: number }
+  /** `count` runs of the request, up to `tick`, never start. `jobName`: the name that the next one would have had. */
+  | { do: "dropRequest"; request: Manual; jobName: string; tick: number; count: number }
+  | { do: "rebase"; schedule: string }
+  /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
+  | { do: "noteCoordinated" }
+  /** The next run of the backfill, or this try, never starts. Later ones may. `upstream`: as in `miss`. */
+  | { do: "skipRun"; request: Manual; tick: number; upstream?: string | undefined }
+  /** Deletes a Job that is no run of this ledger. */
+  | { do: "replaceJob"; job: JobView }
+  | { do: "releaseLedger" }
+  /** Marks the ledger as suspended. */
+  | { do: "noteSuspend"; until: number }
+  /** Removes this mark. `keepsTimes`: whatever onResume says. `since`: it ended then at the latest, ms. */
+  | { do: "resume"; keepsTimes?: true; since?: number }
+  /** A person has asked to go on after failures. */
+  | { do: "resetFailures"; request: string }
+  /** `superseded`: so many earlier runs, up to `tick`, which this one replaces. `beside`: it may run beside any other run. */
+  | {
+      do: "launch";
+      tick: number;
+      superseded?: { tick: number; count: number; message: string };
+      manual?: Manual;
+      beside?: boolean;
+      /** The run takes the place of this claim in the queue for its mutexes. */
+      outdated?: OutdatedClaim;
+      /** The kinds of request that wait while this scheduled run goes first. */
+      passed?: Manual["kind"][];
+    }
+  /** A claim ahead of time becomes this run. */
+  | { do: "adopt"; run: Run }
+  /** `behind`: the Job that the times are skipped for, which runs by the cache. `upstream`: the same of a job in spec.after. */
+  | { do: "miss"; tick: number; count: number; behind?: JobView; upstream?: string }
+  | { do: "send"; run: Run; n: number }
+  /** `probes`: only if a dry run shows that the API server takes the Job now. */
+  | { do: "takeOver"; run: Run; probes?: true }
+  /** Take all mutexes of a waiting run, then send its first attempt. `queue`: it is not its turn, so it takes none. */
+  | { do: "lockMutexes"; run: Run; queue?: Busy }
+  /** `backfill`: the id of a backfill whose next time this scheduled run has. */
+  | {
+      do: "recordStarted";
+      run: Run;
+      jobUID: string;
+      n: number;
+      names: readonly string[];
+      backfill?: string;
+    }
+  | { do: "settle"; run: Run; ns: number[] }
+  | { do: "dropFinalizer"; job: JobView; stray: boolean }
+  /** Stop the run: mark it, then delete its Job. */
+  | { do: "stop"; run: Run; job: JobView }
+  /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
+  | { do: "lookForJob"; run: Run; stop?: Run["stop"] }
+  /** Finds out why no pod of the Job is ready. `isLate`: a time limit is over. `moves`: another cluster may still start the run. */
+  | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean; moves?: boolean }
+  /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */
+  | { do: "takeName"; run: Run }
+  /** Deletes a placeholder. Its finalizer keeps it while it is needed. */
+  | { do: "discard"; job: JobView }
+  /** Only after a live read shows that no pod of the Job runs. `again`: it never began, and its time is open again. */
+  | { do: "finish"; run: Run; job: JobView; again?: true }
+  /** lock.atLeastSeconds are over. */
+  | { do: "releaseLock"; run: Run }
+  | { do: "close"; run: Run }
+  /** `again`: another cluster of the fleet starts it. `later`: its time waits for the end of a suspension. */
+  | { do: "abandon"; run: Run; missed: boolean; again?: true; later?: true }
+  | { do: "prune"; jobs: JobView[] }
+  | { do: FleetStep }
+  | TakeoverAction;
+
+// oxfmt-ignore
+export type FleetStep = "takeTurn" | "endTurn" | "dropTurn" | "learn" | "takeSchedule" | "noteResume" | "tellFleet" | "leaveFleet";
+
+export type TakeoverAction =
+  /** The times up to `tick` were those of the CronJob controller. */
+  | { do: "follow"; tick: number }
+  /** The history gets the result of a run that the CronJob controller has started. */
+  | { do: "recordOfCronJob"; job: JobView };
+
+export type Decision = Action & {
+  reason: Reason;
+  /** One sentence for logs and status. */
+  message: string;
+  /** When to look again even if nothing changes, wall clock ms. */
+  at?: number;
+  /** When the next run is due, wall clock ms; only when the schedule was looked at. */
+  nextRunAt?: number | undefined;
+  /** An event about it. It is not repeated while the next decisions have the same `once`. */
+  event?: { reason: EventReason; type: "Normal" | "Warning"; message: string; once: string };
+};
+
+export function nothing(reason: Reason, message: string): Decision {
+  return { do: "nothing", reason, message };
+}
+
+/** The run ends without a Job. A scheduled run counts as missed, unless its LockedCronJob is gone without a successor, or another cluster has it. */
+export function abandon(run: Run, reason: Reason, message: string): Decision {
+  const isDeleted = reason === Reason.Deleted && run.formerOwner === undefined;
+  const isOver = isDeleted || reason === Reason.OtherCluster || reason === Reason.StartedByCronJob;
+  const missed = !isOver && run.manual === undefined;
+  return { do: "abandon", run, missed, reason, message };
+}
+
+/** Names a step on a Job. After it has failed or found nothing, it has a pause, and all other steps go on. */
+export function stepId(step: Action): string {
+  const of = "job" in step ? step.job.uid : "run" in step ? step.run.runId : "";
+  return `${step.do} ${of}${"isLate" in step && step.isLate ? " late" : ""}`;
+}
+
+/**
+ *   starts      if it has to wait, a due run is late, and the status says why
+ *   endsLaunch  it ends a launch and begins none, so a replica that is stopping still takes it
+ *   misses      it may record times as missed, so it asks for the checkpoints first
+ *   cleansUp    no run waits for it, so the status does not show its errors
+ *   isEdit      a person has asked for it, mostly in this cluster alone
+ */
+type Trait = "starts" | "endsLaunch" | "misses" | "cleansUp" | "isEdit";
+
+const TRAITS: Readonly<Record<Action["do"], readonly Trait[]>> = {
+  nothing: [],
+  initLedger: [],
+  restore: [],
+  inherit: [],
+  passRequest: [],
+  dropRequest: ["isEdit"],
+  rebase: ["misses", "isEdit"],
+  noteCoordinated: [],
+  skipRun: ["misses"],
+  replaceJob: [],
+  releaseLedger: [],
+  noteSuspend: [],
+  resume: ["misses"],
+  resetFailures: ["isEdit"],
+  launch: ["starts"],
+  adopt: [],
+  miss: ["misses"],
+  send: ["starts", "endsLaunch"],
+  takeOver: ["starts"],
+  lockMutexes: [],
+  recordStarted: ["endsLaunch"],
+  settle: ["endsLaunch"],
+  dropFinalizer: ["endsLaunch", "cleansUp"],
+  stop: [],
+  lookForJob: [],
+  lookAtPods: [],
+  takeName: [],
+  discard: ["cleansUp"],
+  finish: ["endsLaunch"],
+  releaseLock: ["endsLaunch"],
+  close: ["endsLaunch"],
+  abandon: [],
+  prune: ["cleansUp"],
+  takeTurn: ["starts"],
+  endTurn: [],
+  dropTurn: [],
+  learn: [],
+  takeSchedule: ["isEdit"],
+  noteResume: [],
+  tellFleet: ["cleansUp"],
+  leaveFleet: ["cleansUp"],
+  follow: ["misses"],
+  recordOfCronJob: [],
+};
+
+export const hasTrait = (step: Pick<Action, "do">, trait: Trait): boolean =>
+  TRAITS[step.do].includes(trait);

@@ -1,0 +1,33 @@
+/** When a cluster tells the fleet what has changed here. */
+import { Reason } from "../../api/reasons.ts";
+import { isAlive, isOurTurn, ledgerOf, unlessPaused, type Snapshot } from "../decide/types.ts";
+import type { Decision } from "../decide/steps.ts";
+import { withNews, withoutCluster } from "./news.ts";
+import { turnOf } from "../ledger/turn.ts";
+import { isClockWrong } from "../decide/clock.ts";
+import type { InSight } from "./sight.ts";
+import type { FleetInput } from "./hand-over.ts";
+
+/** Since when this cluster surely starts no run of a LockedCronJob that is gone, ms. Without a ledger, nothing can be claimed. */
+export const goneAt = ({ ledger, now, fleet, askedForMs }: Snapshot & InSight): number =>
+  ledger.state === "absent" ? Math.ceil(now - askedForMs(`gone ${fleet?.seen?.version}`)) : now;
+
+/** When no run needs a step: the register gets what it lacks of this cluster. */
+export function decideNews(s: FleetInput): Decision | undefined {
+  const { fleet: sight, owner } = s;
+  if (sight?.seen === undefined || !sight.clusters.isConnected() || isClockWrong(s))
+    return undefined;
+  if (sight.clusters.hasTwin()) return undefined;
+  const { state, version } = sight.seen;
+  const ledger = ledgerOf(s);
+  let step: "tellFleet" | "leaveFleet" | undefined;
+  if (isAlive(owner)) {
+    const next = ledger && withNews(state, sight, { ...s, owner, ledger });
+    if (ledger !== undefined && next !== state) step = "tellFleet";
+  } else if (state !== undefined && turnOf(ledger ?? {}).is === "over") {
+    if (withoutCluster(state, sight.clusters.cluster, goneAt(s)) !== state) step = "leaveFleet";
+  }
+  if (step === undefined || !isOurTurn(s, `${step} ${version}`)) return undefined;
+  const message = "the fleet has old news of this cluster";
+  return unlessPaused(s, { do: step, reason: Reason.OtherCluster, message });
+}
