@@ -54,8 +54,6 @@ export function describeDeploys(tool: string, deploy: Deploy): void {
       await waitsFor("second", "UpstreamNotFound");
       await site.create(locked("first", { schedule: NEVER, ...LASTING }));
       await deployed;
-      // The follower gets its times from the ledger of the first job, which may come after the deploy has passed.
-      await site.says("second", "Ready", "Scheduled");
       expect(await problems(site)).not.toContain("second");
     });
 

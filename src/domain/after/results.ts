@@ -80,6 +80,7 @@ export function resultsOf(
     countFires,
     intervalSeconds: null,
     subMinute: true,
+    ...(own !== undefined && schedule === undefined && { isIncomplete: true }),
   };
   return { owner, ledger, schedule, lines, times };
 }

@@ -44,6 +44,8 @@ export interface Schedule {
   readonly intervalSeconds: number | null;
   /** All its ticks, if the expression lists them: one for `@at`, none for `@manual`. */
   readonly listed?: readonly number[];
+  /** Its ticks come from another job, whose ledger is not known yet. More will follow. */
+  readonly isIncomplete?: boolean;
   /** Whether two ticks can be in the same minute. Then the name of a Job must have the second. */
   readonly subMinute: boolean;
   /** Whether it has `L` or `n#k`, which a CronJob cannot have. */

@@ -169,7 +169,9 @@ function valid(schedule: Schedule, o: StatusFacts): Verdict {
   const { owner, now } = o;
   if (schedule.next(now) === null) {
     const never = "the schedule is valid, but has no time in the next five years";
-    return withoutNextTime(o, schedule) ?? yes(Reason.NeverFires, never);
+    const why = withoutNextTime(o, schedule);
+    if (why !== undefined) return why;
+    if (schedule.isIncomplete !== true) return yes(Reason.NeverFires, never);
   }
   const doubts = doubtsIn(owner.spec).map(({ message }) => message);
   return doubts.length > 0

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { LockedCronJob, LockedCronJobStatus } from "../../../src/api/types.ts";
 import { MAX_RUNS } from "../../../src/domain/ledger/ledger.ts";
-import { tzdataVersion } from "../../../src/domain/schedule/index.ts";
+import { resultsOf } from "../../../src/domain/after/results.ts";
+import { specText, tzdataVersion, type Schedule } from "../../../src/domain/schedule/index.ts";
 import { ledgerTroubleOf } from "../../../src/domain/decide/index.ts";
 import { healthOf } from "../../../src/domain/status/condition-of.ts";
 import {
@@ -16,6 +17,7 @@ import {
   NOON,
 } from "../../../tools/samples/objects.ts";
 import { statusOf } from "../../builders/status.ts";
+import { factsOf, statusIn } from "../gates/world.ts";
 
 const DOWN = { quorum: false, message: "2 of 5 are reachable" };
 
@@ -95,6 +97,26 @@ describe("the schedule", () => {
       reason: "NeverFires",
     });
     expect(conditionOf(status, "Ready")?.status).toBe("True");
+  });
+
+  it("from another job is not said to never fire while that job has no ledger", () => {
+    const follower = { ...aLockedCronJob(), spec: { after: [{ name: "first" }] } };
+    const ledger = aLedger({ schedule: specText(follower.spec) });
+    const reasonsWith = (schedule: Schedule) =>
+      statusIn({ owner: follower, schedule: { ok: true, schedule } })
+        .conditions?.filter(({ type }) => type === "Ready" || type === "ScheduleValid")
+        .map(({ reason }) => reason);
+    const timesOf = (expression: string, hasLedger: boolean): Schedule => {
+      const first = factsOf({ spec: { schedule: expression } });
+      const own = first.schedule.ok ? first.schedule.schedule : undefined;
+      return resultsOf(first.owner, hasLedger ? first.ledger : undefined, own, []).times;
+    };
+    const unknown = timesOf("0 * * * *", false);
+    expect(reasonsWith(unknown)).toEqual(["Scheduled", "ScheduleParsed"]);
+    // The job after the follower.
+    const inherited = resultsOf(follower, ledger, unknown, []).times;
+    expect(reasonsWith(inherited)).toEqual(["Scheduled", "ScheduleParsed"]);
+    expect(reasonsWith(timesOf("0 0 31 2 *", true))).toEqual(["NeverFires", "NeverFires"]);
   });
 
   it("tells which clock changes skip or repeat a run", () => {
