@@ -1,9 +1,10 @@
 /** What a controller knows and what it does, wired together, started and stopped in order. */
 import type { Key } from "../api/names.ts";
+import { isBriefTurn, standingOf } from "../domain/fleet/standing.ts";
 import { batchMs } from "../domain/replicas/election.ts";
 import type { Metrics } from "../telemetry/index.ts";
 import { createDeploys } from "./deploys.ts";
-import { attachFleet, fleetSpecs } from "./fleet/index.ts";
+import { attachFleet, createStuckReports, fleetSpecs } from "./fleet/index.ts";
 import { jobFacts } from "./health/job-facts.ts";
 import { createCaches, withAttemptsOf, type Caches } from "./caches/caches.ts";
 import { createJobState, type JobState } from "./job-state.ts";
@@ -15,6 +16,7 @@ import { startPulse } from "./queue/sweeper.ts";
 import { createScheduleCache, type ScheduleCache } from "./caches/schedules.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import { createStatusReports } from "./status/index.ts";
+import type { StatusExtensions } from "./status/writer.ts";
 
 export interface Instance extends Controller {
   /** Ends at once, and finishes nothing. Its marks go to the memory. */
@@ -79,7 +81,7 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
     busy: scheduler.busy,
     burstMs: scheduler.burstMs,
     setbacks: scheduler.setbacks,
-    takeovers: caches.takeovers,
+    extensions: statusExtensions(o, caches),
     keys: () => [...watches.owners.keys()].filter(watches.knows),
   });
   const deploys = createDeploys(o, context, jobState, scheduler.busy);
@@ -143,7 +145,7 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     standstill: progress.standstill,
     stats: () => statsOf(caches, scheduler, watchdog.held()),
     setGauges: () => setGauges(o.metrics, parts),
-    facts: () => jobFacts(context, caches, schedules, status.hasPods),
+    facts: () => jobFacts(context, caches, schedules, status.hasPods, statusExtensions(o, caches)),
     fleetSpecs: () => (phase === "running" ? fleetSpecs(o, members, watches.owners) : undefined),
   };
 }
@@ -179,6 +181,16 @@ function teardown(
     () => dispose(caches.watches, caches.jobs.podEnds),
   ];
 }
+
+const statusExtensions = (o: SharedOptions, { takeovers }: Caches): StatusExtensions => ({
+  isLoading: takeovers.isLoading,
+  factsOf: (key, facts) => ({
+    sharing: standingOf(o.fleet?.sightOf(key), facts),
+    twin: takeovers.twinOf(key),
+  }),
+  isNewsNear: isBriefTurn,
+  reportHealth: createStuckReports(o),
+});
 
 function setGauges(metrics: Metrics, { caches, scheduler, watchdog }: Parts): void {
   metrics.lockedCronJobs(caches.watches.owners.size());

@@ -27,7 +27,7 @@ export function statusOf(o: {
     lock,
     now,
     template: o.template,
-    fleet: o.fleet,
+    sharing: o.fleet,
     jobs: o.jobs ?? [],
     ledgerTrouble: o.ledgerTrouble,
     ledger: "ledger" in o ? o.ledger : aLedger({ lastTick: NOON }),

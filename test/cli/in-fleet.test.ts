@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
-import { NO_FLEET_TEXT } from "../../src/domain/fleet/standing.ts";
+import { NO_FLEET_TEXT } from "../../src/domain/fleet/status.ts";
 import { serializeLedger } from "../../src/domain/ledger/json.ts";
 import type { Ledger } from "../../src/domain/ledger/ledger.ts";
 import { triggeredJob } from "../../src/domain/manual/manual.ts";

@@ -6,6 +6,7 @@ import { viewOf, type JobView } from "../../src/domain/job/job.ts";
 import { parseLedger } from "../../src/domain/ledger/json.ts";
 import type { Ledger, Run } from "../../src/domain/ledger/ledger.ts";
 import { parseSpec, type ParseScheduleResult } from "../../src/domain/schedule/index.ts";
+import { resolved } from "../../src/domain/takeover/provider.ts";
 import { specWith, type Resolved } from "../../src/domain/takeover/reference.ts";
 import { NAMESPACE } from "./scenes.ts";
 import type { Recording } from "./stored.ts";
@@ -23,19 +24,17 @@ export interface Opened {
 export const usesLeases = ({ all }: Recording): boolean => all("Ledger").length === 0;
 
 /** As the controller sees it: with the fields of its CronJob. */
-function resolved(stored: Recording, name: string): Resolved {
+function ownerOf(stored: Recording, name: string): Resolved {
   const owner = stored.one("LockedCronJob", name);
   if (owner.spec.cronJobRef === undefined) return owner;
   const cronJob = { ...stored.one("CronJob", name), images: owner.status!.cronJob!.images! };
-  return {
-    ...owner,
-    spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate: cronJob.spec.jobTemplate! },
-    reference: { name, cronJob, holder: stored.one("Takeover", name).spec.holder, jobs: [] },
-  };
+  const spec = { ...specWith(owner.spec, cronJob.spec), jobTemplate: cronJob.spec.jobTemplate! };
+  const { holder } = stored.one("Takeover", name).spec;
+  return resolved({ ...owner, spec }, { name, cronJob, holder, jobs: [] });
 }
 
 export function open(stored: Recording, name: string): Opened {
-  const owner = resolved(stored, name);
+  const owner = ownerOf(stored, name);
   const text = usesLeases(stored)
     ? stored.one("Lease", `lockedcron-${name}`).metadata.annotations!["lockedcron.io/ledger"]!
     : stored.one("Ledger", name).spec.contents!;

@@ -94,7 +94,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
         ...opened,
         owner,
         jobs: [],
-        fleet,
+        sharing: fleet,
         lock,
         template: undefined,
         ledgerTrouble: undefined,

@@ -3,7 +3,6 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import * as NAMES from "../../src/api/names.ts";
 import {
-  keptOfCronJob,
   keptOfEvent,
   keptOfJob,
   keptOfListedPod,
@@ -11,6 +10,7 @@ import {
   keptOfPod,
   readLockedCronJob,
 } from "../../src/controller/caches/kept.ts";
+import { keptOfCronJob } from "../../src/controller/takeover/kept.ts";
 import { specHash, withTemplate } from "../../src/controller/caches/templates.ts";
 import { hash32 } from "../../src/base/hash.ts";
 import { queuedTriggers } from "../../src/domain/manual/manual.ts";

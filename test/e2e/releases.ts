@@ -32,8 +32,8 @@ export const NEXT: readonly (readonly [file: string, after: string, more: string
   ],
   [
     "src/domain/status/conditions.ts",
-    "    toCondition(o, ConditionType.ScheduleValid, schedule),\n",
-    `    toCondition(o, "Outlook", { ok: true, reason: "Fair", message: "no clouds" }),\n`,
+    "    [ConditionType.ScheduleValid, schedule],\n",
+    `    ["Outlook", { ok: true, reason: "Fair", message: "no clouds" }],\n`,
   ],
   ["src/api/reasons.ts", `  Ready: "Ready",\n`, `  Outlook: "Outlook",\n`],
   ["src/controller/status/patch.ts", "  tzdata: true,\n", "  outlook: true,\n"],

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { RECEIVER_LABEL, SEVERITY_LABEL } from "../../src/api/names.ts";
 import { Reason } from "../../src/api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../src/api/types.ts";
-import type { Elsewhere } from "../../src/domain/fleet/standing.ts";
+import type { Verdict } from "../../src/domain/status/verdict.ts";
 import { readCalendar } from "../../src/calendars/read.ts";
 import type { JobFacts } from "../../src/domain/status/job-gauges.ts";
 import type { Ledger } from "../../src/domain/ledger/ledger.ts";
@@ -64,9 +64,9 @@ const missed = (reason: string): LockedCronJobStatus => ({
   ],
 });
 /** Another cluster of the fleet has the newest run. */
-function inFleet(job: JobFacts, elsewhere?: Elsewhere): JobFacts {
+function inFleet(job: JobFacts, elsewhere?: Verdict): JobFacts {
   job.owner.spec.fleet = {};
-  return { ...job, fleet: aStanding("us-1", elsewhere) };
+  return { ...job, sharing: aStanding("us-1", elsewhere) };
 }
 const HELD = { ok: true, reason: Reason.OtherCluster, message: "cluster eu-1 owns the job" };
 const SILENT = { ok: false, reason: Reason.ClusterSilent, message: "cluster eu-1 is silent" };

@@ -1,15 +1,12 @@
 /** What is kept of the objects that the watches report. Users write them, and each replica holds all of them in memory. */
-import { isToCover, type CronJob } from "../../api/cron-job.ts";
 import * as NAMES from "../../api/names.ts";
 import {
-  HOLD_ANNOTATION,
   LAUNCH_FINALIZER,
   MAX_NAME_LENGTH,
   NAME_LABEL,
   RECEIVER_LABEL,
   SEVERITY_LABEL,
   STOP_ANNOTATION,
-  TAKEOVER_LABEL,
   VELERO_LABEL,
 } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
@@ -21,7 +18,6 @@ import type {
   ObjectMeta,
   StoredRecord,
 } from "../../api/types.ts";
-import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../../domain/takeover/hold.ts";
 import {
   CASCADE_FINALIZERS,
   countsEachPod,
@@ -30,10 +26,8 @@ import {
 } from "../../domain/job/job.ts";
 import { JOB_LABEL, mainOf } from "../../domain/job/pods.ts";
 import { present } from "../../base/present.ts";
-import { imagesOf } from "../../domain/takeover/reference.ts";
 import { deployFacts } from "../../domain/manual/deploys.ts";
 import { queuedNames } from "../../domain/manual/manual.ts";
-import { MAX_EXPRESSION } from "../../domain/schedule/index.ts";
 import { withReplaced } from "../../domain/manual/replaced.ts";
 import { requestManagers } from "../../domain/manual/requested.ts";
 import { clipped, cut } from "../../base/text.ts";
@@ -41,7 +35,6 @@ import { packed } from "./templates.ts";
 
 /** Of a text that a user has written. Each reader refuses a longer one, and so also its kept beginning. */
 const MAX_KEPT_TEXT = MAX_TEXT + 1;
-const MAX_KEPT_SCHEDULE = MAX_EXPRESSION + 1;
 /** The names of as many Jobs as can be active. */
 const MAX_KEPT_JOBS = 16_384;
 const JOB_LISTS: readonly string[] = [STOP_ANNOTATION, NAMES.CONFIRMED_ANNOTATION];
@@ -69,52 +62,6 @@ export function keptOfLockedCronJob(
   const metadata = { ...own, annotations, ...requestManagers({ ...rest.metadata, annotations }) };
   const kept = { ...rest, ...deployFacts({ ...rest, spec }), metadata };
   return withReplaced({ ...kept, spec: isSame ? known.spec : packed(spec) }, known);
-}
-
-/** @param known the version before */
-export function keptOfCronJob(
-  { apiVersion, kind, metadata, spec, status = {} }: CronJob,
-  known?: HeldCronJob,
-): HeldCronJob {
-  const before = known?.metadata.uid === metadata.uid ? known : undefined;
-  const { lastScheduleTime, lastSuccessfulTime } = status;
-  const active = status.active?.map(({ name, uid }) => ({ name, uid }));
-  const ttlSeconds = spec.jobTemplate?.spec["ttlSecondsAfterFinished"] as number | undefined;
-  const kept = {
-    apiVersion,
-    kind,
-    metadata: {
-      ...keptMetadata(metadata),
-      labels: keptOfCronJobName({ metadata }).metadata.labels ?? {},
-    },
-    spec:
-      before && before.metadata.generation === metadata.generation
-        ? before.spec
-        : packed({ ...spec, schedule: clipped(spec.schedule, MAX_KEPT_SCHEDULE) }),
-    status: present({ lastScheduleTime, lastSuccessfulTime, active }),
-    ...present({ ttlSeconds }),
-    images: cut(imagesOf({ spec })),
-  };
-  const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);
-  const lostHold = before && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
-  return lostHold ? { ...kept, lostHold } : kept;
-}
-
-/** Whether it is to be taken over, and whether it has a hold. */
-export function keptOfCronJobName({ metadata }: Pick<KubeObject, "metadata">): KubeObject {
-  const kept = identityOf(metadata);
-  const isDeclined = !isToCover({ metadata } as KubeObject);
-  const wish = isDeclined ? "false" : metadata.labels?.[TAKEOVER_LABEL];
-  const hasHold = metadata.annotations?.[HOLD_ANNOTATION] !== undefined;
-  return {
-    apiVersion: "batch/v1",
-    kind: "CronJob",
-    metadata: {
-      ...kept,
-      labels: { ...kept.labels, ...present({ [TAKEOVER_LABEL]: wish }) },
-      ...(hasHold && { annotations: { [HOLD_ANNOTATION]: "" } }),
-    },
-  };
 }
 
 /** Whose it is, which run it belongs to, and how it ended. */
@@ -235,7 +182,7 @@ export function keptMetadata(metadata: ObjectMeta): ObjectMeta {
   };
 }
 
-function identityOf(metadata: ObjectMeta): ObjectMeta {
+export function identityOf(metadata: ObjectMeta): ObjectMeta {
   const { name, namespace, uid, resourceVersion, creationTimestamp, labels = {} } = metadata;
   const kept = present({
     [NAME_LABEL]: labels[NAME_LABEL],

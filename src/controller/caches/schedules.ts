@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
-import { referenceTrouble } from "../../domain/takeover/reference.ts";
+import { providerOf } from "../../domain/job/provider.ts";
 import {
   parseSpec,
   specText,
@@ -67,7 +67,7 @@ export function createScheduleCache(
 
   return {
     of(key, owner) {
-      const trouble = referenceTrouble(owner);
+      const trouble = providerOf(owner)?.trouble;
       if (trouble !== undefined) return trouble;
       const { spec } = owner;
       const followed = timesFrom(spec) === undefined ? undefined : timesFor?.(key);

@@ -3,10 +3,10 @@ import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { templateFactsOf, type TemplateFacts } from "../../domain/conflicts/template.ts";
 import { MAX_TEMPLATE } from "../../domain/job/job.ts";
+import type { Provided } from "../../domain/job/provider.ts";
 import { KubeError, noAnswer, undefinedIfGone } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
-import { referenceOf, type Resolved } from "../../domain/takeover/reference.ts";
 
 /** Characters of JSON. A longer template is read from the API server for each Job. */
 const MAX_KEPT_TEMPLATE = 16_384;
@@ -82,17 +82,15 @@ interface Templated {
 
 /**
  * The object with a template that can be read. After an edit that the watch has not reported yet, it is the new one.
- *
- * @param from the object that has the template
  * @throws KubeError that counts as no answer, while the template cannot be read
  */
-export async function withOwnTemplate<T extends Templated>(
+export async function withTemplate<T extends Templated & Pick<Provided, "provider">>(
   client: Pick<KubeClient, "get">,
   object: T,
-  from: Templated = object,
 ): Promise<T> {
   const template = templateIn(object.spec);
   if (typeof template !== "object" || template.length > MAX_TEMPLATE) return object;
+  const from: Templated = object.provider?.object ?? object;
   const { namespace, name, uid } = from.metadata;
   const [key, how] = [{ namespace, name }, { priority: "high" } as const];
   const live = await undefinedIfGone<Templated>(
@@ -105,9 +103,3 @@ export async function withOwnTemplate<T extends Templated>(
   }
   return { ...object, spec: holding(object.spec, JSON.stringify(live.spec.jobTemplate)) };
 }
-
-/** The same for a LockedCronJob, whose template may be that of a CronJob. */
-export const withTemplate = <T extends Resolved>(
-  client: Pick<KubeClient, "get">,
-  owner: T,
-): Promise<T> => withOwnTemplate(client, owner, referenceOf(owner)?.cronJob ?? owner);

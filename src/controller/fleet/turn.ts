@@ -14,7 +14,7 @@ import { activeRuns, skipTo, type Ledger } from "../../domain/ledger/ledger.ts";
 import { serializeLedger } from "../../domain/ledger/json.ts";
 import { specText } from "../../domain/schedule/index.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { versionOf } from "../../domain/takeover/reference.ts";
+import { versionOf } from "../../domain/job/provider.ts";
 import {
   againIn,
   decideAgain,

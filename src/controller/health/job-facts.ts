@@ -1,19 +1,20 @@
 import type { Key } from "../../api/names.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/index.ts";
-import { standingOf } from "../../domain/fleet/standing.ts";
 import type { JobFacts } from "../../domain/status/job-gauges.ts";
 import type { Context } from "../context.ts";
 import type { Caches } from "../caches/caches.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import { fairly } from "../queue/priority-queue.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
+import type { StatusExtensions } from "../status/writer.ts";
 
 /** What the metrics say of the LockedCronJobs for which this replica ranks first. `--job-metrics` takes the first ones. */
 export function* jobFacts(
-  { correctedClock, fleet }: Pick<Context, "correctedClock" | "fleet">,
+  { correctedClock }: Pick<Context, "correctedClock">,
   { watches, jobs, ledgers, members, clusterPause }: Caches,
   schedules: ScheduleCache,
   hasPods: (key: Key) => boolean,
+  extensions?: Pick<StatusExtensions, "factsOf">,
 ): Iterable<JobFacts> {
   for (const key of fairly(watches.owners.keys())) {
     const owner = watches.owners.cached(key);
@@ -28,6 +29,6 @@ export function* jobFacts(
       clusterPause: clusterPause(),
       now: correctedClock.now(),
     };
-    yield { ...here, fleet: standingOf(fleet?.sightOf(key), here) };
+    yield { ...here, ...extensions?.factsOf(key, here) };
   }
 }

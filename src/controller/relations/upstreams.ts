@@ -12,7 +12,7 @@ import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { upstreamFor, type Upstreams } from "../../domain/after/upstream.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/index.ts";
 import { NO_TIMES } from "../../domain/schedule/index.ts";
-import { versionOf } from "../../domain/takeover/reference.ts";
+import { versionOf } from "../../domain/job/provider.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { Relations } from "../context.ts";
 import type { Ledgers, Owners } from "../interfaces.ts";

@@ -1,13 +1,12 @@
 /** The message of the condition FieldsConflict. The rules run again only when something that they have read has changed. */
 import type { Key } from "../../api/names.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { conflictsIn, conflictSummary, type Spec } from "../../domain/conflicts/index.ts";
-import { asWritten } from "../../domain/takeover/reference.ts";
+import type { Provided } from "../../domain/job/provider.ts";
 import { keptTemplateFacts } from "../caches/templates.ts";
 import type { Relations } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
 
-export type ConflictCheck = (key: Key, owner: LockedCronJob, now: number) => string | undefined;
+export type ConflictCheck = (key: Key, owner: Provided, now: number) => string | undefined;
 
 interface Answer {
   message: string | undefined;
@@ -36,7 +35,7 @@ export function createConflictCheck({ owners, relations }: Caches): ConflictChec
       key,
       spec,
       year,
-      written: asWritten(owner).spec,
+      written: owner.written ?? spec,
       template: () => keptTemplateFacts(spec),
       specOf: recording(specOf, premises),
       isSemaphore: recording(isSemaphore, premises),

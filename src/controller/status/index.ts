@@ -6,11 +6,10 @@ import { createAgenda } from "../queue/agenda.ts";
 import { createReports } from "../queue/reports.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { Setbacks } from "../health/setbacks.ts";
-import type { Takeovers } from "../takeover/index.ts";
 import { createLingeringPods } from "./lingering.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { RUN_MS } from "./timing.ts";
-import { createStatusWriter } from "./writer.ts";
+import { createStatusWriter, type StatusExtensions } from "./writer.ts";
 
 /** An edit is answered soon, ms. */
 const EDIT_MS = 300;
@@ -29,16 +28,22 @@ export interface StatusReports {
   stop(graceMs: number): Promise<unknown>;
 }
 
+type StatusContext = Pick<
+  Context,
+  | ("replica" | "sharedMutexNamespaces" | "clusterPause" | "events" | "onStep")
+  | ("owners" | "ledgers" | "jobs" | "mutexes" | "members" | "relations")
+>;
+
 export function createStatusReports(
   o: Pick<
     SharedOptions,
     "client" | "correctedClock" | "timers" | "random" | "lockBackend" | "whyBlocked" | "hooks"
   >,
-  context: Context,
+  context: StatusContext,
   more: {
     schedules: ScheduleCache;
     setbacks: Pick<Setbacks, "of" | "electionWait">;
-    takeovers?: Takeovers;
+    extensions?: StatusExtensions;
     /** Runs are due and have to start first. */
     busy(): boolean;
     burstMs?(): number;
@@ -62,13 +67,12 @@ export function createStatusReports(
     members: context.members,
     clusterPause: context.clusterPause,
     pods,
-    fleet: context.fleet,
     relations: context.relations,
     events: context.events,
     onStep: context.onStep,
     schedules: more.schedules,
     setbacks: more.setbacks,
-    takeovers: more.takeovers,
+    extensions: more.extensions,
     burstMs: more.burstMs,
     alarms,
     templates: createTemplateCheck({ client, correctedClock, events: context.events }),

@@ -8,7 +8,7 @@ import type { Job, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { trialJob } from "../../domain/job/trial.ts";
 import type { TemplateVerdict } from "../../domain/status/conditions.ts";
-import { referenceOf, referenceTrouble, versionOf } from "../../domain/takeover/reference.ts";
+import { providerOf, versionOf } from "../../domain/job/provider.ts";
 import { isKubeError, type KubeClient } from "../../kube/index.ts";
 import { refusalOfJob } from "../../kube/dry-run.ts";
 import { withTemplate } from "../caches/templates.ts";
@@ -64,7 +64,7 @@ export function createTemplateCheck(o: {
 
   return {
     async verdict(key, owner) {
-      if (referenceTrouble(owner) !== undefined) {
+      if (providerOf(owner)?.trouble !== undefined) {
         // Else the time of its next check would pass, and be due for ever.
         known.delete(key);
         return undefined;
@@ -97,7 +97,6 @@ export function createTemplateCheck(o: {
 export function verdictInStatus(owner: LockedCronJob): TemplateVerdict | undefined {
   const told = conditionOf(owner, ConditionType.TemplateAccepted);
   if (told === undefined || told.observedGeneration !== owner.metadata.generation) return undefined;
-  const { cronJob } = referenceOf(owner) ?? {};
-  if (owner.status?.cronJob?.generation !== cronJob?.metadata.generation) return undefined;
+  if (providerOf(owner)?.isNewerThanStatus === true) return undefined;
   return { accepted: told.status === "True", message: told.message };
 }

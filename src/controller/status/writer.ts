@@ -16,32 +16,22 @@ import {
   type StatusFacts,
 } from "../../domain/status/conditions.ts";
 import { jobOf, type JobView } from "../../domain/job/job.ts";
-import { isBriefTurn, standingOf } from "../../domain/fleet/standing.ts";
 import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import type { AddedFacts } from "../../domain/status/extensions.ts";
+import type { RunFacts } from "../../domain/status/overdue.ts";
 import { firstWaitAt } from "../../domain/status/waiting.ts";
 import { buildStatus } from "../../domain/status/status.ts";
 import { checkSuccess } from "../../domain/status/success.ts";
-import { versionOf } from "../../domain/takeover/reference.ts";
+import { versionOf } from "../../domain/job/provider.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
-import type { CorrectedClock } from "../clocks.ts";
 import type { Context } from "../context.ts";
-import { createStuckReports } from "../fleet/index.ts";
-import type {
-  EventSink,
-  Jobs,
-  LedgerRecord,
-  Ledgers,
-  Members,
-  Owners,
-  StepHook,
-} from "../interfaces.ts";
+import type { Jobs, LedgerRecord, Ledgers, Members } from "../interfaces.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { SharedOptions } from "../options.ts";
 import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../health/setbacks.ts";
-import type { Takeovers } from "../takeover/index.ts";
 import { createConflictCheck } from "./conflicts.ts";
 import { tellOfWaits, warnOfDoubts } from "./events.ts";
 import type { LingeringPods } from "./lingering.ts";
@@ -51,32 +41,38 @@ import { verdictInStatus, type TemplateCheck } from "./template-check.ts";
 import { newsDueAt, RUN_MS } from "./timing.ts";
 import { again, done, type Outcome } from "../queue/workqueue.ts";
 
-export interface StatusWriterOptions {
+/** What the status asks the extensions. */
+export interface StatusExtensions {
+  /** What they add to this status is not known yet. */
+  isLoading(key: Key): boolean;
+  factsOf(key: Key, facts: RunFacts): AddedFacts;
+  /** More news will come in a moment, and one write can tell of all. */
+  isNewsNear(owner: LockedCronJob, ledger: Ledger | undefined, now: number): boolean;
+  /** Tells them why the job is Degraded. Never rejects. @returns when to call it again; Infinity: only after a change */
+  reportHealth(key: Key, why: Reason | undefined): Promise<number>;
+}
+
+type Needed = "owners" | "correctedClock" | "clusterPause" | "relations" | "events" | "onStep";
+
+export interface StatusWriterOptions extends Pick<Context, Needed> {
   client: KubeClient;
-  owners: Owners;
   ledgers: Pick<Ledgers, "cached" | "read">;
   jobs: Pick<Jobs, "cached">;
   members: Pick<Members, "live">;
-  correctedClock: CorrectedClock;
-  clusterPause: Context["clusterPause"];
-  fleet?: Context["fleet"];
-  relations?: Context["relations"];
   replica: string;
   sharedMutexNamespaces: readonly string[];
   schedules: ScheduleCache;
   lockBackend(): LockBackend;
   whyBlocked?: SharedOptions["whyBlocked"];
   templates: TemplateCheck;
-  events: EventSink;
   setbacks: Pick<Setbacks, "of" | "electionWait">;
   mutexes: Pick<Context["mutexes"], "queuesFor">;
   pods: LingeringPods;
-  takeovers?: Pick<Takeovers, "twinOf" | "isLoading"> | undefined;
+  extensions?: StatusExtensions | undefined;
   /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
   alarms: Pick<Agenda, "set" | "delete">;
   /** How much longer everything takes, because many runs are due at once, ms. */
   burstMs?: (() => number) | undefined;
-  onStep: StepHook;
 }
 
 /** How long a replica waits for each rank before it, ms. */
@@ -100,7 +96,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   /** When a replica that does not rank first checks whether the others have written. */
   const lookAt = new Map<Key, number>();
   const requestAges = createRequestAges();
-  const reportStuck = createStuckReports(o);
+  const { isLoading, isNewsNear, reportHealth } = o.extensions ?? {};
   const conflictOf = createConflictCheck(o);
 
   async function reconcile(key: Key): Promise<Outcome> {
@@ -111,7 +107,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       o.pods.forget(key);
       o.alarms.delete(key);
       requestAges.forget(key);
-      return againAt(await reportStuck(key, Reason.Deleted));
+      return againAt((await reportHealth?.(key, Reason.Deleted)) ?? Infinity);
     }
     let now = o.correctedClock.now();
     // It starts no runs, so it cannot say what will happen next. If no other replica can, the next time in the status passes.
@@ -126,7 +122,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
       if (now < at) return again(at);
     }
     lookAt.delete(key);
-    if (o.takeovers?.isLoading(key)) return again(now + STARTING_MS);
+    if (isLoading?.(key)) return again(now + STARTING_MS);
     const told = rank > 0 ? verdictInStatus(asked) : undefined;
     const template = told ?? (await o.templates.verdict(key, asked));
     await o.pods.look(key);
@@ -143,7 +139,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
     const facts = requestAges.addTo(key, factsOf(o, key, known, rank));
     const stillAt = standsStillAt(facts);
-    if (stillAt > now && isBriefTurn(owner, ledger, now)) return again(now + STARTING_MS);
+    if (stillAt > now && isNewsNear?.(owner, ledger, now)) return again(now + STARTING_MS);
     const calendars = calendarHealth(facts.schedule, now);
     const alarmAt = stillAt > now ? stillAt : now + STILL_MS;
     const successAt = checkSuccess(facts).changesAt;
@@ -153,7 +149,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     );
     const status = buildStatus({ ...facts, conflict: conflictOf(key, owner, now) });
     // ORDER: before the write, which may be what fails.
-    const reportAt = await reportStuck(key, whyDegraded(status));
+    const reportAt = (await reportHealth?.(key, whyDegraded(status))) ?? Infinity;
     const patch = difference(owner.status ?? {}, status);
     let { metadata } = owner;
     if (patch !== undefined) {
@@ -209,7 +205,7 @@ function factsOf(
   return {
     ...here,
     replicas: o.members.live(owner.metadata.namespace),
-    fleet: standingOf(o.fleet?.sightOf(key), here),
+    ...o.extensions?.factsOf(key, here),
     // During an upgrade, replicas of two releases must not overwrite each other's value.
     tzdata: rank > 0 ? owner.status?.tzdata : undefined,
     mutexes: mutexesOf(owner, o.sharedMutexNamespaces),
@@ -220,7 +216,6 @@ function factsOf(
     disagreement: o.relations?.disagreementOf(key),
     mutexQueues: o.mutexes.queuesFor(known.ledger),
     electionWait: (rank > 0 ? electionInStatus(owner) : undefined) ?? o.setbacks.electionWait(key),
-    twin: o.takeovers?.twinOf(key),
     follows: rank > 0,
   };
 }

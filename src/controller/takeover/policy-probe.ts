@@ -10,7 +10,7 @@ import { holdIn } from "../../domain/takeover/hold.ts";
 import { policyProbe } from "../../domain/takeover/jobs.ts";
 import type { TakeoverFacts } from "../../domain/takeover/facts.ts";
 import { refusalOfJob } from "../../kube/dry-run.ts";
-import { withOwnTemplate } from "../caches/templates.ts";
+import { withTemplate } from "../caches/templates.ts";
 import type { SharedOptions } from "../options.ts";
 
 export interface PolicyProbe {
@@ -39,7 +39,7 @@ export function createPolicyProbe(
     for (const [one, at] of refusedAt) if (Math.abs(now - at) > SHARED_MS) refusedAt.delete(one);
     if (refusedAt.has(namespace)) return true;
     try {
-      const whole = await withOwnTemplate(o.client, cronJob);
+      const whole = await withTemplate(o.client, cronJob);
       const jobOf = (): Job => policyProbe(whole, now) as Job;
       const refusal = await refusalOfJob(o.client, jobOf, { timeoutMs: TIMEOUT_MS });
       if (refusal?.includes(POLICY_REFUSAL) !== true) return false;

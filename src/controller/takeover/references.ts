@@ -7,13 +7,14 @@ import { conditionOf } from "../../domain/status/condition-of.ts";
 import { isAlive } from "../../domain/decide/index.ts";
 import { present } from "../../base/present.ts";
 import { leaseIn } from "../../domain/takeover/lease.ts";
+import { resolved } from "../../domain/takeover/provider.ts";
 import { specWith, type Reference, type Resolved } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import { undefinedIfGone } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { createUsers } from "../caches/users.ts";
 import type { Watches } from "../caches/watches.ts";
-import { keptOfCronJob } from "../caches/kept.ts";
+import { keptOfCronJob } from "./kept.ts";
 import { withTemplateOf } from "../caches/templates.ts";
 import type { Jobs } from "../interfaces.ts";
 import type { SharedOptions } from "../options.ts";
@@ -211,11 +212,11 @@ function resolving(
 
   function resolve(owner: LockedCronJob, reference: Reference): Resolved {
     const of = reference.cronJob?.spec;
-    if (of === undefined) return { ...owner, reference };
+    if (of === undefined) return resolved(owner, reference);
     const known = specs.get(owner.spec);
     const spec = known?.of === of ? known.spec : withTemplateOf(of, specWith(owner.spec, of));
     specs.set(owner.spec, { of, spec });
-    return { ...owner, spec, written: owner.spec, reference };
+    return resolved({ ...owner, spec, written: owner.spec }, reference);
   }
 
   return {

@@ -6,7 +6,7 @@ import { isToCover } from "../../api/cron-job.ts";
 import { scopesOf, HOLD_ANNOTATION, keyOf } from "../../api/names.ts";
 import type { KubeObject } from "../../api/types.ts";
 import { resources } from "../../kube/kinds.ts";
-import { keptOfCronJobName } from "../caches/kept.ts";
+import { keptOfCronJobName } from "./kept.ts";
 import type { SharedOptions } from "../options.ts";
 import type { References } from "./references.ts";
 

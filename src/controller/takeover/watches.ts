@@ -15,7 +15,8 @@ import type { Reference } from "../../domain/takeover/reference.ts";
 import { clipped, parseTime } from "../../base/text.ts";
 import { createReflector, type ReflectorOptions } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
-import { keptOfCronJob, keptOfJob, keptOfPod } from "../caches/kept.ts";
+import { keptOfJob, keptOfPod } from "../caches/kept.ts";
+import { keptOfCronJob } from "./kept.ts";
 import type { SharedOptions } from "../options.ts";
 
 export interface Watch<T> {

@@ -10,7 +10,7 @@ import { nextBackfill } from "../ledger/requests-done.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
 import { isManual } from "../schedule/index.ts";
 import { isStopped } from "../suspend/pause.ts";
-import { jobsInTheWay } from "../takeover/reference.ts";
+import { activeJobsOfProvider } from "../job/provider.ts";
 import { originOf, timesFrom, type GraphTrouble, type SpecOf } from "./graph.ts";
 import { counts, isLeftOut, type Results } from "./results.ts";
 import { pairRounds, type Partner } from "./rounds.ts";
@@ -113,7 +113,7 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
     ({ tick, ended, manual }) =>
       tick === time && ended !== true && counts(owner, isOfTrigger(manual)),
   );
-  if (isActive || jobsInTheWay(owner).some(({ tick }) => tick === time))
+  if (isActive || activeJobsOfProvider(owner).some(({ tick }) => tick === time))
     return `has not finished ${run}`;
   const retry = ledger.retries?.find(
     (one) => one.tick === time && counts(owner, isOfTrigger(requestOf(one))),

@@ -21,7 +21,7 @@ import {
   templateEndsRunSooner,
 } from "./locks.ts";
 import { withoutScheduledTimes } from "./manual.ts";
-import { cronJobReplacesLateRuns, fallbackRuledOut } from "./reference.ts";
+import { cronJobReplacesLateRuns, fallbackRuledOut } from "../takeover/conflicts.ts";
 import {
   containersRestart,
   delayAboveMaximum,

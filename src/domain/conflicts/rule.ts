@@ -8,12 +8,12 @@ export type Spec = Omit<LockedCronJobSpec, "jobTemplate">;
 
 export interface NamedSpec {
   key: Key;
-  /** With the fields of its CronJob, if that is known. */
+  /** With the fields of its provider, if that is known. */
   spec: Spec;
 }
 
 export interface ConflictFacts extends NamedSpec {
-  /** Without the fields of its CronJob. */
+  /** Without the fields of its provider. */
   written: Spec;
   /** undefined: the template is not known. */
   template(): TemplateFacts | undefined;

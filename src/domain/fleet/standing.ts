@@ -4,40 +4,24 @@ import type { FleetStatus } from "../../api/status.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import { lastResult, type Ledger } from "../ledger/ledger.ts";
 import { triggersOf } from "../manual/manual.ts";
 import { orNone, present } from "../../base/present.ts";
 import { specText } from "../schedule/index.ts";
+import type { Sharing } from "../status/sharing.ts";
+import { no, type Verdict } from "../status/verdict.ts";
 import { keepersOf, type Here } from "./own-part.ts";
 import { ableIn, HEAD_START_MS } from "./place.ts";
 import { otherHolder, type Sight } from "./sight.ts";
-import { lastResult, nameOf, NEW, scheduleId, type Cluster, type Part } from "./state.ts";
+import { nameOf, NEW, scheduleId, type Cluster, type Part } from "./state.ts";
+import { sharingBy } from "./status.ts";
 
-export interface Standing {
+export interface Standing extends Sharing {
   status: FleetStatus;
   /** For the condition FleetInSync. */
-  sync: Elsewhere;
-  /** Why a run that is due does not start in this cluster; undefined: this one or another has to start it. */
-  elsewhere: Elsewhere | undefined;
-  /** The fleet has decided the times up to this one. The ledger learns of it a moment later, ms. */
-  lastTick: number;
-  /** Until then, each cluster had its time for a run that was due before, ms. */
-  patience(dueAt: number): number;
-  /** A run that a cluster could not start, and until when the others had their time for it. No run has begun since then. */
-  left: { tick: number; at: number } | undefined;
-  /** Ends the message of a run that is overdue. */
-  overdue: string;
+  sync: Verdict;
 }
 
-export interface Elsewhere {
-  /** No person has to do anything. */
-  ok: boolean;
-  reason: Reason;
-  message: string;
-}
-
-export const NO_FLEET_TEXT =
-  "no run starts: spec.fleet is set, but this cluster is in no fleet. Set fleet.cluster in the chart, or remove spec.fleet";
 export const VOTES_LOST =
   "no run starts: most voters of the fleet do not answer. To see why, run: lockedcron fleet status";
 
@@ -70,10 +54,11 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
   const isOutside = others.some((part) => part.outside && part.cluster === otherHolder(sight));
   const outside = isOutside && sync.reason === Reason.RunsOutsideFleet ? sync.reason : undefined;
   const standsBack = differs ? Reason.ScheduleDiffers : outside;
+  const status = { ...statusOf(sight, owner, others, able), ...present({ standsBack }) };
   return {
-    status: { ...statusOf(sight, owner, others, able), ...present({ standsBack }) },
+    ...sharingBy(owner, status, blockOf(sight, owner) ?? differs),
+    status,
     sync,
-    elsewhere: blockOf(sight, owner) ?? differs,
     lastTick: shared?.lastTick ?? 0,
     patience: (dueAt) => Math.max(dueAt, decidedAt) + forOthersMs,
     left:
@@ -95,10 +80,6 @@ function overdueText(sight: Sight): string {
   const drained = clusters.isDrained(clusters.cluster) ? " This cluster is drained." : "";
   return `${who}.${drained} To see the clusters, run: lockedcron fleet status`;
 }
-
-/** Ends the message of a request that the overlapping runs of another cluster keep waiting. */
-export const noGapText = ({ metadata }: LockedCronJob, holder = "CLUSTER"): string =>
-  `cluster ${holder} keeps the job, because its runs overlap without a gap. Suspend it there until this run has started: ${commandFor(metadata, "suspend", ...IN_OTHER_CLUSTER)}`;
 
 /** Most runs of other clusters are over so soon, ms. */
 const BRIEF_MS = 10_000;
@@ -147,7 +128,7 @@ function statusOf(
   });
 }
 
-function blockOf(sight: Sight, owner: LockedCronJob): Elsewhere | undefined {
+function blockOf(sight: Sight, owner: LockedCronJob): Verdict | undefined {
   if (!sight.clusters.isConnected()) {
     return { ok: false, reason: Reason.VotesLost, message: VOTES_LOST };
   }
@@ -162,7 +143,7 @@ export function standingBehind(
   { clusters, seen }: Sight,
   holder: Cluster,
   owner: LockedCronJob | undefined,
-): Elsewhere {
+): Verdict {
   const name = nameOf(holder);
   if (clusters.silentMs(holder) > TELL_AFTER_MS) {
     const seconds = owner?.spec.fleet?.takeOverAfterSeconds;
@@ -196,7 +177,7 @@ function stuckText(cluster: string, why: string, owner: LockedCronJob | undefine
 const runsOutside = (name: string): string =>
   `cluster ${name} runs it without spec.fleet, so no run starts here. Add spec.fleet there, or suspend it there`;
 
-function behindKeepers(keepers: readonly Part[], able: readonly Part[]): Elsewhere {
+function behindKeepers(keepers: readonly Part[], able: readonly Part[]): Verdict {
   const ok = keepers.some((part) => able.includes(part));
   const what = ok
     ? "so no scheduled run starts here"
@@ -210,9 +191,8 @@ function syncOf(
   { spec }: LockedCronJob,
   others: readonly Part[],
   behind: readonly Part[],
-): Elsewhere {
+): Verdict {
   const { clusters } = sight;
-  const no = (reason: Reason, message: string): Elsewhere => ({ ok: false, reason, message });
   if (clusters.hasTwin()) return no(Reason.DuplicateCluster, HAS_TWIN);
   const outside = others.find((part) => part.outside === true);
   if (outside !== undefined) {

@@ -9,7 +9,7 @@
  * Release d0ec88d drops each field that it does not know when it ends a turn. So an absent field means "not known".
  */
 import { hash32 } from "../../base/hash.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import { lastResult, type Ledger } from "../ledger/ledger.ts";
 import type { Trigger } from "../manual/manual.ts";
 
 /**
@@ -128,9 +128,6 @@ export function latestOf(...all: readonly Pick<Ledger, Latest>[]): Pick<Ledger, 
 }
 
 type Results = Pick<Ledger, "lastSuccess" | "lastFailure" | "consecutiveFailures">;
-
-export const lastResult = ({ lastSuccess = 0, lastFailure = 0 }: Results): number =>
-  Math.max(lastSuccess, lastFailure);
 
 /** Between two turns, no resume lowers the count. With concurrencyPolicy Allow, runs end then. */
 export function hasLaterResult(a: Results, b: Results, isSameTurn: boolean): boolean {

@@ -3,11 +3,10 @@
  * ORDER: the ledger changes before the register. So after a crash, any replica can go on.
  */
 import { Reason } from "../../api/reasons.ts";
-import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
+import { lastResult, activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
 import { present } from "../../base/present.ts";
 import { mergeRequests } from "./requests.ts";
 import {
-  lastResult,
   latestOf,
   nameOf,
   NEW,

@@ -4,7 +4,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { activeRuns as activeIn, isUnlimited, MAX_RUNS, type Run } from "../ledger/ledger.ts";
 import { wasPassed, wentFirst } from "../ledger/request-order.ts";
 import type { JobView } from "../job/job.ts";
-import { jobsInTheWay } from "../takeover/reference.ts";
+import { activeJobsOfProvider, providerOf } from "../job/provider.ts";
 import { dueAtOf, holdsBack } from "./lateness.ts";
 import { outdatedClaims } from "./outdated.ts";
 import { OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
@@ -127,9 +127,9 @@ function beside(run: Candidate, active: readonly Run[], input: GateInput): Answe
     const state = "of an earlier run is refused by Kubernetes";
     return { is: "wait", ...onJob(refused.jobName, Reason.LaunchInProgress, state) };
   }
-  return active.length + jobsInTheWay(input.owner).length < run.limit
+  return active.length + activeJobsOfProvider(input.owner).length < run.limit
     ? OPEN
-    : behindCronJob(run, input);
+    : behindProvider(run, input);
 }
 
 function tooMany(active: readonly Run[], { owner }: GateInput): Answer {
@@ -138,11 +138,12 @@ function tooMany(active: readonly Run[], { owner }: GateInput): Answer {
   return { is: "wait", reason: Reason.TooManyRuns, message, on, endsWhen: "JobEnds" };
 }
 
-/** A Job that the CronJob owns is active like a run. */
-function behindCronJob({ policy }: Candidate, { owner }: GateInput): Answer {
-  const [job] = jobsInTheWay(owner);
+/** A Job of the provider is active like a run. */
+function behindProvider({ policy }: Candidate, { owner }: GateInput): Answer {
+  const [job] = activeJobsOfProvider(owner);
   if (job === undefined) return OPEN;
-  const wait = onJob(job.name, Reason.JobAlreadyActive, "of the CronJob is still active");
+  const state = `of the ${providerOf(owner)?.kind} is still active`;
+  const wait = onJob(job.name, Reason.JobAlreadyActive, state);
   if (policy === "Skip")
     return { is: "skip", reason: wait.reason, message: wait.message, behind: job };
   return {

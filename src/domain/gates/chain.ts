@@ -3,18 +3,20 @@
  * before the claim, and again before each attempt. `decide` acts on the answer, and the status publishes it. Pure.
  */
 import { isSkipped } from "../history/past-run.ts";
+import { cronJobHold, startedByCronJob } from "../takeover/gates.ts";
 import { activeRuns } from "./active-runs.ts";
 import { upstreamSucceeded } from "./after.ts";
 import { apartFromBackfill, backfillAfterSchedule, scheduleAfterBackfill } from "./backfill.ts";
 import { mutexesAllowed, mutexesFree, refusedJob } from "./claims.ts";
 import { backlogLimit, deadline, newerRun } from "./limits.ts";
-import { clusterPause, cronJobHold, prunedFields, suspension } from "./pauses.ts";
+import { clusterPause, prunedFields, suspension } from "./pauses.ts";
 import { retryDelay, retryWanted } from "./retries.ts";
 import { ownSecond } from "./trigger-time.ts";
 import type { Answer, Candidate, Gate, GateInput } from "./types.ts";
 
 /** ORDER: limits come before waits for other runs, so that a run can expire while it waits. Waits that are retried come last. */
 export const POLICY_GATES: readonly Gate[] = [
+  startedByCronJob,
   cronJobHold,
   deadline,
   backlogLimit,
@@ -35,6 +37,8 @@ export const GATES: readonly Gate[] = [
   clusterPause,
   prunedFields,
   retryWanted,
+  // A claim that is in vain does not wait for the end of a suspension.
+  startedByCronJob,
   suspension,
   ...POLICY_GATES,
 ];

@@ -1,8 +1,7 @@
 /** Whether a run may still start after its scheduled time. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
-import { settledOf } from "../takeover/guard.ts";
-import { SETTLE_MS } from "../takeover/hold.ts";
+import { providerOf } from "../job/provider.ts";
 import type { Ledger, Run } from "../ledger/ledger.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
@@ -44,14 +43,8 @@ export function deadlineOf(s: Spec, tick: number): number {
   const seconds = s.owner?.spec.startingDeadlineSeconds;
   if (seconds === undefined) return Infinity;
   const deadline = dueAtOf(s, tick) + seconds * 1000;
-  const settled = settledOf(s.owner);
-  // The operator was in time. Its wait for the CronJob controller must not cost the run.
-  const waits = settled - SETTLE_MS <= deadline && tick < settled;
-  return waits ? Math.max(deadline, settled + AFTER_SETTLING_MS) : deadline;
+  return providerOf(s.owner)?.deadlineOf(tick, deadline) ?? deadline;
 }
-
-/** Enough for another replica to start the run, ms. */
-const AFTER_SETTLING_MS = 3_000;
 
 export const dueAtOf = ({ schedule }: Spec, tick: number): number =>
   schedule?.ok === true ? schedule.schedule.dueAt(tick) : tick;

@@ -4,12 +4,10 @@ import { Reason } from "../../api/reasons.ts";
 import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 import { isPaused, pausedText, stoppedUntil } from "../suspend/pause.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
-import { isGuarded, settledOf, startedByController } from "../takeover/guard.ts";
-import { referenceOf } from "../takeover/reference.ts";
 import { staleAt } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
 
-const endOf = (until: number): Pick<Wait, "until" | "endsWhen"> => ({
+export const endOf = (until: number): Pick<Wait, "until" | "endsWhen"> => ({
   until,
   endsWhen: until === Infinity ? "UserActs" : "TimePasses",
 });
@@ -41,9 +39,7 @@ export function suspension({ source, claim, retry }: Candidate, input: GateInput
     claim !== undefined &&
     (claim.waiting ?? claim.refusal) === undefined &&
     input.now <= staleAt(input, claim);
-  // The next gate gives it up.
-  const isDone = claim !== undefined && claim.tick <= startedByController(input.owner);
-  return isStarting || isDone ? OPEN : whileStopped(input);
+  return isStarting ? OPEN : whileStopped(input);
 }
 
 /** The wait for the end of a suspension, or of a pause after failures. */
@@ -60,25 +56,3 @@ export function whileStopped({
     : [Reason.Suspended, `it is suspended${untilAndWhy(suspensionOf(owner, now) ?? { until })}`];
   return { is: "wait", reason, message, on, ...endOf(until) };
 }
-
-/** No time is decided while the CronJob controller may start it, and a time that it has started gets no Job. */
-export function cronJobHold({ source, claim }: Candidate, { owner, now }: GateInput): Answer {
-  const { cronJob, name = "", jobs = [] } = referenceOf(owner) ?? {};
-  if (source !== "Schedule") return OPEN;
-  if (claim !== undefined && claim.tick <= startedByController(owner)) {
-    const isSame = [startedByController(owner), ...jobs.map(({ tick }) => tick)].includes(
-      claim.tick,
-    );
-    const message = `the controller of CronJob ${name} has started ${isSame ? "this time" : "a later time"}`;
-    return { is: "skip", reason: isSame ? Reason.StartedByCronJob : Reason.Superseded, message };
-  }
-  if (cronJob === undefined) return OPEN;
-  const settled = isGuarded(owner, now) ? settledOf(owner) : Infinity;
-  if (now >= settled) return OPEN;
-  const on = { kind: "CronJob", name } as const;
-  const message = notHeldText(name);
-  return { is: "wait", reason: Reason.CronJobNotHeld, message, on, ...endOf(settled) };
-}
-
-export const notHeldText = (cronJob: string): string =>
-  `the controller of CronJob ${cronJob} may still start a run`;

@@ -63,7 +63,7 @@ export type Answer =
       is: "wait";
       /** Only another try shows whether the wait is over. */
       isRetried?: true;
-      /** Replace makes room by stopping this Job. A Job of the CronJob has no run. */
+      /** Replace makes room by stopping this Job. A Job of the provider has no run. */
       replaces?: { job: JobView; run?: Run | undefined };
     })
   | {

@@ -1,9 +1,8 @@
 /** The Job of a dry run, which shows whether the API server would accept the Jobs of a LockedCronJob. Pure. */
-import { asJobOfCronJob } from "../takeover/jobs.ts";
-import type { Resolved } from "../takeover/reference.ts";
 import { buildJob, type NewJob } from "./build.ts";
+import type { Provided } from "./provider.ts";
 
-export function trialJob(owner: Resolved, now: number): NewJob {
+export function trialJob(owner: Provided, now: number): NewJob {
   const run = {
     tick: now,
     runId: "dry-run",
@@ -15,5 +14,5 @@ export function trialJob(owner: Resolved, now: number): NewJob {
     why: "",
   };
   const job = buildJob(owner, run, 0, { timestamp: new Date(now).toISOString(), names: [] });
-  return asJobOfCronJob(job, owner);
+  return owner.provider?.adopt(job) ?? job;
 }

@@ -187,6 +187,10 @@ export function newLedger(
 /** Scheduled times up to this one are decided, carried, or were before the LockedCronJob existed. */
 export const ticksFrom = ({ lastTick, anchor }: Ledger): number => Math.max(lastTick, anchor);
 
+/** When the newest run with a result ended, ms. */
+export const lastResult = (results: Pick<Ledger, "lastSuccess" | "lastFailure">): number =>
+  Math.max(results.lastSuccess ?? 0, results.lastFailure ?? 0);
+
 /** A CronJob that has not run for so long was suspended, or runs in leap years, ms. Its older runs do not start any more. */
 const LONGEST_PAUSE_MS = 366 * 86_400_000;
 

@@ -8,18 +8,17 @@ import type { Condition } from "../../api/types.ts";
 import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf, healthOf } from "./condition-of.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
-import { NO_FLEET_TEXT, noGapText } from "../fleet/standing.ts";
+import { addedVerdicts, type ExtendedFacts } from "./extensions.ts";
 import { activeLimit, MAX_RUNS, type Run } from "../ledger/ledger.ts";
 import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 import { withoutNextTime } from "./no-next-time.ts";
 import { resumedAt } from "./last-runs.ts";
 import { awaitedRun, requestOverdueAt, OVERDUE_MS, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "../suspend/pause.ts";
-import { referenceOf, type Reference } from "../takeover/reference.ts";
+import { providerOf } from "../job/provider.ts";
 import type { RedisNode } from "../replicas/replica.ts";
 import { describeClockChange, doubtsIn, type Schedule } from "../schedule/index.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
-import { takenVerdict, twinVerdict } from "../takeover/status.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { withSuspendedJob } from "./suspended-job.ts";
 import { checkSuccess, type SuccessCheck } from "./success.ts";
@@ -46,7 +45,7 @@ export interface TemplateVerdict {
 }
 
 /** What the status is built from. */
-export interface StatusFacts extends WaitFacts {
+export interface StatusFacts extends ExtendedFacts {
   /** Why the ledger cannot be used. */
   ledgerTrouble?: { reason: Reason; message: string } | undefined;
   lock: LockBackend;
@@ -61,8 +60,6 @@ export interface StatusFacts extends WaitFacts {
   disagreement?: string | undefined;
   /** Which of its fields defeat each other. */
   conflict?: string | undefined;
-  /** The CronJob with the same name. */
-  twin?: Reference | undefined;
   /** Another replica ranks first, and its words for the same trouble stay. */
   follows?: boolean;
 }
@@ -86,11 +83,7 @@ export function conditions(
       ? mutexes
       : undefined;
   const trouble = o.ledgerTrouble && { ok: false, ...o.ledgerTrouble };
-  const taken = takenVerdict(
-    o.owner,
-    { ...o, isClusterPaused: o.clusterPause !== undefined },
-    template,
-  );
+  const added = addedVerdicts(o, template);
   const troubles = [
     trouble,
     refusalOf(runs),
@@ -99,44 +92,40 @@ export function conditions(
     template,
     hopeless,
     o.upstream?.ok === false ? o.upstream : undefined,
-    taken,
+    ...added.blocks,
     waiting(o, lock, runs),
     podsPending(o, runs),
     standsStill(o),
-    twinVerdict(o.owner, o.twin),
+    ...added.risks,
   ];
   const health =
     troubles.find((one) => one?.ok === false) ??
     withSuspendedJob(asScheduled(o, runs, waits, schedule), runs, o.jobs);
   const mistake = mistakeAmong(o, troubles);
-  const calendars = calendarHealth(o.schedule, o.now);
   const review = reviewOf(
     o.owner,
     o.ledger ? restoreStatus(o.owner, o.ledger) : o.owner.status?.restore,
   );
+  const conflict = o.conflict === undefined ? undefined : yes(Reason.FieldsConflict, o.conflict);
+  const all: (readonly [ConditionType, Verdict | SuccessCheck | false | undefined])[] = [
+    [ConditionType.Ready, { ...health, ok: mistake === undefined }],
+    [ConditionType.ScheduleValid, schedule],
+    [ConditionType.TemplateAccepted, template],
+    [ConditionType.ClockChangeSafe, o.schedule.ok && clockChanges(o.schedule.schedule, o.now)],
+    [ConditionType.CalendarsHealthy, calendarHealth(o.schedule, o.now)],
+    [ConditionType.LockBackendAvailable, lock],
+    [ConditionType.MutexesAvailable, mutexes],
+    [ConditionType.SemaphoresInSync, hasSemaphores(o) && slotsVerdict(o)],
+    [ConditionType.FieldsConflict, conflict],
+    ...added.conditions,
+    [ConditionType.Suspended, suspended(o)],
+    [ConditionType.SuccessOverdue, checkSuccess(o)],
+    [ConditionType.Restored, review && { ...review, ok: true }],
+  ];
   return [
-    toCondition(o, ConditionType.Ready, { ...health, ok: mistake === undefined }),
-    toCondition(o, ConditionType.ScheduleValid, schedule),
-    ...(template === undefined ? [] : [toCondition(o, ConditionType.TemplateAccepted, template)]),
-    ...(o.schedule.ok
-      ? [toCondition(o, ConditionType.ClockChangeSafe, clockChanges(o.schedule.schedule, o.now))]
-      : []),
-    ...(calendars ? [toCondition(o, ConditionType.CalendarsHealthy, calendars)] : []),
-    toCondition(o, ConditionType.LockBackendAvailable, lock),
-    ...(mutexes === undefined ? [] : [toCondition(o, ConditionType.MutexesAvailable, mutexes)]),
-    ...(hasSemaphores(o) ? [toCondition(o, ConditionType.SemaphoresInSync, slotsVerdict(o))] : []),
-    ...conflictConditions(o),
-    ...(o.fleet === undefined ? [] : [toCondition(o, ConditionType.FleetInSync, o.fleet.sync)]),
-    ...(taken === undefined ? [] : [toCondition(o, ConditionType.CronJobTaken, taken)]),
-    toCondition(o, ConditionType.Suspended, suspended(o)),
-    toCondition(o, ConditionType.SuccessOverdue, checkSuccess(o)),
-    ...(review === undefined
-      ? []
-      : [toCondition(o, ConditionType.Restored, { ...review, ok: true })]),
+    ...all.flatMap(([type, verdict]) => (verdict ? toCondition(o, type, verdict) : [])),
     ...(health.ok ? [] : [degraded(o, health)]),
-    ...(mistake === undefined
-      ? []
-      : [toCondition(o, kstatusOf(mistake), { ...mistake, ok: true })]),
+    ...(mistake ? [toCondition(o, kstatusOf(mistake), { ...mistake, ok: true })] : []),
   ];
 }
 
@@ -213,17 +202,6 @@ const slotsVerdict = ({ disagreement }: StatusFacts): Verdict =>
     ? yes(Reason.SlotsAgree, "all jobs of its semaphores agree on the slots")
     : no(Reason.SlotsDiffer, disagreement);
 
-const conflictConditions = (facts: StatusFacts): Condition[] =>
-  facts.conflict === undefined
-    ? []
-    : [
-        toCondition(
-          facts,
-          ConditionType.FieldsConflict,
-          yes(Reason.FieldsConflict, facts.conflict),
-        ),
-      ];
-
 const prunedOf = ({ owner, ledger }: StatusFacts): Verdict | undefined =>
   ledger !== undefined && isPruned(owner, ledger)
     ? no(Reason.FieldsPruned, PRUNED_TEXT)
@@ -237,8 +215,8 @@ function suspended({ owner, ledger, now }: StatusFacts): Verdict {
   }
   const suspension = suspensionOf(owner, now);
   if (suspension === undefined) return yes(Reason.PausedAfterFailures, pausedText(owner));
-  const { cronJob, name } = referenceOf(owner) ?? {};
-  const where = cronJob?.spec.suspend === true ? ` in CronJob ${name}` : "";
+  const { kind, object } = providerOf(owner) ?? {};
+  const where = object?.spec.suspend === true ? ` in ${kind} ${object.metadata.name}` : "";
   const wayOut =
     owner.spec.suspend === true ? `Set suspend to false${where}` : "Remove suspendUntil";
   return yes(
@@ -255,13 +233,7 @@ function refusalOf(runs: readonly Run[]): Verdict | undefined {
   return no(foreign ? Reason.ForeignJob : Reason.CreateRefused, refused.message);
 }
 
-function waiting(
-  { owner, fleet }: StatusFacts,
-  lock: Verdict,
-  runs: readonly Run[],
-): Verdict | undefined {
-  if (owner.spec.fleet !== undefined && fleet === undefined)
-    return no(Reason.NoFleet, NO_FLEET_TEXT);
+function waiting({ owner }: StatusFacts, lock: Verdict, runs: readonly Run[]): Verdict | undefined {
   if (runs.length >= MAX_RUNS) {
     const message = `new runs wait: ${runs.length} Jobs are active, and one LockedCronJob may not have more`;
     return no(Reason.TooManyRuns, message);
@@ -294,7 +266,7 @@ const STILL: readonly string[] = [Reason.RunOverdue, Reason.ReconcileFailed];
 
 /** Judges by the outcome, so it needs to know no cause. */
 function standsStill(o: StatusFacts): Verdict | undefined {
-  const { owner, setback, now } = o;
+  const { owner, setback, sharing, now } = o;
   const isStill = standsStillAt(o) <= now;
   const told = conditionOf(owner, ConditionType.Ready);
   // Each replica has its own errors, and they would overwrite each other for ever.
@@ -307,10 +279,8 @@ function standsStill(o: StatusFacts): Verdict | undefined {
   const { tick } = (overdueAt(o) <= now && awaitedRun(o)) || {};
   const request = requestOverdueAt(o) <= now ? o.request?.name : undefined;
   const run = tick === undefined ? request : `run ${rfc3339(tick)}`;
-  const isKeptOut = tick === undefined && o.fleet?.elsewhere !== undefined;
-  const where = isKeptOut
-    ? noGapText(owner, o.fleet?.status.turn)
-    : (o.fleet?.overdue ?? "has no Job");
+  const isKeptOut = tick === undefined && sharing?.elsewhere !== undefined;
+  const where = isKeptOut ? sharing.keptOut : (sharing?.overdue ?? "has no Job");
   return run === undefined
     ? no(Reason.ReconcileFailed, `the operator cannot continue, and tries again${error}`)
     : no(Reason.RunOverdue, `${run} is due, and ${where}${error}`);
@@ -340,10 +310,10 @@ function asScheduled(
     : yes(Reason.Scheduled, "runs start as scheduled");
 }
 
-/** A time is due, and this cluster does not start it. */
-function leftToOthers({ owner, ledger, schedule, fleet, now }: WaitFacts): Verdict | undefined {
-  if (fleet?.elsewhere === undefined || ledger === undefined || !schedule.ok) return undefined;
-  return scheduledRun({ owner, ledger, schedule: schedule.schedule }, now) && fleet.elsewhere;
+/** A time is due, and does not start here. */
+function leftToOthers({ owner, ledger, schedule, sharing, now }: WaitFacts): Verdict | undefined {
+  if (sharing?.elsewhere === undefined || ledger === undefined || !schedule.ok) return undefined;
+  return scheduledRun({ owner, ledger, schedule: schedule.schedule }, now) && sharing.elsewhere;
 }
 
 /** A scheduled run waits, or was missed while the active run went on. */

@@ -173,11 +173,11 @@ function nextRun({
   schedule,
   ledger,
   clusterPause,
-  fleet,
+  sharing,
   now,
 }: JobFacts): number | undefined {
   if (!schedule.ok || clusterPause !== undefined || isStopped(owner, ledger, now)) return undefined;
-  if (fleet?.left !== undefined) return schedule.schedule.dueAt(fleet.left.tick);
+  if (sharing?.left !== undefined) return schedule.schedule.dueAt(sharing.left.tick);
   const created = Date.parse(owner.metadata.creationTimestamp);
   const { lastLaunched = 0, anchor } = ledger ?? { anchor: created };
   const dueAfter = (from: number): number | undefined => {
@@ -190,7 +190,7 @@ function nextRun({
   if (!isClaimed && (next === undefined || next > now)) return next;
   // It starts when other jobs have succeeded. If it does not, the job is Degraded.
   if (owner.spec.after !== undefined) return undefined;
-  if (fleet?.elsewhere?.ok === true) return undefined;
+  if (sharing?.elsewhere?.ok === true) return undefined;
   const waits = !isClaimed && active.length >= activeLimit(owner.spec);
   return waits ? undefined : dueAfter(Math.max(lastLaunched, anchor));
 }

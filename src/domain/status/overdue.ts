@@ -5,7 +5,6 @@
 import { Reason } from "../../api/reasons.ts";
 import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import type { Standing } from "../fleet/standing.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { newestReady, obstaclesOf, type Upstreams } from "../after/upstream.ts";
 import {
@@ -21,10 +20,11 @@ import { roomIn, type MutexQueues } from "../ledger/mutex-queue.ts";
 import { wentFirst } from "../ledger/request-order.ts";
 import { nextBackfill, nextTrigger, waitingRequest } from "../ledger/requests-done.ts";
 import { isStopped } from "../suspend/pause.ts";
-import { jobsInTheWay } from "../takeover/reference.ts";
+import { activeJobsOfProvider } from "../job/provider.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
+import type { Sharing } from "./sharing.ts";
 
 export const OVERDUE_MS = 30_000;
 
@@ -45,8 +45,8 @@ export interface RunFacts {
   hasPods?: boolean;
   /** An administrator has paused the whole cluster. */
   clusterPause?: Suspension | undefined;
-  /** Absent: this cluster is in no fleet. */
-  fleet?: Standing | undefined;
+  /** Absent: its runs start only here. */
+  sharing?: Sharing | undefined;
   /** What `awaitedRequest` names, and since when it does, ms. */
   request?: { name: string; since: number } | undefined;
   mutexQueues?: MutexQueues | undefined;
@@ -63,16 +63,16 @@ export interface Awaited {
 
 /** The run that has to get the next Job; undefined while a policy or a person holds all of them back. */
 export function awaitedRun(o: RunFacts): Awaited | undefined {
-  const [here, left] = [awaitedHere(o), leftInFleet(o)];
+  const [here, left] = [awaitedHere(o), leftToAll(o)];
   return (left?.at ?? Infinity) < (here?.at ?? Infinity) ? left : here;
 }
 
 /** Names a run that has to get a Job, and of which nothing stored shows since when: a request, a try, or a run whose wait for others is over. */
 export function awaitedRequest(o: RunFacts): string | undefined {
-  const { owner, ledger, schedule, fleet } = o;
+  const { owner, ledger, schedule, sharing } = o;
   if (ledger === undefined || !schedule.ok || o.clusterPause !== undefined) return undefined;
-  if (fleet?.status.drained === true) return undefined;
-  if (fleet?.elsewhere !== undefined) return requestBehindOwner(o, ledger, schedule.schedule);
+  if (sharing?.isDrained === true) return undefined;
+  if (sharing?.elsewhere !== undefined) return requestBehindOwner(o, ledger, schedule.schedule);
   const active = activeRuns(ledger);
   const unblocked = active.find(
     (run) => waitsForNothing(o, run) || (isJobless(o, run) && !isTimed(o, run)),
@@ -97,14 +97,14 @@ export function awaitedRequest(o: RunFacts): string | undefined {
   return isAwaited ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
 }
 
-/** With maxActiveRuns, or with Allow and a mutex, another cluster owns the job for as long as its runs overlap. */
+/** With maxActiveRuns, or with Allow and a mutex, another one owns the job for as long as its runs overlap. */
 function requestBehindOwner(
   facts: RunFacts,
   ledger: Ledger,
   schedule: Schedule,
 ): string | undefined {
-  const { owner, fleet, now } = facts;
-  if (fleet?.elsewhere?.reason !== Reason.OtherCluster || activeLimit(owner.spec) === 1)
+  const { owner, sharing, now } = facts;
+  if (sharing?.elsewhere?.reason !== Reason.OtherCluster || activeLimit(owner.spec) === 1)
     return undefined;
   const request = waitingRequest(owner, ledger, schedule, now);
   if (request === undefined) return undefined;
@@ -114,10 +114,10 @@ function requestBehindOwner(
     : `trigger ${request.id}`;
 }
 
-/** From when the awaited request is overdue, ms. Behind another cluster, that needs a later scheduled run to have ended there. */
-export function requestOverdueAt({ request, fleet }: RunFacts): number {
+/** From when the awaited request is overdue, ms. Behind another owner, that needs a later scheduled run to have ended there. */
+export function requestOverdueAt({ request, sharing }: RunFacts): number {
   if (request === undefined) return Infinity;
-  const isPassed = fleet?.elsewhere === undefined || fleet.lastTick > request.since;
+  const isPassed = sharing?.elsewhere === undefined || sharing.lastTick > request.since;
   return isPassed ? request.since + OVERDUE_MS : Infinity;
 }
 
@@ -156,19 +156,19 @@ function waitsForNothing({ mutexQueues }: RunFacts, { waiting, lock, lockValue }
   });
 }
 
-/** A cluster could not start it. It is awaited in all of them, whichever has the turn. */
-function leftInFleet({
+/** One of those that share the job could not start a run. All of them await it. */
+function leftToAll({
   owner,
   ledger,
   schedule,
   clusterPause,
-  fleet,
+  sharing,
   now,
 }: RunFacts): Awaited | undefined {
   const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
-  if (fleet?.left === undefined || isOff || !schedule.ok || clusterPause !== undefined)
+  if (sharing?.left === undefined || isOff || !schedule.ok || clusterPause !== undefined)
     return undefined;
-  return { tick: fleet.left.tick, at: fleet.left.at + OVERDUE_MS, isClaimed: true };
+  return { tick: sharing.left.tick, at: sharing.left.at + OVERDUE_MS, isClaimed: true };
 }
 
 function awaitedHere(o: RunFacts): Awaited | undefined {
@@ -186,7 +186,7 @@ function awaitedHere(o: RunFacts): Awaited | undefined {
     owner.spec.after === undefined &&
     !isHeldBack(o, active, policy) &&
     !isBehindRequest(o, active, schedule) &&
-    o.fleet?.elsewhere === undefined;
+    o.sharing?.elsewhere === undefined;
   const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
   if (tick === null) return undefined;
   // It may have waited for long behind the run before it.
@@ -195,13 +195,13 @@ function awaitedHere(o: RunFacts): Awaited | undefined {
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
   const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : (before?.at ?? 0));
   const isClaimed = claimed !== undefined;
-  const from = isClaimed ? since : (o.fleet?.patience(since) ?? since);
+  const from = isClaimed ? since : (o.sharing?.patience(since) ?? since);
   return { tick, at: from + OVERDUE_MS, isClaimed };
 }
 
-/** A drained cluster claims no run that could wait for a mutex of the active one. So the time waits as with Forbid. */
-function policyHere({ owner, fleet }: RunFacts): ConcurrencyPolicy | undefined {
-  const isSerial = fleet?.status.drained === true && mutexNames(owner).length > 0;
+/** While drained, no run is claimed that could wait for a mutex of the active one. So the time waits as with Forbid. */
+function policyHere({ owner, sharing }: RunFacts): ConcurrencyPolicy | undefined {
+  const isSerial = sharing?.isDrained === true && mutexNames(owner).length > 0;
   return isSerial && isUnlimited(owner.spec) ? "Forbid" : owner.spec.concurrencyPolicy;
 }
 
@@ -226,7 +226,7 @@ const isJobless = ({ jobs, now }: RunFacts, { runId, jobUID, waiting }: Run): bo
   (waiting?.on === undefined || now > waiting.until + OVERDUE_MS) &&
   jobOf(jobs, runId) === undefined;
 
-function firstOpen({ owner, ledger, fleet }: RunFacts, schedule: Schedule): number | null {
+function firstOpen({ owner, ledger, sharing }: RunFacts, schedule: Schedule): number | null {
   if (ledger === undefined) {
     const known = [owner.metadata.creationTimestamp, owner.status?.lastScheduleTime];
     return schedule.next(Math.max(...known.map(parseTime)));
@@ -234,7 +234,7 @@ function firstOpen({ owner, ledger, fleet }: RunFacts, schedule: Schedule): numb
   // It is not known yet from when the edited schedule counts.
   if (ledger.schedule !== specText(owner.spec)) return null;
   const backlog = backlogOf(ledger, schedule);
-  return backlog.schedule.next(Math.max(backlog.from, fleet?.lastTick ?? 0));
+  return backlog.schedule.next(Math.max(backlog.from, sharing?.lastTick ?? 0));
 }
 
 /** Replace does not stop the requests that have started since the newest time is due. */
@@ -267,8 +267,8 @@ function isHeldBack(
     const goesOn = job !== undefined && job.outcome === undefined && !job.deleting;
     return goesOn ? policy !== "Replace" : hasPods === true;
   });
-  const ofCronJob = policy === "Replace" ? 0 : jobsInTheWay(owner).length;
+  const ofProvider = policy === "Replace" ? 0 : activeJobsOfProvider(owner).length;
   // With Replace, one run that is being stopped makes the room.
   const needed = policy === "Replace" && active.length >= limit ? 1 : limit;
-  return counting.length + ofCronJob >= needed;
+  return counting.length + ofProvider >= needed;
 }

@@ -7,14 +7,13 @@ import type {
 } from "../../api/types.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "../replicas/election.ts";
-import { lastClusterOf } from "../fleet/turns.ts";
+import { addedFields } from "./extensions.ts";
 import { lastResultOf, lastSuccessOf, usualRunSecondsOf } from "./last-runs.ts";
 import { checkSuccess } from "./success.ts";
 import { activeRuns, ticksFrom, type Ledger, type Run } from "../ledger/ledger.ts";
 import { triggerOf } from "../manual/manual.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
-import { referenceStatus } from "../takeover/reference.ts";
 import { tzdataVersion, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
@@ -32,7 +31,6 @@ const OF_LEDGER = [
   "lastScheduleTime",
   "lastFailureTime",
   "consecutiveFailures",
-  "lastCluster",
   "decisions",
   "lock",
   "restore",
@@ -59,8 +57,7 @@ export function buildStatus(o: StatusFacts): LockedCronJobStatus {
     nextScheduleTime: next[0],
     nextScheduleTimes: next.length === 0 ? undefined : next,
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
-    fleet: o.fleet?.status,
-    cronJob: referenceStatus(owner),
+    ...addedFields(o),
     tzdata: o.tzdata ?? tzdataVersion,
     ...(ledger === undefined ? {} : { lock: lockOf(o, runs) }),
   });
@@ -93,7 +90,7 @@ function keptFrom({ status = {} }: LockedCronJob): LockedCronJobStatus {
   return Object.fromEntries(OF_LEDGER.map((field) => [field, status[field]]));
 }
 
-function factsOf({ owner, fleet }: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
+function factsOf({ owner }: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
   const { triggers, backfill, lastLaunched, lastFailure } = ledger;
   // The answer to the request that stands there now, though a newer one may have come and gone.
   const asked = triggerOf(owner);
@@ -105,7 +102,6 @@ function factsOf({ owner, fleet }: StatusFacts, ledger: Ledger, runs: readonly R
       triggers?.find((id) => asked?.ok === true && id === asked.value.id) ?? triggers?.at(-1),
     backfill: backfill && { id: backfill.id, cursor: rfc3339(backfill.cursor) },
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
-    lastCluster: lastClusterOf(ledger, fleet?.status.cluster),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),
     consecutiveFailures: ledger.consecutiveFailures,
     restore: restoreStatus(owner, ledger),

@@ -9,8 +9,6 @@ import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { isConfirmed } from "../history/doubt.ts";
 import { endOf } from "../history/past-run.ts";
-import { lastResult } from "../fleet/state.ts";
-import { lastClusterOf } from "../fleet/turns.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
@@ -76,7 +74,7 @@ export function checkSuccess(facts: RunFacts): SuccessCheck {
 }
 
 /** No success is expected. The status is Unknown, so that its next transition records when the times count again. */
-function exemptionOf({ owner, clusterPause, fleet, now }: RunFacts): SuccessCheck | undefined {
+function exemptionOf({ owner, clusterPause, sharing, now }: RunFacts): SuccessCheck | undefined {
   const exempt = (reason: Reason, why: string, changesAt: number): SuccessCheck => ({
     status: "Unknown",
     reason,
@@ -90,7 +88,7 @@ function exemptionOf({ owner, clusterPause, fleet, now }: RunFacts): SuccessChec
   if (clusterPause !== undefined) {
     return exempt(Reason.ClusterPaused, "the cluster is paused", clusterPause.until);
   }
-  if (fleet?.status.standsBack !== undefined) {
+  if (sharing?.standsBack === true) {
     return exempt(Reason.OtherCluster, "only other clusters start its runs", Infinity);
   }
   return undefined;
@@ -157,16 +155,8 @@ function activeRunExcusesUntil(facts: KnownFacts, from: number): number {
   if (unsuccessful.length >= UNSUCCESSFUL_RUNS) return 0;
   const starts = activeRuns(facts.ledger).flatMap((run) => startOf(facts, run) ?? []);
   if (starts.length > 0) return Math.min(...starts) + slowAfterMs(facts);
-  return mayRunElsewhere(facts) ? Infinity : 0;
-}
-
-/** Only the cluster that started a run knows its age and its usual time. So that cluster judges until the result is known. */
-function mayRunElsewhere({ fleet, ledger }: KnownFacts): boolean {
-  if (fleet === undefined) return false;
-  if (fleet.elsewhere?.ok === true) return true;
-  const { cluster } = fleet.status;
-  const hasNoResult = (ledger.lastLaunched ?? 0) > lastResult(ledger);
-  return hasNoResult && lastClusterOf(ledger, cluster) !== cluster;
+  // Whoever started the run judges until its result is known.
+  return facts.sharing?.mayRunElsewhere(facts.ledger) === true ? Infinity : 0;
 }
 
 /** The oldest scheduled time that still has to succeed, and its deadline. */

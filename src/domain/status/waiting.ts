@@ -1,5 +1,4 @@
 /** status.waiting: the answers of the gates, for the next run of each source. Pure. */
-import { Reason } from "../../api/reasons.ts";
 import { RUN_SOURCES, type WaitingStatus } from "../../api/status.ts";
 import { present } from "../../base/present.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
@@ -65,34 +64,10 @@ export function waitingRuns(facts: WaitFacts): WaitingRun[] {
   return [...claimed, ...next.flatMap(waitOf)];
 }
 
-/** The turn of a fleet wraps the gates, and the election follows them. */
-function waitOutside(
-  { source, claim, request }: Candidate,
-  { fleet, electionWait }: WaitFacts,
-): Wait | undefined {
-  if (claim !== undefined) return undefined;
-  if (fleet === undefined) return electionWait;
-  const { elsewhere, status } = fleet;
-  const on = { kind: "Cluster", name: status.turn ?? status.cluster } as const;
-  // Another cluster may have started the scheduled time already.
-  if (source === "Schedule" && (elsewhere?.ok ?? status.drained) === true) return undefined;
-  if (source === "Trigger" && status.passedOn?.trigger === request?.id) return undefined;
-  if (status.drained === true) {
-    const message = `this cluster is drained. To end that: lockedcron fleet undrain ${status.cluster}`;
-    return {
-      reason: Reason.OtherCluster,
-      message,
-      on: { ...on, name: status.cluster },
-      endsWhen: "UserActs",
-    };
-  }
-  if (
-    elsewhere === undefined ||
-    (elsewhere.reason === Reason.ScheduleDiffers && source !== "Schedule")
-  )
-    return electionWait;
-  const { reason, message } = elsewhere;
-  return { reason, message, on, endsWhen: reason === Reason.OtherCluster ? "JobEnds" : "UserActs" };
+/** A run that has passed the gates may be another's to start. Then comes the election. */
+function waitOutside(run: Candidate, { sharing, electionWait }: WaitFacts): Wait | undefined {
+  if (run.claim !== undefined) return undefined;
+  return sharing === undefined ? electionWait : sharing.waitOf(run, electionWait);
 }
 
 /** A deadline may lie beyond the years that the API server accepts, ms. */

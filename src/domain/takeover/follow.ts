@@ -4,12 +4,13 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { catchUpOf } from "../gates/lateness.ts";
-import { notHeldText } from "../gates/pauses.ts";
+import { notHeldText } from "./gates.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { holdOf, SETTLE_MS } from "./hold.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
-import { jobsInTheWay, referenceOf } from "./reference.ts";
+import { activeJobsOfProvider } from "../job/provider.ts";
+import { referenceOf } from "./reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { missedRuns } from "../decide/missed.ts";
@@ -105,7 +106,7 @@ function decideRecord({ s, owner, ledger }: PolicyInput): Decision | undefined {
 /** In a fleet, another cluster may have run the times that the CronJob left out before it was taken over. */
 function hasStoodBy({ owner, ledger, schedule }: PolicyInput, last: number): boolean {
   if (owner.spec.fleet === undefined || last > ticksFrom(ledger)) return false;
-  if (jobsInTheWay(owner).length > 0) return false;
+  if (activeJobsOfProvider(owner).length > 0) return false;
   const open = schedule.next(last) ?? Infinity;
   return open < parseTime(owner.metadata.creationTimestamp) - SETTLE_MS;
 }

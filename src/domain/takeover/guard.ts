@@ -1,5 +1,5 @@
 /** When the operator may create a scheduled Job of a reference, because the CronJob controller cannot. Pure. */
-import { expiryOf, holdIn, holdOf, LEAD_MS, nextStartOf } from "./hold.ts";
+import { expiryOf, holdIn, holdOf, LEAD_MS, nextStartOf, SETTLE_MS } from "./hold.ts";
 import { referenceOf, type Resolved } from "./reference.ts";
 import { namesCollide } from "./rules.ts";
 
@@ -22,6 +22,16 @@ export function settledOf(owner: Resolved | undefined): number {
   const { cronJob, lease } = referenceOf(owner) ?? {};
   const { settled = 0, byPolicy = false } = (cronJob && holdIn(cronJob)) ?? {};
   return Math.max(settled, byPolicy ? (lease?.settled ?? 0) : 0);
+}
+
+/** Enough for another replica to start the run, ms. */
+const AFTER_SETTLING_MS = 3_000;
+
+/** If the operator was in time, its wait for the controller must not cost the run. */
+export function deadlineAfterSettling(owner: Resolved, tick: number, deadline: number): number {
+  const settled = settledOf(owner);
+  const waits = settled - SETTLE_MS <= deadline && tick < settled;
+  return waits ? Math.max(deadline, settled + AFTER_SETTLING_MS) : deadline;
 }
 
 /**

@@ -7,7 +7,7 @@ import type { FieldNameOf, LockedCronJob, LockedCronJobSpec } from "../../api/ty
 import type { HeldCronJob } from "./hold.ts";
 import type { JobView } from "../job/job.ts";
 import { present } from "../../base/present.ts";
-import type { ParseScheduleResult } from "../schedule/index.ts";
+import type { Provided, Provider } from "../job/provider.ts";
 
 /** Until when the admission policy refuses the CronJob controller: see lease.ts. Both in ms. */
 export interface ControllerLease {
@@ -36,7 +36,7 @@ export interface Reference {
 }
 
 /** As the controller sees a LockedCronJob. With a reference, the spec has the fields of the CronJob. */
-export type Resolved = Shown & { reference?: Reference };
+export type Resolved = Provided & { reference?: Reference };
 
 export const referenceOf = (owner: Resolved | undefined): Reference | undefined => owner?.reference;
 
@@ -75,7 +75,7 @@ export function specWith(
 }
 
 /** For the command line and the page: with what the status says of its CronJob. Never write the result back. */
-export function withReference(object: LockedCronJob): Shown {
+export function withReference(object: LockedCronJob): Provided {
   const { spec, status } = object;
   const told = status?.cronJob;
   return told === undefined || told.name !== spec.cronJobRef?.name
@@ -83,10 +83,8 @@ export function withReference(object: LockedCronJob): Shown {
     : { ...object, spec: specWith(spec, told), written: spec };
 }
 
-type Shown = LockedCronJob & { written?: LockedCronJobSpec };
-
 /** Undoes `withReference`. */
-export const asWritten = ({ written, ...object }: Shown): LockedCronJob =>
+export const asWritten = ({ written, ...object }: Provided): LockedCronJob =>
   written === undefined ? object : { ...object, spec: written };
 
 /** The images of its containers, separated by commas. */
@@ -107,19 +105,11 @@ export function referenceStatus(owner: Resolved): ReferenceStatus | undefined {
   };
 }
 
-/** Changes with each edit of the LockedCronJob, and of its CronJob. */
-export function versionOf(owner: Resolved | undefined): string {
-  const objects = [owner, referenceOf(owner)?.cronJob];
-  return objects.map((one) => `${one?.metadata.uid} ${one?.metadata.generation}`).join();
-}
-
 export const lastError = ({ error }: Reference): string =>
   error === undefined ? "" : `. Last error: ${error}`;
 
-type Trouble = Extract<ParseScheduleResult, { ok: false }>;
-
 /** Why it has no schedule and no template. */
-export function referenceTrouble(owner: Resolved): Trouble | undefined {
+export function referenceTrouble(owner: Resolved): Provider["trouble"] {
   const reference = referenceOf(owner);
   if (reference === undefined) return undefined;
   const { name, cronJob, holder = owner.metadata.name, unreadable } = reference;
@@ -134,9 +124,4 @@ export function referenceTrouble(owner: Resolved): Trouble | undefined {
   if (holder === owner.metadata.name) return undefined;
   const message = `LockedCronJob ${holder} has taken over CronJob ${name}, so this one starts no runs. Delete one of the two LockedCronJobs${lastError(reference)}`;
   return { ok: false, reason: Reason.CronJobInUse, message };
-}
-
-/** The Jobs of the CronJob that runs have to wait for: one by hand, or the last one of its controller. */
-export function jobsInTheWay(owner: Resolved): JobView[] {
-  return referenceOf(owner)?.jobs.filter(({ outcome }) => outcome === undefined) ?? [];
 }

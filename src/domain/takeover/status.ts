@@ -4,23 +4,15 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isGuarded } from "./guard.ts";
 import { holdOf } from "./hold.ts";
-import {
-  lastError,
-  referenceOf,
-  referenceTrouble,
-  type Reference,
-  type Resolved,
-} from "./reference.ts";
-import { ownRuleOf, type RuleFacts } from "./rules.ts";
+import { lastError, referenceOf, referenceTrouble, type Reference } from "./reference.ts";
+import { ownRuleOf } from "./rules.ts";
 import { isGoingBack } from "./takeover.ts";
+import type { RunFacts } from "../status/overdue.ts";
 import type { Verdict } from "../status/verdict.ts";
 
 /** The condition CronJobTaken; undefined without a reference. */
-export function takenVerdict(
-  owner: Resolved,
-  facts: RuleFacts,
-  template: Verdict | undefined,
-): Verdict | undefined {
+export function takenVerdict(facts: RunFacts, template: Verdict | undefined): Verdict | undefined {
+  const { owner } = facts;
   const reference = referenceOf(owner);
   if (reference === undefined) return undefined;
   const { name, cronJob, holder, unreadable } = reference;
@@ -33,7 +25,7 @@ export function takenVerdict(
   const trouble = referenceTrouble(owner);
   if (trouble !== undefined) return trouble;
   if (isGuarded(owner, facts.now)) {
-    const message = `the schedule and the template come from CronJob ${name}, whose controller starts no runs${inOutage(owner, facts)}`;
+    const message = `the schedule and the template come from CronJob ${name}, whose controller starts no runs${inOutage(facts)}`;
     return { ok: true, reason: Reason.CronJobHeld, message };
   }
   if (!isHolder && template?.ok === false) {
@@ -44,9 +36,9 @@ export function takenVerdict(
   return { ok: false, reason: Reason.CronJobNotHeld, message };
 }
 
-function inOutage(owner: Resolved, facts: RuleFacts): string {
+function inOutage({ owner, ledger, clusterPause, now }: RunFacts): string {
   if (owner.spec.cronJobRef?.fallback !== true) return "";
-  const rule = ownRuleOf(owner, facts);
+  const rule = ownRuleOf(owner, { ledger, isClusterPaused: clusterPause !== undefined, now });
   return rule === undefined
     ? " while the operator works"
     : `. cronJobRef.fallback has no effect, because that controller would ignore ${rule}`;

@@ -49,7 +49,7 @@ export function factsOf({ spec, annotations = {}, ledger, ...rest }: World = {})
 }
 
 export function stepIn(world: World) {
-  const { ledger, fleet: _, ...facts } = factsOf(world);
+  const { ledger, sharing: _, ...facts } = factsOf(world);
   return decide(aSnapshot({ ...facts, ledger: present(ledger), fate: "past" }));
 }
 

@@ -151,14 +151,14 @@ it("a run that takes the place of a refused one goes on with its wait", () => {
 });
 
 it("in a fleet, each cluster has its time first", () => {
-  const fleet = { ...aStanding("a"), patience: (dueAt: number) => dueAt + 10_000 };
-  expect(standsStillAt(facts({ fleet }))).toBe(NOON + 40_000);
+  const sharing = { ...aStanding("a"), patience: (dueAt: number) => dueAt + 10_000 };
+  expect(standsStillAt(facts({ sharing }))).toBe(NOON + 40_000);
 });
 
 it("a run that the clusters leave to each other is overdue, whichever has the turn", () => {
   const elsewhere = { ok: true, reason: "OtherCluster", message: "" } as const;
-  const fleet = { ...aStanding("a", elsewhere), left: { tick: NOON, at: NOON + 3_000 } };
-  expect(standsStillAt(facts({ fleet }))).toBe(NOON + 33_000);
+  const sharing = { ...aStanding("a", elsewhere), left: { tick: NOON, at: NOON + 3_000 } };
+  expect(standsStillAt(facts({ sharing }))).toBe(NOON + 33_000);
 });
 
 it("a run that waits for the pod of a deleted Job says so", () => {
@@ -223,8 +223,8 @@ describe("the run that has to get the next Job", () => {
     ["is none without a valid schedule", { spec: { schedule: "never" } }, undefined],
     ["is none until the mark of a suspension is gone", { ledger: { suspended: true } }, undefined],
     ["is no scheduled claim in a suspension", { ...claimed(), spec: { suspend: true } }, undefined],
-    ["is none while another cluster goes first", { fleet: aStanding("a", elsewhere) }, undefined],
-    ["is the due one in the cluster that goes first", { fleet: aStanding("a") }, due(NOON)],
+    ["is none while another cluster goes first", { sharing: aStanding("a", elsewhere) }, undefined],
+    ["is the due one in the cluster that goes first", { sharing: aStanding("a") }, due(NOON)],
     ["is the due one beside 249 others", crowd(249), due(NOON)],
     ["is none beside 250", crowd(250), undefined],
     ["is none for 30 seconds after lock.atLeastSeconds", kept(NOON + 1), undefined],

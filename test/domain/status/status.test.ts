@@ -100,7 +100,7 @@ describe("the schedule", () => {
   });
 
   it("from another job is not said to never fire while that job has no ledger", () => {
-    const follower = { ...aLockedCronJob(), spec: { after: [{ name: "first" }] } };
+    const follower = { ...aLockedCronJob(), spec: { after: [{ name: "first" }] } } as LockedCronJob;
     const ledger = aLedger({ schedule: specText(follower.spec) });
     const reasonsWith = (schedule: Schedule) =>
       statusIn({ owner: follower, schedule: { ok: true, schedule } })

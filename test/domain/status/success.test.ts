@@ -213,9 +213,9 @@ describe("scheduled times without a success", () => {
   it("are judged by the cluster of a fleet that has the run, and end with a success anywhere", () => {
     const job = aHistory({ fleet: {} });
     const turn = { ok: true, reason: Reason.OtherCluster, message: "" };
-    job.world.more.fleet = aStanding("us-1", turn);
+    job.world.more.sharing = aStanding("us-1", turn);
     expect(job.reasonAt(hour(5))).toBe(FINE);
-    job.world.more.fleet = aStanding("us-1");
+    job.world.more.sharing = aStanding("us-1");
     Object.assign(job.world.ledger, { lastLaunched: hour(5), lastCluster: "eu-1" });
     expect(job.reasonAt(hour(6))).toBe(FINE);
     job.world.ledger.lastFailure = hour(6);

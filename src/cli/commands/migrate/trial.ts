@@ -4,6 +4,7 @@ import { ConditionType } from "../../../api/reasons.ts";
 import type { Job, LockedCronJob } from "../../../api/types.ts";
 import { trialJob } from "../../../domain/job/trial.ts";
 import { conditionOf } from "../../../domain/status/condition-of.ts";
+import { resolved } from "../../../domain/takeover/provider.ts";
 import { isAllowed } from "../../../kube/auth/rights.ts";
 import { refusalOfJob } from "../../../kube/dry-run.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
@@ -22,16 +23,8 @@ export async function tryJob(
   const { metadata, spec } = cronJob;
   const right = { namespace: metadata.namespace, verb: "create", group: "batch", resource: "jobs" };
   if (!(await isAllowed(client, right))) return;
-  const reference = way === "reference" && {
-    reference: { name: metadata.name, cronJob, jobs: [] },
-  };
-  const owner = {
-    ...cronJob,
-    metadata: { ...metadata, annotations: {} },
-    spec,
-    status: {},
-    ...reference,
-  };
+  const copy = { ...cronJob, metadata: { ...metadata, annotations: {} }, spec, status: {} };
+  const owner = way === "copy" ? copy : resolved(copy, { name: metadata.name, cronJob, jobs: [] });
   const job = trialJob(owner, io.now());
   // In some clusters, only the operator may block the deletion of a LockedCronJob.
   const ownerReferences = job.metadata.ownerReferences?.map((one) => ({

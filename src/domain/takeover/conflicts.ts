@@ -1,6 +1,6 @@
 /** Conflicts of spec.cronJobRef. */
-import { lastingRuleOf } from "../takeover/rules.ts";
-import { conflictAt, type Conflict, type ConflictFacts } from "./rule.ts";
+import { lastingRuleOf } from "./rules.ts";
+import { conflictAt, type Conflict, type ConflictFacts } from "../conflicts/rule.ts";
 
 export function fallbackRuledOut({ written }: ConflictFacts): Conflict[] {
   const rule = written.cronJobRef?.fallback === true ? lastingRuleOf(written) : undefined;

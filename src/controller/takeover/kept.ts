@@ -1,0 +1,60 @@
+/** What is kept of a CronJob. */
+import { isToCover, type CronJob } from "../../api/cron-job.ts";
+import { HOLD_ANNOTATION, TAKEOVER_LABEL } from "../../api/names.ts";
+import type { KubeObject } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
+import { clipped, cut } from "../../base/text.ts";
+import { MAX_EXPRESSION } from "../../domain/schedule/index.ts";
+import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../../domain/takeover/hold.ts";
+import { imagesOf } from "../../domain/takeover/reference.ts";
+import { identityOf, keptMetadata } from "../caches/kept.ts";
+import { packed } from "../caches/templates.ts";
+
+/** The parser refuses a longer schedule, and so also its kept beginning. */
+const MAX_KEPT_SCHEDULE = MAX_EXPRESSION + 1;
+
+/** @param known the version before */
+export function keptOfCronJob(
+  { apiVersion, kind, metadata, spec, status = {} }: CronJob,
+  known?: HeldCronJob,
+): HeldCronJob {
+  const before = known?.metadata.uid === metadata.uid ? known : undefined;
+  const { lastScheduleTime, lastSuccessfulTime } = status;
+  const active = status.active?.map(({ name, uid }) => ({ name, uid }));
+  const ttlSeconds = spec.jobTemplate?.spec["ttlSecondsAfterFinished"] as number | undefined;
+  const kept = {
+    apiVersion,
+    kind,
+    metadata: {
+      ...keptMetadata(metadata),
+      labels: keptOfCronJobName({ metadata }).metadata.labels ?? {},
+    },
+    spec:
+      before && before.metadata.generation === metadata.generation
+        ? before.spec
+        : packed({ ...spec, schedule: clipped(spec.schedule, MAX_KEPT_SCHEDULE) }),
+    status: present({ lastScheduleTime, lastSuccessfulTime, active }),
+    ...present({ ttlSeconds }),
+    images: cut(imagesOf({ spec })),
+  };
+  const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);
+  const lostHold = before && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
+  return lostHold ? { ...kept, lostHold } : kept;
+}
+
+/** Whether it is to be taken over, and whether it has a hold. */
+export function keptOfCronJobName({ metadata }: Pick<KubeObject, "metadata">): KubeObject {
+  const kept = identityOf(metadata);
+  const isDeclined = !isToCover({ metadata } as KubeObject);
+  const wish = isDeclined ? "false" : metadata.labels?.[TAKEOVER_LABEL];
+  const hasHold = metadata.annotations?.[HOLD_ANNOTATION] !== undefined;
+  return {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata: {
+      ...kept,
+      labels: { ...kept.labels, ...present({ [TAKEOVER_LABEL]: wish }) },
+      ...(hasHold && { annotations: { [HOLD_ANNOTATION]: "" } }),
+    },
+  };
+}

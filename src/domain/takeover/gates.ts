@@ -1,0 +1,31 @@
+/** The gates that keep the runs of a reference apart from those of the CronJob controller. */
+import { Reason } from "../../api/reasons.ts";
+import { endOf } from "../gates/pauses.ts";
+import { OPEN, type Answer, type Candidate, type GateInput } from "../gates/types.ts";
+import { isGuarded, settledOf, startedByController } from "./guard.ts";
+import { referenceOf } from "./reference.ts";
+
+/** A time that the controller has started gets no Job. */
+export function startedByCronJob({ source, claim }: Candidate, { owner }: GateInput): Answer {
+  if (source !== "Schedule" || claim === undefined) return OPEN;
+  const started = startedByController(owner);
+  if (claim.tick > started) return OPEN;
+  const { name = "", jobs = [] } = referenceOf(owner) ?? {};
+  const isSame = claim.tick === started || jobs.some(({ tick }) => tick === claim.tick);
+  const message = `the controller of CronJob ${name} has started ${isSame ? "this time" : "a later time"}`;
+  return { is: "skip", reason: isSame ? Reason.StartedByCronJob : Reason.Superseded, message };
+}
+
+/** No time is decided while the controller may start it. */
+export function cronJobHold({ source }: Candidate, { owner, now }: GateInput): Answer {
+  const { cronJob, name = "" } = referenceOf(owner) ?? {};
+  if (source !== "Schedule" || cronJob === undefined) return OPEN;
+  const settled = isGuarded(owner, now) ? settledOf(owner) : Infinity;
+  if (now >= settled) return OPEN;
+  const on = { kind: "CronJob", name } as const;
+  const message = notHeldText(name);
+  return { is: "wait", reason: Reason.CronJobNotHeld, message, on, ...endOf(settled) };
+}
+
+export const notHeldText = (cronJob: string): string =>
+  `the controller of CronJob ${cronJob} may still start a run`;

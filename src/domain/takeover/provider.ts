@@ -1,0 +1,21 @@
+/** The CronJob of a reference, as the provider of its LockedCronJob. Pure. */
+import type { Provided } from "../job/provider.ts";
+import { deadlineAfterSettling } from "./guard.ts";
+import { asJobOfCronJob } from "./jobs.ts";
+import { referenceTrouble, type Reference, type Resolved } from "./reference.ts";
+
+export function resolved(unresolved: Provided, reference: Reference): Resolved {
+  const owner: Resolved = { ...unresolved, reference };
+  const { cronJob, jobs } = reference;
+  owner.provider = {
+    kind: "CronJob",
+    object: cronJob,
+    trouble: referenceTrouble(owner),
+    isNewerThanStatus: owner.status?.cronJob?.generation !== cronJob?.metadata.generation,
+    // One by hand, or the last one of the CronJob controller.
+    activeJobs: jobs.filter(({ outcome }) => outcome === undefined),
+    deadlineOf: (tick, deadline) => deadlineAfterSettling(owner, tick, deadline),
+    adopt: (job, now) => asJobOfCronJob(job, owner, now),
+  };
+  return owner;
+}
