@@ -1,10 +1,10 @@
 /** What the effects of a reconcile work with: the context, the LockedCronJob that they act on, and how a step ends. */
 import { type Stamp } from "../base/clock.ts";
 import type { Key } from "../api/names.ts";
-import type { EventReason } from "../api/reasons.ts";
+import { EventReason, type Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import type { Upstreams } from "../domain/after/upstream.ts";
-import type { AttemptFate, Decision } from "../domain/decide/index.ts";
+import type { AttemptFate, Decision, LedgerState, Snapshot } from "../domain/decide/index.ts";
 import type { Attempt, Ledger, Run } from "../domain/ledger/ledger.ts";
 import type { Wait } from "../domain/gates/types.ts";
 import type { MutexQueues } from "../domain/ledger/mutex-queue.ts";
@@ -28,10 +28,13 @@ import type {
   Owners,
   StepHook,
 } from "./interfaces.ts";
-import type { Fleet } from "../domain/fleet/interfaces.ts";
 import type { Exit } from "./runs/pods.ts";
+import type { DecisionExtensions } from "../domain/decide/types.ts";
+import type { ExtensionAction } from "../domain/decide/steps.ts";
+import type { Busy } from "../domain/ledger/lock-terms.ts";
 
-export interface Context {
+/** What each step has: which process this is, the time, and where to report. */
+export interface Basics {
   /** `<replica>/<nonce>`: one per process, never used again. */
   process: string;
   replica: string;
@@ -39,6 +42,24 @@ export interface Context {
   localClock: LocalClock;
   /** In [0, 1), as Math.random. */
   random: () => number;
+  events: EventSink;
+  observe: Observer;
+  metrics: Metrics;
+  onStep: StepHook;
+}
+
+/** The context of a step that needs these parts. */
+export type Needs<Part extends keyof Context> = Basics & Pick<Context, Part>;
+
+/** The parts that it takes to write the ledger, to end a run, to send a POST, and to read a schedule. */
+export type Writes = "ledgers" | "marks" | "history";
+export type Ends = Writes | "jobs" | "locks" | "mutexes";
+// oxfmt-ignore
+export type Sends = Writes | "jobs" | "owners" | "members" | "attempts" | "extensions" | "withTemplate" | "declaredAt";
+export type Schedules = "calendars" | "relations";
+
+/** All parts. Only the wiring and the reconcile loop take them whole. */
+export interface Context extends Basics {
   ledgers: Ledgers;
   jobs: Jobs;
   owners: Owners;
@@ -48,20 +69,12 @@ export interface Context {
   members: Members;
   calendars: Pick<Calendars, "of">;
   attempts: AttemptBook;
-  events: EventSink;
-  observe: Observer;
-  metrics: Metrics;
   history: HistoryBook;
   marks: Marks;
   relations?: Relations | undefined;
-  /** Only in a fleet. */
-  fleet?: Fleet | undefined;
-  beforePost?: BeforePost | undefined;
-  /** The last time that the CronJob of a copy has run itself. 0 if there is none, and undefined while its watch loads. */
-  originalRanUntil?: ((key: Key, owner: LockedCronJob) => number | undefined) | undefined;
   /** A large template is not kept. This reads it, for a Job that is about to be built. */
   withTemplate?: ((owner: LockedCronJob) => Promise<LockedCronJob>) | undefined;
-  onStep: StepHook;
+  extensions: StepExtensions;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;
   /** When an administrator has last declared a restore, ms. */
@@ -86,16 +99,35 @@ export interface Relations {
   slotsOf(semaphore: string): number | undefined;
 }
 
-/** Prepares the CronJob of a reference for the POST of a Job. It does nothing for other LockedCronJobs. Nothing here rejects. */
-export type BeforePost = (
-  key: Key,
-  run: Run,
-) => Promise<{
-  /** Why the POST must not leave now. */
-  wait?: string;
-  /** Writes the new Job into the status of the CronJob. */
-  afterPost?(): Promise<void>;
-}>;
+/** Where fleets and takeovers join the steps; extensions.ts connects them. For a job that uses neither, each one changes nothing. */
+export interface StepExtensions extends Pick<DecisionExtensions, "keepsResult"> {
+  /** What they add to a snapshot, and the ledger as they see it. */
+  snapshotOf(key: Key, owner: Snapshot["owner"], ledger: LedgerState): Pick<Snapshot, "ledger">;
+  /** @param input undefined without a ledger */
+  carryOut(
+    seen: ReconcileInput,
+    input: StepInput | undefined,
+    step: Decision & ExtensionAction,
+  ): Promise<StepResult>;
+  /** Makes sure that this cluster owns the job. Like `checkOwnership`, it returns how the step ends if not. */
+  confirmOwnership(input: StepInput): Promise<StepResult | undefined>;
+  /** It sends no request, so nothing can happen between its answer and a POST. */
+  checkOwnership(input: StepInput): StepResult | undefined;
+  /** Takes the run's mutexes outside of this cluster. @returns the highest token there, or why the run has to wait */
+  takeMutexes(input: StepInput, run: Run): Promise<{ busy?: Busy; token: number }>;
+  /** Never rejects. @returns `wait`: why the POST must not leave now */
+  beforePost(key: Key, run: Run): Promise<{ wait?: string; afterPost?(): Promise<void> }>;
+  /** The last time that another controller has run. 0 if there is none, and undefined while that is not known. */
+  ranUntil(key: Key, owner: LockedCronJob): number | undefined;
+}
+
+/** One LockedCronJob as a decision saw it. */
+export interface ReconcileInput {
+  key: Key;
+  owner: LockedCronJob | undefined;
+  record: LedgerRecord | undefined;
+  snapshot: Snapshot;
+}
 
 /** One LockedCronJob as an effect finds it. */
 export interface StepInput {
@@ -230,12 +262,12 @@ export type StepResult =
 const MEMBER_RETRY_MS = 1_000;
 
 /** This process may not send. It can renew its Lease soon, or it is about to end. */
-export const notAMember = (c: Context): StepResult =>
-  againIn(c, MEMBER_RETRY_MS, "this process cannot confirm its membership Lease");
+export const notAMember = (context: Basics): StepResult =>
+  againIn(context, MEMBER_RETRY_MS, "this process cannot confirm its membership Lease");
 
 export const decideAgain = (outcome: string): StepResult => ({ next: "decide", outcome });
 
-export function againIn(context: Context, ms: number, outcome: string): StepResult {
+export function againIn(context: Basics, ms: number, outcome: string): StepResult {
   return { next: "again", at: context.correctedClock.now() + ms, outcome };
 }
 
@@ -248,4 +280,21 @@ export function recordEvent(
   message: string,
 ): void {
   if (owner !== undefined) context.events.event(owner, type, reason, message);
+}
+
+export const warn = (
+  context: Pick<Context, "events">,
+  input: Pick<StepInput, "owner">,
+  reason: EventReason,
+  message: string,
+): void => recordEvent(context, input, "Warning", reason, message);
+
+/** Counts scheduled times that the ledger has recorded as missed, and warns of them. */
+export function reportMissed(
+  context: Basics,
+  input: Pick<StepInput, "key" | "owner">,
+  { reason, count, message }: { reason: Reason; count: number; message: string },
+): void {
+  context.observe.missed({ key: input.key, reason, count });
+  warn(context, input, EventReason.MissSchedule, message);
 }

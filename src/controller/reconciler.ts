@@ -3,13 +3,12 @@
  * The decision is pure (domain/decide). All I/O is in the effects.
  */
 import type { Key } from "../api/names.ts";
-import { decide, ledgerOf, type Decision } from "../domain/decide/index.ts";
+import { decide, hasTrait, ledgerOf, type Decision } from "../domain/decide/index.ts";
 import { standByMs } from "../domain/replicas/election.ts";
 import type { Run } from "../domain/ledger/ledger.ts";
 import { mutexesOf } from "../domain/ledger/lock-terms.ts";
-import { recordEvent, type Context, type StepResult } from "./context.ts";
-import { carryOut, type ReconcileInput } from "./effects.ts";
-import { inSight } from "./fleet/index.ts";
+import { recordEvent, type Context, type ReconcileInput, type StepResult } from "./context.ts";
+import { carryOut } from "./effects.ts";
 import type { JobState } from "./job-state.ts";
 import { ledgerFor } from "./ledger/make.ts";
 import type { Agenda } from "./queue/agenda.ts";
@@ -48,40 +47,30 @@ export interface Reconciler {
 
 /** Steps of one reconcile. A run needs five from due to started, so more than this means a circle. */
 const MAX_STEPS = 12;
-/** The steps that end a launch, and begin none. */
-const ENDS_A_LAUNCH: readonly Decision["do"][] = [
-  "send",
-  "recordStarted",
-  "settle",
-  "dropFinalizer",
-  "finish",
-  "releaseLock",
-  "close",
-];
 /** The work queue's own timer handles moments nearer than this, the pulse the others, ms. */
 const SOON_MS = 1_000;
 
-export function createReconciler(o: ReconcilerOptions): Reconciler {
-  const { context: c } = o;
+export function createReconciler(options: ReconcilerOptions): Reconciler {
+  const { context } = options;
   /** What the last event of a key was about. */
-  const lastEvent = o.jobState.whileJobExists<string>();
+  const lastEvent = options.jobState.whileJobExists<string>();
 
-  function rest(input: ReconcileInput, decision: Decision, later: number): Outcome {
-    const { key, owner, record, snapshot } = input;
+  function rest(seen: ReconcileInput, decision: Decision, later: number): Outcome {
+    const { key, owner, record, snapshot } = seen;
     const { at = Infinity, event } = decision;
     if (event === undefined) lastEvent.delete(key);
     else if (lastEvent.get(key) !== event.once) {
       lastEvent.set(key, event.once);
-      recordEvent(c, input, event.type, event.reason, event.message);
+      recordEvent(context, seen, event.type, event.reason, event.message);
     }
-    o.setbacks.rested(key);
-    if (owner === undefined && record === undefined) c.ledgers.forget(key);
+    options.setbacks.rested(key);
+    if (owner === undefined && record === undefined) context.ledgers.forget(key);
     // Not while a step waits: a head start that begins again at each look never ends.
     const hasWork = owner !== undefined || snapshot.jobs.length > 0 || at !== Infinity;
-    if (!hasWork) o.jobState.workEnded(key);
-    o.onSettled(key);
-    const soonAt = c.correctedClock.now() + SOON_MS;
-    note(o, key, decision, soonAt);
+    if (!hasWork) options.jobState.workEnded(key);
+    options.onSettled(key);
+    const soonAt = context.correctedClock.now() + SOON_MS;
+    note(options, key, decision, soonAt);
     if (at > soonAt && later === Infinity) return done();
     const priority =
       at === decision.nextRunAt && at < later ? duePriority(snapshot.rank) : undefined;
@@ -94,36 +83,37 @@ export function createReconciler(o: ReconcilerOptions): Reconciler {
     let later = Infinity;
     let lost = 0;
     for (let steps = 0; steps < MAX_STEPS + passOver.size; steps++) {
-      const stopping = o.stopping?.() === true;
-      const input = gather(o, key, passOver);
-      const decision = decide(input.snapshot);
-      if (decision.do === "nothing") return rest(input, decision, later);
-      if (stopping && !ENDS_A_LAUNCH.includes(decision.do)) return done();
-      const result = await step(c, input, decision);
-      o.setbacks.note(key, decision, result);
+      const stopping = options.stopping?.() === true;
+      const seen = gather(options, key, passOver);
+      const decision = decide(seen.snapshot);
+      if (decision.do === "nothing") return rest(seen, decision, later);
+      if (stopping && !hasTrait(decision, "endsLaunch")) return done();
+      const result = await takeStep(context, seen, decision);
+      options.setbacks.note(key, decision, result);
       // One lost answer costs no time. After more, the API server gets a pause.
       const isLost = result.next === "decide" && result.error !== undefined;
       if (result.next === "retry" || (isLost && ++lost > 1)) {
         // A history that cannot be pruned must not delay the next run.
-        if (decision.do === "prune" && decision.at !== undefined) o.agenda.set(key, decision.at);
-        o.onSettled(key);
+        if (decision.do === "prune" && decision.at !== undefined)
+          options.agenda.set(key, decision.at);
+        options.onSettled(key);
         return retry(result.error);
       }
       if (result.next === "followUp" && !stopping) {
-        keepNextRun(o, key, decision);
-        o.followUp(key);
+        keepNextRun(options, key, decision);
+        options.followUp(key);
         return done();
       }
       if (result.next === "again" && "run" in decision && !stopping) {
         passOver.add(decision.run.runId);
         later = Math.min(later, result.at);
       } else if (result.next === "again") {
-        o.onSettled(key);
+        options.onSettled(key);
         return again(Math.min(result.at, decision.at ?? Infinity));
       }
     }
-    o.onSettled(key);
-    return again(c.correctedClock.now() + SOON_MS);
+    options.onSettled(key);
+    return again(context.correctedClock.now() + SOON_MS);
   }
 
   return { reconcile };
@@ -155,62 +145,66 @@ function keepNextRun(
 }
 
 /** Everything that a decision looks at. */
-function gather(o: ReconcilerOptions, key: Key, passOver = new Set<string>()): ReconcileInput {
-  const c = o.context;
-  const owner = c.owners.cached(key);
-  const record = c.ledgers.cached(key);
-  const rank = o.rank(key);
-  const standBy = standByMs(rank, o.dueAtOnce(), o.rankDelayMs);
-  const jobs = c.jobs.cached(key);
+function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): ReconcileInput {
+  const { context } = options;
+  const owner = context.owners.cached(key);
+  const record = context.ledgers.cached(key);
+  const rank = options.rank(key);
+  const standBy = standByMs(rank, options.dueAtOnce(), options.rankDelayMs);
+  const jobs = context.jobs.cached(key);
   const ledger = ledgerFor(owner, record, jobs);
   const present = ledgerOf({ ledger });
-  o.standBy.keep(key, present?.runs ?? []);
+  options.standBy.keep(key, present?.runs ?? []);
   const snapshot = {
     passOver,
-    pausedUntil: o.setbacks.pausedUntil(key),
-    now: c.correctedClock.now(),
-    clockSkewMs: c.correctedClock.skewMs(),
-    clusterPause: c.clusterPause(),
+    pausedUntil: options.setbacks.pausedUntil(key),
+    now: context.correctedClock.now(),
+    clockSkewMs: context.correctedClock.skewMs(),
+    clusterPause: context.clusterPause(),
     owner,
-    schedule: owner === undefined ? undefined : o.schedules.of(key, owner),
-    ...inSight(c, key, owner, ledger),
+    schedule: owner === undefined ? undefined : options.schedules.of(key, owner),
+    ...context.extensions.snapshotOf(key, owner, ledger),
     generation: record?.generation,
-    mark: c.marks.of(key),
-    declaredAt: c.declaredAt(),
+    mark: context.marks.of(key),
+    declaredAt: context.declaredAt(),
     jobs,
-    isUnseen: (uid: string) => !c.jobs.sawDeleted(uid),
+    isUnseen: (uid: string) => !context.jobs.sawDeleted(uid),
     rank,
     standByMs: standBy,
-    burstMs: standByMs(1, o.dueAtOnce(), 0),
-    fateOf: c.attempts.fateOf,
-    oursAt: (run: Run, pauseMs?: number) => o.standBy.oursAt(key, run, standBy, pauseMs),
-    askedForMs: (request: string) => o.standBy.askedForMs(key, request),
-    upstream: c.relations?.upstreamOf(key),
+    burstMs: standByMs(1, options.dueAtOnce(), 0),
+    fateOf: context.attempts.fateOf,
+    oursAt: (run: Run, pauseMs?: number) => options.standBy.oursAt(key, run, standBy, pauseMs),
+    askedForMs: (request: string) => options.standBy.askedForMs(key, request),
+    upstream: context.relations?.upstreamOf(key),
     ...(owner === undefined ||
     (owner.spec.lock?.mutexes ?? owner.spec.lock?.semaphores) === undefined
       ? {}
-      : { mutexes: mutexesOf(owner, c.sharedMutexNamespaces) }),
-    mutexQueues: c.mutexes.queuesFor(present),
+      : { mutexes: mutexesOf(owner, context.sharedMutexNamespaces) }),
+    mutexQueues: context.mutexes.queuesFor(present),
   };
   return { key, owner, record, snapshot };
 }
 
 /** Carries out one decision, and reports it. */
-async function step(c: Context, input: ReconcileInput, decision: Decision): Promise<StepResult> {
-  const begun = c.localClock.monotonic();
+async function takeStep(
+  context: Context,
+  seen: ReconcileInput,
+  decision: Decision,
+): Promise<StepResult> {
+  const begun = context.localClock.monotonic();
   let result: StepResult;
   try {
-    result = await carryOut(c, input, decision);
+    result = await carryOut(context, seen, decision);
   } catch (error) {
     result = { next: "retry", error, outcome: "failed" };
   }
-  c.observe.step({
-    key: input.key,
+  context.observe.step({
+    key: seen.key,
     action: decision.do,
     reason: decision.reason,
     message: decision.message,
     outcome: result.outcome,
-    ms: c.localClock.monotonic() - begun,
+    ms: context.localClock.monotonic() - begun,
     ...("run" in decision
       ? { tick: decision.run.tick, runId: decision.run.runId, token: decision.run.token }
       : {}),

@@ -23,6 +23,7 @@ import { createAttemptBook } from "./runs/attempts.ts";
 import { createStandBy } from "./runs/standby.ts";
 import type { ScheduleCache } from "./caches/schedules.ts";
 import { createSetbacks, type Setbacks } from "./health/setbacks.ts";
+import { withExtensions } from "./extensions.ts";
 
 /** How soon to look again at a key whose namespace has not been read yet, ms. */
 const UNKNOWN_MS = 1_000;
@@ -158,7 +159,7 @@ function contextOf(
 ): Context {
   const { localClock, requestBoundMs } = o;
   const { watches, members } = caches;
-  return {
+  const core = {
     process,
     replica: o.replica,
     correctedClock: o.correctedClock,
@@ -170,7 +171,6 @@ function contextOf(
     events: o.events,
     observe: o.observe,
     metrics: o.metrics,
-    fleet: o.fleet,
     onStep: o.onStep ?? (() => Promise.resolve()),
     ledgers: caches.ledgers,
     jobs: caches.jobs,
@@ -178,8 +178,6 @@ function contextOf(
     calendars: caches.calendars,
     relations: caches.relations,
     marks: caches.marks,
-    beforePost: caches.takeovers.beforePost,
-    originalRanUntil: caches.takeovers.originalRanUntil,
     withTemplate: (owner) => withTemplate(o.client, owner),
     clusterPause: caches.clusterPause,
     declaredAt: caches.declaredAt,
@@ -188,5 +186,6 @@ function contextOf(
     elections,
     history: createHistoryBook(o, watches.owners, busy),
     attempts: createAttemptBook({ process, clock: localClock, members, requestBoundMs }),
-  };
+  } satisfies Omit<Context, "extensions">;
+  return withExtensions(core, o.fleet, caches.takeovers);
 }

@@ -8,6 +8,7 @@ import { parseSchedule } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 import { ignoring } from "./ignored.ts";
 import { present } from "./snapshot.ts";
+import { withExtensions } from "../../src/controller/extensions.ts";
 
 export function aRecord(ledger: Ledger, fields: Partial<LedgerRecord> = {}): LedgerRecord {
   return {
@@ -93,7 +94,7 @@ export function aContext(
       get: (target, call) => Reflect.get(target, call) ?? unasked(`${name}.${String(call)}`),
     }) as T;
   const locks = calls("locks", parts.locks);
-  return {
+  return withExtensions({
     process: parts.process ?? "me/1",
     replica: parts.replica ?? "me",
     ...createClocks({ now: () => NOON + 1_000, monotonic: () => 0, ...parts.clock }, parts.skewMs),
@@ -123,9 +124,8 @@ export function aContext(
     }),
     marks: { ...NO_MARKS, ...parts.marks },
     declaredAt: (parts.declaredAt as Context["declaredAt"] | undefined) ?? (() => undefined),
-    fleet: parts.fleet,
     onStep: () => Promise.resolve(),
     lockPrefix: "lockedcron:c1",
     sharedMutexNamespaces: [],
-  };
+  });
 }

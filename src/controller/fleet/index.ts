@@ -9,7 +9,7 @@ import type { Sight } from "../../domain/fleet/sight.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
 import { partOf } from "../../domain/fleet/tell.ts";
 import { turnOf } from "../../domain/ledger/turn.ts";
-import { againIn, decideAgain, type Context, type StepResult, type StepInput } from "../context.ts";
+import { againIn, decideAgain, type Basics, type StepInput, type StepResult } from "../context.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
 import { hasChanged } from "../ledger/cas.ts";
 import {
@@ -22,6 +22,7 @@ import {
   takeTurn,
   told,
   unchanged,
+  type FleetContext,
   type FleetStepInput,
 } from "./turn.ts";
 
@@ -35,7 +36,7 @@ const POLL_MS = 5_000;
 
 /** What a decision needs to know of the fleet. */
 export function inSight(
-  { fleet }: Pick<Context, "fleet">,
+  { fleet }: Pick<FleetContext, "fleet">,
   key: Key,
   owner: LockedCronJob | undefined,
   ledger: LedgerState,
@@ -59,50 +60,58 @@ function withTurnGiven(
 }
 
 export async function fleetStep(
-  c: Context,
+  context: FleetContext,
   { key, snapshot }: { key: Key; snapshot: Snapshot },
   stepInput: StepInput | undefined,
   step: FleetStep,
 ): Promise<StepResult> {
-  const { fleet } = c;
+  const { fleet } = context;
   const sight = snapshot.fleet;
   if (step === "leaveFleet" && fleet !== undefined)
-    return asChore(leaveFleet(c, fleet, key, goneAt(snapshot)));
+    return asChore(leaveFleet(context, fleet, key, goneAt(snapshot)));
   if (stepInput === undefined) return decideAgain("the ledger is gone");
-  const s = fleet && sight && { ...stepInput, fleet, sight, snapshot };
-  if (step === "dropTurn" || s === undefined) return dropTurn(c, stepInput, s);
-  if (step === "learn") return follow(c, s, s.sight.seen?.state);
-  if (step === "takeSchedule") return takeSchedule(c, s);
-  if (step === "noteResume") return noteResume(c, s);
-  if (step === "tellFleet") return asChore(tellFleet(c, s));
-  if (!s.sight.clusters.isConnected()) return disconnected(c);
-  return step === "takeTurn" ? takeTurn(c, s) : endTurn(c, s);
+  const input = fleet && sight && { ...stepInput, fleet, sight, snapshot };
+  if (step === "dropTurn" || input === undefined) return dropTurn(context, stepInput, input);
+  if (step === "learn") return follow(context, input, input.sight.seen?.state);
+  if (step === "takeSchedule") return takeSchedule(context, input);
+  if (step === "noteResume") return noteResume(context, input);
+  if (step === "tellFleet") return asChore(tellFleet(context, input));
+  if (!input.sight.clusters.isConnected()) return disconnected(context);
+  return step === "takeTurn" ? takeTurn(context, input) : endTurn(context, input);
 }
 
 /** If it fails, only this step waits. */
 const asChore = (step: Promise<StepResult>): Promise<StepResult> =>
   step.catch((error: unknown) => ({ next: "pause", error, outcome: "the fleet was not told" }));
 
-async function tellFleet(c: Context, s: FleetStepInput): Promise<StepResult> {
+async function tellFleet(context: FleetContext, input: FleetStepInput): Promise<StepResult> {
   // ORDER: without spec.fleet, a turn ends with the ledger as it is. Our copy may lack a run.
-  const isOutside = s.ledger.turn === undefined;
-  if (isOutside && (await hasChanged(c, s))) return decideAgain("the ledger has changed");
-  const { turn } = s.sight.seen?.state ?? {};
-  await s.fleet.change(s.key, (old) => (isOutside && old?.turn !== turn ? old : told(old, s)));
+  const isOutside = input.ledger.turn === undefined;
+  if (isOutside && (await hasChanged(context, input))) return decideAgain("the ledger has changed");
+  const { turn } = input.sight.seen?.state ?? {};
+  await input.fleet.change(input.key, (old) =>
+    isOutside && old?.turn !== turn ? old : told(old, input),
+  );
   return decideAgain("told");
 }
 
 /** The LockedCronJob is gone. ORDER: the register is read first. A new LockedCronJob of this name may have the turn by now. */
-async function leaveFleet(c: Context, fleet: Fleet, key: Key, since: number): Promise<StepResult> {
+async function leaveFleet(
+  context: FleetContext,
+  fleet: Fleet,
+  key: Key,
+  since: number,
+): Promise<StepResult> {
   const { cluster } = fleet.sightOf(key).clusters;
   const before = await fleet.change(key, unchanged);
-  const owner = await c.owners.read(key);
+  const owner = await context.owners.read(key);
   if (owner !== undefined && owner.metadata.deletionTimestamp === undefined) {
     return { next: "pause", ms: POLL_MS, outcome: "our copy lacks the LockedCronJob" };
   }
   if (before?.holder === cluster) {
-    const { turn } = ledgerOf({ ledger: (await c.ledgers.read(key))?.contents ?? ABSENT }) ?? {};
-    if ((turn?.is ?? "over") !== "over" || (await c.jobs.livePods(key)).length > 0) {
+    const { turn } =
+      ledgerOf({ ledger: (await context.ledgers.read(key))?.contents ?? ABSENT }) ?? {};
+    if ((turn?.is ?? "over") !== "over" || (await context.jobs.livePods(key)).length > 0) {
       return { next: "pause", ms: POLL_MS, outcome: "its last run is not over" };
     }
   }
@@ -116,11 +125,11 @@ async function leaveFleet(c: Context, fleet: Fleet, key: Key, since: number): Pr
 
 const ABSENT: LedgerState = { state: "absent" };
 
-const disconnected = (c: Context): StepResult =>
-  againIn(c, POLL_MS * (1 + c.random()), "most voters of the fleet do not answer");
+const disconnected = (context: FleetContext): StepResult =>
+  againIn(context, POLL_MS * (1 + context.random()), "most voters of the fleet do not answer");
 
-/** Whether this cluster may start a run. It sends no request, so nothing can happen between the answer and the POST. */
-export function hasTurn({ fleet }: Context, { key, owner, ledger }: StepInput): boolean {
+/** Whether this cluster may start a run. */
+function hasTurn({ fleet }: FleetContext, { key, owner, ledger }: StepInput): boolean {
   if (owner?.spec.fleet === undefined && ledger.turn === undefined) return true;
   const { n, is } = turnOf(ledger);
   const seen = fleet?.sightOf(key).seen;
@@ -128,14 +137,22 @@ export function hasTurn({ fleet }: Context, { key, owner, ledger }: StepInput): 
 }
 
 /** After a gap in the connection, the votes have to confirm the turn. @returns how the step ends when they cannot be asked */
-export async function confirmTurn(c: Context, s: StepInput): Promise<StepResult | undefined> {
-  const { fleet } = c;
-  if (fleet === undefined || hasTurn(c, s)) return undefined;
-  const sight = fleet.sightOf(s.key);
-  if (!sight.clusters.isConnected()) return disconnected(c);
-  const state = await fleet.change(s.key, unchanged);
-  return hasTurn(c, s) ? undefined : follow(c, { ...s, sight }, state).then(() => noTurn(c));
+export async function confirmTurn(
+  context: FleetContext,
+  input: StepInput,
+): Promise<StepResult | undefined> {
+  const { fleet } = context;
+  if (fleet === undefined || hasTurn(context, input)) return undefined;
+  const sight = fleet.sightOf(input.key);
+  if (!sight.clusters.isConnected()) return disconnected(context);
+  const state = await fleet.change(input.key, unchanged);
+  return hasTurn(context, input)
+    ? undefined
+    : follow(context, { ...input, sight }, state).then(() => noTurn(context));
 }
 
-export const noTurn = (c: Context): StepResult =>
-  againIn(c, POLL_MS, "this cluster does not own the job");
+export const checkTurn = (context: FleetContext, input: StepInput): StepResult | undefined =>
+  hasTurn(context, input) ? undefined : noTurn(context);
+
+const noTurn = (context: Basics): StepResult =>
+  againIn(context, POLL_MS, "this cluster does not own the job");

@@ -15,24 +15,24 @@ import { turnOf } from "../../domain/ledger/turn.ts";
 import { tokenAfterLoss } from "../../domain/fleet/turns.ts";
 import type { Run } from "../../domain/ledger/ledger.ts";
 import type { Busy } from "../../domain/ledger/lock-terms.ts";
-import type { Context, StepInput } from "../context.ts";
+import type { StepInput } from "../context.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
-import { unchanged } from "./turn.ts";
+import { unchanged, type FleetContext } from "./turn.ts";
 
 /**
  * ORDER: in the order that all runs obey. A turn keeps the first mutex while it waits for the second.
  * @returns the highest token that another cluster has used with them, or why the run has to wait
  */
 export async function takeFleetMutexes(
-  c: Context,
-  s: StepInput,
+  context: FleetContext,
+  input: StepInput,
   { lock }: Run,
 ): Promise<{ busy?: Busy; token: number }> {
-  const { fleet } = c;
+  const { fleet } = context;
   let token = 0;
-  if (fleet === undefined || s.owner?.spec.fleet === undefined) return { token };
+  if (fleet === undefined || input.owner?.spec.fleet === undefined) return { token };
   for (const mutex of lock?.mutexes ?? []) {
-    const taken = await take(c, fleet, s, mutex);
+    const taken = await take(context, fleet, input, mutex);
     if (typeof taken === "string") {
       return {
         busy: { mutex, reason: Reason.MutexBusy, message: `mutex ${mutex} ${taken}` },
@@ -48,20 +48,20 @@ const isSame = (a: MutexUser, b: MutexUser): boolean => a.key === b.key && a.tur
 
 /** @returns its token, or why it is busy */
 async function take(
-  c: Context,
+  context: FleetContext,
   fleet: Fleet,
-  s: StepInput,
+  input: StepInput,
   mutex: string,
 ): Promise<number | string> {
   const key = mutexKey(mutex);
   const sight = fleet.sightOf(key);
   const { cluster, isConnected } = sight.clusters;
   if (!isConnected()) return "cannot be taken: most voters of the fleet do not answer";
-  const own = { key: s.key, turn: turnOf(s.ledger).n };
+  const own = { key: input.key, turn: turnOf(input.ledger).n };
   let state = sight.seen?.state;
   for (;;) {
     const { holder = cluster, users = [] } = state ?? {};
-    const isLost = holder !== cluster && isLostFor(sight, s.owner?.spec, holder);
+    const isLost = holder !== cluster && isLostFor(sight, input.owner?.spec, holder);
     const ends = await Promise.all(users.map((user) => tokenAtEnd(fleet, holder, user)));
     const inUse = isLost ? [] : users.filter((_, i) => ends[i] === undefined);
     const [first] = inUse;
@@ -69,7 +69,7 @@ async function take(
       return `is held by ${first.key} in cluster ${nameOf(holder)}`;
     }
     const used = Math.max(state?.shared.token ?? 0, ...ends.map((end) => end ?? 0));
-    const token = isLost ? tokenAfterLoss(used, c.correctedClock.now()) : used;
+    const token = isLost ? tokenAfterLoss(used, context.correctedClock.now()) : used;
     const next: FleetState = {
       turn: (state?.turn ?? 0) + 1,
       holder: cluster,

@@ -2,7 +2,7 @@
 import type { Key } from "../../api/names.ts";
 import type { Reason } from "../../api/reasons.ts";
 import { withStuck } from "../../domain/fleet/turns.ts";
-import type { Context } from "../context.ts";
+import type { FleetContext } from "./turn.ts";
 
 /** Most troubles end sooner, or end the turn, ms. */
 const STUCK_AFTER_MS = 60_000;
@@ -18,7 +18,7 @@ export type ReportStuck = (key: Key, why: Reason | undefined) => Promise<number>
 export function createStuckReports({
   fleet,
   correctedClock,
-}: Pick<Context, "fleet" | "correctedClock">): ReportStuck {
+}: Pick<FleetContext, "fleet" | "correctedClock">): ReportStuck {
   /** Since when the register lacks a trouble of this turn. */
   const untold = new Map<Key, { turn: number; since: number }>();
 

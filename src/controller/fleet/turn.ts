@@ -18,14 +18,18 @@ import { versionOf } from "../../domain/job/provider.ts";
 import {
   againIn,
   decideAgain,
-  recordEvent,
-  type Context,
-  type StepResult,
+  warn,
+  type Needs,
   type StepInput,
+  type StepResult,
+  type Writes,
 } from "../context.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
-import { writeLedger } from "../ledger/cas.ts";
+import { commit, writeLedger } from "../ledger/cas.ts";
 import { STALE } from "../ledger/change.ts";
+
+/** `fleet`: undefined in a cluster that is in none. */
+export type FleetContext = Needs<Writes | "owners" | "jobs"> & { fleet?: Fleet | undefined };
 
 /** A step of a cluster that is in a fleet. */
 export interface FleetStepInput extends StepInput {
@@ -43,46 +47,50 @@ export const learned = (
   cluster: string,
 ): Ledger => learn(ledger, state, cluster, owner && specText(owner.spec));
 
-export async function takeTurn(c: Context, s: FleetStepInput): Promise<StepResult> {
-  const { fleet, sight } = s;
+export async function takeTurn(context: FleetContext, input: FleetStepInput): Promise<StepResult> {
+  const { fleet, sight } = input;
   const { cluster } = sight.clusters;
-  if (s.ledger.turn === undefined) return joinFleet(c, s);
+  if (input.ledger.turn === undefined) return joinFleet(context, input);
   const { turn = 0, holder } = sight.seen?.state ?? {};
-  let stepInput = s;
-  if (turnOf(s.ledger).is !== "asked") {
-    if (holder === cluster) return follow(c, s, await fleet.change(s.key, unchanged));
+  let stepInput = input;
+  if (turnOf(input.ledger).is !== "asked") {
+    if (holder === cluster) return follow(context, input, await fleet.change(input.key, unchanged));
     // ORDER: first. It also shows that the API server works. Else this cluster would take a turn that it cannot use.
-    const n = Math.max(turn, turnOf(s.ledger).n) + 1;
-    const { written, lost } = await writeLedger(c, s, withTurn(s.ledger, { n, is: "asked" }));
+    const n = Math.max(turn, turnOf(input.ledger).n) + 1;
+    const { written, lost } = await writeLedger(
+      context,
+      input,
+      withTurn(input.ledger, { n, is: "asked" }),
+    );
     if (written === undefined) return lost;
     stepInput = written;
   }
   const { n } = turnOf(stepInput.ledger);
-  const isLost = (other: string): boolean => isLostFor(sight, s.owner?.spec, other);
-  const state = await fleet.change(s.key, (old) =>
+  const isLost = (other: string): boolean => isLostFor(sight, input.owner?.spec, other);
+  const state = await fleet.change(input.key, (old) =>
     withCalendarOf(
-      turnTaken(old, n, cluster, isLost, c.correctedClock.now()),
+      turnTaken(old, n, cluster, isLost, context.correctedClock.now()),
       cluster,
       stepInput.ledger,
     ),
   );
   const isOurs = state?.holder === cluster && state.turn === n;
   if (isOurs && holder !== undefined && holder !== cluster && isLost(holder))
-    recordTakeOver(c, s, holder);
+    recordTakeOver(context, input, holder);
   // The next write of the ledger has it: see withTurnGiven.
-  if (isOurs && fleet.sightOf(s.key).seen?.isSure === true)
+  if (isOurs && fleet.sightOf(input.key).seen?.isSure === true)
     return decideAgain("this cluster owns the job");
-  return follow(c, stepInput, state);
+  return follow(context, stepInput, state);
 }
 
 /** The records of this cluster will call that run missed, or start it again. */
-function recordTakeOver(c: Context, s: FleetStepInput, lost: string): void {
-  const { schedule } = s.snapshot;
-  const backlog = schedule?.ok === true ? backlogOf(s.ledger, schedule.schedule) : undefined;
+function recordTakeOver(context: FleetContext, input: FleetStepInput, lost: string): void {
+  const { schedule } = input.snapshot;
+  const backlog = schedule?.ok === true ? backlogOf(input.ledger, schedule.schedule) : undefined;
   const tick = backlog?.schedule.next(backlog.from) ?? Infinity;
-  const run = tick > c.correctedClock.now() ? "Its last run" : `Run ${rfc3339(tick)}`;
+  const run = tick > context.correctedClock.now() ? "Its last run" : `Run ${rfc3339(tick)}`;
   const message = `Took over from cluster ${nameOf(lost)}, which is silent. ${run} may have run there, also if it is recorded as missed here`;
-  recordEvent(c, s, "Warning", EventReason.ClusterSilent, message);
+  warn(context, input, EventReason.ClusterSilent, message);
 }
 
 /** A LockedCronJob that is as young as this has not run in any cluster, ms. */
@@ -94,21 +102,26 @@ const NEW_MS = 60_000;
  *
  * ORDER: the fleet knows the newest token before this cluster may have a turn.
  */
-async function joinFleet(c: Context, s: FleetStepInput): Promise<StepResult> {
-  const { cluster } = s.sight.clusters;
-  const now = c.correctedClock.now();
+async function joinFleet(context: FleetContext, input: FleetStepInput): Promise<StepResult> {
+  const { cluster } = input.sight.clusters;
+  const now = context.correctedClock.now();
   const first = { ...NEW, shared: { ...NEW.shared, since: now } };
-  const member = { ...s, ledger: withTurn(s.ledger, { n: 0, is: "over" }) };
+  const member = { ...input, ledger: withTurn(input.ledger, { n: 0, is: "over" }) };
   const state =
-    (await s.fleet.change(s.key, (old = first) => told(join(old, s.ledger), member))) ?? NEW;
-  const created = Date.parse(s.owner?.metadata.creationTimestamp ?? "");
-  const wasPassive = s.ledger.suspended === true || s.ledger.lastLaunched === undefined;
+    (await input.fleet.change(input.key, (old = first) => told(join(old, input.ledger), member))) ??
+    NEW;
+  const created = Date.parse(input.owner?.metadata.creationTimestamp ?? "");
+  const wasPassive = input.ledger.suspended === true || input.ledger.lastLaunched === undefined;
   const isNews = state.turn === 0 && wasPassive && now - created > NEW_MS;
   const hasLostTurn = state.holder === cluster && state.outside !== true;
-  const mayHaveRun = activeRuns(s.ledger).length === 0 && (isNews || hasLostTurn);
-  const ledger = mayHaveRun ? skipTo(s.ledger, now, created) : s.ledger;
-  const { lost } = await writeLedger(c, s, learned({ ...s, ledger }, state, cluster));
-  return lost ?? decideAgain("this cluster has joined the fleet");
+  const mayHaveRun = activeRuns(input.ledger).length === 0 && (isNews || hasLostTurn);
+  const ledger = mayHaveRun ? skipTo(input.ledger, now, created) : input.ledger;
+  return commit(
+    context,
+    input,
+    learned({ ...input, ledger }, state, cluster),
+    "this cluster has joined the fleet",
+  );
 }
 
 /** With what the register lacks of this cluster. */
@@ -119,69 +132,74 @@ export function told(
   return owner === undefined ? state : withNews(state, sight, { ...snapshot, owner, ledger });
 }
 
-export async function endTurn(c: Context, s: FleetStepInput): Promise<StepResult> {
-  const { cluster } = s.sight.clusters;
-  const { n, is } = turnOf(s.ledger);
+export async function endTurn(context: FleetContext, input: FleetStepInput): Promise<StepResult> {
+  const { cluster } = input.sight.clusters;
+  const { n, is } = turnOf(input.ledger);
   const { written, lost } =
     is === "ended"
-      ? { written: s }
-      : await writeLedger(c, s, withTurn(s.ledger, { n, is: "ended" }));
+      ? { written: input }
+      : await writeLedger(context, input, withTurn(input.ledger, { n, is: "ended" }));
   if (written === undefined) return lost;
-  const state = await s.fleet.change(s.key, (old) =>
+  const state = await input.fleet.change(input.key, (old) =>
     told(turnEnded(old, n, cluster, written.ledger), written),
   );
-  const turn = { ...turnOf(written.ledger), endedAt: c.correctedClock.now() };
-  return follow(c, { ...written, ledger: { ...written.ledger, turn } }, state);
+  const turn = { ...turnOf(written.ledger), endedAt: context.correctedClock.now() };
+  return follow(context, { ...written, ledger: { ...written.ledger, turn } }, state);
 }
 
 /** Writes what the register says into the ledger. */
 export async function follow(
-  c: Context,
-  s: StepInput & Pick<FleetStepInput, "sight">,
+  context: FleetContext,
+  input: StepInput & Pick<FleetStepInput, "sight">,
   state: FleetState = NEW,
 ): Promise<StepResult> {
-  const next = learned(s, state, s.sight.clusters.cluster);
-  const stored = ledgerOf({ ledger: s.record.contents }) ?? s.ledger;
+  const next = learned(input, state, input.sight.clusters.cluster);
+  const stored = ledgerOf({ ledger: input.record.contents }) ?? input.ledger;
   if (serializeLedger(next) === serializeLedger(stored))
     return decideAgain("the ownership is known");
-  return (await writeLedger(c, s, next)).lost ?? decideAgain("the ledger follows the fleet");
+  return commit(context, input, next, "the ledger follows the fleet");
 }
 
-async function isOldCopy(c: Context, { key, owner }: StepInput): Promise<boolean> {
-  return versionOf(await c.owners.read(key)) !== versionOf(owner);
+async function isOldCopy(context: FleetContext, { key, owner }: StepInput): Promise<boolean> {
+  return versionOf(await context.owners.read(key)) !== versionOf(owner);
 }
 
 /** From now on the schedule of this cluster counts, as after an edit. */
-export async function takeSchedule(c: Context, s: FleetStepInput): Promise<StepResult> {
-  const { owner } = s;
-  if (owner === undefined || (await isOldCopy(c, s))) return againIn(c, 1_000, STALE);
-  const { carried: _, ...rest } = s.ledger;
-  const { behind: __, ...turn } = turnOf(s.ledger);
-  const anchor = Math.max(c.correctedClock.now(), rest.anchor);
+export async function takeSchedule(
+  context: FleetContext,
+  input: FleetStepInput,
+): Promise<StepResult> {
+  const { owner } = input;
+  if (owner === undefined || (await isOldCopy(context, input)))
+    return againIn(context, 1_000, STALE);
+  const { carried: _, ...rest } = input.ledger;
+  const { behind: __, ...turn } = turnOf(input.ledger);
+  const anchor = Math.max(context.correctedClock.now(), rest.anchor);
   const next = { ...rest, turn, anchor, schedule: specText(owner.spec) };
-  return (await writeLedger(c, s, next)).lost ?? decideAgain("runs count from now on");
+  return commit(context, input, next, "runs count from now on");
 }
 
 /** With onResume FromNow, runs count from this moment, whenever the cluster gets the turn. */
-export async function noteResume(c: Context, s: StepInput): Promise<StepResult> {
-  if (await isOldCopy(c, s)) return againIn(c, 1_000, STALE);
-  const noted = { ...s.ledger, suspendedUntil: c.correctedClock.now() };
-  return (await writeLedger(c, s, noted)).lost ?? decideAgain("noted");
+export async function noteResume(context: FleetContext, input: StepInput): Promise<StepResult> {
+  if (await isOldCopy(context, input)) return againIn(context, 1_000, STALE);
+  const noted = { ...input.ledger, suspendedUntil: context.correctedClock.now() };
+  return commit(context, input, noted, "noted");
 }
 
 /** ORDER: while others have spec.fleet, this cluster runs alone only after it has told them. */
 export async function dropTurn(
-  c: Context,
-  s: StepInput,
+  context: FleetContext,
+  input: StepInput,
   inFleet: FleetStepInput | undefined,
 ): Promise<StepResult> {
   // ORDER: with a copy from before spec.fleet, this replica would take the job out of the fleet.
-  if (inFleet !== undefined && (await isOldCopy(c, s))) return againIn(c, 1_000, STALE);
-  let { ledger } = s;
-  if (inFleet?.sight.clusters.isConnected() === true && s.owner !== undefined) {
+  if (inFleet !== undefined && (await isOldCopy(context, input)))
+    return againIn(context, 1_000, STALE);
+  let { ledger } = input;
+  if (inFleet?.sight.clusters.isConnected() === true && input.owner !== undefined) {
     const { cluster, live } = inFleet.sight.clusters;
-    const isRunning = runsAlone({ ...inFleet.snapshot, owner: s.owner, ledger });
-    const state = await inFleet.fleet.change(s.key, (old) =>
+    const isRunning = runsAlone({ ...inFleet.snapshot, owner: input.owner, ledger });
+    const state = await inFleet.fleet.change(input.key, (old) =>
       old !== undefined && isRunning ? outsideTaken(old, cluster) : old,
     );
     const { holder = cluster, outside } = state ?? {};
@@ -189,8 +207,8 @@ export async function dropTurn(
       return decideAgain("another cluster owns the job");
     }
     // As a cluster without the turn: its ledger has decided nothing in this one.
-    ledger = learned(s, state ?? NEW, "");
+    ledger = learned(input, state ?? NEW, "");
   }
   const { turn: _, lastCluster: __, handedOver: ___, ...alone } = ledger;
-  return (await writeLedger(c, s, alone)).lost ?? decideAgain("the ownership is released");
+  return commit(context, input, alone, "the ownership is released");
 }

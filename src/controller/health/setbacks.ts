@@ -2,7 +2,7 @@
 import type { Key } from "../../api/names.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import { backoffMs } from "../../base/backoff.ts";
-import { stepId, type Decision } from "../../domain/decide/index.ts";
+import { hasTrait, stepId, type Decision } from "../../domain/decide/index.ts";
 import type { Wait } from "../../domain/gates/types.ts";
 import type { Setback } from "../../domain/status/overdue.ts";
 import { messageOf } from "../../base/text.ts";
@@ -40,15 +40,6 @@ const BACKOFF = { baseMs: 500, maxMs: 60_000 };
 const FORGET_MS = 300_000;
 /** A replica that still waits for Redis has asked again within this time, ms. */
 const ELECTION_MS = 5_000;
-/** No run waits for these. */
-const CLEANING: readonly Decision["do"][] = [
-  "prune",
-  "dropFinalizer",
-  "discard",
-  "tellFleet",
-  "leaveFleet",
-];
-const STARTING: readonly Decision["do"][] = ["launch", "send", "takeOver", "takeTurn"];
 
 export function createSetbacks(clock: CorrectedClock, jobState = createJobState()): Setbacks {
   const pauses = createPauses(clock, jobState.whileWorkRemains());
@@ -62,7 +53,7 @@ export function createSetbacks(clock: CorrectedClock, jobState = createJobState(
   return {
     note(key, step, result) {
       pauses.note(key, step, result);
-      if (CLEANING.includes(step.do) || (step.do === "lookAtPods" && result.next === "pause"))
+      if (hasTrait(step, "cleansUp") || (step.do === "lookAtPods" && result.next === "pause"))
         return;
       const error = "error" in result ? result.error : undefined;
       const before = current(key);
@@ -74,7 +65,7 @@ export function createSetbacks(clock: CorrectedClock, jobState = createJobState(
         last.set(key, { at, message: textOf(error), since: before?.since ?? since, paused });
       } else if (result.next === "followUp") {
         last.delete(key);
-      } else if (result.next === "again" && STARTING.includes(step.do)) {
+      } else if (result.next === "again" && hasTrait(step, "starts")) {
         // Replicas that fail alike take turns in the election. To lose it must not hide the error.
         const known = result.lostElection === true ? before : undefined;
         const election = result.wait && { wait: result.wait, at };

@@ -15,7 +15,7 @@ import { historyIn, isOwnedBy, objectWith, owningItself } from "../../kube/histo
 import type { HistoryBook } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
 import { localAgeMs, localStamp } from "../clocks.ts";
-import { NO_RESTORE_MS } from "../ledger/restore.ts";
+import { NO_RESTORE_MS } from "../restore/index.ts";
 import type { SharedOptions } from "../options.ts";
 import { createReports } from "../queue/reports.ts";
 import { done } from "../queue/workqueue.ts";

@@ -4,7 +4,14 @@ import { serializeLedger } from "../../domain/ledger/json.ts";
 import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
 import { isBatch, newIn, runOfLine } from "../../domain/history/past-run.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
-import { decideAgain, type Context, type StepResult, type StepInput } from "../context.ts";
+import {
+  decideAgain,
+  type Basics,
+  type Needs,
+  type StepInput,
+  type StepResult,
+  type Writes,
+} from "../context.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
@@ -13,45 +20,58 @@ export type Written<S extends StepInput> =
   | { written?: undefined; lost: StepResult };
 
 /** By a live read: the step is based on an older version. */
-export async function hasChanged(c: Context, { key, record }: StepInput): Promise<boolean> {
-  return (await c.ledgers.read(key))?.resourceVersion !== record.resourceVersion;
+export async function hasChanged(
+  context: Needs<"ledgers">,
+  { key, record }: StepInput,
+): Promise<boolean> {
+  return (await context.ledgers.read(key))?.resourceVersion !== record.resourceVersion;
 }
 
 /** Writes the next version of the ledger. */
 export async function writeLedger<S extends StepInput>(
-  c: Context,
-  s: S,
+  context: Needs<Writes>,
+  input: S,
   ledger: Ledger,
 ): Promise<Written<S>> {
   try {
-    const record = await c.ledgers.write(s.record, ledger);
-    return await confirmed(c, s, record, ledger);
+    const record = await context.ledgers.write(input.record, ledger);
+    return await confirmed(context, input, record, ledger);
   } catch (error) {
-    const lost = await casLost(c, s.key, error);
-    const now = c.ledgers.cached(s.key);
+    const lost = await casLost(context, input.key, error);
+    const now = context.ledgers.cached(input.key);
     // Only its answer was lost. What follows from the write is done now: nothing else would tell of it.
-    if (isUnknown(error) && now !== undefined && isArrived(now, s.record, ledger)) {
-      return confirmed(c, s, now, ledger);
+    if (isUnknown(error) && now !== undefined && isArrived(now, input.record, ledger)) {
+      return confirmed(context, input, now, ledger);
     }
     return { lost };
   }
 }
 
+/** Ends a step with its write. @param outcome what the step has done, if the write is confirmed */
+export async function commit(
+  context: Needs<Writes>,
+  input: StepInput,
+  ledger: Ledger,
+  outcome: string,
+): Promise<StepResult> {
+  return (await writeLedger(context, input, ledger)).lost ?? decideAgain(outcome);
+}
+
 async function confirmed<S extends StepInput>(
-  c: Context,
-  s: S,
+  context: Needs<"marks" | "history">,
+  input: S,
   record: LedgerRecord,
   ledger: Ledger,
 ): Promise<Written<S>> {
-  reportPast(c, s.key, s.owner, s.ledger, ledger);
+  reportPast(context, input.key, input.owner, input.ledger, ledger);
   // ORDER: before a POST that this version allows.
-  await c.marks.raise(s.key, record);
-  return { written: { ...s, record, ledger } };
+  await context.marks.raise(input.key, record);
+  return { written: { ...input, record, ledger } };
 }
 
 /** Tells of the runs that this write has ended. The history gets them in batches. */
 export function reportPast(
-  c: Context,
+  context: Needs<"history">,
   key: Key,
   owner: StepInput["owner"],
   before: { past?: Ledger["past"] },
@@ -59,9 +79,9 @@ export function reportPast(
 ): void {
   for (const line of newIn(before.past, after.past)) {
     const run = runOfLine(line);
-    if (run !== undefined) c.observe.past({ key, owner, run });
+    if (run !== undefined) context.observe.past({ key, owner, run });
   }
-  if (isBatch(before.past, after.past)) c.history.add(key, after);
+  if (isBatch(before.past, after.past)) context.history.add(key, after);
 }
 
 /** The record that is there `now` is what this process wrote over `before`. */
@@ -77,10 +97,14 @@ function isArrived(now: LedgerRecord, before: LedgerRecord, ledger: Ledger): boo
  * After a compare-and-set that was not confirmed: another replica was first, or the answer was lost. The next decision
  * uses the ledger that is read here.
  */
-export async function casLost(c: Context, key: Key, error: unknown): Promise<StepResult> {
+export async function casLost(
+  context: Needs<"ledgers">,
+  key: Key,
+  error: unknown,
+): Promise<StepResult> {
   const refused = isRefused(error);
-  if (refused) c.metrics.claimConflict();
-  const failed = await readAgain(error, "the ledger", () => c.ledgers.read(key));
+  if (refused) context.metrics.claimConflict();
+  const failed = await readAgain(error, "the ledger", () => context.ledgers.read(key));
   if (failed !== undefined) return failed;
   return refused
     ? decideAgain("another replica was first")
@@ -110,10 +134,17 @@ export const isRefused = (error: unknown): boolean =>
 
 /** An entry of the ledger's history, by this replica, now. */
 export function entryOf(
-  c: Context,
+  context: Basics,
   tick: number,
   decision: Entry["decision"],
   { reason, message }: { reason: string; message: string },
 ): Entry {
-  return { at: c.correctedClock.now(), tick, decision, reason, message, replica: c.replica };
+  return {
+    at: context.correctedClock.now(),
+    tick,
+    decision,
+    reason,
+    message,
+    replica: context.replica,
+  };
 }

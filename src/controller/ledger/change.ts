@@ -10,8 +10,7 @@ import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/inde
 import { missedText } from "../../domain/decide/missed.ts";
 import { apartFromBackfill } from "../../domain/gates/backfill.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { miss, skipTo, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
-import { leap } from "../../domain/restore/mark.ts";
+import { leap, miss, skipTo, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   allTimes,
@@ -25,39 +24,42 @@ import {
   againIn,
   decideAgain,
   recordEvent,
-  type Context,
+  warn,
   type DecisionTo,
-  type StepResult,
+  type Needs,
+  type Schedules,
   type StepInput,
+  type StepResult,
+  type Writes,
 } from "../context.ts";
-import { casLost, entryOf, writeLedger } from "./cas.ts";
+import { casLost, commit, entryOf, writeLedger } from "./cas.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
 
 /** An edited schedule: runs count from now on. Of those that were due and did not start, each stays that the new schedule has, too. */
 export async function rebase(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | Schedules | "owners">,
+  input: StepInput,
   { schedule }: DecisionTo<"rebase">,
   calendar: ParseScheduleResult | undefined,
 ): Promise<StepResult> {
-  const { ledger } = s;
+  const { ledger } = input;
   // ORDER: with an old copy this replica would restore the old schedule, and skip what was due meanwhile.
-  const owner = await liveOwner(c, s);
+  const owner = await liveOwner(context, input);
   if (owner === undefined || specText(owner.spec) !== schedule || calendar?.ok !== true)
-    return againIn(c, 1_000, STALE);
+    return againIn(context, 1_000, STALE);
   const edited: Ledger = { ...ledger, schedule };
   // A move gave it the schedule of the CronJob, which has run the earlier times: see resume.
   const mark = owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION];
   const isMoved = mark !== undefined && (parseTime(mark) || Infinity) > ledger.lastTick;
   if (ledger.suspended === true && isMoved) {
-    return (await writeLedger(c, s, edited)).lost ?? decideAgain("rebased");
+    return commit(context, input, edited, "rebased");
   }
-  const { ledger: fromNow, dropped } = await editOf(c, s, owner, calendar.schedule);
+  const { ledger: fromNow, dropped } = await editOf(context, input, owner, calendar.schedule);
   const catchesUp = owner.spec.onScheduleChange === "CatchUp";
   const next = catchesUp ? edited : fromNow;
-  const written = decideAgain(catchesUp ? "rebased" : "runs count from now on");
-  if (dropped === undefined) return (await writeLedger(c, s, next)).lost ?? written;
+  const outcome = catchesUp ? "rebased" : "runs count from now on";
+  if (dropped === undefined) return commit(context, input, next, outcome);
   const { last: tick, count } = dropped;
   const runs =
     count === 1 ? `run ${rfc3339(tick)} was` : `${count} runs up to ${rfc3339(tick)} were`;
@@ -69,25 +71,25 @@ export async function rebase(
     open.schedule.lastFire(open.from, tick) === null && next.carried === undefined ? tick : 0;
   if (catchesUp && ledger.suspended === true) {
     // A CronJob may have run these times, as after `lockedcron migrate --back`. So only the history has them.
-    const recorded = miss(next, decided, count, entryOf(c, tick, "Missed", missed));
-    return (await writeLedger(c, s, recorded)).lost ?? written;
+    const recorded = miss(next, decided, count, entryOf(context, tick, "Missed", missed));
+    return commit(context, input, recorded, outcome);
   }
-  return (await writeMissed(c, s, next, missed, decided)) ?? written;
+  return (await writeMissed(context, input, next, missed, decided)) ?? decideAgain(outcome);
 }
 
 async function editOf(
-  c: Context,
+  context: Needs<Schedules>,
   { key, ledger }: StepInput,
   { spec }: LockedCronJob,
   edited: Schedule,
 ): Promise<Edit> {
   const before = specOfText(ledger.schedule) ?? {};
   const [followed, follows] = await Promise.all(
-    [before, spec].map((one) => readFollowed(c, key, one)),
+    [before, spec].map((one) => readFollowed(context, key, one)),
   );
   // Often a missing calendar is why the schedule was edited.
-  const { parsed: old, isKnown } = withoutMissingCalendars(c, key, before, followed);
-  const now = c.correctedClock.now();
+  const { parsed: old, isKnown } = withoutMissingCalendars(context, key, before, followed);
+  const now = context.correctedClock.now();
   const next = { ...ledger, schedule: specText(spec) };
   if (!old.ok)
     return { ledger: { ...next, anchor: Math.max(now, ledger.anchor) }, dropped: undefined };
@@ -96,103 +98,98 @@ async function editOf(
 }
 
 /** The caches have the times of a job only while another one names it, and only a moment after that. */
-async function readFollowed(c: Context, key: Key, spec: TimesSpec): Promise<Schedule | undefined> {
+async function readFollowed(
+  context: Needs<"relations">,
+  key: Key,
+  spec: TimesSpec,
+): Promise<Schedule | undefined> {
   const name = timesFrom(spec);
   return name === undefined
     ? undefined
-    : c.relations?.readTimes(keyOf(splitKey(key).namespace, name));
+    : context.relations?.readTimes(keyOf(splitKey(key).namespace, name));
 }
 
 /** @returns `isKnown` is false if a calendar is missing. Then any time of the schedule may have been a holiday */
 export function withoutMissingCalendars(
-  c: Context,
+  context: Needs<Schedules>,
   key: Key,
   spec: Parameters<typeof parseSpec>[0],
-  followed = timesFrom(spec) === undefined ? undefined : c.relations?.timesFor(key),
+  followed = timesFrom(spec) === undefined ? undefined : context.relations?.timesFor(key),
 ): { parsed: ParseScheduleResult; isKnown: boolean } {
   if (followed !== undefined) return { parsed: { ok: true, schedule: followed }, isKnown: true };
   let isKnown = true;
   const parsed = parseSpec(spec, key, (name) => {
-    const calendar = c.calendars.of(name);
+    const calendar = context.calendars.of(name);
     isKnown &&= calendar.ok;
     return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
   });
   return { parsed, isKnown };
 }
 
-/** The ledger continues after the last time of the CronJob controller. */
-export async function follow(
-  c: Context,
-  s: StepInput,
-  { tick, message }: DecisionTo<"follow">,
-): Promise<StepResult> {
-  const { metadata, spec } = s.owner as LockedCronJob;
-  // No earlier time is open. So the schedule counts from there, also if it is another one.
-  const schedule = tick >= ticksFrom(s.ledger) ? specText(spec) : s.ledger.schedule;
-  const next = skipTo({ ...s.ledger, schedule }, tick, parseTime(metadata.creationTimestamp));
-  const { lost } = await writeLedger(c, s, next);
-  if (lost === undefined) recordEvent(c, s, "Normal", EventReason.CronJobHeld, message);
-  return lost ?? decideAgain("follows the CronJob");
-}
-
 /** Marks the ledger as suspended, so that onResume can be obeyed later. */
 export async function noteSuspend(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | "owners">,
+  input: StepInput,
   { until, reason, message }: DecisionTo<"noteSuspend">,
 ): Promise<StepResult> {
   // ORDER: with an old copy this replica would mark a LockedCronJob that was resumed.
-  const owner = await liveOwner(c, s);
-  if (owner === undefined || stoppedUntil(owner, s.ledger, c.correctedClock.now()) !== until)
-    return againIn(c, 1_000, STALE);
-  const { suspendedUntil: _, ...ledger } = s.ledger;
+  const owner = await liveOwner(context, input);
+  if (
+    owner === undefined ||
+    stoppedUntil(owner, input.ledger, context.correctedClock.now()) !== until
+  )
+    return againIn(context, 1_000, STALE);
+  const { suspendedUntil: _, ...ledger } = input.ledger;
   const end = until === Infinity ? {} : { suspendedUntil: until };
-  const { lost } = await writeLedger(c, s, { ...ledger, suspended: true, ...end });
+  const { lost } = await writeLedger(context, input, { ...ledger, suspended: true, ...end });
   if (lost !== undefined) return lost;
   if (reason === Reason.PausedAfterFailures) {
-    recordEvent(c, s, "Warning", EventReason.PausedAfterFailures, message);
+    warn(context, input, EventReason.PausedAfterFailures, message);
   }
   return decideAgain("suspended");
 }
 
-export async function noteCoordinated(c: Context, s: StepInput): Promise<StepResult> {
+export async function noteCoordinated(
+  context: Needs<Writes | "owners">,
+  input: StepInput,
+): Promise<StepResult> {
   // ORDER: with an old copy this replica would open the ledger to older releases again.
-  const owner = await liveOwner(c, s);
-  if (owner === undefined || owner.metadata.generation !== s.owner?.metadata.generation)
-    return againIn(c, 1_000, STALE);
-  return (await writeLedger(c, s, withCoordinated(s.ledger, owner))).lost ?? decideAgain("noted");
+  const owner = await liveOwner(context, input);
+  if (owner === undefined || owner.metadata.generation !== input.owner?.metadata.generation)
+    return againIn(context, 1_000, STALE);
+  return commit(context, input, withCoordinated(input.ledger, owner), "noted");
 }
 
 /** A person has asked to go on after failures. They count from now on. */
 export async function resetFailures(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | "owners">,
+  input: StepInput,
   { request }: DecisionTo<"resetFailures">,
 ): Promise<StepResult> {
   // ORDER: with an old copy this replica would carry out an old request again.
-  const owner = await liveOwner(c, s);
-  if (owner === undefined || resumeOf(owner) !== request) return againIn(c, 1_000, STALE);
-  const resumes = remember(s.ledger.resumes, request);
-  const reset: Ledger = { ...s.ledger, consecutiveFailures: 0, resumes };
-  return (await writeLedger(c, s, reset)).lost ?? decideAgain("failures count from now on");
+  const owner = await liveOwner(context, input);
+  if (owner === undefined || resumeOf(owner) !== request) return againIn(context, 1_000, STALE);
+  const resumes = remember(input.ledger.resumes, request);
+  const reset: Ledger = { ...input.ledger, consecutiveFailures: 0, resumes };
+  return commit(context, input, reset, "failures count from now on");
 }
 
 /** Removes the mark. With onResume FromNow, the runs that were due meanwhile are recorded as missed. */
 export async function resume(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | "owners" | "extensions">,
+  input: StepInput,
   calendar: ParseScheduleResult | undefined,
   { keepsTimes, since = Infinity }: Partial<DecisionTo<"resume">> = {},
 ): Promise<StepResult> {
-  const owner = await liveOwner(c, s);
-  const now = c.correctedClock.now();
-  if (calendar === undefined || owner === undefined || isStopped(owner, s.ledger, now)) {
-    return againIn(c, 1_000, STALE);
+  const owner = await liveOwner(context, input);
+  const now = context.correctedClock.now();
+  if (calendar === undefined || owner === undefined || isStopped(owner, input.ledger, now)) {
+    return againIn(context, 1_000, STALE);
   }
   // A deploy may have resumed the CronJob of a copy before any replica could guard it.
-  const ranUntil = c.originalRanUntil === undefined ? 0 : c.originalRanUntil(s.key, owner);
-  if (ranUntil === undefined) return againIn(c, 200, "its CronJob is not known yet");
-  const { suspended: _, ...marked } = s.ledger;
+  const ranUntil = context.extensions.ranUntil(input.key, owner);
+  if (ranUntil === undefined) return againIn(context, 200, "its CronJob is not known yet");
+  const { suspended: _, ...marked } = input.ledger;
   const movedAt = parseTime(owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION]);
   const doneUntil = Math.max(movedAt, ranUntil);
   // Our clock may be behind the one that wrote the time.
@@ -200,36 +197,37 @@ export async function resume(
   const created = parseTime(owner.metadata.creationTimestamp);
   const resumed = skipTo(marked, Math.min(doneUntil, latest), created);
   if (owner.spec.onResume !== "FromNow" || keepsTimes === true) {
-    return (await writeLedger(c, s, resumed)).lost ?? decideAgain("resumed");
+    return commit(context, input, resumed, "resumed");
   }
   // A run that is due when the suspension ends by itself, or later, starts.
   const end = Math.min(now, Math.min(since, resumed.suspendedUntil ?? Infinity) - 1);
   return startFromNow(
-    c,
-    s,
+    context,
+    input,
     { owner, ledger: resumed, schedule: calendar },
     Math.max(end, ticksFrom(resumed)),
   );
 }
 
 export async function recordMiss(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | "jobs">,
+  input: StepInput,
   missed: DecisionTo<"miss">,
 ): Promise<StepResult> {
   const { behind } = missed;
   // A miss is final, and the watch may be seconds behind, as after a restart of the API server.
-  const live = behind && (await c.jobs.read(behind.namespace, behind.name));
+  const live = behind && (await context.jobs.read(behind.namespace, behind.name));
   if (live?.outcome !== undefined && live.uid === behind?.uid) {
-    return againIn(c, 1_000, "the Job has ended, and the cache is behind");
+    return againIn(context, 1_000, "the Job has ended, and the cache is behind");
   }
-  if (await isUpstreamNewer(c, s, missed.upstream)) return decideAgain("the other job has changed");
-  return (await writeMissed(c, s, s.ledger, missed)) ?? decideAgain("missed");
+  if (await isUpstreamNewer(context, input, missed.upstream))
+    return decideAgain("the other job has changed");
+  return (await writeMissed(context, input, input.ledger, missed)) ?? decideAgain("missed");
 }
 
 /** By a live read: the ledger of this job in spec.after has changed since the decision. */
 export async function isUpstreamNewer(
-  { ledgers }: Context,
+  { ledgers }: Needs<"ledgers">,
   { key }: StepInput,
   name: string | undefined,
 ): Promise<boolean> {
@@ -241,18 +239,18 @@ export async function isUpstreamNewer(
 
 /** Writes `ledger` with these runs as missed, and tells of them. @returns what to do instead if the ledger has changed */
 async function writeMissed(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   ledger: Ledger,
   { tick, count, reason, message, event }: Omit<DecisionTo<"miss">, "do">,
   decided = tick,
 ): Promise<StepResult | undefined> {
-  const entry = entryOf(c, tick, "Missed", { reason, message });
-  const { lost } = await writeLedger(c, s, miss(ledger, decided, count, entry));
+  const entry = entryOf(context, tick, "Missed", { reason, message });
+  const { lost } = await writeLedger(context, input, miss(ledger, decided, count, entry));
   if (lost !== undefined) return lost;
-  if (reason !== Reason.Backfill) c.observe.missed({ key: s.key, reason, count });
-  if (event === undefined) recordEvent(c, s, "Warning", EventReason.MissSchedule, message);
-  else recordEvent(c, s, event.type, event.reason, event.message);
+  if (reason !== Reason.Backfill) context.observe.missed({ key: input.key, reason, count });
+  if (event === undefined) warn(context, input, EventReason.MissSchedule, message);
+  else recordEvent(context, input, event.type, event.reason, event.message);
   return undefined;
 }
 
@@ -260,37 +258,46 @@ async function writeMissed(
  * Releases a ledger that was deleted while our finalizer kept it. It was in use until now, and the Jobs of its runs may be
  * gone. So its replacement has to know as much.
  */
-export async function releaseLedger(c: Context, s: StepInput): Promise<StepResult> {
-  const { ledger } = s;
-  const owner = await liveOwner(c, s);
+export async function releaseLedger(
+  context: Needs<"ledgers" | "marks" | "owners">,
+  input: StepInput,
+): Promise<StepResult> {
+  const { ledger } = input;
+  const owner = await liveOwner(context, input);
   const lives = isAlive(owner);
   if (lives && !statusKnows(owner, ledger)) {
-    return againIn(c, 1_000, "the status does not have all facts of the ledger yet");
+    return againIn(context, 1_000, "the status does not have all facts of the ledger yet");
   }
   try {
-    await c.ledgers.release(s.record);
+    await context.ledgers.release(input.record);
     // CRASH WINDOW: without the next lines it is rebuilt from the status.
     if (lives) {
       // In two writes. An object that is created with its contents counts as a copy from a backup.
-      const next = { ...ledger, token: leap(ledger.token, c.correctedClock.now()) };
-      await c.marks.raise(s.key, await c.ledgers.write(await c.ledgers.reserve(owner), next));
+      const next = { ...ledger, token: leap(ledger.token, context.correctedClock.now()) };
+      await context.marks.raise(
+        input.key,
+        await context.ledgers.write(await context.ledgers.reserve(owner), next),
+      );
     }
   } catch (error) {
-    return casLost(c, s.key, error);
+    return casLost(context, input.key, error);
   }
   return decideAgain(lives ? "created again" : "gone");
 }
 
 /** The LockedCronJob as it is now; undefined when the ledger is not its own. */
-export async function liveOwner(c: Context, s: StepInput): Promise<LockedCronJob | undefined> {
-  const owner = await c.owners.read(s.key);
-  return owner?.metadata.uid === s.ledger.owner ? owner : undefined;
+export async function liveOwner(
+  context: Needs<"owners">,
+  input: StepInput,
+): Promise<LockedCronJob | undefined> {
+  const owner = await context.owners.read(input.key);
+  return owner?.metadata.uid === input.ledger.owner ? owner : undefined;
 }
 
 /** Writes the resumed ledger, in which runs count from `now` on. What was due before and did not start is recorded as missed. */
 async function startFromNow(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   known: { owner: LockedCronJob; ledger: Ledger; schedule: ParseScheduleResult },
   now: number,
 ): Promise<StepResult> {
@@ -298,11 +305,10 @@ async function startFromNow(
   const { carried: _, ...rest } = resumed;
   const schedule = calendar.ok ? calendar.schedule : undefined;
   const next: Ledger = { ...rest, anchor: anchorAt(resumed, schedule, now) };
-  const written = decideAgain("runs count from now on");
+  const outcome = "runs count from now on";
   const backlog = schedule && backlogOf(resumed, schedule);
   const last = backlog?.schedule.lastFire(backlog.from, now) ?? null;
-  if (backlog === undefined || last === null)
-    return (await writeLedger(c, s, next)).lost ?? written;
+  if (backlog === undefined || last === null) return commit(context, input, next, outcome);
   const why = "the LockedCronJob was suspended, and onResume is FromNow";
   const all = { reason: Reason.Suspended, message: why, tick: last };
   const { tick, reason, message: said } = apartFromBackfill(all, backlog, known);
@@ -312,7 +318,10 @@ async function startFromNow(
   const event = { type, reason: EventReason.MissSchedule, message, once: message } as const;
   // The mark of the suspension stays until the last part is recorded.
   const ledger: Ledger = tick === last ? next : { ...resumed, suspended: true };
-  return (await writeMissed(c, s, ledger, { tick, count, reason, message, event })) ?? written;
+  return (
+    (await writeMissed(context, input, ledger, { tick, count, reason, message, event })) ??
+    decideAgain(outcome)
+  );
 }
 
 /** Whether a ledger that is rebuilt from the status would have the same facts. */

@@ -19,15 +19,18 @@ import { asRestored, restoredText } from "../../domain/restore/restore.ts";
 import {
   againIn,
   decideAgain,
-  recordEvent,
-  type Context,
-  type StepResult,
+  warn,
+  type Basics,
+  type Needs,
+  type Schedules,
   type StepInput,
+  type StepResult,
+  type Writes,
 } from "../context.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 import { casLost, reportPast } from "./cas.ts";
 import { isCorrupt } from "./object.ts";
-import { sceneOf } from "./restore.ts";
+import { sceneOf } from "../restore/index.ts";
 
 /** Between looks at a ledger that a person has to fix, ms. */
 const TROUBLE_MS = 30_000;
@@ -45,51 +48,84 @@ const REBUILT =
  * ORDER: first create the object, empty; then read everything; then fill it by compare-and-set. What was read earlier
  * could be older than another ledger that was created, used and deleted meanwhile.
  */
-export async function initLedger(c: Context, key: string): Promise<StepResult> {
-  const known = c.ledgers.cached(key);
-  if (known !== undefined && awaitsWatch(c, key, known)) {
-    return againIn(c, WATCH_POLL_MS, "the watch has still to tell how the last ledger ended");
+export async function initLedger(
+  context: Needs<
+    | Writes
+    | Schedules
+    | "jobs"
+    | "owners"
+    | "locks"
+    | "declaredAt"
+    | "lockPrefix"
+    | "sharedMutexNamespaces"
+  >,
+  key: string,
+): Promise<StepResult> {
+  const known = context.ledgers.cached(key);
+  if (known !== undefined && awaitsWatch(context, key, known)) {
+    return againIn(context, WATCH_POLL_MS, "the watch has still to tell how the last ledger ended");
   }
-  const current = known === undefined ? undefined : await c.ledgers.read(key);
-  return current === undefined ? reserve(c, key) : fill(c, key, current);
+  const current = known === undefined ? undefined : await context.ledgers.read(key);
+  return current === undefined ? reserve(context, key) : fill(context, key, current);
 }
 
-function awaitsWatch(c: Context, key: string, { uid, createdAt }: LedgerRecord): boolean {
-  const hadLedger = (c.marks.of(key) ?? c.ledgers.last(key)) !== undefined;
-  const isRecent = Math.abs(c.correctedClock.now() - createdAt) < AWAIT_WATCH_MS;
-  return hadLedger && isRecent && !c.ledgers.isWatched(key, uid);
+function awaitsWatch(
+  context: Needs<"ledgers" | "marks">,
+  key: string,
+  { uid, createdAt }: LedgerRecord,
+): boolean {
+  const hadLedger = (context.marks.of(key) ?? context.ledgers.last(key)) !== undefined;
+  const isRecent = Math.abs(context.correctedClock.now() - createdAt) < AWAIT_WATCH_MS;
+  return hadLedger && isRecent && !context.ledgers.isWatched(key, uid);
 }
 
 /** A watch that is behind may hide a whole ledger that came after the mark. */
-function markFor(c: Context, key: string, { uid }: LedgerRecord): Mark | undefined {
-  const mark = c.marks.of(key);
-  if (mark === undefined || c.ledgers.isWatched(key, uid)) return mark;
+function markFor(
+  context: Needs<"ledgers" | "marks">,
+  key: string,
+  { uid }: LedgerRecord,
+): Mark | undefined {
+  const mark = context.marks.of(key);
+  if (mark === undefined || context.ledgers.isWatched(key, uid)) return mark;
   const { endedAt: _, ...open } = mark;
   return open;
 }
 
-async function fill(c: Context, key: string, current: LedgerRecord): Promise<StepResult> {
+async function fill(
+  context: Needs<
+    | Writes
+    | Schedules
+    | "jobs"
+    | "owners"
+    | "locks"
+    | "declaredAt"
+    | "lockPrefix"
+    | "sharedMutexNamespaces"
+  >,
+  key: string,
+  current: LedgerRecord,
+): Promise<StepResult> {
   const { contents } = current;
   // Our cache was behind, and a newer release has written the ledger: we must not overwrite it.
   if (contents.state === "newer") return decideAgain("the ledger cannot be read");
-  const [owner] = await Promise.all([c.owners.read(key), c.marks.recall(key)]);
-  if (owner === undefined) return againIn(c, 1_000, OWNER_GONE);
-  if (awaitsWatch(c, key, current)) return decideAgain("Redis knows of an earlier ledger");
+  const [owner] = await Promise.all([context.owners.read(key), context.marks.recall(key)]);
+  if (owner === undefined) return againIn(context, 1_000, OWNER_GONE);
+  if (awaitsWatch(context, key, current)) return decideAgain("Redis knows of an earlier ledger");
   const { uid } = owner.metadata;
   const old = ledgerOf({ ledger: contents });
   if (old?.owner === uid) return decideAgain("exists");
-  const last = c.ledgers.last(key);
+  const last = context.ledgers.last(key);
   const trouble = ledgerTroubleOf(contents);
   // The last that we read in this same object has every pending POST, unless a run was claimed in it since.
   const sameVersion = last?.uid === current.uid && newestToken(last.ledger) === current.token;
   if (trouble !== undefined && !sameVersion) {
-    recordEvent(c, { owner }, "Warning", EventReason.LedgerUnreadable, trouble.message);
-    return againIn(c, TROUBLE_MS, "the ledger is corrupt while a POST may be in flight");
+    warn(context, { owner }, EventReason.LedgerUnreadable, trouble.message);
+    return againIn(context, TROUBLE_MS, "the ledger is corrupt while a POST may be in flight");
   }
-  const jobs = await c.jobs.list(key);
-  const mark = markFor(c, key, current);
-  const pods = await c.jobs.livePods(key);
-  const scene = sceneOf(c, key, owner, jobs);
+  const jobs = await context.jobs.list(key);
+  const mark = markFor(context, key, current);
+  const pods = await context.jobs.livePods(key);
+  const scene = sceneOf(context, key, owner, jobs);
   const own =
     last?.ledger.owner === uid && old === undefined ? withBegun(last.ledger, jobs) : undefined;
   const first = firstLedger(
@@ -99,47 +135,41 @@ async function fill(c: Context, key: string, current: LedgerRecord): Promise<Ste
       isCopy: current.isCopy,
       mark,
       pods,
-      declaredAt: c.declaredAt(),
+      declaredAt: context.declaredAt(),
       storedToken: current.token,
       runs: trouble === undefined ? [] : (last?.ledger.runs ?? []),
-      lockPrefix: c.lockPrefix,
-      sharedMutexNamespaces: c.sharedMutexNamespaces,
+      lockPrefix: context.lockPrefix,
+      sharedMutexNamespaces: context.sharedMutexNamespaces,
     },
     scene,
   );
   const isRestored = first.restore?.at === scene.now;
-  const ledger = isRestored ? asRestored(first, scene, await c.history.check(key)) : first;
+  const ledger = isRestored ? asRestored(first, scene, await context.history.check(key)) : first;
   try {
-    await c.marks.raise(key, await c.ledgers.write(current, ledger, owner));
+    await context.marks.raise(key, await context.ledgers.write(current, ledger, owner));
   } catch (error) {
-    return casLost(c, key, error);
+    return casLost(context, key, error);
   }
   if (isCorrupt(contents)) {
-    recordEvent(
-      c,
-      { owner },
-      "Warning",
-      EventReason.LedgerUnreadable,
-      withProblem(REBUILT, contents),
-    );
+    warn(context, { owner }, EventReason.LedgerUnreadable, withProblem(REBUILT, contents));
   }
-  if (isRestored)
-    recordEvent(c, { owner }, "Warning", EventReason.Restored, restoredText(ledger, scene));
-  reportPast(c, key, owner, own ?? old ?? mark ?? {}, ledger);
+  if (isRestored) warn(context, { owner }, EventReason.Restored, restoredText(ledger, scene));
+  reportPast(context, key, owner, own ?? old ?? mark ?? {}, ledger);
   // The History gets the last lines of the predecessor, too.
-  if (ledger.past !== undefined) c.history.add(key, ledger);
-  if (ledger.restore?.at !== scene.now) reportMissed(c, { key, owner }, ledger, scene.now);
+  if (ledger.past !== undefined) context.history.add(key, ledger);
+  if (ledger.restore?.at !== scene.now) reportMissed(context, { key, owner }, ledger, scene.now);
   // The runs of a predecessor have no lock any more. Theirs must not delay the first runs until they expire.
   for (const run of withClaims(old)) {
-    if (run.lockKey !== "") void c.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);
+    if (run.lockKey !== "")
+      void context.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);
   }
   return decideAgain("created");
 }
 
 /** Of the times in the gap before the new ledger, and of the manual runs that the lost one had claimed. */
 function reportMissed(
-  c: Context,
-  s: Pick<StepInput, "key" | "owner">,
+  context: Basics,
+  input: Pick<StepInput, "key" | "owner">,
   { decisions, past }: Ledger,
   now: number,
 ): void {
@@ -148,18 +178,18 @@ function reportMissed(
     if (at !== now || decision !== "Missed") continue;
     const { count = 1 } = runs.findLast((run) => run.tick === tick) ?? {};
     // A manual run belongs to no scheduled time.
-    if (job === undefined) c.observe.missed({ key: s.key, reason, count });
-    recordEvent(c, s, "Warning", EventReason.MissSchedule, message);
+    if (job === undefined) context.observe.missed({ key: input.key, reason, count });
+    warn(context, input, EventReason.MissSchedule, message);
   }
 }
 
-async function reserve(c: Context, key: string): Promise<StepResult> {
-  const owner = await c.owners.read(key);
-  if (owner === undefined) return againIn(c, 1_000, OWNER_GONE);
+async function reserve(context: Needs<"ledgers" | "owners">, key: string): Promise<StepResult> {
+  const owner = await context.owners.read(key);
+  if (owner === undefined) return againIn(context, 1_000, OWNER_GONE);
   try {
-    await c.ledgers.reserve(owner);
+    await context.ledgers.reserve(owner);
   } catch (error) {
-    return casLost(c, key, error);
+    return casLost(context, key, error);
   }
   return decideAgain("reserved");
 }

@@ -8,41 +8,43 @@ import { cancelRetry } from "../../domain/ledger/retries.ts";
 import { manualJobName } from "../../domain/manual/manual.ts";
 import {
   decideAgain,
-  recordEvent,
-  type Context,
+  warn,
   type DecisionTo,
+  type Needs,
   type StepInput,
   type StepResult,
+  type Writes,
 } from "../context.ts";
 import { entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
 
 /** Records the runs of a request as missed. They belong to no scheduled time. */
 export async function dropRequest(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   { request, jobName: job, tick, count, reason, message }: DecisionTo<"dropRequest">,
 ): Promise<StepResult> {
-  const entry = { ...entryOf(c, tick, "Missed", { reason, message }), job };
+  const entry = { ...entryOf(context, tick, "Missed", { reason, message }), job };
   const withRecord = reason === Reason.BackfillCancelled ? withCancelled : withDropped;
-  return write(c, s, withMissed(withRecord(s.ledger, request), entry, count), entry);
+  return write(context, input, withMissed(withRecord(input.ledger, request), entry, count), entry);
 }
 
 /** A gate has skipped a try, or one time of a backfill. */
 export async function skipRun(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   { request, tick, upstream, reason, message }: DecisionTo<"skipRun">,
 ): Promise<StepResult> {
-  if (await isUpstreamNewer(c, s, upstream)) return decideAgain("the other job has changed");
-  const { name } = splitKey(s.key);
+  if (await isUpstreamNewer(context, input, upstream))
+    return decideAgain("the other job has changed");
+  const { name } = splitKey(input.key);
   const job = manualJobName(name, request, tick);
-  const entry = { ...entryOf(c, tick, "Missed", { reason, message }), job };
+  const entry = { ...entryOf(context, tick, "Missed", { reason, message }), job };
   const ledger =
     request.kind === "retry"
-      ? cancelRetry(s.ledger, name, { ...request, tick }, entry)
-      : withMissed(withRequest(s.ledger, request, tick), entry, 1);
-  return write(c, s, ledger, entry);
+      ? cancelRetry(input.ledger, name, { ...request, tick }, entry)
+      : withMissed(withRequest(input.ledger, request, tick), entry, 1);
+  return write(context, input, ledger, entry);
 }
 
 type EntryOfJob = Entry & { job: string };
@@ -53,13 +55,13 @@ const withMissed = (ledger: Ledger, entry: EntryOfJob, count: number): Ledger =>
 });
 
 async function write(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   ledger: Ledger,
   { job, message }: EntryOfJob,
 ): Promise<StepResult> {
-  const { lost } = await writeLedger(c, s, ledger);
+  const { lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;
-  recordEvent(c, s, "Warning", EventReason.MissSchedule, `Job ${job} did not start: ${message}`);
+  warn(context, input, EventReason.MissSchedule, `Job ${job} did not start: ${message}`);
   return decideAgain("dropped");
 }

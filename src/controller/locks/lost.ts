@@ -2,7 +2,7 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { Run } from "../../domain/ledger/ledger.ts";
-import { recordEvent, type Context } from "../context.ts";
+import { warn, type Needs } from "../context.ts";
 import { reportHold } from "./held.ts";
 
 const THEN = {
@@ -13,26 +13,31 @@ const THEN = {
 };
 
 /** @returns when it is done; rejects when the Job could not be suspended or deleted */
-export async function lockLost(c: Context, key: Key, run: Run, lockKey: string): Promise<void> {
+export async function lockLost(
+  context: Needs<"jobs" | "owners">,
+  key: Key,
+  run: Run,
+  lockKey: string,
+): Promise<void> {
   const onLost = run.ended === true ? "Ended" : (run.lock?.onLost ?? "Continue");
   const lock = lockKey === run.lockKey ? "the lock" : `mutex ${lockKey.split(":").at(-1)}`;
   const message = `Job ${run.jobName} has lost ${lock}: Redis lost the key, and another program took it. ${THEN[onLost]}`;
-  recordEvent(c, { owner: c.owners.cached(key) }, "Warning", EventReason.LockLost, message);
+  warn(context, { owner: context.owners.cached(key) }, EventReason.LockLost, message);
   const since =
-    run.lockedAt ?? c.jobs.cached(key).find(({ runId }) => runId === run.runId)?.createdAt;
-  if (onLost === "Suspend" || onLost === "Delete") await stopJob(c, key, run, onLost);
+    run.lockedAt ?? context.jobs.cached(key).find(({ runId }) => runId === run.runId)?.createdAt;
+  if (onLost === "Suspend" || onLost === "Delete") await stopJob(context, key, run, onLost);
   // ORDER: last. After a failure this function is called again for the same loss.
-  reportHold(c, run, since, "taken");
+  reportHold(context, run, since, "taken");
 }
 
 async function stopJob(
-  c: Context,
+  context: Needs<"jobs">,
   key: Key,
   run: Run,
   onLost: "Suspend" | "Delete",
 ): Promise<void> {
   // A live read: the lock may be lost before our copy of the Jobs has it.
-  const job = await c.jobs.read(splitKey(key).namespace, run.jobName);
+  const job = await context.jobs.read(splitKey(key).namespace, run.jobName);
   if (job?.runId !== run.runId || job.outcome !== undefined) return;
-  await (onLost === "Suspend" ? c.jobs.suspend(job) : c.jobs.delete(job));
+  await (onLost === "Suspend" ? context.jobs.suspend(job) : context.jobs.delete(job));
 }

@@ -5,7 +5,7 @@ import type { Run } from "../../domain/ledger/ledger.ts";
 import { holderOf, leaseMsOf, queuesOf, type Busy } from "../../domain/ledger/lock-terms.ts";
 import { heldByAll } from "../../domain/ledger/mutex-queue.ts";
 import { lockText, semaphoreOf, slotsOf } from "../../domain/ledger/slots.ts";
-import type { Context, LaunchInput } from "../context.ts";
+import type { LaunchInput, Needs } from "../context.ts";
 import type { LockAttempt } from "../interfaces.ts";
 import { isRefused } from "../ledger/cas.ts";
 import { acquire } from "../locks/left-over.ts";
@@ -14,18 +14,22 @@ import { acquire } from "../locks/left-over.ts";
 export type Choices = { queue: string; mutexes: string[] }[];
 
 /** Looks before it takes anything, so that a run which waits for one mutex does not block another. */
-export async function freeInCluster(c: Context, s: LaunchInput, run: Run): Promise<Choices | Busy> {
-  const own = holderOf(s.key, run.lockValue);
+export async function freeInCluster(
+  context: Needs<"mutexes">,
+  input: LaunchInput,
+  run: Run,
+): Promise<Choices | Busy> {
+  const own = holderOf(input.key, run.lockValue);
   // The watch tells when a live run frees its slot. But a run must not give up on old news.
-  const trustsCache = c.correctedClock.now() < (run.waiting?.until ?? 0);
+  const trustsCache = context.correctedClock.now() < (run.waiting?.until ?? 0);
   const choices: Choices = [];
   for (const queue of queuesOf(run.lock)) {
     const name = semaphoreOf(queue);
-    const pool = name === undefined ? undefined : c.mutexes.queues().pools?.get(queue);
+    const pool = name === undefined ? undefined : context.mutexes.queues().pools?.get(queue);
     const { size, slots } = pool ?? { size: 1, slots: [queue] };
     const holders: { mutex: string; holder: string }[] = [];
     for (const mutex of slots) {
-      const holder = await liveHolder(c, mutex, own, pool !== undefined && trustsCache);
+      const holder = await liveHolder(context, mutex, own, pool !== undefined && trustsCache);
       if (holder !== undefined) holders.push({ mutex, holder });
     }
     const held = holders.find(({ holder }) => holder === own);
@@ -48,7 +52,7 @@ function inOwnOrder(slots: string[], holder: string): string[] {
 
 /** It frees a mutex whose run is over: the replica that ended the run has died before it did. */
 async function liveHolder(
-  { mutexes }: Context,
+  { mutexes }: Needs<"mutexes">,
   mutex: string,
   own: string,
   trustsCache: boolean,
@@ -77,13 +81,16 @@ const MAX_HOLDER = 100;
  * @returns the mutex that the run has of each choice
  */
 export async function lockInRedis(
-  c: Context,
-  s: LaunchInput,
+  context: Needs<"ledgers" | "owners" | "locks" | "mutexes">,
+  input: LaunchInput,
   run: Run,
   choices: Choices,
 ): Promise<string[] | Busy> {
   const attempts = await Promise.all(
-    choices.map(async ({ queue, mutexes }) => ({ queue, ...(await lockOne(c, s, run, mutexes)) })),
+    choices.map(async ({ queue, mutexes }) => ({
+      queue,
+      ...(await lockOne(context, input, run, mutexes)),
+    })),
   );
   const chosen = attempts.map(({ mutex }) => mutex);
   const held = attempts.find(({ outcome }) => outcome === "held");
@@ -93,29 +100,33 @@ export async function lockInRedis(
     const by = held.holder?.split("#")[0]?.slice(0, MAX_HOLDER);
     const message = `${lockText(held.mutex)} is held in Redis${by === undefined ? "" : ` by ${by}`}`;
     busy = { mutex: held.queue, reason: Reason.MutexBusy, message };
-  } else if (unknown !== undefined && s.owner.spec.lock?.onQuorumLoss === "Wait") {
+  } else if (unknown !== undefined && input.owner.spec.lock?.onQuorumLoss === "Wait") {
     const message = `no majority of Redis nodes for ${lockText(unknown.queue)}, and lock.onQuorumLoss is Wait`;
     busy = { mutex: unknown.queue, reason: Reason.NoQuorum, message };
   }
-  if (busy !== undefined) unlockInRedis(c, run, chosen);
+  if (busy !== undefined) unlockInRedis(context, run, chosen);
   return busy ?? chosen;
 }
 
 /** The first of them that Redis does not show as held, or else the last. */
 async function lockOne(
-  c: Context,
-  s: LaunchInput,
+  context: Needs<"ledgers" | "owners" | "locks" | "mutexes">,
+  input: LaunchInput,
   run: Run,
   [mutex = "", ...others]: readonly string[],
 ): Promise<LockAttempt & { mutex: string }> {
-  const lockKey = c.mutexes.lockKey(mutex);
-  const attempt = await acquire(c, s.key, lockKey, run.lockValue, leaseMsOf(run.lock));
+  const lockKey = context.mutexes.lockKey(mutex);
+  const attempt = await acquire(context, input.key, lockKey, run.lockValue, leaseMsOf(run.lock));
   const goesOn = attempt.outcome === "held" && others.length > 0;
-  return goesOn ? lockOne(c, s, run, others) : { ...attempt, mutex };
+  return goesOn ? lockOne(context, input, run, others) : { ...attempt, mutex };
 }
 
-export function unlockInRedis(c: Context, run: Run, mutexes: readonly string[]): void {
+export function unlockInRedis(
+  context: Needs<"locks" | "mutexes">,
+  run: Run,
+  mutexes: readonly string[],
+): void {
   for (const mutex of mutexes) {
-    void c.locks.release(c.mutexes.lockKey(mutex), run.lockValue, leaseMsOf(run.lock));
+    void context.locks.release(context.mutexes.lockKey(mutex), run.lockValue, leaseMsOf(run.lock));
   }
 }

@@ -9,68 +9,73 @@
  */
 import { EventReason } from "../../api/reasons.ts";
 import { deadlineOf, lastStartOf } from "../../domain/gates/lateness.ts";
-import { findRun, grant, keepWaiting, type Run } from "../../domain/ledger/ledger.ts";
+import { findRun, grant, keepWaiting, leap, type Run } from "../../domain/ledger/ledger.ts";
 import { holderOf, type Busy, leaseMsOf, type Waiting } from "../../domain/ledger/lock-terms.ts";
 import { lockText } from "../../domain/ledger/slots.ts";
-import { leap } from "../../domain/restore/mark.ts";
 import {
   againIn,
   decideAgain,
   recordEvent,
-  type Context,
   type DecisionTo,
+  type Ends,
   type LaunchInput,
+  type Needs,
+  type Schedules,
+  type Sends,
   type StepResult,
 } from "../context.ts";
-import { takeFleetMutexes } from "../fleet/index.ts";
 import { entryOf, readAgain, writeLedger } from "../ledger/cas.ts";
 import type { MutexRecord } from "../interfaces.ts";
 import { abandon } from "../runs/abandon.ts";
-import { send } from "../runs/launch.ts";
+import { send } from "../runs/send.ts";
 import { freeInCluster, lockInRedis, unlockInRedis } from "./choose.ts";
 
 export async function lockMutexes(
-  c: Context,
-  s: LaunchInput,
+  context: Needs<Sends | Ends | Schedules>,
+  input: LaunchInput,
   { run, queue }: DecisionTo<"lockMutexes">,
 ): Promise<StepResult> {
   const { waiting } = run;
   if (waiting === undefined) return decideAgain("it waits no more");
-  const choices = await freeInCluster(c, s, run);
-  if (!Array.isArray(choices)) return keptWaiting(c, s, run, waiting, choices);
-  if (queue !== undefined) return keptWaiting(c, s, run, waiting, queue);
-  const others = await takeFleetMutexes(c, s, run);
-  const mutexes = others.busy ?? (await lockInRedis(c, s, run, choices));
+  const choices = await freeInCluster(context, input, run);
+  if (!Array.isArray(choices)) return keptWaiting(context, input, run, waiting, choices);
+  if (queue !== undefined) return keptWaiting(context, input, run, waiting, queue);
+  const others = await context.extensions.takeMutexes(input, run);
+  const mutexes = others.busy ?? (await lockInRedis(context, input, run, choices));
   if (!Array.isArray(mutexes))
-    return keptWaiting(c, s, run, waiting, { ...mutexes, isExternal: true });
+    return keptWaiting(context, input, run, waiting, { ...mutexes, isExternal: true });
 
   let token: number | undefined;
   try {
-    token = await takeRecords(c, s, run, mutexes, others.token);
+    token = await takeRecords(context, input, run, mutexes, others.token);
   } catch (error) {
     const failed = await readAgain(error, "a mutex", async () => {
-      for (const mutex of mutexes) await c.mutexes.records.read(mutex);
+      for (const mutex of mutexes) await context.mutexes.records.read(mutex);
     });
-    return recordLost(c, s, run, mutexes, failed);
+    return recordLost(context, input, run, mutexes, failed);
   }
-  if (token === undefined) return recordLost(c, s, run, mutexes);
+  if (token === undefined) return recordLost(context, input, run, mutexes);
   // CRASH WINDOW taken -> granted: the mutexes name the run, and any replica continues it or gives it up.
-  await c.onStep("mutexesTaken", s.key);
-  const granted = grant(s.ledger, run.runId, {
-    by: c.process,
+  await context.onStep("mutexesTaken", input.key);
+  const granted = grant(input.ledger, run.runId, {
+    by: context.process,
     token,
-    now: c.correctedClock.now(),
+    now: context.correctedClock.now(),
     mutexes,
   });
-  const { written, lost } = await writeLedger(c, s, granted);
+  const { written, lost } = await writeLedger(context, input, granted);
   if (written === undefined) return lost;
-  c.observe.mutexWait({ key: s.key, outcome: "taken", ms: c.correctedClock.now() - waiting.since });
+  context.observe.mutexWait({
+    key: input.key,
+    outcome: "taken",
+    ms: context.correctedClock.now() - waiting.since,
+  });
   // CRASH WINDOW granted -> created: another replica takes the attempt over, as after any claim.
-  await c.onStep("granted", s.key);
+  await context.onStep("granted", input.key);
   // Nothing renews the lock of a run that waits, so it may have expired. A lock that is taken before the grant could stay after
   // the end of the run.
-  await c.locks.tryAcquire(run.lockKey, run.lockValue, leaseMsOf(run.lock));
-  return send(c, written, findRun(granted, run.runId) as Run, 1);
+  await context.locks.tryAcquire(run.lockKey, run.lockValue, leaseMsOf(run.lock));
+  return send(context, written, findRun(granted, run.runId) as Run, 1);
 }
 
 /**
@@ -80,16 +85,16 @@ export async function lockMutexes(
  * @returns undefined when another run has one of them
  */
 async function takeRecords(
-  c: Context,
+  context: Needs<"marks" | "mutexes">,
   { key, ledger }: LaunchInput,
   run: Run,
   mutexes: readonly string[],
   above: number,
 ): Promise<number | undefined> {
   const holder = holderOf(key, run.lockValue);
-  const { records } = c.mutexes;
+  const { records } = context.mutexes;
   const base = Math.max(run.token === ledger.token ? run.token : ledger.token + 1, above + 1);
-  const marks = await Promise.all(mutexes.map(c.marks.tokenOf));
+  const marks = await Promise.all(mutexes.map(context.marks.tokenOf));
   const taken: MutexRecord[] = [];
   for (const [i, mutex] of mutexes.entries()) {
     const record = records.cached(mutex);
@@ -101,7 +106,7 @@ async function takeRecords(
       const mark = marks[i] ?? 0;
       const next =
         record === undefined || record.token < mark
-          ? leap(mark, c.correctedClock.now())
+          ? leap(mark, context.correctedClock.now())
           : record.token + 1;
       const token = Math.max(next, base);
       taken.push(await records.write(mutex, record, { holder, token }));
@@ -111,45 +116,51 @@ async function takeRecords(
   for (const record of taken) {
     if (record.token < token) await records.write(record.mutex, record, { holder, token });
   }
-  await Promise.all(mutexes.map((mutex) => c.marks.raiseToken(mutex, token)));
+  await Promise.all(mutexes.map((mutex) => context.marks.raiseToken(mutex, token)));
   return token;
 }
 
 function recordLost(
-  c: Context,
+  context: Needs<"locks" | "mutexes">,
   { key }: LaunchInput,
   run: Run,
   mutexes: readonly string[],
   failed?: StepResult,
 ): StepResult {
-  const { records } = c.mutexes;
+  const { records } = context.mutexes;
   // Another replica may have taken them for this same run, and needs them.
   const own = holderOf(key, run.lockValue);
   const others = mutexes.filter((mutex) => records.cached(mutex)?.holder !== own);
-  unlockInRedis(c, run, others);
+  unlockInRedis(context, run, others);
   return failed ?? decideAgain("a mutex has changed");
 }
 
 /** Reports once for each mutex that it waits for, looks again after a while, and gives up after lock.waitSeconds. */
 async function keptWaiting(
-  c: Context,
-  s: LaunchInput,
+  context: Needs<Ends | Schedules | "owners" | "attempts">,
+  input: LaunchInput,
   run: Run,
   waiting: Waiting,
   busy: Busy,
 ): Promise<StepResult> {
-  const now = c.correctedClock.now();
+  const now = context.correctedClock.now();
   const { mutex, reason } = busy;
   if (now >= waiting.until) {
     const waitedMs = now - waiting.since;
-    c.observe.mutexWait({ key: s.key, outcome: "gaveUp", ms: waitedMs, reason });
-    const spec = { owner: s.owner, schedule: { ok: true, schedule: s.schedule } } as const;
+    context.observe.mutexWait({ key: input.key, outcome: "gaveUp", ms: waitedMs, reason });
+    const spec = { owner: input.owner, schedule: { ok: true, schedule: input.schedule } } as const;
     const limit =
       now >= deadlineOf(spec, run.tick) ? "startingDeadlineSeconds" : "catchUp.policy None";
     const field = now >= lastStartOf(spec, run) ? limit : "lock.waitSeconds";
     const message = `${busy.message}; gave up after ${Math.round(waitedMs / 1000)} s, as ${field} says`;
     // A manual run belongs to no scheduled time, so none is missed.
-    return abandon(c, s, { do: "abandon", run, missed: run.manual === undefined, reason, message });
+    return abandon(context, input, {
+      do: "abandon",
+      run,
+      missed: run.manual === undefined,
+      reason,
+      message,
+    });
   }
   const { on } = waiting;
   // The caches tell who has a mutex of this cluster. Of any other holder, only the ledger does.
@@ -161,13 +172,17 @@ async function keptWaiting(
     isOtherHolder ||
     on.isExternal !== busy.isExternal
   ) {
-    const entry = entryOf(c, run.tick, "Waiting", busy);
-    const { lost } = await writeLedger(c, s, keepWaiting(s.ledger, run.runId, busy, entry));
+    const entry = entryOf(context, run.tick, "Waiting", busy);
+    const { lost } = await writeLedger(
+      context,
+      input,
+      keepWaiting(input.ledger, run.runId, busy, entry),
+    );
     if (lost !== undefined) return lost;
-    c.observe.mutexBusy({ key: s.key, mutex });
+    context.observe.mutexBusy({ key: input.key, mutex });
     const message = `Job ${run.jobName} waits: ${busy.message}`;
-    recordEvent(c, s, "Normal", EventReason.MutexBusy, message);
+    recordEvent(context, input, "Normal", EventReason.MutexBusy, message);
   }
   const pauseMs = Math.max(1, Math.min(waiting.retryMs, waiting.until - now));
-  return againIn(c, pauseMs, `waits for ${lockText(mutex)}`);
+  return againIn(context, pauseMs, `waits for ${lockText(mutex)}`);
 }

@@ -10,45 +10,47 @@ import { present } from "../../base/present.ts";
 import {
   againIn,
   decideAgain,
-  recordEvent,
-  type Context,
+  warn,
   type DecisionTo,
-  type StepResult,
+  type Ends,
+  type Needs,
+  type Schedules,
   type StepInput,
+  type StepResult,
 } from "../context.ts";
-import { holdBack, sceneOf } from "../ledger/restore.ts";
+import { holdBack, sceneOf } from "../restore/index.ts";
 import { runEnded } from "./end.ts";
 import { isStillThere, STILL_THERE } from "./take-name.ts";
 
 /** Ends a claim that has no Job and never will have one: no POST can arrive, or a placeholder has the name. */
 export async function abandon(
-  c: Context,
-  s: StepInput,
+  context: Needs<Ends | Schedules | "owners" | "attempts">,
+  input: StepInput,
   { run, missed, again, later, reason, message }: DecisionTo<"abandon">,
 ): Promise<StepResult> {
-  const { namespace } = splitKey(s.key);
-  if (await isStillThere(c, s, run, reason)) return againIn(c, 1_000, STILL_THERE);
+  const { namespace } = splitKey(input.key);
+  if (await isStillThere(context, input, run, reason)) return againIn(context, 1_000, STILL_THERE);
   // ORDER: look after the ledger was read. The answer to an attempt may have been "created".
-  const job = await c.jobs.read(namespace, run.jobName);
+  const job = await context.jobs.read(namespace, run.jobName);
   if (job?.runId === run.runId && job.placeholder === undefined)
     return decideAgain("the Job exists");
-  if (job?.runId === run.runId && s.owner !== undefined && isOfRestore(reason))
-    return holdBack(c, s, sceneOf(c, s.key, s.owner, [job]), run, reason);
+  if (job?.runId === run.runId && input.owner !== undefined && isOfRestore(reason))
+    return holdBack(context, input, sceneOf(context, input.key, input.owner, [job]), run, reason);
   const isOwn =
     job !== undefined && (job.runId === run.runId || reason === Reason.StartedByCronJob);
-  const over = overAttempts(run, c.attempts.fateOf);
-  const ledger = settle(s.ledger, run.runId, over);
+  const over = overAttempts(run, context.attempts.fateOf);
+  const ledger = settle(input.ledger, run.runId, over);
   // ORDER: its open attempts stay in the ledger. They keep the finalizer on the placeholder.
-  const settled = { ...s, ledger: isOwn ? nameTaken(ledger, run.runId, job.uid) : ledger };
+  const settled = { ...input, ledger: isOwn ? nameTaken(ledger, run.runId, job.uid) : ledger };
   const isOpen = run.attempts.some(({ n, settled: isOver }) => !isOver && !over.includes(n));
   if (!isOwn && isOpen && reason === Reason.StartedByCronJob) {
-    return againIn(c, 1_000, "the Job of the CronJob is gone, and the cache is behind");
+    return againIn(context, 1_000, "the Job of the CronJob is gone, and the cache is behind");
   }
   if (isOwn ? (again ?? later) === true : isOpen) return decideAgain("the placeholder has changed");
   // A manual run belongs to no scheduled time, so none is missed. But a person waits for it.
   const isAwaited = run.manual !== undefined && reason !== Reason.Deleted && later !== true;
   const past = {
-    ...missedRun({ tick: run.tick, reason, replica: c.replica }, 1),
+    ...missedRun({ tick: run.tick, reason, replica: context.replica }, 1),
     job: run.jobName,
   };
   const ended = {
@@ -58,16 +60,10 @@ export async function abandon(
     ...present({ again, later }),
     ...(isAwaited && { past }),
   };
-  const lost = await runEnded(c, settled, run, ended);
+  const lost = await runEnded(context, settled, run, ended);
   if (lost !== undefined) return lost;
   if (isAwaited) {
-    recordEvent(
-      c,
-      s,
-      "Warning",
-      EventReason.MissSchedule,
-      `Job ${run.jobName} did not start: ${message}`,
-    );
+    warn(context, input, EventReason.MissSchedule, `Job ${run.jobName} did not start: ${message}`);
   }
   return decideAgain("abandoned");
 }

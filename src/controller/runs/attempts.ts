@@ -10,16 +10,16 @@ import type { Members } from "../interfaces.ts";
 /** How long answered attempts are remembered, ms. An old version of the ledger must not make us send them again. */
 const REMEMBER_MS = 3_600_000;
 
-export function createAttemptBook(o: {
+export function createAttemptBook(options: {
   process: string;
   clock: Pick<Clock, "monotonic">;
   members: Pick<Members, "stateOf">;
   /** Default REQUEST_BOUND_MS; shorter only in tests. */
   requestBoundMs?: number | undefined;
 }): AttemptBook {
-  const requestBoundMs = o.requestBoundMs ?? REQUEST_BOUND_MS;
+  const requestBoundMs = options.requestBoundMs ?? REQUEST_BOUND_MS;
   const own = new Map<string, { state: "sent" | "answered"; at: number }>();
-  let sweptAt = o.clock.monotonic();
+  let sweptAt = options.clock.monotonic();
 
   const idOf = (runId: string, n: number): string => `${runId}#${n}`;
 
@@ -33,24 +33,24 @@ export function createAttemptBook(o: {
 
   return {
     sending(runId, n) {
-      const now = o.clock.monotonic();
+      const now = options.clock.monotonic();
       sweep(now);
       own.set(idOf(runId, n), { state: "sent", at: now });
     },
     answered(runId, n) {
-      own.set(idOf(runId, n), { state: "answered", at: o.clock.monotonic() });
+      own.set(idOf(runId, n), { state: "answered", at: options.clock.monotonic() });
     },
     notSent(runId, n) {
       own.delete(idOf(runId, n));
     },
     fateOf(run, attempt) {
-      if (attempt.by !== o.process) {
-        return o.members.stateOf(attempt.by) === "past" ? "past" : "foreign";
+      if (attempt.by !== options.process) {
+        return options.members.stateOf(attempt.by) === "past" ? "past" : "foreign";
       }
       const known = own.get(idOf(run.runId, attempt.n));
       if (known === undefined) return "unsent";
       if (known.state === "answered") return "past";
-      return o.clock.monotonic() - known.at > requestBoundMs ? "past" : "inDoubt";
+      return options.clock.monotonic() - known.at > requestBoundMs ? "past" : "inDoubt";
     },
   };
 }

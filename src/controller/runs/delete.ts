@@ -7,10 +7,12 @@ import {
   againIn,
   decideAgain,
   recordEvent,
-  type Context,
+  warn,
   type DecisionTo,
-  type StepResult,
+  type Needs,
   type StepInput,
+  type StepResult,
+  type Writes,
 } from "../context.ts";
 import { writeLedger } from "../ledger/cas.ts";
 
@@ -19,52 +21,56 @@ import { writeLedger } from "../ledger/cas.ts";
  * that.
  */
 export async function stop(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | "jobs">,
+  input: StepInput,
   { run, job, reason, message }: DecisionTo<"stop">,
 ): Promise<StepResult> {
   // ORDER: the ledger says why before the Job is deleted, so that each replica knows why it is gone.
   if (run.stop === undefined) {
-    const { lost } = await writeLedger(c, s, stopRun(s.ledger, run.runId, { reason, message }));
+    const { lost } = await writeLedger(
+      context,
+      input,
+      stopRun(input.ledger, run.runId, { reason, message }),
+    );
     if (lost !== undefined) return lost;
-    if (reason === Reason.NeverStarted)
-      recordEvent(c, s, "Warning", EventReason.NeverStarted, message);
+    if (reason === Reason.NeverStarted) warn(context, input, EventReason.NeverStarted, message);
   }
-  if (run.mayRetry === true && reason === Reason.NeverStarted) await c.jobs.podEnds.expect(job);
+  if (run.mayRetry === true && reason === Reason.NeverStarted)
+    await context.jobs.podEnds.expect(job);
   // CRASH WINDOW marked -> deleted: the mark makes any replica delete it.
-  const failed = await remove(c, s, job, "Foreground");
+  const failed = await remove(context, input, job, "Foreground");
   return failed === undefined ? decideAgain("stopped") : { ...failed, next: "pause" };
 }
 
 export async function discard(
-  c: Context,
-  s: Pick<StepInput, "owner">,
+  context: Needs<"jobs">,
+  input: Pick<StepInput, "owner">,
   { job }: { job: JobView },
 ): Promise<StepResult> {
-  const failed = await remove(c, s, job, "Background");
+  const failed = await remove(context, input, job, "Background");
   return failed === undefined ? decideAgain("discarded") : { ...failed, next: "pause" };
 }
 
 /** The Job belongs to the CronJob. With a foreground deletion it stays until its pods are gone. */
 export async function replaceJob(
-  c: Context,
-  s: Pick<StepInput, "owner">,
+  context: Needs<"jobs">,
+  input: Pick<StepInput, "owner">,
   { job }: DecisionTo<"replaceJob">,
 ): Promise<StepResult> {
-  const failed = await remove(c, s, job, "Foreground");
-  return failed === undefined ? againIn(c, 1_000, "deleted") : { ...failed, next: "retry" };
+  const failed = await remove(context, input, job, "Foreground");
+  return failed === undefined ? againIn(context, 1_000, "deleted") : { ...failed, next: "retry" };
 }
 
 /** Other keys have their turn before the next ones. */
 const PRUNED_AT_ONCE = 10;
 
 export async function prune(
-  c: Context,
-  s: StepInput,
+  context: Needs<"jobs">,
+  input: StepInput,
   { jobs }: DecisionTo<"prune">,
 ): Promise<StepResult> {
   for (const job of jobs.slice(0, PRUNED_AT_ONCE)) {
-    const failed = await remove(c, s, job, "Background");
+    const failed = await remove(context, input, job, "Background");
     if (failed !== undefined) return { ...failed, next: "retry" };
   }
   if (jobs.length > PRUNED_AT_ONCE) return { next: "followUp", outcome: "pruned the first ones" };
@@ -72,17 +78,17 @@ export async function prune(
 }
 
 async function remove(
-  c: Context,
-  s: Pick<StepInput, "owner">,
+  context: Needs<"jobs">,
+  input: Pick<StepInput, "owner">,
   job: JobView,
   propagation: "Background" | "Foreground",
 ): Promise<{ error: unknown; outcome: string } | undefined> {
   try {
-    await c.jobs.delete(job, propagation);
+    await context.jobs.delete(job, propagation);
   } catch (error) {
-    recordEvent(c, s, "Warning", EventReason.FailedDelete, `Deleted job: ${messageOf(error)}`);
+    warn(context, input, EventReason.FailedDelete, `Deleted job: ${messageOf(error)}`);
     return { error, outcome: "not deleted" };
   }
-  recordEvent(c, s, "Normal", EventReason.SuccessfulDelete, `Deleted job ${job.name}`);
+  recordEvent(context, input, "Normal", EventReason.SuccessfulDelete, `Deleted job ${job.name}`);
   return undefined;
 }

@@ -1,6 +1,5 @@
 /** How a run ends: its Job finished or was deleted. abandon.ts has the runs that never got one. */
 import { pauseWhenLateMs } from "../../base/backoff.ts";
-import { CRON_JOB_CONTROLLER } from "../../api/cron-job.ts";
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { isAlive } from "../../domain/decide/index.ts";
@@ -17,13 +16,18 @@ import {
   againIn,
   decideAgain,
   recordEvent,
-  type Context,
+  reportMissed,
+  warn,
+  type Basics,
   type DecisionTo,
-  type StepResult,
+  type Ends,
+  type Needs,
   type StepInput,
+  type StepResult,
+  type Writes,
 } from "../context.ts";
 import { reportHold, type HoldEnd } from "../locks/held.ts";
-import { entryOf, writeLedger } from "../ledger/cas.ts";
+import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { discard } from "./delete.ts";
 import { replicaOf } from "../membership/lease.ts";
 import type { Evidence } from "../interfaces.ts";
@@ -52,38 +56,42 @@ interface Ended
  * @returns how the step ends when the ledger could not be written
  */
 export async function runEnded(
-  c: Context,
-  s: StepInput,
+  context: Needs<Ends>,
+  input: StepInput,
   run: Run,
   ended: Ended,
 ): Promise<StepResult | undefined> {
   const { reason, message, exit, isDeleted: _, work, error: _error, ...rest } = ended;
   const started = run.jobUID !== undefined;
-  const keptUntil = started ? keptUntilOf(c, run) : undefined;
+  const keptUntil = started ? keptUntilOf(context, run) : undefined;
   const what = started ? "Finished" : (ended.again ?? ended.later) === true ? "Waiting" : "Missed";
-  const { retry, note } = whatFollows(s, run, ended);
+  const { retry, note } = whatFollows(input, run, ended);
   const told = isInDoubt(work)
     ? { reason: Reason.MayHaveFinished, message: `Job ${run.jobName} failed${note}` }
     : { reason, message: message + note };
-  const entry = entryOf(c, run.tick, what, told);
-  const next = endRun(s.ledger, run.runId, { ...rest, entry, retry, ...present({ keptUntil }) });
-  const { lost } = await writeLedger(c, s, next);
+  const entry = entryOf(context, run.tick, what, told);
+  const next = endRun(input.ledger, run.runId, {
+    ...rest,
+    entry,
+    retry,
+    ...present({ keptUntil }),
+  });
+  const { lost } = await writeLedger(context, input, next);
   if (lost !== undefined) return lost;
   const { past } = ended;
   // The pod of a deleted Job may have done the whole work.
   if (started && past !== undefined && past.outcome !== "Succeeded" && past.exitCode !== 0) {
     const isCutOff = past.outcome === "Stopped" || TIME_LIMITS.includes(past.reason);
     const { jobName: job, jobUID: jobUid = "" } = run;
-    c.history.addFailed(s.key, next, { job, jobUid, exit, isCutOff });
+    context.history.addFailed(input.key, next, { job, jobUid, exit, isCutOff });
   }
   const end = reason === Reason.AtMostExceeded ? "maxHold" : "released";
-  if (keptUntil === undefined) await releaseLocks(c, s, run, end);
+  if (keptUntil === undefined) await releaseLocks(context, input, run, end);
   if (ended.missed === true && reason !== Reason.Backfill) {
-    c.observe.missed({ key: s.key, reason, count: 1 });
-    recordEvent(c, s, "Warning", EventReason.MissSchedule, message);
+    reportMissed(context, input, { reason, message, count: 1 });
   }
   if (past?.outcome === "Failed") {
-    recordEvent(c, s, "Warning", EventReason.RunFailed, failureText(run, past) + note);
+    warn(context, input, EventReason.RunFailed, failureText(run, past) + note);
   }
   return undefined;
 }
@@ -131,31 +139,40 @@ function pastOf(
 }
 
 /** Until when lock.atLeastSeconds keeps the locks of a run that ends now. */
-function keptUntilOf(c: Context, { lock, lockedAt }: Run): number | undefined {
+function keptUntilOf(context: Basics, { lock, lockedAt }: Run): number | undefined {
   if (lock?.atLeastSeconds === undefined || lockedAt === undefined) return undefined;
   const keptUntil = lockedAt + lock.atLeastSeconds * 1000;
-  return keptUntil > c.correctedClock.now() ? keptUntil : undefined;
+  return keptUntil > context.correctedClock.now() ? keptUntil : undefined;
 }
 
 /** When its Job was created, as far as that is still known. */
-function createdAt(c: Context, { key, ledger }: StepInput, run: Run): number | undefined {
+function createdAt(
+  context: Needs<"jobs">,
+  { key, ledger }: StepInput,
+  run: Run,
+): number | undefined {
   const launched = ledger.decisions.findLast(
     ({ tick, decision }) => tick === run.tick && decision === "Launched",
   );
-  return c.jobs.cached(key).find(({ uid }) => uid === run.jobUID)?.createdAt ?? launched?.at;
+  return context.jobs.cached(key).find(({ uid }) => uid === run.jobUID)?.createdAt ?? launched?.at;
 }
 
-async function releaseLocks(c: Context, s: StepInput, run: Run, end: HoldEnd): Promise<void> {
-  const { key } = s;
-  const since = run.lockedAt ?? createdAt(c, s, run);
+async function releaseLocks(
+  context: Needs<"jobs" | "locks" | "mutexes">,
+  input: StepInput,
+  run: Run,
+  end: HoldEnd,
+): Promise<void> {
+  const { key } = input;
+  const since = run.lockedAt ?? createdAt(context, input, run);
   // A run without a Job may have spent all its time waiting for a mutex.
-  if (run.jobUID !== undefined) reportHold(c, run, since, end);
-  await c.onStep("ended", key);
+  if (run.jobUID !== undefined) reportHold(context, run, since, end);
+  await context.onStep("ended", key);
   // A run that was rebuilt from a Job without these annotations has no lock that we know of.
   if (run.lockKey === "" || run.lockValue === "") return;
-  void c.locks.release(run.lockKey, run.lockValue, leaseMsOf(run.lock));
+  void context.locks.release(run.lockKey, run.lockValue, leaseMsOf(run.lock));
   // CRASH WINDOW ended -> freed: the sweep, or the next run that wants the mutex, frees it.
-  await c.mutexes.freeAllOf(key, run);
+  await context.mutexes.freeAllOf(key, run);
 }
 
 /** `why` is for the history, and empty after a success. */
@@ -191,7 +208,7 @@ function howItEnded(run: Run, job: JobView, at: number): How {
 
 /** A restore gives a Job a new uid, and its restored pods keep the old one. */
 const hasLivePods = (
-  { jobs }: Context,
+  { jobs }: Needs<"jobs">,
   namespace: string,
   run: Run,
   uid: string,
@@ -202,22 +219,22 @@ const hasLivePods = (
 
 /** The Job has failed before it had a pod. It has to go, because this cluster may get the same time again. */
 export async function neverBegan(
-  c: Context,
-  s: StepInput,
+  context: Needs<Ends>,
+  input: StepInput,
   { run, job, reason, message }: DecisionTo<"finish">,
 ): Promise<StepResult> {
   // A Job controller that has just started may have missed a pod.
-  if ((await c.jobs.podsOf(job)).length > 0) return finish(c, s, { run, job });
+  if ((await context.jobs.podsOf(job)).length > 0) return finish(context, input, { run, job });
   // A restore can bring back a Job from before its pod, whose deadline has passed since.
   const isRefused =
     job.expired === true ||
-    (await c.jobs.warningsAbout(job.namespace, job.name)).some(isRefusedPod);
-  if (!isRefused) return finish(c, s, { run, job });
+    (await context.jobs.warningsAbout(job.namespace, job.name)).some(isRefusedPod);
+  if (!isRefused) return finish(context, input, { run, job });
   const { jobUID: _, ...jobless } = run;
-  const lost = await runEnded(c, s, jobless, { reason, message, again: true });
+  const lost = await runEnded(context, input, jobless, { reason, message, again: true });
   if (lost !== undefined) return lost;
-  recordEvent(c, s, "Warning", EventReason.PodsPending, message);
-  await discard(c, s, { job });
+  warn(context, input, EventReason.PodsPending, message);
+  await discard(context, input, { job });
   return decideAgain("it never began");
 }
 
@@ -230,23 +247,26 @@ function podsPollMs({ askedForMs, ledger }: StepInput): number {
 const needsPodEnds = ({ mayRetry }: Run, outcome: How["outcome"]): boolean =>
   mayRetry === true && outcome === "Failed";
 
-const awaitPodEnds = (c: Context): StepResult =>
-  againIn(c, POD_ENDS_POLL_MS, "the end of a deleted pod is not known yet");
+const awaitPodEnds = (context: Basics): StepResult =>
+  againIn(context, POD_ENDS_POLL_MS, "the end of a deleted pod is not known yet");
 
 export async function finish(
-  c: Context,
-  s: StepInput,
+  context: Needs<Ends>,
+  input: StepInput,
   { run, job }: { run: Run; job: JobView },
 ): Promise<StepResult> {
-  if (await hasLivePods(c, job.namespace, run, job.uid)) {
-    return againIn(c, podsPollMs(s), "pods of the finished Job are still running");
+  if (await hasLivePods(context, job.namespace, run, job.uid)) {
+    return againIn(context, podsPollMs(input), "pods of the finished Job are still running");
   }
-  const at = job.finishedAt ?? c.correctedClock.now();
+  const at = job.finishedAt ?? context.correctedClock.now();
   const { outcome, why, ...told } = howItEnded(run, job, at);
   const evidence = needsPodEnds(run, outcome)
-    ? await c.jobs.podEnds.of(job)
-    : { exit: job.outcome === "Failed" ? await c.jobs.exitOf(job.namespace, job.uid) : undefined };
-  if (evidence === undefined) return awaitPodEnds(c);
+    ? await context.jobs.podEnds.of(job)
+    : {
+        exit:
+          job.outcome === "Failed" ? await context.jobs.exitOf(job.namespace, job.uid) : undefined,
+      };
+  if (evidence === undefined) return awaitPodEnds(context);
   const past = pastOf(run, {
     outcome,
     reason: why,
@@ -255,115 +275,106 @@ export async function finish(
     ...evidence,
   });
   const isDeleted = job.deleting && run.stop === undefined;
-  const lost = await runEnded(c, s, run, { ...told, ...evidence, past, isDeleted });
+  const lost = await runEnded(context, input, run, { ...told, ...evidence, past, isDeleted });
   if (lost !== undefined) return lost;
   const message = `Saw completed job: ${job.name}, condition: ${job.outcome}`;
-  recordEvent(c, s, "Normal", EventReason.SawCompletedJob, message);
+  recordEvent(context, input, "Normal", EventReason.SawCompletedJob, message);
   return decideAgain(`finished: ${job.outcome}`);
-}
-
-/** The run had no claim, lock or token. No replica has started it, so the history names the controller in that place. */
-export async function recordOfCronJob(
-  c: Context,
-  s: StepInput,
-  { job, reason, message }: DecisionTo<"recordOfCronJob">,
-): Promise<StepResult> {
-  const { name, tick = 0, startedAt, finishedAt: at = startedAt, failure = "" } = job;
-  const isSuccess = job.outcome === "Complete";
-  const past: PastRun = {
-    tick,
-    outcome: isSuccess ? "Succeeded" : "Failed",
-    reason: failure,
-    replica: CRON_JOB_CONTROLLER,
-    startedAt,
-    seconds: Math.max(0, Math.round((at - startedAt) / 1000)),
-    job: name,
-  };
-  const entry = entryOf(c, tick, "Finished", { reason, message });
-  const ending = { entry, past, ...(isSuccess ? { success: at } : { failure: at }) };
-  const lastLaunched = Math.max(tick, s.ledger.lastLaunched ?? 0);
-  const { lost } = await writeLedger(c, s, endRun({ ...s.ledger, lastLaunched }, "", ending));
-  return lost ?? decideAgain("recorded");
 }
 
 /** By the cache, the run's Job is gone or in deletion. Only a live answer ends a run. */
 export async function lookForJob(
-  c: Context,
-  s: StepInput,
+  context: Needs<Ends>,
+  input: StepInput,
   { run, stop }: DecisionTo<"lookForJob">,
 ): Promise<StepResult> {
-  const { namespace } = splitKey(s.key);
+  const { namespace } = splitKey(input.key);
   const { jobUID = "" } = run;
-  const found = await c.jobs.read(namespace, run.jobName);
+  const found = await context.jobs.read(namespace, run.jobName);
   const job = found?.uid === jobUID ? found : undefined;
   if (job?.deleting === false) {
-    if (!job.labelled) return putLabel(c, s, job);
-    return againIn(c, 1_000, "the Job exists, and the cache is behind");
+    if (!job.labelled) return putLabel(context, input, job);
+    return againIn(context, 1_000, "the Job exists, and the cache is behind");
   }
-  const last = job ?? c.jobs.ended(jobUID);
-  if (last?.outcome !== undefined) return finish(c, s, { run, job: last });
-  if (await hasLivePods(c, namespace, run, jobUID)) {
+  const last = job ?? context.jobs.ended(jobUID);
+  if (last?.outcome !== undefined) return finish(context, input, { run, job: last });
+  if (await hasLivePods(context, namespace, run, jobUID)) {
     // After a deletion in the background, Kubernetes ends the pods only when the last finalizer is gone.
     const isKept = job?.hasLaunchFinalizer === true && job.cascades !== true;
-    if (isKept) await c.jobs.delete(job, "Foreground");
+    if (isKept) await context.jobs.delete(job, "Foreground");
     // There is no Job to delete. The person still has to see that the request has arrived.
     if (stop !== undefined) {
-      return (
-        (await writeLedger(c, s, stopRun(s.ledger, run.runId, stop))).lost ?? decideAgain("marked")
-      );
+      return commit(context, input, stopRun(input.ledger, run.runId, stop), "marked");
     }
-    return againIn(c, podsPollMs(s), "the Job is deleted, but its pods are still running");
+    return againIn(
+      context,
+      podsPollMs(input),
+      "the Job is deleted, but its pods are still running",
+    );
   }
   // The watch may have told of its result meanwhile.
-  const result = c.jobs.ended(jobUID);
-  if (result !== undefined) return finish(c, s, { run, job: result });
-  if (job?.placeholder !== undefined) return neverHadJob(c, s, run, job.placeholder);
-  const endedAt = c.correctedClock.now();
+  const result = context.jobs.ended(jobUID);
+  if (result !== undefined) return finish(context, input, { run, job: result });
+  if (job?.placeholder !== undefined) return neverHadJob(context, input, run, job.placeholder);
+  const endedAt = context.correctedClock.now();
   const { outcome, why, ...told } = howItStopped(run, endedAt);
   const evidence = needsPodEnds(run, outcome)
-    ? await c.jobs.podEnds.of({ namespace, name: run.jobName, uid: jobUID })
-    : { exit: why === Reason.Replaced ? undefined : await c.jobs.successOf(namespace, jobUID) };
-  if (evidence === undefined) return awaitPodEnds(c);
+    ? await context.jobs.podEnds.of({ namespace, name: run.jobName, uid: jobUID })
+    : {
+        exit: why === Reason.Replaced ? undefined : await context.jobs.successOf(namespace, jobUID),
+      };
+  if (evidence === undefined) return awaitPodEnds(context);
   const past = pastOf(run, {
     outcome,
     reason: why,
-    startedAt: createdAt(c, s, run),
+    startedAt: createdAt(context, input, run),
     endedAt,
     ...evidence,
   });
-  const lost = await runEnded(c, s, run, { ...told, ...evidence, past });
+  const lost = await runEnded(context, input, run, { ...told, ...evidence, past });
   if (lost !== undefined) return lost;
   if (run.stop === undefined) {
-    recordEvent(c, s, "Normal", EventReason.MissingJob, `Active job went missing: ${run.jobName}`);
+    recordEvent(
+      context,
+      input,
+      "Normal",
+      EventReason.MissingJob,
+      `Active job went missing: ${run.jobName}`,
+    );
   }
   return decideAgain("gone");
 }
 
 /** A replica of an older release has recorded its placeholder as its Job. */
-async function neverHadJob(c: Context, s: StepInput, run: Run, why: string): Promise<StepResult> {
+async function neverHadJob(
+  context: Needs<Ends>,
+  input: StepInput,
+  run: Run,
+  why: string,
+): Promise<StepResult> {
   const { jobUID: _, ...jobless } = run;
   const missed = run.manual === undefined;
   const ended = { reason: reasonOfPlaceholder(why), message: "no Job was created in time", missed };
-  return (await runEnded(c, s, jobless, ended)) ?? decideAgain("abandoned");
+  return (await runEnded(context, input, jobless, ended)) ?? decideAgain("abandoned");
 }
 
 /** lock.atLeastSeconds are over: now the locks are released, as at the end of any other run. */
 export async function releaseLock(
-  c: Context,
-  s: StepInput,
+  context: Needs<Ends>,
+  input: StepInput,
   { run }: DecisionTo<"releaseLock">,
 ): Promise<StepResult> {
-  const { lost } = await writeLedger(c, s, releaseKept(s.ledger, run.runId));
+  const { lost } = await writeLedger(context, input, releaseKept(input.ledger, run.runId));
   if (lost !== undefined) return lost;
-  await releaseLocks(c, s, run, "released");
+  await releaseLocks(context, input, run, "released");
   return decideAgain("its lock is released");
 }
 
 /** Removes an ended run from the ledger: its last attempt is settled. */
 export async function close(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   { run }: DecisionTo<"close">,
 ): Promise<StepResult> {
-  return (await writeLedger(c, s, closeRun(s.ledger, run.runId))).lost ?? decideAgain("closed");
+  return commit(context, input, closeRun(input.ledger, run.runId), "closed");
 }

@@ -1,12 +1,14 @@
 /** The last check before a claim, and before each POST. */
-import { notAMember, type Context, type StepResult, type StepInput } from "../context.ts";
-import { confirmTurn, hasTurn, noTurn } from "../fleet/index.ts";
+import { notAMember, type Needs, type StepInput, type StepResult } from "../context.ts";
 
 /** @returns how the step ends when this process may not start a run now */
-export async function checkFence(c: Context, s: StepInput): Promise<StepResult | undefined> {
-  const unsure = await confirmTurn(c, s);
+export async function checkFence(
+  context: Needs<"members" | "extensions">,
+  input: StepInput,
+): Promise<StepResult | undefined> {
+  const unsure = await context.extensions.confirmOwnership(input);
   if (unsure !== undefined) return unsure;
-  if (!(await c.members.confirm())) return notAMember(c);
+  if (!(await context.members.confirm())) return notAMember(context);
   // ORDER: last. The machine may have slept until now, and another cluster may have taken over.
-  return hasTurn(c, s) ? undefined : noTurn(c);
+  return context.extensions.checkOwnership(input);
 }

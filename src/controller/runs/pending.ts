@@ -8,11 +8,12 @@ import { present } from "../../base/present.ts";
 import { cut } from "../../base/text.ts";
 import {
   decideAgain,
-  recordEvent,
-  type Context,
+  warn,
   type DecisionTo,
-  type StepResult,
+  type Needs,
   type StepInput,
+  type StepResult,
+  type Writes,
 } from "../context.ts";
 import { writeLedger } from "../ledger/cas.ts";
 import { stop } from "./delete.ts";
@@ -26,15 +27,15 @@ const STAYS =
   ". No other cluster gets the run, because the operator cannot set activeDeadlineSeconds of the Job";
 
 export async function lookAtPods(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | "jobs">,
+  input: StepInput,
   step: DecisionTo<"lookAtPods">,
 ): Promise<StepResult> {
   const { run, job, isLate, moves } = step;
-  if (job.suspended === true && isLate) return stopUnlessChanged(c, s, step);
+  if (job.suspended === true && isLate) return stopUnlessChanged(context, input, step);
   let found: Pending | undefined;
   try {
-    found = job.unready === true ? await find(c, job) : undefined;
+    found = job.unready === true ? await find(context, job) : undefined;
   } catch (error) {
     return { next: "pause", error, outcome: "its pods could not be read" };
   }
@@ -43,35 +44,29 @@ export async function lookAtPods(
   // Only if its pod is refused. A restore can bring back a Job from before its pod, and that pod may have run.
   if (moves === true && isPodless && found?.isRefused === true) {
     // Only the Job controller knows that no pod comes: it counts each one before it calls the Job failed.
-    refusal = await c.jobs.expire(job).then(undefined, (error: unknown) => error);
+    refusal = await context.jobs.expire(job).then(undefined, (error: unknown) => error);
     if (refusal === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };
   }
   if (found?.hasBegun === false && isLate) {
-    const seconds = s.owner?.spec.pendingTimeoutSeconds;
+    const seconds = input.owner?.spec.pendingTimeoutSeconds;
     const message = `Job ${job.name} did not start within pendingTimeoutSeconds (${seconds}): ${causeOf(found, job)}`;
     // ORDER: after its pods were read. The Job may have run and lost its pods.
-    return stopUnlessChanged(c, s, { run, job, reason: Reason.NeverStarted, message });
+    return stopUnlessChanged(context, input, { run, job, reason: Reason.NeverStarted, message });
   }
-  const ageMs = c.correctedClock.now() - job.startedAt;
+  const ageMs = context.correctedClock.now() - job.startedAt;
   // The event with the cause may have expired.
   const isTold = (found?.cause ?? run.pending) !== undefined || ageMs >= PATIENCE_MS;
   const stays = refusal === undefined ? "" : STAYS;
   const pending = found !== undefined && isTold ? causeOf(found, job) + stays : undefined;
   if (pending !== run.pending) {
     const { pending: _, ...rest } = run;
-    const next = replaceRun(s.ledger, { ...rest, ...present({ pending }) });
-    const { lost } = await writeLedger(c, s, next);
+    const next = replaceRun(input.ledger, { ...rest, ...present({ pending }) });
+    const { lost } = await writeLedger(context, input, next);
     if (lost !== undefined) return lost;
   }
   if (job.unready !== true) return decideAgain("its pods do not wait");
   if (pending !== undefined && run.pending === undefined) {
-    recordEvent(
-      c,
-      s,
-      "Warning",
-      EventReason.PodsPending,
-      `Job ${job.name} does not start: ${pending}`,
-    );
+    warn(context, input, EventReason.PodsPending, `Job ${job.name} does not start: ${pending}`);
   }
   const ms = Math.min(PAUSE.maxMs, Math.max(PAUSE.minMs, ageMs / 4));
   if (refusal !== undefined)
@@ -81,22 +76,22 @@ export async function lookAtPods(
 
 /** Our copy of the Job may be old, and the Job may have started or been resumed since. */
 async function stopUnlessChanged(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | "jobs">,
+  input: StepInput,
   { run, job, reason, message }: Pick<DecisionTo<"stop">, "run" | "job" | "reason" | "message">,
 ): Promise<StepResult> {
-  const live = await c.jobs.read(job.namespace, job.name);
+  const live = await context.jobs.read(job.namespace, job.name);
   if (live?.resourceVersion !== job.resourceVersion) return decideAgain("the Job has changed");
-  return stop(c, s, { do: "stop", run, job, reason, message });
+  return stop(context, input, { do: "stop", run, job, reason, message });
 }
 
-async function find(c: Context, job: JobView): Promise<Pending | undefined> {
-  const pods = await c.jobs.podsOf(job);
-  const found = pendingOf(job, pods, [], c.correctedClock.now());
+async function find(context: Needs<"jobs">, job: JobView): Promise<Pending | undefined> {
+  const pods = await context.jobs.podsOf(job);
+  const found = pendingOf(job, pods, [], context.correctedClock.now());
   if (found === undefined || found.cause !== undefined) return found;
   // Only an event tells of a volume that cannot be mounted, and of a pod that was refused.
-  const warnings = await c.jobs.warningsAbout(job.namespace, found.pod ?? job.name);
-  return pendingOf(job, pods, warnings, c.correctedClock.now());
+  const warnings = await context.jobs.warningsAbout(job.namespace, found.pod ?? job.name);
+  return pendingOf(job, pods, warnings, context.correctedClock.now());
 }
 
 function causeOf({ cause, pod }: Pending, job: JobView): string {

@@ -9,11 +9,11 @@ import { isKubeError } from "../../kube/errors.ts";
 import {
   againIn,
   decideAgain,
-  recordEvent,
-  type Context,
+  warn,
   type DecisionTo,
-  type StepResult,
+  type Needs,
   type StepInput,
+  type StepResult,
 } from "../context.ts";
 import { hasChanged } from "../ledger/cas.ts";
 import { discard } from "./delete.ts";
@@ -23,14 +23,14 @@ export const STILL_THERE = "our copy lacks the LockedCronJob, which exists";
 
 /** A watch that is behind may have told of the deletion of a namesake, and not yet of the LockedCronJob that has this run. */
 export async function isStillThere(
-  c: Context,
-  s: StepInput,
+  context: Needs<"owners">,
+  input: StepInput,
   run: Run,
   reason: Reason,
 ): Promise<boolean> {
   if (reason !== Reason.Deleted || run.formerOwner !== undefined) return false;
-  const owner = await c.owners.read(s.key);
-  return isAlive(owner) && owner.metadata.uid === s.ledger.owner;
+  const owner = await context.owners.read(input.key);
+  return isAlive(owner) && owner.metadata.uid === input.ledger.owner;
 }
 
 /** Later runs wait until the name is taken, so it is tried again soon, ms. */
@@ -41,36 +41,30 @@ const RETRY_MS = 5_000;
  * started after all.
  */
 export async function takeName(
-  c: Context,
-  s: StepInput,
+  context: Needs<"ledgers" | "jobs" | "owners" | "withTemplate">,
+  input: StepInput,
   { run, reason }: Pick<DecisionTo<"takeName">, "run" | "reason">,
 ): Promise<StepResult> {
-  if (await isStillThere(c, s, run, reason)) return againIn(c, 1_000, STILL_THERE);
+  if (await isStillThere(context, input, run, reason)) return againIn(context, 1_000, STILL_THERE);
   // ORDER: by our copy of the ledger, a run that is long over may still be open.
-  if (await hasChanged(c, s)) return decideAgain("the ledger has changed");
+  if (await hasChanged(context, input)) return decideAgain("the ledger has changed");
   let placeholder: JobView;
   try {
-    const owner = s.owner && ((await c.withTemplate?.(s.owner)) ?? s.owner);
-    placeholder = await c.jobs.create(buildPlaceholder(s.key, owner, run, reason));
+    const owner = input.owner && ((await context.withTemplate?.(input.owner)) ?? input.owner);
+    placeholder = await context.jobs.create(buildPlaceholder(input.key, owner, run, reason));
   } catch (error) {
     if (!isKubeError(error)) throw error;
-    const job = await c.jobs.read(splitKey(s.key).namespace, run.jobName);
+    const job = await context.jobs.read(splitKey(input.key).namespace, run.jobName);
     if (job?.runId === run.runId) {
-      return job.labelled ? decideAgain("the Job exists") : putLabel(c, s, job);
+      return job.labelled ? decideAgain("the Job exists") : putLabel(context, input, job);
     }
     if (error.status > 0) {
-      recordEvent(
-        c,
-        s,
-        "Warning",
-        EventReason.FailedCreate,
-        `Error creating job: ${error.message}`,
-      );
+      warn(context, input, EventReason.FailedCreate, `Error creating job: ${error.message}`);
     }
     return { next: "pause", ms: RETRY_MS, error, outcome: "its name could not be taken" };
   }
   // ORDER: at once. A replica of an older release takes it for the Job of the run, and would wait for its end.
   // CRASH WINDOW name taken -> given up: any replica finds the placeholder, and the reason in it.
-  await discard(c, s, { job: placeholder });
+  await discard(context, input, { job: placeholder });
   return decideAgain("its name is taken");
 }

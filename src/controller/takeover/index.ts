@@ -4,7 +4,7 @@ import { ranUntil } from "../../domain/takeover/hold.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import type { Watches } from "../caches/watches.ts";
-import type { BeforePost, Context } from "../context.ts";
+import type { StepExtensions } from "../context.ts";
 import type { SharedOptions } from "../options.ts";
 import { createKeeper, type KeeperParts } from "./keeper.ts";
 import { createLabelTakeovers } from "./labels.ts";
@@ -31,8 +31,8 @@ export interface Takeovers {
   ledgerChanged(key: Key): void;
   jobChanged(key: Key): void;
   clusterPaused(): void;
-  beforePost: BeforePost;
-  originalRanUntil: Context["originalRanUntil"];
+  beforePost: StepExtensions["beforePost"];
+  originalRanUntil: StepExtensions["ranUntil"];
   /** How many CronJobs no LockedCronJob has taken over. */
   uncovered(): number;
   twinOf(key: Key): Reference | undefined;

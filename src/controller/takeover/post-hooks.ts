@@ -12,7 +12,7 @@ import {
   type Resolved,
 } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
-import type { BeforePost } from "../context.ts";
+import type { StepExtensions } from "../context.ts";
 import type { SharedOptions } from "../options.ts";
 import type { Keeper } from "./keeper.ts";
 import type { References } from "./references.ts";
@@ -30,7 +30,7 @@ export function createBeforePost(
   o: HookOptions,
   references: Pick<References, "owners">,
   keeper: Pick<Keeper, "writeStatus">,
-): BeforePost {
+): StepExtensions["beforePost"] {
   return async (key, run) => {
     const owner = references.owners.cached(key);
     const { cronJob, lease } = referenceOf(owner) ?? {};

@@ -12,7 +12,7 @@ import type { DecisionExtensions, Snapshot as CoreSnapshot } from "./types.ts";
 export { missedRuns } from "./missed.ts";
 export { clockSkewMessage, isClockWrong, MAX_CLOCK_SKEW_MS } from "./clock.ts";
 export { ledgerTroubleOf, withProblem } from "./ledger.ts";
-export { hasTrait, stepId, type Decision } from "./steps.ts";
+export { hasTrait, isOfExtension, stepId, type Decision } from "./steps.ts";
 export { isAlive, ledgerOf, overAttempts, type AttemptFate, type LedgerState } from "./types.ts";
 
 export type Snapshot = CoreSnapshot & InSight;

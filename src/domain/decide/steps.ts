@@ -83,13 +83,14 @@ export type Action =
   /** `again`: another cluster of the fleet starts it. `later`: its time waits for the end of a suspension. */
   | { do: "abandon"; run: Run; missed: boolean; again?: true; later?: true }
   | { do: "prune"; jobs: JobView[] }
-  | { do: FleetStep }
-  | TakeoverAction;
+  | ExtensionAction;
 
 // oxfmt-ignore
 export type FleetStep = "takeTurn" | "endTurn" | "dropTurn" | "learn" | "takeSchedule" | "noteResume" | "tellFleet" | "leaveFleet";
 
-export type TakeoverAction =
+/** The core decides none of these, and carries none out. */
+export type ExtensionAction =
+  | { do: FleetStep }
   /** The times up to `tick` were those of the CronJob controller. */
   | { do: "follow"; tick: number }
   /** The history gets the result of a run that the CronJob controller has started. */
@@ -131,10 +132,12 @@ export function stepId(step: Action): string {
  *   misses      it may record times as missed, so it asks for the checkpoints first
  *   cleansUp    no run waits for it, so the status does not show its errors
  *   isEdit      a person has asked for it, mostly in this cluster alone
+ *   extension   it is an ExtensionAction
  */
-type Trait = "starts" | "endsLaunch" | "misses" | "cleansUp" | "isEdit";
+type Trait = "starts" | "endsLaunch" | "misses" | "cleansUp" | "isEdit" | "extension";
+type TraitsOf<K> = K extends ExtensionAction["do"] ? ["extension", ...Trait[]] : Trait[];
 
-const TRAITS: Readonly<Record<Action["do"], readonly Trait[]>> = {
+const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   nothing: [],
   initLedger: [],
   restore: [],
@@ -168,17 +171,20 @@ const TRAITS: Readonly<Record<Action["do"], readonly Trait[]>> = {
   close: ["endsLaunch"],
   abandon: [],
   prune: ["cleansUp"],
-  takeTurn: ["starts"],
-  endTurn: [],
-  dropTurn: [],
-  learn: [],
-  takeSchedule: ["isEdit"],
-  noteResume: [],
-  tellFleet: ["cleansUp"],
-  leaveFleet: ["cleansUp"],
-  follow: ["misses"],
-  recordOfCronJob: [],
+  takeTurn: ["extension", "starts"],
+  endTurn: ["extension"],
+  dropTurn: ["extension"],
+  learn: ["extension"],
+  takeSchedule: ["extension", "isEdit"],
+  noteResume: ["extension"],
+  tellFleet: ["extension", "cleansUp"],
+  leaveFleet: ["extension", "cleansUp"],
+  follow: ["extension", "misses"],
+  recordOfCronJob: ["extension"],
 };
 
 export const hasTrait = (step: Pick<Action, "do">, trait: Trait): boolean =>
   TRAITS[step.do].includes(trait);
+
+export const isOfExtension = (step: Decision): step is Decision & ExtensionAction =>
+  hasTrait(step, "extension");

@@ -6,8 +6,8 @@ import { withCoordinated } from "./coordinated.ts";
 import { cancelRetry, withoutFurtherTry } from "./retries.ts";
 import { recordLostRequests } from "./lost-requests.ts";
 import { rebuildLedger, type Remains } from "./rebuild.ts";
-import type { Ledger } from "./ledger.ts";
-import { isAhead, leap, shortUid, type Mark } from "../restore/mark.ts";
+import { leap, type Ledger } from "./ledger.ts";
+import { isAhead, shortUid, type Mark } from "../restore/mark.ts";
 import { digestOf, withDone } from "./requests-done.ts";
 import { asRestored, holdRequests, moveForward, type Scene } from "../restore/restore.ts";
 import {

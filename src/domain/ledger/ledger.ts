@@ -378,3 +378,9 @@ export function keepWaiting(
     run.waiting === undefined ? run : { ...run, waiting: { ...run.waiting, on } },
   );
 }
+
+/**
+ * A token that is above all earlier ones, even if they are lost: the clock in ms. No count that began at an earlier time has
+ * reached it, because a run takes longer than a millisecond.
+ */
+export const leap = (token: number, now: number): number => Math.max(token + 1, Math.floor(now));

@@ -184,9 +184,3 @@ export function parseToken(text: string): number {
   const token = Number.parseInt(text, 10);
   return fits(count, token) ? token : 0;
 }
-
-/**
- * A token that is above all earlier ones, even if they are lost: the clock in ms. No count that began at an earlier time has
- * reached it, because a run takes longer than a millisecond.
- */
-export const leap = (token: number, now: number): number => Math.max(token + 1, Math.floor(now));

@@ -40,6 +40,7 @@ import type {
   Start,
   Tamper,
 } from "./types.ts";
+import { withExtensions } from "../../../src/controller/extensions.ts";
 
 /** How a step stands: it waits for an answer, or it is over. */
 export type Standing = { request: Request } | { known: Known; notes: readonly Note[] };
@@ -133,7 +134,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       createMarkSweep({ ...stores, records: fences, timers: { after }, onAhead }).start();
     });
   const reconciler = createReconciler({
-    context: {
+    context: withExtensions({
       process,
       replica: replicaOf(process),
       ...createClocks(clock),
@@ -190,7 +191,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       onStep: () => Promise.resolve(),
       lockPrefix: LOCK_PREFIX,
       sharedMutexNamespaces: [],
-    },
+    }),
     // Nobody waits for anybody: in the model any process may act at any moment.
     standBy: noStandBy(),
     jobState: createJobState(),

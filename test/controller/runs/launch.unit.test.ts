@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { launch, send, takeOver } from "../../../src/controller/runs/launch.ts";
+import { launch, takeOver } from "../../../src/controller/runs/launch.ts";
+import { send } from "../../../src/controller/runs/send.ts";
 import type { Context } from "../../../src/controller/context.ts";
 import { Reason } from "../../../src/api/reasons.ts";
 import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
@@ -172,7 +173,8 @@ it.each([
   [8_000, 1_000],
   [3_600_000, 5_000],
 ])("a claim that waits %i ms for its CronJob asks again after %i ms", async (lateMs, pauseMs) => {
-  const context = { ...aContext({}), beforePost: async () => ({ wait: "it cannot be read" }) };
+  const context = aContext({});
+  context.extensions.beforePost = async () => ({ wait: "it cannot be read" });
   const { clocks } = aMachine(NOON + lateMs);
   expect(await send({ ...context, ...clocks }, claimed, aRun(), 1)).toMatchObject({
     next: "again",

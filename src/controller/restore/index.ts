@@ -5,8 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { lossOf } from "../../domain/decide/restore.ts";
 import { mayArrive } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import type { Ledger, Run } from "../../domain/ledger/ledger.ts";
-import { leap } from "../../domain/restore/mark.ts";
+import { leap, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
 import { withRequest } from "../../domain/ledger/requests-done.ts";
 import {
   asRestored,
@@ -26,24 +25,27 @@ import {
   againIn,
   decideAgain,
   recordEvent,
-  type Context,
+  warn,
   type DecisionTo,
-  type StepResult,
+  type Needs,
+  type Schedules,
   type StepInput,
+  type StepResult,
+  type Writes,
 } from "../context.ts";
 import { takeName } from "../runs/take-name.ts";
-import { hasChanged, writeLedger } from "./cas.ts";
-import { liveOwner, withoutMissingCalendars } from "./change.ts";
+import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
+import { liveOwner, withoutMissingCalendars } from "../ledger/change.ts";
 
 export function sceneOf(
-  c: Context,
+  context: Needs<Schedules>,
   key: Key,
   owner: LockedCronJob,
   jobs: readonly JobView[],
 ): Scene {
   function read(spec: Parameters<typeof parseSpec>[0]): Schedule | undefined {
     // A backup may lack a calendar. Then any time may have been a working day.
-    const { parsed } = withoutMissingCalendars(c, key, spec);
+    const { parsed } = withoutMissingCalendars(context, key, spec);
     return parsed.ok ? parsed.schedule : undefined;
   }
   return {
@@ -51,14 +53,17 @@ export function sceneOf(
     schedule: read(owner.spec),
     scheduleOf: (text) => read(specOfText(text) ?? {}),
     jobs,
-    now: Math.floor(c.correctedClock.now()),
-    replica: c.replica,
+    now: Math.floor(context.correctedClock.now()),
+    replica: context.replica,
   };
 }
 
 /** What a mark or an administrator says of the ledger that a step is based on. */
-export function lossIn(c: Context, { key, ledger, record }: StepInput): ReturnType<typeof lossOf> {
-  const facts = { mark: c.marks.of(key), declaredAt: c.declaredAt() };
+export function lossIn(
+  context: Needs<"marks" | "declaredAt">,
+  { key, ledger, record }: StepInput,
+): ReturnType<typeof lossOf> {
+  const facts = { mark: context.marks.of(key), declaredAt: context.declaredAt() };
   return lossOf({ ...facts, generation: record.generation }, ledger);
 }
 
@@ -69,11 +74,19 @@ const REDIS_MS = 500;
  * ORDER: after the marks were recalled, and before a step that starts a run or records it as missed.
  * @returns how the step ends when it must not go on
  */
-export function mayBeRestored(c: Context, s: StepInput, dueAt: number): StepResult | undefined {
-  if (lossIn(c, s) !== undefined)
+export function mayBeRestored(
+  context: Needs<"marks" | "declaredAt">,
+  input: StepInput,
+  dueAt: number,
+): StepResult | undefined {
+  if (lossIn(context, input) !== undefined)
     return decideAgain("a checkpoint is ahead of our copy of the ledger");
-  return c.marks.awaitsRedis(dueAt)
-    ? againIn(c, REDIS_MS, "this replica has just started, and waits for the checkpoints in Redis")
+  return context.marks.awaitsRedis(dueAt)
+    ? againIn(
+        context,
+        REDIS_MS,
+        "this replica has just started, and waits for the checkpoints in Redis",
+      )
     : undefined;
 }
 
@@ -81,88 +94,94 @@ export function mayBeRestored(c: Context, s: StepInput, dueAt: number): StepResu
 export const NO_RESTORE_MS = 2_000;
 
 /** This process may have been paused during the step. A restore meanwhile has lost its claim, and the Job that would stop its POST. */
-export async function hasLostClaim(c: Context, s: StepInput): Promise<boolean> {
-  if (localAgeMs(s.begunAt, c.localClock) < NO_RESTORE_MS) return false;
-  await c.marks.recall(s.key);
-  return lossIn(c, s) !== undefined || (await hasChanged(c, s));
+export async function hasLostClaim(
+  context: Needs<"ledgers" | "marks" | "declaredAt">,
+  input: StepInput,
+): Promise<boolean> {
+  if (localAgeMs(input.begunAt, context.localClock) < NO_RESTORE_MS) return false;
+  await context.marks.recall(input.key);
+  return lossIn(context, input) !== undefined || (await hasChanged(context, input));
 }
 
 export async function restore(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | Schedules | "jobs" | "owners" | "attempts" | "withTemplate">,
+  input: StepInput,
   { loss }: DecisionTo<"restore">,
 ): Promise<StepResult> {
   // ORDER: after the mark is known. Mostly our copy is behind, and not the ledger.
-  if (await hasChanged(c, s)) return decideAgain("the ledger has changed");
-  const [owner, jobs] = await Promise.all([liveOwner(c, s), c.jobs.list(s.key)]);
-  if (owner === undefined) return againIn(c, 1_000, "the LockedCronJob is gone");
+  if (await hasChanged(context, input)) return decideAgain("the ledger has changed");
+  const [owner, jobs] = await Promise.all([
+    liveOwner(context, input),
+    context.jobs.list(input.key),
+  ]);
+  if (owner === undefined) return againIn(context, 1_000, "the LockedCronJob is gone");
   // ORDER: before the ledger drops a claim. Its late POST would start a Job beside those of later runs.
-  for (const run of s.ledger.runs) {
-    const reason = isInFlight(c, run, jobs) ? whyNot(run, loss) : undefined;
+  for (const run of input.ledger.runs) {
+    const reason = isInFlight(context, run, jobs) ? whyNot(run, loss) : undefined;
     if (reason === undefined) continue;
-    const result = await takeName(c, s, { run, reason });
+    const result = await takeName(context, input, { run, reason });
     if (result.next !== "pause") return result;
     // What refuses the placeholder refuses that POST, too. So only a lost answer holds the restore up.
-    if (isUnknown(result.error)) return againIn(c, 1_000, result.outcome);
+    if (isUnknown(result.error)) return againIn(context, 1_000, result.outcome);
   }
-  const scene = sceneOf(c, s.key, owner, jobs);
-  const moved = moveForward(s.ledger, loss, scene);
+  const scene = sceneOf(context, input.key, owner, jobs);
+  const moved = moveForward(input.ledger, loss, scene);
   const { unknownUntil } = loss;
   const held = unknownUntil === undefined ? moved : holdRequests(moved, scene);
   const token = leap(held.token, Math.max(scene.now, unknownUntil ?? 0));
-  return recordRestore(c, s, { ...asRestored(held, scene), token }, scene);
+  return recordRestore(context, input, { ...asRestored(held, scene), token }, scene);
 }
 
 /** A POST may still create its Job. */
-const isInFlight = (c: Context, run: Run, jobs: readonly JobView[]): boolean =>
+const isInFlight = (context: Needs<"attempts">, run: Run, jobs: readonly JobView[]): boolean =>
   run.jobUID === undefined &&
   jobs.every(({ name }) => name !== run.jobName) &&
-  run.attempts.some((one) => !one.settled && mayArrive(c.attempts.fateOf(run, one)));
+  run.attempts.some((one) => !one.settled && mayArrive(context.attempts.fateOf(run, one)));
 
 /** Only its placeholder tells this replica that a restore holds the claim back. The mark was in the memory of another one. */
 export function holdBack(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   scene: Scene,
   run: Run,
   why: Why,
 ): Promise<StepResult> {
-  return recordRestore(c, s, withoutRun(s.ledger, run, why, scene), scene);
+  return recordRestore(context, input, withoutRun(input.ledger, run, why, scene), scene);
 }
 
 async function recordRestore(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   ledger: Ledger,
   scene: Scene,
 ): Promise<StepResult> {
-  const { lost } = await writeLedger(c, s, ledger);
+  const { lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;
-  c.history.add(s.key, ledger);
-  recordEvent(c, s, "Warning", EventReason.Restored, restoredText(ledger, scene));
+  context.history.add(input.key, ledger);
+  warn(context, input, EventReason.Restored, restoredText(ledger, scene));
   return decideAgain("moved forward");
 }
 
 export async function inheritJob(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes | "jobs">,
+  input: StepInput,
   { job }: DecisionTo<"inherit">,
 ): Promise<StepResult> {
   // ORDER: after the ledger was read. Another replica may have recorded the end of this Job.
-  const live = await c.jobs.read(job.namespace, job.name);
-  if (live?.uid !== job.uid || !isToInherit(live, s.ledger))
+  const live = await context.jobs.read(job.namespace, job.name);
+  if (live?.uid !== job.uid || !isToInherit(live, input.ledger))
     return decideAgain("the Job has changed");
-  return (await writeLedger(c, s, inherit(s.ledger, live))).lost ?? decideAgain("inherited");
+  return commit(context, input, inherit(input.ledger, live), "inherited");
 }
 
 /** The ledger takes the id of a request, and starts no run for it. */
 export async function passRequest(
-  c: Context,
-  s: StepInput,
+  context: Needs<Writes>,
+  input: StepInput,
   { request, cursor, message }: DecisionTo<"passRequest">,
 ): Promise<StepResult> {
-  const { lost } = await writeLedger(c, s, withRequest(s.ledger, request, cursor));
+  const { lost } = await writeLedger(context, input, withRequest(input.ledger, request, cursor));
   if (lost !== undefined) return lost;
-  recordEvent(c, s, "Normal", EventReason.RequestDone, message);
+  recordEvent(context, input, "Normal", EventReason.RequestDone, message);
   return decideAgain("it does not run again");
 }

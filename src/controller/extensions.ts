@@ -1,0 +1,32 @@
+/** The wiring of the steps: fleets and takeovers in their places. */
+import { keepsResult } from "../domain/takeover/jobs.ts";
+import { decideAgain, type Context } from "./context.ts";
+import { checkTurn, confirmTurn, fleetStep, inSight, takeFleetMutexes } from "./fleet/index.ts";
+import type { FleetContext } from "./fleet/turn.ts";
+import type { Takeovers } from "./takeover/index.ts";
+import { follow, recordOfCronJob } from "./takeover/ledger-steps.ts";
+
+export function withExtensions(
+  core: Omit<Context, "extensions">,
+  fleet?: FleetContext["fleet"],
+  takeovers?: Pick<Takeovers, "beforePost" | "originalRanUntil">,
+): Context {
+  const inFleet = { ...core, fleet };
+  const extensions: Context["extensions"] = {
+    snapshotOf: (key, owner, ledger) => inSight(inFleet, key, owner, ledger),
+    async carryOut(seen, input, step) {
+      if (step.do !== "follow" && step.do !== "recordOfCronJob") {
+        return fleetStep(inFleet, seen, input, step.do);
+      }
+      if (input === undefined) return decideAgain("the ledger is gone");
+      return step.do === "follow" ? follow(core, input, step) : recordOfCronJob(core, input, step);
+    },
+    confirmOwnership: (input) => confirmTurn(inFleet, input),
+    checkOwnership: (input) => checkTurn(inFleet, input),
+    takeMutexes: (input, run) => takeFleetMutexes(inFleet, input, run),
+    beforePost: takeovers?.beforePost ?? (() => Promise.resolve({})),
+    ranUntil: takeovers?.originalRanUntil ?? (() => 0),
+    keepsResult,
+  };
+  return { ...core, extensions };
+}

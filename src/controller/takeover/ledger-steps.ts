@@ -1,0 +1,57 @@
+/** What the ledger learns of the runs that the CronJob controller has started. */
+import { EventReason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import { skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
+import { specText } from "../../domain/schedule/index.ts";
+import {
+  decideAgain,
+  recordEvent,
+  type DecisionTo,
+  type Needs,
+  type StepInput,
+  type StepResult,
+  type Writes,
+} from "../context.ts";
+import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
+import { CRON_JOB_CONTROLLER } from "../../api/cron-job.ts";
+import { endRun } from "../../domain/ledger/end.ts";
+import type { PastRun } from "../../domain/history/past-run.ts";
+
+/** The ledger continues after the last time of the CronJob controller. */
+export async function follow(
+  context: Needs<Writes>,
+  input: StepInput,
+  { tick, message }: DecisionTo<"follow">,
+): Promise<StepResult> {
+  const { metadata, spec } = input.owner as LockedCronJob;
+  // No earlier time is open. So the schedule counts from there, also if it is another one.
+  const schedule = tick >= ticksFrom(input.ledger) ? specText(spec) : input.ledger.schedule;
+  const next = skipTo({ ...input.ledger, schedule }, tick, parseTime(metadata.creationTimestamp));
+  const { lost } = await writeLedger(context, input, next);
+  if (lost === undefined) recordEvent(context, input, "Normal", EventReason.CronJobHeld, message);
+  return lost ?? decideAgain("follows the CronJob");
+}
+
+/** The run had no claim, lock or token. No replica has started it, so the history names the controller in that place. */
+export async function recordOfCronJob(
+  context: Needs<Writes>,
+  input: StepInput,
+  { job, reason, message }: DecisionTo<"recordOfCronJob">,
+): Promise<StepResult> {
+  const { name, tick = 0, startedAt, finishedAt: at = startedAt, failure = "" } = job;
+  const isSuccess = job.outcome === "Complete";
+  const past: PastRun = {
+    tick,
+    outcome: isSuccess ? "Succeeded" : "Failed",
+    reason: failure,
+    replica: CRON_JOB_CONTROLLER,
+    startedAt,
+    seconds: Math.max(0, Math.round((at - startedAt) / 1000)),
+    job: name,
+  };
+  const entry = entryOf(context, tick, "Finished", { reason, message });
+  const ending = { entry, past, ...(isSuccess ? { success: at } : { failure: at }) };
+  const lastLaunched = Math.max(tick, input.ledger.lastLaunched ?? 0);
+  return commit(context, input, endRun({ ...input.ledger, lastLaunched }, "", ending), "recorded");
+}
