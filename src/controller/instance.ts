@@ -77,6 +77,7 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
     isStale: watches.isStale,
   });
   const status = createStatusReports(o, context, {
+    jobState,
     schedules,
     busy: scheduler.busy,
     burstMs: scheduler.burstMs,

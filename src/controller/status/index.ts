@@ -1,6 +1,7 @@
 /** Reports on each LockedCronJob, in its status. They wait while runs are due. */
 import type { Key } from "../../api/names.ts";
 import type { Context } from "../context.ts";
+import type { JobState } from "../job-state.ts";
 import type { SharedOptions } from "../options.ts";
 import { createAgenda } from "../queue/agenda.ts";
 import { createReports } from "../queue/reports.ts";
@@ -41,6 +42,7 @@ export function createStatusReports(
   >,
   context: StatusContext,
   more: {
+    jobState: JobState;
     schedules: ScheduleCache;
     setbacks: Pick<Setbacks, "of" | "electionWait">;
     extensions?: StatusExtensions;
@@ -51,8 +53,9 @@ export function createStatusReports(
   },
 ): StatusReports {
   const { client, correctedClock } = o;
+  const { jobState } = more;
   const alarms = createAgenda();
-  const pods = createLingeringPods(context);
+  const pods = createLingeringPods({ jobState, ledgers: context.ledgers, jobs: context.jobs });
   const { reconcile, standsBy } = createStatusWriter({
     client,
     correctedClock,
@@ -74,8 +77,9 @@ export function createStatusReports(
     setbacks: more.setbacks,
     extensions: more.extensions,
     burstMs: more.burstMs,
+    jobState,
     alarms,
-    templates: createTemplateCheck({ client, correctedClock, events: context.events }),
+    templates: createTemplateCheck({ client, correctedClock, events: context.events, jobState }),
   });
   const queue = createReports(o, {
     busy: more.busy,

@@ -3,20 +3,21 @@ import type { Key } from "../../api/names.ts";
 import { jobOf } from "../../domain/job/job.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import type { Jobs, Ledgers } from "../interfaces.ts";
+import type { JobState } from "../job-state.ts";
 
 export interface LingeringPods {
   /** Lists the pods, if a run of the ledger has a Job that has ended or is deleted. Never rejects. */
   look(key: Key): Promise<void>;
   /** What the last look has found. */
   has(key: Key): boolean;
-  forget(key: Key): void;
 }
 
 export function createLingeringPods(o: {
+  jobState: JobState;
   ledgers: Pick<Ledgers, "cached">;
   jobs: Pick<Jobs, "cached" | "livePods">;
 }): LingeringPods {
-  const keys = new Set<Key>();
+  const keys = o.jobState.whileJobExists<true>();
 
   function hasRunWithoutJob(key: Key): boolean {
     const { contents } = o.ledgers.cached(key) ?? {};
@@ -31,10 +32,9 @@ export function createLingeringPods(o: {
     async look(key) {
       // Pods that cannot be listed excuse no wait.
       const pods = hasRunWithoutJob(key) ? await o.jobs.livePods(key).catch(() => []) : [];
-      if (pods.length > 0) keys.add(key);
+      if (pods.length > 0) keys.set(key, true);
       else keys.delete(key);
     },
     has: (key) => keys.has(key),
-    forget: (key) => void keys.delete(key),
   };
 }

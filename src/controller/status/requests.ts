@@ -6,24 +6,19 @@ import { afterTaken } from "../../domain/ledger/requests-done.ts";
 import { awaitedRequest, type RunFacts } from "../../domain/status/overdue.ts";
 import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
+import type { JobState } from "../job-state.ts";
 
-export interface RequestAges {
-  /** The facts, and since when this replica has seen that nothing holds the next request back. */
-  addTo<F extends RunFacts>(key: Key, facts: F): F;
-  forget(key: Key): void;
-}
-
-/** An annotation has no time, so the overdue alarm counts from the first look. */
-export function createRequestAges(): RequestAges {
-  const seen = new Map<Key, { name: string; since: number }>();
-  return {
-    addTo(key, facts) {
-      const name = awaitedRequest(facts);
-      if (name === undefined) seen.delete(key);
-      else if (seen.get(key)?.name !== name) seen.set(key, { name, since: facts.now });
-      return name === undefined ? facts : { ...facts, request: seen.get(key) };
-    },
-    forget: (key) => void seen.delete(key),
+/**
+ * Adds to the facts since when this replica has seen that nothing holds the next request back. An annotation has no time, so the
+ * overdue alarm counts from the first look.
+ */
+export function createRequestAges(jobState: JobState) {
+  const seen = jobState.whileJobExists<{ name: string; since: number }>();
+  return <F extends RunFacts>(key: Key, facts: F): F => {
+    const name = awaitedRequest(facts);
+    if (name === undefined) seen.delete(key);
+    else if (seen.get(key)?.name !== name) seen.set(key, { name, since: facts.now });
+    return name === undefined ? facts : { ...facts, request: seen.get(key) };
   };
 }
 

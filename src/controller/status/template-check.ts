@@ -14,13 +14,13 @@ import { refusalOfJob } from "../../kube/dry-run.ts";
 import { withTemplate } from "../caches/templates.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { EventSink } from "../interfaces.ts";
+import type { JobState } from "../job-state.ts";
 
 export interface TemplateCheck {
   /** undefined when the API server gave no clear answer. */
   verdict(key: Key, owner: LockedCronJob): Promise<TemplateVerdict | undefined>;
   /** When to ask again, because the answer may change without an edit; wall clock, ms. */
   recheckAt(key: Key): number | undefined;
-  forget(key: Key): void;
 }
 
 /** How often a refusal is checked again, ms. It may go without an edit (quota, rights, a webhook). */
@@ -44,8 +44,9 @@ export function createTemplateCheck(o: {
   client: Pick<KubeClient, "create" | "get">;
   correctedClock: CorrectedClock;
   events: EventSink;
+  jobState: JobState;
 }): TemplateCheck {
-  const known = new Map<Key, CachedVerdict>();
+  const known = o.jobState.whileJobExists<CachedVerdict>();
 
   async function ask(owner: LockedCronJob): Promise<TemplateVerdict | undefined> {
     try {
@@ -86,9 +87,6 @@ export function createTemplateCheck(o: {
     recheckAt(key) {
       const until = known.get(key)?.until ?? Infinity;
       return until === Infinity ? undefined : until;
-    },
-    forget(key) {
-      known.delete(key);
     },
   };
 }

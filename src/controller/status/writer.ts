@@ -27,6 +27,7 @@ import { hasReason, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Context } from "../context.ts";
 import type { Jobs, LedgerRecord, Ledgers, Members } from "../interfaces.ts";
+import type { JobState } from "../job-state.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { SharedOptions } from "../options.ts";
@@ -61,6 +62,7 @@ export interface StatusWriterOptions extends Pick<Context, Needed> {
   members: Pick<Members, "live">;
   replica: string;
   sharedMutexNamespaces: readonly string[];
+  jobState: JobState;
   schedules: ScheduleCache;
   lockBackend(): LockBackend;
   whyBlocked?: SharedOptions["whyBlocked"];
@@ -95,7 +97,7 @@ export interface StatusWriter {
 export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
   /** When a replica that does not rank first checks whether the others have written. */
   const lookAt = new Map<Key, number>();
-  const requestAges = createRequestAges();
+  const withRequestAge = createRequestAges(o.jobState);
   const { isLoading, isNewsNear, reportHealth } = o.extensions ?? {};
   const conflictOf = createConflictCheck(o);
 
@@ -103,10 +105,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const asked = o.owners.cached(key);
     if (!isAlive(asked)) {
       lookAt.delete(key);
-      o.templates.forget(key);
-      o.pods.forget(key);
       o.alarms.delete(key);
-      requestAges.forget(key);
       return againAt((await reportHealth?.(key, Reason.Deleted)) ?? Infinity);
     }
     let now = o.correctedClock.now();
@@ -137,7 +136,7 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
     const ledgerTrouble = blockOf(o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
-    const facts = requestAges.addTo(key, factsOf(o, key, known, rank));
+    const facts = withRequestAge(key, factsOf(o, key, known, rank));
     const stillAt = standsStillAt(facts);
     if (stillAt > now && isNewsNear?.(owner, ledger, now)) return again(now + STARTING_MS);
     const calendars = calendarHealth(facts.schedule, now);

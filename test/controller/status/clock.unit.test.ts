@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { createClocks } from "../../../src/controller/clocks.ts";
+import { createJobState } from "../../../src/controller/job-state.ts";
 import type { ControllerOptions } from "../../../src/controller/options.ts";
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
 import { createStatusReports } from "../../../src/controller/status/index.ts";
@@ -24,6 +25,7 @@ it.each([0, 10_000, 60_000])(
       lockBackend: () => ({ quorum: true, message: "" }),
     };
     const reports = createStatusReports(context as unknown as ControllerOptions, context, {
+      jobState: createJobState(),
       schedules: createScheduleCache(),
       setbacks: { electionWait: () => undefined, of: () => undefined },
       busy: () => false,

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { createLingeringPods } from "../../../src/controller/status/lingering.ts";
+import { createJobState } from "../../../src/controller/job-state.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { aRecord } from "../../builders/context.ts";
 import { aJobView, aLedger, aStartedRun } from "../../../tools/samples/objects.ts";
@@ -10,6 +11,7 @@ const run = aStartedRun();
 function setUp(jobs: JobView[]) {
   const world = { lists: 0, pods: async () => [aJobView()] };
   const pods = createLingeringPods({
+    jobState: createJobState(),
     ledgers: { cached: () => aRecord(aLedger({ runs: [run] })) },
     jobs: {
       cached: () => jobs,

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import type { Key } from "../../../src/api/names.ts";
 import type { ControllerOptions } from "../../../src/controller/options.ts";
+import { createJobState } from "../../../src/controller/job-state.ts";
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
 import { createStatusReports } from "../../../src/controller/status/index.ts";
 import { aContext } from "../../builders/context.ts";
@@ -23,6 +24,7 @@ it("looks at no LockedCronJob while runs are due, however many wait for their re
   };
   let busy = true;
   const reports = createStatusReports(context as unknown as ControllerOptions, context, {
+    jobState: createJobState(),
     schedules: createScheduleCache(),
     setbacks: { electionWait: () => undefined, of: () => undefined },
     busy: () => busy,

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Condition, LockedCronJob } from "../../../src/api/types.ts";
 import { createTemplateCheck } from "../../../src/controller/status/template-check.ts";
+import { createJobState } from "../../../src/controller/job-state.ts";
 import { aClient, rejected } from "../../builders/client.ts";
 import { aLockedCronJob, at, NOON } from "../../../tools/samples/objects.ts";
 import { manualTime } from "../manual-time.ts";
@@ -14,6 +15,7 @@ function setUp() {
   const events: string[] = [];
   const server: { answer: () => Promise<unknown> } = { answer: () => Promise.resolve({}) };
   const check = createTemplateCheck({
+    jobState: createJobState(),
     client: aClient({
       create: (_: unknown, { metadata }: { metadata: { name: string } }, options: unknown) => {
         calls.push({ name: metadata.name, options });

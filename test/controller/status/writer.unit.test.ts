@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { LockedCronJob, LockedCronJobStatus } from "../../../src/api/types.ts";
 import { readCalendar } from "../../../src/calendars/read.ts";
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
+import { createJobState } from "../../../src/controller/job-state.ts";
 import { createClocks } from "../../../src/controller/clocks.ts";
 import { difference } from "../../../src/controller/status/patch.ts";
 import { createStatusWriter } from "../../../src/controller/status/writer.ts";
@@ -65,6 +66,7 @@ function setUp(
   const calendar = readCalendar({ days: o.days ?? "" }, NOON);
   const writerOf = (replica: string, quorum?: boolean) =>
     createStatusWriter({
+      jobState: createJobState(),
       sharedMutexNamespaces: [],
       client: aClient({
         async patch(_: unknown, key: unknown, { body }: { body: object }, options: unknown) {
@@ -84,7 +86,7 @@ function setUp(
       },
       mutexes: { queuesFor: () => undefined },
       setbacks: { electionWait: () => undefined, of: () => world.setbacks[replica] },
-      pods: { look: async () => undefined, has: () => false, forget: () => undefined },
+      pods: { look: async () => undefined, has: () => false },
       alarms: {
         set: (_, when) => void (world.alarm = when),
         delete: () => void (world.alarm = undefined),
@@ -100,7 +102,6 @@ function setUp(
       templates: {
         verdict: () => Promise.resolve(world.template),
         recheckAt: () => world.recheckAt,
-        forget: () => undefined,
       },
       onStep: async (point) => void steps.push(point),
     });
