@@ -139,7 +139,9 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
       if (isFinal) void renew(key, mark);
     },
     keep(ledgers) {
-      for (const [key] of ledgers.all()) {
+      const all = [...ledgers.all()];
+      memory.mostAtRestore = Math.max(memory.mostAtRestore, all.length);
+      for (const [key] of all) {
         const last = o.last(key);
         if (last !== undefined) memory.keep(key, beforeRestore(last));
       }

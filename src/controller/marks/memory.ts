@@ -9,8 +9,8 @@ export interface Memory {
   /** Keeps the later one. */
   keep(key: Key, mark: Mark): void;
   forget(key: Key): void;
-  /** Drops what has expired. */
-  prune(): void;
+  /** Drops what has expired, and the oldest entries without an object. ORDER: only when the caches are complete. */
+  prune(hasLedger: (key: Key) => boolean, hasMutex: (mutex: string) => boolean): void;
   all(): Iterable<[Key, Mark]>;
   /** The highest token that it has seen of each mutex. */
   readonly tokens: Map<string, number>;
@@ -18,6 +18,8 @@ export interface Memory {
   readonly startedAt: number;
   /** It has heard most Redis nodes. */
   isInformed: boolean;
+  /** The most ledgers that it had at a restore. A restore may take them all away, and their jobs may be created again. */
+  mostAtRestore: number;
 }
 
 /** Tenants may delete jobs without end. Redis has the older marks. */
@@ -32,7 +34,11 @@ export function createMemory(clock: Pick<Clock, "monotonic">): Memory {
     ended.delete(key);
   }
 
-  return {
+  function surplus(keys: Iterable<Key>, isNeeded: (key: Key) => boolean): Key[] {
+    return [...keys].filter((key) => !isNeeded(key)).slice(0, -MAX_ENDED - memory.mostAtRestore);
+  }
+
+  const memory: Memory = {
     get: (key) => marks.get(key)?.mark,
     keep(key, mark) {
       const old = marks.get(key)?.mark;
@@ -45,12 +51,16 @@ export function createMemory(clock: Pick<Clock, "monotonic">): Memory {
       if (ended.size > MAX_ENDED) forget(oldest);
     },
     forget,
-    prune() {
+    prune(hasLedger, hasMutex) {
       for (const [key, { at }] of marks) if (clock.monotonic() - at >= MARK_TTL_MS) forget(key);
+      surplus(marks.keys(), (key) => ended.has(key) || hasLedger(key)).forEach(forget);
+      for (const mutex of surplus(memory.tokens.keys(), hasMutex)) memory.tokens.delete(mutex);
     },
     all: () => Array.from(marks, ([key, { mark }]) => [key, mark]),
     tokens: new Map(),
     startedAt: clock.monotonic(),
     isInformed: false,
+    mostAtRestore: 0,
   };
+  return memory;
 }

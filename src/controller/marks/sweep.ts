@@ -51,12 +51,16 @@ export function createMarkSweep(o: {
   }
 
   async function round(): Promise<void> {
-    memory.prune();
+    const mutexes = new Map(o.records.all());
+    memory.prune(
+      (key) => o.ledgers.cached(key) !== undefined,
+      (mutex) => mutexes.has(mutex),
+    );
     const keys = new Set([...o.ledgers.all(), ...memory.all()].map(([key]) => key));
     const steps = [
       ...Array.from(keys, (key) => () => exchange(key)),
       ...Array.from(
-        o.records.all(),
+        mutexes,
         ([mutex, { token }]) =>
           () =>
             marks.raiseToken(mutex, Math.max(token, memory.tokens.get(mutex) ?? 0)),

@@ -157,6 +157,7 @@ function createJobCache() {
     known.set(key, jobs);
     const old = jobs.get(view.name);
     if (old === undefined || isNewer(view.resourceVersion, old.resourceVersion)) {
+      owners.delete(old?.uid ?? "");
       jobs.set(view.name, view);
       owners.set(view.uid, key);
     }
@@ -186,7 +187,7 @@ function createJobCache() {
     },
     observeDeleted(job: Job): Key | undefined {
       const { name, uid } = job.metadata;
-      const key = ownerOf(job);
+      const key = owners.get(uid) ?? ownerOf(job);
       if (key === undefined) return undefined;
       deleted.add(uid);
       results.add(viewOf(job));

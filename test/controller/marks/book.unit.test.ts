@@ -87,7 +87,10 @@ describe("the book of marks", () => {
       time.now = now;
       await book.renew(KEY, book.of(KEY)!);
     }
-    memory.prune();
+    memory.prune(
+      () => true,
+      () => true,
+    );
     expect([raised.map(([, , ttlMs]) => ttlMs), book.of(KEY)]).toEqual([
       [MARK_TTL_MS, 1_000],
       undefined,
@@ -100,6 +103,21 @@ describe("the book of marks", () => {
     expect([[...memory.all()].length, book.of("team/job-4"), book.of("team/job-5")?.token]).toEqual(
       [MAX_ENDED, undefined, 5],
     );
+  });
+
+  it("keeps all that a restore has taken away, and only so much from before", () => {
+    const { book, memory } = aBook([]);
+    const keys = (name: string, length: number) => Array.from({ length }, (_, n) => `${name}/${n}`);
+    const [earlier, lost] = [keys("earlier", MAX_ENDED + 1), keys("lost", MAX_ENDED + 5)];
+    const all = ["team/living", ...earlier, ...lost];
+    for (const key of ["team/living", ...earlier]) book.deleted(key, version(5), false);
+    for (const mutex of all) memory.tokens.set(mutex, 5);
+    book.keep({ all: () => lost.map((key) => [key, {}]) });
+
+    const exists = (key: string): boolean => key === "team/living";
+    memory.prune(exists, exists);
+    expect(all.filter((key) => book.of(key) === undefined)).toEqual(["earlier/0"]);
+    expect(all.filter((mutex) => !memory.tokens.has(mutex))).toEqual(["earlier/0"]);
   });
 
   it.each([0, 25_000, -25_000, -5_000])(

@@ -67,6 +67,21 @@ describe("the watch", () => {
     expect(versions(store)).toEqual(["5"]);
   });
 
+  it("ends a Job that has lost its owner and its label with its last change", () => {
+    const { store, changed } = aStore();
+    store.observe(version("1"));
+    store.observeDeleted(version("2", { labels: {}, ownerReferences: [] }));
+    expect([store.cached(KEY), changed]).toEqual([[], [KEY, KEY]]);
+  });
+
+  it("does not let the old version of a replaced Job end its successor", () => {
+    const { store } = aStore();
+    store.observe(version("1"));
+    store.observe(version("5", { uid: "job-2" }));
+    store.observe(version("2", { labels: {}, ownerReferences: [] }));
+    expect(versions(store)).toEqual(["5"]);
+  });
+
   it("tells nothing of Jobs that are nobody's", () => {
     const { store, changed } = aStore();
     const nobodys = version("1", { labels: {}, ownerReferences: [] });
