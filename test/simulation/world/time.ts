@@ -26,7 +26,7 @@ const realImmediate = setImmediate;
 
 const isBefore = (a: Timer, b: Timer): boolean => (a.at - b.at || a.order - b.order) < 0;
 
-export function createTime(): Time {
+export function createTime(mostTimers = MOST_TIMERS): Time {
   /** A binary heap. */
   const timers: Timer[] = [];
   let order = 0;
@@ -66,7 +66,7 @@ export function createTime(): Time {
         if (ring === undefined) continue;
         time.now = at;
         try {
-          if (order > MOST_TIMERS) throw new Error("the timers do not come to rest");
+          if (order > mostTimers) throw new Error("the timers do not come to rest");
           ring();
         } catch (error) {
           return reject(error);
