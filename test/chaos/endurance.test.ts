@@ -18,6 +18,9 @@ it("through faults of all parts, each scheduled time has one Job or a recorded r
   // The rest of the verdict depends on the speed of the machine.
   expect(round.verdict.filter(({ kind }) => /twice|missed and started/.test(kind))).toEqual([]);
   expect(round.runs).toBeGreaterThan(0);
+  const { heapMb, residentMb } = await stage.measure();
+  expect(heapMb).toBeGreaterThan(0);
+  expect(residentMb).toBeGreaterThan(heapMb);
   expect(faults).toEqual([
     "Redis failed over: master killed + replica's clock stepped",
     "replica killed + API server restarted",

@@ -1,7 +1,7 @@
 /**
  * `make soak`: SOAK_RUNS (100,000) scheduled runs under random faults, in rounds of some minutes. What was seen is kept after each
  * round, so the next call goes on where this one ended, however it ended. With SOAK_SEED it always begins anew, in another folder:
- * that repeats the faults of a round.
+ * that repeats the faults of a round. A round has SOAK_JOBS (60) plain jobs and SOAK_FAULTS (16) faults.
  */
 import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,15 +19,15 @@ import {
   reportOf,
   saveAccount,
 } from "./record.ts";
+import { growthOf } from "./plateau.ts";
 import { playRound } from "./round.ts";
 import { openStage, type Stage } from "./stage.ts";
 
-const ROUND = { jobs: 60, faults: 16 };
 /** By the seed of a round. Only a round without a restore is checked by all rules until everything has settled. */
 const RESTORES = [{ bump: false }, undefined, { bump: true }, undefined];
 /** Each wait ends after a quarter of an hour. This is for what hangs beyond that. */
 const LIMIT_MS = 60 * 60_000;
-/** So many rounds in a row may fail. */
+/** So many rounds in a row may break the stage. */
 const PATIENCE = 3;
 const SAY_EACH_MS = 30_000;
 
@@ -41,6 +41,7 @@ function numberOf(variable: string): number | undefined {
 
 const goal = numberOf("SOAK_RUNS") ?? 100_000;
 const seed = numberOf("SOAK_SEED");
+const roundSize = { jobs: numberOf("SOAK_JOBS") ?? 60, faults: numberOf("SOAK_FAULTS") ?? 16 };
 const dir = join(
   import.meta.dirname,
   "../../../test-results",
@@ -134,6 +135,8 @@ while (account.runs < goal && failedInARow < PATIENCE) {
   const start = performance.now();
   const passed = (): number => performance.now() - start;
   let lines: readonly string[];
+  /** What has failed may have left the stage in any state. A finding of the judge does not. */
+  let isStageBroken = true;
   rmSync(logs, { recursive: true, force: true });
   mkdirSync(logs, { recursive: true });
   const note = (name: string, text: string): void =>
@@ -147,7 +150,7 @@ while (account.runs < goal && failedInARow < PATIENCE) {
       );
     }
     const playing = playRound({
-      ...ROUND,
+      ...roundSize,
       stage,
       seed: roundSeed,
       restore: RESTORES[roundSeed % RESTORES.length],
@@ -164,18 +167,17 @@ while (account.runs < goal && failedInARow < PATIENCE) {
     if (figures.memoryMb > LIMIT_MB) {
       lines = [...lines, `a replica has had ${figures.memoryMb} MB; the chart allows ${LIMIT_MB}`];
     }
+    isStageBroken = lines.length > round.verdict.length;
   } catch (error) {
     lines = [messageOf(error)];
   }
   account.rounds++;
   account.ms += passed();
-  failedInARow = lines.length === 0 ? 0 : failedInARow + 1;
-  if (lines.length > 0) {
-    tellFailure(roundSeed, lines);
-    // What failed may have left it in any state.
-    await endStage();
-  }
+  failedInARow = isStageBroken ? failedInARow + 1 : 0;
+  if (lines.length > 0) tellFailure(roundSeed, lines);
+  if (isStageBroken) await endStage();
   saveAccount(file, account);
 }
 await endStage();
-end(account.failures.length === 0 ? 0 : 1);
+const hasGrown = growthOf(account)?.some((growth) => growth.hasGrown) === true;
+end(account.failures.length > 0 || hasGrown ? 1 : 0);

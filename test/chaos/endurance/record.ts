@@ -6,6 +6,7 @@ import { REQUEST_BOUND_MS } from "../../../src/domain/replicas/request-bound.ts"
 import { duration } from "../../../src/base/text.ts";
 import { STEP_MS } from "../../simulation/judge/faults.ts";
 import { kindOf } from "../../../tools/lab/rules.ts";
+import { growthOf, LEAST_RUNS, MOST_GROWTH } from "./plateau.ts";
 import type { Round } from "./round.ts";
 import type { Figures } from "./stage.ts";
 
@@ -65,7 +66,12 @@ export const faultsIn = ({ faults }: Account): number =>
 export const found = ({ failures }: Account, kind: ReturnType<typeof kindOf>): number =>
   failures.flatMap(({ lines }) => lines).filter((line) => kindOf(line) === kind).length;
 
-export const repeatedBy = (seed: number): string => `make soak SOAK_RUNS=1 SOAK_SEED=${seed}`;
+export function repeatedBy(seed: number): string {
+  const sizes = ["SOAK_JOBS", "SOAK_FAULTS"].flatMap((name) =>
+    process.env[name] ? [`${name}=${process.env[name]}`] : [],
+  );
+  return [`make soak SOAK_RUNS=1 SOAK_SEED=${seed}`, ...sizes].join(" ");
+}
 
 export const count = (n: number): string => n.toLocaleString("en");
 export const table = (rows: readonly (readonly (string | number)[])[]): string[] =>
@@ -73,6 +79,24 @@ export const table = (rows: readonly (readonly (string | number)[])[]): string[]
     `| ${row.join(" | ")} |`,
     ...(i === 0 ? [`|${" --- |".repeat(row.length)}`] : []),
   ]);
+
+function plateauOf(account: Account): string[] {
+  const growth = growthOf(account);
+  if (growth === undefined) {
+    return [
+      `Its growth was not checked: that needs four rounds and ${count(LEAST_RUNS)} runs without a restart.`,
+    ];
+  }
+  return table([
+    ["MB", "third quarter", "last quarter", `growth, at most ${MOST_GROWTH * 100}%`],
+    ...growth.map(({ what, third, last, hasGrown }) => [
+      what,
+      third.toFixed(1),
+      last.toFixed(1),
+      `${(((last - third) * 100) / third).toFixed(1)}%${hasGrown ? ": FAILED" : ""}`,
+    ]),
+  ]);
+}
 
 /** As Markdown. */
 export function reportOf(account: Account): string {
@@ -109,18 +133,30 @@ export function reportOf(account: Account): string {
     "",
     "## Growth",
     "",
-    "One replica is never killed. The table shows the most memory that it has had, and its open files. The size of etcd is without old versions.",
+    "One replica is never killed. The table shows it after each round, when the jobs are deleted and its garbage is collected. The size of etcd is without old versions.",
     "",
     ...table([
-      ["runs", "runs since its start", "memory, MB", "open files", "etcd, MB"],
+      [
+        "runs",
+        "runs since its start",
+        "heap, MB",
+        "resident, MB",
+        "peak, MB",
+        "open files",
+        "etcd, MB",
+      ],
       ...shown.map((f) => [
         count(f.runs),
         count(f.runs - f.since),
+        f.heapMb,
+        f.residentMb,
         f.memoryMb,
         f.openFiles,
         f.etcdMb,
       ]),
     ]),
+    "",
+    ...plateauOf(account),
     "",
   ].join("\n");
 }

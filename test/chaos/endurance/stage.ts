@@ -1,5 +1,5 @@
 /** What lives through all rounds: a control plane, Redis nodes of both kinds, and three replicas. */
-import { writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { startCluster, type ControlPlaneCluster } from "../../../tools/cluster/cluster.ts";
 import { installCrd } from "../../../tools/lab/fixture.ts";
@@ -7,6 +7,7 @@ import { heapFlags, memoryMb } from "../../../tools/lab/limits.ts";
 import { startReplica, type LogLine, type Replica } from "../../../tools/lab/replica.ts";
 import { startSentinelGroup, type SentinelGroup } from "../../../tools/redis/sentinel.ts";
 import { startRedisNodes } from "../../../tools/redis/server.ts";
+import { until } from "../../../tools/until.ts";
 import type { Targets } from "../../run-locks/soak-faults.ts";
 import { openWays, type Ways } from "../../run-locks/ways.ts";
 import { openWorld, type World } from "../../../tools/lab/lab.ts";
@@ -15,7 +16,14 @@ const NAMES = ["a", "b", "c"];
 /** It is never killed: what it holds after hours tells of leaks. */
 export const SURVIVOR = "c";
 
+const PRELOADS = ["detour.ts", "heap-probe.ts"].map(
+  (file) => `--import=${new URL(file, import.meta.url).href}`,
+);
+
 export interface Figures {
+  /** Both after a garbage collection. */
+  readonly heapMb: number;
+  readonly residentMb: number;
   /** The most that it has had. */
   readonly memoryMb: number;
   readonly openFiles: number;
@@ -72,11 +80,13 @@ export async function openStage(onLine: (replica: string, line: LogLine) => void
     return file;
   }
 
-  function detoursOf(name: string): Record<string, string> {
+  const heapOf = (name: string): string => join(within, `${name}.heap`);
+  function environmentOf(name: string): Record<string, string> {
     const through = ways.get(name)?.redis ?? [];
     const ports = redis.map(({ port }, i) => [port, new URL(through[i] ?? "").port] as const);
     return {
-      NODE_OPTIONS: `${heapFlags()} --import=${new URL("detour.ts", import.meta.url).href}`,
+      NODE_OPTIONS: `${heapFlags()} --expose-gc ${PRELOADS.join(" ")}`,
+      TEST_HEAP_FILE: heapOf(name),
       TEST_DETOURS: JSON.stringify(Object.fromEntries(ports)),
     };
   }
@@ -87,7 +97,7 @@ export async function openStage(onLine: (replica: string, line: LogLine) => void
       kubeconfig: ways.get(name)?.kubeconfig ?? "",
       redis: redisConfig(name),
       namespace: "default",
-      env: detoursOf(name),
+      env: environmentOf(name),
       faults: { clock: clockOf(name) },
       onLine: (line) => onLine(name, line),
     });
@@ -112,18 +122,30 @@ export async function openStage(onLine: (replica: string, line: LogLine) => void
     },
     async measure() {
       const etcdMb = (await sizeWithoutHistory(cluster)) / 2 ** 20;
-      const survivor = replicas.find(({ name }) => name === SURVIVOR);
-      const text = (await survivor?.metrics()) ?? "";
+      const survivor = replicas.find(({ name }) => name === SURVIVOR)!;
+      const heapMb = (await heapAfterCollection(survivor, heapOf(SURVIVOR))) / 2 ** 20;
+      const residentMb = memoryMb(survivor.pid, "VmRSS");
+      const text = await survivor.metrics();
       const metric = (name: string): number =>
         Number(new RegExp(`^${name} (\\S+)`, "m").exec(text)?.[1]);
       return {
-        memoryMb: memoryMb(survivor?.pid ?? 0, "VmHWM"),
+        heapMb: Number(heapMb.toFixed(1)),
+        residentMb,
+        memoryMb: memoryMb(survivor.pid, "VmHWM"),
         openFiles: metric("process_open_fds"),
         etcdMb: Number(etcdMb.toFixed(1)),
       };
     },
     [Symbol.asyncDispose]: () => held.disposeAsync(),
   };
+}
+
+/** Bytes; see heap-probe.ts. */
+async function heapAfterCollection(replica: Replica, file: string): Promise<number> {
+  rmSync(file, { force: true });
+  replica.signal("SIGURG");
+  await until(`${replica.name} has collected its garbage`, () => existsSync(file));
+  return Number(readFileSync(file, "utf8"));
 }
 
 /** Bytes in use. The API server removes old versions only every five minutes, and not if it is restarted before. */
