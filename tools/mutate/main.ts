@@ -21,7 +21,7 @@ import { filesOf, STAGES } from "./stages.ts";
 const SOURCES = [
   "src/domain/decide/*.ts",
   "src/domain/{fleet/decide,fleet/hand-over,takeover/follow}.ts",
-  "src/domain/ledger/{ledger,end,locks,rebuild,json,claim,backlog,ahead}.ts",
+  "src/domain/ledger/{ledger,end,rebuild,json,claim,backlog,ahead}.ts",
   "src/domain/{status/overdue,job/pending}.ts",
 ];
 

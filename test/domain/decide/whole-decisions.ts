@@ -83,3 +83,19 @@ export function checkWhole(cases: Case[]): void {
     expect(decision.message).toBeTypeOf("string");
   });
 }
+
+/** For a step that a replica leaves to others for a time: it has seen the cause so long ago. */
+export const askedFor = (ms: number): Given => ({ askedForMs: () => ms });
+
+/** The last decision of one replica that sees these situations, each at its `now`, and remembers since when it sees what. */
+export function decideInTurn(...situations: Given[]): Decision | undefined {
+  const firstSeen = new Map<string, number>();
+  const decisions = situations.map(({ now = NOW, ...given }) => {
+    const askedForMs = (what: string): number => {
+      if (!firstSeen.has(what)) firstSeen.set(what, now);
+      return now - firstSeen.get(what)!;
+    };
+    return decide(snapshotOf({ ...given, now, askedForMs }));
+  });
+  return decisions.at(-1);
+}

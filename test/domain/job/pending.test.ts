@@ -81,3 +81,8 @@ describe("a run waits", () => {
     expect(pending(...pods)).toMatchObject({ pod: "p1", hasBegun });
   });
 });
+
+it("a run that does not get on has the cause in the words of Kubernetes", () => {
+  const state = { waiting: { reason: "ImagePullBackOff", message: "no such image" } };
+  expect(pending(withContainer({ state }))?.cause).toContain("ImagePullBackOff");
+});

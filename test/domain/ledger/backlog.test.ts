@@ -1,7 +1,14 @@
 /** What is still to run after an edit. */
 import { describe, expect, it } from "vitest";
 import type { ScheduleSpec } from "../../../src/api/types.ts";
-import { backlogOf, carryOver, handOverAt, putBack } from "../../../src/domain/ledger/backlog.ts";
+import {
+  anchorAt,
+  backlogOf,
+  carryOver,
+  handOverAt,
+  putBack,
+  withOpenTimes,
+} from "../../../src/domain/ledger/backlog.ts";
 import { join } from "../../../src/domain/fleet/tell.ts";
 import { parseLedger, serializeLedger } from "../../../src/domain/ledger/json.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
@@ -201,4 +208,63 @@ describe("a time that has started, behind one that was put back", () => {
 it("a CronJob that takes over starts the time that was put back", () => {
   const ledger = putBack(aLedger({ lastTick: minute(20), lastLaunched: minute(10) }), minute(20));
   expect(handOverAt(ledger)).toBe(minute(20) - 1_000);
+});
+
+describe("the times that count after a resume with FromNow", () => {
+  const ledger = aLedger({ anchor: NOON });
+  it.each<[string, string | undefined, number, number]>([
+    ["begin then", "*/10 * * * *", NOW, NOW],
+    ["begin then also without a valid schedule", undefined, NOW, NOW],
+    ["keep the rhythm of @every", "@every 10m", NOW, minute(40)],
+    ["keep that rhythm before its first time, too", "@every 10m", minute(5), NOON],
+  ])("%s", (_, spec, now, anchor) => {
+    expect(anchorAt(ledger, spec === undefined ? spec : read(spec), now)).toBe(anchor);
+  });
+});
+
+describe("a carried time", () => {
+  const carrying = (...minutes: number[]) =>
+    aLedger({ lastTick: minute(10), anchor: minute(45), carried: minutes.map(minute) });
+  const tens = read("*/10 * * * *");
+
+  it("comes before the times that follow from the anchor", () => {
+    expect(next(carrying(20), tens, 3)).toEqual([20, 50, 60]);
+    expect(next(carrying(20), read("@every 10m"), 3)).toEqual([20, 55, 65]);
+  });
+
+  it("does not change the rhythm of @every, whenever the next time is asked for", () => {
+    expect(backlogOf(carrying(20), read("@every 10m")).schedule.next(minute(57))).toBe(minute(65));
+  });
+
+  it("is dropped by an edit if it must not stay", () => {
+    const { ledger, dropped } = carryOver(
+      carrying(20, 30),
+      tens,
+      tens,
+      NOW,
+      (tick) => tick !== minute(20),
+    );
+    expect([ledger.carried, dropped]).toEqual([[minute(30)], { last: minute(20), count: 1 }]);
+  });
+
+  it("stays when @every is edited to a schedule that has it", () => {
+    expect(carryOver(carrying(20), read("@every 10m"), tens, NOW).ledger.carried).toEqual([
+      minute(20),
+    ]);
+  });
+
+  it("is open exactly if it is known to wait, in the order of the times", () => {
+    expect(next(withOpenTimes(carrying(20), [minute(40), minute(30)]), tens, 3)).toEqual([
+      30, 40, 50,
+    ]);
+    expect(next(withOpenTimes(carrying(10, 20), []), tens, 1)).toEqual([50]);
+  });
+
+  it("that is decided stays in the list, for a run that may be put back", () => {
+    expect(withOpenTimes(carrying(10), [])).toEqual(carrying(10));
+  });
+
+  it("that is decided is not handed to a CronJob", () => {
+    expect(handOverAt(carrying(10))).toBe(minute(45));
+  });
 });

@@ -289,3 +289,7 @@ describe("the end of a run", () => {
     expect(releaseKept(having(undefined), runId)).toEqual(having(undefined));
   });
 });
+
+it("without a claim ahead, the newest token is that of the ledger", () => {
+  expect(newestToken(aLedger({ token: 7 }))).toBe(7);
+});

@@ -4,11 +4,18 @@ import { parseLedger, parseTerms, serializeLedger } from "../../../src/domain/le
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
 import { aDecision, aLedger, aRun, NOON } from "../../../tools/samples/objects.ts";
 
-const on = { mutex: "team/db", reason: "MutexBusy", message: "held" };
+const on = { mutex: "team/db", reason: "MutexBusy", message: "held", isExternal: true } as const;
 const waiting = { by: "me/1", since: 1, until: 2, retryMs: 3, on };
 const requested = { unverifiedUser: "alice", tool: "kubectl", env: ["A"], args: true as const };
 const full = aLedger({
-  version: 4,
+  version: 5,
+  formerOwners: ["owner-0"],
+  retries: [{ id: "1-2", tick: 1, at: 2 }],
+  coordinated: 1,
+  passed: ["trigger"],
+  done: ["digest"],
+  restore: { at: 1, problem: "lost" },
+  mayHaveRun: [{ first: 1, last: 2, count: 2, at: 3 }],
   lastLaunched: 1,
   lastSuccess: 2,
   lastFailure: 3,
@@ -36,6 +43,7 @@ const full = aLedger({
         atMostSeconds: 2,
         onLost: "Delete",
         mutexes: ["team/a", "team/b"],
+        semaphores: [{ name: "team/db", slots: 2 }],
       },
       keptUntil: 3,
       overruled: true,
@@ -67,6 +75,9 @@ const REQUIRED = [
   ...fields("runs.0.attempts.0.", "n by settled"),
   ...fields("runs.0.refusal.", "retryAt count reason message"),
   ...fields("runs.1.waiting.", "by since until retryMs on.mutex on.reason on.message"),
+  ...fields("", "retries.0.id retries.0.tick retries.0.at restore.at"),
+  ...fields("mayHaveRun.0.", "first last count at"),
+  ...fields("runs.0.lock.semaphores.0.", "name slots"),
   "runs.1.waiting",
   "ahead.tick",
 ];
@@ -83,7 +94,9 @@ const OPTIONAL = [
   ...fields("runs.0.lock.", "leaseSeconds atLeastSeconds atMostSeconds onLost mutexes"),
   ...fields("runs.0.", "lockedAt of formerOwner jobUID ended"),
   ...fields("decisions.0.", "job outcome recordedBy"),
-  "suspended",
+  ...fields("", "suspended formerOwners retries coordinated passed done restore restore.problem"),
+  ...fields("", "mayHaveRun turn.behind turn.left turn.endedAt runs.0.mayRetry"),
+  ...fields("", "runs.0.lock.semaphores runs.1.waiting.on.isExternal"),
   ...fields("runs.0.manual.requested.", "unverifiedUser tool env args"),
   "runs.1.waiting.on",
 ];
@@ -141,6 +154,14 @@ describe("a stored ledger", () => {
     [2, "a run that waits", { runs: [aRun(), aRun({ waiting })] }],
     [2, "a run that keeps its lock", { runs: [aRun({ keptUntil: 1 })] }],
     [4, "a turn", { turn: { n: 1, is: "over" } }],
+    [5, "fields that coordinate runs", { coordinated: 1 }],
+    [5, "a try that waits", { retries: [{ id: "1-2", tick: 1, at: 2 }] }],
+    [5, "a try that runs", { runs: [aRun({ manual: { id: "1-2", kind: "retry" } })] }],
+    [
+      5,
+      "a run with a semaphore",
+      { runs: [aRun({ lock: { semaphores: [{ name: "team/db", slots: 2 }] } })] },
+    ],
   ])("has version %d with %s", (version, _, more) => {
     expect(JSON.parse(serializeLedger(aLedger(more))).version).toBe(version);
   });
@@ -162,6 +183,11 @@ describe("the terms of a lock", () => {
   ])("have whole %s from %d to %d, as the CRD allows", (field, least, most) => {
     const values = [least - 1, least, least + 0.5, most, most + 1];
     expect(values.map((n) => fits({ [field]: n }))).toEqual([false, true, false, true, false]);
+  });
+
+  it("have from 1 to 100 slots of a semaphore", () => {
+    const having = (slots: number) => fits({ semaphores: [{ name: "team/db", slots }] });
+    expect([0, 1, 100, 101].map(having)).toEqual([false, true, true, false]);
   });
 
   it("have up to eight mutexes, each a text", () => {

@@ -5,6 +5,7 @@ import type { LockedCronJobStatus } from "../../../src/api/types.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { rebuildLedger, type Remains } from "../../../src/domain/ledger/rebuild.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { markOf } from "../../../src/domain/restore/mark.ts";
 import {
   aJobView,
   aLedger,
@@ -133,6 +134,29 @@ describe("a rebuilt ledger", () => {
       { lastTick: NOON },
     ],
     [
+      "has the earlier backfills of the last version",
+      { last: aLedger({ backfills: seen.backfills }) },
+      { backfills: seen.backfills },
+    ],
+    [
+      "prefers the backfill of the status if that has the newest token",
+      {
+        status: { ...inStatus("b1", NOON), token: 2 },
+        last: aLedger({ ...cursor("b2", 5), token: 1 }),
+      },
+      { ...cursor("b1", NOON), token: 2 },
+    ],
+    [
+      "prefers the backfill of the last version to that of an older Job",
+      { last: aLedger({ ...cursor("b2", 5), token: 2 }), jobs: [backfilled("b1", 90, 1)] },
+      { ...cursor("b2", 5), token: 2 },
+    ],
+    [
+      "keeps the last run of the last version, if the status is older",
+      { last: aLedger(noon), status: { lastScheduleTime: at(NOON - HOUR) } },
+      noon,
+    ],
+    [
       "prefers a known run to what its Job shows",
       { runs: [aRun()], jobs: [aJobView()] },
       { ...noon, token: 1, runs: [aRun()] },
@@ -157,6 +181,132 @@ describe("a rebuilt ledger", () => {
   });
 });
 
+it("a rebuilt ledger keeps showing the decisions of the status", () => {
+  const told = {
+    decision: "Finished",
+    reason: "JobFinished",
+    message: "done",
+    replica: "me",
+    job: "report-1",
+    outcome: "Succeeded",
+  } as const;
+  const decisions = [{ ...told, time: at(NOON + 5_000), scheduledTime: at(NOON) }];
+  expect(rebuilt({ status: { decisions } }).decisions).toEqual([
+    { ...told, at: NOON + 5_000, tick: NOON },
+  ]);
+});
+
+it("a job that has its times from another one gets a time in the second of its creation", () => {
+  const owner = {
+    ...aLockedCronJob({}, { creationTimestamp: at(NOON) }),
+    spec: { after: [{ name: "load" }] },
+  };
+  expect(rebuilt({ owner }).anchor).toBe(NOON - 1);
+});
+
+describe("a time that waited in the last version", () => {
+  const ELEVEN = NOON - HOUR;
+  const putBack = { lastTick: ELEVEN - 1, anchor: NOON, carried: [ELEVEN], token: 2 };
+  const isOpen = (last: Partial<Ledger>, jobs: JobView[] = []): boolean => {
+    const { carried = [], lastTick } = rebuilt({ last: aLedger({ ...putBack, ...last }), jobs });
+    return carried.includes(ELEVEN) && lastTick < ELEVEN;
+  };
+  const turn = { n: 1, is: "over" } as const;
+
+  it.each<[string, boolean, Partial<Ledger>, JobView[]?]>([
+    ["is open again", true, {}],
+    [
+      "is open although a later time has started",
+      true,
+      { lastLaunched: NOON },
+      [over({ token: 2 })],
+    ],
+    [
+      "is decided if a Job has a newer token, because it may have run since",
+      false,
+      { lastLaunched: NOON },
+      [over({ token: 3 })],
+    ],
+    ["is decided in a fleet if a later time has started", false, { lastLaunched: NOON, turn }],
+    ["is decided in a fleet if it has started itself", false, { lastLaunched: ELEVEN, turn }],
+  ])("%s", (...[, want, last, jobs]) => {
+    expect(isOpen(last, jobs)).toBe(want);
+  });
+});
+
+describe("the times that a checkpoint has as decided", () => {
+  const markAt = (lastTick: number, token = 1) => markOf(aLedger({ token, lastTick }), 1);
+  const last = aLedger({ token: 1, lastTick: NOON });
+
+  it.each<[string, Given, number]>([
+    [
+      "stay decided if they were missed after the last version",
+      { last, mark: markAt(NOON + HOUR) },
+      NOON + HOUR,
+    ],
+    ["change nothing if the last version has them", { last, mark: markAt(NOON) }, last.anchor],
+    [
+      "are left to the restore if the checkpoint has a newer token",
+      { last, mark: markAt(NOON + HOUR, 2) },
+      last.anchor,
+    ],
+    [
+      "are left to the restore without a last version",
+      { storedToken: 1, mark: markAt(NOON + HOUR) },
+      last.anchor,
+    ],
+  ])("%s", (_, given, anchor) => {
+    expect(rebuilt(given).anchor).toBe(anchor);
+  });
+});
+
+describe("a Job that has ended or is deleted", () => {
+  const known = aStartedRun({ why: "CaughtUp" });
+  const whyOf = (job: Partial<JobView>, last?: Partial<Ledger>) =>
+    rebuilt({ jobs: [aJobView(job)], last: last && aLedger(last) }).runs.map(({ why }) => why);
+  const [failed, deleted] = [
+    { outcome: "Failed" },
+    { deleting: true, hasLaunchFinalizer: false },
+  ] as const;
+
+  it.each<[string, Partial<JobView>, Partial<Ledger> | undefined, string[]]>([
+    [
+      "keeps its run if the last version has still to record its end",
+      { ...failed, hasLaunchFinalizer: false },
+      { token: 1, runs: [known] },
+      ["CaughtUp"],
+    ],
+    ["becomes no run if the last version has recorded it", failed, { token: 1 }, []],
+    ["becomes no run either if it is deleted", deleted, { token: 1 }, []],
+    [
+      "becomes a run if it is newer than the last version",
+      { ...failed, token: 2 },
+      { token: 1 },
+      ["LedgerMissing"],
+    ],
+    [
+      "becomes a run if the last version has only its claim",
+      failed,
+      { token: 1, runs: [aRun()] },
+      ["LedgerMissing"],
+    ],
+    [
+      "becomes a run without a last version if its pods may still run",
+      deleted,
+      undefined,
+      ["LedgerMissing"],
+    ],
+    [
+      "is not confused with a running one, which always becomes a run",
+      {},
+      { token: 1 },
+      ["LedgerMissing"],
+    ],
+  ])("%s", (_, job, last, want) => {
+    expect(whyOf(job, last)).toEqual(want);
+  });
+});
+
 describe("a Job", () => {
   const runsOf = (fields: Partial<JobView>) => rebuilt({ jobs: [aJobView(fields)] }).runs;
   const attempts = (n: number) => [{ n, by: "unknown/rebuilt", settled: true }];
@@ -170,6 +320,12 @@ describe("a Job", () => {
     } as const;
     expect(runsOf({ ...shared, attempt: 3, createdAt: NOON + 2 })).toStrictEqual([
       { ...run, ...shared, attempts: attempts(3), lockedAt: NOON + 2 },
+    ]);
+  });
+
+  it("gets no lock of another job whose name is as long", () => {
+    expect(runsOf({ lockKey: "lockedcron:c1:team/import" })).toStrictEqual([
+      { ...run, lockKey: "" },
     ]);
   });
 
