@@ -1,10 +1,19 @@
-/** The wiring of the steps: fleets and takeovers in their places. */
+/** The wiring of the steps and of the status: fleets and takeovers in their places. */
 import { keepsResult } from "../domain/takeover/jobs.ts";
 import { decideAgain, type Context } from "./context.ts";
-import { checkTurn, confirmTurn, fleetStep, inSight, takeFleetMutexes } from "./fleet/index.ts";
+import {
+  checkTurn,
+  confirmTurn,
+  createStuckReports,
+  fleetStep,
+  inSight,
+  takeFleetMutexes,
+} from "./fleet/index.ts";
 import type { FleetContext } from "./fleet/turn.ts";
 import type { Takeovers } from "./takeover/index.ts";
 import { follow, recordOfCronJob } from "./takeover/ledger-steps.ts";
+import { isBriefTurn, standingOf } from "../domain/fleet/standing.ts";
+import type { StatusExtensions } from "./status/writer.ts";
 
 export function withExtensions(
   core: Omit<Context, "extensions">,
@@ -30,3 +39,16 @@ export function withExtensions(
   };
   return { ...core, extensions };
 }
+
+export const statusExtensions = (
+  options: Pick<FleetContext, "fleet" | "correctedClock">,
+  takeovers: Takeovers,
+): StatusExtensions => ({
+  isLoading: takeovers.isLoading,
+  factsOf: (key, facts) => ({
+    sharing: standingOf(options.fleet?.sightOf(key), facts),
+    twin: takeovers.twinOf(key),
+  }),
+  isNewsNear: isBriefTurn,
+  reportHealth: createStuckReports(options),
+});

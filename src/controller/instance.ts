@@ -1,10 +1,9 @@
 /** What a controller knows and what it does, wired together, started and stopped in order. */
 import type { Key } from "../api/names.ts";
-import { isBriefTurn, standingOf } from "../domain/fleet/standing.ts";
 import { batchMs } from "../domain/replicas/election.ts";
 import type { Metrics } from "../telemetry/index.ts";
 import { createDeploys } from "./deploys.ts";
-import { attachFleet, createStuckReports, fleetSpecs } from "./fleet/index.ts";
+import { attachFleet, fleetSpecs } from "./fleet/index.ts";
 import { jobFacts } from "./health/job-facts.ts";
 import { createCaches, withAttemptsOf, type Caches } from "./caches/caches.ts";
 import { createJobState, type JobState } from "./job-state.ts";
@@ -16,7 +15,7 @@ import { startPulse } from "./queue/sweeper.ts";
 import { createScheduleCache, type ScheduleCache } from "./caches/schedules.ts";
 import { createScheduler, type Scheduler } from "./scheduler.ts";
 import { createStatusReports } from "./status/index.ts";
-import type { StatusExtensions } from "./status/writer.ts";
+import { statusExtensions } from "./extensions.ts";
 
 export interface Instance extends Controller {
   /** Ends at once, and finishes nothing. Its marks go to the memory. */
@@ -27,7 +26,7 @@ type Phase = "starting" | "running" | "stopping";
 
 type Parts = ReturnType<typeof createParts>;
 
-function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase) {
+function createParts(options: SharedOptions, own: InstanceOptions, phase: () => Phase) {
   const exists = (key: Key): boolean => watches.owners.cached(key) !== undefined;
   const jobState: JobState = createJobState(exists);
   const schedules: ScheduleCache = createScheduleCache(
@@ -37,7 +36,7 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
   );
   const changed = (key: Key): void => scheduler.changed(key);
   const caches: Caches = createCaches(
-    o,
+    options,
     own,
     { schedules, jobState },
     {
@@ -55,38 +54,38 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
     },
   );
   const { watches, calendars, members } = caches;
-  const scheduler = createScheduler(o, own, caches, schedules, {
+  const scheduler = createScheduler(options, own, caches, schedules, {
     phase,
     settled: (key) => status.ran(key),
   });
   const { context, sweeper, queue } = scheduler;
   const watchdog = createWatchdog({
-    clock: o.localClock,
-    timers: o.timers,
-    replica: o.replica,
+    clock: options.localClock,
+    timers: options.timers,
+    replica: options.replica,
     process: own.process,
-    locks: o.locks,
-    lockPrefix: o.lockPrefix,
-    events: o.events,
-    metrics: o.metrics,
+    locks: options.locks,
+    lockPrefix: options.lockPrefix,
+    events: options.events,
+    metrics: options.metrics,
     ledgers: caches.ledgers,
     members,
     owners: watches.owners,
     onLost: (key, run, lockKey) => lockLost(context, key, run, lockKey),
-    onLostFailed: o.hooks.onLostFailed,
+    onLostFailed: options.hooks.onLostFailed,
     isStale: watches.isStale,
   });
-  const status = createStatusReports(o, context, {
+  const status = createStatusReports(options, context, {
     jobState,
     schedules,
     busy: scheduler.busy,
     burstMs: scheduler.burstMs,
     setbacks: scheduler.setbacks,
-    extensions: statusExtensions(o, caches),
+    extensions: statusExtensions(options, caches.takeovers),
     keys: () => [...watches.owners.keys()].filter(watches.knows),
   });
-  const deploys = createDeploys(o, context, jobState, scheduler.busy);
-  const progress = watchProgress(o.localClock, members, watches, queue);
+  const deploys = createDeploys(options, context, jobState, scheduler.busy);
+  const progress = watchProgress(options.localClock, members, watches, queue);
   const beat = (): void =>
     [sweeper, scheduler.earlyMarks, status, progress, caches.takeovers].forEach((part) =>
       part.beat(),
@@ -94,23 +93,23 @@ function createParts(o: SharedOptions, own: InstanceOptions, phase: () => Phase)
   return { caches, schedules, scheduler, watchdog, status, deploys, progress, beat, changed };
 }
 
-export function createInstance(o: SharedOptions, own: InstanceOptions): Instance {
+export function createInstance(options: SharedOptions, own: InstanceOptions): Instance {
   let phase: Phase = "starting";
   let stopPulse = async (): Promise<void> => undefined;
-  const parts = createParts(o, own, () => phase);
+  const parts = createParts(options, own, () => phase);
   const { caches, schedules, scheduler, watchdog, status, progress, beat } = parts;
   const { watches, calendars, members, mutexSweep, markSweep } = caches;
   const { context, queue } = scheduler;
 
   return {
     async start(signal) {
-      stopPulse = (o.startPulse ?? startPulse)(beat);
+      stopPulse = (options.startPulse ?? startPulse)(beat);
       watches.start();
       await Promise.all([members.start(), watches.synced().then(calendars.settled)]);
       signal.throwIfAborted();
       if (phase === "stopping") return;
       phase = "running";
-      attachFleet(o, caches, parts.changed);
+      attachFleet(options, caches, parts.changed);
       queue.resume();
       caches.takeovers.start();
       watchdog.start();
@@ -119,13 +118,13 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     },
     async stop(graceMs) {
       phase = "stopping";
-      const until = o.localClock.monotonic() + graceMs;
-      const leftMs = (): number => Math.max(0, until - o.localClock.monotonic());
+      const until = options.localClock.monotonic() + graceMs;
+      const leftMs = (): number => Math.max(0, until - options.localClock.monotonic());
       let unfinished: Key[] = [];
       const steps = teardown(parts, stopPulse, {
         leftMs,
         async endLaunches() {
-          unfinished = await finishLaunches(o.timers, own.process, caches, scheduler, leftMs);
+          unfinished = await finishLaunches(options.timers, own.process, caches, scheduler, leftMs);
         },
         // ORDER: a process that leaves an open attempt, or a claim in flight, keeps its Lease. The Lease can prove its death.
         mayResign: () => unfinished.length === 0 && openLaunches(own.process, caches).length === 0,
@@ -145,9 +144,17 @@ export function createInstance(o: SharedOptions, own: InstanceOptions): Instance
     },
     standstill: progress.standstill,
     stats: () => statsOf(caches, scheduler, watchdog.held()),
-    setGauges: () => setGauges(o.metrics, parts),
-    facts: () => jobFacts(context, caches, schedules, status.hasPods, statusExtensions(o, caches)),
-    fleetSpecs: () => (phase === "running" ? fleetSpecs(o, members, watches.owners) : undefined),
+    setGauges: () => setGauges(options.metrics, parts),
+    facts: () =>
+      jobFacts(
+        context,
+        caches,
+        schedules,
+        status.hasPods,
+        statusExtensions(options, caches.takeovers),
+      ),
+    fleetSpecs: () =>
+      phase === "running" ? fleetSpecs(options, members, watches.owners) : undefined,
   };
 }
 
@@ -182,16 +189,6 @@ function teardown(
     () => dispose(caches.watches, caches.jobs.podEnds),
   ];
 }
-
-const statusExtensions = (o: SharedOptions, { takeovers }: Caches): StatusExtensions => ({
-  isLoading: takeovers.isLoading,
-  factsOf: (key, facts) => ({
-    sharing: standingOf(o.fleet?.sightOf(key), facts),
-    twin: takeovers.twinOf(key),
-  }),
-  isNewsNear: isBriefTurn,
-  reportHealth: createStuckReports(o),
-});
 
 function setGauges(metrics: Metrics, { caches, scheduler, watchdog }: Parts): void {
   metrics.lockedCronJobs(caches.watches.owners.size());

@@ -50,17 +50,17 @@ interface SchedulerHooks {
 }
 
 export function createScheduler(
-  o: SharedOptions,
+  options: SharedOptions,
   { process }: Pick<InstanceOptions, "process">,
   caches: Caches,
   schedules: ScheduleCache,
   on: SchedulerHooks,
 ): Scheduler {
-  const { localClock, correctedClock, timers, rankDelayMs } = o;
+  const { localClock, correctedClock, timers, rankDelayMs } = options;
   const { watches, members, marks, jobState } = caches;
   const { rank } = members;
   const [agenda, chores] = [createAgenda(), createAgenda()];
-  const sweeper = sweeperOf(o, caches, { agenda, chores, add });
+  const sweeper = sweeperOf(options, caches, { agenda, chores, add });
   function add(key: Key, priority: number, waitMs = 0): void {
     if (waitMs === 0) queue.add(key, priority);
     else queue.addAfter(key, waitMs, priority);
@@ -76,20 +76,20 @@ export function createScheduler(
   const burstNowMs = (): number => burstMs(sweeper.dueAtOnce());
   const earlyMarks = createEarlyMarks({ localClock, correctedClock, timers, marks, agenda, rank });
   const elections = createElections({
-    locks: o.locks,
-    random: o.random,
+    locks: options.locks,
+    random: options.random,
     marks: earlyMarks,
-    leaseMs: o.electionLeaseMs,
+    leaseMs: options.electionLeaseMs,
   });
   const busy = (): boolean => on.phase() === "starting" || queue.waiting(PRIORITY.dueLater) > 0;
-  const context = contextOf(o, caches, { process, elections, busy });
+  const context = contextOf(options, caches, { process, elections, busy });
   const setbacks = createSetbacks(correctedClock, jobState);
   const standBy = createStandBy({
     jobState,
     process,
     correctedClock,
     members,
-    takeOverAfterMs: o.takeOverAfterMs,
+    takeOverAfterMs: options.takeOverAfterMs,
     // A POST follows its claim at once, also in a burst.
     burstMs: (key, { runId }) => (jobOf(caches.jobs.cached(key), runId) ? burstNowMs() : 0),
   });
@@ -108,21 +108,21 @@ export function createScheduler(
     onSettled: on.settled,
     stopping: () => on.phase() === "stopping",
   });
-  const queue = queueOf(o, watches, reconciler, on.phase);
+  const queue = queueOf(options, watches, reconciler, on.phase);
   const parts = { context, sweeper, earlyMarks, queue, reconciler, setbacks };
   return { ...parts, busy, changed, burstMs: burstNowMs };
 }
 
 function sweeperOf(
-  o: SharedOptions,
+  options: SharedOptions,
   caches: Caches,
   parts: Pick<SweeperOptions, "agenda" | "chores" | "add">,
 ): Sweeper {
   return createSweeper({
-    localClock: o.localClock,
-    correctedClock: o.correctedClock,
-    timers: o.timers,
-    rankDelayMs: o.rankDelayMs,
+    localClock: options.localClock,
+    correctedClock: options.correctedClock,
+    timers: options.timers,
+    rankDelayMs: options.rankDelayMs,
     rank: caches.members.rank,
     keys: caches.watches.owners.keys,
     paused: () => caches.clusterPause() !== undefined,
@@ -131,61 +131,61 @@ function sweeperOf(
 }
 
 function queueOf(
-  o: SharedOptions,
+  options: SharedOptions,
   watches: Pick<Caches["watches"], "knows">,
   reconciler: Reconciler,
   phase: SchedulerHooks["phase"],
 ): WorkQueue {
   return createWorkQueue({
-    correctedClock: o.correctedClock,
-    timers: o.timers,
-    random: o.random,
-    hooks: o.hooks.queue,
-    concurrency: o.workers,
+    correctedClock: options.correctedClock,
+    timers: options.timers,
+    random: options.random,
+    hooks: options.hooks.queue,
+    concurrency: options.workers,
     // Before the caches are complete, and after the operator was told to stop, nothing starts.
     isPaused: () => phase() !== "running",
     async reconcile(key) {
       // Without its ledger and its Jobs, no decision is right.
-      if (!watches.knows(key)) return again(o.correctedClock.now() + UNKNOWN_MS);
+      if (!watches.knows(key)) return again(options.correctedClock.now() + UNKNOWN_MS);
       return reconciler.reconcile(key);
     },
   });
 }
 
 function contextOf(
-  o: SharedOptions,
+  options: SharedOptions,
   caches: Caches,
   { process, elections, busy }: Pick<Context, "process" | "elections"> & Pick<Scheduler, "busy">,
 ): Context {
-  const { localClock, requestBoundMs } = o;
+  const { localClock, requestBoundMs } = options;
   const { watches, members } = caches;
   const core = {
     process,
-    replica: o.replica,
-    correctedClock: o.correctedClock,
+    replica: options.replica,
+    correctedClock: options.correctedClock,
     localClock,
-    random: o.random,
-    locks: o.locks,
-    lockPrefix: o.lockPrefix,
-    sharedMutexNamespaces: o.sharedMutexNamespaces,
-    events: o.events,
-    observe: o.observe,
-    metrics: o.metrics,
-    onStep: o.onStep ?? (() => Promise.resolve()),
+    random: options.random,
+    locks: options.locks,
+    lockPrefix: options.lockPrefix,
+    sharedMutexNamespaces: options.sharedMutexNamespaces,
+    events: options.events,
+    observe: options.observe,
+    metrics: options.metrics,
+    onStep: options.onStep ?? (() => Promise.resolve()),
     ledgers: caches.ledgers,
     jobs: caches.jobs,
     mutexes: caches.mutexes,
     calendars: caches.calendars,
     relations: caches.relations,
     marks: caches.marks,
-    withTemplate: (owner) => withTemplate(o.client, owner),
+    withTemplate: (owner) => withTemplate(options.client, owner),
     clusterPause: caches.clusterPause,
     declaredAt: caches.declaredAt,
     members,
     owners: watches.owners,
     elections,
-    history: createHistoryBook(o, watches.owners, busy),
+    history: createHistoryBook(options, watches.owners, busy),
     attempts: createAttemptBook({ process, clock: localClock, members, requestBoundMs }),
   } satisfies Omit<Context, "extensions">;
-  return withExtensions(core, o.fleet, caches.takeovers);
+  return withExtensions(core, options.fleet, caches.takeovers);
 }

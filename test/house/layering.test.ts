@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { importsOf, LAYERS, layeringViolations, resolve } from "../../tools/house/layering.ts";
+import {
+  importsOf,
+  layeringViolations,
+  LAYERS,
+  resolve,
+  WIRING,
+} from "../../tools/house/layering.ts";
 import { importCircles } from "../../tools/house/circles.ts";
 import { committedFiles } from "./files.ts";
 
@@ -11,6 +17,14 @@ describe("the project", () => {
   it("has its imports going one way", () => {
     expect(files.length).toBeGreaterThan(10);
     expect(layeringViolations(files)).toEqual([]);
+  });
+
+  it("has no file as wiring that connects no extension", () => {
+    const connects = (path: string) =>
+      importsOf(files.find((file) => file.path === path)?.text ?? "").some((specifier) =>
+        /\/(fleet|takeover)\//.test(specifier),
+      );
+    expect(WIRING.filter((path) => !connects(path))).toEqual([]);
   });
 
   it("has an overdue alarm that knows no gate, so that it can catch a wrong one", () => {
@@ -103,6 +117,24 @@ describe("the check refuses", () => {
       'import "../test/x.ts";',
       "test/x.ts, which is not part of src",
     ],
+    [
+      "a fleet in the core, even as a type",
+      "src/domain/decide/runs.ts",
+      'import type { Sight } from "../fleet/sight.ts";',
+      "only the wiring may import src/domain/fleet/sight.ts",
+    ],
+    [
+      "a takeover in a step",
+      "src/controller/runs/send.ts",
+      'import { x } from "../../domain/takeover/jobs.ts";',
+      "only the wiring may import src/domain/takeover/jobs.ts",
+    ],
+    [
+      "the inside of restores in a step",
+      "src/controller/runs/send.ts",
+      'import { x } from "../marks/book.ts";',
+      "and not src/controller/marks/book.ts",
+    ],
     ["a folder that is no layer", "src/utils/x.ts", "", 'no layer "utils"'],
   ])("%s", (_, path, text, says) => {
     expect(layeringViolations(source(path, text))).toEqual([expect.stringContaining(says)]);
@@ -119,6 +151,9 @@ describe("the check allows", () => {
       'import type { Clock } from "../base/clock.ts";',
     ],
     ["files that are not in src", "test/domain/x.ts", 'import { x } from "../../src/kube/x.ts";'],
+    ["a fleet in the wiring", "src/controller/extensions.ts", 'import "./fleet/index.ts";'],
+    ["the core in an extension", "src/domain/fleet/x.ts", 'import "../decide/types.ts";'],
+    ["the interface of restores", "src/controller/runs/x.ts", 'import "../restore/index.ts";'],
     ["words in a comment", "src/domain/x.ts", '// ported from "kube": import nothing'],
   ])("%s", (_, path, text) => {
     expect(layeringViolations(source(path, text))).toEqual([]);

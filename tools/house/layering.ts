@@ -45,6 +45,25 @@ const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
   ui: /^(node:|undici\b|ws\b|@kubernetes\/)/,
 };
 
+/** In domain and controller, only these files and the extensions themselves import fleets and takeovers. They hold no rule. */
+export const WIRING: readonly string[] = [
+  "src/domain/decide/index.ts",
+  "src/domain/gates/chain.ts",
+  "src/domain/conflicts/index.ts",
+  "src/domain/status/extensions.ts",
+  "src/controller/extensions.ts",
+  "src/controller/options.ts",
+  "src/controller/instance.ts",
+  "src/controller/caches/caches.ts",
+];
+const EXTENSION = /^src\/(domain|controller)\/(fleet|takeover)\//;
+
+/** The way from a due time to a Job. It uses the code of restores only through RESTORE_INTERFACE. */
+const LAUNCH_PATH =
+  /^src\/(domain\/(decide|gates)\/|controller\/((runs|mutexes|locks)\/|(reconciler|effects|ledger\/cas)\.ts))/;
+const RESTORE = /^src\/(domain|controller)\/(restore|marks)\//;
+const RESTORE_INTERFACE = ["src/domain/decide/restore.ts", "src/controller/restore/index.ts"];
+
 const IMPORTS = [
   /^\s*(?:import|export)\b[^;"']*?\bfrom\s*["']([^"']+)["']/gm,
   /^\s*import\s*["']([^"']+)["']/gm,
@@ -83,6 +102,24 @@ function judge(file: string, layer: string, specifier: string): string | undefin
     : `${file}: ${layer} may not import ${other} (${specifier})`;
 }
 
+/** The imports with which the core would depend on a fleet, a takeover, or the inside of restores. */
+function coreViolations({ path, text }: SourceFile): string[] {
+  const targetsIn = (code: string): string[] =>
+    importsOf(code).flatMap((one) => (one.startsWith(".") ? [resolve(path, one)] : []));
+  const isCore = /^src\/(domain|controller)\//.test(path) && !EXTENSION.test(path);
+  const extensions = isCore && !WIRING.includes(path) ? targetsIn(text) : [];
+  const isGuarded = LAUNCH_PATH.test(path) && !RESTORE_INTERFACE.includes(path);
+  const restores = isGuarded ? targetsIn(text.replaceAll(/^import type [^;]*;/gm, "")) : [];
+  return [
+    ...extensions
+      .filter((target) => EXTENSION.test(target))
+      .map((target) => `${path}: only the wiring may import ${target}; use an extension point`),
+    ...restores
+      .filter((target) => RESTORE.test(target) && !RESTORE_INTERFACE.includes(target))
+      .map((target) => `${path}: use ${RESTORE_INTERFACE.join(" or ")}, and not ${target}`),
+  ];
+}
+
 /** Every import of src that goes against the layers, and every file that belongs to none. */
 export function layeringViolations(files: readonly SourceFile[]): string[] {
   return files.flatMap(({ path, text }) => {
@@ -91,6 +128,7 @@ export function layeringViolations(files: readonly SourceFile[]): string[] {
     if (LAYERS[layer] === undefined) {
       return [`${path}: no layer "${layer}"; name it in LAYERS of tools/house/layering.ts`];
     }
-    return importsOf(text).flatMap((specifier) => judge(path, layer, specifier) ?? []);
+    const against = importsOf(text).flatMap((specifier) => judge(path, layer, specifier) ?? []);
+    return [...against, ...coreViolations({ path, text })];
   });
 }

@@ -57,49 +57,49 @@ const INTERVAL_MS = 1_000;
 /** So many ranks release the lock of an ended run once more: the replica that ended it may have died before it did. */
 const ENDERS = 2;
 
-const nextRound = (o: WatchdogOptions, before: ReadonlyMap<string, Renewal>): Round =>
+const nextRound = (options: WatchdogOptions, before: ReadonlyMap<string, Renewal>): Round =>
   planRound({
-    ledgers: o.ledgers.inUse(),
+    ledgers: options.ledgers.inUse(),
     before,
-    members: o.members,
-    replica: o.replica,
-    process: o.process,
-    lockPrefix: o.lockPrefix,
-    now: o.clock.monotonic(),
+    members: options.members,
+    replica: options.replica,
+    process: options.process,
+    lockPrefix: options.lockPrefix,
+    now: options.clock.monotonic(),
   });
 
-export function createWatchdog(o: WatchdogOptions): Watchdog {
+export function createWatchdog(options: WatchdogOptions): Watchdog {
   /** By run id. */
   let renewals = new Map<string, Renewal>();
   let stop = (): void => undefined;
 
   function due(): RunLock[] {
-    const round = nextRound(o, renewals);
+    const round = nextRound(options, renewals);
     ({ renewals } = round);
-    for (const renewal of round.takenOver) reportTakeOver(o, renewal);
-    for (const renewal of round.ended) if (renewal.rank < ENDERS) releaseOnceMore(o, renewal);
+    for (const renewal of round.takenOver) reportTakeOver(options, renewal);
+    for (const renewal of round.ended) if (renewal.rank < ENDERS) releaseOnceMore(options, renewal);
     return round.due;
   }
 
   async function round(): Promise<void> {
     const known = due();
-    const stale = known.filter(({ key }) => o.isStale(key));
-    const live = stale.length === 0 ? [] : await stillLive(o, stale, true);
+    const stale = known.filter(({ key }) => options.isStale(key));
+    const live = stale.length === 0 ? [] : await stillLive(options, stale, true);
     const locks = known.filter((lock) => !stale.includes(lock) || live.includes(lock));
     if (locks.length === 0) return;
-    const asked = o.clock.monotonic();
-    const results = await o.locks.extendMany(
+    const asked = options.clock.monotonic();
+    const results = await options.locks.extendMany(
       locks.map(({ run, lockKey, leaseMs }) => ({ key: lockKey, value: run.lockValue, leaseMs })),
     );
     const byOutcome = Object.groupBy(locks, (_, i) => results[i] ?? "noQuorum");
     const { renewed = [], lost = [], noQuorum = [] } = byOutcome;
     // Not the others: their runs may just have ended. regain() finds out, and counts.
-    o.metrics.lockRenewal({ outcome: "renewed", count: renewed.length });
-    o.metrics.lockRenewal({ outcome: "noQuorum", count: noQuorum.length });
+    options.metrics.lockRenewal({ outcome: "renewed", count: renewed.length });
+    options.metrics.lockRenewal({ outcome: "noQuorum", count: noQuorum.length });
     for (const lock of renewed) change(lock, { renewed: true });
     // A lock without a majority may still exist: try again soon, not a third of a lease later.
     for (const lock of [...lost, ...noQuorum]) change(lock, { at: nextTry(lock, asked) });
-    reportAcquired(o, renewed);
+    reportAcquired(options, renewed);
     await Promise.all(lost.map(regain));
   }
 
@@ -112,33 +112,33 @@ export function createWatchdog(o: WatchdogOptions): Watchdog {
   async function regain(lock: RunLock): Promise<void> {
     const { key, run, lockKey, leaseMs, first } = lock;
     // ORDER: the run may have ended, and its lock been released. Only the ledger as it is now shows that it is live.
-    if ((await stillLive(o, [lock], false)).length === 0) return;
-    const { outcome } = await acquire(o, key, lockKey, run.lockValue, leaseMs);
+    if ((await stillLive(options, [lock], false)).length === 0) return;
+    const { outcome } = await acquire(options, key, lockKey, run.lockValue, leaseMs);
     if (outcome === "noQuorum") return;
     // Taken or not, there is nothing more to do before the next renewal is due.
-    change(lock, { at: nextRenewal(lock, o.clock.monotonic()) });
+    change(lock, { at: nextRenewal(lock, options.clock.monotonic()) });
     const { lost = [] } = renewals.get(run.runId) ?? {};
     if (outcome === "won") {
       change(lock, { renewed: true, lost: lost.filter((k) => k !== lockKey) });
-      o.metrics.lockRenewal({ outcome: "regained", count: 1 });
-      reportAcquired(o, [lock]);
+      options.metrics.lockRenewal({ outcome: "regained", count: 1 });
+      reportAcquired(options, [lock]);
     } else if (first) {
       // Each renewal counts, so that the alert lasts until the run has its lock again.
-      o.metrics.lockRenewal({ outcome: "lost", count: 1 });
+      options.metrics.lockRenewal({ outcome: "lost", count: 1 });
       if (lost.includes(lockKey)) return;
       change(lock, { lost: [...lost, lockKey] });
       // Not awaited: this answer must not delay other locks.
-      o.onLost(key, run, lockKey).catch((error: unknown) => {
+      options.onLost(key, run, lockKey).catch((error: unknown) => {
         change(lock, { lost });
-        o.onLostFailed(key, error);
+        options.onLostFailed(key, error);
       });
     }
   }
 
   return {
-    start: () => void (stop = repeat(o.timers, INTERVAL_MS, round)),
+    start: () => void (stop = repeat(options.timers, INTERVAL_MS, round)),
     round,
-    ledgerDeleted: (key, last) => releaseAll(o, key, last),
+    ledgerDeleted: (key, last) => releaseAll(options, key, last),
     held: () => [...renewals.values()].filter(({ first }) => first).length,
     [Symbol.asyncDispose]: async () => stop(),
   };
@@ -174,7 +174,7 @@ async function stillLive(
 }
 
 /** The replica that launched a run now holds its locks with the lease of a run. */
-function reportAcquired(o: WatchdogOptions, renewed: readonly RunLock[]): void {
+function reportAcquired(options: WatchdogOptions, renewed: readonly RunLock[]): void {
   const fresh = Map.groupBy(
     renewed.filter((lock) => lock.fresh),
     ({ run }) => run,
@@ -183,34 +183,35 @@ function reportAcquired(o: WatchdogOptions, renewed: readonly RunLock[]): void {
     const keys = locks.map(({ lockKey }) => lockKey).join(", ");
     const seconds = leaseMsOf(run.lock) / 1000;
     const message = `Job ${run.jobName} holds ${keys} with a lease of ${seconds} s, token ${run.token}`;
-    const owner = o.owners.cached(locks[0]?.key ?? "");
-    recordEvent(o, { owner }, "Normal", EventReason.LockAcquired, message);
+    const owner = options.owners.cached(locks[0]?.key ?? "");
+    recordEvent(options, { owner }, "Normal", EventReason.LockAcquired, message);
   }
 }
 
-function reportTakeOver(o: WatchdogOptions, { key, run }: Renewal): void {
-  o.metrics.lockTakenOver();
-  const message = `Replica ${o.replica} took over the lock renewal of job ${run.jobName}`;
-  const owner = o.owners.cached(key);
-  recordEvent(o, { owner }, "Normal", EventReason.LockTakenOver, message);
+function reportTakeOver(options: WatchdogOptions, { key, run }: Renewal): void {
+  options.metrics.lockTakenOver();
+  const message = `Replica ${options.replica} took over the lock renewal of job ${run.jobName}`;
+  const owner = options.owners.cached(key);
+  recordEvent(options, { owner }, "Normal", EventReason.LockTakenOver, message);
 }
 
 /**
  * The replica that ends a run releases its lock. If it dies before, or the answer to its write is lost, the lock would delay
  * the next run until its lease expires, which may take an hour.
  */
-function releaseOnceMore(o: WatchdogOptions, { key, run }: Renewal): void {
+function releaseOnceMore(options: WatchdogOptions, { key, run }: Renewal): void {
   // A ledger that was deleted by hand says nothing about its runs.
-  const isOwned = run.runId === runIdOf(run.jobName, o.owners.cached(key)?.metadata.uid ?? "");
-  if (isOwned && o.ledgers.cached(key)?.contents.state !== "present") return;
-  void o.locks.release(run.lockKey, run.lockValue, leaseMsOf(run.lock));
+  const isOwned =
+    run.runId === runIdOf(run.jobName, options.owners.cached(key)?.metadata.uid ?? "");
+  if (isOwned && options.ledgers.cached(key)?.contents.state !== "present") return;
+  void options.locks.release(run.lockKey, run.lockValue, leaseMsOf(run.lock));
 }
 
 /** Not the mutexes: they exclude others as long as the run's pods live, and the sweep frees them. */
-function releaseAll(o: WatchdogOptions, key: Key, { owner, runs }: Ledger): void {
-  if (o.owners.cached(key)?.metadata.uid === owner) return;
+function releaseAll(options: WatchdogOptions, key: Key, { owner, runs }: Ledger): void {
+  if (options.owners.cached(key)?.metadata.uid === owner) return;
   for (const { lockKey, lockValue } of runs) {
     if (lockKey !== "" && lockValue !== "")
-      void o.locks.release(lockKey, lockValue, LONGEST_LEASE_MS);
+      void options.locks.release(lockKey, lockValue, LONGEST_LEASE_MS);
   }
 }

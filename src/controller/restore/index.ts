@@ -1,4 +1,4 @@
-/** What follows from a restore, and from a predecessor of the same name: see domain/restore/restore.ts and domain/restore/succession.ts. */
+/** All that the steps need of restores, and of a predecessor of the same name. The rules are in domain/restore/. */
 import type { Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -10,12 +10,12 @@ import { withRequest } from "../../domain/ledger/requests-done.ts";
 import {
   asRestored,
   holdRequests,
+  isOfRestore,
   moveForward,
   restoredText,
   whyNot,
   withoutRun,
   type Scene,
-  type Why,
 } from "../../domain/restore/restore.ts";
 import { type parseSpec, specOfText, type Schedule } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
@@ -140,13 +140,14 @@ const isInFlight = (context: Needs<"attempts">, run: Run, jobs: readonly JobView
 
 /** Only its placeholder tells this replica that a restore holds the claim back. The mark was in the memory of another one. */
 export function holdBack(
-  context: Needs<Writes>,
+  context: Needs<Writes | Schedules>,
   input: StepInput,
-  scene: Scene,
-  run: Run,
-  why: Why,
-): Promise<StepResult> {
-  return recordRestore(context, input, withoutRun(input.ledger, run, why, scene), scene);
+  { run, reason }: DecisionTo<"abandon">,
+  placeholder: JobView,
+): Promise<StepResult> | undefined {
+  if (input.owner === undefined || !isOfRestore(reason)) return undefined;
+  const scene = sceneOf(context, input.key, input.owner, [placeholder]);
+  return recordRestore(context, input, withoutRun(input.ledger, run, reason, scene), scene);
 }
 
 async function recordRestore(

@@ -5,7 +5,6 @@ import { overAttempts } from "../../domain/decide/index.ts";
 import { nameTaken } from "../../domain/ledger/end.ts";
 import { settle } from "../../domain/ledger/ledger.ts";
 import { missedRun } from "../../domain/history/past-run.ts";
-import { isOfRestore } from "../../domain/restore/restore.ts";
 import { present } from "../../base/present.ts";
 import {
   againIn,
@@ -18,7 +17,7 @@ import {
   type StepInput,
   type StepResult,
 } from "../context.ts";
-import { holdBack, sceneOf } from "../restore/index.ts";
+import { holdBack } from "../restore/index.ts";
 import { runEnded } from "./end.ts";
 import { isStillThere, STILL_THERE } from "./take-name.ts";
 
@@ -26,16 +25,17 @@ import { isStillThere, STILL_THERE } from "./take-name.ts";
 export async function abandon(
   context: Needs<Ends | Schedules | "owners" | "attempts">,
   input: StepInput,
-  { run, missed, again, later, reason, message }: DecisionTo<"abandon">,
+  step: DecisionTo<"abandon">,
 ): Promise<StepResult> {
+  const { run, missed, again, later, reason, message } = step;
   const { namespace } = splitKey(input.key);
   if (await isStillThere(context, input, run, reason)) return againIn(context, 1_000, STILL_THERE);
   // ORDER: look after the ledger was read. The answer to an attempt may have been "created".
   const job = await context.jobs.read(namespace, run.jobName);
   if (job?.runId === run.runId && job.placeholder === undefined)
     return decideAgain("the Job exists");
-  if (job?.runId === run.runId && input.owner !== undefined && isOfRestore(reason))
-    return holdBack(context, input, sceneOf(context, input.key, input.owner, [job]), run, reason);
+  const heldBack = job?.runId === run.runId ? holdBack(context, input, step, job) : undefined;
+  if (heldBack !== undefined) return heldBack;
   const isOwn =
     job !== undefined && (job.runId === run.runId || reason === Reason.StartedByCronJob);
   const over = overAttempts(run, context.attempts.fateOf);

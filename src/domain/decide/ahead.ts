@@ -12,17 +12,18 @@ import { nothing, type Decision } from "./steps.ts";
  * At its time it becomes a run with an open attempt. Nothing else may start until then, ten seconds at most.
  * ORDER: not earlier. Its process would take the run for due, and send the POST at once.
  */
-export function decideAhead(s: DecisionInput, ahead: Run): Decision {
+export function decideAhead(input: DecisionInput, ahead: Run): Decision {
   const message = `${ahead.attempts[0]?.by} has claimed run ${rfc3339(ahead.tick)}`;
-  const nextRunAt = dueAtOf(s, ahead.tick);
-  if (!isTime(s, nextRunAt + s.standByMs)) return { ...nothing(Reason.NotDue, message), nextRunAt };
-  const stop = whyUnwanted(s, ahead);
+  const nextRunAt = dueAtOf(input, ahead.tick);
+  if (!isTime(input, nextRunAt + input.standByMs))
+    return { ...nothing(Reason.NotDue, message), nextRunAt };
+  const stop = whyUnwanted(input, ahead);
   return { do: "adopt", run: { ...ahead, ...(stop && { stop }) }, reason: Reason.Due, message };
 }
 
-function whyUnwanted(s: DecisionInput, { tick }: Run): Run["stop"] {
-  const { owner, schedule } = s;
-  if (owner !== undefined && isStopped(owner, ledgerOf(s), s.now)) {
+function whyUnwanted(input: DecisionInput, { tick }: Run): Run["stop"] {
+  const { owner, schedule } = input;
+  if (owner !== undefined && isStopped(owner, ledgerOf(input), input.now)) {
     return { reason: Reason.Suspended, message: "the LockedCronJob was suspended" };
   }
   return schedule?.ok === true && !hasTime(schedule.schedule, tick)

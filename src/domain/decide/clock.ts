@@ -1,8 +1,8 @@
 /** A clock that is off by more than this must not start runs. Clocks with NTP differ by milliseconds. */
 export const MAX_CLOCK_SKEW_MS = 30_000;
 
-export function isClockWrong(s: { clockSkewMs: number }): boolean {
-  return Math.abs(s.clockSkewMs) > MAX_CLOCK_SKEW_MS;
+export function isClockWrong(input: { clockSkewMs: number }): boolean {
+  return Math.abs(input.clockSkewMs) > MAX_CLOCK_SKEW_MS;
 }
 
 /** What is wrong with the clock, and what to do. */

@@ -50,66 +50,66 @@ function decideStep(extensions: DecisionExtensions, snapshot: Snapshot): Decisio
     at = Math.min(at, when);
   };
   const jobsByName = new Map(snapshot.jobs.map((job) => [job.name, job]));
-  const s = { ...snapshot, wait, jobsByName, extensions };
-  const now = decideNow(s);
-  const upkeep = now.do === "nothing" ? (extensions.upkeep(s) ?? upkeepOf(s)) : undefined;
-  const decision = extensions.amend(s, upkeep ? { ...upkeep, nextRunAt: now.nextRunAt } : now);
+  const input = { ...snapshot, wait, jobsByName, extensions };
+  const now = decideNow(input);
+  const upkeep = now.do === "nothing" ? (extensions.upkeep(input) ?? upkeepOf(input)) : undefined;
+  const decision = extensions.amend(input, upkeep ? { ...upkeep, nextRunAt: now.nextRunAt } : now);
   return at === Infinity ? decision : { ...decision, at };
 }
 
-function decideNow(s: DecisionInput): Decision {
-  const ledger = ledgerOf(s);
-  if (s.ledger.state === "newer") {
-    return nothing(Reason.LedgerUnreadable, s.ledger.message);
+function decideNow(input: DecisionInput): Decision {
+  const ledger = ledgerOf(input);
+  if (input.ledger.state === "newer") {
+    return nothing(Reason.LedgerUnreadable, input.ledger.message);
   }
   // ORDER: first. A restored ledger has claims whose runs are long over.
-  const restore = decideRestore(s) ?? s.extensions.beforeRuns(s, ledger);
+  const restore = decideRestore(input) ?? input.extensions.beforeRuns(input, ledger);
   if (restore !== undefined) return restore;
   for (const run of ledger?.runs ?? []) {
-    if (s.passOver?.has(run.runId) === true) continue;
-    const step = decideRun(s, run) ?? afterTimeLimit(s, run);
+    if (input.passOver?.has(run.runId) === true) continue;
+    const step = decideRun(input, run) ?? afterTimeLimit(input, run);
     if (step !== undefined) return step;
   }
-  const owner = isGone(s) ? undefined : s.owner;
+  const owner = isGone(input) ? undefined : input.owner;
   // ORDER: a lost ledger is rebuilt before any finalizer is judged. Until then the Job may be the only record of its run, and
   // without the finalizer it may disappear.
-  if (ledger === undefined && owner !== undefined) return initLedger(s, owner);
-  const step = decideStrays(s, ledger?.runs ?? []);
+  if (ledger === undefined && owner !== undefined) return initLedger(input, owner);
+  const step = decideStrays(input, ledger?.runs ?? []);
   if (step !== undefined) return step;
-  if (ledger?.ahead !== undefined) return decideAhead(s, ledger.ahead);
+  if (ledger?.ahead !== undefined) return decideAhead(input, ledger.ahead);
   if (ledger === undefined) return DELETED;
-  const known = prepare(s, owner, ledger);
-  if (!("do" in known)) return s.extensions.nextRun(known, decideTick);
-  return known.do === "nothing" ? (s.extensions.whenBlocked(s, ledger) ?? known) : known;
+  const known = prepare(input, owner, ledger);
+  if (!("do" in known)) return input.extensions.nextRun(known, decideTick);
+  return known.do === "nothing" ? (input.extensions.whenBlocked(input, ledger) ?? known) : known;
 }
 
 const DELETED = nothing(Reason.Deleted, "the LockedCronJob is being deleted");
 
 /** What the next run is decided on. Or else the step that comes first, or why no run can start. */
 function prepare(
-  s: DecisionInput,
+  input: DecisionInput,
   owner: LockedCronJob | undefined,
   ledger: Ledger,
 ): PolicyInput | Decision {
-  const { schedule } = s;
+  const { schedule } = input;
   if (owner === undefined || schedule === undefined) return DELETED;
-  const trouble = ledgerTroubleOf(s.ledger);
-  if (trouble) return warning(s, trouble.reason, EventReason.LedgerBlocked, trouble.message);
-  const first = decideCoordinated(owner, ledger) ?? decideInherit(s, ledger);
+  const trouble = ledgerTroubleOf(input.ledger);
+  if (trouble) return warning(input, trouble.reason, EventReason.LedgerBlocked, trouble.message);
+  const first = decideCoordinated(owner, ledger) ?? decideInherit(input, ledger);
   if (first !== undefined) return first;
-  if (schedule.ok) return { s, owner, ledger, schedule: schedule.schedule };
+  if (schedule.ok) return { input, owner, ledger, schedule: schedule.schedule };
   const { reason, message } = schedule;
   const once = owner.spec.cronJobRef ? message : `generation ${owner.metadata.generation ?? 0}`;
-  return warning(s, reason, reason, message, once);
+  return warning(input, reason, reason, message, once);
 }
 
 function decideTick(known: PolicyInput): Decision {
-  const { s, owner, ledger } = known;
+  const { input, owner, ledger } = known;
   // ORDER: before anything that our clock measures is written. A claimed run of the future, or an anchor in the future, would
   // stop all runs until then.
-  if (isClockWrong(s)) {
-    lookSoon(s);
-    return nothing(Reason.ClockSkew, clockSkewMessage(s.clockSkewMs));
+  if (isClockWrong(input)) {
+    lookSoon(input);
+    return nothing(Reason.ClockSkew, clockSkewMessage(input.clockSkewMs));
   }
   const schedule = specText(owner.spec);
   if (ledger.schedule !== schedule && known.standsBack === undefined) {

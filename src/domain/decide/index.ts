@@ -23,7 +23,10 @@ export const EXTENSIONS: DecisionExtensions = {
   nextRun: (known, decideHere) => inTurn(known, (here) => decideFollow(here) ?? decideHere(here)),
   upkeep: decideNews,
   amend: withMove,
-  handOver: (s, run) => ({ ...handOverOf(s, run), isNameTaken: hasNameOfRun(s.owner, run) }),
+  handOver: (input, run) => ({
+    ...handOverOf(input, run),
+    isNameTaken: hasNameOfRun(input.owner, run),
+  }),
   keepsResult,
 };
 

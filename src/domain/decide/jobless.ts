@@ -19,39 +19,40 @@ import {
 } from "./types.ts";
 import { abandon, type Decision } from "./steps.ts";
 
-export function decideJobless(s: DecisionInput, run: Run): Decision | undefined {
-  const fates = run.attempts.map((a) => (a.settled ? "past" : s.fateOf(run, a)));
+export function decideJobless(input: DecisionInput, run: Run): Decision | undefined {
+  const fates = run.attempts.map((a) => (a.settled ? "past" : input.fateOf(run, a)));
   const closed = !fates.some(mayArrive);
-  const handOver = s.extensions.handOver(s, run);
-  const end = endWithoutJob(s, run);
+  const handOver = input.extensions.handOver(input, run);
+  const end = endWithoutJob(input, run);
   if (end !== undefined) {
     // It gets no new Job. Its open claims only have to end.
-    const left = leftToSuccessor(s, run, end);
+    const left = leftToSuccessor(input, run, end);
     if (closed) return left;
     // A late Job of a predecessor would run beside those of its successor.
     const isAwaited = hasMutexes(run) || handOver.isAwaited;
     const isInTheWay = isAwaited || (run.formerOwner !== undefined && left === end);
-    if (end.reason === Reason.Deleted && isInTheWay) return giveUp(s, run, end, closed);
-    lookSoon(s);
-    return settleOver(s, run);
+    if (end.reason === Reason.Deleted && isInTheWay) return giveUp(input, run, end, closed);
+    lookSoon(input);
+    return settleOver(input, run);
   }
-  const stop = stopOf(s, run);
-  if (stop !== undefined) return giveUp(s, run, abandon(run, stop.reason, stop.message), closed);
+  const stop = stopOf(input, run);
+  if (stop !== undefined)
+    return giveUp(input, run, abandon(run, stop.reason, stop.message), closed);
   const { awaitsLater, leaves, whenRefused, isNameTaken } = handOver;
-  if (awaitsLater) return lookSoon(s);
+  if (awaitsLater) return lookSoon(input);
   if (closed && leaves !== undefined) return leaves;
   // A wrong clock cannot tell whether the run is too late.
-  if (isClockWrong(s)) return lookSoon(s);
-  const answer = checkClaim(s, run);
+  if (isClockWrong(input)) return lookSoon(input);
+  const answer = checkClaim(input, run);
   if (answer.is === "wait" && answer.isRetried !== true) {
-    return SUSPENSIONS.includes(answer.reason) ? suspended(s, run, closed) : lookSoon(s);
+    return SUSPENSIONS.includes(answer.reason) ? suspended(input, run, closed) : lookSoon(input);
   }
-  if (answer.is !== "skip") return createJob(s, run, fates, answer.until);
+  if (answer.is !== "skip") return createJob(input, run, fates, answer.until);
   const missed = abandon(run, answer.reason, answer.message);
   if (isNameTaken && answer.reason === Reason.StartedByCronJob)
-    return isTime(s, s.oursAt(run)) ? missed : undefined;
+    return isTime(input, input.oursAt(run)) ? missed : undefined;
   const left = closed && missed.reason === Reason.CreateRefused ? whenRefused : undefined;
-  return left ?? giveUp(s, run, missed, closed);
+  return left ?? giveUp(input, run, missed, closed);
 }
 
 /**
@@ -60,12 +61,18 @@ export function decideJobless(s: DecisionInput, run: Run): Decision | undefined 
  *
  * @param closed no POST can arrive
  */
-function giveUp(s: DecisionInput, run: Run, end: Decision, closed: boolean): Decision | undefined {
+function giveUp(
+  input: DecisionInput,
+  run: Run,
+  end: Decision,
+  closed: boolean,
+): Decision | undefined {
   // A refused run is in the way of a newer one, so no replica waits for another to give it up.
-  if (closed) return run.refusal !== undefined || isTime(s, s.oursAt(run)) ? end : undefined;
-  lookSoon(s);
-  if (!isTime(s, s.oursAt(run))) return undefined;
-  return unlessPaused(s, { do: "takeName", run, reason: end.reason, message: end.message });
+  if (closed)
+    return run.refusal !== undefined || isTime(input, input.oursAt(run)) ? end : undefined;
+  lookSoon(input);
+  if (!isTime(input, input.oursAt(run))) return undefined;
+  return unlessPaused(input, { do: "takeName", run, reason: end.reason, message: end.message });
 }
 
 /** Other LockedCronJobs may wait for them. */
@@ -73,13 +80,13 @@ const hasMutexes = ({ lock }: Run): boolean => lock?.mutexes !== undefined;
 
 const SUSPENSIONS: readonly Reason[] = [Reason.Suspended, Reason.PausedAfterFailures];
 
-function suspended(s: DecisionInput, run: Run, closed: boolean): Decision | undefined {
+function suspended(input: DecisionInput, run: Run, closed: boolean): Decision | undefined {
   // ORDER: after the ledger has the mark. Our copy of the LockedCronJob may be old.
-  if (ledgerOf(s)?.suspended !== true) return undefined;
-  const end = whileSuspended(s, run, `${whyJobless(run)}, and the LockedCronJob was suspended`);
+  if (ledgerOf(input)?.suspended !== true) return undefined;
+  const end = whileSuspended(input, run, `${whyJobless(run)}, and the LockedCronJob was suspended`);
   // A placeholder would take its name for good, and the run is still wanted.
   const isKept = "later" in end && !closed && !hasMutexes(run);
-  return isKept ? lookSoon(s) : giveUp(s, run, end, closed);
+  return isKept ? lookSoon(input) : giveUp(input, run, end, closed);
 }
 
 /** Each attempt without a known result waits longer than the one before: the API server may fail for every one, ms. */
@@ -99,30 +106,32 @@ function attemptPauseMs({ attempts }: Run): number {
  * @param endsAt when the gates give the run up, ms
  */
 function createJob(
-  s: DecisionInput,
+  input: DecisionInput,
   run: Run,
   fates: readonly AttemptFate[],
   endsAt = Infinity,
 ): Decision | undefined {
   // Without a valid schedule no Job can be built. The condition ScheduleValid says what is wrong.
-  if (s.schedule?.ok !== true) return lookSoon(s);
+  if (input.schedule?.ok !== true) return lookSoon(input);
   const unsent = run.attempts.find((_, i) => fates[i] === "unsent");
   if (unsent !== undefined) {
     const message = `attempt ${unsent.n} is claimed and not sent yet`;
     return { do: "send", run, n: unsent.n, reason: Reason.Due, message };
   }
   // A ledger that is being deleted takes no new attempt.
-  if (s.ledger.state === "present" && s.ledger.leaving !== undefined) return lookSoon(s);
-  if (run.refusal !== undefined) return retry(s, run, run.refusal, !fates.some(mayArrive), endsAt);
+  if (input.ledger.state === "present" && input.ledger.leaving !== undefined)
+    return lookSoon(input);
+  if (run.refusal !== undefined)
+    return retry(input, run, run.refusal, !fates.some(mayArrive), endsAt);
   // Its last attempts are in doubt. When none of them can arrive any more, another cluster starts the run.
-  const probes = s.extensions.handOver(s, run).leaves !== undefined;
+  const probes = input.extensions.handOver(input, run).leaves !== undefined;
   const { n = 0, by } = run.attempts.at(-1) ?? {};
-  if (probes) lookSoon(s);
+  if (probes) lookSoon(input);
   if (probes && n >= MOST_PROBED) return undefined;
-  if (!isTime(s, s.oursAt(run, attemptPauseMs(run)))) return undefined;
+  if (!isTime(input, input.oursAt(run, attemptPauseMs(run)))) return undefined;
   const message = `attempt ${n} by ${by} did not create the Job in time`;
   const step = { do: "takeOver", run, reason: Reason.TakeOver, message } as const;
-  return probes ? unlessPaused(s, { ...step, probes }) : step;
+  return probes ? unlessPaused(input, { ...step, probes }) : step;
 }
 
 /** A refused run is tried once more so long before it would be given up, ms. */
@@ -130,7 +139,7 @@ const LAST_TRY_MS = 1_500;
 
 /** The API server refused the last attempt. */
 function retry(
-  s: DecisionInput,
+  input: DecisionInput,
   run: Run,
   { retryAt, reason, at: refusedAt = Infinity }: NonNullable<Run["refusal"]>,
   closed: boolean,
@@ -138,8 +147,13 @@ function retry(
 ): Decision | undefined {
   const lastTry = endsAt - LAST_TRY_MS;
   const at = refusedAt < lastTry ? Math.min(retryAt, lastTry) : retryAt;
-  if (!isTime(s, Math.max(at + s.standByMs, closed ? 0 : s.oursAt(run, attemptPauseMs(run))))) {
-    return closed ? undefined : lookSoon(s);
+  if (
+    !isTime(
+      input,
+      Math.max(at + input.standByMs, closed ? 0 : input.oursAt(run, attemptPauseMs(run))),
+    )
+  ) {
+    return closed ? undefined : lookSoon(input);
   }
   const message = `retrying: the API server refused attempt ${run.attempts.at(-1)?.n} (${reason})`;
   return { do: "takeOver", run, reason: Reason.RetryAfterRefusal, message };

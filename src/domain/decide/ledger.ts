@@ -41,26 +41,27 @@ const LEDGER_HEAD_START_MS = 10_000;
 /** Velero does not replace what exists. So it gets this time for the Ledger, the History and the Jobs, ms. */
 const AWAIT_VELERO_MS = 20_000;
 
-export function initLedger(s: DecisionInput, owner: LockedCronJob): Decision {
+export function initLedger(input: DecisionInput, owner: LockedCronJob): Decision {
   // Any replica may do it. Each rank waits longer, because the next one would only meet AlreadyExists. Thousands may be new.
   const createdAt = Date.parse(owner.metadata.creationTimestamp);
-  if (isFromVelero(owner) && !isTime(s, createdAt + AWAIT_VELERO_MS)) {
+  if (isFromVelero(owner) && !isTime(input, createdAt + AWAIT_VELERO_MS)) {
     return nothing(Reason.Restored, "Velero may still restore its records");
   }
   // A predecessor may have left a time that is due already.
   const isSuccessor =
-    s.mark !== undefined || (s.ledger.state === "orphan" && s.ledger.why === "namesake");
-  const next = s.schedule?.ok === true ? s.schedule.schedule.next(createdAt) : null;
+    input.mark !== undefined ||
+    (input.ledger.state === "orphan" && input.ledger.why === "namesake");
+  const next = input.schedule?.ok === true ? input.schedule.schedule.next(createdAt) : null;
   const first = isSuccessor ? createdAt : next;
   // The first run must not wait for a replica that is dead.
   const headStartMs = Math.min(
-    LEDGER_HEAD_START_MS * s.rank,
-    (first ?? Infinity) - createdAt + s.standByMs,
+    LEDGER_HEAD_START_MS * input.rank,
+    (first ?? Infinity) - createdAt + input.standByMs,
   );
-  if (s.rank > 0 && !isTime(s, createdAt + headStartMs)) {
+  if (input.rank > 0 && !isTime(input, createdAt + headStartMs)) {
     return nothing(Reason.StandBy, "another replica creates the ledger");
   }
-  const why = s.ledger.state === "orphan" ? s.ledger.why : "empty";
+  const why = input.ledger.state === "orphan" ? input.ledger.why : "empty";
   if (why === "namesake") {
     const message = "the ledger belongs to a deleted LockedCronJob";
     return { do: "initLedger", reason: Reason.LedgerOfNamesake, message };

@@ -23,17 +23,19 @@ import { nothing, type Decision } from "./steps.ts";
 const LATE_MS = 10_000;
 
 export function decideNextRun(known: PolicyInput): Decision {
-  const { s, ledger, standsBack } = known;
-  const manual = [triggeredRun(known, s.now, known.trigger), backfilledRun(known)];
+  const { input, ledger, standsBack } = known;
+  const manual = [triggeredRun(known, input.now, known.trigger), backfilledRun(known)];
   // ORDER: all of them, so that the head start of other replicas passes while another run goes first.
   const [trigger, backfill] = manual.map((run) => run && decideCandidate(known, run));
   const retry = retriedRuns(known)
     .map((run) => decideCandidate(known, run))
     .find((step) => step.do !== "nothing");
-  const stopped = whileStopped({ ...known, now: s.now });
+  const stopped = whileStopped({ ...known, now: input.now });
   const idle = stopped.is === "wait" ? nothing(stopped.reason, stopped.message) : standsBack;
   const due =
-    idle === undefined ? scheduledRun({ ...known, upstream: s.upstream }, s.now) : undefined;
+    idle === undefined
+      ? scheduledRun({ ...known, upstream: input.upstream }, input.now)
+      : undefined;
   const scheduled = idle ?? byCalendar(known, due);
   const requests = decideRequests(known);
   const inOrder = [
@@ -50,8 +52,8 @@ export function decideNextRun(known: PolicyInput): Decision {
   if (next !== undefined) return next;
   const event =
     [scheduled, requests, trigger, backfill].find((one) => one?.event)?.event ??
-    (s.mutexes?.ok === false ? notAllowed(known, s.mutexes.message).event : undefined) ??
-    unexpectedJob(s, ledger.runs);
+    (input.mutexes?.ok === false ? notAllowed(known, input.mutexes.message).event : undefined) ??
+    unexpectedJob(input, ledger.runs);
   return event === undefined ? scheduled : { ...scheduled, event };
 }
 
@@ -64,7 +66,7 @@ function byCalendar(known: PolicyInput, run: Candidate | undefined): Decision {
   const { from, schedule } = run?.due ?? backlogOf(known.ledger, known.schedule);
   const next = schedule.next(run?.due?.latest ?? from);
   const nextRunAt = next === null ? Infinity : schedule.dueAt(next);
-  known.s.wait(nextRunAt);
+  known.input.wait(nextRunAt);
   if (run !== undefined) return { ...decideCandidate(known, run), nextRunAt };
   return next === null
     ? nothing(Reason.NeverFires, "the schedule has no run in the next five years")
@@ -77,23 +79,26 @@ export function decideCandidate(
   run: Candidate,
   gates?: readonly Gate[],
 ): Decision {
-  const { s } = known;
+  const { input } = known;
   const { due, request, retry } = run;
   const answer = checkGates(run, gateInput(known), gates);
-  if (answer.is !== "skip" && (answer.until ?? 0) > s.now) s.wait(answer.until ?? Infinity);
+  if (answer.is !== "skip" && (answer.until ?? 0) > input.now) input.wait(answer.until ?? Infinity);
   const step = stepFor(known, run, answer);
   if (retry !== undefined) {
-    return step.do === "launch" ? (standBy(s, retry.at, `decides ${runText(run)}`) ?? step) : step;
+    return step.do === "launch"
+      ? (standBy(input, retry.at, `decides ${runText(run)}`) ?? step)
+      : step;
   }
   // Of a request, only this replica knows when it was first seen. Only progress restarts that time, and no further request.
   const { triggers, backfill } = known.ledger;
   const asked = `${request?.kind} after ${JSON.stringify(run.source === "Trigger" ? triggers?.at(-1) : backfill)}`;
-  if (due === undefined) s.askedForMs(asked);
+  if (due === undefined) input.askedForMs(asked);
   if (step.do === "nothing") return step;
-  if (due === undefined) return isOurTurn(s, asked) ? step : nothing(Reason.StandBy, step.message);
+  if (due === undefined)
+    return isOurTurn(input, asked) ? step : nothing(Reason.StandBy, step.message);
   const dueAt = due.schedule.dueAt(step.do === "launch" ? run.tick : due.latest);
   const since = (answer.is === "skip" ? answer.since : undefined) ?? dueAt;
-  return standBy(s, since, `decides ${runText(run)}`) ?? step;
+  return standBy(input, since, `decides ${runText(run)}`) ?? step;
 }
 
 function stepFor(known: PolicyInput, run: Candidate, answer: Answer): Decision {
@@ -112,13 +117,14 @@ function stepFor(known: PolicyInput, run: Candidate, answer: Answer): Decision {
       : { do: "stop", run: replaced, ...why };
   }
   const waits = nothing(reason, `${runText(run)} waits: ${message}`);
-  const isTold = reason === Reason.JobAlreadyActive && known.s.rank === 0 && run.due !== undefined;
+  const isTold =
+    reason === Reason.JobAlreadyActive && known.input.rank === 0 && run.due !== undefined;
   return isTold ? { ...waits, event: alreadyActive(run) } : waits;
 }
 
-const notAllowed = ({ s, owner }: PolicyInput, message: string): Decision =>
+const notAllowed = ({ input, owner }: PolicyInput, message: string): Decision =>
   warning(
-    s,
+    input,
     Reason.MutexNotAllowed,
     EventReason.MutexNotAllowed,
     message,
@@ -157,7 +163,7 @@ function miss(run: Candidate, due: Due, answer: Extract<Answer, { is: "skip" }>)
 const REASONS = { trigger: Reason.Triggered, backfill: Reason.Backfill, retry: Reason.Retry };
 
 function launch(known: PolicyInput, run: Candidate): Decision {
-  const { s, owner } = known;
+  const { input, owner } = known;
   const { tick, request, due, limit } = run;
   if (due === undefined) {
     const manual = request && withRequested(owner, request);
@@ -172,7 +178,7 @@ function launch(known: PolicyInput, run: Candidate): Decision {
       message,
     };
   }
-  const isLate = s.upstream === undefined && s.now - due.schedule.dueAt(tick) > LATE_MS;
+  const isLate = input.upstream === undefined && input.now - due.schedule.dueAt(tick) > LATE_MS;
   const before = due.schedule.lastFire(due.from, tick - 1);
   return {
     do: "launch",

@@ -8,7 +8,7 @@ import { isOurTurn, type PolicyInput } from "./types.ts";
 import type { Decision } from "./steps.ts";
 
 export function decidePastTime(known: PolicyInput): Decision | undefined {
-  const { s: input, owner, ledger, schedule, standsBack } = known;
+  const { input, owner, ledger, schedule, standsBack } = known;
   const [tick] = schedule.listed ?? [];
   if (tick === undefined || timesFrom(owner.spec) !== undefined) return undefined;
   const { lastTick, lastSuccess = 0, restore, suspended } = ledger;

@@ -6,14 +6,14 @@ import { MAX_CLOCK_SKEW_MS } from "./clock.ts";
 import { isOurTurn, type PolicyInput } from "./types.ts";
 import type { Decision } from "./steps.ts";
 
-export function decidePause({ s, owner, ledger }: PolicyInput): Decision | undefined {
+export function decidePause({ input, owner, ledger }: PolicyInput): Decision | undefined {
   const request = resumeOf(owner);
   const isNew = request !== undefined && ledger.resumes?.includes(request) !== true;
-  if (isNew && isOurTurn(s, `resume ${request}`)) {
+  if (isNew && isOurTurn(input, `resume ${request}`)) {
     const message = "a person resumes it: failures count from now on";
     return { do: "resetFailures", request, reason: Reason.Resumed, message };
   }
-  const stopped = whileStopped({ owner, ledger, now: s.now });
+  const stopped = whileStopped({ owner, ledger, now: input.now });
   if (stopped.is !== "wait") {
     if (ledger.suspended !== true) return undefined;
     const then =
@@ -23,15 +23,15 @@ export function decidePause({ s, owner, ledger }: PolicyInput): Decision | undef
     return { do: "resume", reason: Reason.Resumed, message: `it is resumed: ${then}` };
   }
   const { until = Infinity, reason, message } = stopped;
-  s.wait(until);
+  input.wait(until);
   // Another replica, whose clock is ahead, has removed the mark already.
   const hasEnded =
     ledger.suspended !== true &&
     ledger.suspendedUntil === until &&
-    until - s.now <= MAX_CLOCK_SKEW_MS;
+    until - input.now <= MAX_CLOCK_SKEW_MS;
   if (hasEnded || isMarked(ledger, until)) return undefined;
   const version = reason === Reason.Suspended ? owner.metadata.generation : ledger.lastFailure;
-  return isOurTurn(s, `${reason} ${version}`)
+  return isOurTurn(input, `${reason} ${version}`)
     ? { do: "noteSuspend", until, reason, message }
     : undefined;
 }

@@ -25,16 +25,16 @@ import { isOurTurn, warning, type PolicyInput } from "./types.ts";
 import type { Decision } from "./steps.ts";
 
 export function decideRequests(known: PolicyInput): Decision | undefined {
-  const { s, owner, ledger } = known;
+  const { input, owner, ledger } = known;
   // ORDER: no time is recorded as missed while the cluster is paused.
-  if (s.clusterPause !== undefined) return undefined;
+  if (input.clusterPause !== undefined) return undefined;
   const step = dropReplaced(known) ?? dropStopped(known) ?? passOver(known);
-  if (step !== undefined) return isOurTurn(s, `request ${step.message}`) ? step : undefined;
+  if (step !== undefined) return isOurTurn(input, `request ${step.message}`) ? step : undefined;
   const invalid = [askedTriggers(owner, ledger).find(({ ok }) => !ok), backfillOf(owner)]
     .flatMap((one) => (one?.ok === false ? [one.message] : []))
     .join(". ");
   if (invalid === "") return undefined;
-  return warning(s, Reason.InvalidAnnotation, EventReason.InvalidAnnotation, invalid);
+  return warning(input, Reason.InvalidAnnotation, EventReason.InvalidAnnotation, invalid);
 }
 
 function dropReplaced(known: PolicyInput): Decision | undefined {
@@ -74,15 +74,16 @@ function cancelledText({ metadata }: LockedCronJob, { id }: Manual, lost: Lost):
 
 /** The runs that a replaced request had still to start. */
 function lostRuns(
-  { s, owner, ledger, schedule }: PolicyInput,
+  { input, owner, ledger, schedule }: PolicyInput,
   { request, range }: Replaced,
 ): Lost | undefined {
   const cursor = cursorOf(ledger, request.id);
   const hasBegun = hasRequest(ledger, request);
   if (!hasBegun && wasDoneBefore(owner, ledger, request)) return undefined;
-  if (range === undefined) return hasBegun ? undefined : { first: s.now, last: s.now, count: 1 };
+  if (range === undefined)
+    return hasBegun ? undefined : { first: input.now, last: input.now, count: 1 };
   const from = cursor ?? range.from - 1;
-  const last = schedule.lastFire(from, Math.min(range.to, s.now));
+  const last = schedule.lastFire(from, Math.min(range.to, input.now));
   if (last === null) return undefined;
   return {
     first: schedule.next(from) ?? last,
@@ -91,7 +92,7 @@ function lostRuns(
   };
 }
 
-function dropStopped({ s, owner, ledger }: PolicyInput): Decision | undefined {
+function dropStopped({ input, owner, ledger }: PolicyInput): Decision | undefined {
   const stopped = jobsToStop(owner);
   for (const { id } of stopped.length === 0 ? [] : openTriggers(owner, ledger)) {
     const job = triggeredJob(owner.metadata.name, id);
@@ -101,7 +102,7 @@ function dropStopped({ s, owner, ledger }: PolicyInput): Decision | undefined {
       do: "dropRequest",
       request: { kind: "trigger", id },
       jobName: job,
-      tick: s.now,
+      tick: input.now,
       count: 1,
       ...why,
     };

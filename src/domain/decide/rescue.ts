@@ -25,29 +25,29 @@ const FIRST_LOOK_MS = 30_000;
 const HEAD_START_MS = 2_000;
 
 /** No watch tells why a pod waits. So the first replica in rank looks at the pods of a Job that has no ready one. */
-export function lookAtPods(s: DecisionInput, run: Run): Decision | undefined {
-  const job = s.jobsByName.get(run.jobName);
+export function lookAtPods(input: DecisionInput, run: Run): Decision | undefined {
+  const job = input.jobsByName.get(run.jobName);
   if (job === undefined || job.uid !== run.jobUID || job.deleting) return undefined;
   if (run.ended === true || run.stop !== undefined) return undefined;
-  const stop = job.suspended === true ? stopSuspended(s, run, job) : undefined;
+  const stop = job.suspended === true ? stopSuspended(input, run, job) : undefined;
   if (stop !== undefined) return stop;
   const message = `Job ${job.name} had no pod that is ready`;
   const step = { do: "lookAtPods", run, job, reason: Reason.PodsPending, message } as const;
   if (job.unready !== true) {
     if (run.pending === undefined) return undefined;
-    return s.rank === 0 ? { ...step, isLate: false } : lookSoon(s);
+    return input.rank === 0 ? { ...step, isLate: false } : lookSoon(input);
   }
-  if (isClockWrong(s)) return lookSoon(s);
-  const seconds = s.owner?.spec.pendingTimeoutSeconds ?? Infinity;
+  if (isClockWrong(input)) return lookSoon(input);
+  const seconds = input.owner?.spec.pendingTimeoutSeconds ?? Infinity;
   // The start of a Job has a time in whole seconds, and no run gets less than its time.
-  const isLate = isTime(s, job.startedAt + (seconds + 1) * 1000 + s.rank * HEAD_START_MS);
-  if (!isLate && !isTime(s, job.startedAt + FIRST_LOOK_MS)) return undefined;
-  return isLate || s.rank === 0 ? unlessPaused(s, { ...step, isLate }) : lookSoon(s);
+  const isLate = isTime(input, job.startedAt + (seconds + 1) * 1000 + input.rank * HEAD_START_MS);
+  if (!isLate && !isTime(input, job.startedAt + FIRST_LOOK_MS)) return undefined;
+  return isLate || input.rank === 0 ? unlessPaused(input, { ...step, isLate }) : lookSoon(input);
 }
 
 /** The end of a run whose time is over does not wait until the next run can start. */
-export function afterTimeLimit(s: DecisionInput, run: Run): Decision | undefined {
-  const step = lookAtPods(s, run);
+export function afterTimeLimit(input: DecisionInput, run: Run): Decision | undefined {
+  const step = lookAtPods(input, run);
   return step?.do === "lookAtPods" && step.isLate ? step : undefined;
 }
 
@@ -55,17 +55,18 @@ export function afterTimeLimit(s: DecisionInput, run: Run): Decision | undefined
  * Kubernetes does not apply activeDeadlineSeconds to a suspended Job, and counts from zero when the Job is resumed. So the operator
  * applies the time limits, from the creation of the Job.
  */
-function stopSuspended(s: DecisionInput, run: Run, job: JobView): Decision | undefined {
+function stopSuspended(input: DecisionInput, run: Run, job: JobView): Decision | undefined {
   const { atMostSeconds = Infinity } = run.lock ?? {};
-  const { pendingTimeoutSeconds = Infinity } = s.owner?.spec ?? {};
+  const { pendingTimeoutSeconds = Infinity } = input.owner?.spec ?? {};
   const isPendingLimit = job.neverResumed === true && pendingTimeoutSeconds <= atMostSeconds;
   const seconds = isPendingLimit ? pendingTimeoutSeconds : atMostSeconds;
   if (seconds === Infinity) return undefined;
-  if (isClockWrong(s)) return lookSoon(s);
-  if (!isTime(s, job.createdAt + (seconds + 1) * 1000 + s.rank * HEAD_START_MS)) return undefined;
+  if (isClockWrong(input)) return lookSoon(input);
+  if (!isTime(input, job.createdAt + (seconds + 1) * 1000 + input.rank * HEAD_START_MS))
+    return undefined;
   const reason = isPendingLimit ? Reason.NeverStarted : Reason.AtMostExceeded;
   const message = isPendingLimit
     ? `Job ${job.name} did not start within pendingTimeoutSeconds (${seconds}): it was created suspended, and was never resumed`
     : `Job ${job.name} was stopped: it was suspended, and older than lock.atMostSeconds (${seconds})`;
-  return unlessPaused(s, { do: "lookAtPods", run, job, isLate: true, reason, message });
+  return unlessPaused(input, { do: "lookAtPods", run, job, isLate: true, reason, message });
 }

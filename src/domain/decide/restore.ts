@@ -22,24 +22,28 @@ export function lossOf(
   return { ...(isLost && { mark }), ...(isDeclared && { unknownUntil: declaredAt }) };
 }
 
-export function decideRestore(s: DecisionInput): Decision | undefined {
-  if (s.ledger.state !== "present") return undefined;
-  const { ledger, copiedAt } = s.ledger;
-  if (s.owner === undefined && copiedAt !== undefined && !isTime(s, copiedAt + AWAIT_OWNER_MS)) {
+export function decideRestore(input: DecisionInput): Decision | undefined {
+  if (input.ledger.state !== "present") return undefined;
+  const { ledger, copiedAt } = input.ledger;
+  if (
+    input.owner === undefined &&
+    copiedAt !== undefined &&
+    !isTime(input, copiedAt + AWAIT_OWNER_MS)
+  ) {
     return nothing(Reason.Restored, "the ledger was restored, and its LockedCronJob not yet");
   }
-  const loss = isGone(s) ? undefined : lossOf(s, ledger);
+  const loss = isGone(input) ? undefined : lossOf(input, ledger);
   if (loss === undefined) return undefined;
-  if (isClockWrong(s)) {
-    lookSoon(s);
+  if (isClockWrong(input)) {
+    lookSoon(input);
     return nothing(Reason.ClockSkew, "a replica with a right clock has to move the ledger forward");
   }
   const message = "the ledger may have been restored from a backup";
   return { do: "restore", loss, reason: Reason.Restored, message };
 }
 
-export function decideInherit(s: DecisionInput, ledger: Ledger): Decision | undefined {
-  const job = s.jobs.find((one) => isToInherit(one, ledger));
+export function decideInherit(input: DecisionInput, ledger: Ledger): Decision | undefined {
+  const job = input.jobs.find((one) => isToInherit(one, ledger));
   if (job === undefined) return undefined;
   const message = `Job ${job.name} of an earlier LockedCronJob of this name, or from before a restore, still runs`;
   return { do: "inherit", job, reason: Reason.JobInherited, message };

@@ -8,36 +8,37 @@ import type { Decision } from "./steps.ts";
 const STRAY_AFTER_MS = 2_000;
 
 /** Placeholders, and Jobs with our finalizer whose run is not in the ledger: it ended, or its LockedCronJob was deleted. */
-export function decideStrays(s: DecisionInput, runs: readonly Run[]): Decision | undefined {
+export function decideStrays(input: DecisionInput, runs: readonly Run[]): Decision | undefined {
   const open = new Set(runs.map((run) => run.runId));
-  for (const job of s.jobs) {
-    const step = discard(s, job) ?? (open.has(job.runId ?? "") ? undefined : release(s, job));
+  for (const job of input.jobs) {
+    const step =
+      discard(input, job) ?? (open.has(job.runId ?? "") ? undefined : release(input, job));
     if (step !== undefined) return step;
   }
   return undefined;
 }
 
-function discard(s: DecisionInput, job: JobView): Decision | undefined {
+function discard(input: DecisionInput, job: JobView): Decision | undefined {
   if (job.placeholder === undefined || job.deleting) return undefined;
   const message = `Job ${job.name} only holds the name of a run that was given up`;
-  return unlessPaused(s, { do: "discard", job, reason: Reason.FinalizerPending, message });
+  return unlessPaused(input, { do: "discard", job, reason: Reason.FinalizerPending, message });
 }
 
-function release(s: DecisionInput, job: JobView): Decision | undefined {
+function release(input: DecisionInput, job: JobView): Decision | undefined {
   if (!job.hasLaunchFinalizer) return undefined;
-  if (!isTime(s, job.createdAt + STRAY_AFTER_MS + s.standByMs)) return undefined;
-  return dropFinalizer(s, job, true, "its run is not in the ledger any more");
+  if (!isTime(input, job.createdAt + STRAY_AFTER_MS + input.standByMs)) return undefined;
+  return dropFinalizer(input, job, true, "its run is not in the ledger any more");
 }
 
 /** A running Job of this LockedCronJob whose run is not in the ledger. Reported as CronJob does it, and left alone. */
-export function unexpectedJob(s: DecisionInput, runs: readonly Run[]): Decision["event"] {
-  if (s.rank > 0) return undefined;
+export function unexpectedJob(input: DecisionInput, runs: readonly Run[]): Decision["event"] {
+  if (input.rank > 0) return undefined;
   const open = new Set(runs.map((run) => run.runId));
-  for (const job of s.jobs) {
-    if (job.outcome !== undefined || job.deleting || job.ownerUid !== s.owner?.metadata.uid)
+  for (const job of input.jobs) {
+    if (job.outcome !== undefined || job.deleting || job.ownerUid !== input.owner?.metadata.uid)
       continue;
     if (open.has(job.runId ?? "") || job.placeholder !== undefined) continue;
-    if (!isTime(s, job.createdAt + STRAY_AFTER_MS)) continue;
+    if (!isTime(input, job.createdAt + STRAY_AFTER_MS)) continue;
     return {
       reason: EventReason.UnexpectedJob,
       type: "Warning",
@@ -49,13 +50,13 @@ export function unexpectedJob(s: DecisionInput, runs: readonly Run[]): Decision[
 }
 
 export function dropFinalizer(
-  s: DecisionInput,
+  input: DecisionInput,
   job: JobView,
   stray: boolean,
   why: string,
 ): Decision | undefined {
   const message = `drop the launch finalizer of Job ${job.name}: ${why}`;
-  return unlessPaused(s, {
+  return unlessPaused(input, {
     do: "dropFinalizer",
     job,
     stray,

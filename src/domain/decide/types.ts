@@ -152,7 +152,7 @@ export interface HandOver {
 
 /** A LockedCronJob whose ledger and schedule are known. */
 export interface PolicyInput {
-  s: DecisionInput;
+  input: DecisionInput;
   owner: LockedCronJob;
   ledger: Ledger;
   schedule: Schedule;
@@ -162,11 +162,11 @@ export interface PolicyInput {
   standsBack?: Decision;
 }
 
-export function gateInput({ s, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
-  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues, upstream } = s;
+export function gateInput({ input, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
+  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues, upstream } = input;
   const skips = owner.spec.concurrencyPolicy === "Skip";
   const lingering = skips
-    ? new Set(ledger.runs.filter((run) => hasPodLeft(s, run)).map(({ runId }) => runId))
+    ? new Set(ledger.runs.filter((run) => hasPodLeft(input, run)).map(({ runId }) => runId))
     : undefined;
   return {
     now,
@@ -186,36 +186,36 @@ export function gateInput({ s, owner, ledger }: Omit<PolicyInput, "schedule">): 
 const RECORD_MS = 5_000;
 
 /** Policy Skip must not drop a run because of a Job that has just ended. */
-function hasPodLeft(s: DecisionInput, { runId, jobName, ended }: Run): boolean {
-  const { outcome, finishedAt = 0 } = s.jobsByName.get(jobName) ?? {};
-  if (outcome === undefined || ended === true) return s.passOver?.has(runId) === true;
-  return isTime(s, finishedAt + RECORD_MS * (s.rank + 1) + s.standByMs);
+function hasPodLeft(input: DecisionInput, { runId, jobName, ended }: Run): boolean {
+  const { outcome, finishedAt = 0 } = input.jobsByName.get(jobName) ?? {};
+  if (outcome === undefined || ended === true) return input.passOver?.has(runId) === true;
+  return isTime(input, finishedAt + RECORD_MS * (input.rank + 1) + input.standByMs);
 }
 
 /** What the gates say of a run that is claimed, and has no Job. */
-export function checkClaim(s: DecisionInput, run: Run): Answer {
-  const [{ owner }, ledger] = [s, ledgerOf(s)];
+export function checkClaim(input: DecisionInput, run: Run): Answer {
+  const [{ owner }, ledger] = [input, ledgerOf(input)];
   if (owner === undefined || ledger === undefined) return OPEN;
-  const answer = checkGates(claimedRun(run), gateInput({ s, owner, ledger }));
-  if (answer.is !== "skip" && (answer.until ?? 0) > s.now) s.wait(answer.until ?? Infinity);
+  const answer = checkGates(claimedRun(run), gateInput({ input, owner, ledger }));
+  if (answer.is !== "skip" && (answer.until ?? 0) > input.now) input.wait(answer.until ?? Infinity);
   return answer;
 }
 
 /** Nothing can be done until a person fixes something. The first replica in rank reports it as an event. */
 export function warning(
-  s: DecisionInput,
+  input: DecisionInput,
   reason: Reason,
   event: EventReason,
   message: string,
   once = message,
 ): Decision {
   const told = { event: { reason: event, type: "Warning" as const, message, once } };
-  return { ...nothing(reason, message), ...(s.rank > 0 ? {} : told) };
+  return { ...nothing(reason, message), ...(input.rank > 0 ? {} : told) };
 }
 
 /** Settles the attempts whose POST cannot arrive any more. */
-export function settleOver(s: DecisionInput, run: Run): Decision | undefined {
-  const ns = overAttempts(run, s.fateOf);
+export function settleOver(input: DecisionInput, run: Run): Decision | undefined {
+  const ns = overAttempts(run, input.fateOf);
   if (ns.length === 0) return undefined;
   const message = "no POST of these attempts can arrive any more";
   return { do: "settle", run, ns, reason: Reason.AttemptSettled, message };
@@ -225,23 +225,23 @@ export function settleOver(s: DecisionInput, run: Run): Decision | undefined {
 const POLL_MS = 5_000;
 
 /** There is no step now, and no watch reports when there is one. */
-export function lookSoon(s: DecisionInput): undefined {
-  s.wait(s.now + POLL_MS);
+export function lookSoon(input: DecisionInput): undefined {
+  input.wait(input.now + POLL_MS);
 }
 
 /** Whether the time for a step has come. Else look again then. */
-export function isTime(s: DecisionInput, at: number): boolean {
-  if (s.now < at) s.wait(at);
-  return s.now >= at;
+export function isTime(input: DecisionInput, at: number): boolean {
+  if (input.now < at) input.wait(at);
+  return input.now >= at;
 }
 
-export function unlessPaused(s: DecisionInput, step: Decision): Decision | undefined {
-  return isTime(s, s.pausedUntil?.(stepId(step)) ?? 0) ? step : undefined;
+export function unlessPaused(input: DecisionInput, step: Decision): Decision | undefined {
+  return isTime(input, input.pausedUntil?.(stepId(step)) ?? 0) ? step : undefined;
 }
 
 /** Leaves a step that is due since `from` to the ranks before this one; undefined when it is this one's turn. */
-export function standBy(s: DecisionInput, from: number, what: string): Decision | undefined {
-  if (isTime(s, from + s.standByMs)) return undefined;
+export function standBy(input: DecisionInput, from: number, what: string): Decision | undefined {
+  if (isTime(input, from + input.standByMs)) return undefined;
   return nothing(Reason.StandBy, `another replica ${what}`);
 }
 
@@ -251,9 +251,9 @@ const REQUEST_HEAD_START_MS = 3_000;
 const NEXT_RANK_MS = 400;
 
 /** Whether it is this rank's turn to act on a manual request. */
-export function isOurTurn(s: DecisionInput, request: string): boolean {
-  const headStartMs = REQUEST_HEAD_START_MS + (s.rank - 1) * NEXT_RANK_MS;
-  return s.rank === 0 || isTime(s, s.now + headStartMs - s.askedForMs(request));
+export function isOurTurn(input: DecisionInput, request: string): boolean {
+  const headStartMs = REQUEST_HEAD_START_MS + (input.rank - 1) * NEXT_RANK_MS;
+  return input.rank === 0 || isTime(input, input.now + headStartMs - input.askedForMs(request));
 }
 
 /** It exists, and is not being deleted. */
@@ -261,8 +261,8 @@ export function isAlive(owner: LockedCronJob | undefined): owner is LockedCronJo
   return owner !== undefined && owner.metadata.deletionTimestamp === undefined;
 }
 
-export const isGone = (s: Snapshot): boolean => !isAlive(s.owner);
+export const isGone = (input: Snapshot): boolean => !isAlive(input.owner);
 
 /** The LockedCronJob that claimed the run was deleted. */
-export const isOrphan = (s: Snapshot, { formerOwner }: Run): boolean =>
-  isGone(s) || formerOwner !== undefined;
+export const isOrphan = (input: Snapshot, { formerOwner }: Run): boolean =>
+  isGone(input) || formerOwner !== undefined;

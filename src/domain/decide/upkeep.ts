@@ -7,29 +7,29 @@ import type { Decision } from "./steps.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";
 
-export function upkeepOf(s: DecisionInput): Decision | undefined {
-  for (const run of ledgerOf(s)?.runs ?? []) {
-    const look = s.passOver?.has(run.runId) === true ? undefined : lookAtPods(s, run);
+export function upkeepOf(input: DecisionInput): Decision | undefined {
+  for (const run of ledgerOf(input)?.runs ?? []) {
+    const look = input.passOver?.has(run.runId) === true ? undefined : lookAtPods(input, run);
     if (look !== undefined) return look;
   }
-  const step = pruneHistory(s) ?? releaseLedger(s);
+  const step = pruneHistory(input) ?? releaseLedger(input);
   // No watch reports that the replica before this one has died.
-  return step === undefined || s.rank === 0 ? step : lookSoon(s);
+  return step === undefined || input.rank === 0 ? step : lookSoon(input);
 }
 
-function pruneHistory(s: Snapshot): Decision | undefined {
-  if (s.owner === undefined || s.ledger.state !== "present") return undefined;
-  const jobs = beyondHistory(s.owner, s.ledger.ledger, s.jobs);
+function pruneHistory(input: Snapshot): Decision | undefined {
+  if (input.owner === undefined || input.ledger.state !== "present") return undefined;
+  const jobs = beyondHistory(input.owner, input.ledger.ledger, input.jobs);
   if (jobs.length === 0) return undefined;
   const message = `${jobs.length} finished Jobs are beyond the history limits`;
   return { do: "prune", jobs, reason: Reason.JobFinished, message };
 }
 
 /** A deleted ledger goes when it has no runs. Without its LockedCronJob it goes as soon as no POST can arrive. */
-function releaseLedger(s: Snapshot): Decision | undefined {
-  if (s.ledger.state !== "present" || s.ledger.heldInDeletion !== true) return undefined;
-  const { ledger } = s.ledger;
-  if (mustStay(ledger) || (ledger.runs.length > 0 && !isGone(s))) return undefined;
+function releaseLedger(input: Snapshot): Decision | undefined {
+  if (input.ledger.state !== "present" || input.ledger.heldInDeletion !== true) return undefined;
+  const { ledger } = input.ledger;
+  if (mustStay(ledger) || (ledger.runs.length > 0 && !isGone(input))) return undefined;
   const message = "the ledger was deleted, and nothing needs it any more";
   return { do: "releaseLedger", reason: Reason.FinalizerPending, message };
 }

@@ -13,21 +13,21 @@ export const goneAt = ({ ledger, now, fleet, askedForMs }: Snapshot & InSight): 
   ledger.state === "absent" ? Math.ceil(now - askedForMs(`gone ${fleet?.seen?.version}`)) : now;
 
 /** When no run needs a step: the register gets what it lacks of this cluster. */
-export function decideNews(s: FleetInput): Decision | undefined {
-  const { fleet: sight, owner } = s;
-  if (sight?.seen === undefined || !sight.clusters.isConnected() || isClockWrong(s))
+export function decideNews(input: FleetInput): Decision | undefined {
+  const { fleet: sight, owner } = input;
+  if (sight?.seen === undefined || !sight.clusters.isConnected() || isClockWrong(input))
     return undefined;
   if (sight.clusters.hasTwin()) return undefined;
   const { state, version } = sight.seen;
-  const ledger = ledgerOf(s);
+  const ledger = ledgerOf(input);
   let step: "tellFleet" | "leaveFleet" | undefined;
   if (isAlive(owner)) {
-    const next = ledger && withNews(state, sight, { ...s, owner, ledger });
+    const next = ledger && withNews(state, sight, { ...input, owner, ledger });
     if (ledger !== undefined && next !== state) step = "tellFleet";
   } else if (state !== undefined && turnOf(ledger ?? {}).is === "over") {
-    if (withoutCluster(state, sight.clusters.cluster, goneAt(s)) !== state) step = "leaveFleet";
+    if (withoutCluster(state, sight.clusters.cluster, goneAt(input)) !== state) step = "leaveFleet";
   }
-  if (step === undefined || !isOurTurn(s, `${step} ${version}`)) return undefined;
+  if (step === undefined || !isOurTurn(input, `${step} ${version}`)) return undefined;
   const message = "the fleet has old news of this cluster";
-  return unlessPaused(s, { do: step, reason: Reason.OtherCluster, message });
+  return unlessPaused(input, { do: step, reason: Reason.OtherCluster, message });
 }

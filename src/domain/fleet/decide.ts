@@ -48,18 +48,18 @@ const DROP_TURN = stepOf(
 
 /** @param alone what this cluster would do if it was alone */
 export function inTurn(known: PolicyInput, alone: (known: PolicyInput) => Decision): Decision {
-  const { s, owner, ledger } = known;
+  const { input, owner, ledger } = known;
   const { fleet, maxActiveRuns } = owner.spec;
   // Only the cluster that has the turn can count the active runs.
   const concurrencyPolicy = maxActiveRuns === undefined ? owner.spec.concurrencyPolicy : undefined;
   if (fleet === undefined && ledger.turn === undefined) return alone(known);
-  const { fleet: sight }: FleetInput = s;
+  const { fleet: sight }: FleetInput = input;
   if (sight === undefined) {
-    return fleet ? warning(s, Reason.NoFleet, EventReason.NoFleet, NO_FLEET_TEXT) : DROP_TURN;
+    return fleet ? warning(input, Reason.NoFleet, EventReason.NoFleet, NO_FLEET_TEXT) : DROP_TURN;
   }
   // Without the votes, to remove spec.fleet is the way out.
   if (fleet === undefined && !sight.clusters.isConnected()) return DROP_TURN;
-  const here = { ...s, owner, ledger };
+  const here = { ...input, owner, ledger };
   const step = asMember(known, sight, alone);
   if (turnOf(ledger).is !== "over") {
     // With Allow, one run after the other could keep the turn for ever.
@@ -71,30 +71,30 @@ export function inTurn(known: PolicyInput, alone: (known: PolicyInput) => Decisi
     const next = isLeaving ? nothing(Reason.OtherCluster, "this cluster is drained") : step;
     // The others learn of each run before the next one starts.
     const rests = step.do === "nothing" && step.reason !== Reason.StandBy;
-    const isNeeded = needsTurn(ledger, concurrencyPolicy) || (rests && awaitsPod(s, ledger));
-    return goOn(s, ledger, (hasUsedTurn(ledger) || rests) && !isNeeded) ?? next;
+    const isNeeded = needsTurn(ledger, concurrencyPolicy) || (rests && awaitsPod(input, ledger));
+    return goOn(input, ledger, (hasUsedTurn(ledger) || rests) && !isNeeded) ?? next;
   }
   const later = (decision: Decision): Decision => ({ ...decision, nextRunAt: step.nextRunAt });
-  if (fleet === undefined) return later(leave(s, sight, here));
+  if (fleet === undefined) return later(leave(input, sight, here));
   if (sight.clusters.hasTwin()) return later(nothing(Reason.DuplicateCluster, HAS_TWIN));
   if (ledger.turn === undefined)
-    return later(byRank(s, "takeTurn", "this cluster joins the fleet"));
-  const caughtUp = decideFollow(s, sight, here);
+    return later(byRank(input, "takeTurn", "this cluster joins the fleet"));
+  const caughtUp = decideFollow(input, sight, here);
   if (caughtUp !== undefined) return later(caughtUp);
   const offer = turnOnOffer(sight);
   // ORDER: also without an offer. Else the wait would not begin again after a deletion.
-  const sinceMs = s.askedForMs(`register ${offer ?? "used"}`);
-  const isAnswered = offer === undefined || isTime(s, s.now + ANSWER_MS - sinceMs);
+  const sinceMs = input.askedForMs(`register ${offer ?? "used"}`);
+  const isAnswered = offer === undefined || isTime(input, input.now + ANSWER_MS - sinceMs);
   if (needsTurn(ledger, concurrencyPolicy)) {
     const message = "the fleet has to know of the runs in this cluster";
-    return later(behindHolder(s, sight) ?? byRank(s, "takeTurn", message));
+    return later(behindHolder(input, sight) ?? byRank(input, "takeTurn", message));
   }
   if (step.do === "nothing" || isLocal(known, step)) return step;
-  if (step.do === "resume" && (ledger.suspendedUntil ?? Infinity) > s.now + MAX_CLOCK_SKEW_MS) {
+  if (step.do === "resume" && (ledger.suspendedUntil ?? Infinity) > input.now + MAX_CLOCK_SKEW_MS) {
     return stepOf("noteResume", "it is resumed, and may have to wait for ownership");
   }
   if (!isAnswered) return later(nothing(Reason.OtherCluster, "another cluster may run it"));
-  return later(behindHolder(s, sight) ?? afterOthers(known, sight, step));
+  return later(behindHolder(input, sight) ?? afterOthers(known, sight, step));
 }
 
 /**
@@ -111,24 +111,26 @@ function turnOnOffer({ seen, clusters }: Sight): number | undefined {
 }
 
 /** It changes nothing that belongs to the fleet. */
-function isLocal({ s, owner, ledger, schedule }: PolicyInput, step: Decision): boolean {
+function isLocal({ input, owner, ledger, schedule }: PolicyInput, step: Decision): boolean {
   if (step.do !== "resume") return step.do === "noteSuspend" || step.do === "passRequest";
   const isMoved = owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined;
   if (owner.spec.onResume !== "FromNow" && !isMoved) return true;
   const { from, schedule: open } = backlogOf(ledger, schedule);
   return (
-    step.keepsTimes === true || turnOf(ledger).behind === true || open.lastDue(from, s.now) === null
+    step.keepsTimes === true ||
+    turnOf(ledger).behind === true ||
+    open.lastDue(from, input.now) === null
   );
 }
 
-function byRank(s: FleetInput, step: FleetStep, message: string): Decision {
-  const isOurs = isOurTurn(s, `${step} ${s.fleet?.seen?.version}`);
+function byRank(input: FleetInput, step: FleetStep, message: string): Decision {
+  const isOurs = isOurTurn(input, `${step} ${input.fleet?.seen?.version}`);
   return isOurs ? stepOf(step, message) : nothing(Reason.StandBy, message);
 }
 
 /** The ledger, which has no turn, follows the register. */
 function decideFollow(
-  s: FleetInput,
+  input: FleetInput,
   { seen, clusters }: Sight,
   { owner, ledger }: Here,
 ): Decision | undefined {
@@ -137,30 +139,30 @@ function decideFollow(
   if (state.holder === clusters.cluster) {
     // Mostly the watch has still to tell of the end of the turn.
     const isKnown = state.turn <= turnOf(ledger).n;
-    if (isKnown && !isTime(s, s.now + ANSWER_MS - s.askedForMs(`held ${state.turn}`))) {
+    if (isKnown && !isTime(input, input.now + ANSWER_MS - input.askedForMs(`held ${state.turn}`))) {
       return nothing(Reason.StandBy, `ownership term ${state.turn} has ended`);
     }
     return byRank(
-      s,
+      input,
       "takeTurn",
       `the voters say that this cluster has ownership term ${state.turn}`,
     );
   }
   return hasToLearn(ledger, state, specText(owner.spec))
-    ? byRank(s, "learn", "the fleet has gone on")
+    ? byRank(input, "learn", "the fleet has gone on")
     : undefined;
 }
 
 /** Another cluster has the turn, and is not lost. The watch of the registers ends the wait. */
-function behindHolder(s: FleetInput, sight: Sight): Decision | undefined {
+function behindHolder(input: FleetInput, sight: Sight): Decision | undefined {
   if (!sight.clusters.isConnected()) return nothing(Reason.VotesLost, VOTES_LOST);
   const holder = otherHolder(sight);
-  if (holder === undefined || isLostFor(sight, s.owner?.spec, holder)) return undefined;
+  if (holder === undefined || isLostFor(sight, input.owner?.spec, holder)) return undefined;
   // No watch reports for how long it is silent.
-  s.wait(s.now + Math.max(HEAD_START_MS, TELL_AFTER_MS - sight.clusters.silentMs(holder)));
-  const { reason, message } = standingBehind(sight, holder, s.owner);
+  input.wait(input.now + Math.max(HEAD_START_MS, TELL_AFTER_MS - sight.clusters.silentMs(holder)));
+  const { reason, message } = standingBehind(sight, holder, input.owner);
   return reason === Reason.ClusterSilent
-    ? warning(s, reason, EventReason.ClusterSilent, message)
+    ? warning(input, reason, EventReason.ClusterSilent, message)
     : nothing(reason, message);
 }
 
@@ -169,28 +171,28 @@ const FIRST_ANSWERS_MS = 250;
 
 /** Asks for the turn, once the clusters before this one had time for the step. */
 function afterOthers(known: PolicyInput, sight: Sight, step: Decision): Decision {
-  const { s, ledger } = known;
+  const { input, ledger } = known;
   // A replica that has just started does not know yet whether its cluster is drained, or which others go first.
   if (!sight.clusters.hasHeard()) {
-    s.wait(s.now + FIRST_ANSWERS_MS);
+    input.wait(input.now + FIRST_ANSWERS_MS);
     return nothing(Reason.OtherCluster, "the voters have not answered yet");
   }
   // Each run in the fleet restarts the wait. A ledger that has had no run may have a higher token than the fleet.
   const { token } = sight.seen?.state?.shared ?? ledger;
-  const waitedMs = s.askedForMs(`turn ${step.do} ${ledger.lastTick} ${token}`);
-  if (isTime(s, s.now + headStartMs(known, sight, step) - waitedMs)) {
+  const waitedMs = input.askedForMs(`turn ${step.do} ${ledger.lastTick} ${token}`);
+  if (isTime(input, input.now + headStartMs(known, sight, step) - waitedMs)) {
     return stepOf("takeTurn", step.message);
   }
   return nothing(Reason.OtherCluster, `another cluster of the fleet goes first: ${step.message}`);
 }
 
 /** How long this replica leaves the step to the clusters before this one, and to the replicas before it, ms. */
-function headStartMs({ s, owner, ledger }: PolicyInput, sight: Sight, step: Decision): number {
-  const forReplicas = s.rank * REPLICA_HEAD_START_MS;
+function headStartMs({ input, owner, ledger }: PolicyInput, sight: Sight, step: Decision): number {
+  const forReplicas = input.rank * REPLICA_HEAD_START_MS;
   // A cluster carries out an edit even while it is drained.
   if (hasTrait(step, "isEdit")) return forReplicas;
-  const isLast = goesLast(s, ledger);
-  const { rank, others } = placeOf(sight, owner, isLast ? Infinity : s.now);
+  const isLast = goesLast(input, ledger);
+  const { rank, others } = placeOf(sight, owner, isLast ? Infinity : input.now);
   if (rank === Infinity) return Infinity;
   if (step.do === "launch" && step.manual !== undefined) return 0;
   if (isLast) {
@@ -202,60 +204,68 @@ function headStartMs({ s, owner, ledger }: PolicyInput, sight: Sight, step: Deci
   if (asking.length > 0) return Math.max(rank, 1) * HEAD_START_MS + forReplicas;
   // The clusters before it have not taken the run before this one.
   const { endedAt = 0 } = turnOf(ledger);
-  const isBacklog = step.do === "launch" && dueAtOf(s, step.tick) <= endedAt;
-  return rank === 0 || isBacklog ? 0 : rank * (HEAD_START_MS + (s.burstMs ?? 0)) + forReplicas;
+  const isBacklog = step.do === "launch" && dueAtOf(input, step.tick) <= endedAt;
+  return rank === 0 || isBacklog ? 0 : rank * (HEAD_START_MS + (input.burstMs ?? 0)) + forReplicas;
 }
 
 /** spec.fleet was removed. It waits for the run of another cluster, unless that cluster is silent. */
-function leave(s: FleetInput, sight: Sight, here: Here): Decision {
+function leave(input: FleetInput, sight: Sight, here: Here): Decision {
   const holder = otherHolder(sight);
   const { clusters, seen } = sight;
   const isRunning = holder !== undefined && seen?.state?.outside !== true;
   if (!isRunning || !runsAlone(here)) return DROP_TURN;
-  return clusters.live().includes(holder) ? (behindHolder(s, sight) ?? DROP_TURN) : DROP_TURN;
+  return clusters.live().includes(holder) ? (behindHolder(input, sight) ?? DROP_TURN) : DROP_TURN;
 }
 
 /** Another cluster has taken over. The ledger has to know before its runs go on. */
-export function overtaken(s: FleetInput, ledger: Ledger | undefined): Decision | undefined {
-  const { turn = 0, holder } = s.fleet?.seen?.state ?? {};
+export function overtaken(input: FleetInput, ledger: Ledger | undefined): Decision | undefined {
+  const { turn = 0, holder } = input.fleet?.seen?.state ?? {};
   const isOver = ledger?.turn?.is === "ours" && turn > ledger.turn.n;
-  return isOver && holder !== s.fleet?.clusters.cluster
+  return isOver && holder !== input.fleet?.clusters.cluster
     ? stepOf("learn", "another cluster has taken over")
     : undefined;
 }
 
 /** It can start nothing now. So a turn that it still has must end. */
-export function giveUpTurn(s: FleetInput, ledger: Ledger): Decision | undefined {
+export function giveUpTurn(input: FleetInput, ledger: Ledger): Decision | undefined {
   const { n, is } = turnOf(ledger);
   if (is !== "over") {
-    return s.fleet === undefined ? DROP_TURN : goOn(s, ledger, !needsTurn(ledger, undefined));
+    return input.fleet === undefined
+      ? DROP_TURN
+      : goOn(input, ledger, !needsTurn(ledger, undefined));
   }
-  const { holder, turn = 0 } = s.fleet?.seen?.state ?? {};
-  const isHeld = ledger.turn !== undefined && holder === s.fleet?.clusters.cluster && turn > n;
+  const { holder, turn = 0 } = input.fleet?.seen?.state ?? {};
+  const isHeld = ledger.turn !== undefined && holder === input.fleet?.clusters.cluster && turn > n;
   return isHeld
-    ? byRank(s, "takeTurn", `the voters say that this cluster has ownership term ${turn}`)
+    ? byRank(input, "takeTurn", `the voters say that this cluster has ownership term ${turn}`)
     : undefined;
 }
 
 /** The next step of a turn that has begun; undefined while it lasts. */
-function goOn(s: FleetInput, ledger: Ledger, isIdle: boolean): Decision | undefined {
+function goOn(input: FleetInput, ledger: Ledger, isIdle: boolean): Decision | undefined {
   const { n, is } = turnOf(ledger);
   if (is === "asked") {
     const message = `ownership term ${n} is requested`;
-    return isOurTurn(s, `ask ${n}`)
+    return isOurTurn(input, `ask ${n}`)
       ? stepOf("takeTurn", message)
       : nothing(Reason.StandBy, message);
   }
   if (is === "ours" && !isIdle) return undefined;
   const message = `ownership term ${n} has no run left`;
   // A replica with a right clock may be about to start a run.
-  const patienceMs = isClockWrong(s) ? WRONG_CLOCK_MS : 0;
-  const isTimeToEnd = isTime(s, s.now + patienceMs - s.askedForMs(`idle ${n}`));
+  const patienceMs = isClockWrong(input) ? WRONG_CLOCK_MS : 0;
+  const isTimeToEnd = isTime(input, input.now + patienceMs - input.askedForMs(`idle ${n}`));
   // Mostly the replica that has ended the last run goes on at once. Two that tell the votes do no harm.
   const isOurs =
     is === "ended"
-      ? isTime(s, s.now + s.rank * END_HEAD_START_MS + s.standByMs - s.askedForMs(`ended ${n}`))
-      : isOurTurn(s, `end ${n}`);
+      ? isTime(
+          input,
+          input.now +
+            input.rank * END_HEAD_START_MS +
+            input.standByMs -
+            input.askedForMs(`ended ${n}`),
+        )
+      : isOurTurn(input, `end ${n}`);
   if (isTimeToEnd && isOurs) return stepOf("endTurn", message);
   return is === "ours" ? undefined : nothing(Reason.StandBy, message);
 }
@@ -268,18 +278,18 @@ function asMember(
   sight: Sight,
   alone: (known: PolicyInput) => Decision,
 ): Decision {
-  const { s, owner, ledger } = known;
-  const here = { ...s, owner, ledger };
+  const { input, owner, ledger } = known;
+  const here = { ...input, owner, ledger };
   // A process that has just started would take itself for the only one.
   const isBlind = sight.seen === undefined || !sight.clusters.hasHeard();
   const isBehind = turnOf(ledger).behind === true;
   const isKept = keepersOf(sight, here).length > 0;
-  if (isBehind && !isKept && !isBlind && !isClockWrong(s)) {
+  if (isBehind && !isKept && !isBlind && !isClockWrong(input)) {
     const message = "no other cluster has the schedule that counts in the fleet";
     return { do: "takeSchedule", reason: Reason.OtherCluster, message };
   }
   // No watch reports when a silent cluster is lost.
-  if (isKept || isBehind) lookSoon(s);
+  if (isKept || isBehind) lookSoon(input);
   const standsBack = nothing(Reason.ScheduleDiffers, "another schedule counts in the fleet");
   const trigger = passedTrigger(sight, here);
   const step = alone({ ...known, trigger, ...((isKept || isBehind) && { standsBack }) });
@@ -287,7 +297,7 @@ function asMember(
     return (STANDS_BACK.includes(step.reason) ? forOthers(known, sight) : undefined) ?? step;
   if (step.do !== "resume" && step.do !== "rebase") return step;
   if (isBlind) {
-    lookSoon(s);
+    lookSoon(input);
     return nothing(Reason.StandBy, "the voters have not yet reported the other clusters");
   }
   if (step.do === "rebase") return step;
@@ -299,16 +309,16 @@ function asMember(
 
 /** This cluster starts no more runs, and its last one is active. It still applies the policy to the times of the others. */
 function forOthers(known: PolicyInput, sight: Sight): Decision | undefined {
-  const { s, owner, ledger } = known;
+  const { input, owner, ledger } = known;
   const isActive = turnOf(ledger).is === "ours" && activeRuns(ledger).length > 0;
   const counts = turnOf(ledger).behind !== true && ledger.schedule === specText(owner.spec);
-  if (!isActive || !counts || isClockWrong(s)) return undefined;
+  if (!isActive || !counts || isClockWrong(input)) return undefined;
   const isWanted = ableIn(sight).length > 0;
   const since = isWanted ? 0 : resumedIn(sight);
-  const run = scheduledRun(known, s.now);
+  const run = scheduledRun(known, input.now);
   const { from, schedule } = backlogOf(ledger, known.schedule);
   const next = schedule.next(run?.due?.latest ?? from);
-  if (since < Infinity && next !== null) s.wait(schedule.dueAt(next));
+  if (since < Infinity && next !== null) input.wait(schedule.dueAt(next));
   if (run?.due === undefined || run.due.latest < since) return undefined;
   const step = decideCandidate(known, run, POLICY_GATES);
   return step.do === "stop" || (step.do === "miss" && isWanted) ? step : undefined;

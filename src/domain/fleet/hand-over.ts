@@ -10,28 +10,28 @@ import type { InSight } from "./sight.ts";
 
 export type FleetInput = DecisionInput & InSight;
 
-export function handOverOf(s: FleetInput, run: Run): Omit<HandOver, "isNameTaken"> {
-  const [{ turn } = {}, { clusters } = {}] = [ledgerOf(s), s.fleet];
+export function handOverOf(input: FleetInput, run: Run): Omit<HandOver, "isNameTaken"> {
+  const [{ turn } = {}, { clusters } = {}] = [ledgerOf(input), input.fleet];
   return {
-    overruled: overruled(s, run),
+    overruled: overruled(input, run),
     isAwaited: turn?.is === "ours",
-    awaitsLater: getsNoJob(s, run) ? endsLater(s, run) : leavesLater(s, run),
-    leaves: handOver(s, run),
-    whenRefused: leftInstead(s, run),
-    mayPutBack: mayPutBack(s, run),
-    runsElsewhere: s.fleet !== undefined && ableIn(s.fleet).length > 0,
+    awaitsLater: getsNoJob(input, run) ? endsLater(input, run) : leavesLater(input, run),
+    leaves: handOver(input, run),
+    whenRefused: leftInstead(input, run),
+    mayPutBack: mayPutBack(input, run),
+    runsElsewhere: input.fleet !== undefined && ableIn(input.fleet).length > 0,
     isDrained: turn !== undefined && clusters?.isDrained(clusters.cluster) === true,
   };
 }
 
 /** A Job that has had no pod does not use up its time, if the run can still move. */
-export function withMove(s: FleetInput, step: Decision): Decision {
-  if (step.do === "finish" && mayMove(s, step.run, step.job)) {
+export function withMove(input: FleetInput, step: Decision): Decision {
+  if (step.do === "finish" && mayMove(input, step.run, step.job)) {
     const message = `Job ${step.job.name} got no pod, so another cluster may start the run`;
     return { ...step, again: true, reason: Reason.OtherCluster, message };
   }
   if (step.do !== "lookAtPods" || step.reason !== Reason.PodsPending) return step;
-  const moves = step.job.unready === true && mayMove(s, step.run, step.job) && hasOthers(s);
+  const moves = step.job.unready === true && mayMove(input, step.run, step.job) && hasOthers(input);
   return moves ? { ...step, moves } : step;
 }
 
@@ -45,18 +45,18 @@ export const goesLast = ({ now }: FleetInput, ledger: Ledger): boolean =>
   ledger.runs.some(({ pending, ended }) => pending !== undefined && ended !== true);
 
 /** Another cluster may get runs. */
-const hasOthers = (s: FleetInput): boolean =>
-  s.fleet !== undefined && placeOf(s.fleet, s.owner).others > 0;
+const hasOthers = (input: FleetInput): boolean =>
+  input.fleet !== undefined && placeOf(input.fleet, input.owner).others > 0;
 
 /** The time of a run from before the turn is decided for the others. */
 const isOfTurn = ({ from = 0 }: Turn, { token }: Run): boolean => token > from;
 
 /** This cluster has tried often enough to create the Job, and another one may run it. */
-function isLeft(s: FleetInput, run: Run, tries = MOST_TRIES): boolean {
-  const ledger = ledgerOf(s);
-  if (ledger?.turn?.is !== "ours" || !isOfTurn(ledger.turn, run) || !hasOthers(s)) return false;
+function isLeft(input: FleetInput, run: Run, tries = MOST_TRIES): boolean {
+  const ledger = ledgerOf(input);
+  if (ledger?.turn?.is !== "ours" || !isOfTurn(ledger.turn, run) || !hasOthers(input)) return false;
   const { refusal, attempts } = run;
-  const isRefused = (refusal?.count ?? 0) >= (goesLast(s, ledger) ? 1 : tries);
+  const isRefused = (refusal?.count ?? 0) >= (goesLast(input, ledger) ? 1 : tries);
   const isBehindRefused =
     run.waiting !== undefined &&
     run.manual === undefined &&
@@ -65,7 +65,7 @@ function isLeft(s: FleetInput, run: Run, tries = MOST_TRIES): boolean {
     isRefused ||
     isBehindRefused ||
     (attempts.at(-1)?.n ?? 0) >= MOST_TRIES ||
-    s.clusterPause !== undefined
+    input.clusterPause !== undefined
   );
 }
 
@@ -73,23 +73,26 @@ const isRefusedBefore = ({ refusal, manual, tick }: Run, later: Run): boolean =>
   refusal !== undefined && manual === undefined && tick < later.tick;
 
 /** Times are left to the others from the newest one back. So the runs behind this one, which wait for its mutexes, go first. */
-function leavesLater(s: FleetInput, run: Run): boolean {
-  const { lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
+function leavesLater(input: FleetInput, run: Run): boolean {
+  const { lastLaunched = 0, runs = [] } = ledgerOf(input) ?? {};
   const later = runs.filter(({ manual, tick }) => manual === undefined && tick > run.tick);
   if (run.manual !== undefined || later.length === 0 || lastLaunched > run.tick) return false;
-  return isLeft(s, run, 1) && later.every((one) => one.waiting !== undefined && isLeft(s, one));
+  return (
+    isLeft(input, run, 1) && later.every((one) => one.waiting !== undefined && isLeft(input, one))
+  );
 }
 
-const getsNoJob = (s: FleetInput, run: Run): boolean => isOrphan(s, run) || run.overruled === true;
+const getsNoJob = (input: FleetInput, run: Run): boolean =>
+  isOrphan(input, run) || run.overruled === true;
 
 /** For the same reason, the later runs of a deleted LockedCronJob end first. */
-function endsLater(s: FleetInput, run: Run): boolean {
-  const { turn, runs = [] } = ledgerOf(s) ?? {};
+function endsLater(input: FleetInput, run: Run): boolean {
+  const { turn, runs = [] } = ledgerOf(input) ?? {};
   const endsAtOnce = (later: Run): boolean =>
     later.manual === undefined &&
     later.tick > run.tick &&
     later.waiting !== undefined &&
-    getsNoJob(s, later);
+    getsNoJob(input, later);
   return turn !== undefined && run.manual === undefined && runs.some(endsAtOnce);
 }
 
@@ -97,58 +100,61 @@ function endsLater(s: FleetInput, run: Run): boolean {
  * This cluster cannot create the Job, or an administrator has paused it. A run that waits for it would hold up all clusters. So
  * another one starts it, if no later run has started here. Else, and for manual runs, it ends.
  */
-function handOver(s: FleetInput, run: Run): Decision | undefined {
-  if (!isLeft(s, run)) return undefined;
-  const isPaused = s.clusterPause !== undefined;
+function handOver(input: FleetInput, run: Run): Decision | undefined {
+  if (!isLeft(input, run)) return undefined;
+  const isPaused = input.clusterPause !== undefined;
   const why = isPaused ? "this cluster is paused" : REFUSED;
   const reason = isPaused ? Reason.ClusterPaused : Reason.CreateRefused;
   return (
-    leave(s, run, `${why}, so another cluster may start the run`) ??
+    leave(input, run, `${why}, so another cluster may start the run`) ??
     abandon(run, reason, `${why}, and would hold up the others`)
   );
 }
 
 /** A refused run has to make room for a newer one. The policy may still let another cluster start it. */
-const leftInstead = (s: FleetInput, run: Run): Decision | undefined =>
-  isLeft(s, run, 1) ? leave(s, run, `${REFUSED}, so another cluster may start the run`) : undefined;
+const leftInstead = (input: FleetInput, run: Run): Decision | undefined =>
+  isLeft(input, run, 1)
+    ? leave(input, run, `${REFUSED}, so another cluster may start the run`)
+    : undefined;
 
 /** Another cluster took over while this run had no Job. It gets none any more. */
-function overruled(s: FleetInput, run: Run): Decision | undefined {
+function overruled(input: FleetInput, run: Run): Decision | undefined {
   if (run.overruled !== true) return undefined;
   const message = "another cluster of the fleet took over before its Job was created";
-  return leave(s, run, message) ?? abandon(run, Reason.OtherCluster, message);
+  return leave(input, run, message) ?? abandon(run, Reason.OtherCluster, message);
 }
 
 /** The run ends here, and its scheduled time is open again: the fleet knows whether another cluster has run it. */
-function leave(s: FleetInput, run: Run, message: string): Decision | undefined {
-  if (!isNewest(s, run)) return undefined;
+function leave(input: FleetInput, run: Run, message: string): Decision | undefined {
+  if (!isNewest(input, run)) return undefined;
   return { do: "abandon", run, missed: false, again: true, reason: Reason.OtherCluster, message };
 }
 
 /** A scheduled run, and no later one was claimed. The other clusters learn only `lastTick`, and would start those again. */
-function isNewest(s: FleetInput, { tick, manual }: Run): boolean {
-  const { lastLaunched = 0, runs = [] } = ledgerOf(s) ?? {};
+function isNewest(input: FleetInput, { tick, manual }: Run): boolean {
+  const { lastLaunched = 0, runs = [] } = ledgerOf(input) ?? {};
   const isLater = (run: Run): boolean => run.manual === undefined && run.tick > tick;
   return manual === undefined && lastLaunched <= tick && !runs.some(isLater);
 }
 
 /** Whether its time can be open again. Always in a cluster that is alone. */
-function mayPutBack(s: FleetInput, run: Run): boolean {
-  const { turn } = ledgerOf(s) ?? {};
-  return turn === undefined || (isOfTurn(turn, run) && isNewest(s, run));
+function mayPutBack(input: FleetInput, run: Run): boolean {
+  const { turn } = ledgerOf(input) ?? {};
+  return turn === undefined || (isOfTurn(turn, run) && isNewest(input, run));
 }
 
 /** Its Job has had no pod, and the fleet has not heard of the run. So it can still move to another cluster. */
-function mayMove(s: FleetInput, run: Run, job: JobView | undefined): boolean {
-  const { turn } = ledgerOf(s) ?? {};
+function mayMove(input: FleetInput, run: Run, job: JobView | undefined): boolean {
+  const { turn } = ledgerOf(input) ?? {};
   // The Job exists, so a doubt must keep it here.
   if (turn?.is !== "ours" || turn.from === undefined || !isOfTurn(turn, run)) return false;
   if (job?.podless !== true) return false;
   // The pods of a deleted Job are not counted.
   if (job.deleting && (job.finishedAt ?? Infinity) > (job.deletedAt ?? 0)) return false;
-  return run.stop === undefined && !hasUnsettled(run) && isNewest(s, run);
+  return run.stop === undefined && !hasUnsettled(run) && isNewest(input, run);
 }
 
 /** The turn lasts until the run cannot move any more. */
-export const awaitsPod = (s: FleetInput, ledger: Ledger): boolean =>
-  hasOthers(s) && activeRuns(ledger).some((run) => mayMove(s, run, s.jobsByName.get(run.jobName)));
+export const awaitsPod = (input: FleetInput, ledger: Ledger): boolean =>
+  hasOthers(input) &&
+  activeRuns(ledger).some((run) => mayMove(input, run, input.jobsByName.get(run.jobName)));

@@ -22,9 +22,10 @@ const notHeld = (name: string): Decision => nothing(Reason.CronJobNotHeld, notHe
 
 /** The ledger continues after the last time of the CronJob controller. */
 export function decideFollow(known: PolicyInput): Decision | undefined {
-  const { s, owner, ledger } = known;
+  const { input, owner, ledger } = known;
   const { cronJob, lastStarted = 0, name = "" } = referenceOf(owner) ?? {};
-  if (cronJob === undefined || known.standsBack !== undefined || isClockWrong(s)) return undefined;
+  if (cronJob === undefined || known.standsBack !== undefined || isClockWrong(input))
+    return undefined;
   const hold = holdOf(owner, cronJob);
   const isEdited = ledger.schedule !== specText(owner.spec);
   // ORDER: a rebase would count from now on, and not from the last time of the CronJob.
@@ -35,7 +36,7 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
   const tick = Math.max(hasStoodBy(known, last) ? 0 : last, created);
   if (tick <= ledger.lastTick) return decideRecord(known);
   const message = `it continues after ${rfc3339(tick)}, the last time of CronJob ${name}`;
-  if (!isOurTurn(s, `follow ${tick}`)) return nothing(Reason.StandBy, message);
+  if (!isOurTurn(input, `follow ${tick}`)) return nothing(Reason.StandBy, message);
   const { from, schedule } = backlogOf(ledger, known.schedule);
   const lost = isEdited
     ? null
@@ -66,7 +67,7 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
  * @returns `isSure`: a Job of an earlier open time would still be there, so there was none
  */
 function nextOfController(
-  { s, owner, ledger }: PolicyInput,
+  { input, owner, ledger }: PolicyInput,
   from: number,
   last: number,
 ): { tick: number; isSure: boolean } | undefined {
@@ -75,19 +76,20 @@ function nextOfController(
   const hadIt = owner.spec.fleet === undefined && ledger.lastLaunched !== undefined;
   if (cronJob === undefined || !hadIt || !ticks.includes(last)) return undefined;
   const isKept = (outcome: JobView["outcome"], limit: number): boolean =>
-    [...jobs, ...s.jobs].filter((job) => job.outcome === outcome && (job.tick ?? Infinity) > from)
-      .length < limit;
+    [...jobs, ...input.jobs].filter(
+      (job) => job.outcome === outcome && (job.tick ?? Infinity) > from,
+    ).length < limit;
   const { successfulJobsHistoryLimit = 3, failedJobsHistoryLimit = 1 } = cronJob.spec;
   const isSure =
     cronJob.spec.concurrencyPolicy !== "Replace" &&
-    (cronJob.ttlSeconds ?? Infinity) * 1000 > s.now - from &&
+    (cronJob.ttlSeconds ?? Infinity) * 1000 > input.now - from &&
     isKept("Complete", successfulJobsHistoryLimit) &&
     isKept("Failed", failedJobsHistoryLimit);
   return { tick: Math.min(...ticks), isSure };
 }
 
 /** A run of the CronJob controller has ended since the reference was created, and the ledger does not have its result. */
-function decideRecord({ s, owner, ledger }: PolicyInput): Decision | undefined {
+function decideRecord({ input, owner, ledger }: PolicyInput): Decision | undefined {
   // In a fleet, the register has the runs.
   if (owner.spec.fleet !== undefined) return undefined;
   const { lastLaunched = 0, lastSuccess = 0, lastFailure = 0 } = ledger;
@@ -98,7 +100,7 @@ function decideRecord({ s, owner, ledger }: PolicyInput): Decision | undefined {
   const [job] = (referenceOf(owner)?.jobs ?? [])
     .filter(isNew)
     .toSorted((a, b) => (a.finishedAt ?? 0) - (b.finishedAt ?? 0) || (a.tick ?? 0) - (b.tick ?? 0));
-  if (job === undefined || !isOurTurn(s, `record ${job.uid}`)) return undefined;
+  if (job === undefined || !isOurTurn(input, `record ${job.uid}`)) return undefined;
   const message = `${finishedText(job.name, job.outcome)}. The CronJob controller had started it`;
   return { do: "recordOfCronJob", job, reason: Reason.JobFinished, message };
 }
