@@ -1,13 +1,16 @@
 /**
  * What this process knows about its attempts. Memory is enough: an attempt belongs to one process. When that process dies,
- * the others have to prove its death, and its memory would not help them.
+ * the others have to prove its death (fence.ts), and its memory would not help them.
  */
 import type { Clock } from "../../base/clock.ts";
 import { REQUEST_BOUND_MS } from "../../domain/replicas/request-bound.ts";
 import type { AttemptBook } from "../context.ts";
 import type { Members } from "../interfaces.ts";
 
-/** How long answered attempts are remembered, ms. An old version of the ledger must not make us send them again. */
+/**
+ * How long attempts are remembered, ms. An old version of the ledger must not make us send them again. One that is
+ * still open after so long is sent once more, which is safe: its first POST is past, and its Job still has the finalizer.
+ */
 const REMEMBER_MS = 3_600_000;
 
 export function createAttemptBook(options: {

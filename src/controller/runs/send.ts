@@ -33,8 +33,9 @@ const CLAIM_MS = 1_000;
 const HELD_BACK = { minMs: 250, maxMs: 5_000 };
 
 /**
- * EXACTLY ONE POST PER ATTEMPT: this attempt never leaves again, whatever its outcome. After an unknown outcome the operator
- * looks for the Job and, if there is none, adds a new attempt to the ledger.
+ * ONE POST PER ATTEMPT: it is sent again only if the API server has surely not taken it. After an unknown outcome the operator
+ * looks for the Job and, if there is none, adds a new attempt to the ledger. Each POST has the run's Job name and the launch
+ * finalizer, so the first one that arrives makes the API server refuse all others.
  */
 export async function send(
   context: Needs<Sends>,

@@ -21,54 +21,54 @@ import { abandon, type Decision } from "./steps.ts";
 
 export function decideJobless(input: DecisionInput, run: Run): Decision | undefined {
   const fates = run.attempts.map((a) => (a.settled ? "past" : input.fateOf(run, a)));
-  const closed = !fates.some(mayArrive);
+  const noneInFlight = !fates.some(mayArrive);
   const handOver = input.extensions.handOver(input, run);
   const end = endWithoutJob(input, run);
   if (end !== undefined) {
     // It gets no new Job. Its open claims only have to end.
     const left = leftToSuccessor(input, run, end);
-    if (closed) return left;
+    if (noneInFlight) return left;
     // A late Job of a predecessor would run beside those of its successor.
     const isAwaited = hasMutexes(run) || handOver.isAwaited;
     const isInTheWay = isAwaited || (run.formerOwner !== undefined && left === end);
-    if (end.reason === Reason.Deleted && isInTheWay) return giveUp(input, run, end, closed);
+    if (end.reason === Reason.Deleted && isInTheWay) return giveUp(input, run, end, noneInFlight);
     lookSoon(input);
     return settleOver(input, run);
   }
   const stop = stopOf(input, run);
   if (stop !== undefined)
-    return giveUp(input, run, abandon(run, stop.reason, stop.message), closed);
+    return giveUp(input, run, abandon(run, stop.reason, stop.message), noneInFlight);
   const { awaitsLater, leaves, whenRefused, isNameTaken } = handOver;
   if (awaitsLater) return lookSoon(input);
-  if (closed && leaves !== undefined) return leaves;
+  if (noneInFlight && leaves !== undefined) return leaves;
   // A wrong clock cannot tell whether the run is too late.
   if (isClockWrong(input)) return lookSoon(input);
   const answer = checkClaim(input, run);
   if (answer.is === "wait" && answer.isRetried !== true) {
-    return SUSPENSIONS.includes(answer.reason) ? suspended(input, run, closed) : lookSoon(input);
+    return SUSPENSIONS.includes(answer.reason)
+      ? suspended(input, run, noneInFlight)
+      : lookSoon(input);
   }
   if (answer.is !== "skip") return createJob(input, run, fates, answer.until);
   const missed = abandon(run, answer.reason, answer.message);
   if (isNameTaken && answer.reason === Reason.StartedByCronJob)
     return isTime(input, input.oursAt(run)) ? missed : undefined;
-  const left = closed && missed.reason === Reason.CreateRefused ? whenRefused : undefined;
-  return left ?? giveUp(input, run, missed, closed);
+  const left = noneInFlight && missed.reason === Reason.CreateRefused ? whenRefused : undefined;
+  return left ?? giveUp(input, run, missed, noneInFlight);
 }
 
 /**
  * ORDER: a run counts as missed only when no POST of it can create a Job any more. While one may still arrive, a placeholder
- * takes the name of the Job first.
- *
- * @param closed no POST can arrive
+ * takes the name of the Job first: a Job without pods, whose finalizer stays until the attempts are settled.
  */
 function giveUp(
   input: DecisionInput,
   run: Run,
   end: Decision,
-  closed: boolean,
+  noneInFlight: boolean,
 ): Decision | undefined {
   // A refused run is in the way of a newer one, so no replica waits for another to give it up.
-  if (closed)
+  if (noneInFlight)
     return run.refusal !== undefined || isTime(input, input.oursAt(run)) ? end : undefined;
   lookSoon(input);
   if (!isTime(input, input.oursAt(run))) return undefined;
@@ -80,13 +80,13 @@ const hasMutexes = ({ lock }: Run): boolean => lock?.mutexes !== undefined;
 
 const SUSPENSIONS: readonly Reason[] = [Reason.Suspended, Reason.PausedAfterFailures];
 
-function suspended(input: DecisionInput, run: Run, closed: boolean): Decision | undefined {
+function suspended(input: DecisionInput, run: Run, noneInFlight: boolean): Decision | undefined {
   // ORDER: after the ledger has the mark. Our copy of the LockedCronJob may be old.
   if (ledgerOf(input)?.suspended !== true) return undefined;
   const end = whileSuspended(input, run, `${whyJobless(run)}, and the LockedCronJob was suspended`);
   // A placeholder would take its name for good, and the run is still wanted.
-  const isKept = "later" in end && !closed && !hasMutexes(run);
-  return isKept ? lookSoon(input) : giveUp(input, run, end, closed);
+  const isKept = "later" in end && !noneInFlight && !hasMutexes(run);
+  return isKept ? lookSoon(input) : giveUp(input, run, end, noneInFlight);
 }
 
 /** Each attempt without a known result waits longer than the one before: the API server may fail for every one, ms. */
@@ -142,7 +142,7 @@ function retry(
   input: DecisionInput,
   run: Run,
   { retryAt, reason, at: refusedAt = Infinity }: NonNullable<Run["refusal"]>,
-  closed: boolean,
+  noneInFlight: boolean,
   endsAt: number,
 ): Decision | undefined {
   const lastTry = endsAt - LAST_TRY_MS;
@@ -150,10 +150,10 @@ function retry(
   if (
     !isTime(
       input,
-      Math.max(at + input.standByMs, closed ? 0 : input.oursAt(run, attemptPauseMs(run))),
+      Math.max(at + input.standByMs, noneInFlight ? 0 : input.oursAt(run, attemptPauseMs(run))),
     )
   ) {
-    return closed ? undefined : lookSoon(input);
+    return noneInFlight ? undefined : lookSoon(input);
   }
   const message = `retrying: the API server refused attempt ${run.attempts.at(-1)?.n} (${reason})`;
   return { do: "takeOver", run, reason: Reason.RetryAfterRefusal, message };

@@ -105,7 +105,7 @@ function releaseJob(
   return dropFinalizer(input, job, false, "its launch is complete, nothing can create it again");
 }
 
-/** A person asks for it. Or the run has the mark, and the replica that was about to delete its Job died, or was refused. */
+/** A person asks for it. Or the ledger says that it stops, and the replica that was about to delete its Job died, or was refused. */
 function stopJob(input: DecisionInput, run: Run, job: JobView | undefined): Decision | undefined {
   const stop = stopOf(input, run);
   if (stop === undefined || job === undefined || run.ended === true) return undefined;
@@ -138,7 +138,7 @@ function decideEnd(
   }
   // Our finalizer keeps its pods running. The head start of the other replicas passes while the deletion settles.
   if (job?.deleting === true && job.hasLaunchFinalizer) input.oursAt(run);
-  if (!isOver(input, job)) return undefined;
+  if (!startsNoPods(input, job)) return undefined;
   if (run.lockedAt !== undefined && isClockWrong(input)) return lookSoon(input);
   if (!isOurs(input, run, job)) return undefined;
   if (job === undefined && input.isUnseen?.(run.jobUID ?? "") === true) {
@@ -155,7 +155,7 @@ function decideEnd(
 }
 
 /** The Job starts no more pods, whatever finalizer keeps it. */
-function isOver(input: DecisionInput, job: JobView | undefined): boolean {
+function startsNoPods(input: DecisionInput, job: JobView | undefined): boolean {
   if (job === undefined || job.outcome !== undefined) return true;
   return isTime(input, (job.deletedAt ?? Infinity) + DELETION_SEEN_MS);
 }

@@ -1,4 +1,7 @@
-/** The claim of a run: from then on its scheduled time, or its manual request, is decided. */
+/**
+ * The claim of a run: from then on its scheduled time, or its manual request, is decided. The time is open again only if the run
+ * ends without a Job that could have had a pod, and no POST of it can arrive (`putBack`).
+ */
 import { addMissed, MAX_REQUESTS, type Entry, type Ledger, type Run } from "./ledger.ts";
 import type { Manual } from "../manual/manual.ts";
 import { present } from "../../base/present.ts";
