@@ -40,6 +40,14 @@ it("never says that a cluster was silent before this replica looked", () => {
   expect(roster.silentMs("eu-1.1")).toBe(0);
 });
 
+it("takes a cluster for silent only while it gets answers itself", () => {
+  answer(VOTES, ["eu-1.1", "us-1.2"]);
+  time.now += 60_000;
+  expect(roster.live()).toEqual(["eu-1.1", "us-1.2"]);
+  answer(["a"], ["us-1.2"]);
+  expect(roster.live()).toEqual(["us-1.2"]);
+});
+
 it("has a new session after a gap in which another cluster could take over", () => {
   answer(VOTES, ["us-1.2"]);
   const first = roster.session();

@@ -57,8 +57,10 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
   const silentMs = (cluster: Cluster): number =>
     ofMost((answer) => answer.at - Math.max(signAt(answer, cluster), answer.since), 0);
 
+  /** While this replica gets no answers, it cannot tell that another cluster is silent. */
   function isLive(cluster: Cluster): boolean {
-    const since = clock.monotonic() - SILENT_MS;
+    const heardUntil = Math.max(...all().map(({ at }) => at)) + SIGN_MS;
+    const since = Math.min(clock.monotonic(), heardUntil) - SILENT_MS;
     return cluster === o.cluster || all().some((answer) => signAt(answer, cluster) > since);
   }
 
