@@ -4,6 +4,7 @@ import { backlogOf } from "../../domain/ledger/backlog.ts";
 import { learn } from "../../domain/fleet/learn.ts";
 import { withNews } from "../../domain/fleet/news.ts";
 import { runsAlone } from "../../domain/fleet/own-part.ts";
+import { withPassedElsewhere } from "../../domain/fleet/request-order.ts";
 import { isLostFor, type Sight } from "../../domain/fleet/sight.ts";
 import { nameOf, NEW, type FleetState } from "../../domain/fleet/state.ts";
 import { join } from "../../domain/fleet/tell.ts";
@@ -41,11 +42,15 @@ export interface FleetStepInput extends StepInput {
 export const unchanged = (state: FleetState | undefined): FleetState | undefined => state;
 
 /** The ledger as it has to be by this state. */
-export const learned = (
-  { owner, ledger }: Pick<StepInput, "owner" | "ledger">,
+export function learned(
+  { owner, ledger, calendar }: Pick<StepInput, "owner" | "ledger" | "calendar">,
   state: FleetState,
   cluster: string,
-): Ledger => learn(ledger, state, cluster, owner && specText(owner.spec));
+): Ledger {
+  const next = learn(ledger, state, cluster, owner && specText(owner.spec));
+  if (owner === undefined || calendar?.ok !== true) return next;
+  return withPassedElsewhere(next, { owner, ledger, schedule: calendar.schedule }, state, cluster);
+}
 
 export async function takeTurn(context: FleetContext, input: FleetStepInput): Promise<StepResult> {
   const { fleet, sight } = input;

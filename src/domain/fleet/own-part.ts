@@ -5,7 +5,7 @@ import { mutexNames } from "../ledger/lock-terms.ts";
 import { shortUid } from "../restore/mark.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
-import { hasRequest, nextTrigger, waitingRequest, wasDoneBefore } from "../ledger/requests-done.ts";
+import { isTaken, nextTrigger, waitingRequest } from "../ledger/requests-done.ts";
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
@@ -70,10 +70,7 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
   });
 }
 
-/**
- * A request waits behind another owner or behind a run of this cluster. So this cluster starts the scheduled run that may pass it,
- * because only its own ledger counts that. Otherwise a backlog would keep the request out for ever.
- */
+/** A request waits behind another owner or behind a run of this cluster. An owner with a backlog would keep it out for ever. */
 function goesFirst(sight: Sight, here: Here): boolean {
   const { owner, ledger, schedule, clusterPause, now } = here;
   if (schedule?.ok !== true || clusterPause !== undefined || now < (lastUntil(ledger) ?? 0))
@@ -98,11 +95,6 @@ function urgentTrigger({ owner, ledger, clusterPause }: Here): Part["asks"] {
   return isUrgent && changes === undefined ? { id, policy } : undefined;
 }
 
-function isDone(owner: LockedCronJob, ledger: Ledger, id: string): boolean {
-  const request = { kind: "trigger", id } as const;
-  return hasRequest(ledger, request) || wasDoneBefore(owner, ledger, request);
-}
-
 /** A trigger of another cluster, for the one that has the turn. */
 export function passedTrigger({ seen, clusters }: Sight, { owner, ledger }: Here): Part["asks"] {
   const active = activeRuns(ledger);
@@ -112,7 +104,9 @@ export function passedTrigger({ seen, clusters }: Sight, { owner, ledger }: Here
   return seen?.state?.shared.parts
     ?.filter(({ cluster }) => cluster !== clusters.cluster)
     .map(({ asks }) => asks)
-    .find((asks) => asks !== undefined && !isDone(owner, ledger, asks.id));
+    .find(
+      (asks) => asks !== undefined && !isTaken(owner, ledger, { kind: "trigger", id: asks.id }),
+    );
 }
 
 /**

@@ -59,7 +59,7 @@ export function resumedIn({ clusters, seen }: Sight): number {
   return Math.min(...others.map(({ resumedAt = Infinity }) => resumedAt));
 }
 
-/** The clusters in which a request waits for ownership, in the same order for all clusters. */
+/** The clusters in which a request waits for ownership, the one that has waited longest first. */
 export const askingIn = ({ clusters, seen }: Sight): Cluster[] =>
   (seen?.state?.shared.parts ?? [])
     .filter(

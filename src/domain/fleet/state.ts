@@ -46,7 +46,7 @@ export interface Shared extends Pick<Ledger, FromLedger> {
   /** The newest one comes last. */
   backfills: { id: string; cursor: number }[];
   calendar?: Calendar;
-  /** One for each cluster that has the LockedCronJob. */
+  /** One for each cluster that has the LockedCronJob. A part goes last when its cluster takes the turn, or tells news while another has it. */
   parts?: Part[];
   /** When the first cluster got spec.fleet, ms. */
   since?: number;

@@ -52,7 +52,10 @@ export function withPart(
 ): FleetState {
   if (JSON.stringify(partOf(state, cluster)) === JSON.stringify(part)) return state;
   const { goneAt = now, parts: old = [], ...rest } = state.shared;
-  const parts = [...old.filter((one) => one.cluster !== cluster), ...(part ? [part] : [])];
+  const isBehindOwner = (state.holder ?? cluster) !== cluster;
+  const place = isBehindOwner ? -1 : old.findIndex((one) => one.cluster === cluster);
+  const parts = old.filter((one) => one.cluster !== cluster);
+  if (part !== undefined) parts.splice(place < 0 ? parts.length : place, 0, part);
   const shared: Shared = { ...rest, parts, ...(parts.length === 0 && { goneAt }) };
   // As in one cluster: after a long gap it is a new job, which catches nothing up.
   if (now - goneAt > LONGEST_GAP_MS) delete shared.calendar;

@@ -14,6 +14,7 @@ import {
   type Calendar,
   type Cluster,
   type FleetState,
+  type Part,
   type Shared,
 } from "./state.ts";
 import { turnOf } from "../ledger/turn.ts";
@@ -33,9 +34,12 @@ export function turnTaken(
   isLost: (holder: Cluster) => boolean,
   now = 0,
 ): FleetState {
-  const { holder, shared } = state;
+  const { holder } = state;
   // It is smaller than n - 1 when the votes have lost the register.
   if (state.turn >= n) return state;
+  const isOwn = (part: Part): number => Number(part.cluster === cluster);
+  const parts = state.shared.parts?.toSorted((a, b) => isOwn(a) - isOwn(b));
+  const shared = present({ ...state.shared, parts });
   if (holder === undefined) return { turn: n, holder: cluster, shared };
   if (holder === cluster || !isLost(holder)) return state;
   const token = tokenAfterLoss(shared.token, now);

@@ -11,7 +11,7 @@ import type { Schedule } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import type { Candidate } from "./types.ts";
 
-interface Sources {
+export interface Sources {
   owner: LockedCronJob;
   ledger: Ledger;
   schedule: Schedule;

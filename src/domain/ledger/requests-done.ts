@@ -102,7 +102,7 @@ export function wasDoneBefore(owner: LockedCronJob, ledger: Ledger, request: Man
   return ledger.done?.includes(digest) === true || takenIn(owner).includes(digest);
 }
 
-const isTaken = (owner: LockedCronJob, ledger: Ledger, request: Manual): boolean =>
+export const isTaken = (owner: LockedCronJob, ledger: Ledger, request: Manual): boolean =>
   hasRequest(ledger, request) || wasDoneBefore(owner, ledger, request);
 
 const dropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}` });

@@ -1,12 +1,13 @@
 /** What the register and a ledger tell each other, and what people read of it. */
-import { describe, expect, it } from "vitest";
-import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
+import { assert, describe, expect, it } from "vitest";
+import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job, LockedCronJobSpec } from "../../../src/api/types.ts";
 import { keptOfJob } from "../../../src/controller/caches/kept.ts";
 import { hasToLearn, learn } from "../../../src/domain/fleet/learn.ts";
 import { withNews } from "../../../src/domain/fleet/news.ts";
 import { keepersOf, ownPart } from "../../../src/domain/fleet/own-part.ts";
-import { placeOf } from "../../../src/domain/fleet/place.ts";
+import { askingIn, placeOf } from "../../../src/domain/fleet/place.ts";
+import { withPassedElsewhere } from "../../../src/domain/fleet/request-order.ts";
 import type { Clusters } from "../../../src/domain/fleet/sight.ts";
 import { isBriefTurn, standingOf } from "../../../src/domain/fleet/standing.ts";
 import {
@@ -14,6 +15,7 @@ import {
   scheduleId,
   type FleetState,
   type Part,
+  type Shared,
 } from "../../../src/domain/fleet/state.ts";
 import { withPart, withResults } from "../../../src/domain/fleet/tell.ts";
 import { turnEnded, turnTaken } from "../../../src/domain/fleet/turns.ts";
@@ -220,6 +222,43 @@ describe("a cluster with a waiting trigger goes first", () => {
 
   it("not once the trigger has started", () => {
     expect(ownPart(told, here({}))?.lastUntil).toBeUndefined();
+  });
+});
+
+describe("with requests in several clusters", () => {
+  const asking = (cluster: string): Part => ({ cluster, schedule: "", lastUntil: GOES_FIRST });
+  const idle = (cluster: string): Part => ({ cluster, schedule: "" });
+  const queueOf = (state: FleetState) => askingIn(aSight({}, state));
+
+  it("the cluster that becomes the owner goes last", () => {
+    const state = aState({ turn: 3 }, { parts: [asking(EU), asking(US)] });
+    expect(queueOf(turnTaken(state, 4, EU, () => false))).toEqual([US, EU]);
+  });
+
+  it("one that begins to wait goes behind the owner, also if that asks later", () => {
+    const state = aState({ turn: 3, holder: US }, { parts: [idle(EU), idle(US)] });
+    const released = turnEnded(withPart(state, EU, asking(EU), NOON), 3, US, ended(3));
+    expect(queueOf(withPart(released, US, asking(US), NOON))).toEqual([US, EU]);
+  });
+
+  const ranOf = (id: string) => ({ backfills: [{ id, cursor: NOON - 5 * HOUR }] });
+  const waited = { parts: [asking(EU), idle(US)], lastCluster: "us-1", lastLaunched: NOON };
+  it.each<[string, Partial<Shared>, Partial<Ledger>, boolean]>([
+    ["by a scheduled run that began while it waited", waited, {}, true],
+    ["not by one that began before", { ...waited, parts: [idle(US), asking(EU)] }, {}, false],
+    ["not before the fleet knew of it", { ...waited, parts: [idle(EU), idle(US)] }, {}, false],
+    ["not by a run that the ledger knew of", waited, { lastLaunched: NOON }, false],
+    ["still after a run of another one", ranOf("other"), { passed: ["backfill"] }, true],
+    ["not after a run of it elsewhere", ranOf("again"), { passed: ["backfill"] }, false],
+  ])("a backfill counts as passed %s", (_, shared, known, isPassed) => {
+    const { owner, ledger, schedule } = here({}, over(2, known));
+    assert(schedule.ok);
+    const backfill = { id: "again", from: at(NOON - 5 * HOUR), to: at(NOON - HOUR) };
+    owner.metadata.annotations = { [BACKFILL_ANNOTATION]: JSON.stringify(backfill) };
+    const state = aState({ turn: 3 }, shared);
+    const before = { owner, ledger, schedule: schedule.schedule };
+    const { passed } = withPassedElsewhere(learn(ledger, state, EU), before, state, EU);
+    expect(passed).toEqual(isPassed ? ["backfill"] : undefined);
   });
 });
 

@@ -1,0 +1,27 @@
+/** A scheduled run passes the waiting requests of all clusters: see ledger/request-order.ts. Pure. */
+import { backfilledRun, triggeredRun, type Sources } from "../gates/candidates.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { wasPassed, withPassed } from "../ledger/request-order.ts";
+import { GOES_FIRST, nameOf, type Cluster, type FleetState } from "./state.ts";
+
+/** @param ledger the ledger of `before`, after it has followed the register */
+export function withPassedElsewhere(
+  ledger: Ledger,
+  before: Sources,
+  { shared }: FleetState,
+  cluster: Cluster,
+): Ledger {
+  const { parts = [], lastCluster, lastLaunched = 0 } = shared;
+  const starter = parts.findIndex((part) => nameOf(part.cluster) === lastCluster);
+  // A cluster that began to wait during that run is behind the one that started it.
+  const own = parts.find((part, place) => part.cluster === cluster && place < starter);
+  const isPassed =
+    own?.lastUntil === GOES_FIRST && lastLaunched > (before.ledger.lastLaunched ?? 0);
+  const kinds = [triggeredRun, backfilledRun].flatMap((nextOf) => {
+    const run = nextOf({ ...before, ledger }, 0);
+    // Another cluster may have got the same request, and started its run.
+    const isSame = JSON.stringify(run) === JSON.stringify(nextOf(before, 0));
+    return isSame ? (run?.request?.kind ?? []) : [];
+  });
+  return withPassed(ledger, isPassed ? kinds : kinds.filter((kind) => wasPassed(ledger, kind)));
+}
