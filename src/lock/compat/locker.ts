@@ -8,6 +8,7 @@ import {
   type Keys,
   unlessAborted,
 } from "../hold/acquisition.ts";
+import { nullIfHeld, runAndRelease } from "../hold/locker.ts";
 import type * as Lock from "../index.ts";
 import { MARKER_LEASE_MS } from "../node/marker.ts";
 import { checkMs } from "../options/checks.ts";
@@ -60,21 +61,8 @@ export function createLocker(parts: AcquireParts, reconnects: () => number): Loc
   return {
     acquire,
     multi: async (keys, options) => acquire([...keys], options),
-    tryLock: (key, options) =>
-      acquire(key, { ...options, waitMs: 0 }).catch((error: unknown) => {
-        if (error instanceof NotAcquiredError && error.reason === "held") return null;
-        throw error;
-      }),
-    async using(keys, options, work) {
-      const held = await acquire(keys, options);
-      try {
-        const result = await work(held.signal, held);
-        held.signal.throwIfAborted();
-        return result;
-      } finally {
-        await held.release();
-      }
-    },
+    tryLock: (key, options) => acquire(key, { ...options, waitMs: 0 }).catch(nullIfHeld),
+    using: async (keys, options, work) => runAndRelease(await acquire(keys, options), work),
   };
 }
 

@@ -20,24 +20,29 @@ export interface Locker {
 export function createLocker(parts: AcquireParts): Locker {
   return {
     acquire: (keys, options = {}) => acquireAll(parts, keys, options),
-    async tryLock(keys, options = {}) {
-      try {
-        return await acquireAll(parts, keys, options, { waitMs: 0 });
-      } catch (error) {
-        if (error instanceof NotAcquiredError && error.reason === "held") return null;
-        throw error;
-      }
-    },
+    tryLock: (keys, options = {}) =>
+      acquireAll(parts, keys, options, { waitMs: 0 }).catch(nullIfHeld),
     async using<T>(keys: Keys, ...rest: [Work<T>] | [AcquireOptions, Work<T>]): Promise<T> {
       const [options, work] = rest.length === 1 ? [{}, rest[0]] : rest;
-      const held = await acquireAll(parts, keys, options, { autoRenew: true });
-      try {
-        const result = await work(held.signal, held);
-        held.signal.throwIfAborted();
-        return result;
-      } finally {
-        await held.release();
-      }
+      return runAndRelease(await acquireAll(parts, keys, options, { autoRenew: true }), work);
     },
   };
+}
+
+export function nullIfHeld(error: unknown): null {
+  if (error instanceof NotAcquiredError && error.reason === "held") return null;
+  throw error;
+}
+
+export async function runAndRelease<T, Held extends Pick<LockHandle, "signal" | "release">>(
+  held: Held,
+  work: (signal: AbortSignal, lock: Held) => Promise<T>,
+): Promise<T> {
+  try {
+    const result = await work(held.signal, held);
+    held.signal.throwIfAborted();
+    return result;
+  } finally {
+    await held.release();
+  }
 }

@@ -7,7 +7,7 @@ import type { NodeContext } from "./context.ts";
 import { discard } from "./dial.ts";
 import type { Seat } from "./node-list.ts";
 import { callHead, type EvalBy, isVote, type NodeOp } from "./op.ts";
-import { CLOSED, ENDED, endsConnection, type NodeFailure } from "./reasons.ts";
+import { CLOSED, ENDED, ENDS_CONNECTION, type NodeFailure } from "./reasons.ts";
 import { type Silence, watchSilence } from "./silence.ts";
 import type { NodeState } from "./state.ts";
 import { createVerdicts, type Verdicts } from "./verdicts.ts";
@@ -119,22 +119,13 @@ export class Connection {
   /** Sends a command that is not about locks. `answered` is not called when the connection ends first. */
   call(words: readonly string[], answered?: Call["answered"]): void {
     if (this.#closed !== undefined) return;
-    const call: Call = {
-      script: null,
-      ops: [],
-      head: this.#head,
-      words,
-      sentAt: 0,
-      settled: false,
-    };
-    this.#send(answered === undefined ? call : { ...call, answered });
+    this.#sendWords(words, answered && { answered });
   }
 
   /** As `call`, but it tells of a failure, and does not add to what a silent server has. @returns whether it was sent */
   ask(words: readonly string[], outcome: Outcome): boolean {
     if (this.#closed !== undefined || this.#silence.silent) return false;
-    const head = this.#head;
-    this.#send({ script: null, ops: [], head, words, sentAt: 0, settled: false, ...outcome });
+    this.#sendWords(words, outcome);
     return true;
   }
 
@@ -173,6 +164,11 @@ export class Connection {
     }
     for (const op of unsent) op.settle(this.#verdicts.unavailable(failure));
     this.#ended.resolve({ ...failure, orphans });
+  }
+
+  #sendWords(words: readonly string[], outcome: Partial<Outcome> | undefined): void {
+    const head = this.#head;
+    this.#send({ script: null, ops: [], head, words, sentAt: 0, settled: false, ...outcome });
   }
 
   #send(call: Call, by: EvalBy = "evalsha"): void {
@@ -224,7 +220,7 @@ export class Connection {
     }
     settleAll(call, verdict);
     if (failure.reason === "SEAT") this.#lostSeat();
-    if (endsConnection(failure.reason)) this.close(failure);
+    if (ENDS_CONNECTION.test(failure.reason)) this.close(failure);
   }
 
   /**

@@ -28,13 +28,13 @@ export interface Link {
 
 /** What changes with each connection. */
 interface Current {
-  connection: Connection | undefined;
-  seat: SeatKeeper | undefined;
-  watch: Watch | undefined;
+  connection?: Connection | undefined;
+  seat?: SeatKeeper | undefined;
+  watch?: Watch | undefined;
   /** Of the last call of `refresh`. The next attempt to connect ends it, if the server has not answered before. */
-  refresh: Deferred<void> | undefined;
+  refresh?: Deferred<void>;
   /** The server process that was connected last. */
-  runId: string | undefined;
+  runId?: string;
   /** It does not vote before this time, monotonic, ms. */
   notBefore: number;
 }
@@ -70,14 +70,7 @@ export function keepConnected(
   setMaxListeners(0, signal);
   const locator = locatorOf(config, context.clock);
   const tried = deferred();
-  const current: Current = {
-    connection: undefined,
-    seat: undefined,
-    watch: undefined,
-    refresh: undefined,
-    runId: undefined,
-    notBefore: 0,
-  };
+  const current: Current = { notBefore: 0 };
 
   async function connectAgainAndAgain(): Promise<void> {
     let delayMs = FIRST_DELAY_MS;

@@ -2,13 +2,14 @@ import type { NodeConfig } from "../options/node-config.ts";
 import type { NodeVerdict } from "../types.ts";
 import type { Outcome } from "./command.ts";
 import type { NodeContext } from "./context.ts";
-import { keepConnected } from "./link.ts";
+import { keepConnected, type Link } from "./link.ts";
 import type { NodeOp, Request } from "./op.ts";
 import { createPendingDeletes } from "./pending-deletes.ts";
 import { createNodeState, type NodeState } from "./state.ts";
 
 /** One configured Redis node. */
-export interface LockNode extends Pick<NodeState, "exclusion" | "health"> {
+export interface LockNode
+  extends Pick<NodeState, "exclusion" | "health">, Pick<Link, "tried" | "refresh"> {
   readonly name: string;
   /** The verdict of a node that has not answered yet. */
   readonly pending: NodeVerdict;
@@ -28,10 +29,6 @@ export interface LockNode extends Pick<NodeState, "exclusion" | "health"> {
   ask(words: readonly string[], outcome: Outcome): boolean;
   /** Another node has news, so this one may turn out to be the same process, or may get a seat now. */
   recheck(): void;
-  /** The first attempt to connect has failed, or the server has answered about our seat. */
-  readonly tried: Promise<void>;
-  /** Resolves when the server has answered once more, or the next attempt to connect is over. */
-  refresh(): Promise<void>;
   close(): Promise<void>;
 }
 

@@ -78,16 +78,5 @@ export class NodeError extends Error {
   }
 }
 
-const ENDS_CONNECTION: readonly NodeReason[] = [
-  "READONLY",
-  "MASTERDOWN",
-  "NOAUTH",
-  "WRONGPASS",
-  "CLUSTER",
-  "PROTOCOL",
-];
-
 /** After these errors the connection is useless: the server is not the same master any more, or refuses the login. */
-export function endsConnection(reason: NodeReason): boolean {
-  return ENDS_CONNECTION.includes(reason);
-}
+export const ENDS_CONNECTION = /^(READONLY|MASTERDOWN|NOAUTH|WRONGPASS|CLUSTER|PROTOCOL)$/;

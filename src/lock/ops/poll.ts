@@ -6,7 +6,11 @@ import type { Holder, NodeVerdict } from "../types.ts";
  * Asks one node. `settle` is called once, perhaps before `ask` returns.
  * @param isSpare enough other nodes were asked, so this one can be asked a little later
  */
-type Ask = (node: LockNode, settle: (verdict: NodeVerdict) => void, isSpare: boolean) => void;
+export type Ask = (
+  node: LockNode,
+  settle: (verdict: NodeVerdict) => void,
+  isSpare: boolean,
+) => void;
 
 /** A busy process asks all nodes at once, and goes on with the first answers. Their calls are shared, and cost little. */
 const BUSY = 4;

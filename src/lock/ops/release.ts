@@ -3,22 +3,23 @@ import type { LockNode } from "../node/node.ts";
 import { requestOf } from "../node/op.ts";
 import { judgePresence, type Tally } from "../quorum.ts";
 import type { Inspection, LockEntry, ReleaseResult } from "../types.ts";
-import { holderOf, poll } from "./poll.ts";
+import { holderOf, poll, type Ask } from "./poll.ts";
 
 const OUTCOMES = { present: "released", gone: "expired", unknown: "unknown" } as const;
 
-/** Deletes our value on all nodes. Resolves with the answer of a majority, and deletes the rest in the background. */
-export function releaseOnce(nodes: readonly LockNode[], entry: LockEntry): Promise<ReleaseResult> {
+/** Resolves with the answer of a majority, and deletes the rest in the background. */
+function eraseOnAll(nodes: readonly LockNode[], erase: Ask): Promise<ReleaseResult> {
   const { promise, resolve } = deferred<ReleaseResult>();
-  const request = requestOf("release", entry);
-  poll(
-    nodes,
-    (node, settle, isSpare) => node.erase(request, settle, isSpare),
-    judgePresence,
-    true,
-    (decision, perNode) => resolve({ outcome: OUTCOMES[decision], perNode }),
+  poll(nodes, erase, judgePresence, true, (decision, perNode) =>
+    resolve({ outcome: OUTCOMES[decision], perNode }),
   );
   return promise;
+}
+
+/** Deletes our value on all nodes. */
+export function releaseOnce(nodes: readonly LockNode[], entry: LockEntry): Promise<ReleaseResult> {
+  const request = requestOf("release", entry);
+  return eraseOnAll(nodes, (node, settle, isSpare) => node.erase(request, settle, isSpare));
 }
 
 /** Finds the holder of a key. Waits for all nodes, not only for a majority. */
@@ -49,19 +50,11 @@ export async function forceReleaseOnce(
   key: string,
 ): Promise<ReleaseResult> {
   const { perNode: seen } = await inspectOnce(nodes, key);
-  const { promise, resolve } = deferred<ReleaseResult>();
-  poll(
-    nodes,
-    (node, settle) => {
-      const verdict = seen[nodes.indexOf(node)] ?? node.pending;
-      if (verdict.outcome === "held") {
-        const entry = { key, value: verdict.holder, leaseMs: FORCE_BOUND_MS };
-        node.erase(requestOf("release", entry), settle);
-      } else settle(verdict);
-    },
-    judgePresence,
-    true,
-    (decision, perNode) => resolve({ outcome: OUTCOMES[decision], perNode }),
-  );
-  return promise;
+  return eraseOnAll(nodes, (node, settle) => {
+    const verdict = seen[nodes.indexOf(node)] ?? node.pending;
+    if (verdict.outcome === "held") {
+      const entry = { key, value: verdict.holder, leaseMs: FORCE_BOUND_MS };
+      node.erase(requestOf("release", entry), settle);
+    } else settle(verdict);
+  });
 }

@@ -182,13 +182,12 @@ function parseSentinel(node: SentinelNodeOptions, field: string): NodeConfig {
 }
 
 function sentinelAccess(first: UrlParts, node: SentinelNodeOptions, field: string): Login {
-  const { sentinelUsername, sentinelPassword, sentinelPasswordFile, sentinelTls } = node;
-  const login = {
-    ...(sentinelUsername !== undefined && { username: sentinelUsername }),
-    ...(sentinelPassword !== undefined && { password: sentinelPassword }),
-    ...(sentinelPasswordFile !== undefined && { passwordFile: sentinelPasswordFile }),
-    ...(sentinelTls !== undefined && { tls: sentinelTls }),
-  };
+  const login = present({
+    username: node.sentinelUsername,
+    password: node.sentinelPassword,
+    passwordFile: node.sentinelPasswordFile,
+    tls: node.sentinelTls,
+  });
   return accessOf(first, login, field, `${field}.sentinelPasswordFile`);
 }
 
