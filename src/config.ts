@@ -1,13 +1,12 @@
 import { readFileSync } from "node:fs";
 import { hostname as systemHostname } from "node:os";
 import { OPERATOR_NAMESPACE } from "./api/names.ts";
-import { readArguments, readVariables } from "./config/arguments.ts";
-import type { ConfigProblem, Given } from "./config/arguments.ts";
+import { readArguments, readVariables, type Given } from "./config/arguments.ts";
+import type { ConfigProblem } from "./config/command-line.ts";
 import { checkFiles, passwordOf, type ReadFile } from "./config/files.ts";
 import { deprecatedIn } from "./config/deprecated.ts";
 import type { Option, Parsed } from "./config/option-kinds.ts";
-import { FIELDS, OPTIONS } from "./config/options.ts";
-import type { Field, Values } from "./config/options.ts";
+import { FIELDS, OPTIONS, type Field, type Values } from "./config/options.ts";
 import type { RedisNode, TlsFiles } from "./config/redis.ts";
 import { readLists, type RedisLists } from "./config/redis-lists.ts";
 import { usage } from "./config/usage.ts";
@@ -48,8 +47,7 @@ const NAMESPACE_FILE = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
  * secret) and what to do.
  */
 export function loadConfig(input: ConfigInput): LoadedConfig {
-  const { argv, env, hostname = systemHostname } = input;
-  const { readFile = readText } = input;
+  const { argv, env, hostname = systemHostname, readFile = readText } = input;
   const flags = readArguments(argv);
   if (flags.help) return { kind: "help", text: usage() };
   if (flags.version) return { kind: "version" };
@@ -73,9 +71,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
     namespace: values.namespace ?? defaultNamespace(readFile),
     replica,
     // When the pod of this name has another uid, the other replicas count this one as dead. So set it only when both match.
-    ...(env.POD_NAME !== undefined &&
-      env.POD_NAME !== "" &&
-      env.POD_UID === replica && { podName: env.POD_NAME }),
+    ...(env.POD_NAME && env.POD_UID === replica && { podName: env.POD_NAME }),
   };
   return {
     kind: "config",
@@ -144,18 +140,12 @@ function defaultReplica(
   hostname: string,
   problems: ConfigProblem[],
 ): string {
-  const sources: [string, string | undefined][] = [
-    ["POD_UID", env.POD_UID],
-    ["POD_NAME", env.POD_NAME],
-    ["the host name", hostname.toLowerCase()],
-  ];
-  const [source, name = ""] = sources.find(([, value]) => value !== undefined && value !== "") ?? [
-    "the host name",
-  ];
+  const inPod = ["POD_UID", "POD_NAME"].find((variable) => env[variable]);
+  const name = (inPod && env[inPod]) || hostname.toLowerCase();
   const parsed = OPTIONS.replica.parse(name);
   if ("problem" in parsed) {
     problems.push({
-      field: source,
+      field: inPod ?? "the host name",
       value: name,
       message: `cannot be the name of this replica; set --replica, which ${parsed.problem}`,
     });

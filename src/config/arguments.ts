@@ -1,19 +1,8 @@
 import { createRedactor } from "../telemetry/index.ts";
 import { closest } from "./closest.ts";
-import { parseFlags, type Flag } from "./command-line.ts";
-import { flagOf, variableOf } from "./option-kinds.ts";
-import type { Option } from "./option-kinds.ts";
-import { FIELDS, OPTIONS } from "./options.ts";
-import type { Field } from "./options.ts";
-
-/** One wrong setting. `value` is absent where it is a secret. */
-export interface ConfigProblem {
-  /** The flag or variable as the user writes it. */
-  field: string;
-  value?: string;
-  /** What is wrong, and what to do. */
-  message: string;
-}
+import { parseFlags, type Flag, type ConfigProblem } from "./command-line.ts";
+import { flagOf, variableOf, type Option } from "./option-kinds.ts";
+import { FIELDS, OPTIONS, type Field } from "./options.ts";
 
 /** The text of a setting, and the flag or variable that has it. */
 export interface Given {
@@ -87,11 +76,7 @@ const SERVICE_LINK =
   /_(SERVICE_(HOST|PORT(_\w+)?)|PORT(_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)$/;
 
 /** Reads the LOCKEDCRON_* variables. An unknown one is a problem when it is similar to a setting, otherwise a warning. */
-export function readVariables(env: Readonly<Record<string, string | undefined>>): {
-  given: Partial<Record<Field, Given>>;
-  problems: ConfigProblem[];
-  warnings: string[];
-} {
+export function readVariables(env: Readonly<Record<string, string | undefined>>) {
   const given: Partial<Record<Field, Given>> = {};
   const problems: ConfigProblem[] = [];
   const warnings: string[] = [];

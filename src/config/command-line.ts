@@ -31,10 +31,11 @@ export interface Syntax {
   readonly dashedValue: RegExp;
 }
 
-export interface FlagProblem {
-  /** The flag as the user wrote it. */
+/** One wrong flag or setting. */
+export interface ConfigProblem {
+  /** The flag or variable as the user wrote it. */
   field: string;
-  /** Only if the value is what is wrong. */
+  /** Only if the value is what is wrong, and is no secret. */
   value?: string;
   /** What is wrong, and what to do. */
   message: string;
@@ -53,12 +54,12 @@ export interface ParsedFlags {
 export function parseFlags(
   syntax: Syntax,
   argv: readonly string[],
-): { parsed: ParsedFlags; problems: FlagProblem[] } {
+): { parsed: ParsedFlags; problems: ConfigProblem[] } {
   const operands: string[] = [];
   const values: Record<string, string> = {};
   const lists: Record<string, string[]> = {};
   const switches = new Set<string>();
-  const problems: FlagProblem[] = [];
+  const problems: ConfigProblem[] = [];
   const given = new Set<Flag>();
   for (const token of tokensOf(syntax, argv)) {
     if (typeof token === "string") {
@@ -161,7 +162,7 @@ function problemOf(
   flag: Flag,
   value: string | undefined,
   isRepeated: boolean,
-): Omit<FlagProblem, "field"> | undefined {
+): Omit<ConfigProblem, "field"> | undefined {
   if (isRepeated && !flag.operand && !flag.many) {
     return { message: "is given twice. Keep one of them." };
   }

@@ -1,6 +1,7 @@
 /** Checks the files that settings name, before anything starts. */
 import { messageOf } from "../base/text.ts";
-import type { ConfigProblem, Given } from "./arguments.ts";
+import type { Given } from "./arguments.ts";
+import type { ConfigProblem } from "./command-line.ts";
 import { flagOf } from "./option-kinds.ts";
 import type { Field, Values } from "./options.ts";
 

@@ -1,5 +1,4 @@
 import { LOG_FORMATS, LOG_LEVELS } from "../telemetry/index.ts";
-import { fleetClusterOption, fleetVotesOption } from "./fleet.ts";
 import { bindAddress, integer, NAMESPACE, namespaces, oneOf, text } from "./option-kinds.ts";
 import type { Defaulted, Option } from "./option-kinds.ts";
 import { cloudEventsOption, heartbeatOption } from "./receivers.ts";
@@ -103,8 +102,19 @@ export const OPTIONS = {
     }),
     fallback: "lockedcron",
   },
-  fleetCluster: fleetClusterOption,
-  fleetVotes: fleetVotesOption,
+  fleetCluster: text({
+    placeholder: "NAME",
+    pattern: NAMESPACE,
+    problem: "must have up to 63 lower-case letters, digits and dashes, such as eu-1",
+    help: "Name of this cluster in its fleet. Each cluster needs its own. See docs/fleet.md.",
+    defaultText: "none: this cluster is in no fleet",
+  }),
+  fleetVotes: text({
+    placeholder: "FILE",
+    pattern: /./,
+    problem: "must be the path of a kubeconfig",
+    help: "Kubeconfig with the voters, the API servers that decide which cluster starts a run: one context for each of them. All clusters of a fleet need the same ones. `lockedcron fleet join` writes it.",
+  }),
   replica: text({
     placeholder: "ID",
     pattern: REPLICA,

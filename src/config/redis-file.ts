@@ -2,10 +2,10 @@
 import { dirname, resolve } from "node:path";
 import * as v from "valibot";
 import { parse, YAMLParseError } from "yaml";
-import type { ConfigProblem } from "./arguments.ts";
 import { isRecord } from "../base/is-record.ts";
 import { present } from "../base/present.ts";
 import { pathOf } from "../domain/stored.ts";
+import type { ConfigProblem } from "./command-line.ts";
 import { problemWith, type ReadFile } from "./files.ts";
 import { mayShow, type Parsed } from "./option-kinds.ts";
 import { redisFileSchema, type RedisFile } from "./redis-schema.ts";

@@ -1,19 +1,9 @@
 import { helpPage, type Flag } from "./command-line.ts";
-import { flagOf, variableOf } from "./option-kinds.ts";
-import type { Option } from "./option-kinds.ts";
+import { flagOf, variableOf, type Option } from "./option-kinds.ts";
 import { FIELDS, OPTIONS } from "./options.ts";
 
-/** An entry of --help and a row of docs/reference/settings.md. */
-export interface OptionRow {
-  /** Absent where only the variable exists. */
-  flag?: string;
-  variable: string;
-  placeholder: string;
-  defaultText: string;
-  help: string;
-}
-
-export function optionRows(): OptionRow[] {
+/** The entries of --help and the rows of docs/reference/settings.md. `flag` is absent where only the variable exists. */
+export function optionRows() {
   return FIELDS.map((field) => {
     const option: Option<unknown> = OPTIONS[field];
     return {

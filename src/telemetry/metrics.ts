@@ -24,14 +24,6 @@ export interface MetricsOptions {
   processMetrics?: boolean;
 }
 
-/** A row of docs/reference/metrics.md. */
-export interface MetricRow {
-  name: string;
-  type: string;
-  labels: readonly string[];
-  help: string;
-}
-
 type Meters = ReturnType<typeof createMeters>;
 
 // From 5 ms, which is about the time that a start takes, to a run that starts minutes late.
@@ -61,7 +53,7 @@ export function createMetrics({ processMetrics = true, ...info }: MetricsOptions
 }
 
 /** docs/reference/metrics.md is generated from these. */
-export function metricRows(): MetricRow[] {
+export function metricRows() {
   const registry = new Registry();
   define(registry, {});
   return registry.getMetricsAsArray().map((metric) => {
@@ -70,7 +62,7 @@ export function metricRows(): MetricRow[] {
   });
 }
 
-function define(registry: Registry, info: Pick<MetricsOptions, "version" | "commit" | "tzdata">) {
+function define(registry: Registry, info: MetricsOptions) {
   const meters = createMeters(registry);
   defineInfo(meters, info);
   const hooks = {
@@ -89,14 +81,8 @@ function define(registry: Registry, info: Pick<MetricsOptions, "version" | "comm
   return hooks;
 }
 
-function defineInfo(
-  { gauge }: Meters,
-  {
-    version = "unknown",
-    commit = "unknown",
-    tzdata = "unknown",
-  }: Pick<MetricsOptions, "version" | "commit" | "tzdata">,
-): void {
+function defineInfo({ gauge }: Meters, info: MetricsOptions): void {
+  const { version = "unknown", commit = "unknown", tzdata = "unknown" } = info;
   gauge(
     "build_info",
     "Always 1. The version and the commit are in the labels.",

@@ -3,7 +3,7 @@ import { PAUSE_LEASE } from "../api/names.ts";
 import type { Lease, StoredRecord } from "../api/types.ts";
 import { hasUnsettled } from "../domain/ledger/ledger.ts";
 import { REPLICAS, runsIn } from "../domain/replicas/replica.ts";
-import { hasReason, isKubeError, undefinedIfGone, type KubeClient } from "../kube/index.ts";
+import { hasReason, isKubeError, undefinedIfGone } from "../kube/index.ts";
 import { resources } from "../kube/kinds.ts";
 import {
   leaseKeyOf,
@@ -17,13 +17,10 @@ import {
   type RecordName,
 } from "./leases.ts";
 import { blockedMutexObject, caughtUp, ledgerObject, mutexObject } from "./records.ts";
+import type { Scope } from "./survey.ts";
 import { checkHolder, checkLedger, withKnownProcesses, type Limits } from "./validate.ts";
 
-export interface MoveOptions extends Limits {
-  client: KubeClient;
-  /** Of the operator. */
-  namespace: string;
-  watchNamespaces: readonly string[];
+export interface MoveOptions extends Limits, Scope {
   /** Whether a Lease may move an existing Ledger or Mutex forward. */
   mayOverwrite: boolean;
   /** Whether a name without a Lease gets a retired one. */

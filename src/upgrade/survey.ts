@@ -10,6 +10,7 @@ import type { Lease, LockedCronJob } from "../api/types.ts";
 import { isLive, REPLICAS, runsIn } from "../domain/replicas/replica.ts";
 import { present } from "../base/present.ts";
 import { parseTime } from "../base/text.ts";
+import { undefinedIfForbidden } from "../kube/errors.ts";
 import {
   hasReason,
   KubeError,
@@ -159,16 +160,11 @@ async function leasesLeft(scope: Scope): Promise<RecordName[] | undefined> {
   // The ledgers beside shared mutexes may be those of another installation.
   const isOurs = ({ component, namespace }: RecordName): boolean =>
     component === "mutex" || runsIn(scope.watchNamespaces, namespace);
-  try {
-    return (await Promise.all(lists))
-      .flatMap(({ items }) => items)
-      .toSorted((a, b) => writtenAt(a) - writtenAt(b))
-      .flatMap((lease) => recordNameOf(lease) ?? [])
-      .filter(isOurs);
-  } catch (error) {
-    if (hasReason(error, "Forbidden")) return undefined;
-    throw error;
-  }
+  return (await undefinedIfForbidden(Promise.all(lists)))
+    ?.flatMap(({ items }) => items)
+    .toSorted((a, b) => writtenAt(a) - writtenAt(b))
+    .flatMap((lease) => recordNameOf(lease) ?? [])
+    .filter(isOurs);
 }
 
 const isOldReplica = ({ metadata }: Lease): boolean =>
