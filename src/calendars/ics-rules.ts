@@ -1,8 +1,8 @@
 /** RRULE, by rrule-temporal. It gets readings as if they were UTC: with a zone, each time would cost it many times more. */
 import { RRuleTemporal } from "rrule-temporal";
-import type { Period, Zone } from "../domain/schedule/index.ts";
+import { instantOf, type Period, type Zone } from "../domain/schedule/index.ts";
 import { wrong, type Line } from "./ics-lines.ts";
-import { DAY, dayOf, instantOf, readTime, type Time } from "./ics-times.ts";
+import { DAY, dayOf, readTime, type Time } from "./ics-times.ts";
 
 /** Enough for each day of a hundred years. */
 const MAX_STEPS = 40_000;

@@ -1,5 +1,5 @@
 /** Dates, times and durations of an iCalendar file. All are in seconds. */
-import { dayOfDate, SECONDS_PER_DAY, type Zone } from "../domain/schedule/index.ts";
+import { dayOfDate, SECONDS_PER_DAY } from "../domain/schedule/index.ts";
 import { parameterOf, wrong, type Line } from "./ics-lines.ts";
 
 export const DAY = SECONDS_PER_DAY;
@@ -73,19 +73,4 @@ export function readDuration(line: Line, text: string): { days: number; seconds:
     days: 7 * sumOf("W") + sumOf("D"),
     seconds: 3600 * sumOf("H") + 60 * sumOf("M") + sumOf("S"),
   };
-}
-
-/**
- * When the clock of a zone shows a reading. A time that it skips counts with the offset from before, as RFC 5545 says.
- *
- * @param zone undefined: the reading stays one
- * @param later of a time that it shows twice, take the second
- */
-export function instantOf(reading: number, zone: Zone | undefined, later = false): number {
-  if (zone === undefined) return reading;
-  const before = zone.spanAt(reading - DAY).offset;
-  const after = zone.spanAt(reading + DAY).offset;
-  if (before === after) return reading - before;
-  const fits = (offset: number): boolean => zone.spanAt(reading - offset).offset === offset;
-  return reading - (fits(after) && (later || !fits(before)) ? after : before);
 }

@@ -1,6 +1,7 @@
 /** The events of an iCalendar file (RFC 5545). Hostile rules can take minutes, so in-worker.ts reads them in another thread. */
 import {
   excludedTimes,
+  instantOf,
   type CalendarEvent,
   type Period,
   type Zone,
@@ -18,7 +19,7 @@ import {
   type Part,
 } from "./ics-lines.ts";
 import { startsOf } from "./ics-rules.ts";
-import { DAY, dayOf, instantOf, readDuration, readTime, type Time } from "./ics-times.ts";
+import { DAY, dayOf, readDuration, readTime, type Time } from "./ics-times.ts";
 import { UTC, zonesOf, type Zones } from "./ics-zones.ts";
 
 const YEAR = 366 * DAY;

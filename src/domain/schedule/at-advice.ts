@@ -1,7 +1,6 @@
 /** `@at` beside a time zone. Its offset alone decides the instant, and people expect the zone to. */
-import { SECONDS_PER_DAY } from "./civil.ts";
 import { formatInstant, parseInstant } from "./rfc3339.ts";
-import { loadZone, type Zone } from "./zone.ts";
+import { instantOf, loadZone } from "./zone.ts";
 
 /** A time as people type it. Each part but the date may be missing. */
 const TYPED =
@@ -30,18 +29,12 @@ export function localTime(ms: number, timeZone: string): string {
   return formatInstant(ms, loaded.ok ? loaded.zone.spanAt(ms / 1000).offset : 0);
 }
 
-/** The first instant at which the clocks show `reading`. If a clock change skips it: at which they would have, ms. */
-function instantIn(zone: Zone, reading: string): number {
-  const shown = Date.parse(`${reading}Z`) / 1000;
-  const before = zone.spanAt(shown - SECONDS_PER_DAY).offset;
-  const after = zone.spanAt(shown + SECONDS_PER_DAY).offset;
-  const offset = [before, after].find((one) => zone.spanAt(shown - one).offset === one) ?? before;
-  return 1000 * (shown - offset);
-}
-
 function forLocalTime(reading: string, timeZone: string): string {
   const loaded = loadZone(timeZone);
-  const time = loaded.ok ? localTime(instantIn(loaded.zone, reading), timeZone) : `${reading}Z`;
+  const shown = Date.parse(`${reading}Z`) / 1000;
+  const time = loaded.ok
+    ? localTime(1000 * instantOf(shown, loaded.zone), timeZone)
+    : `${reading}Z`;
   const clock = reading.slice(reading.indexOf("T") + 1).replace(/:00$/, "");
   return time.startsWith(reading)
     ? `For ${clock} in ${timeZone}, write "@at ${time}"`

@@ -20,26 +20,23 @@ export interface CalendarUse extends Chosen {
 /** Finds a calendar by its name. */
 export type CalendarOf = (name: string) => CalendarResult;
 
-type ExcludeReason = "UnparseableSchedule" | "CalendarUnavailable";
+interface Refusal {
+  ok: false;
+  reason: "UnparseableSchedule" | "CalendarUnavailable";
+  message: string;
+  isUnread?: true;
+}
 
 type ExcludeResult =
   | { ok: true; times: ExcludedTimes; use?: CalendarUse }
   /** `path` leads to the wrong field of the entry. */
-  | {
-      ok: false;
-      reason: ExcludeReason;
-      path: readonly (string | number)[];
-      message: string;
-      isUnread?: true;
-    };
+  | (Refusal & { path: readonly (string | number)[] });
 
 /** All of `spec.excludes`. A message begins with the field. */
 export function readExcludes(
   excludes: readonly ExcludeSpec[],
   calendarOf?: CalendarOf,
-):
-  | { ok: true; times: ExcludedTimes[]; uses: CalendarUse[] }
-  | { ok: false; reason: ExcludeReason; message: string; isUnread?: true } {
+): { ok: true; times: ExcludedTimes[]; uses: CalendarUse[] } | Refusal {
   const own: ExcludedTimes[] = [];
   // Many schedules share a calendar. So it is not copied into each.
   const calendars: ExcludedTimes[] = [];

@@ -154,14 +154,8 @@ function readAt(text: string): Expression {
 }
 
 function readFields(parts: readonly string[], withSeconds: boolean): CronFields {
-  const [second, minute, hour, dom, month, dow] = (withSeconds ? parts : ["0", ...parts]) as [
-    string,
-    string,
-    string,
-    string,
-    string,
-    string,
-  ];
+  const all = withSeconds ? parts : ["0", ...parts];
+  const [second = "", minute = "", hour = "", dom = "", month = "", dow = ""] = all;
   // From left to right, so that an error names the first wrong field.
   const seconds = readField(second, SECOND).values;
   const minutes = readField(minute, MINUTE).values;

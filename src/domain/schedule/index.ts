@@ -31,4 +31,4 @@ export { formatInstant, parseInstant } from "./rfc3339.ts";
 export { NO_TIMES, parseSchedule, type ParseScheduleResult, type Schedule } from "./schedule.ts";
 export { isManual, parseSpec, specOfText, specText } from "./spec.ts";
 export { tzdataVersion } from "./tz-table.ts";
-export { loadZone, zoneFrom, type Zone } from "./zone.ts";
+export { instantOf, loadZone, zoneFrom, type Zone } from "./zone.ts";

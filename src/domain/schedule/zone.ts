@@ -97,11 +97,11 @@ export function zoneFrom({ initial, instants, offsets, rule }: ZoneTable): Zone 
 /** The two changes of a rule in a year, in order. */
 export function changesIn(rule: YearlyRule, year: number): Change[] {
   return rule
-    .map((change) => ({ at: instantOf(change, year), offset: change.offset }))
+    .map((change) => ({ at: instantOfChange(change, year), offset: change.offset }))
     .toSorted((a, b) => a.at - b.at);
 }
 
-function instantOf(c: YearlyChange, year: number): number {
+function instantOfChange(c: YearlyChange, year: number): number {
   const first = dayOfDate(year, c.month, 1);
   const weekday = new Date(first * SECONDS_PER_DAY * 1000).getUTCDay();
   let day = first + ((c.weekday - weekday + 7) % 7) + 7 * (c.week - 1);
@@ -130,4 +130,19 @@ function spansOf(initial: number, changes: readonly Change[]): Span[] {
     shiftBefore = shiftAfter;
   }
   return spans;
+}
+
+/**
+ * When the clock of a zone shows a reading. A time that it skips counts with the offset from before, as RFC 5545 says.
+ *
+ * @param zone undefined: the reading stays one
+ * @param later of a time that it shows twice, take the second
+ */
+export function instantOf(reading: number, zone: Zone | undefined, later = false): number {
+  if (zone === undefined) return reading;
+  const before = zone.spanAt(reading - SECONDS_PER_DAY).offset;
+  const after = zone.spanAt(reading + SECONDS_PER_DAY).offset;
+  if (before === after) return reading - before;
+  const fits = (offset: number): boolean => zone.spanAt(reading - offset).offset === offset;
+  return reading - (fits(after) && (later || !fits(before)) ? after : before);
 }
