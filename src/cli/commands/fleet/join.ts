@@ -28,7 +28,7 @@ export async function joinFleet(call: Call, io: Io, settleMs = SETTLE_MS): Promi
   const tokens = await Promise.all(
     sites.map(({ name, client }) => atVote(name, () => installVote(client))),
   );
-  const kubeconfig = await kubeconfigOf(sites, tokens);
+  const kubeconfig = kubeconfigOf(sites, tokens);
   const votes = openVotes(kubeconfig, TIMEOUT_MS).map((vote) => stack.use(vote));
   await ofEach(votes, checkVote);
   const configs = await configsOf(operated, namespace);

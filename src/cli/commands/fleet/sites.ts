@@ -52,18 +52,15 @@ export async function openSites(
 }
 
 /** @returns a kubeconfig in which each context is a vote */
-export async function kubeconfigOf(
-  sites: readonly Site[],
-  tokens: readonly string[],
-): Promise<string> {
-  const clusters = sites.map(async ({ name, server: { caFile, ...server } }) => {
+export function kubeconfigOf(sites: readonly Site[], tokens: readonly string[]): string {
+  const clusters = sites.map(({ name, server: { caFile, ...server } }) => {
     const ca = caFile === undefined ? {} : { caData: readSettings(caFile).toString("base64") };
     return { ...server, ...ca, name };
   });
   const names = sites.map(({ name }) => name);
   const config = new KubeConfig();
   config.loadFromOptions({
-    clusters: await Promise.all(clusters),
+    clusters,
     users: names.map((name, i) => ({ name, token: tokens[i] })),
     contexts: names.map((name) => ({ name, cluster: name, user: name })),
     currentContext: names[0],

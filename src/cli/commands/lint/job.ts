@@ -8,9 +8,8 @@ import type { Path } from "../../manifests/manifests.ts";
 import { annotations, between, form, invalid, labelKey, labels } from "./forms.ts";
 import { objectName, oneOf, optional, shortName, type Check } from "./forms.ts";
 import * as pod from "./pod.ts";
-import type { Report } from "./schema.ts";
+import { MAX_INT32, type Report } from "./schema.ts";
 
-const MAX_INT32 = 2 ** 31 - 1;
 const id = between(0, MAX_INT32);
 const filled = form(/./s, Infinity, "must not be empty");
 const dataKey = form(/^[-\w.]+$/, 253, 'must have only letters, digits, "-", "_" and "."');

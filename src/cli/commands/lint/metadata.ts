@@ -1,7 +1,7 @@
 /** What the API server refuses in the metadata of every object. The schema of a CRD says nothing of it. */
+import type { ObjectMeta } from "../../../api/types.ts";
 import { isRecord } from "../../../base/is-record.ts";
 import { annotations, labelKey, labels, objectName, optional, shortName } from "./forms.ts";
-import type { Texts } from "./forms.ts";
 import { checkSchema, withoutNulls, type Report, type Schema } from "./schema.ts";
 
 const TEXT: Schema = { type: "string" };
@@ -39,13 +39,7 @@ const METADATA: Schema = {
   },
 };
 
-interface Metadata {
-  generateName?: string;
-  namespace?: string;
-  labels?: Texts;
-  annotations?: Texts;
-  finalizers?: string[];
-}
+type Metadata = Partial<ObjectMeta> & { generateName?: string };
 
 /** All but the form of the name, for which a LockedCronJob has its own rule. */
 export function checkMetadata(metadata: unknown, error: Report): void {

@@ -32,7 +32,7 @@ export type Report = (path: Path, message: string) => void;
 
 /** The API server checks these fields of every object itself, so a schema need not name them. */
 const OF_EVERY_OBJECT = new Set(["apiVersion", "kind", "metadata"]);
-const MAX_INT32 = 2 ** 31 - 1;
+export const MAX_INT32 = 2 ** 31 - 1;
 const MAX_INT64 = 2 ** 63;
 
 export function checkSchema(schema: Schema, value: unknown, path: Path, report: Report): void {

@@ -29,11 +29,8 @@ export interface Search extends Pick<Selection, "namespace" | "labelSelector"> {
   isTrial?: boolean;
 }
 
-const keyIn = ({ metadata }: { metadata: ObjectMeta }): Key =>
-  keyOf(metadata.namespace, metadata.name);
-
 const byKey = <T extends { metadata: ObjectMeta }>(items: readonly T[]): Map<Key, T> =>
-  new Map(items.map((item) => [keyIn(item), item]));
+  new Map(items.map((item) => [keyOf(item.metadata.namespace, item.metadata.name), item]));
 
 export async function select(client: KubeClient, search: Search): Promise<Found> {
   const { namespace, name, labelSelector, isBack, isTrial } = search;
