@@ -1,8 +1,7 @@
 /** The lists of Redis nodes, now and before a change, from addresses or from the file. */
 import { present } from "../base/present.ts";
 import { report, type Checked } from "./files.ts";
-import { REDIS_REQUIRED, withShared } from "./redis.ts";
-import type { RedisNode } from "./redis.ts";
+import { REDIS_REQUIRED, withShared, type RedisNode } from "./redis.ts";
 import { readRedisFile } from "./redis-file.ts";
 
 const REDIS_UNUSED =

@@ -1,7 +1,6 @@
 import { isIPv6 } from "node:net";
 import { present } from "../base/present.ts";
-import { isHostName, mayShow, splitList } from "./option-kinds.ts";
-import type { Option, Parsed } from "./option-kinds.ts";
+import { isHostName, mayShow, splitList, type Option, type Parsed } from "./option-kinds.ts";
 
 /** Credentials for Redis. */
 export interface Login {

@@ -1,10 +1,8 @@
 import { once } from "node:events";
 import { createLogger as createWinston, format, transports } from "winston";
-import type { Clock, Timers } from "../base/clock.ts";
-import { systemClock, systemTimers } from "../base/clock.ts";
+import { systemClock, systemTimers, type Clock, type Timers } from "../base/clock.ts";
 import { createLineBuffer } from "./line-buffer.ts";
-import { createRedactor } from "./redact.ts";
-import type { Redactor } from "./redact.ts";
+import { createRedactor, type Redactor } from "./redact.ts";
 
 export const LOG_LEVELS = ["error", "warn", "info", "debug"] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
