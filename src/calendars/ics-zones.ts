@@ -5,12 +5,7 @@ import { all, one, parameterOf, textOf, wrong, type Line, type Part } from "./ic
 import { startsOf } from "./ics-rules.ts";
 import { readTime } from "./ics-times.ts";
 
-export interface Zones {
-  /** The zone that the TZID of a line names; undefined without one. @throws Error for an unknown one */
-  named(line: Line): Zone | undefined;
-  /** For a time without TZID: the first zone of the file, if the file has it before that line. */
-  implied(line: Line): Zone | undefined;
-}
+export type Zones = ReturnType<typeof zonesOf>;
 
 const fixed = (initial: number): Zone =>
   zoneFrom({ initial, instants: [], offsets: [], rule: undefined });
@@ -18,7 +13,7 @@ const fixed = (initial: number): Zone =>
 export const UTC = fixed(0);
 
 /** @param until the last instant that is needed */
-export function zonesOf(parts: readonly Part[], until: number): Zones {
+export function zonesOf(parts: readonly Part[], until: number) {
   const definitions = new Map<string, Part>();
   for (const part of parts.filter(({ kind }) => kind === "VTIMEZONE")) {
     for (const { value } of all(part, "TZID")) {
@@ -39,7 +34,8 @@ export function zonesOf(parts: readonly Part[], until: number): Zones {
   }
 
   return {
-    named(line) {
+    /** The zone that the TZID of a line names; undefined without one. @throws Error for an unknown one */
+    named(line: Line): Zone | undefined {
       const name = parameterOf(line, "TZID");
       if (name === undefined || name === "") return undefined;
       const zone = find(textOf(name));
@@ -53,7 +49,9 @@ export function zonesOf(parts: readonly Part[], until: number): Zones {
         "its time zone is unknown. Write a name such as TZID=Europe/Berlin, or define it with VTIMEZONE",
       );
     },
-    implied: ({ number }) => (first && first[1].begin.number < number ? find(first[0]) : undefined),
+    /** For a time without TZID: the first zone of the file, if the file has it before that line. */
+    implied: ({ number }: Line): Zone | undefined =>
+      first && first[1].begin.number < number ? find(first[0]) : undefined,
   };
 }
 

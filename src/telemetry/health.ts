@@ -13,15 +13,7 @@ export interface NamedCheck extends Check {
 }
 
 /** Collects the checks of all parts of the operator. */
-export interface Health {
-  /** Sets the result of a readiness check. */
-  readonly set: (name: string, check: Check) => void;
-  /** Adds a check that runs at each request. If it throws, it has failed, and the reason is the message. */
-  readonly watch: (name: string, probe: Probe, check: () => Check) => void;
-  readonly remove: (name: string) => void;
-  /** All checks of a probe, in the order in which they were added. */
-  readonly report: (probe: Probe) => NamedCheck[];
-}
+export type Health = ReturnType<typeof createHealth>;
 
 /** The readiness checks that must have run once before the operator can be ready. */
 export const HEALTH_CHECKS = [
@@ -34,10 +26,11 @@ export const HEALTH_CHECKS = [
 ] as const;
 
 /** Those in `pending` fail until they are set for the first time. */
-export function createHealth(pending: readonly string[] = []): Health {
+export function createHealth(pending: readonly string[] = []) {
   const checks = new Map<string, { probe: Probe; check: () => Check }>();
 
-  const set: Health["set"] = (name, check) =>
+  /** Sets the result of a readiness check. */
+  const set = (name: string, check: Check): void =>
     void checks.set(name, { probe: "readyz", check: () => check });
 
   function ask(check: () => Check): Check {
@@ -51,9 +44,12 @@ export function createHealth(pending: readonly string[] = []): Health {
   for (const name of pending) set(name, { ok: false, reason: "not checked yet" });
   return {
     set,
-    watch: (name, probe, check) => void checks.set(name, { probe, check }),
-    remove: (name) => void checks.delete(name),
-    report: (probe) =>
+    /** Adds a check that runs at each request. If it throws, it has failed, and the reason is the message. */
+    watch: (name: string, probe: Probe, check: () => Check): void =>
+      void checks.set(name, { probe, check }),
+    remove: (name: string): void => void checks.delete(name),
+    /** All checks of a probe, in the order in which they were added. */
+    report: (probe: Probe): NamedCheck[] =>
       [...checks]
         .filter(([, entry]) => entry.probe === probe)
         .map(([name, entry]) => ({ name, ...ask(entry.check) })),

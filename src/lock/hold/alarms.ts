@@ -12,13 +12,9 @@ export interface Alarm {
  * One timer for all holds of a lock. Most holds end long before their first alarm, and a timer for each would add a tenth
  * to the cost of a lock.
  */
-export interface Alarms {
-  set(alarm: Alarm): void;
-  cancel(alarm: Alarm): void;
-  close(): void;
-}
+export type Alarms = ReturnType<typeof createAlarms>;
 
-export function createAlarms(): Alarms {
+export function createAlarms() {
   // An array without order, because a Set with many changes keeps its outgrown tables alive until the next full garbage
   // collection.
   const waiting: Alarm[] = [];
@@ -60,16 +56,16 @@ export function createAlarms(): Alarms {
   }
 
   return {
-    set(alarm) {
+    set(alarm: Alarm): void {
       if (alarm.place < 0) alarm.place = waiting.push(alarm) - 1;
       // A timer without alarms must not keep the process alive.
       if (waiting.length === 1 && !isClosed) timer?.ref();
       arm(alarm.dueAt);
     },
-    cancel(alarm) {
+    cancel(alarm: Alarm): void {
       if (take(alarm) && waiting.length === 0) timer?.unref();
     },
-    close() {
+    close(): void {
       isClosed = true;
       // Locks that are still held are told when they end, if the process lives for so long.
       timer?.unref();

@@ -2,25 +2,22 @@ import { quorumOf } from "../quorum.ts";
 import type { AcquireResult, NodeVerdict } from "../types.ts";
 
 /** The part of one wait for a lock that went into waiting for new or restarted nodes. The default wait does not count it. */
-export interface Quarantine {
-  /** @param atMs when the try failed, since the start of the wait */
-  saw(result: AcquireResult, atMs: number): void;
-  /** Limited by the longest quarantine, so that a node which restarts again and again cannot prolong a wait for ever. */
-  waitedMs(): number;
-}
+export type Quarantine = ReturnType<typeof watchQuarantine>;
 
-export function watchQuarantine(): Quarantine {
+export function watchQuarantine() {
   let [totalMs, longestMs] = [0, 0];
   let firstAtMs: number | undefined;
   let last = { atMs: 0, leftMs: 0 };
   return {
-    saw(result, atMs) {
+    /** @param atMs when the try failed, since the start of the wait */
+    saw(result: AcquireResult, atMs: number): void {
       const leftMs = result.outcome === "noQuorum" ? quarantineLeftMs(result.perNode) : 0;
       if (leftMs > 0) firstAtMs ??= atMs;
       if (leftMs > 0 || last.leftMs > 0) totalMs += atMs - last.atMs;
       longestMs = Math.max(longestMs, leftMs);
       last = { atMs, leftMs };
     },
+    /** Limited by the longest quarantine, so that a node which restarts again and again cannot prolong a wait for ever. */
     waitedMs: () => Math.min(totalMs, (firstAtMs ?? 0) + longestMs),
   };
 }

@@ -18,14 +18,6 @@ function flushDue(): void {
 /** Spare operations wait for so long for others, milliseconds. Many locks are released before. */
 const SPARE_MS = 5;
 
-export interface Batcher {
-  add(op: NodeOp): void;
-  /** Sends what waits. */
-  flush(): void;
-  /** Removes and returns the operations that were not sent yet. */
-  drain(): NodeOp[];
-}
-
 /**
  * Joins the operations of one event-loop turn into one call per script. So a thousand locks in one second need a few dozen
  * commands per node. A single operation does not wait: the flush runs right after the current callback and its promises.
@@ -35,11 +27,12 @@ export interface Batcher {
 export function createBatcher(
   send: (script: LockScript, ops: readonly NodeOp[]) => void,
   dropped: (op: NodeOp) => void,
-): Batcher {
+) {
   let waiting: NodeOp[] = [];
   let isDue = false;
   let timer: NodeJS.Timeout | undefined;
 
+  /** Removes and returns the operations that were not sent yet. */
   function drain(): NodeOp[] {
     const ops = waiting;
     waiting = [];
@@ -49,6 +42,7 @@ export function createBatcher(
     return ops;
   }
 
+  /** Sends what waits. */
   function flush(): void {
     const ops = drain();
     const [first] = ops;

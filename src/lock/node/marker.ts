@@ -44,17 +44,14 @@ export async function changeList(client: Redis, marker: Marker, list: string): P
 }
 
 /** Leases of other clients. They are remembered, because the nodes that showed them may lose their data next. */
-export interface OtherLeases {
-  saw(leaseMs: number): void;
-  longestMs(): number;
-}
+export type OtherLeases = ReturnType<typeof createOtherLeases>;
 
 /** @param lookMs time between two looks at a node */
-export function createOtherLeases(clock: Clock, lookMs: number): OtherLeases {
+export function createOtherLeases(clock: Clock, lookMs: number) {
   const ends = new Map<number, number>();
   return {
-    saw: (leaseMs) => void ends.set(leaseMs, clock.monotonic() + leaseMs + lookMs),
-    longestMs() {
+    saw: (leaseMs: number): void => void ends.set(leaseMs, clock.monotonic() + leaseMs + lookMs),
+    longestMs(): number {
       for (const [leaseMs, end] of ends) if (end < clock.monotonic()) ends.delete(leaseMs);
       return Math.max(0, ...ends.keys());
     },

@@ -2,14 +2,9 @@ import type { NodeVerdict } from "../types.ts";
 import { type NodeFailure, replyReason, safeMessage } from "./reasons.ts";
 
 /** Turns the answers of one node into verdicts. */
-export interface Verdicts {
-  /** @param item what a script returned for one key, as scripts.ts documents it */
-  of(item: unknown): NodeVerdict;
-  unknown(failure: NodeFailure): NodeVerdict;
-  unavailable(failure: NodeFailure): NodeVerdict;
-}
+export type Verdicts = ReturnType<typeof createVerdicts>;
 
-export function createVerdicts(node: string): Verdicts {
+export function createVerdicts(node: string) {
   const failed =
     (outcome: "unknown" | "unavailable") =>
     ({ reason, message }: NodeFailure): NodeVerdict => ({ node, outcome, reason, message });
@@ -22,7 +17,8 @@ export function createVerdicts(node: string): Verdicts {
   const absent: NodeVerdict = { node, outcome: "absent" };
 
   return {
-    of(item) {
+    /** @param item what a script returned for one key, as scripts.ts documents it */
+    of(item: unknown): NodeVerdict {
       if (item === 1) return yes;
       if (item === 2) return mine;
       if (item === 0) return absent;

@@ -8,11 +8,7 @@ import { NodeError } from "./reasons.ts";
 import { isSame, type Master } from "./sentinel.ts";
 import type { NodeState } from "./state.ts";
 
-export interface Watch {
-  /** Asks the server, and its sentinels, now. Resolves when they have answered; never if the connection ends first. */
-  refresh(): Promise<void>;
-  stop(): void;
-}
+export type Watch = ReturnType<typeof watchServer>;
 
 /**
  * Looks at a connected server again and again, and closes the connection when it is not the master any more.
@@ -26,7 +22,7 @@ export function watchServer(
   { clock, every, factsMs, heartbeatMs, isAnyUnsafe }: NodeContext,
   locate: () => Promise<Master>,
   lookAtSeat: () => void,
-): Watch {
+) {
   let isStopped = false;
 
   /** Reads INFO and TIME: memory, policy and clock. */
@@ -83,11 +79,12 @@ export function watchServer(
   // Slow look-ups may have used up the time for which the sentinels' last answer counts.
   if (config.sentinel !== undefined) askSentinel();
   return {
-    async refresh() {
+    /** Asks the server, and its sentinels, now. Resolves when they have answered; never if the connection ends first. */
+    async refresh(): Promise<void> {
       if (config.sentinel !== undefined) await checkMaster();
       await new Promise((resolve) => connection.call(["ping"], resolve));
     },
-    stop() {
+    stop(): void {
       isStopped = true;
       for (const end of watches) end();
     },

@@ -15,23 +15,14 @@ export const TRUST_MS = 5_000;
 /** So often the name of a connected sentinel is looked up again, ms. It may be connected to one of another group. */
 const NAME_CHECK_MS = 30_000;
 
-export interface Sentinel {
-  readonly endpoint: Endpoint;
-  /** ORDER: each call sends its own question, because TRUST_MS counts from before the call. */
-  ask(limit: Limit): Promise<View>;
-  /** Address and port of the open connection. */
-  remote(): string | undefined;
-  /** The next question opens a new connection. */
-  disconnect(): void;
-  close(): void;
-}
+export type Sentinel = ReturnType<typeof connectSentinel>;
 
 export function connectSentinel(
   endpoint: Endpoint,
   access: Login,
   masterName: string,
   clock: Clock,
-): Sentinel {
+) {
   let open: Line | undefined;
   let opening: Promise<Line> | undefined;
   let checkedAt = 0;
@@ -71,7 +62,8 @@ export function connectSentinel(
 
   return {
     endpoint,
-    async ask(limit) {
+    /** ORDER: each call sends its own question, because TRUST_MS counts from before the call. */
+    async ask(limit: Limit): Promise<View> {
       if (open && clock.monotonic() - checkedAt >= NAME_CHECK_MS) void checkName(open);
       // A sentinel that is slow for a moment keeps its connection. If that has ended, a new one may work.
       const patient = { ...limit, timeoutMs: Math.max(limit.timeoutMs, TRUST_MS) };
@@ -80,9 +72,11 @@ export function connectSentinel(
       if (isClosed) throw new NodeError(CLOSED.reason, CLOSED.message);
       return call(open ?? (await (opening ??= connect(limit))), limit);
     },
+    /** Address and port of the open connection. */
     remote: () => open && `${open.client.stream.remoteAddress}:${open.client.stream.remotePort}`,
+    /** The next question opens a new connection. */
     disconnect,
-    close() {
+    close(): void {
       isClosed = true;
       disconnect();
     },
