@@ -4,8 +4,7 @@ import { ownField, type SpecOf } from "./field.ts";
 import type { FLEET_FIELDS } from "./fleet.ts";
 import type { LOCK_FIELDS } from "./lock.ts";
 import type { ScheduleSpec } from "./schedule.ts";
-import { integer, list, object, required, text, uniqueNames } from "./schema.ts";
-import type { Rule } from "./schema.ts";
+import { integer, list, object, required, text, uniqueNames, type Rule } from "./schema.ts";
 
 const SECONDS_PER_WEEK = 604_800;
 
@@ -23,7 +22,6 @@ const AFTER = object({
       description:
         "How long a run waits for a repair after that job has failed or missed the time. Unless catchUp.policy is All, the " +
         "wait also ends at the next scheduled time.",
-      format: "int32",
       minimum: 0,
       maximum: SECONDS_PER_WEEK,
       absent: "86400",
@@ -38,7 +36,6 @@ const RETRY = object({
     limit: required(
       integer({
         description: "How many tries may follow the first one.",
-        format: "int32",
         minimum: 1,
         maximum: 100,
       }),
@@ -46,14 +43,12 @@ const RETRY = object({
     delaySeconds: integer({
       description:
         "Delay between the first failure and the second try. Each further delay is twice as long.",
-      format: "int32",
       minimum: 1,
       maximum: SECONDS_PER_WEEK,
       absent: "60",
     }),
     maxDelaySeconds: integer({
       description: "No delay grows beyond this. For equal delays, set it to delaySeconds.",
-      format: "int32",
       minimum: 1,
       maximum: SECONDS_PER_WEEK,
       absent: "86400",
@@ -83,7 +78,6 @@ export const COORDINATION_FIELDS = {
       description:
         "How many runs may be active at once, also those of a backfill. concurrencyPolicy applies when so many are active. " +
         "With Allow, further runs wait.",
-      format: "int32",
       minimum: 1,
       maximum: 250,
       absent: "1, and 250 with concurrencyPolicy Allow",

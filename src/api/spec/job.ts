@@ -45,7 +45,6 @@ const jobsToKeep = (which: string, count: number): NativeField<number> =>
     withCronJobRef: "refused",
     schema: integer({
       description: `How many ${which} Jobs to keep. Older ones are deleted, and their pods and logs with them.`,
-      format: "int32",
       minimum: 0,
       default: count,
     }),

@@ -22,7 +22,6 @@ const SEMAPHORE = object({
       integer({
         description:
           "How many runs may hold it at once. If jobs disagree, the smallest number counts.",
-        format: "int32",
         minimum: 1,
         maximum: 100,
       }),
@@ -52,7 +51,6 @@ const LOCK = object({
     waitSeconds: integer({
       description:
         "How long a run waits for a mutex or a slot that another run holds. After that the run is recorded as missed.",
-      format: "int32",
       minimum: 0,
       maximum: SECONDS_PER_DAY,
       default: SECONDS_PER_DAY,
@@ -60,7 +58,6 @@ const LOCK = object({
     retryIntervalSeconds: integer({
       description:
         "How often a waiting run checks whether its mutexes are free. The end of another run is noticed at once.",
-      format: "int32",
       minimum: 1,
       maximum: 3600,
       default: 1,
@@ -69,7 +66,6 @@ const LOCK = object({
       description:
         "How long the locks of a run last in Redis without renewal. The operator renews them while the run has pods. " +
         "After a crash of all replicas, other users of the locks wait this long.",
-      format: "int32",
       minimum: 5,
       maximum: 3600,
       default: 30,
@@ -77,7 +73,6 @@ const LOCK = object({
     atLeastSeconds: integer({
       description:
         "The shortest time that a run keeps its locks, even when it ends sooner. The next run waits until then.",
-      format: "int32",
       minimum: 0,
       maximum: SECONDS_PER_DAY,
       default: 0,
@@ -87,7 +82,6 @@ const LOCK = object({
         "The longest time that a run may take. After that its Job is stopped and has failed. Without a limit, a run " +
         "that hangs blocks all later runs. It becomes activeDeadlineSeconds of the Job, unless that is shorter. " +
         "It also ends a suspended Job that is so old.",
-      format: "int32",
       minimum: 1,
       maximum: 7 * SECONDS_PER_DAY,
       absent: "no limit",

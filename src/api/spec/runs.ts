@@ -41,7 +41,6 @@ export const RUN_FIELDS = {
     schema: integer({
       description:
         "How many runs may wait with concurrencyPolicy Queue. When there are more, the oldest are recorded as missed.",
-      format: "int32",
       minimum: 1,
       maximum: 1000,
       absent: "100",
@@ -69,7 +68,6 @@ export const RUN_FIELDS = {
         limit: integer({
           description:
             "How many missed runs start with policy All. When there are more, the oldest never start.",
-          format: "int32",
           minimum: 1,
           maximum: 1000,
           absent: "100",
@@ -125,7 +123,6 @@ export const RUN_FIELDS = {
       description:
         "After so many failed runs in a row, no scheduled run starts. They start again when a manual run succeeds, or after " +
         "lockedcron resume. onResume decides what happens to the runs in between.",
-      format: "int32",
       minimum: 1,
       absent: "no limit",
     }),
@@ -138,7 +135,6 @@ export const RUN_FIELDS = {
       description:
         "A run fails and frees its locks if its containers have not started so many seconds after its Job. The cause may be a " +
         "wrong image, a missing Secret, no node, or a Job that stays suspended from its creation. An init container that is running gets its time. It also applies to a run that is active.",
-      format: "int32",
       minimum: 1,
       absent: "no limit",
     }),
@@ -151,7 +147,6 @@ export const RUN_FIELDS = {
       description:
         "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, " +
         "until that time or a later one succeeds. It stops no run, and a trigger has no deadline.",
-      format: "int32",
       minimum: 1,
       absent: "no deadline",
     }),

@@ -154,7 +154,6 @@ export const SCHEDULE_FIELDS = {
       description:
         "Delays each run by up to this many seconds, so that many jobs do not start together. The delay always ends " +
         "before the next scheduled time.",
-      format: "int32",
       minimum: 0,
       maximum: 86_400,
       absent: "0",

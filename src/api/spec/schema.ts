@@ -50,7 +50,7 @@ interface ListBounds {
 export interface Schema<T = unknown>
   extends Omit<Options<T>, "rules">, NumberBounds, TextBounds, Partial<ListBounds> {
   readonly type: "string" | "integer" | "boolean" | "array" | "object";
-  readonly format?: "int32" | "int64" | "date-time";
+  readonly format?: "int32" | "int64" | "date-time" | undefined;
   readonly enum?: readonly T[];
   readonly items?: Schema;
   readonly properties?: Properties;
@@ -78,11 +78,11 @@ export function boolean(options: Options<boolean>): Schema<boolean> {
   return { ...options, type: "boolean" };
 }
 
-/** For a new field, choose `int32`, or `int64` if it must hold more. */
+/** It has 32 bits, unless `format` says that it must hold more. */
 export function integer(
-  options: Options<number> & NumberBounds & { readonly format?: "int32" | "int64" },
+  options: Options<number> & NumberBounds & { readonly format?: "int64" | undefined },
 ): Schema<number> {
-  return { ...options, type: "integer" };
+  return { format: "int32", ...options, type: "integer" };
 }
 
 export function text(options: Options<string> & TextBounds): Schema<string> {
