@@ -190,6 +190,11 @@ export function wantedOf(
   return fits ? undefined : `a whole number from ${least} to ${most}`;
 }
 
+export const VERSION_FLAG: Flag = {
+  name: "version",
+  help: "Show the version. On a terminal or with --verbose, also the commit.",
+};
+
 /** A command whose `helpInformation()` is the text of --help. Its width does not depend on the terminal. */
 export function helpPage(
   name: string,

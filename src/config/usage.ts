@@ -1,4 +1,4 @@
-import { helpPage, type Flag } from "./command-line.ts";
+import { helpPage, VERSION_FLAG, type Flag } from "./command-line.ts";
 import { flagOf, variableOf, type Option } from "./option-kinds.ts";
 import { FIELDS, OPTIONS } from "./options.ts";
 
@@ -37,17 +37,7 @@ export function usage(): string {
       .filter(({ flag }) => flag === undefined)
       .map(({ variable, help }) => `${variable}: ${help}`),
   ].join("\n\n");
-  const flags = [
-    ...settingFlags(),
-    {
-      name: "version",
-      help: "Show the version. On a terminal or with --verbose, also the commit.",
-    },
-  ];
-  return helpPage(
-    "lockedcron operator",
-    "--redis URL,URL,URL [flags]",
-    description,
-    flags,
-  ).helpInformation();
+  const flags = [...settingFlags(), VERSION_FLAG];
+  const page = helpPage("lockedcron operator", "--redis URL,URL,URL [flags]", description, flags);
+  return page.helpInformation();
 }

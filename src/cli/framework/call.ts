@@ -2,18 +2,12 @@
 import { parseFlags, wantedOf } from "../../config/command-line.ts";
 import { quote, type Call, type CommandSpec, type Flag, type Operand } from "./command.ts";
 
-export interface ReadCall {
-  call: Call;
-  help: boolean;
-  problems: string[];
-}
-
 const HELP: Flag = { name: "help", short: "h", help: "" };
 
 export function readCall(
   { flags, operand }: Pick<CommandSpec, "flags" | "operand">,
   argv: readonly string[],
-): ReadCall {
+): { call: Call; help: boolean; problems: string[] } {
   if (flags === "settings") {
     // The settings are read later, so an operand has to come before them.
     const operands =

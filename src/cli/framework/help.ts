@@ -1,5 +1,5 @@
 /** The texts of --help. */
-import { helpPage } from "../../config/command-line.ts";
+import { helpPage, VERSION_FLAG } from "../../config/command-line.ts";
 import { GROUPS } from "../commands/index.ts";
 import type { CommandSpec, Flag } from "./command.ts";
 
@@ -24,11 +24,7 @@ export async function helpOf(name: string, spec: CommandSpec): Promise<string> {
 
 export function overview(): string {
   const about = "lockedcron COMMAND --help shows an example and all flags.";
-  const version = {
-    name: "version",
-    help: "Show the version. On a terminal or with --verbose, also the commit.",
-  };
-  const page = helpPage("lockedcron", "COMMAND [flags]", about, [version]).helpCommand(false);
+  const page = helpPage("lockedcron", "COMMAND [flags]", about, [VERSION_FLAG]).helpCommand(false);
   for (const [title, entries] of Object.entries(GROUPS)) {
     for (const { name, summary } of entries) {
       page.addCommand(page.createCommand(name).summary(summary).helpGroup(`${title}:`));
