@@ -29,11 +29,7 @@ interface Round {
 
 export function watchContact(
   nodes: readonly LockNode[],
-  {
-    every,
-    heartbeatMs,
-    nodeTimeoutMs,
-  }: Pick<NodeContext, "every" | "heartbeatMs" | "nodeTimeoutMs">,
+  { every, heartbeatMs, nodeTimeoutMs }: NodeContext,
 ): Contact {
   const longestGapMs = heartbeatMs + Math.min(nodeTimeoutMs, PAUSE_MS);
   // The real clock, as for the interval, whatever the option `clock` is.

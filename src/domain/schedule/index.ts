@@ -10,19 +10,7 @@ export {
 } from "./clock-changes.ts";
 export { DATE_FORMS, linesOf, readDateLines } from "./dates.ts";
 export { doubtOf, doubtsIn } from "./doubts.ts";
-export {
-  choose,
-  doubtedUntil,
-  DOUBTS,
-  REPAIRS,
-  endOf,
-  labelOf,
-  matcherOf,
-  whyNoneIsChosen,
-  type CalendarEvent,
-  type Chosen,
-  type Doubt,
-} from "./events.ts";
+export * from "./events.ts";
 export { allTimes, excludedTimes, type ExcludedTimes, type Period } from "./excluded.ts";
 export { readExclude, type CalendarOf, type CalendarResult, type CalendarUse } from "./excludes.ts";
 export { MAX_LENGTH as MAX_EXPRESSION, parseExpression, type CronFields } from "./expression.ts";

@@ -22,16 +22,7 @@ export function createLocker(parts: AcquireParts, reconnects: () => number): Loc
     const given: AcquireOptions = Object.fromEntries(
       Object.entries(options).filter(([, one]) => one !== null),
     );
-    const {
-      leaseMs,
-      watchdog,
-      waitMs = 0,
-      retryIntervalMs,
-      signal,
-      maxHoldMs,
-      value,
-      fencing,
-    } = given;
+    const { maxHoldMs, value, fencing } = given;
     if (maxHoldMs !== undefined) checkMs("maxHoldMs", maxHoldMs, 1);
     if (fencing !== undefined && Array.isArray(keys) && new Set(keys).size > 1) {
       const text =
@@ -42,6 +33,7 @@ export function createLocker(parts: AcquireParts, reconnects: () => number): Loc
     const values =
       value === undefined ? { nextValue: randomUUID } : ownValue(parts.port, value, reconnects);
     const began = parts.clock.monotonic();
+    const { leaseMs, watchdog, waitMs = 0, retryIntervalMs, signal } = given;
     const terms = present({ leaseMs, autoRenew: watchdog, waitMs, retryIntervalMs, signal });
     const held = await acquireAll({ ...parts, ...values, maxHoldMs }, keys, terms);
     if (fencing === undefined) return handleOf(held, undefined);
