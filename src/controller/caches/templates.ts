@@ -3,7 +3,7 @@ import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { templateFactsOf, type TemplateFacts } from "../../domain/conflicts/template.ts";
 import { MAX_TEMPLATE } from "../../domain/job/job.ts";
-import type { Provided } from "../../domain/job/provider.ts";
+import type { Provided, Provider } from "../../domain/job/provider.ts";
 import { KubeError, noAnswer, undefinedIfGone } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
@@ -74,17 +74,13 @@ export function specHash(spec: LockedCronJob["spec"]): number {
   return spec.cronJobRef === undefined ? template.hash : hashOf(spec, String(template.hash));
 }
 
-interface Templated {
-  kind: string;
-  metadata: { namespace: string; name: string; uid: string };
-  spec: { jobTemplate?: JobTemplate };
-}
+type Templated = NonNullable<Provider["object"]> & Pick<Provided, "provider">;
 
 /**
  * The object with a template that can be read. After an edit that the watch has not reported yet, it is the new one.
  * @throws KubeError that counts as no answer, while the template cannot be read
  */
-export async function withTemplate<T extends Templated & Pick<Provided, "provider">>(
+export async function withTemplate<T extends Templated>(
   client: Pick<KubeClient, "get">,
   object: T,
 ): Promise<T> {

@@ -7,22 +7,12 @@ import type { Watches } from "../caches/watches.ts";
 import type { StepExtensions } from "../context.ts";
 import type { SharedOptions } from "../options.ts";
 import { createKeeper, type KeeperParts } from "./keeper.ts";
-import { createLabelTakeovers } from "./labels.ts";
+import { createLabelTakeovers, type LabelOptions } from "./labels.ts";
 import { createBeforePost } from "./post-hooks.ts";
 import { createReferences } from "./references.ts";
 import { createTwinSearch } from "./twins.ts";
 
-type TakeoverOptions = Pick<
-  SharedOptions,
-  | "client"
-  | "localClock"
-  | "correctedClock"
-  | "timers"
-  | "random"
-  | "watchNamespaces"
-  | "hooks"
-  | "takeoverByLabel"
->;
+type TakeoverOptions = LabelOptions & Pick<SharedOptions, "takeoverByLabel">;
 
 export interface Takeovers {
   /** The same watches, with resolved references. */

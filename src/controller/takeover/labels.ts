@@ -35,7 +35,7 @@ export interface LabelTakeovers {
   stop(): Promise<unknown>;
 }
 
-type LabelOptions = Pick<
+export type LabelOptions = Pick<
   SharedOptions,
   "client" | "localClock" | "correctedClock" | "timers" | "random" | "watchNamespaces" | "hooks"
 >;

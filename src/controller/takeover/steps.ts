@@ -9,7 +9,7 @@ import type { TakeoverFacts, TakeoverStep } from "../../domain/takeover/facts.ts
 import { holdIn, timeOrNone, type Hold } from "../../domain/takeover/hold.ts";
 import { ownership } from "../../domain/takeover/jobs.ts";
 import { leaseIn } from "../../domain/takeover/lease.ts";
-import { type ControllerLease } from "../../domain/takeover/reference.ts";
+import type { ControllerLease } from "../../domain/takeover/reference.ts";
 import { versionOf } from "../../domain/job/provider.ts";
 import { endedHold, isCopy, isGoingBack, isOrphan } from "../../domain/takeover/takeover.ts";
 import { statusPatch, type StatusNews } from "../../domain/takeover/true-status.ts";

@@ -88,15 +88,7 @@ export function createCronJobWatches(
 export function lazily<T extends KubeObject>(
   o: Options,
   on: Pick<WatchHooks, "stateChanged">,
-  {
-    type,
-    namespace,
-    labelSelector,
-    fieldSelector,
-    transform,
-    changed,
-    deleted,
-  }: Pick<
+  watched: Pick<
     ReflectorOptions<T>,
     "type" | "namespace" | "labelSelector" | "fieldSelector" | "transform" | "changed" | "deleted"
   >,
@@ -107,11 +99,7 @@ export function lazily<T extends KubeObject>(
     clock: o.localClock,
     timers: o.timers,
     random: o.random,
-    type,
-    namespace,
-    labelSelector,
-    fieldSelector,
-    ...present({ transform, changed, deleted }),
+    ...watched,
     onAll() {
       isKnown = true;
       on.stateChanged();

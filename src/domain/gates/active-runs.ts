@@ -7,7 +7,7 @@ import type { JobView } from "../job/job.ts";
 import { activeJobsOfProvider, providerOf } from "../job/provider.ts";
 import { dueAtOf, holdsBack } from "./lateness.ts";
 import { outdatedClaims } from "./outdated.ts";
-import { OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
+import { itself, OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
 
 const onJob = (name: string, reason: Reason, state: string): Wait => ({
   reason,
@@ -134,7 +134,7 @@ function beside(run: Candidate, active: readonly Run[], input: GateInput): Answe
 
 function tooMany(active: readonly Run[], { owner }: GateInput): Answer {
   const message = `${active.length} Jobs are active, and one LockedCronJob may not have more`;
-  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
+  const on = itself(owner);
   return { is: "wait", reason: Reason.TooManyRuns, message, on, endsWhen: "JobEnds" };
 }
 

@@ -7,7 +7,7 @@ import { choicesText, mayHaveFinished } from "../history/doubt.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
-import { OPEN, type Answer, type Candidate, type Due, type GateInput } from "./types.ts";
+import { OPEN, waitOn, type Answer, type Candidate, type Due, type GateInput } from "./types.ts";
 
 /** So many times are skipped with one write. */
 const MOST_SKIPPED = 1_000;
@@ -20,29 +20,22 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   if (upstream === undefined || !hasToWait(run)) return OPEN;
   if (!upstream.ok) {
     const { reason, message, path } = upstream;
-    const on = { kind: "LockedCronJob", name: path.at(-1) ?? owner.metadata.name } as const;
-    return { is: "wait", reason, message, on, endsWhen: "UserActs" };
+    const name = path.at(-1) ?? owner.metadata.name;
+    return waitOn({ kind: "LockedCronJob", name }, reason, message);
   }
   const lost = run.due && lostTimes(upstream.jobs, run.due, input);
   if (lost !== undefined) return lost;
   const obstacle = obstacleOf(upstream.jobs, run.tick, run.due, input);
   if (obstacle === undefined) return OPEN;
-  const { is, text: message, until } = obstacle;
-  const { name } = obstacle.upstream;
-  if (until <= input.now) return { is: "skip", reason: REASONS[is], message, upstream: name };
+  const { is, text, until } = obstacle;
+  const [{ name }, reason] = [obstacle.upstream, REASONS[is]];
+  if (until <= input.now) return { is: "skip", reason, message: text, upstream: name };
   const on = { kind: "LockedCronJob", name } as const;
-  const text =
+  const message =
     until === Infinity
-      ? message
-      : `${message}. This run gives up at ${rfc3339(until)}${repairText(obstacle)}`;
-  return {
-    is: "wait",
-    reason: REASONS[is],
-    message: text,
-    on,
-    until,
-    endsWhen: "UpstreamSucceeds",
-  };
+      ? text
+      : `${text}. This run gives up at ${rfc3339(until)}${repairText(obstacle)}`;
+  return { is: "wait", reason, message, on, until, endsWhen: "UpstreamSucceeds" };
 }
 
 function repairText(progress: Progress): string {

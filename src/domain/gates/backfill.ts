@@ -5,7 +5,7 @@ import { activeRuns } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
-import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
 /** A backfill starts only times that the schedule has started or skipped. */
 export function backfillAfterSchedule(
@@ -18,12 +18,9 @@ export function backfillAfterSchedule(
     (run) => run.tick === tick && (run.manual ?? run.jobUID) === undefined,
   );
   if (!isClaimed && tick <= backlogOf(ledger, schedule.schedule).from) return OPEN;
-  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
+  const on = itself(owner);
   const until = schedule.schedule.dueAt(tick);
-  if (until > now) {
-    const message = "its time is still to come";
-    return { is: "wait", reason: Reason.NotDue, message, on, until, endsWhen: "TimePasses" };
-  }
+  if (until > now) return waitOn(on, Reason.NotDue, "its time is still to come", until);
   const stopped = whileStopped(input);
   if (stopped.is === "wait") return stopped;
   const message = "the schedule has still to start or to skip this time";

@@ -1,22 +1,16 @@
 /** The next run of each source. */
 import type { RunSource } from "../../api/status.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { newestReady, type Upstreams } from "../after/upstream.ts";
-import { activeLimit, MAX_RUNS, type Ledger, type Run } from "../ledger/ledger.ts";
+import { newestReady } from "../after/upstream.ts";
+import { activeLimit, MAX_RUNS, type Run } from "../ledger/ledger.ts";
 import { requestOf } from "../ledger/retries.ts";
 import type { Manual } from "../manual/manual.ts";
 import { nextBackfill, nextTrigger } from "../ledger/requests-done.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
-import type { Candidate } from "./types.ts";
+import type { Candidate, GateInput } from "./types.ts";
 
-export interface Sources {
-  owner: LockedCronJob;
-  ledger: Ledger;
-  schedule: Schedule;
-  upstream?: Upstreams | undefined;
-}
+export type Sources = Pick<GateInput, "owner" | "ledger" | "upstream"> & { schedule: Schedule };
 
 export function scheduledRun(
   { owner, ledger, upstream, ...own }: Sources,

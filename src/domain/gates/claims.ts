@@ -3,13 +3,12 @@ import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
 import { semaphoreOf } from "../ledger/slots.ts";
-import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
 /** No run is claimed while spec.lock names a mutex or a semaphore that this namespace may not use. */
 export function mutexesAllowed({ claim }: Candidate, { owner, mutexes }: GateInput): Answer {
   if (claim !== undefined || mutexes?.ok !== false) return OPEN;
-  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
-  return { is: "wait", reason: mutexes.reason, message: mutexes.message, on, endsWhen: "UserActs" };
+  return waitOn(itself(owner), mutexes.reason, mutexes.message);
 }
 
 export function mutexesFree({ claim }: Candidate, { owner, mutexQueues, now }: GateInput): Answer {

@@ -5,31 +5,17 @@ import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 import { isPaused, pausedText, stoppedUntil } from "../suspend/pause.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
 import { staleAt } from "./lateness.ts";
-import { OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
-
-export const endOf = (until: number): Pick<Wait, "until" | "endsWhen"> => ({
-  until,
-  endsWhen: until === Infinity ? "UserActs" : "TimePasses",
-});
+import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
 export function clusterPause(_: Candidate, { clusterPause: pause }: GateInput): Answer {
   if (pause === undefined) return OPEN;
-  const on = { kind: "Lease", name: PAUSE_LEASE } as const;
-  const message = clusterPausedMessage(pause);
-  return { is: "wait", reason: Reason.ClusterPaused, message, on, ...endOf(pause.until) };
+  const lease = { kind: "Lease", name: PAUSE_LEASE } as const;
+  return waitOn(lease, Reason.ClusterPaused, clusterPausedMessage(pause), pause.until);
 }
 
 /** Without the fields that a rollback has removed, a run could start against them. */
 export function prunedFields(_: Candidate, { owner, ledger }: GateInput): Answer {
-  if (!isPruned(owner, ledger)) return OPEN;
-  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
-  return {
-    is: "wait",
-    reason: Reason.FieldsPruned,
-    message: PRUNED_TEXT,
-    on,
-    endsWhen: "UserActs",
-  };
+  return isPruned(owner, ledger) ? waitOn(itself(owner), Reason.FieldsPruned, PRUNED_TEXT) : OPEN;
 }
 
 /** Triggers and backfills pass. So does a run that was claimed a moment before the suspension, as it would without a crash. */
@@ -50,9 +36,8 @@ export function whileStopped({
 }: Pick<GateInput, "owner" | "ledger" | "now">): Answer {
   const until = stoppedUntil(owner, ledger, now);
   if (until === undefined) return OPEN;
-  const on = { kind: "LockedCronJob", name: owner.metadata.name } as const;
   const [reason, message] = isPaused(owner.spec, ledger)
     ? [Reason.PausedAfterFailures, pausedText(owner)]
     : [Reason.Suspended, `it is suspended${untilAndWhy(suspensionOf(owner, now) ?? { until })}`];
-  return { is: "wait", reason, message, on, ...endOf(until) };
+  return waitOn(itself(owner), reason, message, until);
 }

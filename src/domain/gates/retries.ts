@@ -14,7 +14,7 @@ import {
 } from "../ledger/retries.ts";
 import { jobsToStop, manualJobName } from "../manual/manual.ts";
 import { catchUpOf, nextDue } from "./lateness.ts";
-import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
 type Facts = Pick<GateInput, "owner" | "ledger" | "schedule">;
 
@@ -91,12 +91,6 @@ export function retryDelay({ retry }: Candidate, input: GateInput): Answer {
     return { is: "skip", reason: Reason.RetryCancelled, message };
   }
   if (now >= retry.at) return { is: "open", until: last };
-  return {
-    is: "wait",
-    reason: Reason.RetryDelay,
-    message: `the try before it has failed, and this one starts at ${rfc3339(retry.at)}`,
-    on: { kind: "LockedCronJob", name: owner.metadata.name },
-    until: Math.min(retry.at, last),
-    endsWhen: "TimePasses",
-  };
+  const message = `the try before it has failed, and this one starts at ${rfc3339(retry.at)}`;
+  return waitOn(itself(owner), Reason.RetryDelay, message, Math.min(retry.at, last));
 }

@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { runOfLine } from "../history/past-run.ts";
 import { isManual } from "../schedule/index.ts";
-import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
 /** A time that is further ahead comes from a wrong clock, and holds no trigger back, ms. */
 const MOST_AHEAD_MS = 10_000;
@@ -17,12 +17,6 @@ export function ownSecond(
     .map((run) => run.tick)
     .filter((time) => tick <= time && time <= tick + MOST_AHEAD_MS);
   if (taken.length === 0) return OPEN;
-  return {
-    is: "wait",
-    reason: Reason.NotDue,
-    message: "another trigger has this second as its time",
-    on: { kind: "LockedCronJob", name: owner.metadata.name },
-    until: Math.max(...taken) + 1000,
-    endsWhen: "TimePasses",
-  };
+  const message = "another trigger has this second as its time";
+  return waitOn(itself(owner), Reason.NotDue, message, Math.max(...taken) + 1000);
 }

@@ -2,18 +2,17 @@ import type { Reason } from "../../api/reasons.ts";
 import type { RunSource, WaitingStatus } from "../../api/status.ts";
 import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";
+import type { Backlog } from "../ledger/backlog.ts";
 import type { Ledger, Retry, Run } from "../ledger/ledger.ts";
 import type { Mutexes } from "../ledger/lock-terms.ts";
 import type { MutexQueues } from "../ledger/mutex-queue.ts";
 import type { Upstreams } from "../after/upstream.ts";
 import type { Manual } from "../manual/manual.ts";
-import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
+import type { ParseScheduleResult } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
 
 /** The scheduled times that are due and not decided: after `from`, up to and including `latest`. */
-export interface Due {
-  schedule: Schedule;
-  from: number;
+export interface Due extends Backlog {
   latest: number;
 }
 
@@ -83,3 +82,12 @@ export type Answer =
 export type Gate = (run: Candidate, input: GateInput) => Answer;
 
 export const OPEN: Answer = { is: "open" };
+
+/** A wait that ends at `until`. Without one, a person has to act. */
+export function waitOn(on: Wait["on"], reason: Reason, message: string, until = Infinity): Answer {
+  const endsWhen = until === Infinity ? "UserActs" : "TimePasses";
+  return { is: "wait", reason, message, on, until, endsWhen };
+}
+
+export const itself = ({ metadata: { name } }: LockedCronJob) =>
+  ({ kind: "LockedCronJob", name }) as const;

@@ -20,8 +20,9 @@ export const reviewedAt = ({ metadata }: LockedCronJob): number =>
 export const restoredAt = ({ restore, mayHaveRun = [] }: Ledger): number =>
   Math.max(restore?.at ?? 0, ...mayHaveRun.map(({ at }) => at));
 
-/** Without what a person has reviewed. */
-export function restoreStatus(owner: LockedCronJob, ledger: Ledger): RestoreStatus | undefined {
+/** Without what a person has reviewed. While the ledger is not known, the status stays. */
+export function restoreStatus(owner: LockedCronJob, ledger?: Ledger): RestoreStatus | undefined {
+  if (ledger === undefined) return owner.status?.restore;
   const { restore, mayHaveRun = [] } = ledger;
   const [newest, reviewed] = [restoredAt(ledger), reviewedAt(owner)];
   if (newest <= Math.max(0, reviewed)) return undefined;

@@ -102,10 +102,7 @@ export function conditions(
     troubles.find((one) => one?.ok === false) ??
     withSuspendedJob(asScheduled(o, runs, waits, schedule), runs, o.jobs);
   const mistake = mistakeAmong(o, troubles);
-  const review = reviewOf(
-    o.owner,
-    o.ledger ? restoreStatus(o.owner, o.ledger) : o.owner.status?.restore,
-  );
+  const review = reviewOf(o.owner, restoreStatus(o.owner, o.ledger));
   const conflict = o.conflict === undefined ? undefined : yes(Reason.FieldsConflict, o.conflict);
   const all: (readonly [ConditionType, Verdict | SuccessCheck | false | undefined])[] = [
     [ConditionType.Ready, { ...health, ok: mistake === undefined }],

@@ -135,7 +135,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
     name: "unreviewed_restore_timestamp_seconds",
     help: "When a restore was recognised, while times may have run or the backup had a problem. `lockedcron restored --dismiss` ends it.",
     of: ({ owner, ledger }) => {
-      const status = ledger === undefined ? owner.status?.restore : restoreStatus(owner, ledger);
+      const status = restoreStatus(owner, ledger);
       return needsReview(status) ? seconds(Date.parse(status.time)) : undefined;
     },
   },

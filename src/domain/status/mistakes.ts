@@ -3,9 +3,7 @@
  * and Flux wait for each object of a release, also for one that they have not changed, and a rollback cures nothing else. Pure.
  */
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
-import type { Upstreams } from "../after/upstream.ts";
-import type { ParseScheduleResult } from "../schedule/index.ts";
+import type { RunFacts } from "./overdue.ts";
 import type { Verdict } from "./verdict.ts";
 
 export interface Mistake extends Verdict {
@@ -13,11 +11,7 @@ export interface Mistake extends Verdict {
   isFinal: boolean;
 }
 
-interface MistakeFacts {
-  owner: LockedCronJob;
-  schedule: ParseScheduleResult;
-  upstream?: Upstreams | undefined;
-}
+type MistakeFacts = Pick<RunFacts, "owner" | "schedule" | "upstream">;
 
 const OF_THE_SPEC: readonly Reason[] = [
   Reason.FieldsPruned,

@@ -3,10 +3,11 @@
  * It judges by Jobs, pods and Mutexes, and never asks the gates. So a gate that waits without a cause raises the alarm. Pure.
  */
 import { Reason } from "../../api/reasons.ts";
-import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
+import type { ConcurrencyPolicy } from "../../api/types.ts";
 import { backlogOf } from "../ledger/backlog.ts";
+import type { GateInput } from "../gates/types.ts";
 import { jobOf, type JobView } from "../job/job.ts";
-import { newestReady, obstaclesOf, type Upstreams } from "../after/upstream.ts";
+import { newestReady, obstaclesOf } from "../after/upstream.ts";
 import {
   activeLimit,
   activeRuns,
@@ -16,7 +17,7 @@ import {
   type Run,
 } from "../ledger/ledger.ts";
 import { mutexNames, queuesOf } from "../ledger/lock-terms.ts";
-import { roomIn, type MutexQueues } from "../ledger/mutex-queue.ts";
+import { roomIn } from "../ledger/mutex-queue.ts";
 import { wentFirst } from "../ledger/request-order.ts";
 import { nextBackfill, nextTrigger, waitingRequest } from "../ledger/requests-done.ts";
 import { isStopped } from "../suspend/pause.ts";
@@ -35,8 +36,7 @@ export interface Setback {
   since?: number | undefined;
 }
 
-export interface RunFacts {
-  owner: LockedCronJob;
+export interface RunFacts extends Pick<GateInput, "owner" | "mutexQueues" | "upstream" | "now"> {
   schedule: ParseScheduleResult;
   ledger: Ledger | undefined;
   /** Its Jobs, also those that a person created under it. */
@@ -49,9 +49,6 @@ export interface RunFacts {
   sharing?: Sharing | undefined;
   /** What `awaitedRequest` names, and since when it does, ms. */
   request?: { name: string; since: number } | undefined;
-  mutexQueues?: MutexQueues | undefined;
-  upstream?: Upstreams | undefined;
-  now: number;
 }
 
 export interface Awaited {
@@ -62,9 +59,15 @@ export interface Awaited {
 }
 
 /** The run that has to get the next Job; undefined while a policy or a person holds all of them back. */
-export function awaitedRun(o: RunFacts): Awaited | undefined {
-  const [here, left] = [awaitedHere(o), leftToAll(o)];
-  return (left?.at ?? Infinity) < (here?.at ?? Infinity) ? left : here;
+export function awaitedRun(facts: RunFacts): Awaited | undefined {
+  const { owner, ledger, schedule, clusterPause, sharing, now } = facts;
+  if (!schedule.ok || clusterPause !== undefined) return undefined;
+  const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
+  const here = awaitedHere(facts, schedule.schedule, isOff);
+  if (isOff || sharing?.left === undefined) return here;
+  // All that share the job await a run that one of them could not start.
+  const left = { tick: sharing.left.tick, at: sharing.left.at + OVERDUE_MS, isClaimed: true };
+  return left.at < (here?.at ?? Infinity) ? left : here;
 }
 
 /** Names a run that has to get a Job, and of which nothing stored shows since when: a request, a try, or a run whose wait for others is over. */
@@ -156,26 +159,9 @@ function waitsForNothing({ mutexQueues }: RunFacts, { waiting, lock, lockValue }
   });
 }
 
-/** One of those that share the job could not start a run. All of them await it. */
-function leftToAll({
-  owner,
-  ledger,
-  schedule,
-  clusterPause,
-  sharing,
-  now,
-}: RunFacts): Awaited | undefined {
-  const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
-  if (sharing?.left === undefined || isOff || !schedule.ok || clusterPause !== undefined)
-    return undefined;
-  return { tick: sharing.left.tick, at: sharing.left.at + OVERDUE_MS, isClaimed: true };
-}
-
-function awaitedHere(o: RunFacts): Awaited | undefined {
-  const { owner, ledger, now } = o;
-  if (!o.schedule.ok || o.clusterPause !== undefined) return undefined;
-  const { schedule } = o.schedule;
-  const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
+/** @param isOff the job is suspended or paused */
+function awaitedHere(o: RunFacts, schedule: Schedule, isOff: boolean): Awaited | undefined {
+  const { owner, ledger } = o;
   const active = ledger === undefined ? [] : activeRuns(ledger);
   const claimed = active.find(
     (run) => isJobless(o, run) && isTimed(o, run) && (!isOff || isAwaitedInSuspension(run)),

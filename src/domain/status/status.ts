@@ -33,7 +33,6 @@ const OF_LEDGER = [
   "consecutiveFailures",
   "decisions",
   "lock",
-  "restore",
 ] as const satisfies readonly (keyof LockedCronJobStatus)[];
 
 /**
@@ -57,9 +56,9 @@ export function buildStatus(o: StatusFacts): LockedCronJobStatus {
     nextScheduleTime: next[0],
     nextScheduleTimes: next.length === 0 ? undefined : next,
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
+    restore: restoreStatus(owner, ledger),
     ...addedFields(o),
     tzdata: o.tzdata ?? tzdataVersion,
-    ...(ledger === undefined ? {} : { lock: lockOf(o, runs) }),
   });
 }
 
@@ -90,7 +89,8 @@ function keptFrom({ status = {} }: LockedCronJob): LockedCronJobStatus {
   return Object.fromEntries(OF_LEDGER.map((field) => [field, status[field]]));
 }
 
-function factsOf({ owner }: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
+function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
+  const { owner } = facts;
   const { triggers, backfill, lastLaunched, lastFailure } = ledger;
   // The answer to the request that stands there now, though a newer one may have come and gone.
   const asked = triggerOf(owner);
@@ -104,7 +104,7 @@ function factsOf({ owner }: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),
     consecutiveFailures: ledger.consecutiveFailures,
-    restore: restoreStatus(owner, ledger),
+    lock: lockOf(facts, runs),
     decisions: ledger.decisions.map(
       ({ at, tick, decision, reason, message, replica, job, outcome }) => ({
         time: new Date(at).toISOString(),

@@ -1,7 +1,6 @@
 /** The gates that keep the runs of a reference apart from those of the CronJob controller. */
 import { Reason } from "../../api/reasons.ts";
-import { endOf } from "../gates/pauses.ts";
-import { OPEN, type Answer, type Candidate, type GateInput } from "../gates/types.ts";
+import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "../gates/types.ts";
 import { isGuarded, settledOf, startedByController } from "./guard.ts";
 import { referenceOf } from "./reference.ts";
 
@@ -22,9 +21,7 @@ export function cronJobHold({ source }: Candidate, { owner, now }: GateInput): A
   if (source !== "Schedule" || cronJob === undefined) return OPEN;
   const settled = isGuarded(owner, now) ? settledOf(owner) : Infinity;
   if (now >= settled) return OPEN;
-  const on = { kind: "CronJob", name } as const;
-  const message = notHeldText(name);
-  return { is: "wait", reason: Reason.CronJobNotHeld, message, on, ...endOf(settled) };
+  return waitOn({ kind: "CronJob", name }, Reason.CronJobNotHeld, notHeldText(name), settled);
 }
 
 export const notHeldText = (cronJob: string): string =>

@@ -2,11 +2,14 @@ import { afterEach, describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { Reason } from "../../../src/api/reasons.ts";
 import { describe as statusText } from "../../../src/cli/commands/status.ts";
-import { GATES } from "../../../src/domain/gates/chain.ts";
+import { claimedRun } from "../../../src/domain/gates/candidates.ts";
+import { checkGates, GATES } from "../../../src/domain/gates/chain.ts";
 import type { Gate } from "../../../src/domain/gates/types.ts";
 import { EMPTY } from "../../../src/domain/history/history.ts";
+import type { Run } from "../../../src/domain/ledger/ledger.ts";
 import { triggeredJob } from "../../../src/domain/manual/manual.ts";
 import { awaitedRequest } from "../../../src/domain/status/overdue.ts";
+import { resolved } from "../../../src/domain/takeover/provider.ts";
 import { runsOf } from "../../../src/ui/runs/runs.ts";
 import { healthOf } from "../../../src/domain/status/condition-of.ts";
 import { aJobView, anAttempt, aRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
@@ -115,6 +118,24 @@ describe("status.waiting", () => {
       message: expect.stringContaining("lock.atLeastSeconds"),
     });
     expect(JSON.stringify(step)).not.toMatch(/still active|is running/);
+  });
+});
+
+describe("while a reference is suspended, a claim of a time that the CronJob controller has started", () => {
+  const facts = factsOf({ spec: { suspend: true, retry: { limit: 3 } } });
+  const owner = resolved(facts.owner, { name: "report", jobs: [], lastStarted: NOON });
+  const refusal = { reason: "Forbidden", message: "exceeded quota", retryAt: NOON, count: 1 };
+  const answerTo = (fields: Partial<Run>) =>
+    checkGates(claimedRun(aRun({ tick: NOON, refusal, ...fields })), { ...facts, owner });
+
+  it("is given up at once", () => {
+    expect(answerTo({})).toMatchObject({ is: "skip", reason: "StartedByCronJob" });
+    expect(answerTo({ tick: NOON + HOUR })).toMatchObject({ is: "wait", reason: "Suspended" });
+  });
+
+  it("waits if it is a try", () => {
+    const answer = answerTo({ manual: { id: "2", kind: "retry" } });
+    expect(answer).toMatchObject({ is: "wait", reason: "Suspended" });
   });
 });
 
