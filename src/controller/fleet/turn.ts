@@ -9,7 +9,13 @@ import { isLostFor, type Sight } from "../../domain/fleet/sight.ts";
 import { nameOf, NEW, type FleetState } from "../../domain/fleet/state.ts";
 import { join } from "../../domain/fleet/tell.ts";
 import { turnOf, withTurn } from "../../domain/ledger/turn.ts";
-import { outsideTaken, turnEnded, turnTaken, withCalendarOf } from "../../domain/fleet/turns.ts";
+import {
+  calendarOf,
+  outsideTaken,
+  turnEnded,
+  turnTaken,
+  withCalendarOf,
+} from "../../domain/fleet/turns.ts";
 import { ledgerOf, type Snapshot } from "../../domain/decide/index.ts";
 import { activeRuns, skipTo, type Ledger } from "../../domain/ledger/ledger.ts";
 import { serializeLedger } from "../../domain/ledger/json.ts";
@@ -28,6 +34,7 @@ import {
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
 import { commit, writeLedger } from "../ledger/cas.ts";
 import { STALE } from "../ledger/change.ts";
+import { present } from "../../base/present.ts";
 
 /** `fleet`: undefined in a cluster that is in none. */
 export type FleetContext = Needs<Writes | "owners" | "jobs"> & { fleet?: Fleet | undefined };
@@ -110,12 +117,16 @@ const NEW_MS = 60_000;
 async function joinFleet(context: FleetContext, input: FleetStepInput): Promise<StepResult> {
   const { cluster } = input.sight.clusters;
   const now = context.correctedClock.now();
-  const first = { ...NEW, shared: { ...NEW.shared, since: now } };
+  const created = Date.parse(input.owner?.metadata.creationTimestamp ?? "");
+  // The times of `@every` count from the creation in the first cluster, which may be gone before its first run.
+  const isInterval =
+    input.calendar?.ok === true && input.calendar.schedule.intervalSeconds !== null;
+  const calendar = isInterval && now - created <= NEW_MS ? calendarOf(input.ledger) : undefined;
+  const first = { ...NEW, shared: present({ ...NEW.shared, since: now, calendar }) };
   const member = { ...input, ledger: withTurn(input.ledger, { n: 0, is: "over" }) };
   const state =
     (await input.fleet.change(input.key, (old = first) => told(join(old, input.ledger), member))) ??
     NEW;
-  const created = Date.parse(input.owner?.metadata.creationTimestamp ?? "");
   const wasPassive = input.ledger.suspended === true || input.ledger.lastLaunched === undefined;
   const isNews = state.turn === 0 && wasPassive && now - created > NEW_MS;
   const hasLostTurn = state.holder === cluster && state.outside !== true;

@@ -107,7 +107,7 @@ export function withCalendarOf(state: FleetState, cluster: Cluster, ledger: Ledg
   return isFirst ? { ...state, shared: { ...state.shared, calendar: calendarOf(ledger) } } : state;
 }
 
-function calendarOf({ schedule, anchor, carried = [], lastTick }: Ledger): Calendar {
+export function calendarOf({ schedule, anchor, carried = [], lastTick }: Ledger): Calendar {
   const open = carried.filter((tick) => tick > lastTick);
   return { schedule: scheduleId(schedule), anchor, ...(open.length > 0 && { carried: open }) };
 }

@@ -17,7 +17,6 @@ import { activeSpan, type Fault, type Run, type Subject } from "../seen.ts";
 import { isVoid } from "./merge.ts";
 import type { Phase } from "./phases.ts";
 import {
-  copiesOf,
   edgesOf,
   isSilence,
   ORDER_MS,
@@ -72,7 +71,6 @@ export function faultsOf(fleet: FleetSeen, all: readonly Merged[]): Fault[] {
     const waits = [
       ...allowed("noAbleCluster", withoutCluster(fleet, merged)),
       ...forSilent(fleet, merged, m),
-      ...allowed("firstClusterCutOff", forFirstInterval(fleet, merged, m)),
       ...forVoid(m),
       ...allowed("requestWaits", forJobWithoutPod(m)),
       ...allowed("runOfIdleCluster", forIdleOwner(fleet, merged)),
@@ -169,27 +167,6 @@ function isCutAtSlowVote({ sites }: FleetSeen, site: SiteSeen, m: Model, at: num
   return (
     isCut && m.times.some(({ time }) => at <= time && time < at + STEP_MS && covers(slow, time))
   );
-}
-
-/** "The first cluster with a new job is silent before its first run." With `@every`, only it has that time. */
-function forFirstInterval({ sites }: FleetSeen, { job }: Merged, { specs, runs }: Model): Fault[] {
-  if (job.isInterval !== true) return [];
-  const { from: anchor, every } = specs[0]!;
-  const starts = sites.flatMap((site) =>
-    copiesOf(site, job.name).map((copy) => ({ site, at: copy.specs[0]!.from })),
-  );
-  const [first, ...others] = starts.filter(({ at }) => at >= anchor).sort((a, b) => a.at - b.at);
-  // Then the next cluster has a time of its own.
-  const ownTimes = others.map(({ at }) => at - (at % 1000) + every * 1000);
-  const until = Math.min(...ownTimes, ...runs.map(({ sentAt }) => sentAt));
-  const dueAt = anchor - (anchor % 1000) + every * 1000;
-  return excusesOf(first?.site.faults.filter(isSilence) ?? [])
-    .map(({ from, to }): Fault => ({
-      kind: "waits",
-      from: Math.max(from, dueAt),
-      to: Math.min(to, until),
-    }))
-    .filter(({ from, to }) => from < to && others.length > 0);
 }
 
 /** A Job that will not count keeps its time while it is active. clusters.ts checks that one without a pod is ended. */

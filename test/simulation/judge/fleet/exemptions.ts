@@ -18,7 +18,7 @@ export const FLEET_EXEMPTIONS = {
     limit: 0.004,
   },
   firstClusterCutOff: {
-    what: "a time is lost or late, because the first cluster with a new job is silent before its first run",
+    what: "a time is lost, because the first cluster with a new job is cut off before its first run",
     page: "guarantees.md#fleets",
     limit: 0.004,
   },
