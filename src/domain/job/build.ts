@@ -93,13 +93,8 @@ export function buildJob(
         ...(manual === undefined
           ? backfillAnnotation(owner, run)
           : { [INSTANTIATE_ANNOTATION]: "manual" }),
-        ...manualAnnotation(run),
-        [TICK_ANNOTATION]: new Date(run.tick).toISOString(),
-        [RUN_ID_ANNOTATION]: run.runId,
-        [TOKEN_ANNOTATION]: String(run.token),
+        ...runAnnotations(run, names),
         [ATTEMPT_ANNOTATION]: String(attempt),
-        [LOCK_KEY_ANNOTATION]: run.lockKey,
-        ...namesAnnotation(names),
         [LOCK_VALUE_ANNOTATION]: run.lockValue,
         ...(run.lock === undefined ? {} : { [LOCK_TERMS_ANNOTATION]: JSON.stringify(run.lock) }),
       },
@@ -204,24 +199,17 @@ function runEnv(run: Run, names: readonly string[]): EnvVar[] {
   ];
 }
 
-/** The same on the pods, for the downward API and for other programs. */
-function podAnnotations(run: Run, names: readonly string[]): Record<string, string> {
+/** On the Job, and on its pods for the downward API and for other programs. */
+function runAnnotations(run: Run, names: readonly string[]): Record<string, string> {
+  const { manual } = run;
   return {
     [RUN_ID_ANNOTATION]: run.runId,
     [TOKEN_ANNOTATION]: String(run.token),
     [TICK_ANNOTATION]: new Date(run.tick).toISOString(),
     [LOCK_KEY_ANNOTATION]: run.lockKey,
-    ...namesAnnotation(names),
-    ...manualAnnotation(run),
+    ...(names.length > 0 && { [SCHEDULE_NAMES_ANNOTATION]: names.join() }),
+    ...(manual && { [MANUAL_ANNOTATION]: `${manual.kind}/${manual.id}` }),
   };
-}
-
-function namesAnnotation(names: readonly string[]): Record<string, string> {
-  return names.length === 0 ? {} : { [SCHEDULE_NAMES_ANNOTATION]: names.join() };
-}
-
-function manualAnnotation({ manual }: Run): Record<string, string> {
-  return manual === undefined ? {} : { [MANUAL_ANNOTATION]: `${manual.kind}/${manual.id}` };
 }
 
 /** A replica may record the Job much later. Then only this tells whether the request or the Job came first. */
@@ -253,7 +241,7 @@ function withRun(
         [NAME_LABEL]: name,
         ...(run.mayRetry && { [TRY_LABEL]: String(tryOf(run.manual)) }),
       },
-      annotations: { ...podAnnotations(run, names), ...metadata?.annotations },
+      annotations: { ...runAnnotations(run, names), ...metadata?.annotations },
     },
     spec: {
       ...spec,
