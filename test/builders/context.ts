@@ -9,6 +9,7 @@ import { aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 import { ignoring } from "./ignored.ts";
 import { present } from "./snapshot.ts";
 import { withExtensions } from "../../src/controller/extensions.ts";
+import type { Fleet } from "../../src/domain/fleet/interfaces.ts";
 
 export function aRecord(ledger: Ledger, fields: Partial<LedgerRecord> = {}): LedgerRecord {
   return {
@@ -87,45 +88,52 @@ export function aContext(
     [K in Exclude<keyof Context, keyof Clocks>]?: Context[K] extends object
       ? Partial<Context[K]>
       : Context[K];
-  } & { clock?: Partial<Clock>; skewMs?: () => number },
+  } & { clock?: Partial<Clock>; skewMs?: () => number; fleet?: Fleet },
 ): Context {
   const calls = <T extends object>(name: string, given: Partial<T> | undefined): T =>
     new Proxy(given ?? {}, {
       get: (target, call) => Reflect.get(target, call) ?? unasked(`${name}.${String(call)}`),
     }) as T;
   const locks = calls("locks", parts.locks);
-  return withExtensions({
-    process: parts.process ?? "me/1",
-    replica: parts.replica ?? "me",
-    ...createClocks({ now: () => NOON + 1_000, monotonic: () => 0, ...parts.clock }, parts.skewMs),
-    random: () => 0.5,
-    clusterPause: (parts.clusterPause as Context["clusterPause"] | undefined) ?? (() => undefined),
-    ledgers: calls("ledgers", parts.ledgers),
-    jobs: calls("jobs", parts.jobs),
-    owners: calls("owners", { cached: () => aLockedCronJob(), ...parts.owners }),
-    elections: { ...electionsOver(locks), ...parts.elections },
-    locks,
-    mutexes: calls("mutexes", {
-      freeAllOf: () => Promise.resolve(),
-      queuesFor: () => undefined,
-      ...parts.mutexes,
-    }),
-    members: calls("members", { confirm: () => Promise.resolve(true), ...parts.members }),
-    calendars: calls("calendars", parts.calendars),
-    attempts: calls("attempts", parts.attempts),
-    events: { event: () => undefined, ...parts.events },
-    observe: ignoring(parts.observe),
-    metrics: ignoring(parts.metrics),
-    history: calls("history", {
-      add: () => undefined,
-      addFailed: () => undefined,
-      check: () => Promise.resolve(undefined),
-      ...parts.history,
-    }),
-    marks: { ...NO_MARKS, ...parts.marks },
-    declaredAt: (parts.declaredAt as Context["declaredAt"] | undefined) ?? (() => undefined),
-    onStep: () => Promise.resolve(),
-    lockPrefix: "lockedcron:c1",
-    sharedMutexNamespaces: [],
-  });
+  return withExtensions(
+    {
+      process: parts.process ?? "me/1",
+      replica: parts.replica ?? "me",
+      ...createClocks(
+        { now: () => NOON + 1_000, monotonic: () => 0, ...parts.clock },
+        parts.skewMs,
+      ),
+      random: () => 0.5,
+      clusterPause:
+        (parts.clusterPause as Context["clusterPause"] | undefined) ?? (() => undefined),
+      ledgers: calls("ledgers", parts.ledgers),
+      jobs: calls("jobs", parts.jobs),
+      owners: calls("owners", { cached: () => aLockedCronJob(), ...parts.owners }),
+      elections: { ...electionsOver(locks), ...parts.elections },
+      locks,
+      mutexes: calls("mutexes", {
+        freeAllOf: () => Promise.resolve(),
+        queuesFor: () => undefined,
+        ...parts.mutexes,
+      }),
+      members: calls("members", { confirm: () => Promise.resolve(true), ...parts.members }),
+      calendars: calls("calendars", parts.calendars),
+      attempts: calls("attempts", parts.attempts),
+      events: { event: () => undefined, ...parts.events },
+      observe: ignoring(parts.observe),
+      metrics: ignoring(parts.metrics),
+      history: calls("history", {
+        add: () => undefined,
+        addFailed: () => undefined,
+        check: () => Promise.resolve(undefined),
+        ...parts.history,
+      }),
+      marks: { ...NO_MARKS, ...parts.marks },
+      declaredAt: (parts.declaredAt as Context["declaredAt"] | undefined) ?? (() => undefined),
+      onStep: () => Promise.resolve(),
+      lockPrefix: "lockedcron:c1",
+      sharedMutexNamespaces: [],
+    },
+    parts.fleet,
+  );
 }
