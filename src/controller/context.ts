@@ -1,15 +1,12 @@
-/** What the effects of a reconcile work with: the context, the LockedCronJob that they act on, and how a step ends. */
-import { type Stamp } from "../base/clock.ts";
+/** The parts that steps work with. */
 import type { Key } from "../api/names.ts";
-import { EventReason, type Reason } from "../api/reasons.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import type { Upstreams } from "../domain/after/upstream.ts";
 import type { AttemptFate, Decision, LedgerState, Snapshot } from "../domain/decide/index.ts";
 import type { Attempt, Ledger, Run } from "../domain/ledger/ledger.ts";
-import type { Wait } from "../domain/gates/types.ts";
 import type { MutexQueues } from "../domain/ledger/mutex-queue.ts";
 import type { Mark } from "../domain/restore/mark.ts";
-import type { ParseScheduleResult, Schedule } from "../domain/schedule/index.ts";
+import type { Schedule } from "../domain/schedule/index.ts";
 import type { Suspension } from "../domain/suspend/suspension.ts";
 import type { Metrics } from "../telemetry/index.ts";
 import type { Calendars } from "./caches/calendars.ts";
@@ -32,6 +29,7 @@ import type { Exit } from "./runs/pods.ts";
 import type { DecisionExtensions } from "../domain/decide/types.ts";
 import type { ExtensionAction } from "../domain/decide/steps.ts";
 import type { Busy } from "../domain/ledger/lock-terms.ts";
+import type { ReconcileInput, StepInput, DecisionTo, StepResult } from "./step.ts";
 
 /** What each step has: which process this is, the time, and where to report. */
 export interface Basics {
@@ -57,6 +55,13 @@ export type Ends = Writes | "jobs" | "locks" | "mutexes";
 // oxfmt-ignore
 export type Sends = Writes | "jobs" | "owners" | "members" | "attempts" | "extensions" | "withTemplate" | "declaredAt";
 export type Schedules = "calendars" | "relations";
+
+/** The effect of one kind of decision, with the parts that it needs. */
+export type Step<Do extends Decision["do"], Part extends keyof Context, Input = StepInput> = (
+  context: Needs<Part>,
+  input: Input,
+  step: DecisionTo<Do>,
+) => Promise<StepResult>;
 
 /** All parts. Only the wiring and the reconcile loop take them whole. */
 export interface Context extends Basics {
@@ -120,41 +125,6 @@ export interface StepExtensions extends Pick<DecisionExtensions, "keepsResult"> 
   /** The last time that another controller has run. 0 if there is none, and undefined while that is not known. */
   ranUntil(key: Key, owner: LockedCronJob): number | undefined;
 }
-
-/** One LockedCronJob as a decision saw it. */
-export interface ReconcileInput {
-  key: Key;
-  owner: LockedCronJob | undefined;
-  record: LedgerRecord | undefined;
-  snapshot: Snapshot;
-}
-
-/** One LockedCronJob as an effect finds it. */
-export interface StepInput {
-  key: Key;
-  /** undefined when the LockedCronJob is gone. */
-  owner: LockedCronJob | undefined;
-  record: LedgerRecord;
-  /** What `record` contains. */
-  ledger: Ledger;
-  /** The schedule that the decision has seen. */
-  calendar?: ParseScheduleResult | undefined;
-  /** When the step began. */
-  begunAt: Stamp;
-  /** For how long this replica has had this request of the key, ms. */
-  askedForMs(request: string): number;
-}
-
-/** One whose Jobs can be built. */
-export interface LaunchInput extends StepInput {
-  owner: LockedCronJob;
-  schedule: Schedule;
-  /** How many replicas go before this one. */
-  rank: number;
-}
-
-/** A decision of one kind, as its effect gets it. */
-export type DecisionTo<K extends Decision["do"]> = Extract<Decision, { do: K }>;
 
 /** What this process knows about its attempts; see runs/attempts.ts. */
 export interface AttemptBook {
@@ -244,57 +214,4 @@ export interface HistoryBook {
   /** Why its History cannot be read, and what to do. Never rejects. */
   check(key: Key): Promise<string | undefined>;
   stop(graceMs: number): Promise<unknown>;
-}
-
-/** How a step ended: decide again on what is there now, or look again later. */
-export type StepResult =
-  /** `error`: the answer to a write was lost. */
-  | { next: "decide"; outcome: string; error?: unknown }
-  /** Only this step on a Job waits, for `ms` or for a back-off after `error`. All other steps go on. */
-  | { next: "pause"; outcome: string; ms?: number; error?: unknown }
-  /** `wait`: why Redis elects no replica. */
-  | { next: "again"; at: number; outcome: string; lostElection?: true; wait?: Wait | undefined }
-  /** The Job exists. The rest of the launch can wait, so other scheduled times go first. */
-  | { next: "followUp"; outcome: string }
-  | { next: "retry"; error: unknown; outcome: string };
-
-/** Between looks whether this process holds its membership Lease, ms. */
-const MEMBER_RETRY_MS = 1_000;
-
-/** This process may not send. It can renew its Lease soon, or it is about to end. */
-export const notAMember = (context: Basics): StepResult =>
-  againIn(context, MEMBER_RETRY_MS, "this process cannot confirm its membership Lease");
-
-export const decideAgain = (outcome: string): StepResult => ({ next: "decide", outcome });
-
-export function againIn(context: Basics, ms: number, outcome: string): StepResult {
-  return { next: "again", at: context.correctedClock.now() + ms, outcome };
-}
-
-/** Records an event on the LockedCronJob, if it still exists. */
-export function recordEvent(
-  context: Pick<Context, "events">,
-  { owner }: Pick<StepInput, "owner">,
-  type: "Normal" | "Warning",
-  reason: EventReason,
-  message: string,
-): void {
-  if (owner !== undefined) context.events.event(owner, type, reason, message);
-}
-
-export const warn = (
-  context: Pick<Context, "events">,
-  input: Pick<StepInput, "owner">,
-  reason: EventReason,
-  message: string,
-): void => recordEvent(context, input, "Warning", reason, message);
-
-/** Counts scheduled times that the ledger has recorded as missed, and warns of them. */
-export function reportMissed(
-  context: Basics,
-  input: Pick<StepInput, "key" | "owner">,
-  { reason, count, message }: { reason: Reason; count: number; message: string },
-): void {
-  context.observe.missed({ key: input.key, reason, count });
-  warn(context, input, EventReason.MissSchedule, message);
 }

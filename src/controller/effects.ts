@@ -8,16 +8,16 @@ import {
 } from "../domain/decide/index.ts";
 import { withClaims, type Ledger } from "../domain/ledger/ledger.ts";
 import { localStamp } from "./clocks.ts";
+import type { Context } from "./context.ts";
 import {
   againIn,
   decideAgain,
-  type Context,
   type DecisionTo,
   type LaunchInput,
   type ReconcileInput,
   type StepInput,
   type StepResult,
-} from "./context.ts";
+} from "./step.ts";
 import {
   noteCoordinated,
   noteSuspend,

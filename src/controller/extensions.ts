@@ -1,6 +1,7 @@
 /** The wiring of the steps and of the status: fleets and takeovers in their places. */
 import { keepsResult } from "../domain/takeover/jobs.ts";
-import { decideAgain, type Context } from "./context.ts";
+import type { Context } from "./context.ts";
+import { decideAgain } from "./step.ts";
 import {
   checkTurn,
   confirmTurn,

@@ -7,7 +7,9 @@ import { decide, hasTrait, ledgerOf, type Decision } from "../domain/decide/inde
 import { standByMs } from "../domain/replicas/election.ts";
 import type { Run } from "../domain/ledger/ledger.ts";
 import { mutexesOf } from "../domain/ledger/lock-terms.ts";
-import { recordEvent, type Context, type ReconcileInput, type StepResult } from "./context.ts";
+import type { Context } from "./context.ts";
+import { recordEvent } from "./events.ts";
+import type { ReconcileInput, StepResult } from "./step.ts";
 import { carryOut } from "./effects.ts";
 import type { JobState } from "./job-state.ts";
 import { ledgerFor } from "./ledger/make.ts";

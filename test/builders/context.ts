@@ -1,6 +1,7 @@
 import type { Clock } from "../../src/base/clock.ts";
 import { createClocks, type Clocks } from "../../src/controller/clocks.ts";
-import type { Context, Elections, LaunchInput, Marks } from "../../src/controller/context.ts";
+import type { Context, Elections, Marks } from "../../src/controller/context.ts";
+import type { LaunchInput } from "../../src/controller/step.ts";
 import { createElections } from "../../src/controller/locks/elections.ts";
 import type { LedgerRecord, Ledgers, Locks } from "../../src/controller/interfaces.ts";
 import type { Ledger } from "../../src/domain/ledger/ledger.ts";

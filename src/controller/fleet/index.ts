@@ -9,7 +9,8 @@ import type { Sight } from "../../domain/fleet/sight.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
 import { partOf } from "../../domain/fleet/tell.ts";
 import { turnOf } from "../../domain/ledger/turn.ts";
-import { againIn, decideAgain, type Basics, type StepInput, type StepResult } from "../context.ts";
+import type { Basics } from "../context.ts";
+import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
 import { hasChanged } from "../ledger/cas.ts";
 import {

@@ -22,15 +22,9 @@ import { serializeLedger } from "../../domain/ledger/json.ts";
 import { specText } from "../../domain/schedule/index.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { versionOf } from "../../domain/job/provider.ts";
-import {
-  againIn,
-  decideAgain,
-  warn,
-  type Needs,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Needs, Writes } from "../context.ts";
+import { warn } from "../events.ts";
+import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
 import { commit, writeLedger } from "../ledger/cas.ts";
 import { STALE } from "../ledger/change.ts";

@@ -7,7 +7,7 @@ import type { Wait } from "../../domain/gates/types.ts";
 import type { Setback } from "../../domain/status/overdue.ts";
 import { messageOf } from "../../base/text.ts";
 import { isKubeError } from "../../kube/errors.ts";
-import type { StepResult } from "../context.ts";
+import type { StepResult } from "../step.ts";
 import { createJobState, type JobMap } from "../job-state.ts";
 
 export interface Setbacks {

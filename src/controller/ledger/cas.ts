@@ -4,14 +4,8 @@ import { serializeLedger } from "../../domain/ledger/json.ts";
 import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
 import { isBatch, newIn, runOfLine } from "../../domain/history/past-run.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
-import {
-  decideAgain,
-  type Basics,
-  type Needs,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Basics, Needs, Writes } from "../context.ts";
+import { decideAgain, type StepInput, type StepResult } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */

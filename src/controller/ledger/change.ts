@@ -20,18 +20,9 @@ import {
   type ParseScheduleResult,
   type Schedule,
 } from "../../domain/schedule/index.ts";
-import {
-  againIn,
-  decideAgain,
-  recordEvent,
-  warn,
-  type DecisionTo,
-  type Needs,
-  type Schedules,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Needs, Schedules, Step, Writes } from "../context.ts";
+import { recordEvent, warn } from "../events.ts";
+import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { casLost, commit, entryOf, writeLedger } from "./cas.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
@@ -127,11 +118,11 @@ export function withoutMissingCalendars(
 }
 
 /** Marks the ledger as suspended, so that onResume can be obeyed later. */
-export async function noteSuspend(
-  context: Needs<Writes | "owners">,
-  input: StepInput,
-  { until, reason, message }: DecisionTo<"noteSuspend">,
-): Promise<StepResult> {
+export const noteSuspend: Step<"noteSuspend", Writes | "owners"> = async (
+  context,
+  input,
+  { until, reason, message },
+) => {
   // ORDER: with an old copy this replica would mark a LockedCronJob that was resumed.
   const owner = await liveOwner(context, input);
   if (
@@ -147,7 +138,7 @@ export async function noteSuspend(
     warn(context, input, EventReason.PausedAfterFailures, message);
   }
   return decideAgain("suspended");
-}
+};
 
 export async function noteCoordinated(
   context: Needs<Writes | "owners">,
@@ -161,18 +152,18 @@ export async function noteCoordinated(
 }
 
 /** A person has asked to go on after failures. They count from now on. */
-export async function resetFailures(
-  context: Needs<Writes | "owners">,
-  input: StepInput,
-  { request }: DecisionTo<"resetFailures">,
-): Promise<StepResult> {
+export const resetFailures: Step<"resetFailures", Writes | "owners"> = async (
+  context,
+  input,
+  { request },
+) => {
   // ORDER: with an old copy this replica would carry out an old request again.
   const owner = await liveOwner(context, input);
   if (owner === undefined || resumeOf(owner) !== request) return againIn(context, 1_000, STALE);
   const resumes = remember(input.ledger.resumes, request);
   const reset: Ledger = { ...input.ledger, consecutiveFailures: 0, resumes };
   return commit(context, input, reset, "failures count from now on");
-}
+};
 
 /** Removes the mark. With onResume FromNow, the runs that were due meanwhile are recorded as missed. */
 export async function resume(
@@ -209,11 +200,7 @@ export async function resume(
   );
 }
 
-export async function recordMiss(
-  context: Needs<Writes | "jobs">,
-  input: StepInput,
-  missed: DecisionTo<"miss">,
-): Promise<StepResult> {
+export const recordMiss: Step<"miss", Writes | "jobs"> = async (context, input, missed) => {
   const { behind } = missed;
   // A miss is final, and the watch may be seconds behind, as after a restart of the API server.
   const live = behind && (await context.jobs.read(behind.namespace, behind.name));
@@ -223,7 +210,7 @@ export async function recordMiss(
   if (await isUpstreamNewer(context, input, missed.upstream))
     return decideAgain("the other job has changed");
   return (await writeMissed(context, input, input.ledger, missed)) ?? decideAgain("missed");
-}
+};
 
 /** By a live read: the ledger of this job in spec.after has changed since the decision. */
 export async function isUpstreamNewer(

@@ -16,17 +16,9 @@ import { LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Mark } from "../../domain/restore/mark.ts";
 import { runOfLine } from "../../domain/history/past-run.ts";
 import { asRestored, restoredText } from "../../domain/restore/restore.ts";
-import {
-  againIn,
-  decideAgain,
-  warn,
-  type Basics,
-  type Needs,
-  type Schedules,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Basics, Needs, Schedules, Writes } from "../context.ts";
+import { warn } from "../events.ts";
+import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 import { casLost, reportPast } from "./cas.ts";
 import { isCorrupt } from "./object.ts";

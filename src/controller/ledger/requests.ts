@@ -6,35 +6,29 @@ import { withEntry, type Entry, type Ledger } from "../../domain/ledger/ledger.t
 import { withCancelled, withDropped, withRequest } from "../../domain/ledger/requests-done.ts";
 import { cancelRetry } from "../../domain/ledger/retries.ts";
 import { manualJobName } from "../../domain/manual/manual.ts";
-import {
-  decideAgain,
-  warn,
-  type DecisionTo,
-  type Needs,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Needs, Step, Writes } from "../context.ts";
+import { warn } from "../events.ts";
+import { decideAgain, type StepInput, type StepResult } from "../step.ts";
 import { entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
 
 /** Records the runs of a request as missed. They belong to no scheduled time. */
-export async function dropRequest(
-  context: Needs<Writes>,
-  input: StepInput,
-  { request, jobName: job, tick, count, reason, message }: DecisionTo<"dropRequest">,
-): Promise<StepResult> {
+export const dropRequest: Step<"dropRequest", Writes> = async (
+  context,
+  input,
+  { request, jobName: job, tick, count, reason, message },
+) => {
   const entry = { ...entryOf(context, tick, "Missed", { reason, message }), job };
   const withRecord = reason === Reason.BackfillCancelled ? withCancelled : withDropped;
   return write(context, input, withMissed(withRecord(input.ledger, request), entry, count), entry);
-}
+};
 
 /** A gate has skipped a try, or one time of a backfill. */
-export async function skipRun(
-  context: Needs<Writes>,
-  input: StepInput,
-  { request, tick, upstream, reason, message }: DecisionTo<"skipRun">,
-): Promise<StepResult> {
+export const skipRun: Step<"skipRun", Writes> = async (
+  context,
+  input,
+  { request, tick, upstream, reason, message },
+) => {
   if (await isUpstreamNewer(context, input, upstream))
     return decideAgain("the other job has changed");
   const { name } = splitKey(input.key);
@@ -45,7 +39,7 @@ export async function skipRun(
       ? cancelRetry(input.ledger, name, { ...request, tick }, entry)
       : withMissed(withRequest(input.ledger, request, tick), entry, 1);
   return write(context, input, ledger, entry);
-}
+};
 
 type EntryOfJob = Entry & { job: string };
 

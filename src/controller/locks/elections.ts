@@ -5,7 +5,8 @@ import { activeLimit } from "../../domain/ledger/ledger.ts";
 import { runLockKey } from "../../domain/ledger/lock-terms.ts";
 import { manualJobName } from "../../domain/manual/manual.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
-import type { Candidate, DecisionTo, Elections, Marks } from "../context.ts";
+import type { Candidate, Elections, Marks } from "../context.ts";
+import type { DecisionTo } from "../step.ts";
 import type { Locks } from "../interfaces.ts";
 
 export function createElections(o: {

@@ -2,7 +2,8 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { Run } from "../../domain/ledger/ledger.ts";
-import { warn, type Needs } from "../context.ts";
+import type { Needs } from "../context.ts";
+import { warn } from "../events.ts";
 import { reportHold } from "./held.ts";
 
 const THEN = {

@@ -10,7 +10,7 @@ import type { Clock, Timers } from "../../base/clock.ts";
 import { findRun, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf, LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Metrics } from "../../telemetry/index.ts";
-import { recordEvent } from "../context.ts";
+import { recordEvent } from "../events.ts";
 import type { EventSink, Ledgers, Locks, Members, Owners } from "../interfaces.ts";
 import { repeat } from "../../base/repeat.ts";
 import { acquire } from "./left-over.ts";

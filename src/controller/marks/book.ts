@@ -17,7 +17,8 @@ import {
 } from "../../domain/restore/mark.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { CorrectedClock } from "../clocks.ts";
-import { recordEvent, type Context, type Marks } from "../context.ts";
+import type { Context, Marks } from "../context.ts";
+import { recordEvent } from "../events.ts";
 import type { MarkStore } from "../interfaces.ts";
 import type { Memory } from "./memory.ts";
 

@@ -12,29 +12,20 @@ import { deadlineOf, lastStartOf } from "../../domain/gates/lateness.ts";
 import { findRun, grant, keepWaiting, leap, type Run } from "../../domain/ledger/ledger.ts";
 import { holderOf, type Busy, leaseMsOf, type Waiting } from "../../domain/ledger/lock-terms.ts";
 import { lockText } from "../../domain/ledger/slots.ts";
-import {
-  againIn,
-  decideAgain,
-  recordEvent,
-  type DecisionTo,
-  type Ends,
-  type LaunchInput,
-  type Needs,
-  type Schedules,
-  type Sends,
-  type StepResult,
-} from "../context.ts";
+import type { Ends, Needs, Schedules, Sends, Step } from "../context.ts";
+import { recordEvent } from "../events.ts";
+import { againIn, decideAgain, type LaunchInput, type StepResult } from "../step.ts";
 import { entryOf, readAgain, writeLedger } from "../ledger/cas.ts";
 import type { MutexRecord } from "../interfaces.ts";
 import { abandon } from "../runs/abandon.ts";
 import { send } from "../runs/send.ts";
 import { freeInCluster, lockInRedis, unlockInRedis } from "./choose.ts";
 
-export async function lockMutexes(
-  context: Needs<Sends | Ends | Schedules>,
-  input: LaunchInput,
-  { run, queue }: DecisionTo<"lockMutexes">,
-): Promise<StepResult> {
+export const lockMutexes: Step<"lockMutexes", Sends | Ends | Schedules, LaunchInput> = async (
+  context,
+  input,
+  { run, queue },
+) => {
   const { waiting } = run;
   if (waiting === undefined) return decideAgain("it waits no more");
   const choices = await freeInCluster(context, input, run);
@@ -76,7 +67,7 @@ export async function lockMutexes(
   // the end of the run.
   await context.locks.tryAcquire(run.lockKey, run.lockValue, leaseMsOf(run.lock));
   return send(context, written, findRun(granted, run.runId) as Run, 1);
-}
+};
 
 /**
  * Takes each mutex, in the order that all runs obey, and returns the run's token. It is higher than any token of

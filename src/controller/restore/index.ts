@@ -21,18 +21,9 @@ import { type parseSpec, specOfText, type Schedule } from "../../domain/schedule
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
 import { isUnknown } from "../../kube/errors.ts";
 import { localAgeMs } from "../clocks.ts";
-import {
-  againIn,
-  decideAgain,
-  recordEvent,
-  warn,
-  type DecisionTo,
-  type Needs,
-  type Schedules,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Needs, Schedules, Step, Writes } from "../context.ts";
+import { recordEvent, warn } from "../events.ts";
+import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { takeName } from "../runs/take-name.ts";
 import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { liveOwner, withoutMissingCalendars } from "../ledger/change.ts";
@@ -103,11 +94,10 @@ export async function hasLostClaim(
   return lossIn(context, input) !== undefined || (await hasChanged(context, input));
 }
 
-export async function restore(
-  context: Needs<Writes | Schedules | "jobs" | "owners" | "attempts" | "withTemplate">,
-  input: StepInput,
-  { loss }: DecisionTo<"restore">,
-): Promise<StepResult> {
+export const restore: Step<
+  "restore",
+  Writes | Schedules | "jobs" | "owners" | "attempts" | "withTemplate"
+> = async (context, input, { loss }) => {
   // ORDER: after the mark is known. Mostly our copy is behind, and not the ledger.
   if (await hasChanged(context, input)) return decideAgain("the ledger has changed");
   const [owner, jobs] = await Promise.all([
@@ -130,7 +120,7 @@ export async function restore(
   const held = unknownUntil === undefined ? moved : holdRequests(moved, scene);
   const token = leap(held.token, Math.max(scene.now, unknownUntil ?? 0));
   return recordRestore(context, input, { ...asRestored(held, scene), token }, scene);
-}
+};
 
 /** A POST may still create its Job. */
 const isInFlight = (context: Needs<"attempts">, run: Run, jobs: readonly JobView[]): boolean =>
@@ -163,26 +153,22 @@ async function recordRestore(
   return decideAgain("moved forward");
 }
 
-export async function inheritJob(
-  context: Needs<Writes | "jobs">,
-  input: StepInput,
-  { job }: DecisionTo<"inherit">,
-): Promise<StepResult> {
+export const inheritJob: Step<"inherit", Writes | "jobs"> = async (context, input, { job }) => {
   // ORDER: after the ledger was read. Another replica may have recorded the end of this Job.
   const live = await context.jobs.read(job.namespace, job.name);
   if (live?.uid !== job.uid || !isToInherit(live, input.ledger))
     return decideAgain("the Job has changed");
   return commit(context, input, inherit(input.ledger, live), "inherited");
-}
+};
 
 /** The ledger takes the id of a request, and starts no run for it. */
-export async function passRequest(
-  context: Needs<Writes>,
-  input: StepInput,
-  { request, cursor, message }: DecisionTo<"passRequest">,
-): Promise<StepResult> {
+export const passRequest: Step<"passRequest", Writes> = async (
+  context,
+  input,
+  { request, cursor, message },
+) => {
   const { lost } = await writeLedger(context, input, withRequest(input.ledger, request, cursor));
   if (lost !== undefined) return lost;
   recordEvent(context, input, "Normal", EventReason.RequestDone, message);
   return decideAgain("it does not run again");
-}
+};

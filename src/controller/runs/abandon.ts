@@ -6,27 +6,19 @@ import { nameTaken } from "../../domain/ledger/end.ts";
 import { settle } from "../../domain/ledger/ledger.ts";
 import { missedRun } from "../../domain/history/past-run.ts";
 import { present } from "../../base/present.ts";
-import {
-  againIn,
-  decideAgain,
-  warn,
-  type DecisionTo,
-  type Ends,
-  type Needs,
-  type Schedules,
-  type StepInput,
-  type StepResult,
-} from "../context.ts";
+import type { Ends, Schedules, Step } from "../context.ts";
+import { warn } from "../events.ts";
+import { againIn, decideAgain } from "../step.ts";
 import { holdBack } from "../restore/index.ts";
 import { runEnded } from "./end.ts";
 import { isStillThere, STILL_THERE } from "./take-name.ts";
 
 /** Ends a claim that has no Job and never will have one: no POST can arrive, or a placeholder has the name. */
-export async function abandon(
-  context: Needs<Ends | Schedules | "owners" | "attempts">,
-  input: StepInput,
-  step: DecisionTo<"abandon">,
-): Promise<StepResult> {
+export const abandon: Step<"abandon", Ends | Schedules | "owners" | "attempts"> = async (
+  context,
+  input,
+  step,
+) => {
   const { run, missed, again, later, reason, message } = step;
   const { namespace } = splitKey(input.key);
   if (await isStillThere(context, input, run, reason)) return againIn(context, 1_000, STILL_THERE);
@@ -66,4 +58,4 @@ export async function abandon(
     warn(context, input, EventReason.MissSchedule, `Job ${run.jobName} did not start: ${message}`);
   }
   return decideAgain("abandoned");
-}
+};

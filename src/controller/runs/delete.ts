@@ -3,28 +3,20 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { stopRun } from "../../domain/ledger/ledger.ts";
 import { messageOf } from "../../base/text.ts";
-import {
-  againIn,
-  decideAgain,
-  recordEvent,
-  warn,
-  type DecisionTo,
-  type Needs,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Needs, Step, Writes } from "../context.ts";
+import { recordEvent, warn } from "../events.ts";
+import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
 import { writeLedger } from "../ledger/cas.ts";
 
 /**
  * Stops a run before its end. It counts as active until its pods are gone. A foreground deletion makes the watch report
  * that.
  */
-export async function stop(
-  context: Needs<Writes | "jobs">,
-  input: StepInput,
-  { run, job, reason, message }: DecisionTo<"stop">,
-): Promise<StepResult> {
+export const stop: Step<"stop", Writes | "jobs"> = async (
+  context,
+  input,
+  { run, job, reason, message },
+) => {
   // ORDER: the ledger says why before the Job is deleted, so that each replica knows why it is gone.
   if (run.stop === undefined) {
     const { lost } = await writeLedger(
@@ -40,7 +32,7 @@ export async function stop(
   // CRASH WINDOW marked -> deleted: the mark makes any replica delete it.
   const failed = await remove(context, input, job, "Foreground");
   return failed === undefined ? decideAgain("stopped") : { ...failed, next: "pause" };
-}
+};
 
 export async function discard(
   context: Needs<"jobs">,
@@ -52,30 +44,26 @@ export async function discard(
 }
 
 /** The Job belongs to the CronJob. With a foreground deletion it stays until its pods are gone. */
-export async function replaceJob(
-  context: Needs<"jobs">,
-  input: Pick<StepInput, "owner">,
-  { job }: DecisionTo<"replaceJob">,
-): Promise<StepResult> {
+export const replaceJob: Step<"replaceJob", "jobs", Pick<StepInput, "owner">> = async (
+  context,
+  input,
+  { job },
+) => {
   const failed = await remove(context, input, job, "Foreground");
   return failed === undefined ? againIn(context, 1_000, "deleted") : { ...failed, next: "retry" };
-}
+};
 
 /** Other keys have their turn before the next ones. */
 const PRUNED_AT_ONCE = 10;
 
-export async function prune(
-  context: Needs<"jobs">,
-  input: StepInput,
-  { jobs }: DecisionTo<"prune">,
-): Promise<StepResult> {
+export const prune: Step<"prune", "jobs"> = async (context, input, { jobs }) => {
   for (const job of jobs.slice(0, PRUNED_AT_ONCE)) {
     const failed = await remove(context, input, job, "Background");
     if (failed !== undefined) return { ...failed, next: "retry" };
   }
   if (jobs.length > PRUNED_AT_ONCE) return { next: "followUp", outcome: "pruned the first ones" };
   return decideAgain("pruned");
-}
+};
 
 async function remove(
   context: Needs<"jobs">,

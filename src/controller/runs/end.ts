@@ -12,20 +12,9 @@ import type { PastRun } from "../../domain/history/past-run.ts";
 import { isInDoubt } from "../../domain/job/pod-end.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
-import {
-  againIn,
-  decideAgain,
-  recordEvent,
-  reportMissed,
-  warn,
-  type Basics,
-  type DecisionTo,
-  type Ends,
-  type Needs,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Basics, Ends, Needs, Step, Writes } from "../context.ts";
+import { recordEvent, reportMissed, warn } from "../events.ts";
+import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
 import { reportHold, type HoldEnd } from "../locks/held.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { discard } from "./delete.ts";
@@ -218,11 +207,11 @@ const hasLivePods = (
     : jobs.hasLivePodsNamed(namespace, run.jobName);
 
 /** The Job has failed before it had a pod. It has to go, because this cluster may get the same time again. */
-export async function neverBegan(
-  context: Needs<Ends>,
-  input: StepInput,
-  { run, job, reason, message }: DecisionTo<"finish">,
-): Promise<StepResult> {
+export const neverBegan: Step<"finish", Ends> = async (
+  context,
+  input,
+  { run, job, reason, message },
+) => {
   // A Job controller that has just started may have missed a pod.
   if ((await context.jobs.podsOf(job)).length > 0) return finish(context, input, { run, job });
   // A restore can bring back a Job from before its pod, whose deadline has passed since.
@@ -236,7 +225,7 @@ export async function neverBegan(
   warn(context, input, EventReason.PodsPending, message);
   await discard(context, input, { job });
   return decideAgain("it never began");
-}
+};
 
 /** Most pods end at once on SIGTERM, so the looks begin often. The runs of a key share one wait, or each would restart it. */
 function podsPollMs({ askedForMs, ledger }: StepInput): number {
@@ -283,11 +272,7 @@ export async function finish(
 }
 
 /** By the cache, the run's Job is gone or in deletion. Only a live answer ends a run. */
-export async function lookForJob(
-  context: Needs<Ends>,
-  input: StepInput,
-  { run, stop }: DecisionTo<"lookForJob">,
-): Promise<StepResult> {
+export const lookForJob: Step<"lookForJob", Ends> = async (context, input, { run, stop }) => {
   const { namespace } = splitKey(input.key);
   const { jobUID = "" } = run;
   const found = await context.jobs.read(namespace, run.jobName);
@@ -343,7 +328,7 @@ export async function lookForJob(
     );
   }
   return decideAgain("gone");
-}
+};
 
 /** A replica of an older release has recorded its placeholder as its Job. */
 async function neverHadJob(
@@ -359,22 +344,14 @@ async function neverHadJob(
 }
 
 /** lock.atLeastSeconds are over: now the locks are released, as at the end of any other run. */
-export async function releaseLock(
-  context: Needs<Ends>,
-  input: StepInput,
-  { run }: DecisionTo<"releaseLock">,
-): Promise<StepResult> {
+export const releaseLock: Step<"releaseLock", Ends> = async (context, input, { run }) => {
   const { lost } = await writeLedger(context, input, releaseKept(input.ledger, run.runId));
   if (lost !== undefined) return lost;
   await releaseLocks(context, input, run, "released");
   return decideAgain("its lock is released");
-}
+};
 
 /** Removes an ended run from the ledger: its last attempt is settled. */
-export async function close(
-  context: Needs<Writes>,
-  input: StepInput,
-  { run }: DecisionTo<"close">,
-): Promise<StepResult> {
+export const close: Step<"close", Writes> = async (context, input, { run }) => {
   return commit(context, input, closeRun(input.ledger, run.runId), "closed");
-}
+};

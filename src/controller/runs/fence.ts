@@ -4,7 +4,8 @@
  * (membership/fencing.ts). So a frozen process that wakes up fails here. Its attempts are "past" REQUEST_BOUND_MS later. A POST
  * that arrives after those four minutes, or after a person has removed the finalizer, can create a second Job.
  */
-import { notAMember, type Needs, type StepInput, type StepResult } from "../context.ts";
+import type { Needs } from "../context.ts";
+import { notAMember, type StepInput, type StepResult } from "../step.ts";
 
 /** @returns how the step ends when this process may not start a run now */
 export async function checkFence(

@@ -9,21 +9,9 @@ import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
 import { addAttempt, findRun, settle, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf, locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
-import {
-  againIn,
-  decideAgain,
-  recordEvent,
-  reportMissed,
-  type Basics,
-  type Candidate,
-  type DecisionTo,
-  type Election,
-  type Ends,
-  type LaunchInput,
-  type Needs,
-  type Sends,
-  type StepResult,
-} from "../context.ts";
+import type { Basics, Candidate, Election, Ends, Needs, Sends, Step } from "../context.ts";
+import { recordEvent, reportMissed } from "../events.ts";
+import { againIn, decideAgain, type DecisionTo, type LaunchInput } from "../step.ts";
 import { entryOf, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { mayBeRestored } from "../restore/index.ts";
 import { candidateOf } from "../locks/elections.ts";
@@ -37,11 +25,11 @@ import { providerOf } from "../../domain/job/provider.ts";
 const PROBE_MS = 5_000;
 
 /** A run is due, and the policy allows it: elect a replica, claim the run, create its Job. */
-export async function launch(
-  context: Needs<Sends | Ends | "elections" | "lockPrefix" | "sharedMutexNamespaces">,
-  input: LaunchInput,
-  due: DecisionTo<"launch">,
-): Promise<StepResult> {
+export const launch: Step<
+  "launch",
+  Sends | Ends | "elections" | "lockPrefix" | "sharedMutexNamespaces",
+  LaunchInput
+> = async (context, input, due) => {
   const mutexes = mutexesOf(input.owner, context.sharedMutexNamespaces);
   if (!mutexes.ok) return againIn(context, 1_000, mutexes.message);
   // ORDER: a process holds its Lease before a ledger names it. That Lease can prove its death.
@@ -88,7 +76,7 @@ export async function launch(
   const run = findRun(claimed, candidate.runId) as Run;
   if (run.waiting !== undefined) return decideAgain("claimed; its mutexes are next");
   return send(context, written, run, 1);
-}
+};
 
 function claimOf(
   context: Basics,
@@ -138,23 +126,19 @@ async function afterOutdated(
 }
 
 /** An attempt that was claimed in an earlier step, and not sent yet. */
-export async function sendClaimed(
-  context: Needs<Sends>,
-  input: LaunchInput,
-  { run, n }: DecisionTo<"send">,
-): Promise<StepResult> {
+export const sendClaimed: Step<"send", Sends, LaunchInput> = async (context, input, { run, n }) => {
   // ORDER: make sure that the attempt is still open before its only POST leaves.
   if (await hasChanged(context, input)) return decideAgain("the ledger has changed");
   await context.marks.raise(input.key, input.record);
   return send(context, input, run, n);
-}
+};
 
 /** A claim has no Job yet: look for it, authorise one more POST by compare-and-set, then send it. */
-export async function takeOver(
-  context: Needs<Sends>,
-  input: LaunchInput,
-  { run, probes }: DecisionTo<"takeOver">,
-): Promise<StepResult> {
+export const takeOver: Step<"takeOver", Sends, LaunchInput> = async (
+  context,
+  input,
+  { run, probes },
+) => {
   // ORDER: look only after the ledger version was read that the compare-and-set below insists on.
   const job = await context.jobs.read(input.owner.metadata.namespace, run.jobName);
   if (job !== undefined) return found(context, input, run, job);
@@ -182,4 +166,4 @@ export async function takeOver(
   }
   await context.onStep("claimed", input.key);
   return send(context, written, findRun(next.ledger, run.runId) as Run, next.n);
-}
+};

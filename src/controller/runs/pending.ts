@@ -6,15 +6,9 @@ import { replaceRun } from "../../domain/ledger/ledger.ts";
 import { pendingOf, type Pending } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
 import { cut } from "../../base/text.ts";
-import {
-  decideAgain,
-  warn,
-  type DecisionTo,
-  type Needs,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Needs, Step, Writes } from "../context.ts";
+import { warn } from "../events.ts";
+import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { writeLedger } from "../ledger/cas.ts";
 import { stop } from "./delete.ts";
 
@@ -26,11 +20,7 @@ const PAUSE = { minMs: 15_000, maxMs: 300_000 };
 const STAYS =
   ". No other cluster gets the run, because the operator cannot set activeDeadlineSeconds of the Job";
 
-export async function lookAtPods(
-  context: Needs<Writes | "jobs">,
-  input: StepInput,
-  step: DecisionTo<"lookAtPods">,
-): Promise<StepResult> {
+export const lookAtPods: Step<"lookAtPods", Writes | "jobs"> = async (context, input, step) => {
   const { run, job, isLate, moves } = step;
   if (job.suspended === true && isLate) return stopUnlessChanged(context, input, step);
   let found: Pending | undefined;
@@ -72,7 +62,7 @@ export async function lookAtPods(
   if (refusal !== undefined)
     return { next: "pause", ms, error: refusal, outcome: "its Job could not be ended" };
   return { next: "pause", ms, outcome: found === undefined ? "it gets on" : "its pods wait" };
-}
+};
 
 /** Our copy of the Job may be old, and the Job may have started or been resumed since. */
 async function stopUnlessChanged(

@@ -7,25 +7,17 @@ import type { JobView } from "../../domain/job/job.ts";
 import { hasUnsettled, recordStarted, settle, withClaims } from "../../domain/ledger/ledger.ts";
 import { withRequest } from "../../domain/ledger/requests-done.ts";
 import { isKubeError } from "../../kube/errors.ts";
-import {
-  againIn,
-  decideAgain,
-  recordEvent,
-  warn,
-  type DecisionTo,
-  type Needs,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Needs, Step, Writes } from "../context.ts";
+import { recordEvent, warn } from "../events.ts";
+import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 
 /** Records that the run has its Job. The same write settles each attempt whose POST cannot arrive any more. */
-export async function recordJob(
-  context: Needs<Writes | "attempts">,
-  input: StepInput,
-  { run, jobUID, n, names, backfill }: DecisionTo<"recordStarted">,
-): Promise<StepResult> {
+export const recordJob: Step<"recordStarted", Writes | "attempts"> = async (
+  context,
+  input,
+  { run, jobUID, n, names, backfill },
+) => {
   const made = run.attempts.find((a) => a.n === n);
   // Only the answer was lost.
   if (made !== undefined && context.attempts.fateOf(run, made) === "inDoubt")
@@ -56,23 +48,15 @@ export async function recordJob(
   // CRASH WINDOW started -> finalizer dropped: the ledger allows any replica to drop it.
   await context.onStep("started", input.key);
   return decideAgain("started");
-}
+};
 
-export async function adoptClaim(
-  context: Needs<Writes>,
-  input: StepInput,
-  { run }: DecisionTo<"adopt">,
-): Promise<StepResult> {
+export const adoptClaim: Step<"adopt", Writes> = async (context, input, { run }) => {
   return commit(context, input, adopt(input.ledger, run), "adopted");
-}
+};
 
-export async function settleAttempts(
-  context: Needs<Writes>,
-  input: StepInput,
-  { run, ns }: DecisionTo<"settle">,
-): Promise<StepResult> {
+export const settleAttempts: Step<"settle", Writes> = async (context, input, { run, ns }) => {
   return commit(context, input, settle(input.ledger, run.runId, ns), "settled");
-}
+};
 
 export async function dropFinalizer(
   context: Needs<"ledgers" | "jobs" | "extensions">,

@@ -8,17 +8,9 @@ import type { JobView } from "../../domain/job/job.ts";
 import { recordRefusal, type Run } from "../../domain/ledger/ledger.ts";
 import { withPassed } from "../../domain/ledger/request-order.ts";
 import { isKubeError } from "../../kube/errors.ts";
-import {
-  againIn,
-  decideAgain,
-  warn,
-  type Basics,
-  type LaunchInput,
-  type Needs,
-  type Sends,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Basics, Needs, Sends, Writes } from "../context.ts";
+import { warn } from "../events.ts";
+import { againIn, decideAgain, type LaunchInput, type StepResult } from "../step.ts";
 import { commit } from "../ledger/cas.ts";
 import { hasLostClaim } from "../restore/index.ts";
 import { checkFence } from "./fence.ts";

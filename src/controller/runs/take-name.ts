@@ -6,15 +6,9 @@ import { isAlive } from "../../domain/decide/index.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import type { Run } from "../../domain/ledger/ledger.ts";
 import { isKubeError } from "../../kube/errors.ts";
-import {
-  againIn,
-  decideAgain,
-  warn,
-  type DecisionTo,
-  type Needs,
-  type StepInput,
-  type StepResult,
-} from "../context.ts";
+import type { Needs } from "../context.ts";
+import { warn } from "../events.ts";
+import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { hasChanged } from "../ledger/cas.ts";
 import { discard } from "./delete.ts";
 import { putLabel } from "./record.ts";

@@ -4,26 +4,16 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { specText } from "../../domain/schedule/index.ts";
-import {
-  decideAgain,
-  recordEvent,
-  type DecisionTo,
-  type Needs,
-  type StepInput,
-  type StepResult,
-  type Writes,
-} from "../context.ts";
+import type { Step, Writes } from "../context.ts";
+import { recordEvent } from "../events.ts";
+import { decideAgain } from "../step.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { CRON_JOB_CONTROLLER } from "../../api/cron-job.ts";
 import { endRun } from "../../domain/ledger/end.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 
 /** The ledger continues after the last time of the CronJob controller. */
-export async function follow(
-  context: Needs<Writes>,
-  input: StepInput,
-  { tick, message }: DecisionTo<"follow">,
-): Promise<StepResult> {
+export const follow: Step<"follow", Writes> = async (context, input, { tick, message }) => {
   const { metadata, spec } = input.owner as LockedCronJob;
   // No earlier time is open. So the schedule counts from there, also if it is another one.
   const schedule = tick >= ticksFrom(input.ledger) ? specText(spec) : input.ledger.schedule;
@@ -31,14 +21,14 @@ export async function follow(
   const { lost } = await writeLedger(context, input, next);
   if (lost === undefined) recordEvent(context, input, "Normal", EventReason.CronJobHeld, message);
   return lost ?? decideAgain("follows the CronJob");
-}
+};
 
 /** The run had no claim, lock or token. No replica has started it, so the history names the controller in that place. */
-export async function recordOfCronJob(
-  context: Needs<Writes>,
-  input: StepInput,
-  { job, reason, message }: DecisionTo<"recordOfCronJob">,
-): Promise<StepResult> {
+export const recordOfCronJob: Step<"recordOfCronJob", Writes> = async (
+  context,
+  input,
+  { job, reason, message },
+) => {
   const { name, tick = 0, startedAt, finishedAt: at = startedAt, failure = "" } = job;
   const isSuccess = job.outcome === "Complete";
   const past: PastRun = {
@@ -54,4 +44,4 @@ export async function recordOfCronJob(
   const ending = { entry, past, ...(isSuccess ? { success: at } : { failure: at }) };
   const lastLaunched = Math.max(tick, input.ledger.lastLaunched ?? 0);
   return commit(context, input, endRun({ ...input.ledger, lastLaunched }, "", ending), "recorded");
-}
+};

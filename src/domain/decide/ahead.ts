@@ -5,7 +5,8 @@ import type { Run } from "../ledger/ledger.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { dueAtOf } from "../gates/lateness.ts";
-import { isTime, ledgerOf, type DecisionInput } from "./types.ts";
+import { ledgerOf, type DecisionInput } from "./types.ts";
+import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 
 /**

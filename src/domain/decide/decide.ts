@@ -18,13 +18,13 @@ import { specText } from "../schedule/index.ts";
 import {
   isGone,
   ledgerOf,
-  lookSoon,
   warning,
   type DecisionExtensions,
   type DecisionInput,
   type PolicyInput,
   type Snapshot,
 } from "./types.ts";
+import { lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 import { upkeepOf } from "./upkeep.ts";
 import { decideCoordinated, initLedger, ledgerTroubleOf } from "./ledger.ts";

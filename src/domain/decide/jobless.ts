@@ -6,17 +6,9 @@ import { isClockWrong } from "./clock.ts";
 import { whyJobless } from "../gates/texts.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
-import {
-  checkClaim,
-  isTime,
-  ledgerOf,
-  lookSoon,
-  mayArrive,
-  settleOver,
-  unlessPaused,
-  type AttemptFate,
-  type DecisionInput,
-} from "./types.ts";
+import { ledgerOf, mayArrive, settleOver, type AttemptFate, type DecisionInput } from "./types.ts";
+import { checkClaim } from "./gate-input.ts";
+import { isTime, lookSoon, unlessPaused } from "./timing.ts";
 import { abandon, type Decision } from "./steps.ts";
 
 export function decideJobless(input: DecisionInput, run: Run): Decision | undefined {

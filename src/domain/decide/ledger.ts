@@ -4,7 +4,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { coordinatedOf, isPruned } from "../ledger/coordinated.ts";
 import { isFromVelero } from "../ledger/first.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-import { isTime, type DecisionInput, type LedgerState } from "./types.ts";
+import type { DecisionInput, LedgerState } from "./types.ts";
+import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 
 /** No rank waits for another, because a replica of an older release may rank first. */

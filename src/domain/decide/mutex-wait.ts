@@ -8,15 +8,9 @@ import { lockText } from "../ledger/slots.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
 import { isClockWrong } from "./clock.ts";
 import { stopOf } from "./rescue.ts";
-import {
-  checkClaim,
-  gateInput,
-  isOrphan,
-  isTime,
-  ledgerOf,
-  lookSoon,
-  type DecisionInput,
-} from "./types.ts";
+import { isOrphan, ledgerOf, type DecisionInput } from "./types.ts";
+import { checkClaim, gateInput } from "./gate-input.ts";
+import { isTime, lookSoon } from "./timing.ts";
 import { abandon, type Decision } from "./steps.ts";
 
 /** An older waiter that could take its mutexes, and has not for so long, holds up no other run, ms. */

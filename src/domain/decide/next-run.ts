@@ -16,7 +16,9 @@ import { withRequested } from "../manual/requested.ts";
 import { missedRuns, missedText } from "./missed.ts";
 import { decideRequests } from "./requests.ts";
 import { unexpectedJob } from "./strays.ts";
-import { gateInput, isOurTurn, standBy, warning, type PolicyInput } from "./types.ts";
+import { warning, type PolicyInput } from "./types.ts";
+import { gateInput } from "./gate-input.ts";
+import { isOurTurn, standBy } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 
 /** A run that starts later than this is reported as CaughtUp, ms. */

@@ -4,7 +4,8 @@ import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../after/graph.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { isOurTurn, type PolicyInput } from "./types.ts";
+import type { PolicyInput } from "./types.ts";
+import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 
 export function decidePastTime(known: PolicyInput): Decision | undefined {

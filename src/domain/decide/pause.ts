@@ -3,7 +3,8 @@ import { Reason } from "../../api/reasons.ts";
 import { whileStopped } from "../gates/pauses.ts";
 import { isMarked, resumeOf } from "../suspend/pause.ts";
 import { MAX_CLOCK_SKEW_MS } from "./clock.ts";
-import { isOurTurn, type PolicyInput } from "./types.ts";
+import type { PolicyInput } from "./types.ts";
+import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 
 export function decidePause({ input, owner, ledger }: PolicyInput): Decision | undefined {

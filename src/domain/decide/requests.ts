@@ -21,7 +21,8 @@ import {
   type Manual,
 } from "../manual/manual.ts";
 import { replacedIn, type Replaced } from "../manual/replaced.ts";
-import { isOurTurn, warning, type PolicyInput } from "./types.ts";
+import { warning, type PolicyInput } from "./types.ts";
+import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 
 export function decideRequests(known: PolicyInput): Decision | undefined {

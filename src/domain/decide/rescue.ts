@@ -4,7 +4,8 @@ import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { isClockWrong } from "./clock.ts";
-import { isTime, lookSoon, unlessPaused, type DecisionInput } from "./types.ts";
+import type { DecisionInput } from "./types.ts";
+import { isTime, lookSoon, unlessPaused } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 
 /** Why the run has to end now; undefined when it goes on. */

@@ -4,7 +4,8 @@ import type { Ledger } from "../ledger/ledger.ts";
 import { descendsFrom, isAhead, type Loss } from "../restore/mark.ts";
 import { isToInherit } from "../restore/succession.ts";
 import { isClockWrong } from "./clock.ts";
-import { isGone, isTime, lookSoon, type DecisionInput, type Snapshot } from "./types.ts";
+import { isGone, type DecisionInput, type Snapshot } from "./types.ts";
+import { isTime, lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 
 /** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */

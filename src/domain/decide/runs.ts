@@ -9,14 +9,8 @@ import { decideJobless } from "./jobless.ts";
 import { decideWaiting } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
 import { dropFinalizer } from "./strays.ts";
-import {
-  isTime,
-  ledgerOf,
-  lookSoon,
-  settleOver,
-  unlessPaused,
-  type DecisionInput,
-} from "./types.ts";
+import { ledgerOf, settleOver, type DecisionInput } from "./types.ts";
+import { isTime, lookSoon, unlessPaused } from "./timing.ts";
 import { abandon, type Decision } from "./steps.ts";
 
 /** The Job controller may still create a pod so long after the deletion of its Job, which has a time in whole seconds, ms. */

@@ -1,7 +1,8 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
-import { isTime, unlessPaused, type DecisionInput } from "./types.ts";
+import type { DecisionInput } from "./types.ts";
+import { isTime, unlessPaused } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 
 /** How long to wait before a finalizer counts as stray, ms. The ledger may be newer than our cache. */

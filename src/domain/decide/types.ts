@@ -1,9 +1,6 @@
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Upstreams } from "../after/upstream.ts";
-import { claimedRun } from "../gates/candidates.ts";
-import { checkGates } from "../gates/chain.ts";
-import { OPEN, type Answer, type GateInput } from "../gates/types.ts";
 import type { JobView } from "../job/job.ts";
 import type { Attempt, Ledger, Run } from "../ledger/ledger.ts";
 import type { Mutexes } from "../ledger/lock-terms.ts";
@@ -12,7 +9,7 @@ import type { Trigger } from "../manual/manual.ts";
 import type { Mark } from "../restore/mark.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
-import { nothing, stepId, type Decision } from "./steps.ts";
+import { nothing, type Decision } from "./steps.ts";
 
 /**
  * What is known of an attempt's POST.
@@ -162,45 +159,6 @@ export interface PolicyInput {
   standsBack?: Decision;
 }
 
-export function gateInput({ input, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
-  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues, upstream } = input;
-  const skips = owner.spec.concurrencyPolicy === "Skip";
-  const lingering = skips
-    ? new Set(ledger.runs.filter((run) => hasPodLeft(input, run)).map(({ runId }) => runId))
-    : undefined;
-  return {
-    now,
-    owner,
-    schedule,
-    ledger,
-    jobs,
-    clusterPause,
-    mutexes,
-    mutexQueues,
-    upstream,
-    lingering,
-  };
-}
-
-/** Each rank records the end of a Job in this time after the one before, unless its pods still run, ms. */
-const RECORD_MS = 5_000;
-
-/** Policy Skip must not drop a run because of a Job that has just ended. */
-function hasPodLeft(input: DecisionInput, { runId, jobName, ended }: Run): boolean {
-  const { outcome, finishedAt = 0 } = input.jobsByName.get(jobName) ?? {};
-  if (outcome === undefined || ended === true) return input.passOver?.has(runId) === true;
-  return isTime(input, finishedAt + RECORD_MS * (input.rank + 1) + input.standByMs);
-}
-
-/** What the gates say of a run that is claimed, and has no Job. */
-export function checkClaim(input: DecisionInput, run: Run): Answer {
-  const [{ owner }, ledger] = [input, ledgerOf(input)];
-  if (owner === undefined || ledger === undefined) return OPEN;
-  const answer = checkGates(claimedRun(run), gateInput({ input, owner, ledger }));
-  if (answer.is !== "skip" && (answer.until ?? 0) > input.now) input.wait(answer.until ?? Infinity);
-  return answer;
-}
-
 /** Nothing can be done until a person fixes something. The first replica in rank reports it as an event. */
 export function warning(
   input: DecisionInput,
@@ -219,41 +177,6 @@ export function settleOver(input: DecisionInput, run: Run): Decision | undefined
   if (ns.length === 0) return undefined;
   const message = "no POST of these attempts can arrive any more";
   return { do: "settle", run, ns, reason: Reason.AttemptSettled, message };
-}
-
-/** How often to look at a fact that no watch reports, ms. */
-const POLL_MS = 5_000;
-
-/** There is no step now, and no watch reports when there is one. */
-export function lookSoon(input: DecisionInput): undefined {
-  input.wait(input.now + POLL_MS);
-}
-
-/** Whether the time for a step has come. Else look again then. */
-export function isTime(input: DecisionInput, at: number): boolean {
-  if (input.now < at) input.wait(at);
-  return input.now >= at;
-}
-
-export function unlessPaused(input: DecisionInput, step: Decision): Decision | undefined {
-  return isTime(input, input.pausedUntil?.(stepId(step)) ?? 0) ? step : undefined;
-}
-
-/** Leaves a step that is due since `from` to the ranks before this one; undefined when it is this one's turn. */
-export function standBy(input: DecisionInput, from: number, what: string): Decision | undefined {
-  if (isTime(input, from + input.standByMs)) return undefined;
-  return nothing(Reason.StandBy, `another replica ${what}`);
-}
-
-/** How long the second rank leaves a manual request to the first, ms. */
-const REQUEST_HEAD_START_MS = 3_000;
-/** What each further rank adds, ms. It is short: the replica that replaces a dead one may push the others back by a rank. */
-const NEXT_RANK_MS = 400;
-
-/** Whether it is this rank's turn to act on a manual request. */
-export function isOurTurn(input: DecisionInput, request: string): boolean {
-  const headStartMs = REQUEST_HEAD_START_MS + (input.rank - 1) * NEXT_RANK_MS;
-  return input.rank === 0 || isTime(input, input.now + headStartMs - input.askedForMs(request));
 }
 
 /** It exists, and is not being deleted. */

@@ -2,7 +2,8 @@
 import { Reason } from "../../api/reasons.ts";
 import { mustStay, type Ledger } from "../ledger/ledger.ts";
 import { lookAtPods } from "./rescue.ts";
-import { isGone, ledgerOf, lookSoon, type DecisionInput, type Snapshot } from "./types.ts";
+import { isGone, ledgerOf, type DecisionInput, type Snapshot } from "./types.ts";
+import { lookSoon } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";

@@ -1,6 +1,7 @@
 /** When a cluster tells the fleet what has changed here. */
 import { Reason } from "../../api/reasons.ts";
-import { isAlive, isOurTurn, ledgerOf, unlessPaused, type Snapshot } from "../decide/types.ts";
+import { isAlive, ledgerOf, type Snapshot } from "../decide/types.ts";
+import { isOurTurn, unlessPaused } from "../decide/timing.ts";
 import type { Decision } from "../decide/steps.ts";
 import { withNews, withoutCluster } from "./news.ts";
 import { turnOf } from "../ledger/turn.ts";

@@ -14,7 +14,8 @@ import { referenceOf } from "./reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { missedRuns } from "../decide/missed.ts";
-import { isOurTurn, type PolicyInput } from "../decide/types.ts";
+import type { PolicyInput } from "../decide/types.ts";
+import { isOurTurn } from "../decide/timing.ts";
 import { nothing, type Decision } from "../decide/steps.ts";
 import { isClockWrong } from "../decide/clock.ts";
 

@@ -1,0 +1,46 @@
+/** How a decision asks the gates. */
+import { claimedRun } from "../gates/candidates.ts";
+import { checkGates } from "../gates/chain.ts";
+import { OPEN, type Answer, type GateInput } from "../gates/types.ts";
+import type { Run } from "../ledger/ledger.ts";
+import { ledgerOf, type DecisionInput, type PolicyInput } from "./types.ts";
+import { isTime } from "./timing.ts";
+
+export function gateInput({ input, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
+  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues, upstream } = input;
+  const skips = owner.spec.concurrencyPolicy === "Skip";
+  const lingering = skips
+    ? new Set(ledger.runs.filter((run) => hasPodLeft(input, run)).map(({ runId }) => runId))
+    : undefined;
+  return {
+    now,
+    owner,
+    schedule,
+    ledger,
+    jobs,
+    clusterPause,
+    mutexes,
+    mutexQueues,
+    upstream,
+    lingering,
+  };
+}
+
+/** Each rank records the end of a Job in this time after the one before, unless its pods still run, ms. */
+const RECORD_MS = 5_000;
+
+/** Policy Skip must not drop a run because of a Job that has just ended. */
+function hasPodLeft(input: DecisionInput, { runId, jobName, ended }: Run): boolean {
+  const { outcome, finishedAt = 0 } = input.jobsByName.get(jobName) ?? {};
+  if (outcome === undefined || ended === true) return input.passOver?.has(runId) === true;
+  return isTime(input, finishedAt + RECORD_MS * (input.rank + 1) + input.standByMs);
+}
+
+/** What the gates say of a run that is claimed, and has no Job. */
+export function checkClaim(input: DecisionInput, run: Run): Answer {
+  const [{ owner }, ledger] = [input, ledgerOf(input)];
+  if (owner === undefined || ledger === undefined) return OPEN;
+  const answer = checkGates(claimedRun(run), gateInput({ input, owner, ledger }));
+  if (answer.is !== "skip" && (answer.until ?? 0) > input.now) input.wait(answer.until ?? Infinity);
+  return answer;
+}
