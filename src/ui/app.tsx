@@ -12,11 +12,11 @@ import { Job } from "./job/job.tsx";
 import { Locks } from "./locks/locks.tsx";
 import { NextHours } from "./next/next.tsx";
 import { Boundary } from "./parts/boundary.tsx";
-import { inShownCluster } from "./parts/commands.ts";
 import { OneRun } from "./run/run.tsx";
 import { runIn } from "./runs/runs.ts";
 import { useRuns } from "./runs/use-runs.ts";
 import { unknownText } from "./why/explain.ts";
+import { command } from "../client/reader.ts";
 
 const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
 
@@ -69,7 +69,8 @@ export function App({ cluster, context, chooser }: Props) {
 
 const ByCommand = () => (
   <>
-    For another namespace, run <code>{inShownCluster("lockedcron ui --namespace NAMESPACE")}</code>.
+    For another namespace, run{" "}
+    <code>{command("lockedcron", "ui", "--namespace", "NAMESPACE")}</code>.
   </>
 );
 

@@ -1,18 +1,18 @@
 /** The page of `lockedcron ui`. */
 import { render } from "preact";
-import type { ClusterChoice } from "../api/commands.ts";
 import { App, Failure } from "./app.tsx";
 import { followAddress } from "./address.ts";
 import { openCluster } from "./cluster/cluster.ts";
 import { createPageTransport } from "./cluster/transport.ts";
-import { chooseCluster } from "./parts/commands.ts";
+import { timeText } from "./parts/time.tsx";
+import { setReader, type Reader } from "../client/reader.ts";
 
 /** See cli/commands/ui/index.ts. */
 interface About {
   where: string;
   namespace?: string;
   skewMs: number;
-  cluster: ClusterChoice;
+  cluster: Reader;
 }
 
 const TOKEN = "lockedcron-token";
@@ -54,7 +54,7 @@ async function start(root: Element): Promise<void> {
   const answer = await askAbout(token);
   if (!answer.ok) throw new Error(((await answer.json()) as { message: string }).message);
   const { where, namespace, skewMs, cluster: choice } = (await answer.json()) as About;
-  chooseCluster(choice);
+  setReader({ ...choice, timeText });
   followAddress();
   const cluster = openCluster(createPageTransport(token), namespace, skewMs);
   render(<App cluster={cluster} context={where} />, root);

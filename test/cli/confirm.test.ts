@@ -91,7 +91,7 @@ describe("retry of a run that may have finished", () => {
   it("needs --unfinished", () => {
     const records = recordsOf([doubt("first")]);
     expect(() => retry(records)).toThrow(
-      /lockedcron confirm .* retry .* --run first --unfinished$/,
+      /lockedcron confirm .* retry .* --run first --unfinished$/s,
     );
     expect(retry(records, "first").tick).toBe(NOON);
   });

@@ -352,7 +352,9 @@ describe("trigger and backfill", () => {
       "trigger report --override",
       inFleet({ ...BUSY, status: { conditions } }),
     );
-    expect(out).toMatch(/\nIt waits: cluster eu-1 is silent\n$/);
+    expect(out).toMatch(
+      /\nIt waits: cluster eu-1 is silent\nTo .* drain eu-1 --lost --kubeconfig \S+\n$/,
+    );
   });
 
   it("names the cluster for an override with variables, which cannot be passed on", async () => {

@@ -14,6 +14,7 @@ const READY = {
   message: "runs start as scheduled",
 };
 const JOB = "report-29454480";
+const BLOCK = { reason: "ErrImagePull", job: JOB, text: "no such image" };
 
 function shown(status: object, found: Partial<Found> = {}, now = NOON): string {
   const object = { ...aLockedCronJob(), status: status as LockedCronJobStatus };
@@ -63,12 +64,12 @@ describe("the operator says that a job stands still:", () => {
   it.each(["RunOverdue", "ReconcileFailed"])("no pod hides the last error of %s", (reason) => {
     expect(shown(statusWith(reason), { pods })).toMatch(/^State: +webhook is down$/m);
     const object = { ...aLockedCronJob(), status: statusWith(reason) as never };
-    expect(problemOf(object, NOON, "ErrImagePull")).toBe(reason);
+    expect(problemOf(object, NOON, BLOCK)).toBe(reason);
   });
 
   it("a list names why the pods are pending, if it knows", () => {
     const object = { ...aLockedCronJob(), status: statusWith("PodsPending") as never };
-    expect(problemOf(object, NOON, "ErrImagePull")).toBe("ErrImagePull");
+    expect(problemOf(object, NOON, BLOCK)).toBe("ErrImagePull");
     expect(problemOf(object, NOON)).toBe("PodsPending");
   });
 
@@ -167,7 +168,7 @@ describe("why a run does not go on is said in the words of Kubernetes:", () => {
 it("the state is the trouble of the active run, which blocks the later ones", () => {
   const pod = aPod(waiting("ErrImagePull", "no such image"));
   const text = shown(
-    { active: [{ name: JOB }], activeCount: 1 },
+    { active: [{ name: JOB }], activeCount: 1, conditions: [READY] },
     { jobs: [aJob({ name: JOB })], pods: [pod] },
   );
   expect(text).toMatch(/^State: +active run report-\d+: container main: ErrImagePull: no such/m);
@@ -188,7 +189,7 @@ it("the state is a move that has not ended", () => {
   const object = aLockedCronJob({ suspend: true });
   object.metadata.annotations = markOf("back");
   expect(text(object, { jobs: [], pods: [], warnings: [] }, NOON)).toMatch(
-    /^State: +a move has begun.*lockedcron migrate report -n team --back$/m,
+    /^State: +a move has begun.*^  To end the move: +lockedcron migrate report -n team --back$/ms,
   );
   expect(problemOf(object, NOON)).toBe("MoveNotFinished");
 });

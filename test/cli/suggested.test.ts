@@ -1,52 +1,44 @@
 /** Commands that messages suggest act on the object and the cluster that were meant. */
 import { execFileSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
-import { expect, it } from "vitest";
-import { commandFor, IN_OTHER_CLUSTER, inCluster, kubectlIn } from "../../src/api/commands.ts";
+import { afterEach, expect, it } from "vitest";
+import {
+  command,
+  commandFor,
+  flagsNote,
+  fleetCommand,
+  kubectlIn,
+  setReader,
+} from "../../src/client/reader.ts";
 import { ROOT } from "../../tools/ci/command.ts";
 
 const JOB = { namespace: "team-a", name: "report.v2" };
-const PROD = { context: "prod", operatorNamespace: "cron" };
+
+afterEach(() => setReader({}));
 
 it.each([
   [
-    `See ${commandFor(JOB, "logs", "--run", "a-1")}.`,
-    "See lockedcron logs report.v2 -n team-a --context prod --run a-1.",
+    "lockedcron logs report.v2 -n team-a --context prod --run a-1",
+    () => commandFor(JOB, "logs", "--run", "a-1"),
   ],
+  ["kubectl get pods -n team-a --context prod", () => kubectlIn("team-a", "get", "pods")],
   [
-    `${commandFor(JOB, "stop")}, then ${commandFor(JOB, "trigger")}`,
-    "lockedcron stop report.v2 -n team-a --context prod, then lockedcron trigger report.v2 -n team-a --context prod",
+    "lockedcron fleet drain eu-1 --lost --operator-namespace cron --context prod",
+    () => fleetCommand("drain", "eu-1", "--lost"),
   ],
-  [
-    kubectlIn("team-a", "annotate", "lcj", "a", "lockedcron.io/backfill-"),
-    "kubectl annotate lcj a lockedcron.io/backfill- -n team-a --context prod",
-  ],
-  [
-    "kubectl -n cron exec deployment/lockedcron -- node lockedcron locks",
-    "kubectl -n cron --context prod exec deployment/lockedcron -- node lockedcron locks",
-  ],
-  [
-    "run: lockedcron fleet drain eu-1 --lost",
-    "run: lockedcron fleet drain eu-1 --context prod --operator-namespace cron --lost",
-  ],
-  ["lockedcron restored --all-namespaces", "lockedcron restored --all-namespaces --context prod"],
-])("%s gets the context once", (text, expected) => {
-  expect(inCluster(text, PROD)).toBe(expected);
-  expect(inCluster(expected, PROD)).toBe(expected);
-});
-
-it.each([
-  commandFor(JOB, "status", ...IN_OTHER_CLUSTER),
-  "lockedcron logs: it has not run. For another one, add -n NAMESPACE",
-  "kubectl refuses a tab at the beginning of a line",
-])("%s stays as it is", (text) => {
-  expect(inCluster(text, PROD)).toBe(text);
+  ["lockedcron restored -A --context prod", () => command("lockedcron", "restored", "-A")],
+  ["A command in a message of the operator also needs: --context prod\n", flagsNote],
+])("the chosen cluster is in %s", (expected, build) => {
+  expect(build()).not.toContain("--context");
+  setReader({ context: "prod", operatorNamespace: "cron" });
+  expect(build()).toBe(expected);
 });
 
 it("a shell reads each word as it was meant", () => {
   const chosen = { context: "arn:aws:eks:eu/a b", kubeconfig: "/home/o'neil/$HOME/$& `id`" };
-  const command = inCluster(commandFor(JOB, "trigger", "--id", "a; b"), chosen);
-  const said = execFileSync("sh", ["-c", `lockedcron() { printf '%s\\n' "$@"; }; ${command}`]);
+  setReader(chosen);
+  const trigger = commandFor(JOB, "trigger", "--id", "a; b");
+  const said = execFileSync("sh", ["-c", `lockedcron() { printf '%s\\n' "$@"; }; ${trigger}`]);
   expect(said.toString().trimEnd().split("\n")).toEqual([
     ..."trigger report.v2 -n team-a".split(" "),
     "--context",
@@ -63,4 +55,28 @@ it("no other file puts the name of an object into a command", () => {
     /\b(?:lockedcron [a-z]+|kubectl (?:-n|get|describe|logs|delete|label|annotate)(?: [\w/-]+)*) (?:job\/)?\$\{(?!shellWord)/;
   const files = globSync("src/**/*.{ts,tsx}", { cwd: ROOT });
   expect(files.filter((file) => byHand.test(readFileSync(`${ROOT}/${file}`, "utf8")))).toEqual([]);
+});
+
+it("the command line and the page build each command with the flags of the reader", () => {
+  const files = globSync("src/{client,cli,ui}/**/*.{ts,tsx}", { cwd: ROOT });
+  const ofOperator = /\b(?:commandFor|kubectlIn)\b[^;]*api\/commands\.ts/;
+  // Its command is for another cluster of the fleet.
+  expect(files.filter((file) => ofOperator.test(readFileSync(`${ROOT}/${file}`, "utf8")))).toEqual([
+    "src/cli/commands/trigger.ts",
+  ]);
+});
+
+it("the command line and the page neither parse nor rewrite a message", () => {
+  const message = String.raw`(?:\b(?:message|refusal|clauses?|sentence)|messageOf\(\w+\)|[a-z]\.text)`;
+  const parsing = new RegExp(
+    String.raw`${message}\??\s*\.(?:replace|replaceAll|match|matchAll|search|split|slice|startsWith|endsWith|indexOf)\(|` +
+      String.raw`\bmessage\??\.includes\(|\.(?:test|exec)\((?:\w+\.)*${message}\)`,
+  );
+  const files = globSync("src/{client,cli,ui}/**/*.{ts,tsx}", { cwd: ROOT });
+  const found = files.filter((file) => parsing.test(readFileSync(`${ROOT}/${file}`, "utf8")));
+  expect(found.toSorted()).toEqual([
+    // JSON.parse and the YAML library have these facts only in their messages.
+    "src/cli/manifests/documents.ts",
+    "src/cli/manifests/yaml.ts",
+  ]);
 });

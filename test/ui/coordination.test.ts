@@ -1,5 +1,7 @@
 /** A pipeline on the page. This cluster has no nodes: a Job stays active, unless it needs no pod. */
 import { beforeAll, expect, inject, it } from "vitest";
+import { rfc3339 } from "../../src/base/text.ts";
+import { itInAll } from "../harness/long.ts";
 import { manifest, NEVER_FINISHES, type SpecChange } from "../../tools/lab/lab.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
@@ -61,4 +63,33 @@ it("shows who holds a slot, and who is next", async () => {
     REPORTS.toSorted(),
   );
   expect(await barriersOf(page)).toEqual([]);
+});
+
+itInAll("a run that waits for a failed one is repaired by a button, or by a command", async () => {
+  const time = rfc3339(Date.now() + 5_000);
+  const load = manifest(SPACE, "load", {
+    schedule: `@at ${time}`,
+    job: { activeDeadlineSeconds: 1 },
+  });
+  const report = manifest(SPACE, "report", { after: [{ name: "load", waitSeconds: 3_600 }] });
+  delete report.spec.schedule;
+  for (const one of [load, report]) await site.admin.create(resources.lockedCronJobs, one);
+  const { out } = await until(
+    "the run waits",
+    () => site.command("status", "report", "-n", SPACE),
+    (said) => said.out.includes("To repair load:"),
+  );
+  expect(out).toMatch(
+    new RegExp(
+      `To repair load: +lockedcron retry load -n ${SPACE} --kubeconfig \\S+ --run ${time}$`,
+      "m",
+    ),
+  );
+  await using page = await pages.open(`/jobs/${SPACE}/report/runs/${time}`);
+  await page.getByText(`lockedcron retry load -n ${SPACE} --run ${time}`).waitFor();
+  await page.getByRole("button", { name: "Repair load" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByRole("button", { name: "Retry" }).click();
+  await dialog.getByRole("link", { name: "See the run" }).click();
+  await page.getByText("The backfill of").waitFor();
 });

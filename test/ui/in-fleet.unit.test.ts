@@ -26,7 +26,7 @@ it.each<[string, InFleet, string]>([
   ["a suspension", SUSPENDED, "But clusters as-1 and eu-1 of the fleet still run it."],
   ["a schedule that does not count", BEHIND, ": another cluster has the schedule that counts."],
   ["a cluster outside the fleet", OUTSIDE, ": cluster eu-1 runs it without spec.fleet."],
-  ["a trigger that waits", { ...BUSY, annotations }, "waits: cluster eu-1 has an active run."],
+  ["a trigger that waits", { ...BUSY, annotations }, "waits: cluster eu-1 has an active run"],
   [
     "a trigger that was passed on",
     { annotations, fleet: { passedOn: { trigger: "x", cluster: "eu-1" } } },
@@ -61,6 +61,6 @@ it("the filter for active jobs finds one that another cluster runs", () => {
 });
 
 it("a missing operator stops only the runs of this cluster", () => {
-  const state = stateOf(inFleet(), { pods: [], warnings: [] }, NOON, "absent");
+  const state = stateOf(inFleet(), { pods: [], warnings: [] }, NOON, "absent").clauses.join("; ");
   expect(state).toContain("so no run starts in this cluster");
 });

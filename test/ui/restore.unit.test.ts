@@ -3,6 +3,7 @@ import { Reason } from "../../src/api/reasons.ts";
 import { troublesOf } from "../../src/ui/job/troubles.ts";
 import { runsOfStatus } from "../../src/ui/runs/from-status.ts";
 import { labelOf, type Run } from "../../src/ui/runs/run.ts";
+import { commandOf } from "../../src/client/view/actions.ts";
 import { adviceFor } from "../../src/ui/why/advice.ts";
 import { sentenceOf } from "../../src/ui/why/explain.ts";
 import { aDecision, aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
@@ -26,7 +27,7 @@ it.each<[Run["state"], string, string, string?]>([
     const asked = { object, run: { tick: NOON, state, reason, replica: "a" }, now: NOON };
     expect(sentenceOf(asked)).toContain(text);
     expect(labelOf(asked.run)).toBe("Result unknown");
-    expect(adviceFor(asked)?.command).toBe(command);
+    expect(adviceFor(asked).actions.map((one) => commandOf(object, one))[0]).toBe(command);
   },
 );
 

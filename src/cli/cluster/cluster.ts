@@ -5,7 +5,6 @@ import { timesFrom } from "../../domain/after/graph.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { systemClock } from "../../base/clock.ts";
 import { messageOf } from "../../base/text.ts";
-import { hasReason } from "../../kube/errors.ts";
 import type { KubeClient, KubeObject, ResourceType, Selection } from "../../kube/index.ts";
 import { createSkewMeter } from "../../kube/transport/clock-skew.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -15,6 +14,7 @@ import {
   type CommandSpec,
   type ExitCode,
   type Io,
+  isMissingObject,
 } from "../framework/command.ts";
 
 export const { lockedCronJobs, ledgers, mutexes, jobs, cronJobs, leases } = resources;
@@ -46,9 +46,8 @@ export function withCluster(
     try {
       return await work(cluster, call, io);
     } catch (error) {
-      const message = messageOf(error);
-      if (!hasReason(error, "NotFound") || !message.endsWith('" not found')) throw error;
-      const where = `${message} in namespace ${cluster.namespace}. For another one, add -n NAMESPACE`;
+      if (!isMissingObject(error)) throw error;
+      const where = `${messageOf(error)} in namespace ${cluster.namespace}. For another one, add -n NAMESPACE`;
       throw new Error(where, { cause: error });
     }
   };

@@ -8,6 +8,7 @@ import {
   isAtWork,
   NO_ANSWER,
   NO_REPLICA,
+  noReplicaFor,
   presenceOf,
   type Presence,
 } from "../../client/view/presence.ts";
@@ -47,7 +48,7 @@ export function absenceText(
 ): string {
   const names = [...new Set(objects.map(({ metadata }) => metadata.namespace))];
   const where = names.length === 1 ? `namespace ${names.join()}` : `${names.length} namespaces`;
-  const absent = names.length === 0 ? NO_REPLICA : NO_REPLICA.replace("this namespace", where);
+  const absent = names.length === 0 ? NO_REPLICA : noReplicaFor(where);
   return `Warning: ${presence === "absent" ? absent : NO_ANSWER}. ${then} ${WHAT_NEXT}\n`;
 }
 

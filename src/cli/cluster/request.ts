@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { Change } from "../../domain/manual/change.ts";
 import type { Annotations } from "../../client/requests/manual-runs.ts";
 import { openBackfill } from "../../client/view/runs.ts";
-import { waitingTriggers, waitOf, whyWaiting } from "../../client/view/waiting.ts";
+import { waitingTriggers, waitOf, whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { triggeredJob, type Manual } from "../../domain/manual/manual.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, isKubeError } from "../../kube/errors.ts";
@@ -88,7 +88,7 @@ export async function tellAnswer(
       const hasBegun = (seen.ledger ?? seen.object.status)?.backfill?.id === id;
       const isOpen = backfill ? !hasBegun : waitingTriggers(seen).some((one) => one.id === id);
       const wait = isOpen ? waitOf(seen.object, job) : undefined;
-      if (wait !== undefined) await io.out(`It waits: ${wait.message}\n`);
+      if (wait !== undefined) await io.out(`It waits: ${waitText(seen.object, wait)}\n`);
       if (wait !== undefined || !isOpen) return;
       await sleep(LOOK_MS);
     }

@@ -1,6 +1,5 @@
 /** `lockedcron check`: could an operator with these settings work from here? `helm test` runs it. */
 import { randomUUID } from "node:crypto";
-import { kubectlIn } from "../../api/commands.ts";
 import { API_VERSION } from "../../api/names.ts";
 import type { Config } from "../../config.ts";
 import { isLive, namespacesOf, REPLICAS } from "../../domain/replicas/replica.ts";
@@ -8,9 +7,16 @@ import { resources } from "../../kube/kinds.ts";
 import { jobs } from "../../kube/resources.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { leases, ledgers, listIn, lockedCronJobs, mutexes } from "../cluster/cluster.ts";
-import { explain, type CommandSpec, type ExitCode, type Io } from "../framework/command.ts";
+import {
+  explain,
+  type CommandSpec,
+  type ExitCode,
+  type Io,
+  applyCrds,
+} from "../framework/command.ts";
 import { withSettings, type View } from "../framework/settings-command.ts";
 import { readSettings } from "../../kube/auth/files.ts";
+import { kubectlIn } from "../../client/reader.ts";
 
 export const check: CommandSpec = {
   example: "lockedcron check --redis redis://a:6379,redis://b:6379,redis://c:6379",
@@ -71,7 +77,7 @@ async function probeCrd(client: KubeClient, namespace: string | undefined): Prom
   if (missing.length > 0) {
     const names = missing.map(({ plural }) => plural).join(", ");
     throw new Error(
-      `the cluster lacks the custom resources ${names}. Upgrade the chart, or run: kubectl apply -f crds/`,
+      `the cluster lacks the custom resources ${names}. Upgrade the chart, or run: ${applyCrds()}`,
     );
   }
   const plurals = [lockedCronJobs, ledgers, mutexes].map(({ plural }) => plural);

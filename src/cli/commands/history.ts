@@ -24,6 +24,7 @@ import {
 } from "../cluster/cluster.ts";
 import { quote, type Call, type CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
+import { flagsNote } from "../../client/reader.ts";
 
 export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
@@ -67,7 +68,8 @@ In a fleet, each cluster has only its own runs.`,
   },
   run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
     const kept = await historyOf({ ...cluster, name });
-    if (kept.problem !== undefined) io.error(`Older runs are left out. ${kept.problem}\n`);
+    if (kept.problem !== undefined)
+      io.error(`Older runs are left out. ${kept.problem}\n${flagsNote()}`);
     const [head, lines] = switches.has("days")
       ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values, DAY_MS))]
       : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];

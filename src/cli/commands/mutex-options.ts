@@ -3,7 +3,7 @@ import { scopesOf, keyOf, splitKey } from "../../api/names.ts";
 import { clusterPrefix, mutexLockKey, mutexNames } from "../../domain/ledger/lock-terms.ts";
 import { listIn, lockedCronJobs } from "../cluster/cluster.ts";
 import { quote, type CommandSpec, type ExitCode, type Io } from "../framework/command.ts";
-import { flagsOfReplica, IN_REPLICA, namesRedis } from "../framework/replica-flags.ts";
+import { flagsOfReplica, inReplica, namesRedis } from "../framework/replica-flags.ts";
 import { withSettings, type View } from "../framework/settings-command.ts";
 
 export const mutexOptions: CommandSpec = {
@@ -11,7 +11,7 @@ export const mutexOptions: CommandSpec = {
     "lockedcron mutex-options billing/books --redis redis://a:6379,redis://b:6379,redis://c:6379",
   details: `Prints, as JSON, the key of a mutex in Redis and the options for createQuorumLock of the package lockedcron-lock. While an application holds that key, no job with the mutex starts. Passwords and certificates are left out.
 
-It needs the settings of the operator. A replica has them: ${IN_REPLICA} mutex-options billing/books`,
+It needs the settings of the operator. A replica has them: ${inReplica()} mutex-options billing/books`,
   operand: { value: "NAMESPACE/NAME" },
   flags: "settings",
   problems: ({ operands }) =>
@@ -28,7 +28,7 @@ It needs the settings of the operator. A replica has them: ${IN_REPLICA} mutex-o
       return withSettings("mutex-options", (view) => print(mutex, view, io))({ ...call, argv }, io);
     }
     io.error(
-      `lockedcron mutex-options: --redis is not set. A replica has the settings of the operator:\n  ${IN_REPLICA} mutex-options ${mutex}\n`,
+      `lockedcron mutex-options: --redis is not set. A replica has the settings of the operator:\n  ${inReplica()} mutex-options ${mutex}\n`,
     );
     return 2;
   },

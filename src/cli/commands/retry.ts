@@ -1,14 +1,13 @@
 /** `lockedcron retry`: a backfill of the one scheduled time whose run did not succeed. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { commandFor } from "../../api/commands.ts";
 import { withJobAndOutcome } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import { runOfLine } from "../../domain/history/past-run.ts";
 import { retryRequested, type Retried } from "../../client/requests/retry.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
-import { whyWaiting } from "../../client/view/waiting.ts";
+import { whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { openBackfill, openRuns } from "../../client/view/runs.ts";
 import { hasReason } from "../../kube/errors.ts";
 import { readSeen, retryConflicts } from "../../client/cluster.ts";
@@ -19,6 +18,8 @@ import { warnIfUnheard } from "../cluster/presence.ts";
 import { writeAsked } from "../cluster/write.ts";
 import { tellAnswer } from "../cluster/request.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
+import { commandFor } from "../../client/reader.ts";
+import { actionsFor, actionsText } from "../../client/view/actions.ts";
 
 export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
@@ -110,7 +111,7 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
       io.error(`Job ${job} ${how}: ${isCancelled ? "the request was cancelled" : reason}.\n`);
       return 1;
     }
-    const why = whyWaiting(object, job)?.message;
+    const why = waitText(object, whyWaiting(object, job));
     if (why !== undefined && why !== told) io.error(`Waiting for Job ${job}: ${why}\n`);
     told = why;
     await sleep(LOOK_MS);
@@ -121,7 +122,7 @@ function failureOf({ object, ledger }: Records, job: string, reason: string): st
   const end = ledger.decisions.map(withJobAndOutcome).findLast((told) => told.job === job);
   // The first has no log, and the second needs a decision.
   if (end?.reason === Reason.NeverStarted || end?.reason === Reason.MayHaveFinished)
-    return end.message;
+    return end.message + actionsText(object, actionsFor(object, { reason: end.reason, job }));
   return `Job ${job} has failed: ${reason}. Log: ${commandFor(object.metadata, "logs", "--run", job)}`;
 }
 

@@ -1,5 +1,4 @@
 /** `lockedcron status`: one LockedCronJob in full: next times, lock, conditions, runs, decisions. */
-import { commandFor, kubectlIn } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
@@ -41,6 +40,9 @@ import { podsOf, warningsIn } from "../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
+import { commandFor, kubectlIn, flagsNote } from "../../client/reader.ts";
+import { commandOf } from "../../client/view/actions.ts";
+import { toldBy, type Problem } from "../../client/view/problem.ts";
 
 const LAST_RUNS = 10;
 
@@ -98,15 +100,16 @@ export function describe(
   presence: Presence = "unknown",
   slots: readonly string[][] = [],
 ): string {
-  const { metadata, spec, status: s = {} } = object;
-  const resolved = (s.resolvedSchedules ?? []).map(
+  const { metadata, spec, status: told = {} } = object;
+  const resolved = (told.resolvedSchedules ?? []).map(
     (one) => `${one.name === undefined ? "" : `${one.name}: `}${one.schedule} (${one.timeZone})`,
   );
-  const behind = (s.observedGeneration ?? 0) < (metadata.generation ?? 0);
+  const behind = (told.observedGeneration ?? 0) < (metadata.generation ?? 0);
   const [members, others, back] = [membersText(object), otherRuns(object), standsBack(object)];
+  const { clauses, problems } = stateOf(object, found, now, presence);
   const facts = table([
     ["Name:", `${metadata.namespace}/${metadata.name}`],
-    ["State:", stateOf(object, found, now, presence)],
+    ["State:", clauses.join("; ")],
     ...(members === undefined ? [] : [["Fleet:", members]]),
     [
       "Schedule:",
@@ -120,15 +123,17 @@ export function describe(
     ["Start deadline:", secondsOf(spec.startingDeadlineSeconds)],
     ...templateRows(spec),
     ["Images:", imagesOf(object) || "-"],
-    ["Last scheduled:", timeAndAge(s.lastScheduleTime, now)],
-    ["Last success:", timeAndAge(s.lastSuccessfulTime, now)],
-    ["Last failure:", timeAndAge(s.lastFailureTime, now)],
-    ...(s.successDeadline ? [["Success deadline:", timeAndAge(s.successDeadline.time, now)]] : []),
-    ...(s.restore === undefined ? [] : [["Restored:", timeAndAge(s.restore.time, now)]]),
-    ["Failures in a row:", String(s.consecutiveFailures ?? 0)],
+    ["Last scheduled:", timeAndAge(told.lastScheduleTime, now)],
+    ["Last success:", timeAndAge(told.lastSuccessfulTime, now)],
+    ["Last failure:", timeAndAge(told.lastFailureTime, now)],
+    ...(told.successDeadline
+      ? [["Success deadline:", timeAndAge(told.successDeadline.time, now)]]
+      : []),
+    ...(told.restore === undefined ? [] : [["Restored:", timeAndAge(told.restore.time, now)]]),
+    ["Failures in a row:", String(told.consecutiveFailures ?? 0)],
     ["Lock:", lockText(object)],
-    ["Token:", String(s.token ?? 0)],
-    ["Time zones:", s.tzdata ?? "-"],
+    ["Token:", String(told.token ?? 0)],
+    ["Time zones:", told.tzdata ?? "-"],
     ["Operator:", OPERATOR[presence]],
   ]);
   const note = behind
@@ -136,24 +141,39 @@ export function describe(
     : "";
   return [
     note + facts,
+    actionsSection(object, problems),
     section("Next", nextRows(object, now)),
     back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
     section(
       "Conditions",
-      (s.conditions ?? []).map((c) => [c.type, c.status, c.reason, c.message]),
+      (told.conditions ?? []).map((c) => [c.type, c.status, c.reason, c.message]),
     ),
     section("Runs", runRows(object, found, now), ["NAME", "STATE", "CREATED", "WHY"]),
-    (s.active ?? []).length > 0 ? `  To stop a run: ${commandFor(object.metadata, "stop")}\n` : "",
+    (told.active ?? []).length > 0
+      ? `  To stop a run: ${commandFor(object.metadata, "stop")}\n`
+      : "",
     others === undefined ? "" : `  ${others}.\n`,
     slots.length === 0 ? "" : section("Slots", slots, SLOTS_HEAD),
     section(
       "Decisions",
-      decisionsOf(s)
+      decisionsOf(told)
         .toReversed()
         .map((d) => [d.time, d.scheduledTime, d.decision, d.reason, d.message]),
       ["DECIDED AT", "SCHEDULED FOR", "DECISION", "REASON", "MESSAGE"],
     ),
+    flagsNote() && `\n${flagsNote()}`,
   ].join("");
+}
+
+/** For the problems, and for what the operator says of the job and of the runs that wait. */
+function actionsSection(object: LockedCronJob, problems: readonly Problem[]): string {
+  const told = [conditionOf(object, "Ready") ?? [], object.status?.waiting ?? []].flat();
+  const isOld = problems[0]?.effect === "Unattended";
+  const rows = [...problems, ...(isOld ? [] : told.map((one) => toldBy(object, one)))]
+    .flatMap(({ actions }) => actions)
+    .map((action) => [`To ${action.purpose}:`, commandOf(object, action)]);
+  const once = rows.filter(([purpose], i) => rows.findIndex((row) => row[0] === purpose) === i);
+  return once.length === 0 ? "" : section("Actions", once);
 }
 
 /** From the spec, so they are right also before the operator has seen an edit. */

@@ -1,5 +1,5 @@
 /** `lockedcron trigger`: writes an annotation, and the operator starts one run. */
-import { commandFor, IN_OTHER_CLUSTER } from "../../api/commands.ts";
+import { commandFor as commandElsewhere, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { decisionsOf } from "../../api/deprecated.ts";
@@ -10,7 +10,7 @@ import { triggeredJob } from "../../domain/manual/manual.ts";
 import { present } from "../../base/present.ts";
 import { runRequested, triggerAnnotations } from "../../client/requests/manual-runs.ts";
 import { ANSWER_MS } from "../../client/view/presence.ts";
-import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
+import { waitingTriggers, whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { isRun } from "../../client/view/runs.ts";
 import { isInFleet, noFleet, passedTo } from "../../client/view/fleet.ts";
 import { withCluster, find, jobs, type Cluster } from "../cluster/cluster.ts";
@@ -24,6 +24,7 @@ import {
 import { newsOfPods } from "../cluster/pods.ts";
 import { ID, idOf, read, request } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
+import { commandFor } from "../../client/reader.ts";
 
 async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const id = idOf(call);
@@ -107,8 +108,8 @@ async function endOf(
     await io.out(await news(job));
     if (io.now() > warnAt) {
       warnAt = io.now() + ANSWER_MS;
-      const why =
-        job === undefined ? whyWaiting(await read(cluster, call), name)?.message : undefined;
+      const object = job === undefined ? await read(cluster, call) : undefined;
+      const why = object && waitText(object, whyWaiting(object, name));
       if (why !== undefined && why !== told) io.error(`${why}\n`);
       told = why;
     }
@@ -152,6 +153,6 @@ function refuseToWait(object: LockedCronJob, job: string, id: string): void {
   throw new Error(
     `Job ${job} runs in cluster ${there}, so its result is not known here. ` +
       `To wait for it, repeat the command with --id ${shellWord(id)} and --context for cluster ${there}. ` +
-      `Its log there: ${commandFor(object.metadata, "logs", ...IN_OTHER_CLUSTER, "--run", job)}`,
+      `Its log there: ${commandElsewhere(object.metadata, "logs", ...IN_OTHER_CLUSTER, "--run", job)}`,
   );
 }

@@ -2,6 +2,8 @@
 import { messageOf } from "../../base/text.ts";
 import type { Flag as PlainFlag, ParsedFlags } from "../../config/command-line.ts";
 import { hasReason } from "../../kube/errors.ts";
+import { valueAt } from "../../base/is-record.ts";
+import { command } from "../../client/reader.ts";
 
 export interface Io {
   stdin: AsyncIterable<string | Uint8Array>;
@@ -63,8 +65,6 @@ export interface CommandSpec {
   readonly flags: readonly Flag[] | "settings";
   /** Its output is the user's own files, which must not be changed on their way into a file or a pipe. */
   readonly printsFiles?: true;
-  /** Its output is what a program has logged, so nothing in it is a suggested command. */
-  readonly printsLogs?: true;
   /** What is wrong with the call beyond what `operand` and `flags` can tell. */
   readonly problems?: (call: Call, now: number) => string[];
   readonly run: (call: Call, io: Io) => Promise<ExitCode>;
@@ -76,16 +76,19 @@ export function quote(value: unknown): string {
   return text.length > 80 ? `${text.slice(0, 77)}…"` : text;
 }
 
-/** The API server says this of a path that it does not serve, and never of an object. */
-const NO_SUCH_RESOURCE = /could not find the requested resource|404 page not found/;
+/** A 404 names the object that is missing. Without a name, the API server does not serve the path. */
+export const isMissingObject = (error: unknown): boolean =>
+  hasReason(error, "NotFound") && valueAt(error.details, "name") !== undefined;
 
 /** What went wrong, in words for the user. */
 export function explain(error: unknown): string {
-  const message = messageOf(error);
   if (hasReason(error, "Unauthorized")) {
     return "the cluster does not accept the credentials of your kubeconfig. Log in again";
   }
-  return NO_SUCH_RESOURCE.test(message)
-    ? "LockedCronJob is not installed in this cluster. Install the operator first, or run: kubectl apply -f crds/"
-    : message;
+  const causes = [error, valueAt(error, "cause")];
+  return causes.some((one) => hasReason(one, "NotFound") && !isMissingObject(one))
+    ? `LockedCronJob is not installed in this cluster. Install the operator first, or run: ${applyCrds()}`
+    : messageOf(error);
 }
+
+export const applyCrds = (): string => command("kubectl", "apply", "-f", "crds/");

@@ -1,10 +1,11 @@
 /** Commands that run in the container of a replica take its settings. */
 import { readFile } from "node:fs/promises";
 import type { Io } from "./command.ts";
+import { command } from "../../client/reader.ts";
 
 /** How to run a command there, in the default installation. */
-export const IN_REPLICA =
-  "kubectl -n lockedcron-system exec deployment/lockedcron -- node lockedcron";
+export const inReplica = (): string =>
+  `${command("kubectl", "-n", "lockedcron-system")} exec deployment/lockedcron -- node lockedcron`;
 
 /** The flags of the replica in whose container the command runs; none elsewhere. */
 export async function flagsOfReplica(): Promise<string[]> {

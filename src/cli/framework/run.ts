@@ -1,4 +1,3 @@
-import { inCluster } from "../../api/commands.ts";
 import { escapeOf } from "../../base/text.ts";
 import { closest } from "../../config/closest.ts";
 import { parseFlags } from "../../config/command-line.ts";
@@ -7,6 +6,7 @@ import { CREDENTIALS } from "./flags.ts";
 import { readCall } from "./call.ts";
 import { commandIn, COMMANDS, commandsOf } from "../commands/index.ts";
 import { helpOf, overview } from "./help.ts";
+import { setReader, type Reader } from "../../client/reader.ts";
 
 /**
  * Everything that can move the cursor, clear the screen or turn the direction of text around. Commands print what others have written
@@ -31,18 +31,11 @@ function forFiles(given: Io, safe: Io): Io {
   return { ...safe, out };
 }
 
-/** Suggested commands get the cluster of this call. Output for programs stays as the cluster has it. */
-function forCluster(io: Io, { printsLogs, flags }: CommandSpec, call: Call): Io {
+/** Suggested commands get the cluster of this call. */
+function readerOf({ flags }: CommandSpec, call: Call): Reader {
   const { values } = flags === "settings" ? parseFlags(OF_CLUSTER, call.argv).parsed : call;
-  const { context, kubeconfig, "operator-namespace": operatorNamespace, output = "wide" } = values;
-  const aimed = (text: string): string =>
-    inCluster(text, { context, kubeconfig, operatorNamespace });
-  const isForPeople = printsLogs !== true && output === "wide";
-  return {
-    ...io,
-    out: (text) => io.out(isForPeople ? aimed(text) : text),
-    error: (text) => io.error(aimed(text)),
-  };
+  const { context, kubeconfig, "operator-namespace": operatorNamespace } = values;
+  return { context, kubeconfig, operatorNamespace };
 }
 
 const OF_CLUSTER = { flags: CREDENTIALS, hasOperands: true, dashedValue: /^-\d/ };
@@ -96,7 +89,8 @@ export async function runCli(words: readonly string[], given: Io): Promise<ExitC
   if (help) return print(io, await helpOf(entry.name, command));
   problems.push(...(command.problems?.(call, io.now()) ?? []));
   if (problems.length === 0) {
-    const own = command.printsFiles ? forFiles(given, io) : forCluster(io, command, call);
+    setReader(readerOf(command, call));
+    const own = command.printsFiles ? forFiles(given, io) : io;
     try {
       return await command.run(call, own);
     } catch (error) {

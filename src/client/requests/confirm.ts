@@ -1,5 +1,4 @@
 /** Says that a failed run, which may have finished, has done its work. */
-import { commandFor } from "../../api/commands.ts";
 import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../api/names.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { confirmedJobs, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
@@ -11,6 +10,7 @@ import { parseInstant } from "../../domain/schedule/index.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { openBackfill, openRuns } from "../view/runs.ts";
 import { waitingTriggers } from "../view/waiting.ts";
+import { commandFor } from "../reader.ts";
 
 /** The operator reads no more of the longest names. */
 const MOST_CONFIRMED = 250;

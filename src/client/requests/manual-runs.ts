@@ -1,5 +1,4 @@
 /** Asks for a run now, or for those of a past range again. The operator obeys the annotations. */
-import { commandFor, kubectlIn } from "../../api/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import {
   BACKFILL_ANNOTATION,
@@ -19,7 +18,7 @@ import {
   queuedTriggers,
   type Backfill,
 } from "../../domain/manual/manual.ts";
-import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
+import { isUnderWay } from "../../domain/takeover/move.ts";
 import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
 import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
 import { hasCalendar, hasHiddenTimes, parseWritten } from "../view/runs.ts";
@@ -28,6 +27,8 @@ import { hash32 } from "../../base/hash.ts";
 import { waitingTriggers, wasTaken } from "../view/waiting.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
+import { commandFor, kubectlIn } from "../reader.ts";
+import { underWay } from "../view/move.ts";
 
 export interface RunNow {
   id: string;

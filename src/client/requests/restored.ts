@@ -1,5 +1,4 @@
 /** After a restore from a backup: starts times that may have run, or leaves them as they are. */
-import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
@@ -26,6 +25,7 @@ import {
   scheduleOf,
 } from "./manual-runs.ts";
 import { isInFleet } from "../view/fleet.ts";
+import { commandFor } from "../reader.ts";
 
 export type Choice = Span & Pick<Backfill, "policy">;
 

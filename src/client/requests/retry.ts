@@ -1,11 +1,10 @@
 /** Runs the scheduled time of a run again that did not succeed. It is a backfill of this one time. */
-import { commandFor } from "../../api/commands.ts";
 import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsToStop, manualJobName } from "../../domain/manual/manual.ts";
-import { choicesText, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
+import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
@@ -25,6 +24,8 @@ import {
   timesIn,
 } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
+import { commandFor, shownTime } from "../reader.ts";
+import { actionsText, choicesFor } from "../view/actions.ts";
 
 export interface Retry {
   id: string;
@@ -38,6 +39,8 @@ export interface Retried extends Change {
   /** The new run. */
   job: string;
   tick: number;
+  /** What to know before it starts. They end the text. */
+  notes?: string[];
 }
 
 /** A run that is over, or active. */
@@ -68,7 +71,7 @@ export function retryRequested(
   refuseLost(records, same.at(-1) ?? run);
   if (timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined) {
     throw new Refusal(
-      `${rfc3339(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
+      `${shownTime(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );
   }
   const jobOf = (of: string) =>
@@ -76,10 +79,10 @@ export function retryRequested(
   const earlier = openBackfill(records, now);
   if (earlier !== undefined) {
     const job = jobOf(earlier.id);
-    const text = `the run of ${rfc3339(tick)} is requested already. Its Job is ${job}`;
+    const text = `the run of ${shownTime(tick)} is requested already. Its Job is ${job}`;
     if (earlier.next === tick) return { job, tick, text };
     throw new Refusal(
-      `a backfill or retry has still to start the run of ${rfc3339(earlier.next)}. Wait for it, or cancel it: ${cancelBackfill(object)}`,
+      `a backfill or retry has still to start the run of ${shownTime(earlier.next)}. Wait for it, or cancel it: ${cancelBackfill(object)}`,
     );
   }
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
@@ -88,16 +91,17 @@ export function retryRequested(
   const from = fromFor(object, tick);
   const policy = isBeside ? "Allow" : "Forbid";
   const job = jobOf(id);
-  const text = [
-    `retry requested for the run of ${rfc3339(tick)}, which ${ENDS[run.outcome]}. Its Job is ${job}`,
+  const done = `retry requested for the run of ${shownTime(tick)}, which ${ENDS[run.outcome]}. Its Job is ${job}`;
+  const notes = [
     ...(isBeside || openRuns(records).length === 0 ? [] : [AFTER_OTHERS]),
     ...(waitingTries(records).some((one) => one.tick === tick)
       ? ["It takes the place of the next try of spec.retry."]
       : []),
     ...notesOn(object, run, now),
-  ].join("\n");
+  ];
+  const text = [done, ...notes].join("\n");
   const annotations = backfillAnnotations({ id, from, to: tick, policy });
-  return { job, tick, text, body: { annotations, isExact: true } };
+  return { job, tick, text, notes, body: { annotations, isExact: true } };
 }
 
 /** Oldest first. */
@@ -146,10 +150,10 @@ function newest(object: LockedCronJob, runs: readonly Run[]): Run {
   const isOld = later.some(({ outcome }) => outcome === "Succeeded");
   if (active === undefined || !isOld || active.tick === run.tick) return run;
   // The person may mean the run that hangs now, and not one of last month.
-  const time = rfc3339(run.tick);
+  const time = shownTime(run.tick);
   throw new Refusal(
     `Job ${active.job} is still active. To end it first: ${commandFor(object.metadata, "stop", "--run", active.job ?? rfc3339(active.tick))}\n` +
-      `For the older run of ${time}, which ${ENDS[run.outcome]}: ${commandFor(object.metadata, "retry", "--run", time)}`,
+      `For the older run of ${time}, which ${ENDS[run.outcome]}: ${commandFor(object.metadata, "retry", "--run", rfc3339(run.tick))}`,
   );
 }
 
@@ -162,10 +166,10 @@ function refuseOlder(object: LockedCronJob, run: Run): void {
   const failedAt = parseTime(object.status?.lastFailureTime);
   const isOlder = outcome !== "Ending" && failedAt > startedAt + seconds * 1000 + SAME_END_MS;
   if (!isOlder || !isInFleet(object)) return;
-  const time = rfc3339(tick);
+  const time = shownTime(tick);
   throw new Refusal(
-    `a later run of the fleet failed at ${rfc3339(failedAt)}. ${otherRuns(object)}\n` +
-      `For the older run of ${time}, which ${ENDS[outcome]}: ${commandFor(object.metadata, "retry", "--run", time)}`,
+    `a later run of the fleet failed at ${shownTime(failedAt)}. ${otherRuns(object)}\n` +
+      `For the older run of ${time}, which ${ENDS[outcome]}: ${commandFor(object.metadata, "retry", "--run", rfc3339(run.tick))}`,
   );
 }
 
@@ -208,7 +212,7 @@ function refuseTriggered(object: LockedCronJob, run: Run): void {
 /** @param run of the time that is to run again */
 function refuseTwice(object: LockedCronJob, run: Run): void {
   const { tick, outcome, job = "", reason, exitCode } = run;
-  const time = rfc3339(tick);
+  const time = shownTime(tick);
   if (outcome === "Active") {
     throw new Refusal(
       jobsToStop(object).includes(job)
@@ -242,7 +246,7 @@ function refuseDoubt(object: LockedCronJob, same: readonly Run[], checked: Run |
   if (same.some((run) => run !== doubt && (run.startedAt ?? 0) >= startedAt + seconds * 1000))
     return;
   throw new Refusal(
-    `Job ${job} failed, but may have done its work. ${choicesText(object, job, isTriggered)}`,
+    `Job ${job} failed, but may have done its work. Check its results.${actionsText(object, choicesFor(job, isTriggered))}`,
   );
 }
 
@@ -266,13 +270,13 @@ function refuseLost({ object, ledger }: Records, { tick, reason, token = tick }:
   // After a restore, tokens go on from the clock.
   if (token < restoredAt(ledger)) {
     throw new Refusal(
-      `the run of ${rfc3339(tick)} is older than a restore, and a retry since the backup would not show. To run it anyway: ${command}`,
+      `the run of ${shownTime(tick)} is older than a restore, and a retry since the backup would not show. To run it anyway: ${command}`,
     );
   }
 }
 
 const lostText = (tick: number, command: string): string =>
-  `the run of ${rfc3339(tick)} may have succeeded, because its record was lost in a restore. To run it anyway: ${command}`;
+  `the run of ${shownTime(tick)} may have succeeded, because its record was lost in a restore. To run it anyway: ${command}`;
 
 const backfillOfTime = (object: LockedCronJob, tick: number): string =>
   commandFor(object.metadata, "backfill", "--from", rfc3339(tick), "--to", rfc3339(tick));

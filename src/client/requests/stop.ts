@@ -1,5 +1,4 @@
 /** Asks the operator to end runs that are active. */
-import { commandFor } from "../../api/commands.ts";
 import { STOP_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -10,7 +9,6 @@ import { jobsToStop, triggeredJob } from "../../domain/manual/manual.ts";
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
-import { rfc3339 } from "../../base/text.ts";
 import {
   openBackfill,
   openRuns,
@@ -32,6 +30,7 @@ import {
   outsider,
   withoutUs,
 } from "../view/fleet.ts";
+import { commandFor, shownTime } from "../reader.ts";
 
 export interface Stop {
   /** The name of a Job, or a scheduled time. */
@@ -39,8 +38,14 @@ export interface Stop {
   all?: boolean;
 }
 
+interface Stopped extends Change {
+  jobs: string[];
+  /** What happens afterwards. They end the text. */
+  notes: string[];
+}
+
 /** @throws Refusal when it is not clear which run is meant */
-export function stopRequested(seen: Seen, wanted: Stop, now: number): Change & { jobs: string[] } {
+export function stopRequested(seen: Seen, wanted: Stop, now: number): Stopped {
   const before = jobsToStop(seen.object);
   // A trigger that waits is stopped only by its name.
   const queued = waitingTriggers(seen)
@@ -57,10 +62,15 @@ export function stopRequested(seen: Seen, wanted: Stop, now: number): Change & {
     next.push("Runs in other clusters of the fleet continue. To stop them, add --context.");
   }
   if (jobs.every((job) => before.includes(job))) {
-    return { jobs, text: [`stop already requested for ${which}.`, ...next].join("\n") };
+    return {
+      jobs,
+      notes: next,
+      text: [`stop already requested for ${which}.`, ...next].join("\n"),
+    };
   }
   return {
     jobs,
+    notes: next,
     text: [`stop requested for ${which}.`, ...next].join("\n"),
     body: { annotations: { [STOP_ANNOTATION]: names.join() }, isExact: true },
   };
@@ -125,13 +135,13 @@ function whatStartsNext(seen: Seen, stopped: readonly string[], now: number): st
     return `Then Job ${trigger} starts at once. It was requested by trigger.`;
   const backfill = openBackfill(seen);
   if (backfill !== undefined) {
-    return `Then a backfill starts the run of ${rfc3339(backfill.next)} at once. To cancel it: ${cancelBackfill(object)}`;
+    return `Then a backfill starts the run of ${shownTime(backfill.next)} at once. To cancel it: ${cancelBackfill(object)}`;
   }
   const next = object.status?.nextScheduleTime;
   const isOff = suspensionOf(object, now) !== undefined && !isPaused(object.spec, ledger);
   if (isOff && goesOnElsewhere(object)) return `It is suspended here, but ${withoutUs(object)}.`;
   // Another cluster may have a request that waits.
   const which = isInFleet(object) ? "scheduled run of the fleet" : "run";
-  if (next !== undefined) return `The next ${which} starts at ${next}.`;
+  if (next !== undefined) return `The next ${which} starts at ${shownTime(Date.parse(next))}.`;
   return isIdle ? "No run starts next, because it is suspended." : "No run starts next.";
 }

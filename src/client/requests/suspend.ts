@@ -1,10 +1,9 @@
 /** Stops the scheduled runs of a LockedCronJob, and starts them again. */
-import { commandFor } from "../../api/commands.ts";
 import { RESUME_ANNOTATION, SUSPEND_NOTE_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
-import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
-import { isPaused, pausedText } from "../../domain/suspend/pause.ts";
+import { isUnderWay } from "../../domain/takeover/move.ts";
+import { isPaused, failuresText } from "../../domain/suspend/pause.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";
 import {
   MAX_NOTE,
@@ -17,6 +16,8 @@ import { rfc3339 } from "../../base/text.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { clustersText, isInFleet, offIn, runners, standsBack, withoutUs } from "../view/fleet.ts";
 import { suspendedAfterDeploy } from "./next-deploy.ts";
+import { commandFor, shownTime } from "../reader.ts";
+import { underWay } from "../view/move.ts";
 
 export const isNote = (text: string): boolean => shownNote(text) === text;
 export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
@@ -29,12 +30,16 @@ export function suspended(object: LockedCronJob, wanted: Suspension, now: number
   }
   const before = suspensionOf(asWritten(object), now);
   if (before !== undefined && before.until >= wanted.until) {
-    const already = `already suspended${untilAndWhy(before)}`;
+    const already = `already suspended${untilAndWhy(before, shownTime)}`;
     const isEnough =
       wanted.until === Infinity || suspendedAfterDeploy(asWritten(object), now) >= wanted.until;
     if (isEnough || before.until < Infinity) return { text: parts(already, withoutUs(object)) };
     const end = rfc3339(wanted.until);
-    const text = parts(already, `after a deploy it stays so until ${end}`, withoutUs(object));
+    const text = parts(
+      already,
+      `after a deploy it stays so until ${shownTime(wanted.until)}`,
+      withoutUs(object),
+    );
     return { text, body: { spec: { suspendUntil: end }, annotations: {} } };
   }
   const { until, note = null } = wanted;
@@ -48,7 +53,7 @@ export function suspended(object: LockedCronJob, wanted: Suspension, now: number
   const rest = active === 1 ? "1 active run continues" : `${active} active runs continue`;
   // With its own note, what was suspended before is not resumed with the others.
   const kept = before === undefined ? note : (before.note ?? null);
-  const why = untilAndWhy({ until, ...(kept !== null && { note: kept }) });
+  const why = untilAndWhy({ until, ...(kept !== null && { note: kept }) }, shownTime);
   const text = parts(`suspended${why}`, active > 0 && rest, withoutUs(object));
   return { text, body: { spec, annotations: { [SUSPEND_NOTE_ANNOTATION]: kept } } };
 }
@@ -75,11 +80,13 @@ export function resumed(object: LockedCronJob, { note, id }: Resumption, now: nu
   const stays = suspendedCronJob(object);
   if (before === undefined && !hasFailed) return { text: stays ?? parts("not suspended", off) };
   if (note !== undefined && note !== before?.note) {
-    return { text: `still suspended${before ? untilAndWhy(before) : ""}: it has another note` };
+    return {
+      text: `still suspended${before ? untilAndWhy(before, shownTime) : ""}: it has another note`,
+    };
   }
   const staysPaused = !hasFailed && isPaused(spec, object.status);
   const text = staysPaused
-    ? `no longer suspended, but ${pausedText(object)}`
+    ? `no longer suspended, but no scheduled run starts, because ${failuresText(spec.pauseAfterFailures)}. Fix the cause, then run ${commandFor(metadata, "resume")}`
     : (stays ?? parts(resumedText(object, hasFailed), off));
   const annotations = {
     [SUSPEND_NOTE_ANNOTATION]: null,

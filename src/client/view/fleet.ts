@@ -7,6 +7,8 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
+import { fleetCommand } from "../reader.ts";
+import { actionsFor, actionsText } from "./actions.ts";
 
 /** Why no run ever starts, if it has `spec.fleet` in a cluster that is in no fleet. */
 export function noFleet(object: LockedCronJob): string | undefined {
@@ -166,9 +168,12 @@ export function otherRuns(object: LockedCronJob): string | undefined {
 export function waitsForTurn(object: LockedCronJob): string | undefined {
   const [outside, active] = [outsider(object), activeIn(object)];
   if (isDrained(object)) {
-    return `It waits, because this cluster is drained. To end that: lockedcron fleet undrain ${fleetOf(object)?.cluster}`;
+    return `It waits, because this cluster is drained. To end that: ${fleetCommand("undrain", fleetOf(object)?.cluster ?? "")}`;
   }
-  if (silence(object) !== undefined) return `It waits: ${silence(object)}`;
+  if (silence(object) !== undefined) {
+    const actions = actionsFor(object, { reason: Reason.ClusterSilent });
+    return `It waits: ${silence(object)}${actionsText(object, actions)}`;
+  }
   if (outside !== undefined) {
     return `It waits while cluster ${outside} runs this LockedCronJob without spec.fleet.`;
   }

@@ -1,12 +1,68 @@
-/** Whether a LockedCronJob is all right. Without an active operator, its status is old. */
+/** What is wrong with a LockedCronJob, as data. This is the only ranking: each view shows the problems in this order. */
+import { decisionsOf, type Decided } from "../../api/deprecated.ts";
+import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { Condition, LockedCronJob } from "../../api/types.ts";
+import { ago } from "../../base/text.ts";
 import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
-import type { Presence } from "./presence.ts";
-import { disagreement } from "./fleet.ts";
+import { ownRuleOf } from "../../domain/takeover/rules.ts";
+import { shownTime } from "../reader.ts";
+import { actionsFor, type Action, type Cause, TRIGGER } from "./actions.ts";
+import { disagreement, here } from "./fleet.ts";
+import { unfinishedMove } from "./move.ts";
+import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
+import { causeOfWait } from "./waiting.ts";
+import { manualKindOf } from "../../domain/manual/manual.ts";
+import { failuresText } from "../../domain/suspend/pause.ts";
+
+export interface Problem extends Cause {
+  /** Our words, or a message of the operator as it is. */
+  readonly text: string;
+  /** Unattended: no operator acts on the job, so its status is old. Held: runs do not start now. */
+  readonly effect?: "Unattended" | "Held";
+  readonly actions: readonly Action[];
+}
+
+/** Why a pod of an active run cannot start. */
+export type Block = Pick<Problem, "reason" | "job" | "text">;
+
+export interface Facts {
+  readonly now: number;
+  readonly presence?: Presence | undefined;
+  readonly block?: Block | undefined;
+}
+
+/** @param blocks see blocksOf */
+export function blockIn(
+  { metadata, status }: LockedCronJob,
+  blocks: ReadonlyMap<string, string | undefined> | undefined,
+): Block | undefined {
+  return status?.active?.flatMap(({ name: job }) => {
+    const reason = blocks?.get(keyOf(metadata.namespace, job));
+    return reason === undefined ? [] : [{ reason, job, text: reason }];
+  })[0];
+}
+
+/** The first problem, in one word; undefined when there is none. */
+export const problemOf = (
+  object: LockedCronJob,
+  now: number,
+  block?: Block,
+  presence?: Presence,
+): string | undefined => problemsOf(object, { now, block, presence })[0]?.reason;
+
+export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
+  const [alone, ready] = [unattended(object, facts), healthOf(object)];
+  if (alone !== undefined) return [alone];
+  if (ready === undefined)
+    return [{ reason: "NotSeen", text: "no replica of the operator has seen it yet", actions: [] }];
+  const all = [...holding(object, ready, facts.block), ...others(object, ready, facts.now)];
+  // Ready repeats the reason of another condition.
+  return all.filter((one, i) => all.findIndex(({ reason }) => reason === one.reason) === i);
+}
 
 /** Even a replica that takes over from a dead one is faster, ms. */
 const OVERDUE_AFTER_MS = 60_000;
@@ -20,47 +76,113 @@ export function overdueSince(object: LockedCronJob, now: number): string | undef
   return isOverdue && suspensionOf(object, now) === undefined ? next : undefined;
 }
 
-/**
- * What is wrong, in one word; undefined when nothing is.
- * @param block why a pod of its run cannot start
- */
-export function problemOf(
-  object: LockedCronJob,
-  now: number,
-  block?: string,
-  presence?: Presence,
-): string | undefined {
-  if (isUnderWay(object)) return "MoveNotFinished";
-  if (overdueSince(object, now) !== undefined) return "Overdue";
-  const ready = healthOf(object);
-  if (ready === undefined) return "NotSeen";
-  if (presence === "absent") return "NoOperator";
-  if (presence === "unanswered") return "Unanswered";
-  // Such as ImagePullBackOff, which says more.
-  if (ready.reason === Reason.PodsPending) return block ?? ready.reason;
-  if (ready.status !== "True") return ready.reason;
-  if (block !== undefined) return block;
+function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | undefined {
+  const effect = "Unattended";
+  if (isUnderWay(object)) return { reason: "MoveNotFinished", effect, ...unfinishedMove(object) };
+  const since = overdueSince(object, now);
+  if (since === undefined && presence !== "absent" && presence !== "unanswered") return undefined;
+  const words = ["get", "pods", "-A", "-l", "app.kubernetes.io/component=operator"];
+  const actions = [{ purpose: "see whether the operator works", verb: "kubectl", words }];
+  const unseen = healthOf(object) === undefined ? "NotSeen" : undefined;
+  if (since === undefined && presence === "unanswered")
+    return { reason: unseen ?? "Unanswered", effect, text: NO_ANSWER, actions };
+  // Without a replica, the status of a LockedCronJob does not have the runs of the CronJob controller.
+  const { name = "", fallback } = object.spec.cronJobRef ?? {};
+  const rule = fallback && ownRuleOf(object, { ledger: undefined, isClusterPaused: false, now });
+  const instead =
+    fallback === true && rule === undefined
+      ? ". With cronJobRef.fallback, the CronJob controller starts the runs"
+      : "";
+  const cronJob = ["get", "cronjob", name, "-n", object.metadata.namespace];
+  if (instead !== "") actions.push({ purpose: "see those runs", verb: "kubectl", words: cronJob });
+  if (since === undefined) {
+    const text = `${NO_REPLICA}${instead || `, so no run starts${here(object)}`}`;
+    return { reason: unseen ?? "NoOperator", effect, text, actions };
+  }
+  const tick = Date.parse(since);
+  const why = `${whyOverdue(object, presence)}${instead}`;
+  const text = `overdue since ${shownTime(tick)} (${ago(since, now)}): ${why}`;
+  return { reason: "Overdue", effect, tick, text, actions };
+}
+
+function whyOverdue(object: LockedCronJob, presence: Presence | undefined): string {
+  const { reason, message } = conditionOf(object, "Ready") ?? {};
+  const hasError = reason === Reason.RunOverdue || reason === Reason.ReconcileFailed;
+  const active = "a replica of the operator is active, but does not update this job";
+  return `${presence === "active" ? active : NO_REPLICA}${hasError ? `. Its last message: ${message}` : ""}`;
+}
+
+/** The run that is due waits for a person. */
+const FOR_A_PERSON: readonly string[] = [
+  Reason.PausedAfterFailures,
+  Reason.ClusterPaused,
+  Reason.UpstreamFailed,
+];
+
+function holding(object: LockedCronJob, ready: Condition, block: Block | undefined): Problem[] {
+  const { waiting = [] } = object.status ?? {};
   const mutexes = conditionOf(object, "MutexesAvailable");
   // To wait for a slot is what a semaphore is for.
-  const isSlot = object.status?.waiting?.some(({ on }) => on.kind === "Semaphore") === true;
-  if (mutexes?.status === "False" && !(isSlot && mutexes.reason === Reason.MutexBusy))
-    return mutexes.reason;
-  // The run that is due waits for a person.
-  const paused: readonly string[] = [Reason.PausedAfterFailures, Reason.ClusterPaused];
-  if (paused.includes(ready.reason)) return ready.reason;
-  if (ready.reason === Reason.UpstreamFailed) return ready.reason;
-  const restored = conditionOf(object, "Restored");
-  if (restored !== undefined) return restored.reason;
-  if (runInDoubt(object, now) !== undefined) return Reason.MayHaveFinished;
-  // After spec.notAfter, people want no runs.
-  if (ready.reason === Reason.NeverFires && object.spec.notAfter === undefined) return ready.reason;
-  const success = conditionOf(object, "SuccessOverdue");
-  if (success?.reason === Reason.SuccessDeadlineMissed) return success.reason;
-  if ((object.status?.consecutiveFailures ?? 0) > 0 && !endsElsewhere(object)) return "Failed";
-  if (success?.status === "True") return success.reason;
-  // An older operator does not say whether the active run is within its usual time.
-  if (success === undefined && ready.reason === Reason.JobAlreadyActive) return ready.reason;
-  if (missedAt(object, now) !== undefined) return "Missed";
-  const slots = conditionOf(object, "SemaphoresInSync");
-  return slots?.status === "False" ? slots.reason : disagreement(object)?.reason;
+  const isForSlot =
+    mutexes?.reason === Reason.MutexBusy && waiting.some(({ on }) => on.kind === "Semaphore");
+  // A reason such as ImagePullBackOff says more.
+  const isBlock = ready.reason === Reason.PodsPending && block !== undefined;
+  return [
+    ready.status !== "True" && !isBlock && toldBy(object, ready),
+    block && { ...block, actions: actionsFor(object, { ...block, reason: Reason.PodsPending }) },
+    mutexes?.status === "False" && !isForSlot && toldBy(object, mutexes),
+    FOR_A_PERSON.includes(ready.reason) && toldBy(object, ready),
+  ].flatMap((problem) => (problem ? [{ ...problem, effect: "Held" }] : []));
+}
+
+function others(object: LockedCronJob, ready: Condition, now: number): Problem[] {
+  const { consecutiveFailures: failures = 0 } = object.status ?? {};
+  const [restored, success, slots] = ["Restored", "SuccessOverdue", "SemaphoresInSync"].map(
+    (type) => conditionOf(object, type),
+  );
+  const [doubt, missed] = [runInDoubt(object, now), missedAt(object, now)];
+  const left = restored?.reason === Reason.MayHaveRun ? "times that may have run" : "a problem";
+  const isFailing = failures > 0 && ready.reason !== Reason.PausedAfterFailures;
+  const told = (condition: Condition | undefined) => condition && toldBy(object, condition);
+  const decisions = decisionsOf(object.status);
+  const failure = decisions.findLast(({ outcome }) => outcome === "Failed");
+  const miss = decisions.findLast(
+    ({ decision, time }) => decision === "Missed" && Date.parse(time) === missed,
+  );
+  return [
+    // The condition has the details.
+    restored && { ...toldBy(object, restored), text: `a restore has left ${left}` },
+    doubt && toldBy(object, doubt, doubt.job),
+    // After spec.notAfter, people want no runs.
+    ready.reason === Reason.NeverFires && object.spec.notAfter === undefined && told(ready),
+    success?.reason === Reason.SuccessDeadlineMissed && told(success),
+    isFailing && !endsElsewhere(object) && ofRun(object, "Failed", failuresText(failures), failure),
+    success?.status === "True" && told(success),
+    // An older operator does not say whether the active run is within its usual time.
+    success === undefined && ready.reason === Reason.JobAlreadyActive && told(ready),
+    missed !== undefined && ofRun(object, "Missed", "a run was missed", miss),
+    slots?.status === "False" && told(slots),
+    told(disagreement(object)),
+  ].filter((problem) => problem !== undefined && problem !== false);
+}
+
+/** What the operator says, with the wait that has the same reason. */
+export function toldBy(
+  object: LockedCronJob,
+  { reason, message }: Pick<Condition, "reason" | "message">,
+  job?: string,
+): Problem {
+  const wait = object.status?.waiting?.find((one) => one.reason === reason);
+  const cause = { reason, job, ...(wait && causeOfWait(wait)) };
+  return { ...cause, text: message, actions: actionsFor(object, cause) };
+}
+
+function ofRun({ metadata }: LockedCronJob, reason: string, text: string, run?: Decided): Problem {
+  if (run === undefined) return { reason, text, actions: [] };
+  const [job, tick] = [run.job, Date.parse(run.scheduledTime)];
+  const hasNoTime =
+    run.reason === Reason.AlreadyPast || manualKindOf(metadata.name, job ?? "") === "trigger";
+  const again = hasNoTime ? TRIGGER : { purpose: "repeat it", verb: "retry", job, tick };
+  const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
+  return { reason, text, job, tick, actions: [...log, again] };
 }

@@ -14,6 +14,7 @@ import {
 import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
 import { activeIn } from "./fleet.ts";
 import type { Seen } from "./runs.ts";
+import { actionsFor, actionsText, type Cause } from "./actions.ts";
 
 /** The triggers whose runs have not begun, in their order. */
 export function waitingTriggers({ object, ledger }: Seen): Trigger[] {
@@ -46,11 +47,10 @@ export function waitOf(
   return waits.find((one) => one.job === job) ?? waits.at(-1);
 }
 
+type Wait = Pick<WaitingStatus, "reason" | "message"> & Partial<WaitingStatus>;
+
 /** As waitOf. What stops all runs is in the conditions, and an older operator has nothing else. */
-export function whyWaiting(
-  object: LockedCronJob,
-  job?: string,
-): Pick<WaitingStatus, "reason" | "message"> | undefined {
+export function whyWaiting(object: LockedCronJob, job?: string): Wait | undefined {
   const told = [conditionOf(object, "MutexesAvailable"), healthOf(object)].find(
     (one) => one?.status === "False" || one?.reason === Reason.ClusterPaused,
   );
@@ -60,4 +60,15 @@ export function whyWaiting(
       ? undefined
       : { reason: Reason.OtherCluster, message: `cluster ${other} has an active run` };
   return waitOf(object, job) ?? told ?? elsewhere;
+}
+
+export const causeOfWait = ({ reason, on, scheduledTime }: Wait): Cause => ({
+  reason,
+  on,
+  tick: scheduledTime === undefined ? undefined : Date.parse(scheduledTime),
+});
+
+/** For the terminal: the message of a wait, and what to do about it. */
+export function waitText(object: LockedCronJob, wait: Wait | undefined) {
+  return wait && wait.message + actionsText(object, actionsFor(object, causeOfWait(wait)));
 }

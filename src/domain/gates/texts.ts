@@ -15,7 +15,3 @@ export const whyJobless = ({ refusal }: Run): string =>
   refusal === undefined
     ? "no Job was created"
     : `the Job could not be created (${refusal.reason}: ${refusal.message})`;
-
-/** What a message says behind the runs that were missed or wait. */
-export const whyIn = (message: string): string =>
-  message.replace(/^(?:.*? (?:was|were) (?:missed|skipped)|run \S+ waits): /, "");

@@ -9,9 +9,17 @@ import { formatInstant } from "./rfc3339.ts";
 
 export type ParseScheduleResult =
   /** `calendars` is absent without one that is known. */
-  | { ok: true; schedule: Schedule; calendars?: readonly CalendarUse[] }
-  /** `isUnread`: the spec may be right, and its calendar has not been read. */
-  | { ok: false; reason: ScheduleErrorReason; message: string; isUnread?: true };
+  { ok: true; schedule: Schedule; calendars?: readonly CalendarUse[] } | ScheduleError;
+
+interface ScheduleError {
+  ok: false;
+  reason: ScheduleErrorReason;
+  message: string;
+  /** The spec may be right, and its calendar has not been read. */
+  isUnread?: true;
+  /** The mistake is in this field, and in no expression. */
+  field?: "notBefore" | "notAfter";
+}
 
 /** A schedule as the operator reads it. */
 export interface ResolvedSchedule {

@@ -27,11 +27,13 @@ const FIELDS = Object.keys({
 /**
  * @param identity `namespace/name` of the LockedCronJob, the default of `hashSeed`
  * @param calendarOf see readExclude
+ * @param placeOf what a message about an entry of `schedules` begins with
  */
 export function parseSpec(
   spec: ScheduleSpec,
   identity: string,
   calendarOf?: CalendarOf,
+  placeOf = (index: number): string => `schedules[${index}]: `,
 ): ParseScheduleResult {
   const seed = spec.hashSeed ?? identity;
   const entries =
@@ -52,7 +54,7 @@ export function parseSpec(
       name: "name" in entry ? entry.name : undefined,
       excluded: excludes.times,
     });
-    const where = spec.schedules === undefined ? "" : `schedules[${i}]: `;
+    const where = spec.schedules === undefined ? "" : placeOf(i);
     if (!read.ok) return { ...read, message: `${where}${read.message}` };
     if (spec.schedules !== undefined && read.member.fields === null) {
       return refused(
@@ -64,10 +66,8 @@ export function parseSpec(
   const [notBefore, notAfter] = [spec.notBefore, spec.notAfter].map((text) =>
     text === undefined ? undefined : (parseInstant(text) ?? NaN),
   );
-  if (Number.isNaN(notBefore))
-    return refused(`notBefore ${quote(spec.notBefore)} is no RFC 3339 time`);
-  if (Number.isNaN(notAfter))
-    return refused(`notAfter ${quote(spec.notAfter)} is no RFC 3339 time`);
+  const field = Number.isNaN(notBefore) ? "notBefore" : Number.isNaN(notAfter) && "notAfter";
+  if (field) return { ...refused(`${field} ${quote(spec[field])} is no RFC 3339 time`), field };
   const { jitterSeconds } = spec;
   const schedule = scheduleOf(members, { notBefore, notAfter, jitterSeconds, seed });
   return { ok: true, schedule, ...(excludes.uses.length > 0 && { calendars: excludes.uses }) };
@@ -75,9 +75,8 @@ export function parseSpec(
 
 export const isManual = ({ schedule }: ScheduleSpec): boolean => schedule === MANUAL;
 
-function refused(message: string): ParseScheduleResult {
-  return { ok: false, reason: "UnparseableSchedule", message };
-}
+const refused = (message: string) =>
+  ({ ok: false, reason: "UnparseableSchedule", message }) as const;
 
 function quote(text: string | undefined): string {
   return JSON.stringify(text);

@@ -18,10 +18,11 @@ export function isPaused(
   return consecutiveFailures >= pauseAfterFailures;
 }
 
+export const failuresText = (count = 1): string =>
+  `the last ${count === 1 ? "run" : `${count} runs`} failed`;
+
 export function pausedText({ metadata, spec }: LockedCronJob): string {
-  const { pauseAfterFailures = 1 } = spec;
-  const failed = pauseAfterFailures === 1 ? "run" : `${pauseAfterFailures} runs`;
-  return `no scheduled run starts, because the last ${failed} failed. Fix the cause, then run ${commandFor(metadata, "resume")}`;
+  return `no scheduled run starts, because ${failuresText(spec.pauseAfterFailures)}. Fix the cause, then run ${commandFor(metadata, "resume")}`;
 }
 
 /**

@@ -53,7 +53,7 @@ export const clusterPausedMessage = (pause: Suspension): string =>
   `no run of the cluster starts${untilAndWhy(pause)}: an administrator has paused all of them`;
 
 /** Stands behind a sentence: ` until 2026-01-01T06:00:00Z (note: "database upgrade")`. The quotes show that these are words of a person. */
-export function untilAndWhy({ until, note }: Suspension): string {
-  const end = until === Infinity ? "" : ` until ${rfc3339(until)}`;
+export function untilAndWhy({ until, note }: Suspension, timeText = rfc3339): string {
+  const end = until === Infinity ? "" : ` until ${timeText(until)}`;
   return note === undefined ? end : `${end} (note: ${JSON.stringify(note)})`;
 }

@@ -1,6 +1,5 @@
 /** The mark of a move from or to CronJob that has begun and not ended. */
-import { commandFor } from "../../api/commands.ts";
-import { DONE_UNTIL_ANNOTATION, TAKEOVER_LABEL } from "../../api/names.ts";
+import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import type { ObjectMeta } from "../../api/types.ts";
 
 interface Marked {
@@ -18,13 +17,3 @@ export function markIn(object: Marked | undefined): Direction | undefined {
 }
 
 export const isUnderWay = (object: Marked | undefined): boolean => markIn(object) !== undefined;
-
-/** What to say of such an object. */
-export function underWay({ metadata }: Marked): string {
-  if (metadata.ownerReferences?.some(({ kind }) => kind === "CronJob") === true) {
-    return `the label ${TAKEOVER_LABEL} no longer applies, so the operator starts no run. It gives the CronJob back, and deletes this reference. To stop the runs, suspend the CronJob`;
-  }
-  const { name = "NAME", namespace = "NAMESPACE" } = metadata;
-  const back = markIn({ metadata }) === "back" ? ["--back"] : [];
-  return `a move has begun and not ended, so the operator starts no run. Repeat: ${commandFor({ namespace, name }, "migrate", ...back)}`;
-}

@@ -2,7 +2,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { keyOf } from "../../api/names.ts";
 import type { Change } from "../../domain/manual/change.ts";
-import { withTimes } from "../parts/message.ts";
 import { timeText } from "../parts/time.tsx";
 import { tryOut } from "./steps.ts";
 import { fieldTime, timeOfField } from "./times.ts";
@@ -76,7 +75,7 @@ export function Preview({ objects, changeOf }: PreviewProps) {
           const { text, refusal } = tryOut(() => changeOf(object));
           return (
             <li key={uid} class={refusal === undefined ? undefined : "wrong"}>
-              {withTimes(refusal ?? `${keyOf(namespace, name)}: ${text}`)}
+              {refusal ?? `${keyOf(namespace, name)}: ${text}`}
             </li>
           );
         })}

@@ -4,10 +4,9 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Absence } from "../cluster/connection.tsx";
-import { withTimes } from "../parts/message.ts";
-import { Text } from "../parts/text.tsx";
 import { tree } from "../tree.ts";
 import { carryOut, type Progress, type Step } from "./steps.ts";
+import { to } from "../address.ts";
 
 /** Above all views: the object or the run whose button opened it may disappear meanwhile. */
 const asked = signal<VNode>();
@@ -36,15 +35,18 @@ interface QuestionProps {
   steps: readonly Step[];
   /** Why it cannot be done with what the person has entered. */
   refusal?: string | undefined;
-  /** Its runs are links in the result. */
   object?: LockedCronJob;
+  /** The result leads to the run of this Job. */
+  job?: string | undefined;
   children: ComponentChildren;
 }
 
-export function Question({ title, verb, steps, refusal, object, children }: QuestionProps) {
+export function Question({ title, verb, steps, refusal, object, job, children }: QuestionProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [progress, setProgress] = useState<Progress>();
   const id = useId();
+  const { namespace = "", name = "" } = object?.metadata ?? {};
+  const run = job && to(["jobs", namespace, name, "runs", job]);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const close = (): void => dialog.current?.close();
   // The Back button leads to another view.
@@ -78,7 +80,7 @@ export function Question({ title, verb, steps, refusal, object, children }: Ques
           </p>
         </form>
       ) : (
-        <Result progress={progress} object={object} close={close} />
+        <Result progress={progress} run={run} close={close} />
       )}
     </dialog>
   );
@@ -92,11 +94,12 @@ function keepInside(event: KeyboardEvent): void {
 
 interface ResultProps {
   progress: Progress;
-  object: LockedCronJob | undefined;
+  /** Its address. */
+  run: string | undefined;
   close: () => void;
 }
 
-function Result({ progress, object, close }: ResultProps) {
+function Result({ progress, run, close }: ResultProps) {
   const { count, done, failed } = progress;
   const open = count - done.length - failed.length;
   return (
@@ -113,12 +116,12 @@ function Result({ progress, object, close }: ResultProps) {
       <ul class="said">
         {failed.map((text, i) => (
           <li key={i} class="wrong">
-            {withTimes(text)}
+            {text}
           </li>
         ))}
         {done.map((text) => (
           <li key={text}>
-            {object ? <Text object={object}>{withTimes(text)}</Text> : withTimes(text)}
+            {text} {run && <a href={run}>See the run</a>}
           </li>
         ))}
       </ul>

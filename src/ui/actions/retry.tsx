@@ -17,6 +17,7 @@ import { changing, newId, tryOut } from "./steps.ts";
 export function Retry({ object, tick }: { object: LockedCronJob; tick: number }) {
   const { client, now } = useCluster();
   const [id] = useState(newId);
+  const [job, setJob] = useState<string>();
   const { ledger, history } = useRecords(object);
   const { namespace, name } = object.metadata;
   const changeOf = (newest: LockedCronJob, itsLedger: Ledger | undefined) => {
@@ -31,25 +32,24 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
   };
   const retry = changing(client, object, async (newest) => {
     const change = changeOf(newest, await readLedger(client, newest));
-    return { ...change, text: change.text.replace(/Its Job is (\S+)/, "It is Job $1.") };
+    setJob(change.job);
+    return change;
   });
-  const { text = "", refusal } = tryOut(() => changeOf(object, ledger));
+  const { notes, refusal } = tryOut(() => changeOf(object, ledger));
   return (
     <Question
       title={`Retry ${keyOf(namespace, name)}`}
       verb="Retry"
       object={object}
+      job={job}
       steps={[retry]}
       refusal={refusal}
     >
       <p>The run of {timeText(tick)} starts again, with the present Job template.</p>
       <p>The old run may have done a part of its work. Check that repeating it does no harm.</p>
-      {text
-        .split("\n")
-        .slice(1)
-        .map((note) => (
-          <p key={note}>{note}</p>
-        ))}
+      {notes?.map((note) => (
+        <p key={note}>{note}</p>
+      ))}
     </Question>
   );
 }

@@ -38,6 +38,7 @@ export function RunNow({ object }: { object: LockedCronJob }) {
       title={`Run ${key} now`}
       verb="Run now"
       object={object}
+      job={triggeredJob(metadata.name, id)}
       steps={[changing(client, object, changeOf)]}
       refusal={tryOut(() => changeOf(object)).refusal}
     >

@@ -69,11 +69,11 @@ export const changing =
   };
 
 /** What a change would say, or why it is refused. */
-export function tryOut(changeOf: () => Change): { text?: string; refusal?: string } {
+export function tryOut<T extends Change>(changeOf: () => T): Partial<T> & { refusal?: string } {
   try {
-    return { text: changeOf().text };
+    return changeOf();
   } catch (error) {
-    if (error instanceof Refusal) return { refusal: error.message };
+    if (error instanceof Refusal) return { ...({} as Partial<T>), refusal: error.message };
     throw error;
   }
 }

@@ -2,7 +2,6 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { stopRequested } from "../../client/requests/stop.ts";
 import { readLedger } from "../../client/cluster.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { withTimes } from "../parts/message.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { Question } from "./question.tsx";
 import { changing, tryOut } from "./steps.ts";
@@ -10,24 +9,24 @@ import { changing, tryOut } from "./steps.ts";
 export function Stop({ object, job }: { object: LockedCronJob; job: string }) {
   const { client, now } = useCluster();
   const { ledger } = useRecords(object);
-  const { text = "", refusal } = tryOut(() =>
+  const { notes, refusal } = tryOut(() =>
     stopRequested({ object, ledger }, { run: job }, now.peek()),
   );
   const stop = changing(client, object, async (newest) => {
     const seen = { object: newest, ledger: await readLedger(client, newest) };
     return stopRequested(seen, { run: job }, now.peek());
   });
-  const [, next] = text.split("\n");
   return (
     <Question
       title={`Stop run ${job}`}
       verb="Stop the run"
       object={object}
+      job={job}
       steps={[stop]}
-      refusal={refusal && withTimes(refusal)}
+      refusal={refusal}
     >
       <p>This deletes the Job and its pods, with their logs. Save the log first if you need it.</p>
-      <p>The run does not start again by itself. {next && withTimes(next)}</p>
+      <p>The run does not start again by itself. {notes?.join(" ")}</p>
     </Question>
   );
 }

@@ -5,7 +5,6 @@ import { ManyActions } from "../actions/actions.tsx";
 import { setQuery, view } from "../address.ts";
 import { currentOf, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Boundary } from "../parts/boundary.tsx";
-import { inShownCluster } from "../parts/commands.ts";
 import { Mark } from "../parts/mark.tsx";
 import { STATES } from "../runs/run.ts";
 import { WhyPanel } from "../why/panel.tsx";
@@ -15,6 +14,7 @@ import { RangeBar } from "./range-bar.tsx";
 import { JobRow } from "./row.tsx";
 import { filterOf, isShown, ONLY, rowsOf, type Filter, type Row } from "./rows.ts";
 import { Window } from "./window.tsx";
+import { command } from "../../client/reader.ts";
 
 export function Grid() {
   const cluster = useCluster();
@@ -43,7 +43,7 @@ export function Grid() {
       {rows.length === 0 && (
         <p>
           There is no LockedCronJob yet. To create one, run{" "}
-          <code>{inShownCluster("kubectl apply -f examples/every-minute.yaml")}</code> in your
+          <code>{command("kubectl", "apply", "-f", "examples/every-minute.yaml")}</code> in your
           clone.
         </p>
       )}

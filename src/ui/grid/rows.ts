@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import type { blocksOf } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { problemOf } from "../../client/view/problem.ts";
+import { problemOf, blockIn } from "../../client/view/problem.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn } from "../../client/view/fleet.ts";
 
@@ -41,9 +41,7 @@ export function rowOf(
   presence?: Presence,
 ): Row {
   const { namespace, name } = object.metadata;
-  const block = object.status?.active
-    ?.map((job) => blocks?.get(keyOf(namespace, job.name)))
-    .find((reason) => reason !== undefined);
+  const block = blockIn(object, blocks);
   return { key: keyOf(namespace, name), object, problem: problemOf(object, now, block, presence) };
 }
 

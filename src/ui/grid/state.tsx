@@ -6,12 +6,12 @@ import { activeIn, goesOnElsewhere } from "../../client/view/fleet.ts";
 import { stateOf } from "../../client/view/state.ts";
 import { to } from "../address.ts";
 import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
-import { sentence } from "../parts/message.ts";
-import { Text } from "../parts/text.tsx";
 import { idOf } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { sentenceOf } from "../why/explain.ts";
 import type { Row } from "./rows.ts";
+import { timeText } from "../parts/time.tsx";
+import { Offers } from "../actions/offers.tsx";
 
 export function State({ row: { object, problem } }: { row: Row }) {
   const now = useCluster().now.value;
@@ -24,16 +24,14 @@ export function State({ row: { object, problem } }: { row: Row }) {
   const times =
     problem === "Failed" && consecutiveFailures > 1 ? ` ${consecutiveFailures} times` : "";
   const said = [suspension && off, problem && inWords(problem) + times].filter(Boolean).join(". ");
-  const note = suspension === undefined ? "" : untilAndWhy(suspension);
+  const note = suspension === undefined ? "" : untilAndWhy(suspension, timeText);
   return (
     <span class="both" role="cell">
       <span class={`state ${problem === undefined ? "quiet" : "wrong"}`}>{said || next}</span>
       {problem !== undefined && !ABOVE.includes(problem) && (
-        <p class="message">
-          <Problem object={object} problem={problem} />
-        </p>
+        <Problem object={object} problem={problem} />
       )}
-      {note !== "" && <p class="message quiet">{sentence(off + note)}</p>}
+      {note !== "" && <p class="message quiet">{off + note}</p>}
     </span>
   );
 }
@@ -57,21 +55,21 @@ function Problem({ object, problem }: { object: LockedCronJob; problem: string }
   const run = ["Failed", "Missed"].includes(problem)
     ? runs.findLast(({ state }) => state === problem)
     : undefined;
-  if (run === undefined) {
-    const state = stateOf(
-      object,
-      pendingIn(cluster, namespace),
-      now,
-      cluster.presenceOf(object, now),
+  if (run !== undefined) {
+    return (
+      <p class="message">
+        {sentenceOf({ object, run, now })}{" "}
+        <a href={to(["jobs", namespace, name, "runs", idOf(run)])}>
+          {run.job === undefined ? "Details" : "Log and details"}
+        </a>
+      </p>
     );
-    return <Text object={object}>{sentence(state)}</Text>;
   }
+  const presence = cluster.presenceOf(object, now);
+  const { clauses, problems } = stateOf(object, pendingIn(cluster, namespace), now, presence);
   return (
-    <>
-      <Text object={object}>{sentenceOf({ object, run, now })}</Text>{" "}
-      <a href={to(["jobs", namespace, name, "runs", idOf(run)])}>
-        {run.job === undefined ? "Details" : "Log and details"}
-      </a>
-    </>
+    <div class="message">
+      {clauses.join("; ")} <Offers object={object} actions={problems[0]?.actions ?? []} />
+    </div>
   );
 }

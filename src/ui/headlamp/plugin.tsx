@@ -4,10 +4,11 @@ import { seesAll } from "../../client/cluster.ts";
 import { followAddress, readAddress } from "../address.ts";
 import { App } from "../app.tsx";
 import { openCluster, type Cluster } from "../cluster/cluster.ts";
-import { chooseCluster } from "../parts/commands.ts";
 import { standIn } from "../tree.ts";
 import { firstNamespace, NamespaceChooser } from "./namespace.tsx";
 import { createHeadlampTransport } from "./transport.ts";
+import { timeText } from "../parts/time.tsx";
+import { setReader } from "../../client/reader.ts";
 
 /** page.css; see tools/ui/build.ts. */
 declare const STYLES: string;
@@ -44,7 +45,7 @@ function show(place: HTMLElement, cluster: string): () => void {
   root.adoptedStyleSheets = [styles];
   standIn(root);
   followAddress(BEHIND_HASH.exec(location.hash)?.[1]);
-  chooseCluster({ context: cluster });
+  setReader({ context: cluster, timeText });
   const transport = createHeadlampTransport(ApiProxy, cluster);
   let [opened, isOver] = [undefined as Cluster | undefined, false];
 

@@ -67,9 +67,8 @@ export function createHeadlampTransport(proxy: ApiProxy, cluster: string): Trans
 
 type ApiError = Error & { status?: number };
 
-/** The message begins with the name of the status: `Forbidden - …`. */
 const kubeErrorOf = ({ message, status }: ApiError): KubeError =>
-  errorOfStatus({ message: message.replace(/^[\w ]*- /, "") }, status);
+  errorOfStatus({ message }, status);
 
 const BROKEN = "Headlamp has lost the connection to the cluster";
 /** A browser does not tell why. */

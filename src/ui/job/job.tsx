@@ -3,8 +3,6 @@ import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { addRuns, EMPTY } from "../../domain/history/history.ts";
 import { semaphoresOf } from "../../domain/ledger/lock-terms.ts";
-import type { Presence } from "../../client/view/presence.ts";
-import { problemOf } from "../../client/view/problem.ts";
 import { stateOf } from "../../client/view/state.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn, isInFleet, membersText } from "../../client/view/fleet.ts";
@@ -13,8 +11,6 @@ import { to } from "../address.ts";
 import { currentOf, useCluster } from "../cluster/cluster.ts";
 import { Slots } from "../locks/slots.tsx";
 import { Mark } from "../parts/mark.tsx";
-import { sentence } from "../parts/message.ts";
-import { Text } from "../parts/text.tsx";
 import { Time, timeText } from "../parts/time.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type State } from "../runs/runs.ts";
@@ -28,6 +24,7 @@ import { Spec } from "./spec.tsx";
 import { troublesOf } from "./troubles.ts";
 import { usePods } from "./use-pods.ts";
 import { When } from "./when.tsx";
+import { Offers } from "../actions/offers.tsx";
 
 export function Job({ object }: { object: LockedCronJob }) {
   const { ledger, history = EMPTY } = useRecords(object);
@@ -72,20 +69,20 @@ function StateNow({ object }: { object: LockedCronJob }) {
   const now = cluster.now.value;
   const presence = cluster.presenceOf(object, now);
   const pods = usePods(object);
-  const state = stateOf(object, { pods, warnings: [] }, now, presence);
+  const { clauses, problems } = stateOf(object, { pods, warnings: [] }, now, presence);
   return (
     <>
       <p class="state">
-        <Mark state={signOf(object, now, presence)} />{" "}
-        <Text object={object}>{sentence(state)}</Text> <LastTrouble object={object} />
+        <Mark state={problems.length > 0 ? "Failed" : signOf(object, now)} /> {clauses.join("; ")}{" "}
+        <LastTrouble object={object} />
       </p>
+      <Offers object={object} actions={problems.flatMap(({ actions }) => actions)} />
       <ul class="troubles">
         {troublesOf(object)
-          .filter(({ message }) => !state.includes(message))
+          .filter(({ message }) => !clauses.includes(message))
           .map(({ title, message, since }) => (
             <li key={title}>
-              <strong>{title}</strong> since <Time at={since} />.{" "}
-              <Text object={object}>{sentence(message)}</Text>
+              <strong>{title}</strong> since <Time at={since} />: {message}
             </li>
           ))}
       </ul>
@@ -100,15 +97,14 @@ function LastTrouble({ object }: { object: LockedCronJob }) {
   if (last === undefined || last.state === "Succeeded") return null;
   return (
     <a href={to(["jobs", namespace, name, "runs", idOf(last)])}>
-      {labelOf(last)}: {timeText(last.tick)}
+      ({labelOf(last)}: {timeText(last.tick)})
     </a>
   );
 }
 
 const ENDS: readonly State[] = ["Succeeded", "Failed", "Stopped", "Missed"];
 
-function signOf(object: LockedCronJob, now: number, presence: Presence): State {
-  if (problemOf(object, now, undefined, presence) !== undefined) return "Failed";
+function signOf(object: LockedCronJob, now: number): State {
   const { activeCount = 0, nextScheduleTime } = object.status ?? {};
   if (activeCount > 0 || activeIn(object) !== undefined) return "Running";
   const isIdle = nextScheduleTime === undefined || suspensionOf(object, now) !== undefined;
@@ -125,7 +121,7 @@ function LastRuns({ object }: { object: LockedCronJob }) {
       <h2>Last runs</h2>
       {isInFleet(object) && (
         <p class="quiet">
-          Each cluster of the fleet shows only its own runs. {members && sentence(members)}
+          Each cluster of the fleet shows only its own runs{members && `: ${members}`}.
         </p>
       )}
       {runs.length === 0 ? (

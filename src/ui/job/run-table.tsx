@@ -7,8 +7,6 @@ import { changesText, requesterText } from "../../client/view/requested.ts";
 import { to } from "../address.ts";
 import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
-import { sentence } from "../parts/message.ts";
-import { Text } from "../parts/text.tsx";
 import { Time } from "../parts/time.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";
@@ -73,7 +71,7 @@ function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
       </td>
       <td class="name">{job !== undefined && <code>{job}</code>}</td>
       <td class="cause">
-        {cause !== undefined && <Text object={object}>{sentence(cause)}</Text>}
+        {cause}
         {run.manual !== undefined && <div class="quiet">{requestText(run)}</div>}
       </td>
     </tr>

@@ -15,7 +15,6 @@ import {
   type RedisNode,
   type ReplicaHealth,
 } from "../../domain/replicas/replica.ts";
-import { sentence } from "../parts/message.ts";
 
 export interface Replica {
   /** Of its pod, if it has one. */
@@ -114,10 +113,10 @@ export function verdictOf(
     return { tone: "wrong", text: `The operator has not started ${runs} due.` };
   }
   const paused = said(objects, "Ready", ({ reason }) => reason === Reason.ClusterPaused);
-  if (paused !== undefined) return { tone: "wait", text: sentence(paused) };
+  if (paused !== undefined) return { tone: "wait", text: paused };
   const lost = said(objects, "LockBackendAvailable", ({ status }) => status === "False");
   if (lost !== undefined) {
-    const text = `${sentence(lost)} Runs start, except those with lock.onQuorumLoss: Wait.`;
+    const text = `${lost}. Runs start, except those with lock.onQuorumLoss: Wait.`;
     return { tone: "wait", text };
   }
   const trouble = troubleIn(installations ?? []);
@@ -135,8 +134,7 @@ function workingIn({ namespace, replicas }: Installation): string[] {
 
 /** What the operator says of its lock backend. */
 export function lockBackendText(objects: readonly LockedCronJob[]): string | undefined {
-  const message = said(objects, "LockBackendAvailable", () => true);
-  return message === undefined ? undefined : sentence(message);
+  return said(objects, "LockBackendAvailable", () => true);
 }
 
 /** The message of the first such condition. */

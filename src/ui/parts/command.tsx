@@ -1,9 +1,7 @@
 import { useState } from "preact/hooks";
-import { inShownCluster } from "./commands.ts";
 
 /** A command to paste into a terminal. */
-export function Command({ text: written }: { text: string }) {
-  const text = inShownCluster(written);
+export function Command({ text, purpose }: { text: string; purpose?: string }) {
   const [isCopied, setCopied] = useState(false);
   const copy = async (): Promise<void> => {
     await navigator.clipboard.writeText(text);
@@ -11,6 +9,7 @@ export function Command({ text: written }: { text: string }) {
   };
   return (
     <div class="command">
+      {purpose !== undefined && `To ${purpose}:`}
       <code>
         {text.split(" ").map((word, i) => (
           <>

@@ -1,7 +1,7 @@
 /** Which container's log a person wants to see. */
-import { kubectlIn } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { LogSource } from "../../domain/history/container-log.ts";
+import { kubectlIn } from "../../client/reader.ts";
 
 /** Stays the same when the container starts again. */
 export const idOf = ({ pod, container, restarts }: LogSource): string =>

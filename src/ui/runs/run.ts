@@ -1,3 +1,4 @@
+import type { WaitingStatus } from "../../api/status.ts";
 import type { Manual } from "../../domain/manual/manual.ts";
 import { OUTCOMES, type PastRun } from "../../domain/history/past-run.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
@@ -9,6 +10,8 @@ export interface Run extends Omit<PastRun, "outcome"> {
   state: State;
   /** What the operator or the cluster says of it. */
   message?: string;
+  /** What it waits for. */
+  on?: WaitingStatus["on"];
   /** A person asked for it. */
   manual?: Manual["kind"];
   /** When it gives up waiting for its mutexes, ms. */

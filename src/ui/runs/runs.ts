@@ -122,7 +122,7 @@ function activeRun(object: LockedCronJob, run: LedgerRun): Run {
     state: "Waiting",
     reason,
     replica: "",
-    ...present({ message, waitsUntil: waiting?.until }),
+    ...present({ message, on: waitOf(object, job)?.on, waitsUntil: waiting?.until }),
   };
 }
 
@@ -206,12 +206,11 @@ function dueRun(object: LockedCronJob, tick: number): Run {
 function waitsFor(
   object: LockedCronJob,
   job?: string,
-): Pick<Run, "reason" | "message" | "replica"> {
+): Pick<Run, "reason" | "message" | "replica" | "on"> {
+  const wait = waitOf(object, job);
   const { reason = Reason.Scheduled, message = "" } =
-    (job === undefined
-      ? (waitOf(object) ?? conditionOf(object, "Ready"))
-      : whyWaiting(object, job)) ?? {};
+    wait ?? (job === undefined ? conditionOf(object, "Ready") : whyWaiting(object, job)) ?? {};
   return reason === Reason.Scheduled || reason === Reason.JobSuspended
     ? { reason: "", replica: "" }
-    : { reason, message, replica: "" };
+    : { reason, message, replica: "", ...present({ on: wait?.on }) };
 }

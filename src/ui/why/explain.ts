@@ -1,60 +1,63 @@
-/** What happened to a run, and why, in one sentence. */
-import type { LockedCronJob } from "../../api/types.ts";
-import { textOf } from "../../api/reason-texts.ts";
-import { healthOf } from "../../domain/status/condition-of.ts";
-import { whyIn } from "../../domain/gates/texts.ts";
-import { valueAt } from "../../base/is-record.ts";
-import { backlogText } from "../../client/view/backlog.ts";
-import { isUnderWay, underWay } from "../../domain/takeover/move.ts";
-import { NO_ANSWER, NO_REPLICA, type Presence } from "../../client/view/presence.ts";
-import { overdueSince } from "../../client/view/problem.ts";
-import { isLostInRestore } from "../../domain/restore/review.ts";
-import { whyOverdue } from "../../client/view/state.ts";
-import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
-import { duration } from "../../base/text.ts";
-import { goesOnElsewhere, isInFleet, standsBack, withoutUs } from "../../client/view/fleet.ts";
+/** What happened to a run, and why. A message of the operator appears as it is. */
 import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { duration } from "../../base/text.ts";
+import { backlogText } from "../../client/view/backlog.ts";
+import { goesOnElsewhere, isInFleet, standsBack, withoutUs } from "../../client/view/fleet.ts";
+import { problemsOf, type Facts, type Problem } from "../../client/view/problem.ts";
+import { mayHaveFinished } from "../../domain/history/doubt.ts";
+import { isLostInRestore } from "../../domain/restore/review.ts";
+import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { exitText } from "../parts/exit.ts";
-import { withTimes } from "../parts/message.ts";
 import { timeText } from "../parts/time.tsx";
 import type { Run } from "../runs/runs.ts";
 import { dueAtOf } from "../runs/schedule.ts";
+import { meaningOf } from "./manual.ts";
 
-export interface Asked {
+export interface Asked extends Facts {
   readonly object: LockedCronJob;
   readonly run: Run;
-  readonly now: number;
   /** Why the pods of an active run do not run. */
   readonly trouble?: string | undefined;
   /** Its pods are being deleted. */
   readonly isEnding?: boolean;
-  readonly presence?: Presence;
   /** Default: that of the reader. */
   readonly timeZone?: string;
 }
 
-/** A text with `code` in Markdown. */
+/** The first problem of the job, if it keeps this run from starting. A run that waits has its own reason while an operator acts. */
+export function obstacleOf(asked: Asked): Problem | undefined {
+  const { state, reason } = asked.run;
+  const isNext = state === "Planned" && reason === "";
+  const [first] = isNext || state === "Waiting" ? problemsOf(asked.object, asked) : [];
+  return first?.effect === "Unattended" || (isNext && first?.effect) ? first : undefined;
+}
+
 export function sentenceOf(asked: Asked): string {
   const { object, run, timeZone, trouble, isEnding } = asked;
-  const { state, seconds, startedAt, waitsUntil, message } = run;
+  const { state, reason, seconds, startedAt, waitsUntil, message } = run;
   const who = subjectOf(asked);
   const took = seconds === undefined ? "" : ` after ${duration(seconds * 1000)}`;
-  if (isLostInRestore(run.reason)) return lostText(who, run);
+  if (isLostInRestore(reason)) return lostText(who, run);
+  const cause = causeOf(asked);
+  // The message of a run that is over is a sentence of its own.
+  const why = cause === message ? `. The operator says: ${cause}` : `: ${cause}.`;
   switch (state) {
     case "Succeeded":
       return `${who} succeeded${took}.`;
     case "Failed":
-      return `${who} failed${took}${failureOf(asked)}`;
+      if (cause === undefined || cause === reason) return `${who} failed${took}.`;
+      return `${who} failed${took}${cause === exitText(run.exitCode, run.exitReason) ? `. ${cause}` : why}`;
     case "Stopped":
-      return `${who} was stopped${took}: ${meaningOf(run.reason, object) ?? said(asked)}.`;
+      return `${who} was stopped${took}${why}`;
     case "Missed":
-      return `${who} did not start: ${said(asked)}.`;
+      return `${who} did not start${why}`;
     case "Skipped":
-      return run.reason === Reason.OtherCluster
-        ? `${who} did not start here: ${said(asked)}.`
-        : `${who} was skipped: ${said(asked)}.`;
+      return reason === Reason.OtherCluster
+        ? `${who} did not start here: ${cause}.`
+        : `${who} was skipped${why}`;
     case "Running":
-      if (message !== undefined) return `${who} is being stopped: ${said(asked)}.`;
+      if (message !== undefined) return `${who} is being stopped: ${message}.`;
       if (isEnding === true) return `${who} is being stopped.`;
       if (trouble !== undefined)
         return `${who} has started, but its pod has a problem: ${trouble}.`;
@@ -66,7 +69,8 @@ export function sentenceOf(asked: Asked): string {
         waitsUntil === undefined ? "" : ` It gives up on ${timeText(waitsUntil, timeZone)}.`;
       const { waiting: count, others } = backlogText(object.spec, run.count ?? 1);
       const which = subjectOf({ ...asked, run: { ...run, count } });
-      return `${which} ${count > 1 ? "wait" : "waits"}: ${waitsFor(asked)}.${end}${others}`;
+      // No full stop behind a message, which may end in a command.
+      return `${which} ${count > 1 ? "wait" : "waits"}: ${cause}${(end || others) && "."}${end}${others}`;
     }
     case "Planned":
       return plannedText(asked);
@@ -99,74 +103,45 @@ function subjectOf({ run, timeZone }: Asked): string {
 
 /** Of Jobs that Kubernetes has ended. */
 const JOB_REASONS: Readonly<Record<string, string>> = {
-  DeadlineExceeded: "it ran longer than `activeDeadlineSeconds`",
-  PodFailurePolicy: "a rule of `podFailurePolicy` ended it",
+  DeadlineExceeded: "it ran longer than activeDeadlineSeconds",
+  PodFailurePolicy: "a rule of podFailurePolicy ended it",
 };
-
-/** What stands behind "failed". */
-function failureOf(asked: Asked): string {
-  const { run } = asked;
-  const pod = podCauseOf(run);
-  if (pod !== undefined) return `, because ${pod}.`;
-  const why = failedBy(asked);
-  if (why !== undefined) return `: ${why}.`;
-  const exit = exitText(run.exitCode, run.exitReason);
-  return exit === undefined ? "." : `. ${exit}`;
-}
-
-/** Such as a wrong image. Only the message has the words of the kubelet. */
-function podCauseOf({ reason, message = "" }: Run): string | undefined {
-  const cause = reason === Reason.NeverStarted ? /: (.*)/s.exec(message)?.[1] : undefined;
-  return cause && `its pod did not start: ${cause}`;
-}
-
-const failedBy = ({ object, run: { reason, exitReason } }: Asked): string | undefined =>
-  exitReason === Reason.MayHaveFinished
-    ? meaningOf(exitReason, object)
-    : (JOB_REASONS[reason] ?? meaningOf(reason, object));
 
 /** Only the why, for a table that has the time and the outcome. undefined: there is nothing to explain. */
 export function causeOf(asked: Asked): string | undefined {
   const { object, run, trouble } = asked;
   const { state, reason, message, exitCode, exitReason } = run;
+  const meaning = meaningOf(mayHaveFinished(run) ? Reason.MayHaveFinished : reason, object);
   switch (state) {
     case "Failed":
+      // Only the message has the words of the kubelet, such as for a wrong image.
+      if (reason === Reason.NeverStarted) return message ?? meaning;
+      if (mayHaveFinished(run)) return meaning;
       return (
-        podCauseOf(run) ??
-        failedBy(asked) ??
-        exitText(exitCode, exitReason) ??
-        (reason || undefined)
+        JOB_REASONS[reason] ?? meaning ?? exitText(exitCode, exitReason) ?? (reason || undefined)
       );
     case "Stopped":
-      return meaningOf(reason, object) ?? said(asked);
+      return meaning ?? message ?? reason;
     case "Missed":
     case "Skipped":
-      return said(asked);
+      // The status keeps only the newest messages.
+      return message ?? meaning ?? reason;
     case "Running":
-      return message === undefined ? trouble : `it is being stopped: ${said(asked)}`;
+      return message === undefined ? trouble : `it is being stopped: ${message}`;
     case "Waiting":
-      return waitsFor(asked);
+      return obstacleOf(asked)?.text ?? message ?? "the operator begins with it in a moment";
     case "Succeeded":
     case "Planned":
       return undefined;
   }
 }
 
-/** Why it waits. The status does not know that no replica works. */
-function waitsFor(asked: Asked): string {
-  const { object, now, presence } = asked;
-  if (isUnderWay(object)) return underWay(object);
-  if (overdueSince(object, now) !== undefined) return whyOverdue(object, presence);
-  if (presence === "absent") return NO_REPLICA;
-  if (presence === "unanswered") return NO_ANSWER;
-  return asked.run.message === undefined ? "the operator begins with it in a moment" : said(asked);
-}
-
-function plannedText({ object, run, now, timeZone, presence }: Asked): string {
+function plannedText(asked: Asked): string {
+  const { object, run, now, timeZone } = asked;
   const { tick, reason } = run;
   if (reason !== "") {
     const suspension = suspensionOf(object, now);
-    const why = suspension && `the job is suspended${untilAndWhy(suspension)}`;
+    const why = suspension && `the job is suspended${untilAndWhy(suspension, timeText)}`;
     const time = timeText(tick, timeZone);
     if (reason === Reason.Suspended && goesOnElsewhere(object)) {
       return `From ${time} on, this cluster starts no runs: ${why}. But ${withoutUs(object)}.`;
@@ -175,46 +150,9 @@ function plannedText({ object, run, now, timeZone, presence }: Asked): string {
     return `${since}: ${why ?? meaningOf(reason, object)}.`;
   }
   const time = timeText(dueAtOf(object, tick), timeZone);
-  if (isUnderWay(object)) return `The next run is due on ${time}, but ${underWay(object)}.`;
-  if (presence === "absent") return `The next run is due on ${time}, but ${NO_REPLICA}.`;
-  const ready = healthOf(object);
-  const back = standsBack(object);
-  if (back !== undefined) return `This cluster does not start the run of ${time}: ${back}.`;
-  const isStopped = ready?.status === "False" || ready?.reason === Reason.ClusterPaused;
-  return isStopped
-    ? `The next run is due on ${time}, but ${withTimes(ready.message, timeZone)}.`
-    : `The next run starts on ${time}.`;
-}
-
-/** What the operator said of it. Old messages are gone, and then what the reason means. */
-function said({ object, run, timeZone }: Asked): string {
-  const { message, reason, state } = run;
-  if (message === undefined) return meaningOf(reason, object) ?? reason;
-  const isPast = state === "Missed" || state === "Skipped";
-  const why = whyIn(message)
-    .replace(/^run \S+ waits until (.+) has ended$/, "$1 has not ended")
-    .replace("; gave up", "; the run gave up")
-    // The page has its own advice.
-    .replace(/\. (?:Set|Raise|If a CronJob) .*$/, "")
-    .replaceAll(/\b(\d{3,}) s\b/g, (_, seconds: string) => duration(Number(seconds) * 1000))
-    .replaceAll(/\brun (?=\d{4}-)/g, "the run of ");
-  const text = isPast ? why.replaceAll(/\bis (?=held|still active)/g, "was ") : why;
-  return withTimes(text, timeZone);
-}
-
-/** What a reason means, as a part of a sentence, with the values that the job has; undefined for an unknown one. */
-function meaningOf(reason: string, { spec }: LockedCronJob): string | undefined {
-  const meaning = textOf(reason)?.[0];
-  if (meaning === undefined) return undefined;
-  const { mutexes = [], semaphores } = spec.lock ?? {};
-  const text = meaning
-    .replace(/, or others held all slots[^.]*/, semaphores === undefined ? "" : "$&")
-    .replace(/(?<=held )the mutex/, mutexes.length === 1 ? `mutex ${mutexes[0]}` : "$&")
-    .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1")
-    .replaceAll(/`([\w.]+)`/g, (code, path: string) => {
-      const value = valueAt(spec, path);
-      if (typeof value !== "number") return code;
-      return `${code} (${path.endsWith("Seconds") ? duration(value * 1000) : value})`;
-    });
-  return text.charAt(0).toLowerCase() + text.slice(1).replace(/\.$/, "");
+  const [obstacle, back] = [obstacleOf(asked), standsBack(object)];
+  if (obstacle !== undefined) return `The next run is due on ${time}, but ${obstacle.text}`;
+  return back === undefined
+    ? `The next run starts on ${time}.`
+    : `This cluster does not start the run of ${time}: ${back}.`;
 }

@@ -33,8 +33,7 @@ export function WhyPanel() {
 function Said({ object, id }: { object: LockedCronJob; id: string }) {
   const { now } = useCluster();
   const run = runIn(useRuns(object), id);
-  const text = run && sentenceOf({ object, run, now: now.peek() });
-  return <p>{text?.replaceAll("`", "")}</p>;
+  return <p>{run && sentenceOf({ object, run, now: now.peek() })}</p>;
 }
 
 function close(): void {

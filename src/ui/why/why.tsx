@@ -2,12 +2,12 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { isEnding, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { Command } from "../parts/command.tsx";
-import { Text } from "../parts/text.tsx";
 import type { Run } from "../runs/runs.ts";
 import { adviceFor } from "./advice.ts";
 import { sentenceOf } from "./explain.ts";
 import { factsOf } from "./facts.ts";
+import { Offers } from "../actions/offers.tsx";
+import { flagsNote } from "../../client/reader.ts";
 
 interface WhyProps {
   object: LockedCronJob;
@@ -27,21 +27,14 @@ export function Why({ object, run, found }: WhyProps) {
           trouble: podTrouble(found, run.job, facts.now),
           isEnding: isEnding(found, run.job, facts.now),
         };
-  const advice = adviceFor(asked);
+  const { text, actions } = adviceFor(asked);
   return (
     <div class="why">
       <div>
-        <p class="sentence">
-          <Text object={object}>{sentenceOf(asked)}</Text>
-        </p>
-        {advice !== undefined && (
-          <>
-            <p>
-              <Text object={object}>{advice.text}</Text>
-            </p>
-            {advice.command !== undefined && <Command text={advice.command} />}
-          </>
-        )}
+        <p class="sentence">{sentenceOf(asked)}</p>
+        {text !== undefined && <p>{text}</p>}
+        <Offers object={object} actions={actions} />
+        {run.message !== undefined && (actions[0] ?? text) && <p class="quiet">{flagsNote()}</p>}
       </div>
       <dl>
         {factsOf(asked).map(({ name, value, title, isCode }) => (

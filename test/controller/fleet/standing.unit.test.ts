@@ -40,7 +40,10 @@ function seen(
   const jobs = (ledger.runs ?? []).map(({ runId }) => aJobView({ runId }));
   const status = statusOf({ owner, jobs, ledger: aLedger(ledger), fleet: standing, now });
   const object = { ...owner, status };
-  return [stateOf(object, { pods: [], warnings: [] }, now), problemOf(object, now)];
+  return [
+    stateOf(object, { pods: [], warnings: [] }, now).clauses.join("; "),
+    problemOf(object, now),
+  ];
 }
 
 const DUE = { lastTick: NOON - HOUR, lastLaunched: NOON - HOUR, lastCluster: "eu-1" };

@@ -1,7 +1,6 @@
 /** From which millisecond a run starts or is missed, and what the decision says about it. */
 import { describe, expect, it } from "vitest";
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
-import { whyIn } from "../../../src/domain/gates/texts.ts";
 import { decide } from "../../../src/domain/decide/index.ts";
 import {
   aJobView,
@@ -183,14 +182,6 @@ describe("a run is missed", () => {
       miss("TooLate", hours(10_500), 10_000),
     ],
   ]);
-
-  it.each([
-    [`run ${at(NOON)} was missed: too late`, "too late"],
-    ["2 runs from a to b were missed: too late", "too late"],
-    [`run ${at(NOON)} waits: a Job is active`, "a Job is active"],
-  ])("for the reason behind the colon of %s", (message, why) => {
-    expect(whyIn(message)).toBe(why);
-  });
 });
 
 describe("after an edit, only the carried times of the past count", () => {

@@ -52,7 +52,9 @@ it("times that may have run are a problem, and the job stays ready", () => {
   });
   expect(conditionOf(owner, "Ready")?.status).toBe("True");
   expect(problemOf(owner, now)).toBe("MayHaveRun");
-  expect(stateOf(owner, { pods: [], warnings: [] }, now)).toContain("times that may have run");
+  expect(stateOf(owner, { pods: [], warnings: [] }, now).clauses.join("; ")).toContain(
+    "times that may have run",
+  );
 });
 
 it("a problem of the backup is named, and a long one does not cut the command off", () => {

@@ -132,7 +132,9 @@ describe("scheduled times without a success", () => {
     const message = "scheduled times pass, and no run has succeeded yet";
     expect(conditionOf(owner, "Ready")?.status).toBe("True");
     expect(problemOf(owner, world.now)).toBe(OVERDUE);
-    expect(stateOf(owner, { pods: [], warnings: [] }, world.now)).toContain(message);
+    expect(stateOf(owner, { pods: [], warnings: [] }, world.now).clauses.join("; ")).toContain(
+      message,
+    );
     expect(troublesOf(owner)).toMatchObject([{ message }]);
     expect(gauge("success_overdue_timestamp_seconds")).toBe(world.now / 1000);
   });

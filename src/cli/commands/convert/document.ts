@@ -138,7 +138,7 @@ function convertObject(manifest: Manifest, task: Task, context: Context, result:
     return value;
   }
   const { object, lost, notes } = asOther(value, task.now, role);
-  for (const message of lost) lose(result, { place, message });
+  for (const { message } of lost) lose(result, { place, message });
   for (const message of notes) result.lines.push({ place, message });
   if (object === value || !task.suspend || !isRecord(object.spec)) return object;
   return { ...object, spec: { ...object.spec, suspend: true } };

@@ -19,15 +19,30 @@ export const WITHOUT_TRANSLATED_FIELDS: Record<FieldNameOf<"translated">, undefi
   cronJobRef: undefined,
 };
 
-export function lostFields(spec: LockedCronJobSpec): string[] {
+/** What the other kind cannot do. */
+export interface Loss {
+  /** Absent when the whole object is concerned. */
+  field?: string;
+  message: string;
+}
+
+export const lossOf = (name: string, why: string): Loss => ({
+  field: `spec.${name}`,
+  message: `spec.${name}: ${why}`,
+});
+
+export function lostFields(spec: LockedCronJobSpec): Loss[] {
   return OWN_FIELDS.filter(
     ({ name, harmless }) => spec[name] !== undefined && spec[name] !== harmless,
-  ).map(({ name, lost }) => `spec.${name}: ${lost}`);
+  ).map(({ name, lost }) => lossOf(name, lost));
 }
 
 /** What ends when the CronJob of a reference runs by itself again. */
-export function lostByReference(spec: LockedCronJobSpec): string[] {
+export function lostByReference(spec: LockedCronJobSpec): Loss[] {
   const { concurrencyPolicy = "Forbid" } = spec;
-  const policy = `spec.concurrencyPolicy: a CronJob has no ${concurrencyPolicy}. Its own policy counts again, and of the runs that wait only the newest starts`;
-  return [...(isNativePolicy(concurrencyPolicy) ? [] : [policy]), ...lostFields(spec)];
+  const policy = `a CronJob has no ${concurrencyPolicy}. Its own policy counts again, and of the runs that wait only the newest starts`;
+  return [
+    ...(isNativePolicy(concurrencyPolicy) ? [] : [lossOf("concurrencyPolicy", policy)]),
+    ...lostFields(spec),
+  ];
 }

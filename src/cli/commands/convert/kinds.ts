@@ -32,6 +32,8 @@ import {
   lostFields,
   WITHOUT_OWN_FIELDS,
   WITHOUT_TRANSLATED_FIELDS,
+  lossOf,
+  type Loss,
 } from "./fields.ts";
 import { LAST_APPLIED } from "../../../domain/manual/managers.ts";
 
@@ -40,8 +42,7 @@ export type Fields = Record<string, unknown>;
 export interface Converted {
   /** The same object when it could not be converted. */
   object: Fields;
-  /** What the other kind cannot do. */
-  lost: string[];
+  lost: Loss[];
   /** What else people should know. */
   notes: string[];
 }
@@ -100,7 +101,7 @@ function asOtherPatch(source: Fields): Converted {
   }
   const lost = Object.keys(spec)
     .filter((field) => !isNativeField(field))
-    .map((field) => `spec.${field}: a CronJob has no such field. Remove it from this patch`);
+    .map((field) => lossOf(field, "a CronJob has no such field. Remove it from this patch"));
   return { object: { ...source, ...NATIVE }, lost, notes };
 }
 
@@ -129,13 +130,13 @@ function toCronJob(source: Fields, now: number, role?: Role): Converted {
   });
   const lacksTemplate = role === undefined && !spec.jobTemplate && !spec.cronJobRef;
   if (problems.length > 0 || lacksTemplate) {
-    const lost = ["not converted: it is not valid. See lockedcron lint."];
+    const lost = [{ message: "not converted: it is not valid. See lockedcron lint." }];
     return { object: source, lost, notes: [] };
   }
   const own = withoutNulls(spec) as LockedCronJobSpec;
   if (own.cronJobRef !== undefined) {
     const none = `not converted: it has no Job template, and refers to CronJob ${own.cronJobRef.name}. Keep that CronJob, run lockedcron migrate --back, and remove this manifest`;
-    return { object: source, lost: [none, ...lostByReference(own)], notes: [] };
+    return { object: source, lost: [{ message: none }, ...lostByReference(own)], notes: [] };
   }
   const schedule = scheduleOver(source, own);
   const policies = policiesOver(own);
@@ -153,54 +154,49 @@ function toCronJob(source: Fields, now: number, role?: Role): Converted {
 /** Fields of the new spec. Those that are undefined go. */
 interface Part {
   fields: { [Field in keyof LockedCronJobSpec]?: LockedCronJobSpec[Field] | undefined };
-  lost: string[];
+  lost: Loss[];
 }
 
 function scheduleOver({ metadata }: Fields, spec: LockedCronJobSpec): Part {
   const { namespace = "default", name = "" } = isRecord(metadata) ? metadata : {};
   if (timesFrom(spec) !== undefined) {
-    return {
-      fields: {},
-      lost: ["spec.schedule: a CronJob needs one. Add that of the first job in spec.after"],
-    };
+    const why = "a CronJob needs one. Add that of the first job in spec.after";
+    return { fields: {}, lost: [lossOf("schedule", why)] };
   }
   const parsed = parseSpec(spec, `${String(namespace)}/${String(name)}`);
   if (!parsed.ok) {
-    return { fields: {}, lost: [`spec.schedule was not converted: ${parsed.message}`] };
+    const message = `spec.schedule was not converted: ${parsed.message}`;
+    return { fields: {}, lost: [{ field: "spec.schedule", message }] };
   }
   const [first, ...more] = parsed.schedule.resolved;
   if (first === undefined) return { fields: {}, lost: [] };
   if (parsed.schedule.listed !== undefined) {
     const wayOut = "Give it a schedule, set suspend, and start it with kubectl create job --from";
-    return {
-      fields: {},
-      lost: [`spec.schedule: Kubernetes refuses ${first.schedule} in a CronJob. ${wayOut}`],
-    };
+    const why = `Kubernetes refuses ${first.schedule} in a CronJob. ${wayOut}`;
+    return { fields: {}, lost: [lossOf("schedule", why)] };
   }
   // The CronJob gets only the first one.
   const only = parseSchedule(first.schedule, { seconds: "auto" });
   const { subMinute, intervalSeconds, hasLastOrNth } = only.ok ? only.schedule : parsed.schedule;
-  const lost: string[] = [];
+  const lost: Loss[] = [];
   let { schedule } = first;
   if (subMinute && intervalSeconds === null) {
     const [seconds, ...minutes] = schedule.trim().split(/\s+/);
     schedule = minutes.join(" ");
     if (seconds !== "0") {
-      lost.push(
-        `spec.schedule: a CronJob has no seconds, and ${JSON.stringify(first.schedule)} does`,
-      );
+      const why = `a CronJob has no seconds, and ${JSON.stringify(first.schedule)} does`;
+      lost.push(lossOf("schedule", why));
     }
   }
   if (hasLastOrNth) {
-    lost.push(
-      "spec.schedule: a CronJob has neither L nor #, and Kubernetes will refuse this one. " +
-        "Run it on the days 28-31 for L, or 15-21 for FRI#3, and let the job check the date",
-    );
+    const why =
+      "a CronJob has neither L nor #, and Kubernetes will refuse this one. " +
+      "Run it on the days 28-31 for L, or 15-21 for FRI#3, and let the job check the date";
+    lost.push(lossOf("schedule", why));
   }
   for (const other of more) {
-    lost.push(
-      `spec.schedules: a CronJob has one schedule. Create another CronJob for ${JSON.stringify(other.schedule)} in ${other.timeZone}`,
-    );
+    const why = `a CronJob has one schedule. Create another CronJob for ${JSON.stringify(other.schedule)} in ${other.timeZone}`;
+    lost.push(lossOf("schedules", why));
   }
   const hasZone = first.timeZone !== "UTC" || spec.timeZone !== undefined;
   const timeZone = hasZone ? first.timeZone : undefined;
@@ -211,10 +207,10 @@ function scheduleOver({ metadata }: Fields, spec: LockedCronJobSpec): Part {
 function policiesOver(spec: LockedCronJobSpec): Part {
   const { concurrencyPolicy = "Forbid" } = spec;
   const isNative = isNativePolicy(concurrencyPolicy);
-  const policy = `spec.concurrencyPolicy: a CronJob has no ${concurrencyPolicy}. It is Forbid now, which starts only the latest missed run`;
+  const policy = `a CronJob has no ${concurrencyPolicy}. It is Forbid now, which starts only the latest missed run`;
   return {
     fields: { ...WITHOUT_OWN_FIELDS, concurrencyPolicy: isNative ? concurrencyPolicy : "Forbid" },
-    lost: [...(isNative ? [] : [policy]), ...lostFields(spec)],
+    lost: [...(isNative ? [] : [lossOf("concurrencyPolicy", policy)]), ...lostFields(spec)],
   };
 }
 

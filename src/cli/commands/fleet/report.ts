@@ -16,6 +16,7 @@ import { clustersIn as idsIn, createRoster, SILENT_MS } from "../../../fleet/mem
 import { newest } from "../../../fleet/paxos/acceptor.ts";
 import type { Data } from "../../../fleet/paxos/answers.ts";
 import type { StoredRegisters } from "./votes.ts";
+import { fleetCommand } from "../../../client/reader.ts";
 
 /** What one vote knows of the fleet. */
 export interface Answer {
@@ -155,11 +156,11 @@ function problemOf(
   if (state === "silent") {
     // It was built again, or a person knows of it.
     if (hasLiveTwin || order !== undefined) return undefined;
-    return `sends no heartbeat, or its clock is wrong. If it is lost, run: lockedcron fleet drain ${name} --lost`;
+    return `sends no heartbeat, or its clock is wrong. If it is lost, run: ${fleetCommand("drain", name, "--lost")}`;
   }
   if (hasLiveTwin) return "another cluster has the same name. Change fleet.cluster in one of them";
   if (lastSign - now > MAX_CLOCK_SKEW_MS) return wrongClock(lastSign - now);
-  return order === "lost" ? `is live again. Run: lockedcron fleet undrain ${name}` : undefined;
+  return order === "lost" ? `is live again. Run: ${fleetCommand("undrain", name)}` : undefined;
 }
 
 type Problem = [Key, string];
@@ -232,7 +233,7 @@ function heldUp(
   const wayOut =
     cluster?.order === "lost" || isReplaced
       ? "Another cluster takes over 5 minutes after its last heartbeat"
-      : `Repair it. If it is lost for good, run: lockedcron fleet drain ${name} --lost`;
+      : `Repair it. If it is lost for good, run: ${fleetCommand("drain", name, "--lost")}`;
   return `waits for ${name}, which ${silence}. ${wayOut}`;
 }
 

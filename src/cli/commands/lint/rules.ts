@@ -133,16 +133,16 @@ export function checkSchedule(
   path: Path,
   error: Report,
 ): void {
-  const parsed = parseSpec(spec, identity);
+  // The path has the place of the entry.
+  const parsed = parseSpec(spec, identity, undefined, () => "");
   if (parsed.ok) {
     for (const { isMistake, message } of doubtsIn(spec)) {
       if (isMistake) error([...path, "schedule"], message);
     }
     return;
   }
-  const message = `${parsed.reason}: ${parsed.message.replace(/^schedules\[0\]: /, "")}`;
-  const window = /^(notBefore|notAfter) /.exec(parsed.message)?.[1];
-  if (window !== undefined) return error(["spec", window], message);
+  const message = `${parsed.reason}: ${parsed.message}`;
+  if (parsed.field !== undefined) return error(["spec", parsed.field], message);
   if (parsed.reason === "UnparseableSchedule") return error([...path, "schedule"], message);
   const own = spec.schedules?.[0]?.timeZone !== undefined;
   error([...(own ? path : ["spec"]), "timeZone"], message);

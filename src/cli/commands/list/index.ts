@@ -1,12 +1,12 @@
 /** `lockedcron list`: every LockedCronJob with what it does now and next. */
-import { GROUP, keyOf, KIND } from "../../../api/names.ts";
+import { GROUP, KIND } from "../../../api/names.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { conditionOf, healthOf } from "../../../domain/status/condition-of.ts";
 import { isPaused } from "../../../domain/suspend/pause.ts";
 import { blocksOf } from "../../../domain/job/pods.ts";
 import { scheduleSpecOf } from "../../../client/view/runs.ts";
-import { problemOf } from "../../../client/view/problem.ts";
+import { problemOf, blockIn } from "../../../client/view/problem.ts";
 import { suspensionOf, untilAndWhy } from "../../../domain/suspend/suspension.ts";
 import { ago, messageOf } from "../../../base/text.ts";
 import { activeIn, goesOnElsewhere, standsBack, withoutUs } from "../../../client/view/fleet.ts";
@@ -88,9 +88,7 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   const listed = items.map((stored) => {
     const item = withReference(current(stored));
     const presence = presenceFor(item, working, io.now());
-    const block = item.status?.active
-      ?.map(({ name }) => blocks.get(keyOf(item.metadata.namespace, name)))
-      .find((reason) => reason !== undefined);
+    const block = blockIn(item, blocks);
     return { stored, item, presence, problem: problemOf(item, io.now(), block, presence) };
   });
   const shown = listed

@@ -1,11 +1,11 @@
 /** The CronJobs that no LockedCronJob has taken over. */
-import { commandFor } from "../../../api/commands.ts";
 import { isToCover } from "../../../api/cron-job.ts";
 import { TAKEOVER_LABEL } from "../../../api/names.ts";
 import { hasReason } from "../../../kube/errors.ts";
 import type { KubeClient, Selection } from "../../../kube/index.ts";
 import { resources } from "../../../kube/kinds.ts";
 import { objectKey } from "../../../kube/resources.ts";
+import { commandFor } from "../../../client/reader.ts";
 
 const MOST_NAMED = 10;
 

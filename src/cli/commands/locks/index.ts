@@ -11,7 +11,7 @@ import type { Inspection, NodeVerdict } from "../../../lock/index.ts";
 import type { CommandSpec, ExitCode, Io } from "../../framework/command.ts";
 import { leases, listIn, mutexes, table } from "../../cluster/cluster.ts";
 import { slotRows, SLOTS_HEAD, slotsOfRecords } from "../../cluster/slots.ts";
-import { flagsOfReplica, IN_REPLICA, namesRedis } from "../../framework/replica-flags.ts";
+import { flagsOfReplica, inReplica, namesRedis } from "../../framework/replica-flags.ts";
 import { withSettings, type View } from "../../framework/settings-command.ts";
 import { ledgersIn, scopeIn, type Scope } from "./scope.ts";
 
@@ -21,7 +21,7 @@ export const locks: CommandSpec = {
 
 It shows all namespaces, or that of your context if you may not read the others. -n NAME shows one namespace, and -A insists on all. --namespace is the setting of the operator. It acts as -n if that namespace has jobs and no replicas.
 
-Without the address of Redis, it shows what the cluster knows. A replica has all settings, and can ask Redis too: ${IN_REPLICA} locks`,
+Without the address of Redis, it shows what the cluster knows. A replica has all settings, and can ask Redis too: ${inReplica()} locks`,
   flags: "settings",
   async run(call, io) {
     const { scope, rest } = scopeIn(call.argv);
@@ -34,7 +34,7 @@ Without the address of Redis, it shows what the cluster knows. A replica has all
 };
 
 const NOT_ASKED = `Redis is not asked, because --redis is not set. An administrator can ask it through a replica:
-  ${IN_REPLICA} locks
+  ${inReplica()} locks
 
 `;
 

@@ -1,6 +1,5 @@
 /** `lockedcron logs`: what the containers of one run have written. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { commandFor } from "../../../api/commands.ts";
 import { CRON_JOB_CONTROLLER } from "../../../api/cron-job.ts";
 import { NAME_LABEL } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
@@ -9,7 +8,7 @@ import type { FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
 import { triggeredJob } from "../../../domain/manual/manual.ts";
 import { runOfLine, type PastRun } from "../../../domain/history/past-run.ts";
-import { waitingTriggers, whyWaiting } from "../../../client/view/waiting.ts";
+import { waitingTriggers, whyWaiting, waitText } from "../../../client/view/waiting.ts";
 import { isRun } from "../../../client/view/runs.ts";
 import { formatInstant, parseInstant } from "../../../domain/schedule/index.ts";
 import { ago, parseTime } from "../../../base/text.ts";
@@ -35,6 +34,7 @@ import {
 import { historyOf } from "../history.ts";
 import { followLogs, printLogs, whyLogIsGone, whyNoLog } from "./output.ts";
 import { CLUSTER, NAME, RUN } from "../../framework/flags.ts";
+import { commandFor } from "../../../client/reader.ts";
 
 /** How often to look whether a run has started, ms. */
 const LOOK_MS = 1_000;
@@ -59,7 +59,6 @@ interface Known {
 }
 
 export const logs: CommandSpec = {
-  printsLogs: true,
   example: "lockedcron logs report --namespace team --follow",
   details: `Prints the log of the newest run, with all its pods and containers. When the pods are deleted, it prints the last lines of a failed or stopped run. For this, the operator needs --keep-failed-logs.
 
@@ -123,7 +122,7 @@ async function look(cluster: Cluster, call: Call, io: Io): Promise<Known> {
     const known = await read(cluster, call);
     if (!waits || startingJob(known) === undefined) return known;
     refuseToWait(known.object);
-    const why = whyWaiting(known.object, startingJob(known))?.message;
+    const why = waitText(known.object, whyWaiting(known.object, startingJob(known)));
     const text = `Waiting for the next run to start${why === undefined ? "." : `: ${why}`}\n`;
     if (text !== told) io.error(text);
     told = text;

@@ -1,6 +1,5 @@
 /** From CronJob to a LockedCronJob that has its own schedule and Job template. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { commandFor } from "../../../api/commands.ts";
 import { DONE_UNTIL_ANNOTATION } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
@@ -24,6 +23,7 @@ import {
   type Step,
 } from "./state.ts";
 import { failIfRefused, tryJob } from "./trial.ts";
+import { commandFor } from "../../../client/reader.ts";
 
 /** The controller of CronJobs may just be starting a run. Nothing tells when it has seen that the CronJob is suspended. */
 const SETTLE_MS = 10_000;

@@ -1,13 +1,13 @@
 /** The writes that both directions of a copy have. */
-import { commandFor } from "../../../api/commands.ts";
 import { DONE_UNTIL_ANNOTATION, KIND } from "../../../api/names.ts";
 import type { KubeObject, ResourceType } from "../../../kube/index.ts";
 import { retryConflicts } from "../../../client/cluster.ts";
 import { FIELD_MANAGER } from "../../cluster/cluster.ts";
-import { asOther as convert } from "../convert/kinds.ts";
+import { asOther as convert, type Converted } from "../convert/kinds.ts";
 import { lostOfTemplate } from "./lost.ts";
 import { appliersOf, edit, releaseFields } from "./managers.ts";
 import type { Move, Step } from "./state.ts";
+import { commandFor } from "../../../client/reader.ts";
 
 export const UNMARKED = { [DONE_UNTIL_ANNOTATION]: null };
 
@@ -15,12 +15,12 @@ export const UNMARKED = { [DONE_UNTIL_ANNOTATION]: null };
 export function asOther(
   source: KubeObject,
   now: number,
-): { object: KubeObject; lost: string[]; notes: string[] } {
+): Omit<Converted, "object"> & { object: KubeObject } {
   const { object, lost, notes } = convert({ ...source }, now);
   return {
     object: { ...object, metadata: object.metadata ?? {} },
     lost,
-    notes: [...lost, ...notes],
+    notes: [...lost.map(({ message }) => message), ...notes],
   };
 }
 

@@ -114,7 +114,7 @@ function changeOf(steps: readonly Step[]): string {
   if (steps.length === 0) return "none: moved already";
   const effects = steps.flatMap(({ effect }) => effect ?? []).join(", ");
   const lost = new Set(
-    steps.flatMap(({ lost = [] }) => lost).map((line) => line.replace(/[: ].*/s, "")),
+    steps.flatMap((step) => step.lost ?? []).flatMap(({ field }) => field ?? []),
   );
   return lost.size === 0 ? effects : `${effects}; loses ${[...lost].join(", ")}`;
 }

@@ -1,5 +1,4 @@
 /** Which way a move takes, and its steps. They follow from what is in the cluster, so that the command can be repeated. */
-import { commandFor, kubectlIn } from "../../../api/commands.ts";
 import { keyOf, MAX_NAME_LENGTH } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import { parseSpec } from "../../../domain/schedule/index.ts";
@@ -13,6 +12,7 @@ import { isOurField, releaseFields } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
 import { giveBack, refer, referAgain, referenceIn } from "./reference.ts";
 import { doneUntilOf, type Move, type Pair, type Step } from "./state.ts";
+import { commandFor, kubectlIn } from "../../../client/reader.ts";
 
 export type Way = "reference" | "copy";
 
@@ -131,7 +131,7 @@ export async function checkAll(steps: readonly Step[]): Promise<void> {
     const lost = steps.flatMap(({ lost = [] }) => lost);
     const text = [
       `Kubernetes would refuse it, so nothing was changed: ${messageOf(error)}`,
-      ...lost,
+      ...lost.map(({ message }) => message),
     ];
     throw new Error(text.join(". "), { cause: error });
   }

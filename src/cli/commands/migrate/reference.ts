@@ -1,12 +1,12 @@
 /** From CronJob to a LockedCronJob that only names it, and back. The operator does the work; the steps ask for it, and wait. */
-import { AS_PERSON, kubectlIn } from "../../../api/commands.ts";
+import { AS_PERSON } from "../../../api/commands.ts";
 import { API_VERSION, KIND, TAKEOVER_LABEL } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { Condition, LockedCronJob } from "../../../api/types.ts";
 import { ConditionType, Reason } from "../../../api/reasons.ts";
 import { conditionOf } from "../../../domain/status/condition-of.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
-import { isUnderWay, markOf, underWay } from "../../../domain/takeover/move.ts";
+import { isUnderWay, markOf } from "../../../domain/takeover/move.ts";
 import { labelledUidOf } from "../../../domain/takeover/reference.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/index.ts";
@@ -17,6 +17,8 @@ import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
 import { activeRunsOf, answerTo, haveEnded, isTrue, may, type Move, type Step } from "./state.ts";
 import { failIfRefused, tryJob } from "./trial.ts";
+import { kubectlIn } from "../../../client/reader.ts";
+import { underWay } from "../../../client/view/move.ts";
 
 export const REMOVE_FROM_GIT =
   "If a reference is in git or in a chart, remove it there. Otherwise it takes the CronJob over again.";
@@ -127,7 +129,7 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
         cronJob === undefined
           ? `CronJob ${referenceIn(locked)} is gone. Suspend LockedCronJob ${name}, and wait until its last run has ended.`
           : `Suspend LockedCronJob ${name}, and wait until its last run has ended. CronJob ${cronJob.metadata.name} continues after its last time.`,
-      notes: lost,
+      notes: lost.map(({ message }) => message),
       lost,
       check: () => may(move, ["patch"], lockedCronJobs),
       async act() {

@@ -14,6 +14,7 @@ import type { ResourceType } from "../../../kube/index.ts";
 import { isAllowed } from "../../../kube/auth/rights.ts";
 import { cronJobs, jobs, ledgers, lockedCronJobs, type Named } from "../../cluster/cluster.ts";
 import type { Io } from "../../framework/command.ts";
+import type { Loss } from "../convert/fields.ts";
 
 export interface Move extends Named {
   io: Pick<Io, "out" | "error" | "now">;
@@ -31,8 +32,8 @@ export interface Step {
   effect?: string;
   /** What people should know before they do it. */
   notes?: readonly string[];
-  /** Those of the notes that say what a CronJob cannot do. */
-  lost?: readonly string[];
+  /** What a CronJob cannot do. The notes say it, too. */
+  lost?: readonly Loss[];
   /** Until a later step, neither of the two objects starts runs. */
   stopsRuns?: true;
   /** Throws what would keep the move from ending. All checks come before the first act, and change nothing. */

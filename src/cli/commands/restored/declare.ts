@@ -7,6 +7,7 @@ import { hasReason, undefinedIfGone } from "../../../kube/errors.ts";
 import { readReplicas } from "../../../client/cluster.ts";
 import { leases, type Cluster } from "../../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
+import { command } from "../../../client/reader.ts";
 
 export async function declareRestore(
   cluster: Cluster,
@@ -42,7 +43,7 @@ The operator in namespace ${namespace} does this for each of its LockedCronJobs:
     );
   }
   const next = isRunning ? "Review" : "Start the operator now. Then review";
-  await io.out(`${next} the times: lockedcron restored --all-namespaces\n`);
+  await io.out(`${next} the times: ${command("lockedcron", "restored", "--all-namespaces")}\n`);
   return 0;
 }
 

@@ -1,5 +1,4 @@
 /** The list of `lockedcron restored`. */
-import { commandFor } from "../../../api/commands.ts";
 import { keyOf } from "../../../api/names.ts";
 import { present } from "../../../base/present.ts";
 import { AWAITS_PERSON } from "../../../client/requests/restored.ts";
@@ -7,6 +6,7 @@ import { rfc3339 } from "../../../base/text.ts";
 import { stretchesOf, type Records, type TimeState } from "../../../client/view/may-have-run.ts";
 import { needsReview, restoredAt, restoreStatus } from "../../../domain/restore/review.ts";
 import { table } from "../../cluster/cluster.ts";
+import { commandFor } from "../../../client/reader.ts";
 
 /** One LockedCronJob in `--output json`. Times are RFC 3339. */
 export interface Entry {

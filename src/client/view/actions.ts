@@ -1,0 +1,117 @@
+/** What a person can do about a reason. The terminal prints each action as a command, and the page shows a link or a button. */
+import { decisionsOf } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { WaitingStatus } from "../../api/status.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
+import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
+import { command, commandFor, fleetCommand } from "../reader.ts";
+import { NAME_LABEL } from "../../api/names.ts";
+
+/** A reason, and the run that it concerns. */
+export interface Cause {
+  readonly reason: string;
+  readonly job?: string | undefined;
+  /** The scheduled time, ms. */
+  readonly tick?: number | undefined;
+  /** What the run waits for. */
+  readonly on?: WaitingStatus["on"] | undefined;
+}
+
+export interface Action extends Pick<Cause, "job" | "tick"> {
+  /** Stands behind "To". */
+  readonly purpose: string;
+  /** A command of `lockedcron`, or "kubectl". */
+  readonly verb: string;
+  /** Another LockedCronJob of the namespace, on which it acts. */
+  readonly name?: string;
+  /** The further words of the command. */
+  readonly words?: readonly string[];
+}
+
+export const TRIGGER: Action = { purpose: "start a run now", verb: "trigger" };
+
+export function commandOf({ metadata }: LockedCronJob, action: Action): string {
+  const { verb, name = metadata.name, job, tick, words = [] } = action;
+  if (verb === "kubectl") return command("kubectl", ...words);
+  if (verb === "locks") return command("lockedcron", "locks");
+  if (verb === "fleet") return fleetCommand(...words);
+  const run = job ?? (tick === undefined ? undefined : rfc3339(tick));
+  return commandFor({ ...metadata, name }, verb, ...(run ? ["--run", run] : []), ...words);
+}
+
+/** Each action in a line of its own, to stand behind a message. */
+export const actionsText = (object: LockedCronJob, actions: readonly Action[]): string =>
+  actions.map((action) => `\nTo ${action.purpose}: ${commandOf(object, action)}`).join("");
+
+export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
+  const { metadata, spec, status } = object;
+  const { reason, job, tick, on } = cause;
+  switch (reason) {
+    case Reason.Suspended:
+    case Reason.PausedAfterFailures:
+      return [{ purpose: "start runs again", verb: "resume" }];
+    case Reason.OnRequest:
+    case Reason.RunsOnce:
+    case Reason.AlreadyPast:
+      return [TRIGGER];
+    case Reason.PodsPending: {
+      const stop = { purpose: "end the run", verb: "stop", job };
+      const its = ["-l", `${NAME_LABEL}=${metadata.name}`, "-n", metadata.namespace];
+      const see = { purpose: "see why", verb: "kubectl", words: ["describe", "jobs,pods", ...its] };
+      // The Job is known only where its pod has said why.
+      return job === undefined ? [see, stop] : [stop];
+    }
+    case Reason.MayHaveRun:
+    case Reason.BackupIncomplete:
+      return [{ purpose: "review the restore", verb: "restored" }];
+    case Reason.MayHaveFinished: {
+      const runs = decisionsOf(status).map((one) => ({
+        job: one.job,
+        tick: Date.parse(one.scheduledTime),
+      }));
+      const triggered = jobsOfTriggers(metadata.name, [...runs, cause]);
+      return job === undefined ? [] : choicesFor(job, triggered.has(job));
+    }
+    case Reason.CronJobActive:
+      return spec.cronJobRef ? [] : [{ purpose: "suspend the CronJob", verb: "migrate" }];
+    case Reason.UpstreamFailed:
+      // Only the operator knows which time of a job with another schedule the run waits for.
+      if (on === undefined || on.name !== timesFrom(spec)) break;
+      return [{ purpose: `repair ${on.name}`, verb: "retry", name: on.name, tick }, ...toSee(on)];
+  }
+  return [...inFleet(object, reason), ...toSee(on)];
+}
+
+/** For a run that may have done its work. Each command names the Job, so it acts once if two people paste it. */
+export function choicesFor(job: string, isTriggered: boolean): Action[] {
+  const purpose = "repeat it, if its work is not done";
+  return [
+    { purpose: "count it as a success, if its work is done", verb: "confirm", job },
+    isTriggered
+      ? { purpose, verb: "trigger", words: ["--id", job] }
+      : { purpose, verb: "retry", job, words: ["--unfinished"] },
+  ];
+}
+
+function inFleet({ status }: LockedCronJob, reason: string): Action[] {
+  const { cluster, turn, drained } = status?.fleet ?? {};
+  const fleet = (purpose: string, ...words: string[]) => [{ purpose, verb: "fleet", words }];
+  if (reason === Reason.ClusterSilent && turn !== undefined)
+    return fleet(`go on without ${turn}, if it is lost for good`, "drain", turn, "--lost");
+  if (reason === Reason.OtherCluster && cluster !== undefined && drained === true)
+    return fleet("give this cluster runs again", "undrain", cluster);
+  const isOfFleet = reason === Reason.VotesLost || reason === Reason.UnknownCluster;
+  return isOfFleet || (reason === Reason.RunOverdue && cluster !== undefined)
+    ? fleet("see the clusters", "status")
+    : [];
+}
+
+function toSee(on: Cause["on"]): Action[] {
+  if (on?.kind === "Job") return [{ purpose: `see Job ${on.name}`, verb: "logs", job: on.name }];
+  if (on?.kind === "LockedCronJob")
+    return [{ purpose: `see ${on.name}`, verb: "status", name: on.name }];
+  const isLock = on?.kind === "Mutex" || on?.kind === "Semaphore";
+  return isLock ? [{ purpose: "see who holds it", verb: "locks" }] : [];
+}

@@ -1,0 +1,221 @@
+/** The terminal and the page explain a job from one ranking. */
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { Reason } from "../../src/api/reasons.ts";
+import type { WaitingStatus } from "../../src/api/status.ts";
+import type { LockedCronJob, LockedCronJobStatus } from "../../src/api/types.ts";
+import { commandIn } from "../../src/cli/commands/index.ts";
+import { describe as statusText } from "../../src/cli/commands/status.ts";
+import { readCall } from "../../src/cli/framework/call.ts";
+import { setReader } from "../../src/client/reader.ts";
+import { commandOf } from "../../src/client/view/actions.ts";
+import type { Presence } from "../../src/client/view/presence.ts";
+import { stateOf } from "../../src/client/view/state.ts";
+import { markOf } from "../../src/domain/takeover/move.ts";
+import { rowOf } from "../../src/ui/grid/rows.ts";
+import { STATES } from "../../src/ui/runs/run.ts";
+import { adviceFor } from "../../src/ui/why/advice.ts";
+import { sentenceOf } from "../../src/ui/why/explain.ts";
+import { aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
+import { aCondition, inFleet, READY } from "../builders/in-fleet.ts";
+
+beforeAll(() => setReader({ context: "prod" }));
+afterAll(() => setReader({}));
+
+const NOW = NOON + 5 * MINUTE;
+const NOTHING = { jobs: [], pods: [], warnings: [] };
+const JOB = "report-29454480";
+const UPSTREAM = { kind: "LockedCronJob", name: "load" } as const;
+
+const told = (reason: string) => `what the operator says of ${reason}`;
+const ready = (reason: string, status: "True" | "False") =>
+  aCondition("Ready", status, reason, told(reason));
+const beside = (type: string, status: "True" | "False", reason: string) => ({
+  conditions: [READY, aCondition(type, status, reason, told(reason))],
+});
+const decided = (decision: "Missed" | "Finished", reason: string) => ({
+  time: at(NOON + MINUTE),
+  scheduledTime: at(NOON),
+  decision,
+  reason,
+  message: told(reason),
+  replica: "a",
+  ...(decision === "Finished" && { job: JOB, outcome: "Failed" as const }),
+});
+const waiting = (reason: string, on: WaitingStatus["on"]): WaitingStatus[] => [
+  { source: "Schedule", scheduledTime: at(NOON), reason, message: "", on, endsWhen: "UserActs" },
+];
+
+/** Its clusters disagree as well, which is the least of all problems. */
+function jobWith({ conditions = [READY], ...status }: LockedCronJobStatus): LockedCronJob {
+  const least = aCondition("FleetInSync", "False", Reason.UnknownCluster, told("UnknownCluster"));
+  return inFleet({
+    fleet: { turn: "eu-1" },
+    status: { ...status, conditions: [...conditions, least] },
+  });
+}
+
+const moving = aLockedCronJob({}, { annotations: markOf("back") });
+
+/** The first problem, and what its text begins with. */
+const CASES: [reason: string, text: string, object: LockedCronJob, presence?: Presence][] = [
+  // A Ready that is false is the first problem, whatever its reason.
+  ...Object.values(Reason).map((reason): [string, string, LockedCronJob] => [
+    reason,
+    told(reason),
+    jobWith({ conditions: [ready(reason, "False")], consecutiveFailures: 1 }),
+  ]),
+  ...[Reason.PausedAfterFailures, Reason.ClusterPaused, Reason.UpstreamFailed].map(
+    (reason): [string, string, LockedCronJob] => [
+      reason,
+      told(reason),
+      jobWith({ conditions: [ready(reason, "True")], waiting: waiting(reason, UPSTREAM) }),
+    ],
+  ),
+  ["MoveNotFinished", "a move has begun", moving],
+  ["Overdue", "overdue since", jobWith({ nextScheduleTime: at(NOON - HOUR) })],
+  ["NoOperator", "no replica of the operator is active", jobWith({}), "absent"],
+  ["Unanswered", "no replica of the operator has answered", jobWith({}), "unanswered"],
+  ["NotSeen", "no replica of the operator has seen", aLockedCronJob()],
+  [
+    "MutexBusy",
+    told("MutexBusy"),
+    jobWith({
+      ...beside("MutexesAvailable", "False", "MutexBusy"),
+      waiting: waiting("MutexBusy", { kind: "Mutex", name: "team/db" }),
+    }),
+  ],
+  ["MayHaveRun", "a restore has left", jobWith(beside("Restored", "True", "MayHaveRun"))],
+  [
+    "MayHaveFinished",
+    told("MayHaveFinished"),
+    jobWith({ decisions: [decided("Finished", "MayHaveFinished")], consecutiveFailures: 1 }),
+  ],
+  ["NeverFires", told("NeverFires"), jobWith({ conditions: [ready("NeverFires", "True")] })],
+  [
+    "SuccessDeadlineMissed",
+    told("SuccessDeadlineMissed"),
+    jobWith({
+      ...beside("SuccessOverdue", "True", "SuccessDeadlineMissed"),
+      consecutiveFailures: 1,
+    }),
+  ],
+  [
+    "Failed",
+    "the last run failed",
+    jobWith({
+      ...beside("SuccessOverdue", "True", "NoRecentSuccess"),
+      decisions: [decided("Finished", "JobFinished")],
+      consecutiveFailures: 1,
+    }),
+  ],
+  [
+    "NoRecentSuccess",
+    told("NoRecentSuccess"),
+    jobWith(beside("SuccessOverdue", "True", "NoRecentSuccess")),
+  ],
+  ["Missed", "a run was missed", jobWith({ decisions: [decided("Missed", "MutexBusy")] })],
+  ["SlotsDiffer", told("SlotsDiffer"), jobWith(beside("SemaphoresInSync", "False", "SlotsDiffer"))],
+  ["UnknownCluster", told("UnknownCluster"), jobWith({})],
+];
+
+/** The command line takes it, and it acts on the chosen cluster. */
+async function expectAccepted(command: string): Promise<void> {
+  const [program, ...words] = command.split(" ");
+  expect(command).toMatch(/ --context prod\b/);
+  if (program === "kubectl") return;
+  const { entry, rest = [] } = commandIn(words) ?? {};
+  const spec = await entry?.load();
+  const { call, problems } = readCall(spec!, rest);
+  expect([program, ...problems, ...(spec?.problems?.(call, NOW) ?? [])]).toEqual(["lockedcron"]);
+}
+
+it.each(CASES)(
+  "%s comes first in the terminal and on the page",
+  async (reason, text, object, presence) => {
+    const terminal = statusText(object, NOTHING, NOW, presence);
+    const state = /^State: +(?:runs start as scheduled; )?(.*)/m.exec(terminal)?.[1];
+    expect(state?.slice(0, text.length)).toBe(text);
+    expect(rowOf(object, NOW, undefined, presence).problem).toBe(reason);
+    const { problems } = stateOf(object, NOTHING, NOW, presence);
+    expect(problems[0]).toMatchObject({ reason, text: expect.stringContaining(text) });
+    const commands = [...terminal.matchAll(/^ {2}To [^:]+: +(.*)$/gm)].map(([, one = ""]) => one);
+    const offered = problems.flatMap(({ actions }) => actions.map((one) => commandOf(object, one)));
+    expect(commands).toEqual(expect.arrayContaining(offered));
+    for (const command of commands) await expectAccepted(command);
+  },
+);
+
+it("the next run names the problem that holds it back, and no other", () => {
+  for (const [, text, object, presence] of CASES) {
+    const run = { tick: NOON + HOUR, state: "Planned", reason: "", replica: "" } as const;
+    const [first] = stateOf(object, NOTHING, NOW, presence).problems;
+    const sentence = sentenceOf({ object, run, now: NOW, presence });
+    expect(sentence).toContain(first?.effect ? `, but ${text}` : "The next run starts on");
+  }
+});
+
+it("the command line takes each action that the page offers for a run", async () => {
+  const object = inFleet({
+    spec: { after: [{ name: "load" }] },
+    fleet: { turn: "eu-1", drained: true },
+  });
+  const commands = STATES.flatMap((state) =>
+    Object.values(Reason).flatMap((reason) => {
+      const run = { tick: NOON, state, reason, exitReason: reason, job: JOB, replica: "a" };
+      return adviceFor({ object, run, now: NOW }).actions.map((one) => commandOf(object, one));
+    }),
+  );
+  expect(commands.length).toBeGreaterThan(0);
+  for (const command of new Set(commands)) await expectAccepted(command);
+});
+
+const { schedule: _, ...withoutSchedule } = aLockedCronJob().spec;
+const following = (status: LockedCronJobStatus): LockedCronJob => ({
+  ...aLockedCronJob(),
+  spec: { ...withoutSchedule, after: [{ name: "load" }] },
+  status,
+});
+
+it.each<[string, LockedCronJob]>([
+  [
+    `retry load -n team --context prod --run ${at(NOON)}`,
+    following({
+      conditions: [ready("UpstreamFailed", "True")],
+      waiting: waiting("UpstreamFailed", UPSTREAM),
+    }),
+  ],
+  [
+    "resume report -n team --context prod",
+    jobWith({ conditions: [ready("PausedAfterFailures", "True")] }),
+  ],
+  ["trigger report -n team --context prod", jobWith({ conditions: [ready("OnRequest", "True")] })],
+  ["stop report -n team --context prod", jobWith({ conditions: [ready("PodsPending", "False")] })],
+  [
+    "migrate report -n team --context prod",
+    jobWith({ conditions: [ready("CronJobActive", "False")] }),
+  ],
+  [
+    "restored report -n team --context prod",
+    jobWith(beside("Restored", "True", "BackupIncomplete")),
+  ],
+  [
+    `retry report -n team --context prod --run ${JOB} --unfinished`,
+    jobWith({ decisions: [decided("Finished", "MayHaveFinished")] }),
+  ],
+  [
+    "fleet drain eu-1 --lost --context prod",
+    jobWith({ conditions: [ready("ClusterSilent", "False")] }),
+  ],
+  [
+    "fleet undrain us-1 --context prod",
+    inFleet({
+      fleet: { drained: true },
+      status: { waiting: waiting("OtherCluster", { kind: "Cluster", name: "us-1" }) },
+    }),
+  ],
+])(
+  "status offers lockedcron %s, which the operator's message has without the context",
+  (command, object) => {
+    expect(statusText(object, NOTHING, NOW)).toContain(`lockedcron ${command}\n`);
+  },
+);
