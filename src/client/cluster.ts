@@ -59,15 +59,10 @@ export async function readLedger(
   client: KubeClient,
   { metadata: { namespace, name, uid } }: LockedCronJob,
 ): Promise<Ledger | undefined> {
-  try {
-    const fieldSelector = `metadata.name=${name}`;
-    const { items } = await client.list(resources.ledgers, { namespace, fieldSelector });
-    const parsed = parseLedger(items[0]?.spec.contents);
-    return parsed.ok && parsed.ledger.owner === uid ? parsed.ledger : undefined;
-  } catch (error) {
-    if (hasReason(error, "Forbidden")) return undefined;
-    throw error;
-  }
+  const selection = { namespace, fieldSelector: `metadata.name=${name}` };
+  const found = await undefinedIfForbidden(client.list(resources.ledgers, selection));
+  const parsed = parseLedger(found?.items[0]?.spec.contents);
+  return parsed.ok && parsed.ledger.owner === uid ? parsed.ledger : undefined;
 }
 
 export async function readSeen(

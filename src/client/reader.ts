@@ -1,4 +1,4 @@
-/** Commands and times in our own texts, written for the person who reads them. A process has one such person. */
+/** Commands and times in our own texts, written for the person who reads them. */
 import * as anywhere from "../api/commands.ts";
 import { rfc3339, shellWord } from "../base/text.ts";
 
@@ -11,18 +11,21 @@ export interface Reader {
   readonly timeText?: (ms: number) => string;
 }
 
-let reader: Reader = {};
+let reader = (): Reader => ({});
 
-export function setReader(given: Reader): void {
+export function setReader(given: () => Reader): void {
   reader = given;
 }
 
 /** For a sentence. A command needs RFC 3339. */
-export const shownTime = (ms: number): string => (reader.timeText ?? rfc3339)(ms);
+export const shownTime = (ms: number): string => (reader().timeText ?? rfc3339)(ms);
 
 const flag = (name: string, value: string | undefined): string[] =>
   value === undefined ? [] : [`--${name}`, value];
-const flags = () => [...flag("context", reader.context), ...flag("kubeconfig", reader.kubeconfig)];
+const flags = () => [
+  ...flag("context", reader().context),
+  ...flag("kubeconfig", reader().kubeconfig),
+];
 
 /** A command for the chosen cluster. */
 export const command = (...words: string[]): string =>
@@ -35,7 +38,12 @@ export const kubectlIn: typeof anywhere.kubectlIn = (namespace, ...words) =>
   command("kubectl", ...words, "-n", namespace);
 
 export const fleetCommand = (...words: string[]): string =>
-  command("lockedcron", "fleet", ...words, ...flag("operator-namespace", reader.operatorNamespace));
+  command(
+    "lockedcron",
+    "fleet",
+    ...words,
+    ...flag("operator-namespace", reader().operatorNamespace),
+  );
 
 /** A line to print behind messages of the operator, which knows no kubeconfig. */
 export const flagsNote = (): string =>

@@ -36,6 +36,10 @@ export function to(path: readonly string[], query: Record<string, string> = {}):
   return `#${before}/${path.map(encodeURIComponent).join("/")}${mark}${text}`;
 }
 
+/** The address of a LockedCronJob, or of its run with this id. */
+export const toJob = (job: { namespace: string; name: string }, run?: string): string =>
+  to(["jobs", job.namespace, job.name, ...(run === undefined ? [] : ["runs", run])]);
+
 /** They open a panel, and the Back button closes it. */
 const PANELS = ["run", "range"];
 

@@ -54,7 +54,7 @@ async function start(root: Element): Promise<void> {
   const answer = await askAbout(token);
   if (!answer.ok) throw new Error(((await answer.json()) as { message: string }).message);
   const { where, namespace, skewMs, cluster: choice } = (await answer.json()) as About;
-  setReader({ ...choice, timeText });
+  setReader(() => ({ ...choice, timeText }));
   followAddress();
   const cluster = openCluster(createPageTransport(token), namespace, skewMs);
   render(<App cluster={cluster} context={where} />, root);

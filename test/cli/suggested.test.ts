@@ -14,7 +14,7 @@ import { ROOT } from "../../tools/ci/command.ts";
 
 const JOB = { namespace: "team-a", name: "report.v2" };
 
-afterEach(() => setReader({}));
+afterEach(() => setReader(() => ({})));
 
 it.each([
   [
@@ -30,13 +30,13 @@ it.each([
   ["A command in a message of the operator also needs: --context prod\n", flagsNote],
 ])("the chosen cluster is in %s", (expected, build) => {
   expect(build()).not.toContain("--context");
-  setReader({ context: "prod", operatorNamespace: "cron" });
+  setReader(() => ({ context: "prod", operatorNamespace: "cron" }));
   expect(build()).toBe(expected);
 });
 
 it("a shell reads each word as it was meant", () => {
   const chosen = { context: "arn:aws:eks:eu/a b", kubeconfig: "/home/o'neil/$HOME/$& `id`" };
-  setReader(chosen);
+  setReader(() => chosen);
   const trigger = commandFor(JOB, "trigger", "--id", "a; b");
   const said = execFileSync("sh", ["-c", `lockedcron() { printf '%s\\n' "$@"; }; ${trigger}`]);
   expect(said.toString().trimEnd().split("\n")).toEqual([

@@ -18,8 +18,8 @@ import { sentenceOf } from "../../src/ui/why/explain.ts";
 import { aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
 import { aCondition, inFleet, READY } from "../builders/in-fleet.ts";
 
-beforeAll(() => setReader({ context: "prod" }));
-afterAll(() => setReader({}));
+beforeAll(() => setReader(() => ({ context: "prod" })));
+afterAll(() => setReader(() => ({})));
 
 const NOW = NOON + 5 * MINUTE;
 const NOTHING = { jobs: [], pods: [], warnings: [] };

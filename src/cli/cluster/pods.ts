@@ -2,7 +2,7 @@
 import { LIVE_PODS, NAME_LABEL } from "../../api/names.ts";
 import type { Event, Job, Pod } from "../../api/types.ts";
 import { JOB_LABEL, podTrouble, type Found } from "../../domain/job/pods.ts";
-import { hasReason } from "../../kube/errors.ts";
+import { undefinedIfForbidden } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 
@@ -56,11 +56,5 @@ export function newsOfPods(client: KubeClient): (job: Job | undefined) => Promis
 }
 
 /** None for users who may not read them. */
-async function allowed<T>(list: Promise<{ items: T[] }>): Promise<T[]> {
-  try {
-    return (await list).items;
-  } catch (error) {
-    if (hasReason(error, "Forbidden")) return [];
-    throw error;
-  }
-}
+const allowed = async <T>(list: Promise<{ items: T[] }>): Promise<T[]> =>
+  (await undefinedIfForbidden(list))?.items ?? [];

@@ -3,12 +3,30 @@ import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { retryConflicts, writeChange } from "../../client/cluster.ts";
 import { deployWarning } from "../../client/requests/next-deploy.ts";
+import type { Seen } from "../../client/view/runs.ts";
 import type { Change } from "../../domain/manual/change.ts";
 import { releasePatch } from "../../domain/manual/managers.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import type { Io } from "../framework/command.ts";
-import { change, FIELD_MANAGER, lockedCronJobs } from "./cluster.ts";
+import { change, FIELD_MANAGER, lockedCronJobs, type Named } from "./cluster.ts";
+
+/** Decides by what it reads, writes the change and says so. After a conflict it reads again. */
+export async function carryOut<Read extends Seen, Result extends Change>(
+  { client, namespace, name }: Named,
+  io: Io,
+  read: () => Promise<Read>,
+  changeOf: (seen: Read) => Result,
+): Promise<Read & Result> {
+  const done = await retryConflicts(async () => {
+    const seen = await read();
+    const result = changeOf(seen);
+    if (result.body !== undefined) await writeAsked(client, seen.object, result.body, io);
+    return { ...seen, ...result };
+  });
+  await io.out(`${keyOf(namespace, name)}: ${done.text}\n`);
+  return done;
+}
 
 /** @param body undefined if the job is suspended or resumed already */
 export async function writeAsked(

@@ -1,12 +1,11 @@
 /** `lockedcron confirm`: writes an annotation, and the run counts as a success. */
-import { retryConflicts } from "../../client/cluster.ts";
 import { confirmRequested } from "../../client/requests/confirm.ts";
 import { withCluster } from "../cluster/cluster.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
-import { writeAsked } from "../cluster/write.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { recordsOf } from "./retry.ts";
+import { carryOut } from "../cluster/write.ts";
 
 export const confirm: CommandSpec = {
   example: "lockedcron confirm report --namespace team",
@@ -16,13 +15,11 @@ If the work is not done, use retry --unfinished.`,
   operand: NAME,
   flags: [{ ...RUN, fallback: "the newest run that may have finished" }, ...CLUSTER],
   run: withCluster(async (cluster, { operands: [name = ""], values }, io) => {
-    const { object, text } = await retryConflicts(async () => {
-      const records = await recordsOf({ ...cluster, name }, "confirm finds the run in the history");
-      const { body, ...said } = confirmRequested(records, values.run, io.now());
-      if (body !== undefined) await writeAsked(cluster.client, records.object, body, io);
-      return { ...records, ...said };
-    });
-    await io.out(`${cluster.namespace}/${name}: ${text}\n`);
+    const named = { ...cluster, name };
+    const read = () => recordsOf(named, "confirm finds the run in the history");
+    const { object } = await carryOut(named, io, read, (records) =>
+      confirmRequested(records, values.run, io.now()),
+    );
     await warnIfUnheard(cluster, [object], io);
     return 0;
   }),

@@ -10,16 +10,16 @@ import { awaitsStop } from "../../client/view/presence.ts";
 import { whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { openBackfill, openRuns } from "../../client/view/runs.ts";
 import { hasReason } from "../../kube/errors.ts";
-import { readSeen, retryConflicts } from "../../client/cluster.ts";
+import { readSeen } from "../../client/cluster.ts";
 import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { historyOf } from "./history.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
-import { writeAsked } from "../cluster/write.ts";
 import { tellAnswer } from "../cluster/request.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { commandFor } from "../../client/reader.ts";
 import { actionsFor, actionsText } from "../../client/view/actions.ts";
+import { carryOut } from "../cluster/write.ts";
 
 export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
@@ -44,7 +44,6 @@ It refuses a time that has succeeded, or whose run is still active. To repeat a 
 };
 
 async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
-  const { client, namespace } = cluster;
   const [name = ""] = call.operands;
   const named = { ...cluster, name };
   const wanted = {
@@ -52,17 +51,12 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     run: call.values.run,
     isUnfinished: call.switches.has("unfinished"),
   };
-  const before = await readSeen(client, named);
+  const before = await readSeen(cluster.client, named);
   if (awaitsStop(before)) {
     await warnIfUnheard(cluster, [before.object], io, { isUrgent: true, isOpen: awaitsStop });
   }
-  const retried = await retryConflicts(async () => {
-    const records = await recordsOf(named);
-    const change = retryRequested(records, wanted, io.now());
-    if (change.body) await writeAsked(client, records.object, change.body, io);
-    return change;
-  });
-  await io.out(`${namespace}/${name}: ${retried.text}\n`);
+  const read = () => recordsOf(named);
+  const retried = await carryOut(named, io, read, (all) => retryRequested(all, wanted, io.now()));
   await tellAnswer(cluster, before.object, { kind: "backfill", id: wanted.id }, io);
   return call.switches.has("wait") ? endOf(named, retried, io) : 0;
 }

@@ -4,14 +4,14 @@ import { stopRequested } from "../../client/requests/stop.ts";
 import { podTrouble } from "../../domain/job/pods.ts";
 import { ANSWER_MS, awaitsStop } from "../../client/view/presence.ts";
 import { openRuns, type Seen } from "../../client/view/runs.ts";
-import { runOfLine } from "../../domain/history/past-run.ts";
-import { readCurrent, readSeen, retryConflicts } from "../../client/cluster.ts";
+import { readCurrent, readSeen } from "../../client/cluster.ts";
 import { withCluster, type Named } from "../cluster/cluster.ts";
 import type { CommandSpec, Io } from "../framework/command.ts";
 import { podsOf } from "../cluster/pods.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
-import { writeAsked } from "../cluster/write.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
+import { carryOut } from "../cluster/write.ts";
+import { pastRunsOf } from "../../domain/status/last-runs.ts";
 
 export const stop: CommandSpec = {
   example: "lockedcron stop report --namespace team --wait",
@@ -30,18 +30,15 @@ The scheduled times do not change. If a later run waits, it starts at once. To p
       ? ["--run and --all do not go together. Keep one of them."]
       : [],
   run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
-    const { client, namespace } = cluster;
+    const named = { ...cluster, name };
     const wanted = { run: values.run, all: switches.has("all") };
-    const { object, text, jobs } = await retryConflicts(async () => {
-      const seen = await readCurrentSeen({ ...cluster, name }, io);
-      const { body, ...said } = stopRequested(seen, wanted, io.now());
-      if (body !== undefined) await writeAsked(client, seen.object, body, io);
-      return { ...seen, ...said };
-    });
-    await io.out(`${namespace}/${name}: ${text}\n`);
+    const read = () => readCurrentSeen(named, io);
+    const { object, jobs } = await carryOut(named, io, read, (seen) =>
+      stopRequested(seen, wanted, io.now()),
+    );
     // `lockedcron retry` may follow at once. It takes only a run that the operator has begun to stop.
     await warnIfUnheard(cluster, [object], io, { isUrgent: true, isOpen: awaitsStop });
-    if (switches.has("wait")) await haveEnded({ ...cluster, name }, jobs, io);
+    if (switches.has("wait")) await haveEnded(named, jobs, io);
     return 0;
   }),
 };
@@ -60,7 +57,7 @@ async function haveEnded(named: Named, jobs: readonly string[], io: Io): Promise
   let tellAt = io.now() + ANSWER_MS;
   for (;;) {
     const seen = await readCurrentSeen(named, io);
-    const past = (seen.ledger?.past?.lines ?? []).flatMap((line) => runOfLine(line) ?? []);
+    const past = pastRunsOf(seen.ledger);
     const open = openRuns(seen);
     for (const job of left) {
       if (open.some((run) => run.job === job)) continue;

@@ -6,7 +6,8 @@ import { CREDENTIALS } from "./flags.ts";
 import { readCall } from "./call.ts";
 import { commandIn, COMMANDS, commandsOf } from "../commands/index.ts";
 import { helpOf, overview } from "./help.ts";
-import { setReader, type Reader } from "../../client/reader.ts";
+import type { Reader } from "../../client/reader.ts";
+import { withReader } from "./reader.ts";
 
 /**
  * Everything that can move the cursor, clear the screen or turn the direction of text around. Commands print what others have written
@@ -89,14 +90,15 @@ export async function runCli(words: readonly string[], given: Io): Promise<ExitC
   if (help) return print(io, await helpOf(entry.name, command));
   problems.push(...(command.problems?.(call, io.now()) ?? []));
   if (problems.length === 0) {
-    setReader(readerOf(command, call));
     const own = command.printsFiles ? forFiles(given, io) : io;
-    try {
-      return await command.run(call, own);
-    } catch (error) {
-      own.error(`lockedcron ${entry.name}: ${explain(error)}\n`);
-      return 1;
-    }
+    return withReader(readerOf(command, call), async () => {
+      try {
+        return await command.run(call, own);
+      } catch (error) {
+        own.error(`lockedcron ${entry.name}: ${explain(error)}\n`);
+        return 1;
+      }
+    });
   }
   const lines = problems.map((problem) => `  ${problem.replace(/[^.?]$/, "$&.")}\n`).join("");
   io.error(

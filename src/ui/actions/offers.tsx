@@ -2,7 +2,7 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { commandOf, type Action } from "../../client/view/actions.ts";
-import { to } from "../address.ts";
+import { to, toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Command } from "../parts/command.tsx";
 import { ask } from "./question.tsx";
@@ -16,14 +16,11 @@ export function Offers({ object, actions }: { object: LockedCronJob; actions: re
   const { client, jobs } = useCluster();
   const { namespace } = object.metadata;
   const offers = actions.map((action) => {
-    const { purpose, verb, name = object.metadata.name, job = "" } = action;
+    const { purpose, verb, name = object.metadata.name, job } = action;
     const label = purpose.charAt(0).toUpperCase() + purpose.slice(1);
-    const path = {
-      locks: ["locks"],
-      status: ["jobs", namespace, name],
-      logs: ["jobs", namespace, name, "runs", job],
-    }[verb];
-    if (path !== undefined) return <a href={to(path)}>{label}</a>;
+    if (verb === "locks") return <a href={to(["locks"])}>{label}</a>;
+    if (verb === "status" || verb === "logs")
+      return <a href={toJob({ namespace, name }, job)}>{label}</a>;
     const target = jobs.found.peek().objects.get(keyOf(namespace, name));
     const question = target && questionFor(target, action);
     const command = commandOf(object, action);

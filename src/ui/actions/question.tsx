@@ -6,7 +6,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Absence } from "../cluster/connection.tsx";
 import { tree } from "../tree.ts";
 import { carryOut, type Progress, type Step } from "./steps.ts";
-import { to } from "../address.ts";
+import { toJob } from "../address.ts";
 
 /** Above all views: the object or the run whose button opened it may disappear meanwhile. */
 const asked = signal<VNode>();
@@ -45,8 +45,7 @@ export function Question({ title, verb, steps, refusal, object, job, children }:
   const dialog = useRef<HTMLDialogElement>(null);
   const [progress, setProgress] = useState<Progress>();
   const id = useId();
-  const { namespace = "", name = "" } = object?.metadata ?? {};
-  const run = job && to(["jobs", namespace, name, "runs", job]);
+  const run = object && job && toJob(object.metadata, job);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const close = (): void => dialog.current?.close();
   // The Back button leads to another view.

@@ -2,7 +2,7 @@ import { useMemo } from "preact/hooks";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, span } from "../../base/text.ts";
-import { setQuery, to, view } from "../address.ts";
+import { setQuery, view, toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { partsOf } from "../job/schedule.ts";
 import { cityOf } from "../parts/clock.ts";
@@ -91,7 +91,7 @@ export function JobHeader({ object }: { object: LockedCronJob }) {
   const { namespace, name } = object.metadata;
   return (
     <span class="name" role="rowheader">
-      <a href={to(["jobs", namespace, name])} aria-label={keyOf(namespace, name)}>
+      <a href={toJob(object.metadata)} aria-label={keyOf(namespace, name)}>
         <span class="quiet">{namespace}/</span>
         <span class="own">{name}</span>
       </a>

@@ -4,7 +4,6 @@ import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { ago } from "../../base/text.ts";
 import { activeIn, goesOnElsewhere } from "../../client/view/fleet.ts";
 import { stateOf } from "../../client/view/state.ts";
-import { to } from "../address.ts";
 import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { idOf } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
@@ -12,6 +11,7 @@ import { sentenceOf } from "../why/explain.ts";
 import type { Row } from "./rows.ts";
 import { timeText } from "../parts/time.tsx";
 import { Offers } from "../actions/offers.tsx";
+import { toJob } from "../address.ts";
 
 export function State({ row: { object, problem } }: { row: Row }) {
   const now = useCluster().now.value;
@@ -49,7 +49,7 @@ const NEWEST = 10;
 function Problem({ object, problem }: { object: LockedCronJob; problem: string }) {
   const cluster = useCluster();
   const now = useSlowNow();
-  const { namespace, name } = object.metadata;
+  const { namespace } = object.metadata;
   const runs = useRuns(object, NEWEST);
   // These two problems have the name of an outcome.
   const run = ["Failed", "Missed"].includes(problem)
@@ -59,7 +59,7 @@ function Problem({ object, problem }: { object: LockedCronJob; problem: string }
     return (
       <p class="message">
         {sentenceOf({ object, run, now })}{" "}
-        <a href={to(["jobs", namespace, name, "runs", idOf(run)])}>
+        <a href={toJob(object.metadata, idOf(run))}>
           {run.job === undefined ? "Details" : "Log and details"}
         </a>
       </p>

@@ -45,7 +45,7 @@ function show(place: HTMLElement, cluster: string): () => void {
   root.adoptedStyleSheets = [styles];
   standIn(root);
   followAddress(BEHIND_HASH.exec(location.hash)?.[1]);
-  setReader({ context: cluster, timeText });
+  setReader(() => ({ context: cluster, timeText }));
   const transport = createHeadlampTransport(ApiProxy, cluster);
   let [opened, isOver] = [undefined as Cluster | undefined, false];
 

@@ -1,13 +1,12 @@
 import type { LockedCronJob } from "../../api/types.ts";
-import { to } from "../address.ts";
 import { Mark } from "../parts/mark.tsx";
 import { timeText } from "../parts/time.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";
+import { toJob } from "../address.ts";
 
 /** A cell for each run, which leads to it. */
 export function Cells({ object, runs }: { object: LockedCronJob; runs: readonly Run[] }) {
-  const { namespace, name } = object.metadata;
   return (
     <p class="runs">
       {runs.map((run) => {
@@ -17,7 +16,7 @@ export function Cells({ object, runs }: { object: LockedCronJob; runs: readonly 
           <a
             key={id}
             class="cell"
-            href={to(["jobs", namespace, name, "runs", id])}
+            href={toJob(object.metadata, id)}
             aria-label={words}
             title={words}
           >

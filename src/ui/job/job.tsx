@@ -7,7 +7,6 @@ import { stateOf } from "../../client/view/state.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn, isInFleet, membersText } from "../../client/view/fleet.ts";
 import { JobActions } from "../actions/actions.tsx";
-import { to } from "../address.ts";
 import { currentOf, useCluster } from "../cluster/cluster.ts";
 import { Slots } from "../locks/slots.tsx";
 import { Mark } from "../parts/mark.tsx";
@@ -25,6 +24,7 @@ import { troublesOf } from "./troubles.ts";
 import { usePods } from "./use-pods.ts";
 import { When } from "./when.tsx";
 import { Offers } from "../actions/offers.tsx";
+import { toJob } from "../address.ts";
 
 export function Job({ object }: { object: LockedCronJob }) {
   const { ledger, history = EMPTY } = useRecords(object);
@@ -92,11 +92,10 @@ function StateNow({ object }: { object: LockedCronJob }) {
 
 /** Leads to the newest run if it went wrong. */
 function LastTrouble({ object }: { object: LockedCronJob }) {
-  const { namespace, name } = object.metadata;
   const last = useRuns(object, LAST_RUNS).findLast(({ state }) => ENDS.includes(state));
   if (last === undefined || last.state === "Succeeded") return null;
   return (
-    <a href={to(["jobs", namespace, name, "runs", idOf(last)])}>
+    <a href={toJob(object.metadata, idOf(last))}>
       ({labelOf(last)}: {timeText(last.tick)})
     </a>
   );

@@ -4,13 +4,13 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
 import { podTrouble } from "../../domain/job/pods.ts";
 import { changesText, requesterText } from "../../client/view/requested.ts";
-import { to } from "../address.ts";
 import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";
 import { causeOf } from "../why/explain.ts";
+import { toJob } from "../address.ts";
 
 const FIRST = 10;
 const MORE = 50;
@@ -47,7 +47,7 @@ export function RunTable({ object, runs }: { object: LockedCronJob; runs: readon
 function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
   const now = useSlowNow();
   const cluster = useCluster();
-  const { namespace, name } = object.metadata;
+  const { namespace } = object.metadata;
   const { tick, state, startedAt, seconds, job, count = 1 } = run;
   const isActive = state === "Running" && job !== undefined;
   const trouble = isActive ? podTrouble(pendingIn(cluster, namespace), job, now) : undefined;
@@ -55,7 +55,7 @@ function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
   return (
     <tr>
       <th scope="row">
-        <a href={to(["jobs", namespace, name, "runs", idOf(run)])}>
+        <a href={toJob(object.metadata, idOf(run))}>
           <Time at={tick} />
         </a>
       </th>

@@ -1,7 +1,7 @@
 /** Each run that blocks others, with those that wait for it below. */
 import { splitKey } from "../../api/names.ts";
 import { lockText } from "../../domain/ledger/slots.ts";
-import { to } from "../address.ts";
+import { toJob } from "../address.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";
 import { idOf } from "../runs/runs.ts";
@@ -50,9 +50,7 @@ function Place({ party, now, isFirst }: { party: Party; now: number; isFirst?: b
 
 export function Title({ party: { key, title, run } }: { party: Party }) {
   if (key === undefined) return <b>{title}</b>;
-  const { namespace, name } = splitKey(key);
-  const path = ["jobs", namespace, name, ...(run === undefined ? [] : ["runs", idOf(run)])];
-  return <a href={to(path)}>{title}</a>;
+  return <a href={toJob(splitKey(key), run && idOf(run))}>{title}</a>;
 }
 
 /** Behind another run, the list itself shows what it waits for. */

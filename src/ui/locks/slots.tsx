@@ -8,10 +8,10 @@ import {
   type SlotUser,
 } from "../../client/view/slots.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { to } from "../address.ts";
 import { ledgerOf, useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import type { State } from "../runs/runs.ts";
+import { toJob } from "../address.ts";
 
 /** @param only the names of the semaphores to show. Default: all that a run holds or waits for */
 export function Slots({ only }: { only?: readonly string[] }) {
@@ -50,10 +50,9 @@ function Semaphore({ view: { name, holders, waiters } }: { view: SlotsView }) {
 }
 
 function User({ user: { key, job }, state, what }: { user: SlotUser; state: State; what: string }) {
-  const { namespace, name } = splitKey(key);
   return (
     <li>
-      <Mark state={state} /> <a href={to(["jobs", namespace, name, "runs", job])}>{key}</a> {what}
+      <Mark state={state} /> <a href={toJob(splitKey(key), job)}>{key}</a> {what}
     </li>
   );
 }

@@ -2,7 +2,6 @@
 import { useEffect, useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { RunActions } from "../actions/actions.tsx";
-import { to } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";
@@ -13,6 +12,7 @@ import { durationText } from "./duration.ts";
 import { Events } from "./events.tsx";
 import { Log } from "./log.tsx";
 import { watchJob } from "./watch-job.ts";
+import { toJob } from "../address.ts";
 
 export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
   const { client, now } = useCluster();
@@ -30,7 +30,7 @@ export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
     <article class="run">
       <Neighbours object={object} runs={runs} id={idOf(run)} />
       <h1>
-        <Mark state={run.state} /> <a href={to(["jobs", namespace, name])}>{name}</a>,{" "}
+        <Mark state={run.state} /> <a href={toJob(object.metadata)}>{name}</a>,{" "}
         <Time at={run.tick} />
       </h1>
       <Why object={object} run={run} found={found} />
@@ -57,12 +57,11 @@ function Neighbours({
   runs: readonly Run[];
   id: string;
 }) {
-  const { namespace, name } = object.metadata;
   const begun = runs.filter(({ state }) => state !== "Planned");
   const at = begun.findLastIndex((one) => idOf(one) === id);
   const link = (run: Run | undefined, text: string) =>
     run !== undefined && (
-      <a href={to(["jobs", namespace, name, "runs", idOf(run)])}>
+      <a href={toJob(object.metadata, idOf(run))}>
         <Mark state={run.state} /> {text}: <Time at={run.tick} />
       </a>
     );

@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { JOB_LABEL } from "../../domain/job/pods.ts";
 import { resources } from "../../kube/kinds.ts";
 import { RunActions } from "../actions/actions.tsx";
-import { setQuery, to, view } from "../address.ts";
+import { setQuery, view, toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useMirror } from "../cluster/use-mirror.ts";
 import { Mark } from "../parts/mark.tsx";
@@ -55,13 +55,13 @@ function Panel({ object, id }: { object: LockedCronJob; id: string }) {
       <header>
         {run !== undefined && <Mark state={run.state} />}
         <h2>
-          <a href={to(["jobs", namespace, name])}>
+          <a href={toJob(object.metadata)}>
             {namespace}/{name}
           </a>
         </h2>
         {run !== undefined && (
           <>
-            <a href={to(["jobs", namespace, name, "runs", idOf(run)])}>
+            <a href={toJob(object.metadata, idOf(run))}>
               {run.job === undefined ? "Details" : "Log and details"}
             </a>
             <RunActions object={object} run={run} />

@@ -7,15 +7,15 @@ import { explain, type Call, type ExitCode, type Io } from "../../framework/comm
 import { reportOn } from "./ask.ts";
 import { aheadText, type Report } from "./report.ts";
 import { openFleet } from "./config.ts";
-import { setReader } from "../../../client/reader.ts";
+import { withReader } from "../../framework/reader.ts";
 
 export async function showStatus(call: Call, io: Io): Promise<ExitCode> {
   await using fleet = await openFleet(call);
   const objects = await objectsOf(call, io);
   const isJson = call.values.output === "json";
   // Output for programs does not depend on the flags of the call.
-  if (isJson) setReader({});
-  const report = await reportOn(fleet.votes, io.now(), objects);
+  const ask = () => reportOn(fleet.votes, io.now(), objects);
+  const report = await (isJson ? withReader({}, ask) : ask());
   await io.out(isJson ? `${JSON.stringify(report, undefined, 2)}\n` : textOf(report, io.now()));
   for (const { name, warning } of report.votes) {
     if (warning !== undefined) io.error(`Warning: voter ${name}: ${warning}.\n`);

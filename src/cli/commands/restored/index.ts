@@ -9,7 +9,6 @@ import { parseInstant } from "../../../domain/schedule/index.ts";
 import type { Records } from "../../../client/view/may-have-run.ts";
 import { needsReview, restoreStatus } from "../../../domain/restore/review.ts";
 import { isKubeError, undefinedIfGone } from "../../../kube/errors.ts";
-import { retryConflicts } from "../../../client/cluster.ts";
 import {
   withCluster,
   ledgers,
@@ -31,11 +30,11 @@ import {
   warnIfUnheard,
   workingReplicas,
 } from "../../cluster/presence.ts";
-import { writeAsked } from "../../cluster/write.ts";
 import { declareRestore } from "./declare.ts";
 import { entryOf, reportText } from "./report.ts";
 import { recordsOf } from "../retry.ts";
 import { ALL_NAMESPACES, CLUSTER, NAME } from "../../framework/flags.ts";
+import { carryOut } from "../../cluster/write.ts";
 
 export const restored: CommandSpec = {
   example: "lockedcron restored --all-namespaces",
@@ -92,16 +91,8 @@ export const restored: CommandSpec = {
 const read = (named: Named): Promise<Records> =>
   recordsOf(named, "restored needs the history, to see which times were started");
 
-async function carryOut(named: Named, io: Io, changeOf: (records: Records) => Change) {
-  const { object, text, body } = await retryConflicts(async () => {
-    const records = await read(named);
-    const change = changeOf(records);
-    if (change.body) await writeAsked(named.client, records.object, change.body, io);
-    return { object: records.object, ...change };
-  });
-  await io.out(`${keyOf(named.namespace, named.name)}: ${text}\n`);
-  return body === undefined ? [] : [object];
-}
+const change = (named: Named, io: Io, changeOf: (records: Records) => Change) =>
+  carryOut(named, io, () => read(named), changeOf);
 
 async function start(cluster: Cluster, { operands, values }: Call, io: Io): Promise<ExitCode> {
   const { run, from = run, to = run, policy = "Forbid" } = values;
@@ -111,8 +102,8 @@ async function start(cluster: Cluster, { operands, values }: Call, io: Io): Prom
     policy: policy as Choice["policy"],
   };
   const named = { ...cluster, name: operands[0] ?? "" };
-  const changed = await carryOut(named, io, (records) => startRequested(records, choice, io.now()));
-  await warnIfUnheard(cluster, changed, io);
+  const { object, body } = await change(named, io, (all) => startRequested(all, choice, io.now()));
+  await warnIfUnheard(cluster, body === undefined ? [] : [object], io);
   return 0;
 }
 
@@ -120,7 +111,7 @@ async function start(cluster: Cluster, { operands, values }: Call, io: Io): Prom
 async function dismiss(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const [name] = call.operands;
   if (name !== undefined) {
-    await carryOut({ ...cluster, name }, io, dismissed);
+    await change({ ...cluster, name }, io, dismissed);
     return 0;
   }
   const { open } = await search(cluster, call);
@@ -128,7 +119,7 @@ async function dismiss(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> 
   let code: ExitCode = 0;
   for (const { metadata } of open) {
     try {
-      await carryOut({ ...cluster, ...metadata }, io, dismissed);
+      await change({ ...cluster, ...metadata }, io, dismissed);
     } catch (error) {
       if (!isKubeError(error) && !(error instanceof Refusal)) throw error;
       io.error(`${keyOf(metadata.namespace, metadata.name)}: ${error.message}\n`);
