@@ -21,6 +21,6 @@ test("check names each custom resource that the cluster lacks", async () => {
   ]);
   expect(code).toBe(1);
   expect(error).toContain(
-    `lacks the custom resources histories, takeovers. Upgrade the chart, or run: kubectl apply --kubeconfig ${kubeconfig} -f crds/`,
+    `lacks the custom resources histories, takeovers. Upgrade the chart, or run: kubectl apply -f crds/ --kubeconfig ${kubeconfig}`,
   );
 });

@@ -33,6 +33,7 @@ import {
   scheduleText,
   table,
   type Cluster,
+  find,
 } from "../cluster/cluster.ts";
 import { onClocks } from "./next/index.ts";
 import { readSlotRows, SLOTS_HEAD } from "../cluster/slots.ts";
@@ -41,8 +42,11 @@ import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { commandFor, kubectlIn, flagsNote } from "../../client/reader.ts";
-import { commandOf } from "../../client/view/actions.ts";
+import { commandOf, actionsFor, type Action } from "../../client/view/actions.ts";
 import { toldBy, type Problem } from "../../client/view/problem.ts";
+import { Reason } from "../../api/reasons.ts";
+import { undefinedIfForbidden } from "../../kube/errors.ts";
+import { runInDoubt } from "../../domain/status/last-runs.ts";
 
 const LAST_RUNS = 10;
 
@@ -81,13 +85,15 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     await io.out(`${JSON.stringify(object.status ?? {}, null, 2)}\n`);
     return 0;
   }
-  const [ofJobs, ofPods, warnings, slots] = await Promise.all([
+  const { on } = object.status?.waiting?.find((one) => one.reason === Reason.UpstreamFailed) ?? {};
+  const [ofJobs, ofPods, warnings, slots, upstream] = await Promise.all([
     client.list(jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }),
     podsOf(client, namespace, name),
     warningsIn(client, namespace),
     readSlotRows(client, object),
+    on && undefinedIfForbidden(find({ ...cluster, name: on.name }, lockedCronJobs)),
   ]);
-  const found = { jobs: ofJobs.items.filter(isRun), pods: ofPods, warnings };
+  const found = { jobs: ofJobs.items.filter(isRun), pods: ofPods, warnings, upstream };
   const starts = mayLag(object, io.now()) ? startsOfJobs(object, found.jobs) : [];
   await io.out(describe(withStarts(object, starts), found, io.now(), presence, slots));
   return 0;
@@ -95,7 +101,7 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
 
 export function describe(
   object: LockedCronJob,
-  found: Found,
+  found: Found & { upstream?: LockedCronJob | undefined },
   now: number,
   presence: Presence = "unknown",
   slots: readonly string[][] = [],
@@ -141,7 +147,7 @@ export function describe(
     : "";
   return [
     note + facts,
-    actionsSection(object, problems),
+    actionsSection(object, problems, doubtOf(found.upstream, now)),
     section("Next", nextRows(object, now)),
     back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
     section(
@@ -165,12 +171,26 @@ export function describe(
   ].join("");
 }
 
+/** The choices for a run of an earlier job in spec.after that may have finished. A plain retry would be refused. */
+function doubtOf(upstream: LockedCronJob | undefined, now: number): Action[] {
+  const doubt = upstream && runInDoubt(upstream, now);
+  if (upstream === undefined || doubt === undefined) return [];
+  const actions = actionsFor(upstream, { reason: doubt.reason, job: doubt.job });
+  return actions.map((one) => ({ ...one, name: upstream.metadata.name }));
+}
+
 /** For the problems, and for what the operator says of the job and of the runs that wait. */
-function actionsSection(object: LockedCronJob, problems: readonly Problem[]): string {
+function actionsSection(
+  object: LockedCronJob,
+  problems: readonly Problem[],
+  doubt: Action[],
+): string {
   const told = [conditionOf(object, "Ready") ?? [], object.status?.waiting ?? []].flat();
   const isOld = problems[0]?.effect === "Unattended";
   const rows = [...problems, ...(isOld ? [] : told.map((one) => toldBy(object, one)))]
-    .flatMap(({ actions }) => actions)
+    .flatMap(({ reason, actions }) =>
+      reason === Reason.UpstreamFailed && doubt[0] ? doubt : actions,
+    )
     .map((action) => [`To ${action.purpose}:`, commandOf(object, action)]);
   const once = rows.filter(([purpose], i) => rows.findIndex((row) => row[0] === purpose) === i);
   return once.length === 0 ? "" : section("Actions", once);

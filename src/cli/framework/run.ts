@@ -6,8 +6,6 @@ import { CREDENTIALS } from "./flags.ts";
 import { readCall } from "./call.ts";
 import { commandIn, COMMANDS, commandsOf } from "../commands/index.ts";
 import { helpOf, overview } from "./help.ts";
-import type { Reader } from "../../client/reader.ts";
-import { withReader } from "./reader.ts";
 
 /**
  * Everything that can move the cursor, clear the screen or turn the direction of text around. Commands print what others have written
@@ -33,10 +31,12 @@ function forFiles(given: Io, safe: Io): Io {
 }
 
 /** Suggested commands get the cluster of this call. */
-function readerOf({ flags }: CommandSpec, call: Call): Reader {
+async function inCluster({ flags }: CommandSpec, call: Call, work: () => Promise<ExitCode>) {
   const { values } = flags === "settings" ? parseFlags(OF_CLUSTER, call.argv).parsed : call;
   const { context, kubeconfig, "operator-namespace": operatorNamespace } = values;
-  return { context, kubeconfig, operatorNamespace };
+  if ((context ?? kubeconfig ?? operatorNamespace) === undefined) return work();
+  const { withReader } = await import("./reader.ts");
+  return withReader({ context, kubeconfig, operatorNamespace }, work);
 }
 
 const OF_CLUSTER = { flags: CREDENTIALS, hasOperands: true, dashedValue: /^-\d/ };
@@ -91,7 +91,7 @@ export async function runCli(words: readonly string[], given: Io): Promise<ExitC
   problems.push(...(command.problems?.(call, io.now()) ?? []));
   if (problems.length === 0) {
     const own = command.printsFiles ? forFiles(given, io) : io;
-    return withReader(readerOf(command, call), async () => {
+    return inCluster(command, call, async () => {
       try {
         return await command.run(call, own);
       } catch (error) {

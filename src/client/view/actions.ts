@@ -76,10 +76,13 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
     }
     case Reason.CronJobActive:
       return spec.cronJobRef ? [] : [{ purpose: "suspend the CronJob", verb: "migrate" }];
-    case Reason.UpstreamFailed:
-      // Only the operator knows which time of a job with another schedule the run waits for.
-      if (on === undefined || on.name !== timesFrom(spec)) break;
-      return [{ purpose: `repair ${on.name}`, verb: "retry", name: on.name, tick }, ...toSee(on)];
+    case Reason.UpstreamFailed: {
+      if (on === undefined) return [];
+      // Of a job with other times, retry takes the newest run that did not succeed.
+      const time = on.name === timesFrom(spec) ? tick : undefined;
+      const repair = { purpose: `repair ${on.name}`, verb: "retry", name: on.name, tick: time };
+      return [repair, ...toSee(on)];
+    }
   }
   return [...inFleet(object, reason), ...toSee(on)];
 }

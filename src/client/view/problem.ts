@@ -184,5 +184,7 @@ function ofRun({ metadata }: LockedCronJob, reason: string, text: string, run?: 
     run.reason === Reason.AlreadyPast || manualKindOf(metadata.name, job ?? "") === "trigger";
   const again = hasNoTime ? TRIGGER : { purpose: "repeat it", verb: "retry", job, tick };
   const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
-  return { reason, text, job, tick, actions: [...log, again] };
+  // That problem has its own choices.
+  const actions = run.reason === Reason.MayHaveFinished ? log : [...log, again];
+  return { reason, text, job, tick, actions };
 }

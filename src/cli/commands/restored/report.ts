@@ -6,7 +6,7 @@ import { rfc3339 } from "../../../base/text.ts";
 import { stretchesOf, type Records, type TimeState } from "../../../client/view/may-have-run.ts";
 import { needsReview, restoredAt, restoreStatus } from "../../../domain/restore/review.ts";
 import { table } from "../../cluster/cluster.ts";
-import { commandFor } from "../../../client/reader.ts";
+import { commandFor, flagsNote } from "../../../client/reader.ts";
 
 /** One LockedCronJob in `--output json`. Times are RFC 3339. */
 export interface Entry {
@@ -61,6 +61,7 @@ export function reportText(entries: readonly Entry[]): string {
         problem === undefined ? [] : [[`Problem of ${keyOf(namespace, name)}: ${problem}`]],
       ),
     ),
+    entries.some(({ problem }) => problem !== undefined) && flagsNote(),
     nextSteps(entries.filter((entry) => entry.needsReview)),
   ]
     .filter(Boolean)
