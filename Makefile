@@ -132,7 +132,7 @@ bench-lock: setup ## acquire and release beside raw commands and other Redlock l
 	@node bench/lock/own.ts
 
 .PHONY: soak
-soak: setup ## 100,000 scheduled runs under random faults; goes on after an interruption (hours): [SOAK_RUNS=2000] [SOAK_SEED=n] [SOAK_JOBS=60] [SOAK_FAULTS=16]
+soak: setup ## 100,000 scheduled runs under random faults; goes on after an interruption (hours): [SOAK_RUNS=2000] [SOAK_SEED=n] [SOAK_LOAD=0] [SOAK_FAULTS=16]
 	@node test/chaos/endurance/main.ts
 
 .PHONY: soak-fleet

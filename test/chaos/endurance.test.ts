@@ -10,6 +10,7 @@ it("through faults of all parts, each scheduled time has one Job or a recorded r
     stage,
     seed: 1975,
     jobs: 6,
+    load: 2,
     faults: 4,
     isShort: true,
     progress: (_runs, _faults, next) => void faults.push(next),

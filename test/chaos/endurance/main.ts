@@ -1,7 +1,7 @@
 /**
  * `make soak`: SOAK_RUNS (100,000) scheduled runs under random faults, in rounds of some minutes. What was seen is kept after each
  * round, so the next call goes on where this one ended, however it ended. With SOAK_SEED it always begins anew, in another folder:
- * that repeats the faults of a round. A round has SOAK_JOBS (60) plain jobs and SOAK_FAULTS (16) faults.
+ * that repeats the faults of a round. A round has SOAK_FAULTS (16) faults, and SOAK_LOAD (0) further jobs that only add runs.
  */
 import { appendFileSync, cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -41,7 +41,7 @@ function numberOf(variable: string): number | undefined {
 
 const goal = numberOf("SOAK_RUNS") ?? 100_000;
 const seed = numberOf("SOAK_SEED");
-const roundSize = { jobs: numberOf("SOAK_JOBS") ?? 60, faults: numberOf("SOAK_FAULTS") ?? 16 };
+const roundSize = { jobs: 60, load: numberOf("SOAK_LOAD") ?? 0, faults: numberOf("SOAK_FAULTS") ?? 16 };
 const dir = join(
   import.meta.dirname,
   "../../../test-results",
@@ -135,7 +135,7 @@ while (account.runs < goal && failedInARow < PATIENCE) {
   const start = performance.now();
   const passed = (): number => performance.now() - start;
   let lines: readonly string[];
-  /** What has failed may have left the stage in any state. A finding of the judge does not. */
+  /** A round that fails before its end may leave the stage in any state. */
   let isStageBroken = true;
   rmSync(logs, { recursive: true, force: true });
   mkdirSync(logs, { recursive: true });
@@ -167,7 +167,7 @@ while (account.runs < goal && failedInARow < PATIENCE) {
     if (figures.memoryMb > LIMIT_MB) {
       lines = [...lines, `a replica has had ${figures.memoryMb} MB; the chart allows ${LIMIT_MB}`];
     }
-    isStageBroken = lines.length > round.verdict.length;
+    isStageBroken = figures.memoryMb > LIMIT_MB || stage.replicas.some((one) => !one.alive());
   } catch (error) {
     lines = [messageOf(error)];
   }

@@ -67,7 +67,7 @@ export const found = ({ failures }: Account, kind: ReturnType<typeof kindOf>): n
   failures.flatMap(({ lines }) => lines).filter((line) => kindOf(line) === kind).length;
 
 export function repeatedBy(seed: number): string {
-  const sizes = ["SOAK_JOBS", "SOAK_FAULTS"].flatMap((name) =>
+  const sizes = ["SOAK_LOAD", "SOAK_FAULTS"].flatMap((name) =>
     process.env[name] ? [`${name}=${process.env[name]}`] : [],
   );
   return [`make soak SOAK_RUNS=1 SOAK_SEED=${seed}`, ...sizes].join(" ");

@@ -18,6 +18,8 @@ export interface RoundOptions {
   readonly seed: number;
   /** How many LockedCronJobs. */
   readonly jobs: number;
+  /** Further ones, which only add runs. The rules of the protocol hold for them, but the judge does not see them. */
+  readonly load: number;
   readonly faults: number;
   /** It has only plain jobs, and does not wait until each attempt is settled. After a crash that takes four minutes. */
   readonly isShort?: boolean;
@@ -43,6 +45,8 @@ export interface Round {
 const POLICIES = ["Forbid", "Queue", "Skip", "Replace", "Allow"] as const;
 /** Seconds between two runs. The judge allows a delay of five, so two cores must have time to spare. */
 const INTERVALS = [5, 6, 10, 12, 15];
+/** A watch that begins anew after an API server's restart must still meet each Job. */
+const HISTORY_LIMITS = { successfulJobsHistoryLimit: 10, failedJobsHistoryLimit: 10 };
 
 /** A restore ends and starts it. */
 const API_SERVER_IS_LEFT_ALONE: Record<string, Fault> = {
@@ -61,6 +65,7 @@ export async function playRound(o: RoundOptions): Promise<Round> {
     trial.add(await lab.create(`job-${i}`, specOf(i, seconds, below)), seconds);
   }
   const features = o.isShort === true ? undefined : await addFeatures(stage.world.client, lab);
+  for (let i = 0; i < o.load; i++) await lab.create(`load-${i}`, loadOf(i));
 
   const faultsWith = (changed: Record<string, Fault>) =>
     createFaults({
@@ -125,6 +130,13 @@ async function remove({ world: { client } }: Stage, name: string): Promise<void>
 const runsOf = ({ seen }: Lab): number =>
   [...seen.names()].reduce((sum, name) => sum + seen.jobs(name).length, 0);
 
+/** A run each five seconds, without a pod. Their seconds differ, so that they make no burst. */
+const loadOf = (i: number): SpecChange => ({
+  schedule: `${i % 5}-59/5 * * * * *`,
+  job: FINISHES_AT_ONCE,
+  ...HISTORY_LIMITS,
+});
+
 /** All policies and kinds of schedules. Of three, one has runs that last longer than their interval. */
 function specOf(i: number, seconds: number, below: (n: number) => number): SpecChange {
   const concurrencyPolicy = POLICIES[i % POLICIES.length]!;
@@ -136,8 +148,6 @@ function specOf(i: number, seconds: number, below: (n: number) => number): SpecC
     lock: { onQuorumLoss: below(4) === 0 ? "Wait" : "Proceed" },
     // The Job controller ends it by itself. Its pod waits for a node that never comes.
     job: i % 3 === 0 ? { activeDeadlineSeconds: seconds + 2, backoffLimit: 0 } : FINISHES_AT_ONCE,
-    // A watch that begins anew after an API server's restart must still meet each Job.
-    successfulJobsHistoryLimit: 10,
-    failedJobsHistoryLimit: 10,
+    ...HISTORY_LIMITS,
   };
 }
