@@ -1,9 +1,7 @@
 /** The owner of what a replica remembers of each LockedCronJob. A part takes its maps from here, and never has to clean them. */
 import type { Key } from "../api/names.ts";
 
-export interface JobMap<T> {
-  get(key: Key): T | undefined;
-  has(key: Key): boolean;
+export interface JobMap<T> extends Pick<Map<Key, T>, "get" | "has"> {
   set(key: Key, value: T): void;
   delete(key: Key): void;
 }

@@ -1,5 +1,6 @@
 /** How long a run waited for its own lock: from this replica's first election for it to the end of the last one. */
 import type { Clock } from "../base/clock.ts";
+import { createRecent } from "../base/recent.ts";
 import type { ElectionOutcome } from "../controller/interfaces.ts";
 import type { Metrics } from "../telemetry/index.ts";
 
@@ -16,16 +17,14 @@ export function createLockWaits(
   metrics: Pick<Metrics, "lockWait">,
   clock: Pick<Clock, "monotonic">,
 ): LockWaits {
-  const waits = new Map<string, { since: number; until: number; outcome: ElectionOutcome }>();
+  const waits = createRecent<{ since: number; until: number; outcome: ElectionOutcome }>(MAX_WAITS);
   return {
     elected(runId, outcome, ms) {
       const until = clock.monotonic();
       const before = waits.get(runId);
       // After an election that was won, something else has delayed the run.
       const since = before === undefined || before.outcome === "won" ? until - ms : before.since;
-      waits.delete(runId);
       waits.set(runId, { since, until, outcome });
-      if (waits.size > MAX_WAITS) waits.delete(waits.keys().next().value as string);
     },
     launched(runId) {
       const wait = waits.get(runId);

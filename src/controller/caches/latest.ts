@@ -1,32 +1,15 @@
 /** Watches and answers may come late. These tell what is newer, and what is gone. */
 import type { ObjectMeta } from "../../api/types.ts";
+import { createRecent } from "../../base/recent.ts";
+
+/** Far more than are deleted while an answer is in flight. */
+const REMEMBERED = 10_000;
 
 /**
  * uids of objects that a watch reported as deleted. An answer that was in flight meanwhile still shows the object. Stored, it
  * would stay for ever, because the watch reports nothing more about it.
  */
-export interface Deletions {
-  add(uid: string): void;
-  has(uid: string): boolean;
-  /** The watch reports it again: it had only lost the label that the watch selects by. */
-  undo(uid: string): void;
-}
-
-/** Far more than are deleted while an answer is in flight. */
-const REMEMBERED = 10_000;
-
-export function createDeletions(remembered = REMEMBERED): Deletions {
-  const uids = new Set<string>();
-  return {
-    add(uid) {
-      uids.add(uid);
-      const [oldest] = uids;
-      if (uids.size > remembered && oldest !== undefined) uids.delete(oldest);
-    },
-    has: (uid) => uids.has(uid),
-    undo: (uid) => void uids.delete(uid),
-  };
-}
+export const createDeletions = () => createRecent<true>(REMEMBERED);
 
 /**
  * Whether resourceVersion `a` is newer than `b`. Kubernetes documents them as comparable whole numbers since 1.35, and they

@@ -92,7 +92,7 @@ export function createRecordStore<T extends { uid: string; resourceVersion: stri
       const { uid } = object.metadata;
       // It may have changed once more before it was deleted.
       learn(object);
-      deleted.add(uid);
+      deleted.set(uid, true);
       forget(object);
       o.onDeleted?.(key, object);
       o.onChange(key);

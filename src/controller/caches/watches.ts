@@ -23,7 +23,6 @@ import type {
   StoredRecord,
 } from "../../api/types.ts";
 import type { Timers } from "../../base/clock.ts";
-import { present } from "../../base/present.ts";
 import {
   createReflector,
   type KubeClient,
@@ -236,7 +235,7 @@ type Watcher = <T extends KubeObject>(
 
 function watcherOf(o: WatchesOptions, onHealth: WatchesOptions["onHealth"]): Watcher {
   return (type, listener, selection) => {
-    const { namespace, labelSelector, transform, kept, onAll } = selection;
+    const { namespace, labelSelector } = selection;
     const id = [type.plural, namespace ?? "*", labelSelector ?? ""].join(" ");
     return createReflector({
       client: o.client,
@@ -244,9 +243,7 @@ function watcherOf(o: WatchesOptions, onHealth: WatchesOptions["onHealth"]): Wat
       timers: o.timers,
       random: o.random,
       type,
-      namespace,
-      labelSelector,
-      ...present({ transform, kept, onAll }),
+      ...selection,
       batchMs: type === resources.leases ? undefined : o.batchMs,
       onHealth: (health) => onHealth({ ...health, watch: id }),
       changed: listener.observe,

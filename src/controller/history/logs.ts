@@ -9,6 +9,7 @@ import type { Pod } from "../../api/types.ts";
 import { crashOf, endOfLog, isKubeletError, workOf } from "../../domain/history/failed-log.ts";
 import type { FailedLog } from "../../domain/history/failed-log.ts";
 import { present } from "../../base/present.ts";
+import { createRecent } from "../../base/recent.ts";
 import { cut } from "../../base/text.ts";
 import type { LogSource } from "../../domain/history/container-log.ts";
 import { evictionOf } from "../../domain/job/pods.ts";
@@ -57,17 +58,11 @@ export interface LogKeeper {
 export function startLogKeeper(o: LogKeeperOptions): LogKeeper {
   const read = createReader(o);
   /** By namespace and uid. */
-  const jobs = new Map<Key, Seen>();
+  const jobs = createRecent<Seen>(MOST_JOBS);
   /** By uid: the failure that was read last, or TERMINATING. */
   const pods = new Map<string, string>();
 
-  function note(key: Key, news: Seen): void {
-    const seen = { ...jobs.get(key), ...news };
-    jobs.delete(key);
-    jobs.set(key, seen);
-    const [oldest = key] = jobs.keys();
-    if (jobs.size > MOST_JOBS) jobs.delete(oldest);
-  }
+  const note = (key: Key, news: Seen): void => jobs.set(key, { ...jobs.get(key), ...news });
 
   function changed(pod: Pod): void {
     const { namespace, uid, labels = {}, deletionTimestamp } = pod.metadata;

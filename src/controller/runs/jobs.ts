@@ -9,6 +9,7 @@ import {
   type Key,
 } from "../../api/names.ts";
 import type { Job } from "../../api/types.ts";
+import { createRecent } from "../../base/recent.ts";
 import { EXPIRED_SECONDS, viewOf, type JobView } from "../../domain/job/job.ts";
 import { hasReason, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -124,25 +125,12 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
 /** Of so many deleted Jobs the result is kept. More do not end between a deletion and the record of the end. */
 const MOST_ENDED = 2_000;
 
-/** The results of deleted Jobs, by uid. */
-function createResults() {
-  const results = new Map<string, JobView>();
-  return {
-    get: (uid: string): JobView | undefined => results.get(uid),
-    add(view: JobView | undefined): void {
-      if (view?.outcome === undefined) return;
-      results.set(view.uid, view);
-      const [oldest = ""] = results.keys();
-      if (results.size > MOST_ENDED) results.delete(oldest);
-    },
-  };
-}
-
 /** The latest version of each Job, by the LockedCronJob that owns it. */
 function createJobCache() {
   const known = new Map<Key, Map<string, JobView>>();
   const deleted = createDeletions();
-  const results = createResults();
+  /** Of deleted Jobs, by uid. */
+  const results = createRecent<JobView>(MOST_ENDED);
   /** Under which LockedCronJob each Job is known, by uid. Users may change its owner and its label. */
   const owners = new Map<string, Key>();
 
@@ -166,8 +154,9 @@ function createJobCache() {
 
   function forget(key: Key, name: string): void {
     const jobs = known.get(key);
-    results.add(jobs?.get(name));
-    owners.delete(jobs?.get(name)?.uid ?? "");
+    const view = jobs?.get(name);
+    if (view?.outcome !== undefined) results.set(view.uid, view);
+    owners.delete(view?.uid ?? "");
     jobs?.delete(name);
     if (jobs?.size === 0) known.delete(key);
   }
@@ -176,22 +165,22 @@ function createJobCache() {
     learn,
     ended: results.get,
     sawDeleted: deleted.has,
-    /** A Job that is not there any more. Its name is `<name of the LockedCronJob>-<number>`, as jobName() makes it. */
-    forget: (namespace: string, name: string): void =>
-      forget(keyOf(namespace, name.slice(0, name.lastIndexOf("-"))), name),
+    /** A Job that is not there any more. */
+    forget: (namespace: string, name: string): void => forget(ownerByName(namespace, name), name),
     of: (key: Key): readonly JobView[] => [...(known.get(key)?.values() ?? [])],
     observe(job: Job): Key | undefined {
-      deleted.undo(job.metadata.uid);
+      // It may only have lost, and got back, the label that the watch selects by.
+      deleted.delete(job.metadata.uid);
       learn(job);
       return ownerOf(job);
     },
     observeDeleted(job: Job): Key | undefined {
-      const { name, uid } = job.metadata;
-      const key = owners.get(uid) ?? ownerOf(job);
+      const view = viewOf(job);
+      const key = owners.get(view.uid) ?? ownerOf(job);
       if (key === undefined) return undefined;
-      deleted.add(uid);
-      results.add(viewOf(job));
-      if (known.get(key)?.get(name)?.uid === uid) forget(key, name);
+      deleted.set(view.uid, true);
+      if (view.outcome !== undefined) results.set(view.uid, view);
+      if (known.get(key)?.get(view.name)?.uid === view.uid) forget(key, view.name);
       return key;
     },
     /** The Jobs that ended and were deleted while no watch was open: the watch has never reported them. Returns their keys. */
@@ -204,19 +193,23 @@ function createJobCache() {
         [...jobs.values()].filter(isDeleted).map(({ name, uid }) => ({ key, name, uid })),
       );
       for (const { key, name, uid } of lost) {
-        deleted.add(uid);
+        deleted.set(uid, true);
         forget(key, name);
       }
       return lost.map(({ key }) => key);
     },
     /** The garbage collector may need a while. Until the watch reports the end, the Job counts as being deleted. */
     markDeleting({ namespace, name, uid }: JobView): void {
-      const jobs = known.get(keyOf(namespace, name.slice(0, name.lastIndexOf("-"))));
+      const jobs = known.get(ownerByName(namespace, name));
       const view = jobs?.get(name);
       if (view?.uid === uid) jobs?.set(name, { ...view, deleting: true });
     },
   };
 }
+
+/** The name of a Job is `<name of the LockedCronJob>-<number>`, as jobName() makes it. */
+const ownerByName = (namespace: string, name: string): Key =>
+  keyOf(namespace, name.slice(0, name.lastIndexOf("-")));
 
 /** By its owner reference. A label is easily changed, and the Job would be cached under one name and read under another. */
 function ownerOf({ metadata }: Job): Key | undefined {

@@ -5,6 +5,7 @@
 import { keyOf, NAME_LABEL, POD_END_PREFIX, TRY_LABEL } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
 import type { Job, KubeObject } from "../../api/types.ts";
+import { createRecent } from "../../base/recent.ts";
 import { messageOf } from "../../base/text.ts";
 import {
   endOfPod,
@@ -138,24 +139,16 @@ async function readJob(
   return job?.metadata.uid === uid ? job : undefined;
 }
 
-/** Sets an entry, and forgets the one that was set longest ago. */
-function setBounded<T>(map: Map<string, T>, key: string, value: T): void {
-  map.delete(key);
-  map.set(key, value);
-  const [oldest = ""] = map.keys();
-  if (map.size > MOST_PODS) map.delete(oldest);
-}
-
 /** The newest version of each pod, from watches, lists and replays. */
 function createSeenPods(): { add(pod: SeenPod): void; of(job: JobRef): SeenPod[] } {
-  const pods = new Map<string, SeenPod>();
+  const pods = createRecent<SeenPod>(MOST_PODS);
   return {
     add(pod) {
       const { uid, resourceVersion } = pod.metadata;
       const known = pods.get(uid);
       const isOld =
         known !== undefined && !isNewer(resourceVersion, known.metadata.resourceVersion);
-      setBounded(pods, uid, isOld ? known : pod);
+      pods.set(uid, isOld ? known : pod);
     },
     of: ({ namespace, uid }) =>
       [...pods.values()].filter(
@@ -212,22 +205,22 @@ function createSearches(
   found: (pod: SeenPod) => void,
   signal: AbortSignal,
 ): (job: JobRef) => Search {
-  const searches = new Map<string, { count: number; nextAt: number; error?: string | undefined }>();
+  const searches = createRecent<Pick<Search, "error"> & { count: number; nextAt: number }>(
+    MOST_PODS,
+  );
   return (job) => {
     const { count, nextAt, error } = searches.get(job.uid) ?? { count: 0, nextAt: -Infinity };
     if (localClock.monotonic() < nextAt) return { isOver: false };
     if (count === REPLAYS) return { isOver: true, error };
     const pausedUntil = localClock.monotonic() + REPLAY_PAUSE_MS;
-    setBounded(searches, job.uid, { count, nextAt: Infinity });
+    searches.set(job.uid, { count, nextAt: Infinity });
     void replay(client, resources.pods, {
       ...podsOfJob(job),
       signal,
       onEvent: ({ type, object }) => (type === "BOOKMARK" ? undefined : found(seenOf(object))),
     })
       .then(() => undefined, messageOf)
-      .then((why) =>
-        setBounded(searches, job.uid, { count: count + 1, nextAt: pausedUntil, error: why }),
-      );
+      .then((why) => searches.set(job.uid, { count: count + 1, nextAt: pausedUntil, error: why }));
     return { isOver: false };
   };
 }

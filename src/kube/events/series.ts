@@ -1,6 +1,7 @@
 import { StringDecoder } from "node:string_decoder";
 import type { Clock } from "../../base/clock.ts";
 import { hash32 } from "../../base/hash.ts";
+import { createRecent } from "../../base/recent.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { type KubeObject, objectKey } from "../resources.ts";
 
@@ -59,8 +60,8 @@ export function createEventSeries(options: {
   clock: Clock;
 }): (occurrence: Occurrence) => Series {
   const { component, instance, clock } = options;
-  const known = new Map<string, Series>();
-  const similar = new Map<string, { messages: Set<string>; lastSeen: number }>();
+  const known = createRecent<Series>(MAX_REMEMBERED);
+  const similar = createRecent<{ messages: Set<string>; lastSeen: number }>(MAX_REMEMBERED);
   const replica = (hash32(instance) & 0xffff).toString(16).padStart(4, "0");
   let sequence = 0;
 
@@ -68,7 +69,7 @@ export function createEventSeries(options: {
     let seen = similar.get(group);
     if (seen === undefined || now - seen.lastSeen >= WINDOW_MS) {
       seen = { messages: new Set(), lastSeen: now };
-      remember(similar, group, seen);
+      similar.set(group, seen);
     }
     seen.lastSeen = now;
     if (seen.messages.has(message)) return false;
@@ -122,18 +123,9 @@ export function createEventSeries(options: {
     const event = build(occurrence, text);
     const unwritten = { exists: false, dirty: false, queued: false, lastWritten: -Infinity };
     const series = { event, lastSeen: now, ...unwritten, tries: 0 };
-    remember(known, id, series);
+    known.set(id, series);
     return series;
   };
-}
-
-/** Adds an entry, and removes the oldest one when there are too many. */
-function remember<V>(map: Map<string, V>, key: string, value: V): void {
-  map.delete(key);
-  map.set(key, value);
-  if (map.size <= MAX_REMEMBERED) return;
-  const oldest = map.keys().next();
-  if (oldest.done !== true) map.delete(oldest.value);
 }
 
 /** Cuts a text to 1,024 bytes of UTF-8, between two characters. */

@@ -41,7 +41,11 @@ function numberOf(variable: string): number | undefined {
 
 const goal = numberOf("SOAK_RUNS") ?? 100_000;
 const seed = numberOf("SOAK_SEED");
-const roundSize = { jobs: 60, load: numberOf("SOAK_LOAD") ?? 0, faults: numberOf("SOAK_FAULTS") ?? 16 };
+const roundSize = {
+  jobs: 60,
+  load: numberOf("SOAK_LOAD") ?? 0,
+  faults: numberOf("SOAK_FAULTS") ?? 16,
+};
 const dir = join(
   import.meta.dirname,
   "../../../test-results",

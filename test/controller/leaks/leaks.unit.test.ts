@@ -18,9 +18,7 @@ function limitsOf({ lost, runs }: Left): Record<string, number> {
     "store.ts tokens": lost,
     "memory.ts marks": MAX_ENDED + lost,
     "memory.ts ended": MAX_ENDED,
-    "latest.ts uids": 10_000,
-    "jobs.ts results": 2_000,
-    "pod-ends.ts map": 5_000,
+    "recent.ts entries": 10_000,
     "schedules.ts shared": 2_000,
     // Those of the last hour, which is longer than this history.
     "attempts.ts own": runs,
