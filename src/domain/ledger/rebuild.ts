@@ -95,7 +95,7 @@ function manualRunsIn(
   { status }: LockedCronJob,
   jobs: readonly JobView[],
   last: Ledger | undefined,
-): Pick<Ledger, "triggers" | "backfill" | "backfills"> {
+): Pick<Ledger, "triggers" | "backfill"> {
   const triggered = jobs.flatMap(({ manual }) => (manual?.kind === "trigger" ? [manual.id] : []));
   const triggers = new Set(
     [...(last?.triggers ?? []), ...triggered, status?.lastTrigger].filter((id) => id !== undefined),
@@ -120,7 +120,6 @@ function manualRunsIn(
   return present({
     triggers: triggers.size === 0 ? undefined : [...triggers].slice(-MAX_REQUESTS),
     backfill: id === undefined ? undefined : { id, cursor },
-    backfills: last?.backfills,
   });
 }
 

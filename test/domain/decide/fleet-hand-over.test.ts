@@ -10,8 +10,18 @@ import {
   HOUR,
   NOON,
 } from "../../../tools/samples/objects.ts";
+import { backfill } from "../gates/world.ts";
 import { aMember, DRAINED, OTHER_IS_OFF, type Member } from "./members.ts";
-import { checkWhole, idle, NOW, ONE_PM, saying, type Want } from "./whole-decisions.ts";
+import {
+  checkWhole,
+  CLUSTER_PAUSE,
+  SOON,
+  idle,
+  NOW,
+  ONE_PM,
+  saying,
+  type Want,
+} from "./whole-decisions.ts";
 
 const reason = "OtherCluster";
 const [TEN, ELEVEN] = [NOON - 2 * HOUR, NOON - HOUR];
@@ -134,6 +144,11 @@ describe("while a Job has had no pod", () => {
       podless({ ...unready, turn: { from: 1 } }),
       look,
     ],
+    [
+      "that look moves nothing once the Job is not reported as unready any more",
+      podless({ run: aStartedRun({ pending: "quota" }) }),
+      look,
+    ],
   ]);
 });
 
@@ -203,6 +218,16 @@ describe("a refused run", () => {
       "is not confused with one whose answer was lost, which gets another attempt",
       withRuns([lost, next], { fate: "past" }),
       { do: "takeOver", reason: "TakeOver", run: lost },
+    ],
+    [
+      "does not hold back another run that has an attempt",
+      withRuns([lost, refused(TEN), next], { fate: "past" }),
+      { do: "takeOver", reason: "TakeOver", run: lost },
+    ],
+    [
+      "is not passed on if a backfill has its time",
+      aMember("ours", { run: refused(NOON), annotations: backfill(ELEVEN, NOON) }),
+      { do: "abandon", missed: true, reason: "Backfill" },
     ],
   ]);
 });
@@ -323,6 +348,30 @@ describe("a run that waits for a mutex when the next time is due", () => {
       "does so in a drained cluster too if the job has no spec.fleet",
       { ...aMember("ours", DRAINED), run, spec: {}, stored: {} },
       { do: "launch", tick: NOON, reason: "Due", outdated: expect.objectContaining({ run }) },
+    ],
+  ]);
+});
+
+describe("a run without a Job", () => {
+  const overruled = { overruled: true } as const;
+  const [older, newer] = [waiter(ELEVEN, overruled), waiter(NOON, overruled)];
+  const request = waiter(ELEVEN, manual);
+  checkWhole([
+    ["is put back after a failover, the newest one first", withRuns([older, newer]), left(newer)],
+    [
+      "gets no placeholder after a failover while a POST of it may arrive",
+      aMember("ours", { run: aRun(overruled) }),
+      idle(SOON),
+    ],
+    [
+      "gets one if its job is deleted, because the other clusters wait for its end",
+      aMember("ours", { run: aRun(), owner: undefined }),
+      { do: "takeName", reason: "Deleted" },
+    ],
+    [
+      "ends at once in a pause of the cluster if it is manual",
+      withRuns([request, waiter(NOON)], CLUSTER_PAUSE),
+      { do: "abandon", run: request, missed: false, reason: "ClusterPaused" },
     ],
   ]);
 });

@@ -187,6 +187,18 @@ describe("an owner", () => {
       aMember("ended", { rank: 2, standByMs: 300, ...askedFor(100) }),
       waits(1_200, "StandBy"),
     ],
+    [
+      "takes over a running Job of a predecessor before it ends its term",
+      aMember("ours", {
+        ...decided,
+        job: { ...earlierJob, runId: `${earlier.jobName}.owner-0`, ownerUid: "owner-0" },
+      }),
+      {
+        do: "inherit",
+        reason: "JobInherited",
+        job: expect.objectContaining({ name: earlier.jobName }),
+      },
+    ],
   ]);
 });
 

@@ -1,7 +1,17 @@
 /** The step for a run that is not claimed yet: which replica takes it, and what it says. */
 import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION, TRIGGER_BY_ANNOTATION } from "../../../src/api/names.ts";
-import { aJobView, aStartedRun, at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
+import type { LockedCronJob } from "../../../src/api/types.ts";
+import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
+import {
+  aJobView,
+  aLockedCronJob,
+  aStartedRun,
+  at,
+  HOUR,
+  MINUTE,
+  NOON,
+} from "../../../tools/samples/objects.ts";
 import { backfill } from "../gates/world.ts";
 import { AFTER_LOAD, loadWith } from "../upstream.ts";
 import { aMember } from "./members.ts";
@@ -186,6 +196,12 @@ describe("the second replica leaves a request to the first for three seconds", (
       asking(trigger, { backfill: { id: "b1", cursor: TEN } }),
       "launch",
     ],
+    [
+      "anew after the first trigger",
+      asking(trigger),
+      asking(trigger, { triggers: ["a"] }),
+      "nothing",
+    ],
   ])("%s", (_, first, then, step) => {
     expect(decideInTurn(first, { ...then, ...later })?.do).toBe(step);
   });
@@ -212,6 +228,12 @@ describe("the time of @at that had passed when the schedule was set", () => {
     message: saying("lockedcron trigger"),
   };
   const rests = (reason: string): Want => ({ do: "nothing", reason });
+  const owner: LockedCronJob = { ...aLockedCronJob(), spec: AFTER_LOAD };
+  const follower: Given = {
+    owner,
+    schedule: parseSpec(spec, "team/load"),
+    stored: { schedule: specText(owner.spec), coordinated: 1 },
+  };
   const outvoted = aMember("over", {
     spec,
     turn: { behind: true },
@@ -237,6 +259,11 @@ describe("the time of @at that had passed when the schedule was set", () => {
       outvoted,
       idle(SOON, "ScheduleDiffers"),
     ],
+    [
+      "is recorded only by that job, and not by one that has its times from it",
+      follower,
+      rests("NeverFires"),
+    ],
   ]);
 });
 
@@ -253,4 +280,33 @@ describe("the ledger of a job whose runs are coordinated", () => {
       idle(ONE_PM, "FieldsPruned"),
     ],
   ]);
+});
+
+describe("under Skip, a time behind a run whose Job is gone", () => {
+  const behind: Given = { spec: { concurrencyPolicy: "Skip" }, run, rank: 1, oursAt: () => SOON };
+  checkWhole([
+    ["waits for the record of that run's end", behind, idle(SOON, "LaunchInProgress")],
+    [
+      "is skipped once a pod of that run was found to be active",
+      { ...behind, passOver: new Set([run.runId]) },
+      {
+        do: "miss",
+        tick: NOON,
+        count: 1,
+        reason: "JobAlreadyActive",
+        event: expect.objectContaining({ type: "Normal" }),
+      },
+    ],
+  ]);
+});
+
+it("the second replica leaves each pause after failures to the first anew", () => {
+  const failedAt = (lastFailure: number, now: number): Given => ({
+    spec: { pauseAfterFailures: 1 },
+    stored: { consecutiveFailures: 1, lastFailure },
+    rank: 1,
+    now,
+  });
+  expect(decideInTurn(failedAt(TEN, NOW), failedAt(TEN, NOW + 3_000))?.do).toBe("noteSuspend");
+  expect(decideInTurn(failedAt(TEN, NOW), failedAt(NOON, NOW + 3_000))?.do).toBe("nothing");
 });

@@ -21,6 +21,8 @@ import {
   NOW,
   ONE_PM,
   saying,
+  SOON,
+  WRONG_CLOCK,
   type Given,
   type Want,
 } from "./whole-decisions.ts";
@@ -150,6 +152,18 @@ describe("a reference", () => {
         reason: "UnparseableSchedule",
         event: expect.objectContaining({ once: "no such minute" }),
       },
+    ],
+    ["continues on no replica with a wrong clock", taken(WRONG_CLOCK), idle(SOON, "ClockSkew")],
+    [
+      "does not continue while another schedule counts in the fleet",
+      taken(
+        aMember("over", {
+          turn: { behind: true },
+          shared: { calendar: { schedule: "new", anchor: 0 } },
+          other: { schedule: "new" },
+        }),
+      ),
+      idle(SOON, "ScheduleDiffers"),
     ],
   ]);
 });
@@ -312,6 +326,11 @@ describe("the result of a run of the CronJob controller", () => {
       inFleet({ its: [last], stored: followed }),
       launch,
     ],
+    [
+      "is recorded in that order too however the Jobs are listed",
+      having([tied, last]),
+      record(tied),
+    ],
   ]);
 });
 
@@ -364,6 +383,16 @@ describe("a claimed run whose time the CronJob controller has started", () => {
       "needs a placeholder if that Job has another name",
       started({ ...sameName, name: "other" }),
       { do: "takeName", reason: "StartedByCronJob" },
+    ],
+    [
+      "needs one too if the run is only too late",
+      taken({
+        run,
+        its: [{ ...sameName, tick: undefined }],
+        spec: { startingDeadlineSeconds: 1 },
+        now: NOON + MINUTE,
+      }),
+      { do: "takeName", reason: "TooLate" },
     ],
   ]);
 });

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { Run } from "../../../src/domain/ledger/ledger.ts";
 import { waitersIn } from "../../../src/domain/ledger/mutex-queue.ts";
-import { aJobView, aRun, aStartedRun, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
+import { aRun, aStartedRun, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 import { heldByOther } from "../../builders/mutex-queues.ts";
 import {
   checkWhole,
@@ -85,7 +85,7 @@ describe("a run behind an older waiter", () => {
 });
 
 describe("a run whose mutex is held", () => {
-  const gives: Want = { do: "lockMutexes", reason: "MutexBusy" };
+  const gives: Want = { do: "lockMutexes", reason: "MutexBusy", at: undefined };
   checkWhole([
     [
       "asks again when lock.waitSeconds are over",
@@ -123,29 +123,12 @@ describe("a run that waits for a mutex, and has to give way to a later time,", (
   });
 });
 
-describe("a run whose Job is gone", () => {
-  const run = aStartedRun();
-  const gone: Given = { run, oursAt: (_, pauseMs = 0) => NOW + pauseMs };
-  const look: Want = { do: "lookForJob", reason: "JobGone" };
-  const unseen = { isUnseen: (uid: string) => uid === run.jobUID };
-  const job = aJobView({ hasLaunchFinalizer: false, outcome: "Complete" });
+describe("a run whose POST another replica may still send", () => {
   checkWhole([
-    ["is looked for at once by a replica that has seen the deletion", gone, look],
     [
-      "is left for a while to the others by a replica that has not",
-      { ...gone, ...unseen },
-      look,
-      NOW + 2_500,
-    ],
-    [
-      "is not confused with one whose finished Job is there",
-      { ...gone, ...unseen, job },
-      { do: "finish", reason: "JobFinished" },
-    ],
-    [
-      "keeps the reason for which it was stopped",
-      { run: aStartedRun({ stop: { reason: "Replaced", message: "replaced" } }) },
-      look,
+      "is looked at again only when that replica has had its time",
+      { run: aRun(), oursAt: () => NOW + 9_000 },
+      idle(NOW + 9_000),
     ],
   ]);
 });

@@ -1,7 +1,12 @@
 /** Cases that name every field of a decision, and the millisecond from which it is taken. */
 import { expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { decide, type Decision, type Snapshot } from "../../../src/domain/decide/index.ts";
+import {
+  decide,
+  isOfExtension,
+  type Decision,
+  type Snapshot,
+} from "../../../src/domain/decide/index.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
@@ -65,6 +70,10 @@ const OF_RUN = [
   "abandon",
 ];
 
+/** Only such a job may get a step of a fleet or a takeover. */
+const usesExtension = ({ fleet, stored, spec }: Given): boolean =>
+  (fleet ?? stored?.turn ?? spec?.cronJobRef) !== undefined;
+
 export function checkWhole(cases: Case[]): void {
   it.each(cases)("%s", (_, given, want, from) => {
     if (from !== undefined) {
@@ -81,6 +90,7 @@ export function checkWhole(cases: Case[]): void {
       ...want,
     });
     expect(decision.message).toBeTypeOf("string");
+    if (isOfExtension(decision)) expect(usesExtension(given)).toBe(true);
   });
 }
 

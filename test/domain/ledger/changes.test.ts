@@ -7,6 +7,7 @@ import { endRun, nameTaken, releaseKept } from "../../../src/domain/ledger/end.t
 import {
   grant,
   keepWaiting,
+  leap,
   mustStay,
   newLedger,
   recordStarted,
@@ -292,4 +293,8 @@ describe("the end of a run", () => {
 
 it("without a claim ahead, the newest token is that of the ledger", () => {
   expect(newestToken(aLedger({ token: 7 }))).toBe(7);
+});
+
+it("a token that has to be above all lost ones is the clock, or the next token if that is higher", () => {
+  expect([leap(7, NOON + 0.5), leap(NOON + 9, NOON)]).toEqual([NOON, NOON + 10]);
 });

@@ -53,7 +53,8 @@ describe("a claim", () => {
   });
 
   it("of a try that is decided already is refused", () => {
-    expect(() => claim(aLedger(), claimOf(NOON, ofTry))).toThrow("decided already");
+    const others = aLedger({ retries: [{ ...retry, id: "29454480-3" }] });
+    expect(() => claim(others, claimOf(NOON, ofTry))).toThrow("decided already");
   });
 
   it("of a request is not refused because one of the other kind had its id", () => {

@@ -171,6 +171,13 @@ describe("a rebuilt ledger", () => {
     expect(rebuilt({ jobs: jobs.toReversed() })).toMatchObject(cursor("b2", 20));
   });
 
+  it("has the backfill of the newest Job, wherever that stands", () => {
+    const jobs = [backfilled("b1", 10, 1), backfilled("b2", 20, 2)];
+    const given = { status: { token: 1 }, last: aLedger({ token: 1 }) };
+    expect(rebuilt({ ...given, jobs })).toMatchObject(cursor("b2", 20));
+    expect(rebuilt({ ...given, jobs: jobs.toReversed() })).toMatchObject(cursor("b2", 20));
+  });
+
   it("keeps the newest 20 triggers", () => {
     const triggers = Array.from({ length: 20 }, (_, i) => `t${i}`);
     const { triggers: kept } = rebuilt({

@@ -329,6 +329,11 @@ describe("the scheduled run that has to get the next Job", () => {
       active([aStartedRun(manual)], { spec: replace, ledger: { lastTick: NOON } }),
       due(NOON + HOUR),
     ],
+    [
+      "is the due one below maxActiveRuns when the Job of a run is gone",
+      { ...oneIsStopping(2), spec: { maxActiveRuns: 2 }, hasPods: false },
+      due(NOON),
+    ],
   ])("%s", (...[, world, want]) => {
     expect(awaitedRun(factsOf(world))).toEqual(want);
   });
