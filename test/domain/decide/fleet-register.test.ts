@@ -1,6 +1,7 @@
 /** A cluster acts on what the voters say of the job, and tells them what they lack. */
 import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../../src/api/names.ts";
+import { goneAt } from "../../../src/domain/fleet/decide-news.ts";
 import { GOES_FIRST } from "../../../src/domain/fleet/state.ts";
 import {
   aJobView,
@@ -22,6 +23,7 @@ import {
   NOW,
   ONE_PM,
   saying,
+  snapshotOf,
   SOON,
   WRONG_CLOCK,
   type Given,
@@ -404,4 +406,10 @@ describe("the voters", () => {
       deleted,
     ],
   ]);
+});
+
+it("a deleted job surely starts no run here from now on, or since its ledger was seen to be gone", () => {
+  const seen = { owner: undefined, ...askedFor(700.5) };
+  expect(goneAt(snapshotOf(seen))).toBe(NOW);
+  expect(goneAt(snapshotOf({ ...seen, ledger: { state: "absent" } }))).toBe(NOW - 700);
 });

@@ -268,3 +268,14 @@ describe("a carried time", () => {
     expect(handOverAt(carrying(10))).toBe(minute(45));
   });
 });
+
+it("an edit after the end of the old schedule keeps the times that waited until that end", () => {
+  const old = read({ schedule: "*/10 * * * *", notAfter: at(minute(25)) });
+  const { ledger, dropped } = carryOver(
+    aLedger({ lastTick: NOON }),
+    old,
+    read("*/10 * * * *"),
+    NOW,
+  );
+  expect([ledger.carried, dropped]).toEqual([[minute(10), minute(20)], undefined]);
+});
