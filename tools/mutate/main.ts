@@ -7,7 +7,8 @@
  *   --only 3,17    only these of them, by their number in the output
  *   --stages a,b   which tests run: see stages.ts; default domain,controller
  *
- * A survivor is a gap in the tests, or changes no behavior. The tool cannot tell which, so survivors do not make it fail.
+ * A mutant that no test catches is a gap in the tests, or changes no behavior. The tool knows that only of those in no-effect.yaml,
+ * so survivors do not make it fail. The listed mutants are drawn and tested like all others, and do not count as caught.
  */
 import { createHash, randomInt } from "node:crypto";
 import fs from "node:fs";
@@ -16,19 +17,12 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT, runCommand, wasInterrupted, type Ended } from "../ci/command.ts";
 import { mutantsOf, mutated, type Mutant } from "./mutants.ts";
+import { LIST, listedAmong } from "./no-effect.ts";
+import { allMutants, sourceOf } from "./sources.ts";
 import { filesOf, STAGES } from "./stages.ts";
-
-const SOURCES = [
-  "src/domain/decide/*.ts",
-  "src/domain/{fleet/decide,fleet/hand-over,takeover/follow}.ts",
-  "src/domain/ledger/{ledger,end,rebuild,json,claim,backlog,ahead}.ts",
-  "src/domain/{status/overdue,job/pending}.ts",
-];
 
 /** A mutant hangs when a stage takes ten times as long as without it, and two minutes more. */
 const hangMs = (seconds: number): number => Math.ceil(seconds * 10_000) + 120_000;
-
-const read = (file: string): string => fs.readFileSync(file, "utf8");
 
 function wholeNumber(name: string, text: string): number {
   if (!/^\d+$/.test(text)) throw new Error(`--${name} is "${text}": write a whole number`);
@@ -66,10 +60,8 @@ function copyTree(copy: string): void {
   fs.symlinkSync(path.join(ROOT, "node_modules"), path.join(copy, "node_modules"));
 }
 
-function shuffledMutants(copy: string, seed: number): Mutant[] {
-  return fs
-    .globSync(SOURCES, { cwd: copy })
-    .flatMap((file) => mutantsOf(file, read(path.join(copy, file))))
+function shuffled(mutants: readonly Mutant[], seed: number): Mutant[] {
+  return mutants
     .map((mutant) => {
       const lot = createHash("sha256").update(JSON.stringify([seed, mutant]));
       return { mutant, lot: lot.digest().readUIntBE(0, 6) };
@@ -105,7 +97,7 @@ async function catcherOf(
   limits: ReadonlyMap<string, number>,
 ): Promise<string | undefined> {
   const file = path.join(copy, mutant.file);
-  const source = read(file);
+  const source = sourceOf(copy, mutant.file);
   const changed = mutated(source, mutant);
   // Throws on a syntax error, which every test would "catch".
   mutantsOf(mutant.file, changed);
@@ -126,10 +118,15 @@ function describe({ file, line, before, after }: Mutant): string {
   return `${file}:${line}: ${before}  =>  ${after}`.replaceAll(/\n\s*/g, " ");
 }
 
+function printList(title: string, lines: readonly string[]): void {
+  if (lines.length > 0) console.log(`\n${title}:\n${lines.join("\n")}`);
+}
+
 async function measure(copy: string): Promise<void> {
   const { seed, count, only, stages } = readOptions();
   copyTree(copy);
-  const all = shuffledMutants(copy, seed);
+  const all = shuffled(allMutants(copy), seed);
+  const { reasons, stale } = listedAmong(all, (file) => sourceOf(copy, file));
   const drawn = all
     .slice(0, count)
     .map((mutant, i) => ({ mutant, n: i + 1 }))
@@ -137,15 +134,29 @@ async function measure(copy: string): Promise<void> {
   console.log(`seed ${seed}: ${drawn.length} of ${all.length} mutants; ${stages.join(", ")}`);
   const limits = await limitsOf(copy, stages);
   const survivors: string[] = [];
+  const withoutEffect: string[] = [];
+  const wronglyListed: string[] = [];
   for (const { mutant, n } of drawn) {
     const catcher = await catcherOf(copy, mutant, limits);
     if (wasInterrupted()) return;
-    if (catcher === undefined) survivors.push(`${n} ${describe(mutant)}`);
-    const result = catcher === undefined ? "SURVIVED" : `caught by ${catcher}`;
-    console.log(`${n} ${result}: ${describe(mutant)}`);
+    const [line, reason] = [`${n} ${describe(mutant)}`, reasons.get(mutant)];
+    if (catcher !== undefined && reason !== undefined) wronglyListed.push(line);
+    if (catcher === undefined && reason === undefined) survivors.push(line);
+    if (catcher === undefined && reason !== undefined) withoutEffect.push(`${line}\n   ${reason}`);
+    const uncaught = reason === undefined ? "SURVIVED" : "no effect";
+    console.log(
+      `${n} ${catcher === undefined ? uncaught : `caught by ${catcher}`}: ${describe(mutant)}`,
+    );
   }
-  console.log(`\nseed ${seed}: ${drawn.length - survivors.length} of ${drawn.length} caught`);
-  if (survivors.length > 0) console.log(`survivors:\n${survivors.join("\n")}`);
+  const caught = drawn.length - survivors.length - withoutEffect.length;
+  console.log(
+    `\nseed ${seed}: ${caught} of ${drawn.length} caught. ` +
+      `Of the others, ${withoutEffect.length} have no effect, and ${survivors.length} survived`,
+  );
+  printList("without an effect", withoutEffect);
+  printList("survivors", survivors);
+  printList(`caught, so remove them from ${LIST}`, wronglyListed);
+  printList(`entries of ${LIST} that match no mutant`, stale);
 }
 
 const copy = fs.mkdtempSync(path.join(os.tmpdir(), "lockedcron-mutate-"));
