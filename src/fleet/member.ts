@@ -15,6 +15,8 @@ import { sweepRegisters } from "./paxos/sweep.ts";
 import { createTwins } from "./twins.ts";
 import { createVote } from "./paxos/vote.ts";
 import { watchRegisters } from "./paxos/watch.ts";
+import { createRecent } from "../base/recent.ts";
+import { MOST_REMEMBERED } from "./paxos/copies.ts";
 
 /** How long to wait for a vote, ms. */
 export const VOTE_MS = 5_000;
@@ -71,7 +73,7 @@ export function createFleet(o: FleetOptions): Fleet & AsyncDisposable {
   const twins = createTwins({ clock, isHere });
   const clusters = { ...clustersOf(cluster, roster, signs), hasTwin: twins.exists };
   /** The turns of this cluster that the votes have confirmed, and in which session that was. */
-  const turns = new Map<string, { n: number; session: number }>();
+  const turns = createRecent<{ n: number; session: number }>(MOST_REMEMBERED);
   const wake = (): void => host?.allChanged([...seen.keys()].filter(isJob));
   let last = "";
 

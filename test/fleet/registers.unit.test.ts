@@ -3,6 +3,8 @@ import { IS_QUICK } from "../../tools/ci/scope.ts";
 import { mulberry32 } from "../builders/random.ts";
 import { explore, walk } from "./explore.ts";
 import { add, createWorld, type Fate, type Tamper } from "./votes.ts";
+import { MOST_REMEMBERED, type Stored, type Vote } from "../../src/fleet/paxos/copies.ts";
+import { createRegisters } from "../../src/fleet/paxos/registers.ts";
 
 const WALKS = 2_000;
 /** For what must hold in each walk. */
@@ -64,4 +66,38 @@ describe("a change is lost without", () => {
   ])("%s", async (_, tamper) => {
     expect(await firstWrong(3, tamper)).toBeDefined();
   });
+});
+
+it("a process forgets the registers that it has not changed for long, and still loses no change", async () => {
+  const cells = new Map<string, Stored<string[]>>();
+  let writes = 0;
+  const vote: Vote<string[]> = {
+    name: "only",
+    read: async (register) => cells.get(register) ?? { cell: { promised: 0, accepted: 0 } },
+    async write(register, over, cell) {
+      if (over.version !== cells.get(register)?.version) return undefined;
+      return cells.set(register, { cell, version: String(++writes) }).get(register);
+    },
+  };
+  const registers = createRegisters({
+    votes: [vote],
+    clock: { now: () => 1, monotonic: () => 0 },
+    timers: {
+      after(ms, then) {
+        if (ms === 0) then();
+        return () => undefined;
+      },
+    },
+    random: () => 0,
+    timeoutMs: 1_000,
+  });
+  async function writesFor(register: string, item: string): Promise<number> {
+    const before = writes;
+    await registers.change(register, (items = []) => [...items, item]);
+    return writes - before;
+  }
+  const [first, remembered] = [await writesFor("job", "a"), await writesFor("job", "b")];
+  for (let i = 0; i < MOST_REMEMBERED; i++) await writesFor(`other-${i}`, "x");
+  expect([first, remembered, await writesFor("job", "c")]).toEqual([2, 1, 2]);
+  expect(cells.get("job")?.cell.value).toEqual(["a", "b", "c"]);
 });

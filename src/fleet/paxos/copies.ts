@@ -1,6 +1,7 @@
 /** The copies of the registers: one at each vote. */
 import { type AcceptorState } from "./acceptor.ts";
 import type { Outcome } from "./poll.ts";
+import { createRecent } from "../../base/recent.ts";
 
 /** One version of a cell. */
 export interface Stored<V> {
@@ -18,11 +19,14 @@ export interface Vote<V> {
   write(register: string, over: Stored<V>, cell: AcceptorState<V>): Promise<Stored<V> | undefined>;
 }
 
+/** Of so many registers a process remembers more than their copies. To forget one is as safe as a restart, and costs a request. */
+export const MOST_REMEMBERED = 10_000;
+
 export function createCopies<V>(votes: readonly Vote<V>[]) {
   /** What each vote stored when it last answered. */
   const known = new Map<string, (Stored<V> | undefined)[]>();
   /** The highest ballot that this process has seen or used. */
-  const highest = new Map<string, number>();
+  const highest = createRecent<number>(MOST_REMEMBERED);
 
   function knownOf(register: string): (Stored<V> | undefined)[] {
     const cells = known.get(register) ?? [];

@@ -4,9 +4,10 @@
  */
 import type { Clock, Timers } from "../../base/clock.ts";
 import { accept, newest, promise, type AcceptorState } from "./acceptor.ts";
-import { createCopies, type Stored, type Vote } from "./copies.ts";
+import { createCopies, MOST_REMEMBERED, type Stored, type Vote } from "./copies.ts";
 import { majorityOf, poll, type Outcome } from "./poll.ts";
 import type { Committed } from "./seen.ts";
+import { createRecent } from "../../base/recent.ts";
 
 export interface Registers<V> {
   /**
@@ -51,7 +52,7 @@ const CONTENTION_MS = 50;
 export function createRegisters<V>(o: Options<V>): Registers<V> {
   const copies = createCopies(o.votes);
   const needed = majorityOf(o.votes.length);
-  const ready = new Map<string, Prepared<V>>();
+  const ready = createRecent<Prepared<V>>(MOST_REMEMBERED);
 
   const ask = <A>(about: (vote: number) => Promise<Outcome<A>>) => poll(o.votes, about, o);
 
