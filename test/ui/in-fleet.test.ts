@@ -27,7 +27,7 @@ afterAll(() => admin?.[Symbol.asyncDispose]());
 
 it("the job and its dialogs name the other clusters", async () => {
   await using page = await pages.open(`/jobs/${SPACE}/report`);
-  await page.getByText("shows only its own runs. This is cluster us-1").waitFor();
+  await page.getByText("shows only its own runs: this is cluster us-1").waitFor();
   const dialog = page.getByRole("dialog");
   await page.getByRole("button", { name: "Run now" }).click();
   await dialog.getByText("It starts when the run in cluster eu-1 has ended.").waitFor();
