@@ -150,8 +150,8 @@ async function measure(copy: string): Promise<void> {
   }
   const caught = drawn.length - survivors.length - withoutEffect.length;
   console.log(
-    `\nseed ${seed}: ${caught} of ${drawn.length} caught. ` +
-      `Of the others, ${withoutEffect.length} have no effect, and ${survivors.length} survived`,
+    `\nseed ${seed}: ${caught} of ${drawn.length} caught; ` +
+      `${withoutEffect.length} without an effect; ${survivors.length} survived`,
   );
   printList("without an effect", withoutEffect);
   printList("survivors", survivors);

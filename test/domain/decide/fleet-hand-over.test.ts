@@ -215,7 +215,7 @@ describe("a refused run", () => {
       retried(refused(ELEVEN, manual)),
     ],
     [
-      "is not confused with one whose answer was lost, which gets another attempt",
+      "is passed on, but one whose answer was lost gets another attempt",
       withRuns([lost, next], { fate: "past" }),
       { do: "takeOver", reason: "TakeOver", run: lost },
     ],

@@ -17,7 +17,7 @@ import { aMember, aPart, DRAINED, newMember, OWNED_BY_OTHER, type Member } from 
 import {
   askedFor,
   checkWhole,
-  decideInTurn,
+  decideOverTime,
   idle,
   INVALID,
   NOW,
@@ -232,7 +232,7 @@ describe("a job of the same name without spec.fleet gets five seconds to take th
 
   it("anew when the register was deleted", () => {
     const later = { now: NOW + 60_000 };
-    expect(decideInTurn(aMember("over"), aMember("over", { ...fresh, ...later }))).toMatchObject(
+    expect(decideOverTime(aMember("over"), aMember("over", { ...fresh, ...later }))).toMatchObject(
       waits(65_000),
     );
   });
@@ -324,8 +324,8 @@ describe("the order of the clusters", () => {
   it("counts anew after each run in the fleet", () => {
     const seeing = (token: number, now: number) =>
       aMember("over", { ...second, now, shared: { token }, stored: { token: 100 } });
-    expect(decideInTurn(seeing(1, NOW), seeing(1, NOW + 5_000))).toMatchObject(ask);
-    expect(decideInTurn(seeing(1, NOW), seeing(2, NOW + 5_000))).toMatchObject(waits(10_000));
+    expect(decideOverTime(seeing(1, NOW), seeing(1, NOW + 5_000))).toMatchObject(ask);
+    expect(decideOverTime(seeing(1, NOW), seeing(2, NOW + 5_000))).toMatchObject(waits(10_000));
   });
 });
 

@@ -19,7 +19,7 @@ import {
   askedFor,
   checkWhole,
   CLUSTER_PAUSE,
-  decideInTurn,
+  decideOverTime,
   idle,
   NOW,
   ONE_PM,
@@ -203,7 +203,7 @@ describe("the second replica leaves a request to the first for three seconds", (
       "nothing",
     ],
   ])("%s", (_, first, then, step) => {
-    expect(decideInTurn(first, { ...then, ...later })?.do).toBe(step);
+    expect(decideOverTime(first, { ...then, ...later })?.do).toBe(step);
   });
 });
 
@@ -307,6 +307,6 @@ it("the second replica leaves each pause after failures to the first anew", () =
     rank: 1,
     now,
   });
-  expect(decideInTurn(failedAt(TEN, NOW), failedAt(TEN, NOW + 3_000))?.do).toBe("noteSuspend");
-  expect(decideInTurn(failedAt(TEN, NOW), failedAt(NOON, NOW + 3_000))?.do).toBe("nothing");
+  expect(decideOverTime(failedAt(TEN, NOW), failedAt(TEN, NOW + 3_000))?.do).toBe("noteSuspend");
+  expect(decideOverTime(failedAt(TEN, NOW), failedAt(NOON, NOW + 3_000))?.do).toBe("nothing");
 });

@@ -115,7 +115,7 @@ describe("a run whose Job is gone", () => {
       NOW + 2_500,
     ],
     [
-      "is not confused with one whose finished Job is there",
+      "waits for no other replica if the finished Job is there after all",
       { ...gone, ...unseen, job },
       { do: "finish", reason: "JobFinished" },
     ],

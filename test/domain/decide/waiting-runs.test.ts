@@ -7,7 +7,7 @@ import { heldByOther } from "../../builders/mutex-queues.ts";
 import {
   checkWhole,
   CLUSTER_PAUSE,
-  decideInTurn,
+  decideOverTime,
   idle,
   NOW,
   SOON,
@@ -118,8 +118,8 @@ describe("a run that waits for a mutex, and has to give way to a later time,", (
       standByMs: MINUTE,
       stored: { token },
     });
-    expect(decideInTurn(seen(1, NOW), seen(1, NOW + 15_000))?.do).toBe("abandon");
-    expect(decideInTurn(seen(1, NOW), seen(2, NOW + 15_000))?.do).toBe("nothing");
+    expect(decideOverTime(seen(1, NOW), seen(1, NOW + 15_000))?.do).toBe("abandon");
+    expect(decideOverTime(seen(1, NOW), seen(2, NOW + 15_000))?.do).toBe("nothing");
   });
 });
 

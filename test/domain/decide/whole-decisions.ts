@@ -98,7 +98,7 @@ export function checkWhole(cases: Case[]): void {
 export const askedFor = (ms: number): Given => ({ askedForMs: () => ms });
 
 /** The last decision of one replica that sees these situations, each at its `now`, and remembers since when it sees what. */
-export function decideInTurn(...situations: Given[]): Decision | undefined {
+export function decideOverTime(...situations: Given[]): Decision | undefined {
   const firstSeen = new Map<string, number>();
   const decisions = situations.map(({ now = NOW, ...given }) => {
     const askedForMs = (what: string): number => {

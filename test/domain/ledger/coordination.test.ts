@@ -123,7 +123,7 @@ describe("a run with a semaphore", () => {
     ["needs no other slot then", holder, "team/db.1", false],
     ["needs no slot when it is over", { ...holder, ended: true }, "team/db.2", false],
     ["needs a mutex that names it for as long as it is active", holder, "team/books", true],
-    ["is like a run without lock settings in that", aRun(), "team/books", true],
+    ["needs it then also if it has no lock settings", aRun(), "team/books", true],
   ])("%s", (_, run, mutex, isNeeded) => {
     expect(needs(run, mutex)).toBe(isNeeded);
   });

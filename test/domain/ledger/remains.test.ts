@@ -304,7 +304,7 @@ describe("a Job that has ended or is deleted", () => {
       ["LedgerMissing"],
     ],
     [
-      "is not confused with a running one, which always becomes a run",
+      "may count as recorded, but a running one always becomes a run",
       {},
       { token: 1 },
       ["LedgerMissing"],
