@@ -3,8 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Key } from "../api/names.ts";
 import type { ConfigMap } from "../api/types.ts";
 import type { Cluster } from "../domain/fleet/state.ts";
-import { undefinedIfGone, type KubeClient } from "../kube/index.ts";
-import { resources } from "../kube/kinds.ts";
+import { resources, undefinedIfGone, type KubeClient } from "../kube/index.ts";
 import { fieldOf, FLEET_NAMESPACE, specsNameOf } from "./names.ts";
 import type { VotingServer } from "./membership/signs.ts";
 

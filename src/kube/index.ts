@@ -4,6 +4,7 @@ export { createEventRecorder } from "./events/events.ts";
 export { readSettings } from "./auth/files.ts";
 export { loadKubeConfig } from "./auth/kubeconfig.ts";
 export { withProxies } from "./transport/proxy.ts";
+export { resources } from "./kinds.ts";
 export { createReflector } from "./watch/reflector.ts";
 export type { Reflector, ReflectorHealth, ReflectorOptions } from "./watch/reflector.ts";
 export { replay } from "./watch/replay.ts";

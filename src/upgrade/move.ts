@@ -3,8 +3,7 @@ import { PAUSE_LEASE } from "../api/names.ts";
 import type { Lease, StoredRecord } from "../api/types.ts";
 import { hasUnsettled } from "../domain/ledger/ledger.ts";
 import { REPLICAS, runsIn } from "../domain/replicas/replica.ts";
-import { hasReason, isKubeError, undefinedIfGone } from "../kube/index.ts";
-import { resources } from "../kube/kinds.ts";
+import { hasReason, isKubeError, resources, undefinedIfGone } from "../kube/index.ts";
 import {
   leaseKeyOf,
   leaseNameOf,

@@ -1,7 +1,6 @@
 /** What the fleet asks of this replica, and tells it. */
 import { splitKey, type Key } from "../../api/names.ts";
-import { undefinedIfGone } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { resources, undefinedIfGone } from "../../kube/index.ts";
 import type { Caches } from "../caches/caches.ts";
 import { memberLeaseName, replicaOf } from "../membership/lease.ts";
 import type { SharedOptions } from "../options.ts";

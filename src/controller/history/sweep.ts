@@ -5,8 +5,7 @@
 import { scopesOf, GROUP, keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { ObjectMeta } from "../../api/types.ts";
 import { isOwnedBy } from "../../kube/history.ts";
-import { hasReason, undefinedIfGone } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { hasReason, resources, undefinedIfGone } from "../../kube/index.ts";
 import { isAllowed } from "../../kube/auth/rights.ts";
 import type { Owners } from "../interfaces.ts";
 import type { SharedOptions } from "../options.ts";

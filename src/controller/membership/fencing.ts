@@ -4,8 +4,7 @@
  * run, and a silent process may be paused and continue later.
  */
 import { processOf } from "../../domain/replicas/replica.ts";
-import { hasReason, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { hasReason, resources, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import type { LocalClock } from "../clocks.ts";
 import { fenceOf, leaseFor, memberLeaseName, replicaOf } from "./lease.ts";
 import type { Member, Roster } from "./roster.ts";

@@ -7,8 +7,7 @@ import { backoffMs } from "../../base/backoff.ts";
 import { MAX_PAST_RUNS } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { historyIn } from "../../kube/history.ts";
-import { undefinedIfGone } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { resources, undefinedIfGone } from "../../kube/index.ts";
 import type { SharedOptions } from "../options.ts";
 
 export interface PastLines {

@@ -11,8 +11,7 @@ import {
 import type { Job } from "../../api/types.ts";
 import { createRecent } from "../../base/recent.ts";
 import { EXPIRED_SECONDS, viewOf, type JobView } from "../../domain/job/job.ts";
-import { hasReason, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { hasReason, resources, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import { createDeletions, isDeletedWith, isNewer } from "../caches/latest.ts";
 import type { Jobs } from "../interfaces.ts";
 import { keptOfJob } from "../caches/kept.ts";

@@ -4,8 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { afterTaken } from "../../domain/ledger/requests-done.ts";
 import { awaitedRequest, type RunFacts } from "../../domain/status/overdue.ts";
-import { hasReason, type KubeClient } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
 import type { JobState } from "../job-state.ts";
 
 /**

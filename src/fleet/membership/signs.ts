@@ -1,8 +1,7 @@
 /** Writes the signs of life of this replica, and reads those of the others from the answers. */
 import { stampOf, type Clock } from "../../base/clock.ts";
 import type { Cluster } from "../../domain/fleet/state.ts";
-import { hasReason, isKubeError, type KubeClient } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { hasReason, isKubeError, resources, type KubeClient } from "../../kube/index.ts";
 import type { Answer, Data } from "../paxos/answers.ts";
 import { clusterOfSign, installationPrefix, MEMBERS, SIGN, VOTES } from "../names.ts";
 import { majorityOf } from "../paxos/poll.ts";

@@ -2,8 +2,7 @@
 import type { Key } from "../../api/names.ts";
 import type { ConfigMap } from "../../api/types.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
-import { undefinedIfGone, type KubeClient } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { resources, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import { clusterOfSpecs, fieldOf, FLEET_NAMESPACE, keyOfRegister, registerOf } from "../names.ts";
 import type { Registers } from "./registers.ts";
 import type { VotingServer } from "../membership/signs.ts";

@@ -1,8 +1,7 @@
 /** An API server that votes: it keeps one ConfigMap for each register. */
 import type { ConfigMap } from "../../api/types.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
-import { hasReason, isKubeError, undefinedIfGone } from "../../kube/index.ts";
-import { resources } from "../../kube/kinds.ts";
+import { hasReason, isKubeError, resources, undefinedIfGone } from "../../kube/index.ts";
 import { parseAcceptorState } from "./acceptor-json.ts";
 import { EMPTY } from "./acceptor.ts";
 import type { Stored, Vote } from "./copies.ts";

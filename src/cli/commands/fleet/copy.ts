@@ -4,8 +4,7 @@ import type { FleetState } from "../../../domain/fleet/state.ts";
 import { EMPTY, newest, type AcceptorState } from "../../../fleet/paxos/acceptor.ts";
 import { registerOf } from "../../../fleet/names.ts";
 import { createVote } from "../../../fleet/paxos/vote.ts";
-import { undefinedIfGone } from "../../../kube/index.ts";
-import { resources } from "../../../kube/kinds.ts";
+import { resources, undefinedIfGone } from "../../../kube/index.ts";
 import { atVote, BUSY, ofEach, registersOf, type StoredRegisters, type Vote } from "./votes.ts";
 
 /** So many registers are written at once. */
