@@ -73,15 +73,8 @@ export async function carryOut(
     return decideAgain("the ledger is gone");
   }
   const { schedule: calendar, askedForMs } = snapshot;
-  const input = {
-    key,
-    owner,
-    record,
-    ledger,
-    calendar,
-    begunAt: localStamp(context.localClock),
-    askedForMs,
-  };
+  const begunAt = localStamp(context.localClock);
+  const input = { key, owner, record, ledger, calendar, begunAt, askedForMs };
   const dueAt = owner === undefined ? undefined : timeInDoubt(step, ledger);
   if (dueAt !== undefined) {
     await context.marks.recall(key);
@@ -126,9 +119,9 @@ const EFFECTS: {
   skipRun,
   dropRequest,
   passRequest,
-  rebase: (context, input, step) => rebase(context, input, step, input.calendar),
+  rebase,
   noteSuspend,
-  resume: (context, input, step) => resume(context, input, input.calendar, step),
+  resume,
   resetFailures,
   noteCoordinated,
   restore,

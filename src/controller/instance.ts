@@ -59,29 +59,20 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     settled: (key) => status.ran(key),
   });
   const { context, sweeper, queue } = scheduler;
-  const watchdog = createWatchdog({
-    clock: options.localClock,
+  const watchdog = createWatchdog(context, {
     timers: options.timers,
-    replica: options.replica,
-    process: own.process,
-    locks: options.locks,
-    lockPrefix: options.lockPrefix,
-    events: options.events,
-    metrics: options.metrics,
-    ledgers: caches.ledgers,
-    members,
-    owners: watches.owners,
     onLost: (key, run, lockKey) => lockLost(context, key, run, lockKey),
     onLostFailed: options.hooks.onLostFailed,
     isStale: watches.isStale,
   });
+  const extensions = statusExtensions(options, caches.takeovers);
   const status = createStatusReports(options, context, {
     jobState,
     schedules,
     busy: scheduler.busy,
     burstMs: scheduler.burstMs,
     setbacks: scheduler.setbacks,
-    extensions: statusExtensions(options, caches.takeovers),
+    extensions,
     keys: () => [...watches.owners.keys()].filter(watches.knows),
   });
   const deploys = createDeploys(options, context, jobState, scheduler.busy);
@@ -90,16 +81,17 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     [sweeper, scheduler.earlyMarks, status, progress, caches.takeovers].forEach((part) =>
       part.beat(),
     );
-  return { caches, schedules, scheduler, watchdog, status, deploys, progress, beat, changed };
+  const facts = () => jobFacts(context, caches, schedules, status.hasPods, extensions);
+  return { caches, scheduler, watchdog, status, deploys, progress, beat, changed, facts };
 }
 
 export function createInstance(options: SharedOptions, own: InstanceOptions): Instance {
   let phase: Phase = "starting";
   let stopPulse = async (): Promise<void> => undefined;
   const parts = createParts(options, own, () => phase);
-  const { caches, schedules, scheduler, watchdog, status, progress, beat } = parts;
+  const { caches, scheduler, watchdog, status, progress, beat } = parts;
   const { watches, calendars, members, mutexSweep, markSweep } = caches;
-  const { context, queue } = scheduler;
+  const { queue } = scheduler;
 
   return {
     async start(signal) {
@@ -143,16 +135,9 @@ export function createInstance(options: SharedOptions, own: InstanceOptions): In
       status.allChanged();
     },
     standstill: progress.standstill,
-    stats: () => statsOf(caches, scheduler, watchdog.held()),
+    stats: () => statsOf(parts),
     setGauges: () => setGauges(options.metrics, parts),
-    facts: () =>
-      jobFacts(
-        context,
-        caches,
-        schedules,
-        status.hasPods,
-        statusExtensions(options, caches.takeovers),
-      ),
+    facts: parts.facts,
     fleetSpecs: () =>
       phase === "running" ? fleetSpecs(options, members, watches.owners) : undefined,
   };
@@ -198,17 +183,13 @@ function setGauges(metrics: Metrics, { caches, scheduler, watchdog }: Parts): vo
   metrics.runsActive(watchdog.held());
 }
 
-function statsOf(
-  caches: Caches,
-  { queue, sweeper }: Scheduler,
-  locksHeld: number,
-): ControllerStats {
+function statsOf({ caches, scheduler, watchdog }: Parts): ControllerStats {
   return {
     lockedCronJobs: caches.watches.owners.size(),
-    queued: queue.waiting(),
+    queued: scheduler.queue.waiting(),
     replicas: caches.members.count(),
-    locksHeld,
-    pulseAt: sweeper.beatAt(),
+    locksHeld: watchdog.held(),
+    pulseAt: scheduler.sweeper.beatAt(),
     pause: caches.clusterPause(),
   };
 }

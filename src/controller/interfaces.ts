@@ -36,6 +36,8 @@ export interface Ledgers {
   cached(key: string): LedgerRecord | undefined;
   /** Linearizable. */
   read(key: string): Promise<LedgerRecord | undefined>;
+  /** The ledgers that have an open run, or a claim ahead of time. */
+  inUse(): Iterable<[string, Ledger]>;
   /** The last ledger that this process read under this name, even if it is deleted or corrupt now. */
   last(key: string): { uid: string; ledger: Ledger } | undefined;
   forget(key: string): void;

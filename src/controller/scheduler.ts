@@ -10,13 +10,7 @@ import { createElections } from "./locks/elections.ts";
 import { createEarlyMarks, type EarlyMarks } from "./marks/early.ts";
 import type { InstanceOptions, SharedOptions } from "./options.ts";
 import { createAgenda } from "./queue/agenda.ts";
-import {
-  createSweeper,
-  ownFirst,
-  PRIORITY,
-  type Sweeper,
-  type SweeperOptions,
-} from "./queue/sweeper.ts";
+import { createSweeper, ownFirst, PRIORITY, type Sweeper } from "./queue/sweeper.ts";
 import { again, createWorkQueue, type WorkQueue } from "./queue/workqueue.ts";
 import { createReconciler, type Reconciler } from "./reconciler.ts";
 import { createAttemptBook } from "./runs/attempts.ts";
@@ -60,27 +54,27 @@ export function createScheduler(
   const { watches, members, marks, jobState } = caches;
   const { rank } = members;
   const [agenda, chores] = [createAgenda(), createAgenda()];
-  const sweeper = sweeperOf(options, caches, { agenda, chores, add });
+  const paused = (): boolean => caches.clusterPause() !== undefined;
+  const sweeper = createSweeper(options, {
+    agenda,
+    chores,
+    add,
+    rank,
+    keys: watches.owners.keys,
+    paused,
+  });
   function add(key: Key, priority: number, waitMs = 0): void {
     if (waitMs === 0) queue.add(key, priority);
     else queue.addAfter(key, waitMs, priority);
   }
   function changed(key: Key): void {
     const place = rank(key);
-    add(
-      key,
-      ownFirst(place, PRIORITY.watch),
-      newsStandByMs(place, sweeper.dueAtOnce(), rankDelayMs),
-    );
+    const waitMs = newsStandByMs(place, sweeper.dueAtOnce(), rankDelayMs);
+    add(key, ownFirst(place, PRIORITY.watch), waitMs);
   }
   const burstNowMs = (): number => burstMs(sweeper.dueAtOnce());
   const earlyMarks = createEarlyMarks({ localClock, correctedClock, timers, marks, agenda, rank });
-  const elections = createElections({
-    locks: options.locks,
-    random: options.random,
-    marks: earlyMarks,
-    leaseMs: options.electionLeaseMs,
-  });
+  const elections = createElections(options, earlyMarks);
   const busy = (): boolean => on.phase() === "starting" || queue.waiting(PRIORITY.dueLater) > 0;
   const context = contextOf(options, caches, { process, elections, busy });
   const setbacks = createSetbacks(correctedClock, jobState);
@@ -113,33 +107,13 @@ export function createScheduler(
   return { ...parts, busy, changed, burstMs: burstNowMs };
 }
 
-function sweeperOf(
-  options: SharedOptions,
-  caches: Caches,
-  parts: Pick<SweeperOptions, "agenda" | "chores" | "add">,
-): Sweeper {
-  return createSweeper({
-    localClock: options.localClock,
-    correctedClock: options.correctedClock,
-    timers: options.timers,
-    rankDelayMs: options.rankDelayMs,
-    rank: caches.members.rank,
-    keys: caches.watches.owners.keys,
-    paused: () => caches.clusterPause() !== undefined,
-    ...parts,
-  });
-}
-
 function queueOf(
   options: SharedOptions,
   watches: Pick<Caches["watches"], "knows">,
   reconciler: Reconciler,
   phase: SchedulerHooks["phase"],
 ): WorkQueue {
-  return createWorkQueue({
-    correctedClock: options.correctedClock,
-    timers: options.timers,
-    random: options.random,
+  return createWorkQueue(options, {
     hooks: options.hooks.queue,
     concurrency: options.workers,
     // Before the caches are complete, and after the operator was told to stop, nothing starts.

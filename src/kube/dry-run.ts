@@ -4,6 +4,8 @@ import { isKubeError } from "./errors.ts";
 import { resources } from "./kinds.ts";
 import type { CallOptions, KubeClient } from "./verbs.ts";
 
+const DRY_RUN = { dryRun: true, metadataOnly: true };
+
 /**
  * @param jobOf may throw as the API server would, for a template that is too large
  * @returns the refusal; undefined if the Job is accepted
@@ -15,13 +17,7 @@ export async function refusalOfJob(
   how: CallOptions & { fieldValidation?: "Strict" } = {},
 ): Promise<string | undefined> {
   try {
-    const options = {
-      fieldValidation: "Ignore",
-      ...how,
-      dryRun: true,
-      metadataOnly: true,
-    } as const;
-    await client.create(resources.jobs, jobOf(), options);
+    await client.create(resources.jobs, jobOf(), { fieldValidation: "Ignore", ...how, ...DRY_RUN });
     return undefined;
   } catch (error) {
     if (!isKubeError(error)) throw error;

@@ -95,17 +95,18 @@ export function hasReason(error: unknown, ...reasons: string[]): error is KubeEr
 
 /** The object that is read; undefined when there is none. */
 export const undefinedIfGone = <T>(read: Promise<T>): Promise<T | undefined> =>
-  undefinedIf("NotFound", read);
+  undefinedIf(["NotFound"], read);
 
 /** What is read; undefined without the right to read it. */
 export const undefinedIfForbidden = <T>(read: Promise<T>): Promise<T | undefined> =>
-  undefinedIf("Forbidden", read);
+  undefinedIf(["Forbidden"], read);
 
-async function undefinedIf<T>(reason: string, read: Promise<T>): Promise<T | undefined> {
+/** The answer; undefined when the call fails for one of these reasons. */
+export async function undefinedIf<T>(reasons: string[], call: Promise<T>): Promise<T | undefined> {
   try {
-    return await read;
+    return await call;
   } catch (error) {
-    if (hasReason(error, reason)) return undefined;
+    if (hasReason(error, ...reasons)) return undefined;
     throw error;
   }
 }

@@ -134,14 +134,7 @@ export function createReportTrouble(
       return;
     }
     quietUntil = clock.monotonic() + REPORT_TROUBLE_MS;
-    const more = others === 0 ? {} : { others };
-    log.warn(what, {
-      event: "ReportTrouble",
-      key,
-      error,
-      ...more,
-      next,
-    });
+    log.warn(what, { event: "ReportTrouble", key, error, ...(others > 0 && { others }), next });
     others = 0;
   };
 }

@@ -91,12 +91,8 @@ export function createObserver(
     },
     missed({ key, reason, count }) {
       metrics.tickMissed({ reason, count });
-      log.warn(count === 1 ? "1 run was missed" : `${count} runs were missed`, {
-        event: "Missed",
-        key,
-        reason,
-        count,
-      });
+      const message = count === 1 ? "1 run was missed" : `${count} runs were missed`;
+      log.warn(message, { event: "Missed", key, reason, count });
     },
     started: notifier.started,
     past: notifier.past,

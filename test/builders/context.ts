@@ -72,12 +72,7 @@ export const NO_MARKS: Marks = {
 };
 
 export function electionsOver(locks: Locks): Elections {
-  return createElections({
-    locks,
-    marks: NO_MARKS,
-    random: () => 0.5,
-    leaseMs: 3_000,
-  });
+  return createElections({ locks, random: () => 0.5, electionLeaseMs: 3_000 }, NO_MARKS);
 }
 
 /**

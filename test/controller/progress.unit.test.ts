@@ -8,13 +8,14 @@ import { manualTime } from "./manual-time.ts";
 function aReplica() {
   const time = manualTime();
   const world = { members: 2, silentMs: 0, isPaused: false };
-  const queue = createWorkQueue({
-    ...time,
-    concurrency: 4,
-    random: () => 0.5,
-    isPaused: () => world.isPaused,
-    reconcile: async (key) => (key === "team/hangs" ? new Promise(() => {}) : done()),
-  });
+  const queue = createWorkQueue(
+    { ...time, random: () => 0.5 },
+    {
+      concurrency: 4,
+      isPaused: () => world.isPaused,
+      reconcile: async (key) => (key === "team/hangs" ? new Promise(() => {}) : done()),
+    },
+  );
   const members = { count: () => world.members };
   const progress = watchProgress(time.clock, members, { silentMs: () => world.silentMs }, queue);
   return { ...time, ...progress, world, queue };

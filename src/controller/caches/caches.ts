@@ -17,7 +17,7 @@ import { createMembership, type Membership } from "../membership/membership.ts";
 import { createOrders } from "../membership/orders.ts";
 import { createMutexBook } from "../mutexes/holders.ts";
 import { createMutexSweep, type MutexSweep } from "../mutexes/sweep.ts";
-import { createWaiters } from "../mutexes/waiters.ts";
+import { createWaiters, type Waiters } from "../mutexes/waiters.ts";
 import type { InstanceOptions, SharedOptions } from "../options.ts";
 import { createRelations, type RelationCache } from "../relations/index.ts";
 import { createJobStore, type JobStore } from "../runs/jobs.ts";
@@ -83,12 +83,7 @@ export function createCaches(
     takeovers.jobChanged(key);
   });
   const members = membersOf(o, own, ledgers, on.changed);
-  const { records, mutexes } = mutexPartsOf(
-    o,
-    own,
-    { ledgers, jobs, relations },
-    waiters.mutexChanged,
-  );
+  const { records, mutexes } = mutexPartsOf(o, own, { ledgers, jobs, relations }, waiters);
   const mutexSweep = createMutexSweep({ replica: o.replica, timers, records, mutexes, members });
   const { memory } = own;
   const stores = { memory, marks, ledgers, records };
@@ -113,25 +108,11 @@ export function createCaches(
     calendars,
     batchMs: on.batchMs,
   });
-  const takeovers: Takeovers = createTakeovers(
-    o,
-    unresolved,
-    { ledgers, jobs, members, calendars, clusterPause },
-    ownerChanged,
-  );
+  const known = { ledgers, jobs, members, calendars, clusterPause };
+  const takeovers: Takeovers = createTakeovers(o, unresolved, known, ownerChanged);
   const { watches } = takeovers;
-  const kept = {
-    jobState,
-    ledgers,
-    jobs,
-    members,
-    mutexes,
-    marks,
-    calendars,
-    takeovers,
-    relations,
-  };
-  return { ...kept, mutexSweep, markSweep, watches, clusterPause, declaredAt: orders.declaredAt };
+  const kept = { jobState, mutexes, marks, takeovers, relations };
+  return { ...known, ...kept, mutexSweep, markSweep, watches, declaredAt: orders.declaredAt };
 }
 
 function jobsOf(o: SharedOptions, onChange: (key: Key) => void): Caches["jobs"] {
@@ -178,14 +159,14 @@ function mutexPartsOf(
   o: SharedOptions,
   own: InstanceOptions,
   { ledgers, jobs, relations }: Pick<Caches, "ledgers" | "jobs" | "relations">,
-  onChange: (mutex: string) => void,
+  waiters: Pick<Waiters, "mutexChanged">,
 ): { records: MutexStore; mutexes: MutexBook } {
   const records = createMutexStore({
     client: o.client,
     correctedClock: o.correctedClock,
     sharedMutexNamespaces: o.sharedMutexNamespaces,
     tokens: own.memory.tokens,
-    onChange,
+    onChange: waiters.mutexChanged,
     onRewound: own.onRewound,
   });
   const { locks, lockPrefix } = o;

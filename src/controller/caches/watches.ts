@@ -121,10 +121,7 @@ export function createWatches(o: WatchesOptions): Watches {
   const all = [...[...areas, ...others].flatMap(({ reflectors }) => reflectors), replicas];
 
   return {
-    owners: ownersIn(
-      o.client,
-      areas.map(({ owners }) => owners),
-    ),
+    owners: ownersIn(o.client, areas),
     start() {
       for (const reflector of all) reflector.start();
     },
@@ -148,10 +145,8 @@ export function createWatches(o: WatchesOptions): Watches {
       }) === true,
     silentMs() {
       const healthy = all.map((one) => one.health()).filter(({ lastError }) => !lastError);
-      return Math.max(
-        0,
-        ...healthy.map(({ lastContact }) => o.localClock.monotonic() - lastContact),
-      );
+      const now = o.localClock.monotonic();
+      return Math.max(0, ...healthy.map(({ lastContact }) => now - lastContact));
     },
     async [Symbol.asyncDispose]() {
       await Promise.all(all.map((reflector) => reflector[Symbol.asyncDispose]()));
@@ -253,7 +248,8 @@ function watcherOf(o: WatchesOptions, onHealth: WatchesOptions["onHealth"]): Wat
   };
 }
 
-function ownersIn(client: KubeClient, reflectors: readonly Reflector<LockedCronJob>[]) {
+function ownersIn(client: KubeClient, areas: readonly Area[]) {
+  const reflectors = areas.map(({ owners }) => owners);
   return {
     cached(key: Key): LockedCronJob | undefined {
       for (const { store } of reflectors) {

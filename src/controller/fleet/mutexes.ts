@@ -34,10 +34,8 @@ export async function takeFleetMutexes(
   for (const mutex of lock?.mutexes ?? []) {
     const taken = await take(context, fleet, input, mutex);
     if (typeof taken === "string") {
-      return {
-        busy: { mutex, reason: Reason.MutexBusy, message: `mutex ${mutex} ${taken}` },
-        token,
-      };
+      const message = `mutex ${mutex} ${taken}`;
+      return { busy: { mutex, reason: Reason.MutexBusy, message }, token };
     }
     token = Math.max(token, taken);
   }

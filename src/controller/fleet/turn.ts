@@ -63,11 +63,8 @@ export async function takeTurn(context: FleetContext, input: FleetStepInput): Pr
     if (holder === cluster) return follow(context, input, await fleet.change(input.key, unchanged));
     // ORDER: first. It also shows that the API server works. Else this cluster would take a turn that it cannot use.
     const n = Math.max(turn, turnOf(input.ledger).n) + 1;
-    const { written, lost } = await writeLedger(
-      context,
-      input,
-      withTurn(input.ledger, { n, is: "asked" }),
-    );
+    const asked = withTurn(input.ledger, { n, is: "asked" });
+    const { written, lost } = await writeLedger(context, input, asked);
     if (written === undefined) return lost;
     stepInput = written;
   }
@@ -126,12 +123,8 @@ async function joinFleet(context: FleetContext, input: FleetStepInput): Promise<
   const hasLostTurn = state.holder === cluster && state.outside !== true;
   const mayHaveRun = activeRuns(input.ledger).length === 0 && (isNews || hasLostTurn);
   const ledger = mayHaveRun ? skipTo(input.ledger, now, created) : input.ledger;
-  return commit(
-    context,
-    input,
-    learned({ ...input, ledger }, state, cluster),
-    "this cluster has joined the fleet",
-  );
+  const joined = learned({ ...input, ledger }, state, cluster);
+  return commit(context, input, joined, "this cluster has joined the fleet");
 }
 
 /** With what the register lacks of this cluster. */

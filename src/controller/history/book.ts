@@ -18,19 +18,12 @@ import { NO_RESTORE_MS } from "../restore/index.ts";
 import type { SharedOptions } from "../options.ts";
 import { createReports } from "../queue/reports.ts";
 import { done } from "../queue/workqueue.ts";
-import { startLogKeeper } from "./logs.ts";
-import { startHistorySweep } from "./sweep.ts";
+import { startLogKeeper, type LogKeeperOptions } from "./logs.ts";
+import { startHistorySweep, type SweepOptions } from "./sweep.ts";
 
-type HistoryOptions = Pick<
-  SharedOptions,
-  | "client"
-  | "localClock"
-  | "correctedClock"
-  | "timers"
-  | "random"
-  | "watchNamespaces"
-  | "keepFailedLogs"
-> & { hooks: Pick<SharedOptions["hooks"], "historyFailed" | "logFailed"> };
+type HistoryOptions = LogKeeperOptions &
+  SweepOptions &
+  Pick<SharedOptions, "correctedClock" | "keepFailedLogs">;
 
 /** Further runs of the same moment come with it, ms. */
 const DELAY_MS = 1_000;
@@ -56,7 +49,7 @@ export function createHistoryBook(
   o: HistoryOptions,
   owners: Owners,
   busy: () => boolean,
-): HistoryBook & { check(key: Key): Promise<string | undefined> } {
+): HistoryBook {
   const batches = new Map<Key, Batch>();
   const sweep = startHistorySweep(o, owners, (key) => add(key, NO_RUNS, 0));
   const keeper = o.keepFailedLogs === 0 ? undefined : startLogKeeper(o);

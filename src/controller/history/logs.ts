@@ -43,7 +43,7 @@ interface Seen {
   eviction?: string;
 }
 
-type LogKeeperOptions = Pick<
+export type LogKeeperOptions = Pick<
   SharedOptions,
   "client" | "localClock" | "timers" | "random" | "watchNamespaces"
 > & { hooks: Pick<SharedOptions["hooks"], "logFailed"> };
@@ -110,8 +110,7 @@ export function startLogKeeper(o: LogKeeperOptions): LogKeeper {
 /** Only the log keeper watches pods, so it reports the failures of these watches. */
 function watchPods(o: LogKeeperOptions, changed: (pod: Pod) => void, deleted: (pod: Pod) => void) {
   const { client, localClock, timers, random, watchNamespaces } = o;
-  const namespaces = scopesOf(watchNamespaces);
-  return namespaces.map((namespace) => {
+  return scopesOf(watchNamespaces).map((namespace) => {
     const watch = createReflector<Pod>({
       client,
       clock: localClock,

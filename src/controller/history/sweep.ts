@@ -10,7 +10,7 @@ import { isAllowed } from "../../kube/auth/rights.ts";
 import type { Owners } from "../interfaces.ts";
 import type { SharedOptions } from "../options.ts";
 
-type SweepOptions = Pick<SharedOptions, "client" | "timers" | "watchNamespaces"> & {
+export type SweepOptions = Pick<SharedOptions, "client" | "timers" | "watchNamespaces"> & {
   hooks: Pick<SharedOptions["hooks"], "historyFailed">;
 };
 

@@ -134,12 +134,6 @@ export function entryOf(
   decision: Entry["decision"],
   { reason, message }: { reason: string; message: string },
 ): Entry {
-  return {
-    at: context.correctedClock.now(),
-    tick,
-    decision,
-    reason,
-    message,
-    replica: context.replica,
-  };
+  const { correctedClock, replica } = context;
+  return { at: correctedClock.now(), tick, decision, reason, message, replica };
 }

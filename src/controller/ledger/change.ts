@@ -32,9 +32,8 @@ export async function rebase(
   context: Needs<Writes | Schedules | "owners">,
   input: StepInput,
   { schedule }: DecisionTo<"rebase">,
-  calendar: ParseScheduleResult | undefined,
 ): Promise<StepResult> {
-  const { ledger } = input;
+  const { ledger, calendar } = input;
   // ORDER: with an old copy this replica would restore the old schedule, and skip what was due meanwhile.
   const owner = await liveOwner(context, input);
   if (owner === undefined || specText(owner.spec) !== schedule || calendar?.ok !== true)
@@ -169,9 +168,9 @@ export const resetFailures: Step<"resetFailures", Writes | "owners"> = async (
 export async function resume(
   context: Needs<Writes | "owners" | "extensions">,
   input: StepInput,
-  calendar: ParseScheduleResult | undefined,
-  { keepsTimes, since = Infinity }: Partial<DecisionTo<"resume">> = {},
+  { keepsTimes, since = Infinity }: DecisionTo<"resume">,
 ): Promise<StepResult> {
+  const { calendar } = input;
   const owner = await liveOwner(context, input);
   const now = context.correctedClock.now();
   if (calendar === undefined || owner === undefined || isStopped(owner, input.ledger, now)) {
@@ -192,12 +191,8 @@ export async function resume(
   }
   // A run that is due when the suspension ends by itself, or later, starts.
   const end = Math.min(now, Math.min(since, resumed.suspendedUntil ?? Infinity) - 1);
-  return startFromNow(
-    context,
-    input,
-    { owner, ledger: resumed, schedule: calendar },
-    Math.max(end, ticksFrom(resumed)),
-  );
+  const known = { owner, ledger: resumed, schedule: calendar };
+  return startFromNow(context, input, known, Math.max(end, ticksFrom(resumed)));
 }
 
 export const recordMiss: Step<"miss", Writes | "jobs"> = async (context, input, missed) => {

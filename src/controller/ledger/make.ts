@@ -34,25 +34,24 @@ const REBUILT =
   "spec.contents of its Ledger could not be read. The operator has rebuilt it, so check the next runs. " +
   `The Ledger keeps the old text in its annotation ${ORIGINAL_ANNOTATION}, which you can remove`;
 
+/** The parts that it takes to make a ledger. */
+type Makes =
+  | Writes
+  | Schedules
+  | "jobs"
+  | "owners"
+  | "locks"
+  | "declaredAt"
+  | "lockPrefix"
+  | "sharedMutexNamespaces";
+
 /**
  * Creates the ledger. After a loss it is rebuilt from the status, the Jobs, and what this process knows.
  *
  * ORDER: first create the object, empty; then read everything; then fill it by compare-and-set. What was read earlier
  * could be older than another ledger that was created, used and deleted meanwhile.
  */
-export async function initLedger(
-  context: Needs<
-    | Writes
-    | Schedules
-    | "jobs"
-    | "owners"
-    | "locks"
-    | "declaredAt"
-    | "lockPrefix"
-    | "sharedMutexNamespaces"
-  >,
-  key: string,
-): Promise<StepResult> {
+export async function initLedger(context: Needs<Makes>, key: string): Promise<StepResult> {
   const known = context.ledgers.cached(key);
   if (known !== undefined && awaitsWatch(context, key, known)) {
     return againIn(context, WATCH_POLL_MS, "the watch has still to tell how the last ledger ended");
@@ -84,16 +83,7 @@ function markFor(
 }
 
 async function fill(
-  context: Needs<
-    | Writes
-    | Schedules
-    | "jobs"
-    | "owners"
-    | "locks"
-    | "declaredAt"
-    | "lockPrefix"
-    | "sharedMutexNamespaces"
-  >,
+  context: Needs<Makes>,
   key: string,
   current: LedgerRecord,
 ): Promise<StepResult> {

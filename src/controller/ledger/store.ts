@@ -26,8 +26,6 @@ export interface LedgerStore
     Ledgers,
     Pick<RecordStore<LedgerRecord>, "all" | "version" | "observe" | "observeDeleted"> {
   last(key: Key): (Version & { uid: string }) | undefined;
-  /** The ledgers that have an open run, or a claim ahead of time. */
-  inUse(): Iterable<[Key, Ledger]>;
 }
 
 export function createLedgerStore(o: {

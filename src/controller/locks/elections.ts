@@ -8,22 +8,20 @@ import type { Schedule } from "../../domain/schedule/index.ts";
 import type { Candidate, Elections, Marks } from "../context.ts";
 import type { DecisionTo } from "../step.ts";
 import type { Locks } from "../interfaces.ts";
+import type { SharedOptions } from "../options.ts";
 
-export function createElections(o: {
-  locks: Pick<Locks, "tryAcquire">;
-  /** Asked together with the lock, so that it takes no time. */
-  marks: Pick<Marks, "recall">;
-  /** In [0, 1), as Math.random. */
-  random: () => number;
-  leaseMs: number;
-}): Elections {
-  const { leaseMs } = o;
+/** @param marks asked together with the lock, so that it takes no time */
+export function createElections(
+  o: Pick<SharedOptions, "random" | "electionLeaseMs"> & { locks: Pick<Locks, "tryAcquire"> },
+  marks: Pick<Marks, "recall">,
+): Elections {
+  const leaseMs = o.electionLeaseMs;
   return {
     async elect({ key, runId, lockKey }) {
       const lockValue = newLockValue(runId, o.random);
       const [attempt] = await Promise.all([
         o.locks.tryAcquire(lockKey, lockValue, leaseMs),
-        o.marks.recall(key),
+        marks.recall(key),
       ]);
       return { ...attempt, lockValue, leaseMs };
     },

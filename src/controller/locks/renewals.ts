@@ -9,6 +9,7 @@ import { splitKey, type Key } from "../../api/names.ts";
 import { rankOf } from "../../domain/replicas/election.ts";
 import { isOver, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf, mutexLockKey } from "../../domain/ledger/lock-terms.ts";
+import type { Context } from "../context.ts";
 import type { Members } from "../interfaces.ts";
 
 export interface Renewal {
@@ -50,20 +51,16 @@ const LAST_SHARE = 2 / 3;
 /** How long a replica that has just learned of a run waits for each rank before it, ms. */
 const HEAD_START_MS = 1_000;
 
-export function planRound(o: {
-  ledgers: Iterable<[Key, Ledger]>;
-  before: ReadonlyMap<string, Renewal>;
-  members: Pick<Members, "live">;
-  replica: string;
-  process: string;
-  lockPrefix: string;
-  /** Monotonic, ms. */
-  now: number;
-}): Round {
-  const { now, before } = o;
+/** @param now monotonic, ms */
+export function planRound(
+  o: Pick<Context, "replica" | "process" | "lockPrefix"> & { members: Pick<Members, "live"> },
+  ledgers: Iterable<[Key, Ledger]>,
+  before: ReadonlyMap<string, Renewal>,
+  now: number,
+): Round {
   const round: Round = { due: [], renewals: new Map(), takenOver: [], ended: [] };
   const open = new Set<string>();
-  for (const [key, { runs }] of o.ledgers) {
+  for (const [key, { runs }] of ledgers) {
     const rank = rankOf(o.replica, o.members.live(splitKey(key).namespace), key);
     for (const run of runs) {
       open.add(run.runId);

@@ -6,12 +6,13 @@
  */
 import { runIdOf, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
-import type { Clock, Timers } from "../../base/clock.ts";
+import type { Timers } from "../../base/clock.ts";
 import { findRun, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf, LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Metrics } from "../../telemetry/index.ts";
+import type { Context } from "../context.ts";
 import { recordEvent } from "../events.ts";
-import type { EventSink, Ledgers, Locks, Members, Owners } from "../interfaces.ts";
+import type { Ledgers, Members, Owners } from "../interfaces.ts";
 import { repeat } from "../../base/repeat.ts";
 import { acquire } from "./left-over.ts";
 import {
@@ -20,26 +21,24 @@ import {
   nextTry,
   planRound,
   type Renewal,
-  type Round,
   type RunLock,
 } from "./renewals.ts";
 
-export interface WatchdogOptions {
-  ledgers: Pick<Ledgers, "cached" | "read"> & { inUse(): Iterable<[Key, Ledger]> };
+interface WatchdogContext extends Pick<
+  Context,
+  "replica" | "process" | "locks" | "lockPrefix" | "events" | "localClock"
+> {
+  ledgers: Pick<Ledgers, "cached" | "read" | "inUse">;
   owners: Pick<Owners, "cached">;
-  locks: Locks;
   members: Pick<Members, "live">;
-  events: EventSink;
   metrics: Pick<Metrics, "lockRenewal" | "lockTakenOver">;
-  lockPrefix: string;
+}
+
+interface WatchdogOptions {
+  timers: Timers;
   /** Another value holds a lock of the run. Called by the replica that ranks first, until it succeeds. */
   onLost(key: Key, run: Run, lockKey: string): Promise<void>;
   onLostFailed(key: Key, error: unknown): void;
-  clock: Pick<Clock, "monotonic">;
-  timers: Timers;
-  replica: string;
-  /** `<replica>/<nonce>`. */
-  process: string;
   /** The ledgers' watch has been broken for a while. */
   isStale(key: Key): boolean;
 }
@@ -58,49 +57,43 @@ const INTERVAL_MS = 1_000;
 /** So many ranks release the lock of an ended run once more: the replica that ended it may have died before it did. */
 const ENDERS = 2;
 
-const nextRound = (options: WatchdogOptions, before: ReadonlyMap<string, Renewal>): Round =>
-  planRound({
-    ledgers: options.ledgers.inUse(),
-    before,
-    members: options.members,
-    replica: options.replica,
-    process: options.process,
-    lockPrefix: options.lockPrefix,
-    now: options.clock.monotonic(),
-  });
-
-export function createWatchdog(options: WatchdogOptions): Watchdog {
+export function createWatchdog(context: WatchdogContext, options: WatchdogOptions): Watchdog {
   /** By run id. */
   let renewals = new Map<string, Renewal>();
   let stop = (): void => undefined;
 
   function due(): RunLock[] {
-    const round = nextRound(options, renewals);
+    const round = planRound(
+      context,
+      context.ledgers.inUse(),
+      renewals,
+      context.localClock.monotonic(),
+    );
     ({ renewals } = round);
-    for (const renewal of round.takenOver) reportTakeOver(options, renewal);
-    for (const renewal of round.ended) if (renewal.rank < ENDERS) releaseOnceMore(options, renewal);
+    for (const renewal of round.takenOver) reportTakeOver(context, renewal);
+    for (const renewal of round.ended) if (renewal.rank < ENDERS) releaseOnceMore(context, renewal);
     return round.due;
   }
 
   async function round(): Promise<void> {
     const known = due();
     const stale = known.filter(({ key }) => options.isStale(key));
-    const live = stale.length === 0 ? [] : await stillLive(options, stale, true);
+    const live = stale.length === 0 ? [] : await stillLive(context, stale, true);
     const locks = known.filter((lock) => !stale.includes(lock) || live.includes(lock));
     if (locks.length === 0) return;
-    const asked = options.clock.monotonic();
-    const results = await options.locks.extendMany(
+    const asked = context.localClock.monotonic();
+    const results = await context.locks.extendMany(
       locks.map(({ run, lockKey, leaseMs }) => ({ key: lockKey, value: run.lockValue, leaseMs })),
     );
     const byOutcome = Object.groupBy(locks, (_, i) => results[i] ?? "noQuorum");
     const { renewed = [], lost = [], noQuorum = [] } = byOutcome;
     // Not the others: their runs may just have ended. regain() finds out, and counts.
-    options.metrics.lockRenewal({ outcome: "renewed", count: renewed.length });
-    options.metrics.lockRenewal({ outcome: "noQuorum", count: noQuorum.length });
+    context.metrics.lockRenewal({ outcome: "renewed", count: renewed.length });
+    context.metrics.lockRenewal({ outcome: "noQuorum", count: noQuorum.length });
     for (const lock of renewed) change(lock, { renewed: true });
     // A lock without a majority may still exist: try again soon, not a third of a lease later.
     for (const lock of [...lost, ...noQuorum]) change(lock, { at: nextTry(lock, asked) });
-    reportAcquired(options, renewed);
+    reportAcquired(context, renewed);
     await Promise.all(lost.map(regain));
   }
 
@@ -113,19 +106,19 @@ export function createWatchdog(options: WatchdogOptions): Watchdog {
   async function regain(lock: RunLock): Promise<void> {
     const { key, run, lockKey, leaseMs, first } = lock;
     // ORDER: the run may have ended, and its lock been released. Only the ledger as it is now shows that it is live.
-    if ((await stillLive(options, [lock], false)).length === 0) return;
-    const { outcome } = await acquire(options, key, lockKey, run.lockValue, leaseMs);
+    if ((await stillLive(context, [lock], false)).length === 0) return;
+    const { outcome } = await acquire(context, key, lockKey, run.lockValue, leaseMs);
     if (outcome === "noQuorum") return;
     // Taken or not, there is nothing more to do before the next renewal is due.
-    change(lock, { at: nextRenewal(lock, options.clock.monotonic()) });
+    change(lock, { at: nextRenewal(lock, context.localClock.monotonic()) });
     const { lost = [] } = renewals.get(run.runId) ?? {};
     if (outcome === "won") {
       change(lock, { renewed: true, lost: lost.filter((k) => k !== lockKey) });
-      options.metrics.lockRenewal({ outcome: "regained", count: 1 });
-      reportAcquired(options, [lock]);
+      context.metrics.lockRenewal({ outcome: "regained", count: 1 });
+      reportAcquired(context, [lock]);
     } else if (first) {
       // Each renewal counts, so that the alert lasts until the run has its lock again.
-      options.metrics.lockRenewal({ outcome: "lost", count: 1 });
+      context.metrics.lockRenewal({ outcome: "lost", count: 1 });
       if (lost.includes(lockKey)) return;
       change(lock, { lost: [...lost, lockKey] });
       // Not awaited: this answer must not delay other locks.
@@ -139,7 +132,7 @@ export function createWatchdog(options: WatchdogOptions): Watchdog {
   return {
     start: () => void (stop = repeat(options.timers, INTERVAL_MS, round)),
     round,
-    ledgerDeleted: (key, last) => releaseAll(options, key, last),
+    ledgerDeleted: (key, last) => releaseAll(context, key, last),
     held: () => [...renewals.values()].filter(({ first }) => first).length,
     [Symbol.asyncDispose]: async () => stop(),
   };
@@ -152,7 +145,7 @@ export function createWatchdog(options: WatchdogOptions): Watchdog {
  * @param whenUnknown whether a run counts as live while the API server does not answer
  */
 async function stillLive(
-  { ledgers }: Pick<WatchdogOptions, "ledgers">,
+  { ledgers }: WatchdogContext,
   locks: readonly RunLock[],
   whenUnknown: boolean,
 ): Promise<RunLock[]> {
@@ -175,7 +168,7 @@ async function stillLive(
 }
 
 /** The replica that launched a run now holds its locks with the lease of a run. */
-function reportAcquired(options: WatchdogOptions, renewed: readonly RunLock[]): void {
+function reportAcquired(context: WatchdogContext, renewed: readonly RunLock[]): void {
   const fresh = Map.groupBy(
     renewed.filter((lock) => lock.fresh),
     ({ run }) => run,
@@ -184,35 +177,35 @@ function reportAcquired(options: WatchdogOptions, renewed: readonly RunLock[]): 
     const keys = locks.map(({ lockKey }) => lockKey).join(", ");
     const seconds = leaseMsOf(run.lock) / 1000;
     const message = `Job ${run.jobName} holds ${keys} with a lease of ${seconds} s, token ${run.token}`;
-    const owner = options.owners.cached(locks[0]?.key ?? "");
-    recordEvent(options, { owner }, "Normal", EventReason.LockAcquired, message);
+    const owner = context.owners.cached(locks[0]?.key ?? "");
+    recordEvent(context, { owner }, "Normal", EventReason.LockAcquired, message);
   }
 }
 
-function reportTakeOver(options: WatchdogOptions, { key, run }: Renewal): void {
-  options.metrics.lockTakenOver();
-  const message = `Replica ${options.replica} took over the lock renewal of job ${run.jobName}`;
-  const owner = options.owners.cached(key);
-  recordEvent(options, { owner }, "Normal", EventReason.LockTakenOver, message);
+function reportTakeOver(context: WatchdogContext, { key, run }: Renewal): void {
+  context.metrics.lockTakenOver();
+  const message = `Replica ${context.replica} took over the lock renewal of job ${run.jobName}`;
+  const owner = context.owners.cached(key);
+  recordEvent(context, { owner }, "Normal", EventReason.LockTakenOver, message);
 }
 
 /**
  * The replica that ends a run releases its lock. If it dies before, or the answer to its write is lost, the lock would delay
  * the next run until its lease expires, which may take an hour.
  */
-function releaseOnceMore(options: WatchdogOptions, { key, run }: Renewal): void {
+function releaseOnceMore(context: WatchdogContext, { key, run }: Renewal): void {
   // A ledger that was deleted by hand says nothing about its runs.
   const isOwned =
-    run.runId === runIdOf(run.jobName, options.owners.cached(key)?.metadata.uid ?? "");
-  if (isOwned && options.ledgers.cached(key)?.contents.state !== "present") return;
-  void options.locks.release(run.lockKey, run.lockValue, leaseMsOf(run.lock));
+    run.runId === runIdOf(run.jobName, context.owners.cached(key)?.metadata.uid ?? "");
+  if (isOwned && context.ledgers.cached(key)?.contents.state !== "present") return;
+  void context.locks.release(run.lockKey, run.lockValue, leaseMsOf(run.lock));
 }
 
 /** Not the mutexes: they exclude others as long as the run's pods live, and the sweep frees them. */
-function releaseAll(options: WatchdogOptions, key: Key, { owner, runs }: Ledger): void {
-  if (options.owners.cached(key)?.metadata.uid === owner) return;
+function releaseAll(context: WatchdogContext, key: Key, { owner, runs }: Ledger): void {
+  if (context.owners.cached(key)?.metadata.uid === owner) return;
   for (const { lockKey, lockValue } of runs) {
     if (lockKey !== "" && lockValue !== "")
-      void options.locks.release(lockKey, lockValue, LONGEST_LEASE_MS);
+      void context.locks.release(lockKey, lockValue, LONGEST_LEASE_MS);
   }
 }

@@ -29,10 +29,7 @@ export function createEarlyMarks(o: {
   let fresh = { keys: new Set<Key>(), at: localStamp(o.localClock) };
 
   function readAll(keys: readonly Key[]): void {
-    const asked = {
-      keys: new Set<Key>(),
-      at: localStamp(o.localClock),
-    };
+    const asked = { keys: new Set<Key>(), at: localStamp(o.localClock) };
     fresh = asked;
     for (const key of keys)
       void o.marks.recall(key).then((isSure) => isSure && asked.keys.add(key));

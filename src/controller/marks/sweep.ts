@@ -50,6 +50,9 @@ export function createMarkSweep(o: {
     await marks.renew(key, isBehind ? mark : markOf(ledger, record.generation));
   }
 
+  const renewToken = ({ mutex, token }: MutexRecord): Promise<void> =>
+    marks.raiseToken(mutex, Math.max(token, memory.tokens.get(mutex) ?? 0));
+
   async function round(): Promise<void> {
     const mutexes = new Map(o.records.all());
     memory.prune(
@@ -59,12 +62,7 @@ export function createMarkSweep(o: {
     const keys = new Set([...o.ledgers.all(), ...memory.all()].map(([key]) => key));
     const steps = [
       ...Array.from(keys, (key) => () => exchange(key)),
-      ...Array.from(
-        mutexes,
-        ([mutex, { token }]) =>
-          () =>
-            marks.raiseToken(mutex, Math.max(token, memory.tokens.get(mutex) ?? 0)),
-      ),
+      ...Array.from(mutexes.values(), (record) => () => renewToken(record)),
     ];
     for (let from = 0; from < steps.length; from += AT_ONCE) {
       if (state === "stopped") return;

@@ -4,20 +4,15 @@
  * run, and a silent process may be paused and continue later.
  */
 import { processOf } from "../../domain/replicas/replica.ts";
-import { hasReason, resources, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
-import type { LocalClock } from "../clocks.ts";
+import { hasReason, resources, undefinedIfGone } from "../../kube/index.ts";
 import { fenceOf, leaseFor, memberLeaseName, replicaOf } from "./lease.ts";
+import type { OwnLeaseOptions } from "./own-lease.ts";
 import type { Member, Roster } from "./roster.ts";
 
-export interface FencingOptions {
-  client: KubeClient;
-  localClock: LocalClock;
-  namespace: string;
-  process: string;
-  leaseSeconds: number;
-  roster: Roster;
-  onTrouble(what: string, error: unknown): void;
-}
+type FencingOptions = Pick<
+  OwnLeaseOptions,
+  "client" | "localClock" | "namespace" | "process" | "leaseSeconds" | "onTrouble"
+>;
 
 /** How often a silent process is looked into, ms. */
 const LOOK_MS = 10_000;
@@ -34,8 +29,8 @@ export interface Fencing {
   clear(process: string): void;
 }
 
-export function createFencing(o: FencingOptions): Fencing {
-  const { roster, localClock } = o;
+export function createFencing(o: FencingOptions, roster: Roster): Fencing {
+  const { localClock } = o;
   /** Since when, and when they were last looked into, monotonic, ms. */
   const suspects = new Map<string, { since: number; lookedAt: number }>();
 

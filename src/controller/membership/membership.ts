@@ -13,20 +13,13 @@ import type { Members } from "../interfaces.ts";
 import { REQUEST_BOUND_MS } from "../../domain/replicas/request-bound.ts";
 import { createFencing } from "./fencing.ts";
 import { memberLeaseName, replicaOf } from "./lease.ts";
-import { createOwnLease, type OwnLease, type OwnLeaseOptions } from "./own-lease.ts";
+import { createOwnLease, type OwnLeaseOptions } from "./own-lease.ts";
 import { createRoster, type Roster } from "./roster.ts";
 
-export interface MembershipOptions extends Omit<
-  OwnLeaseOptions,
-  "trustMs" | "onRenewed" | "onTaken"
-> {
-  /** Default TRUST_MS; shorter only in tests. */
-  trustMs?: number;
+export interface MembershipOptions extends OwnLeaseOptions {
   /** Default REQUEST_BOUND_MS; shorter only in tests. */
   requestBoundMs?: number | undefined;
   onChange(): void;
-  /** Another process has this one's Lease: this one may send nothing more, and has to end. */
-  onSuperseded(by: string): void;
   /** A ledger has an open attempt of this replica. */
   owes(replica: string): boolean;
 }
@@ -47,8 +40,6 @@ export interface Membership extends Members, AsyncDisposable {
   resign(): Promise<void>;
 }
 
-/** How long a process may send after it last held its Lease, ms. REQUEST_BOUND_MS includes it. */
-const TRUST_MS = 15_000;
 /** How long the Leases of replicas that are gone are kept, ms; longer than GONE_FOR_GOOD_MS. */
 const COLLECT_MS = 3_600_000;
 
@@ -56,23 +47,12 @@ export function createMembership(o: MembershipOptions): Membership {
   const requestBoundMs = o.requestBoundMs ?? REQUEST_BOUND_MS;
   /** A hash, and each look at a key needs it. */
   const ownName = memberLeaseName(o.replica);
-  const roster = createRoster({
-    clock: o.localClock,
-    replica: o.replica,
-    process: o.process,
-    leaseSeconds: o.leaseSeconds,
-    onChange: o.onChange,
+  const roster = createRoster(o);
+  const fencing = createFencing(o, roster);
+  const own = createOwnLease(o, (lease) => {
+    roster.note(lease);
+    void collect(o, roster);
   });
-  const fencing = createFencing({
-    client: o.client,
-    localClock: o.localClock,
-    namespace: o.namespace,
-    process: o.process,
-    leaseSeconds: o.leaseSeconds,
-    roster,
-    onTrouble: o.onTrouble,
-  });
-  const own = ownLeaseOf(o, roster);
 
   function stateOf(process: string): ReturnType<Members["stateOf"]> {
     if (process === o.process) return "alive";
@@ -121,30 +101,6 @@ export function createMembership(o: MembershipOptions): Membership {
     resign: own.resign,
     [Symbol.asyncDispose]: own[Symbol.asyncDispose],
   };
-}
-
-function ownLeaseOf(o: MembershipOptions, roster: Roster): OwnLease {
-  return createOwnLease({
-    client: o.client,
-    localClock: o.localClock,
-    timers: o.timers,
-    namespace: o.namespace,
-    watchNamespaces: o.watchNamespaces,
-    replica: o.replica,
-    podName: o.podName,
-    process: o.process,
-    leaseSeconds: o.leaseSeconds,
-    trustMs: Math.min(o.trustMs ?? TRUST_MS, o.leaseSeconds * 1000),
-    health: o.health,
-    onHealth: o.onHealth,
-    onTrouble: o.onTrouble,
-    onRenewed(lease) {
-      roster.note(lease);
-      void collect(o, roster);
-    },
-    onTaken: o.onSuperseded,
-    onRewound: () => o.onRewound?.(),
-  });
 }
 
 /** Deletes the Leases of replicas that are gone, when no ledger depends on them. */

@@ -26,17 +26,16 @@ export interface OwnLeaseOptions {
   /** `<replica>/<nonce>`. */
   process: string;
   leaseSeconds: number;
-  /** How long after a renewal was sent the process trusts it without another look, ms. */
-  trustMs: number;
+  /** How long after a renewal was sent the process trusts it without another look, ms. Default TRUST_MS; shorter only in tests. */
+  trustMs?: number;
   /** What the Lease tells people. */
   health(): ReplicaHealth;
   /** How the renewal works: undefined when well, else what is wrong. */
   onHealth(trouble: string | undefined): void;
   /** Something else failed. It is tried again, or the other replicas do without it. */
   onTrouble(what: string, error: unknown): void;
-  onRenewed(lease: Lease): void;
-  /** The Lease names another process now. That is final, because this one never takes it back. */
-  onTaken(by: string): void;
+  /** The Lease names another process now. That is final: this one never takes it back, may send nothing more, and has to end. */
+  onSuperseded(by: string): void;
   /** The API server has an older version than this process has written. The Lease changes so often that nearly each restore shows here. */
   onRewound?(): void;
 }
@@ -60,9 +59,11 @@ export interface OwnLease extends AsyncDisposable {
  * exception is a process that was silent for so long that the others may have fenced it and collected the Lease since, ms.
  */
 const GONE_FOR_GOOD_MS = 1_800_000;
+/** How long a process may send after it last held its Lease, ms. REQUEST_BOUND_MS includes it. */
+const TRUST_MS = 15_000;
 const RESIGN = { timeoutMs: 5_000, priority: "high" } as const;
 
-export function createOwnLease(o: OwnLeaseOptions): OwnLease {
+export function createOwnLease(o: OwnLeaseOptions, onRenewed: (lease: Lease) => void): OwnLease {
   const key = { namespace: o.namespace, name: memberLeaseName(o.replica) };
   const pauseMs = (o.leaseSeconds * 1000) / 3;
   const licence = createLicence(o);
@@ -95,7 +96,7 @@ export function createOwnLease(o: OwnLeaseOptions): OwnLease {
     licence.judgeLive(current);
     if (licence.isLost()) return;
     licence.renewed({ ...at, version: current.metadata.resourceVersion });
-    o.onRenewed(current);
+    onRenewed(current);
   }
 
   const renewOnce = (): Promise<void> =>
@@ -154,6 +155,7 @@ function textFor(o: OwnLeaseOptions): string | undefined {
 
 /** Whether this process may send: since when it has the Lease, and whether it has lost it. */
 function createLicence(o: OwnLeaseOptions) {
+  const trustMs = Math.min(o.trustMs ?? TRUST_MS, o.leaseSeconds * 1000);
   let lost = false;
   let renewal: (Stamp & { version: string }) | undefined;
 
@@ -163,7 +165,7 @@ function createLicence(o: OwnLeaseOptions) {
   function lose(by: string): void {
     if (lost) return;
     lost = true;
-    o.onTaken(by);
+    o.onSuperseded(by);
   }
 
   /** @throws Error when the Lease belongs to another replica */
@@ -194,7 +196,7 @@ function createLicence(o: OwnLeaseOptions) {
     },
     isHeld: () => renewal !== undefined,
     isLost: () => lost,
-    isFresh: () => !lost && ageMs() < o.trustMs,
+    isFresh: () => !lost && ageMs() < trustMs,
     renewed: (next: NonNullable<typeof renewal>) => void (renewal = next),
     observe(lease: Lease) {
       // An older version than ours names the process before us: the watch is behind.

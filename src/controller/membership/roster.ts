@@ -44,10 +44,10 @@ const isAlive = ({ deleted, process, changedAt, durationMs }: Member, now: numbe
 /** The other replicas that are alive. Each event of a watch asks for them, so the clock is read once. */
 function othersIn(
   members: Iterable<Member>,
-  o: { clock: Pick<Clock, "monotonic">; replica: string },
+  o: { localClock: Pick<Clock, "monotonic">; replica: string },
   namespace: string | undefined,
 ): string[] {
-  const now = o.clock.monotonic();
+  const now = o.localClock.monotonic();
   return [...members]
     .filter((member) => member.replica !== o.replica && isAlive(member, now))
     .filter(({ namespaces }) => namespace === undefined || runsIn(namespaces, namespace))
@@ -55,7 +55,7 @@ function othersIn(
 }
 
 export function createRoster(o: {
-  clock: Pick<Clock, "monotonic">;
+  localClock: Pick<Clock, "monotonic">;
   replica: string;
   process: string;
   leaseSeconds: number;
@@ -68,19 +68,19 @@ export function createRoster(o: {
 
   function proveDead(process: string): void {
     if (process === o.process || deadSince.has(process)) return;
-    deadSince.set(process, o.clock.monotonic());
+    deadSince.set(process, o.localClock.monotonic());
     o.onChange();
   }
 
   return {
     proveDead,
-    isAlive: (member) => isAlive(member, o.clock.monotonic()),
+    isAlive: (member) => isAlive(member, o.localClock.monotonic()),
     get: (name) => members.get(name),
     all: () => members,
     live: (namespace) => [o.replica, ...othersIn(members.values(), o, namespace)],
     deadForMs(process) {
       const since = deadSince.get(process);
-      return since === undefined ? undefined : o.clock.monotonic() - since;
+      return since === undefined ? undefined : o.localClock.monotonic() - since;
     },
     note(lease) {
       const process = processOf(lease);
@@ -100,7 +100,7 @@ export function createRoster(o: {
         podName: podOf(lease) ?? old?.podName,
         namespaces: namespacesOf(lease),
         renewTime,
-        changedAt: renewed ? o.clock.monotonic() : old.changedAt,
+        changedAt: renewed ? o.localClock.monotonic() : old.changedAt,
         durationMs: (lease.spec?.leaseDurationSeconds ?? o.leaseSeconds) * 1000,
         version: { uid, resourceVersion },
         deleted: false,

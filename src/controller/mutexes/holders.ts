@@ -9,7 +9,7 @@
  * Two replicas may take two slots of a semaphore for one run. The write that gives the run its first attempt names one of them,
  * and from then on the run counts as over for the other.
  */
-import { splitKey, type Key } from "../../api/names.ts";
+import { splitKey } from "../../api/names.ts";
 import {
   holderOf,
   leaseMsOf,
@@ -18,7 +18,7 @@ import {
   parseHolder,
   type Holder,
 } from "../../domain/ledger/lock-terms.ts";
-import { needs, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
+import { needs, type Run } from "../../domain/ledger/ledger.ts";
 import type { MutexBook } from "../context.ts";
 import type {
   Jobs,
@@ -32,7 +32,7 @@ import { createQueues, type QueueParts } from "./queues.ts";
 
 interface MutexParts extends QueueParts {
   records: MutexRecords;
-  ledgers: Pick<Ledgers, "cached" | "read"> & { inUse(): Iterable<[Key, Ledger]> };
+  ledgers: Pick<Ledgers, "cached" | "read" | "inUse">;
   jobs: Pick<Jobs, "read" | "hasLivePodsNamed">;
   locks: Pick<Locks, "release">;
   lockPrefix: string;

@@ -1,14 +1,13 @@
 /** All runs that wait for mutexes and slots, and who holds those, by the caches. */
-import type { Key } from "../../api/names.ts";
-import type { Ledger, Run } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/ledger/ledger.ts";
 import { waitersIn } from "../../domain/ledger/mutex-queue.ts";
 import type { MutexQueues, MutexState, Pool } from "../../domain/ledger/mutex-queue.ts";
 import { anySlotOf, queueOf } from "../../domain/ledger/slots.ts";
-import type { MutexRecords } from "../interfaces.ts";
+import type { Ledgers, MutexRecords } from "../interfaces.ts";
 
 export interface QueueParts {
   records: Pick<MutexRecords, "all">;
-  ledgers: { inUse(): Iterable<[Key, Ledger]> };
+  ledgers: Pick<Ledgers, "inUse">;
   /** The smallest number that a LockedCronJob gives this semaphore now. */
   slotsOf?(semaphore: string): number | undefined;
   /** Changes with each of the above. A thousand waiters then share one list. */

@@ -48,19 +48,12 @@ export const lockMutexes: Step<"lockMutexes", Sends | Ends | Schedules, LaunchIn
   if (token === undefined) return recordLost(context, input, run, mutexes);
   // CRASH WINDOW taken -> granted: the mutexes name the run, and any replica continues it or gives it up.
   await context.onStep("mutexesTaken", input.key);
-  const granted = grant(input.ledger, run.runId, {
-    by: context.process,
-    token,
-    now: context.correctedClock.now(),
-    mutexes,
-  });
+  const now = context.correctedClock.now();
+  const granted = grant(input.ledger, run.runId, { by: context.process, token, now, mutexes });
   const { written, lost } = await writeLedger(context, input, granted);
   if (written === undefined) return lost;
-  context.observe.mutexWait({
-    key: input.key,
-    outcome: "taken",
-    ms: context.correctedClock.now() - waiting.since,
-  });
+  const waitedMs = context.correctedClock.now() - waiting.since;
+  context.observe.mutexWait({ key: input.key, outcome: "taken", ms: waitedMs });
   // CRASH WINDOW granted -> created: another replica takes the attempt over, as after any claim.
   await context.onStep("granted", input.key);
   // Nothing renews the lock of a run that waits, so it may have expired. A lock that is taken before the grant could stay after
@@ -145,30 +138,18 @@ async function keptWaiting(
     const field = now >= lastStartOf(spec, run) ? limit : "lock.waitSeconds";
     const message = `${busy.message}; gave up after ${Math.round(waitedMs / 1000)} s, as ${field} says`;
     // A manual run belongs to no scheduled time, so none is missed.
-    return abandon(context, input, {
-      do: "abandon",
-      run,
-      missed: run.manual === undefined,
-      reason,
-      message,
-    });
+    const missed = run.manual === undefined;
+    return abandon(context, input, { do: "abandon", run, missed, reason, message });
   }
   const { on } = waiting;
   // The caches tell who has a mutex of this cluster. Of any other holder, only the ledger does.
   const isOtherHolder =
     (busy.isExternal ?? on?.isExternal) === true && on?.message !== busy.message;
-  if (
-    on?.mutex !== mutex ||
-    on.reason !== reason ||
-    isOtherHolder ||
-    on.isExternal !== busy.isExternal
-  ) {
+  const isSame = on?.mutex === mutex && on.reason === reason && on.isExternal === busy.isExternal;
+  if (!isSame || isOtherHolder) {
     const entry = entryOf(context, run.tick, "Waiting", busy);
-    const { lost } = await writeLedger(
-      context,
-      input,
-      keepWaiting(input.ledger, run.runId, busy, entry),
-    );
+    const next = keepWaiting(input.ledger, run.runId, busy, entry);
+    const { lost } = await writeLedger(context, input, next);
     if (lost !== undefined) return lost;
     context.observe.mutexBusy({ key: input.key, mutex });
     const message = `Job ${run.jobName} waits: ${busy.message}`;

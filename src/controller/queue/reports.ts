@@ -1,6 +1,5 @@
 import type { Key } from "../../api/names.ts";
-import type { SharedOptions } from "../options.ts";
-import { createWorkQueue, type Outcome, type WorkQueue } from "./workqueue.ts";
+import { createWorkQueue, type Outcome, type QueueTime, type WorkQueue } from "./workqueue.ts";
 
 const WORKERS = 4;
 /** How often to check whether runs are still due. */
@@ -8,7 +7,7 @@ const BUSY_CHECK_MS = 1_000;
 
 /** A queue for reports, which wait while runs are due. */
 export function createReports(
-  o: Pick<SharedOptions, "correctedClock" | "timers" | "random">,
+  o: QueueTime,
   on: {
     /** Runs are due and have to start first. */
     busy(): boolean;
@@ -28,10 +27,7 @@ export function createReports(
     return true;
   }
 
-  const queue = createWorkQueue({
-    correctedClock: o.correctedClock,
-    timers: o.timers,
-    random: o.random,
+  const queue = createWorkQueue(o, {
     reconcile: on.reconcile,
     concurrency: WORKERS,
     isPaused,

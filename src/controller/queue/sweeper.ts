@@ -70,12 +70,17 @@ export function startPulse(beat: () => void): () => Promise<void> {
   };
 }
 
-export interface SweeperOptions {
+interface SweeperOptions {
   /** It shows when the clock was set, and when the process was paused. */
   localClock: LocalClock;
   /** It says what is due. */
   correctedClock: CorrectedClock;
   timers: Timers;
+  /** See standByMs. */
+  rankDelayMs: number;
+}
+
+interface SweeperParts {
   /** When runs are due. */
   agenda: Pick<Agenda, "due">;
   /** When there is other work, such as a deadline that ends. */
@@ -88,11 +93,9 @@ export interface SweeperOptions {
   keys(): Iterable<Key>;
   /** `waitMs` is left to the replicas that rank before this one. */
   add(key: Key, priority: number, waitMs?: number): void;
-  /** See standByMs. */
-  rankDelayMs: number;
 }
 
-export function createSweeper(o: SweeperOptions): Sweeper {
+export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
   /** `at`: monotonic, ms. */
   let burst = { size: 1, at: -Infinity };
   const isWithin = (times: number): boolean =>
@@ -114,8 +117,8 @@ export function createSweeper(o: SweeperOptions): Sweeper {
   function addDue(keys: readonly Key[], from = 0): void {
     const end = from + KEYS_AT_ONCE;
     for (const key of keys.slice(from, end)) {
-      const rank = o.rank(key);
-      o.add(key, duePriority(rank), standByMs(rank, keys.length, o.rankDelayMs));
+      const rank = parts.rank(key);
+      parts.add(key, duePriority(rank), standByMs(rank, keys.length, o.rankDelayMs));
     }
     if (end < keys.length) o.timers.after(0, () => addDue(keys, end));
   }
@@ -127,20 +130,21 @@ export function createSweeper(o: SweeperOptions): Sweeper {
       const wrong = isClockWrong({ clockSkewMs: o.correctedClock.skewMs() });
       const hasChanged = wasWrong !== wrong;
       wasWrong = wrong;
-      const paused = o.paused();
+      const paused = parts.paused();
       const resumed = wasPaused && !paused;
       wasPaused = paused;
       if (hasChanged || gapMs < 0) {
         // The moments in the agenda belong to another time, maybe days away.
-        for (const key of o.keys()) o.add(key, PRIORITY.dueLater);
+        for (const key of parts.keys()) parts.add(key, PRIORITY.dueLater);
       } else if (resumed) {
         // Any of them may have a run that waits.
-        sweep([...o.keys()]);
+        sweep([...parts.keys()]);
       } else if (gapMs <= PAUSED_MS) {
         // After a pause the caches are old. The next pulse sweeps, when the watches have caught up.
         const now = o.correctedClock.now();
-        sweep(o.agenda.due(now));
-        for (const key of o.chores.due(now)) o.add(key, ownFirst(o.rank(key), PRIORITY.followUp));
+        sweep(parts.agenda.due(now));
+        for (const key of parts.chores.due(now))
+          parts.add(key, ownFirst(parts.rank(key), PRIORITY.followUp));
       }
     },
     pauseSeen: () => void (wasPaused = true),

@@ -38,14 +38,17 @@ export const done = (): Outcome => ({ kind: "done" });
 export const again = (at: number, priority?: number): Outcome => ({ kind: "again", at, priority });
 export const retry = (error: unknown): Outcome => ({ kind: "retry", error });
 
-export interface WorkQueueOptions {
-  reconcile(key: string): Promise<Outcome>;
-  /** How many keys are reconciled at the same time, at least 1. */
-  concurrency: number;
+export interface QueueTime {
   correctedClock: CorrectedClock;
   timers: Timers;
   /** In [0, 1), as Math.random. */
   random: () => number;
+}
+
+export interface WorkQueueOptions {
+  reconcile(key: string): Promise<Outcome>;
+  /** How many keys are reconciled at the same time, at least 1. */
+  concurrency: number;
   /** While this returns true, no key starts. */
   isPaused?: () => boolean;
   hooks?: {
@@ -70,14 +73,15 @@ const KEYS_PER_TURN = 50;
 const BACKOFF = { baseMs: 100, maxMs: 60_000 };
 const STUCK_AFTER_MS = 60_000;
 
-export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
-  const { correctedClock: clock, hooks = {} } = o;
+export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue {
+  const { correctedClock: clock, timers } = time;
+  const { hooks = {} } = o;
   const waiting = createPriorityQueue();
   /** With the highest priority that was added for the key while it runs. */
   const running = new Map<string, number | undefined>();
-  const retryMs = createBackoff(o);
-  const stalls = createStalls(o, () => waiting.size() > 0);
-  const wakeups = createWakeups({ clock, timers: o.timers, wake: add });
+  const retryMs = createBackoff(time);
+  const stalls = createStalls(time, o, () => waiting.size() > 0);
+  const wakeups = createWakeups({ clock, timers, wake: add });
   const startMore = createSoon(start);
   let draining = false;
   let whenIdle: (() => void) | undefined;
@@ -137,7 +141,7 @@ export function createWorkQueue(o: WorkQueueOptions): WorkQueue {
       if (running.size === 0) return [];
       const { promise, resolve } = Promise.withResolvers<void>();
       whenIdle = resolve;
-      const cancel = o.timers.after(timeoutMs, resolve);
+      const cancel = timers.after(timeoutMs, resolve);
       await promise;
       cancel();
       return [...running.keys()];
@@ -182,7 +186,7 @@ function greedyNamespaces(running: readonly string[], workers: number): Set<stri
 }
 
 /** How long a key waits after a failure; undefined after a success. Exponential, with a random half. */
-function createBackoff({ random }: WorkQueueOptions) {
+function createBackoff({ random }: QueueTime) {
   const failures = new Map<string, number>();
   return (key: string, { kind }: Outcome): number | undefined => {
     if (kind !== "retry") {
@@ -198,7 +202,8 @@ function createBackoff({ random }: WorkQueueOptions) {
 
 /** Finds reconciles that do not end, and keys that do not get their turn. */
 function createStalls(
-  { correctedClock: clock, timers, hooks }: WorkQueueOptions,
+  { correctedClock: clock, timers }: QueueTime,
+  { hooks }: WorkQueueOptions,
   isWaiting: () => boolean,
 ) {
   const begun = new Map<string, number>();

@@ -83,15 +83,10 @@ export function createPasts(
         return known;
       }
       forget(key);
-      const next = {
-        owner: ledger.owner,
-        count,
-        lines,
-        first: lines,
-        isLoading: count > lines.length,
-      };
+      const isLoading = count > lines.length;
+      const next = { owner: ledger.owner, count, lines, first: lines, isLoading };
       all.set(key, next);
-      if (next.isLoading) void load(key, next, 1);
+      if (isLoading) void load(key, next, 1);
       return next;
     },
     forget,

@@ -72,13 +72,9 @@ export function mayBeRestored(
 ): StepResult | undefined {
   if (lossIn(context, input) !== undefined)
     return decideAgain("a checkpoint is ahead of our copy of the ledger");
-  return context.marks.awaitsRedis(dueAt)
-    ? againIn(
-        context,
-        REDIS_MS,
-        "this replica has just started, and waits for the checkpoints in Redis",
-      )
-    : undefined;
+  if (!context.marks.awaitsRedis(dueAt)) return undefined;
+  const outcome = "this replica has just started, and waits for the checkpoints in Redis";
+  return againIn(context, REDIS_MS, outcome);
 }
 
 /** No restore of etcd is as fast, ms. */

@@ -19,11 +19,8 @@ export const stop: Step<"stop", Writes | "jobs"> = async (
 ) => {
   // ORDER: the ledger says why before the Job is deleted, so that each replica knows why it is gone.
   if (run.stop === undefined) {
-    const { lost } = await writeLedger(
-      context,
-      input,
-      stopRun(input.ledger, run.runId, { reason, message }),
-    );
+    const marked = stopRun(input.ledger, run.runId, { reason, message });
+    const { lost } = await writeLedger(context, input, marked);
     if (lost !== undefined) return lost;
     if (reason === Reason.NeverStarted) warn(context, input, EventReason.NeverStarted, message);
   }

@@ -24,15 +24,9 @@ export async function elect(
 ): Promise<Election> {
   const begun = context.localClock.monotonic();
   const election = await context.elections.elect(candidate);
-  const { outcome } = election;
+  const ms = context.localClock.monotonic() - begun;
   const { key, runId } = candidate;
-  context.observe.elected({
-    key,
-    runId,
-    tick,
-    outcome,
-    ms: context.localClock.monotonic() - begun,
-  });
+  context.observe.elected({ key, runId, tick, outcome: election.outcome, ms });
   return election;
 }
 
@@ -87,12 +81,8 @@ export async function checkElection(
   if (input.owner.spec.lock?.onQuorumLoss !== "Wait") return undefined;
   const message = "no quorum: waiting, as lock.onQuorumLoss says";
   const wait = { ...redis, reason: Reason.NoQuorum, message: NO_QUORUM };
-  return {
-    next: "again",
-    at: context.correctedClock.now() + QUORUM_RETRY_MS,
-    outcome: message,
-    wait,
-  };
+  const at = context.correctedClock.now() + QUORUM_RETRY_MS;
+  return { next: "again", at, outcome: message, wait };
 }
 
 const NO_QUORUM = "no majority of Redis nodes answers, and lock.onQuorumLoss is Wait";

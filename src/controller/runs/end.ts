@@ -104,13 +104,10 @@ function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun
 /** What the history has of a run that started. */
 function pastOf(
   { tick, token, jobName, attempts }: Run,
-  how: Pick<PastRun, "outcome" | "reason"> &
-    Evidence & {
-      startedAt: number | undefined;
-      endedAt: number;
-    },
+  { outcome, why: reason }: Pick<How, "outcome" | "why">,
+  { exit, work }: Evidence,
+  { startedAt, endedAt }: { startedAt: number | undefined; endedAt: number },
 ): PastRun {
-  const { outcome, reason, startedAt, endedAt, exit, work } = how;
   const { n, by = "" } = attempts.at(-1) ?? {};
   const seconds =
     startedAt === undefined ? undefined : Math.max(0, Math.round((endedAt - startedAt) / 1000));
@@ -256,13 +253,7 @@ export async function finish(
           job.outcome === "Failed" ? await context.jobs.exitOf(job.namespace, job.uid) : undefined,
       };
   if (evidence === undefined) return awaitPodEnds(context);
-  const past = pastOf(run, {
-    outcome,
-    reason: why,
-    startedAt: job.startedAt,
-    endedAt: at,
-    ...evidence,
-  });
+  const past = pastOf(run, { outcome, why }, evidence, { startedAt: job.startedAt, endedAt: at });
   const isDeleted = job.deleting && run.stop === undefined;
   const lost = await runEnded(context, input, run, { ...told, ...evidence, past, isDeleted });
   if (lost !== undefined) return lost;
@@ -291,11 +282,8 @@ export const lookForJob: Step<"lookForJob", Ends> = async (context, input, { run
     if (stop !== undefined) {
       return commit(context, input, stopRun(input.ledger, run.runId, stop), "marked");
     }
-    return againIn(
-      context,
-      podsPollMs(input),
-      "the Job is deleted, but its pods are still running",
-    );
+    const pauseMs = podsPollMs(input);
+    return againIn(context, pauseMs, "the Job is deleted, but its pods are still running");
   }
   // The watch may have told of its result meanwhile.
   const result = context.jobs.ended(jobUID);
@@ -309,23 +297,13 @@ export const lookForJob: Step<"lookForJob", Ends> = async (context, input, { run
         exit: why === Reason.Replaced ? undefined : await context.jobs.successOf(namespace, jobUID),
       };
   if (evidence === undefined) return awaitPodEnds(context);
-  const past = pastOf(run, {
-    outcome,
-    reason: why,
-    startedAt: createdAt(context, input, run),
-    endedAt,
-    ...evidence,
-  });
+  const startedAt = createdAt(context, input, run);
+  const past = pastOf(run, { outcome, why }, evidence, { startedAt, endedAt });
   const lost = await runEnded(context, input, run, { ...told, ...evidence, past });
   if (lost !== undefined) return lost;
   if (run.stop === undefined) {
-    recordEvent(
-      context,
-      input,
-      "Normal",
-      EventReason.MissingJob,
-      `Active job went missing: ${run.jobName}`,
-    );
+    const message = `Active job went missing: ${run.jobName}`;
+    recordEvent(context, input, "Normal", EventReason.MissingJob, message);
   }
   return decideAgain("gone");
 };

@@ -58,10 +58,8 @@ export const launch: Step<
     return decideAgain("the election expired before the claim");
   }
 
-  const claimed = claim(
-    input.ledger,
-    claimOf(context, input, due, candidate, election, mutexes.mutexes),
-  );
+  const wanted = claimOf(context, input, due, candidate, election, mutexes.mutexes);
+  const claimed = claim(input.ledger, wanted);
   const { written, lost } = await writeLedger(context, input, claimed);
   if (written === undefined) {
     giveUp();

@@ -49,12 +49,8 @@ export async function send(
   const { wait, afterPost } = await context.extensions.beforePost(input.key, run);
   const dueAt = run.manual === undefined ? schedule.dueAt(run.tick) : run.tick;
   if (wait !== undefined) {
-    const { minMs, maxMs } = HELD_BACK;
-    return againIn(
-      context,
-      pauseWhenLateMs(context.correctedClock.now() - dueAt, minMs, maxMs),
-      wait,
-    );
+    const lateMs = context.correctedClock.now() - dueAt;
+    return againIn(context, pauseWhenLateMs(lateMs, HELD_BACK.minMs, HELD_BACK.maxMs), wait);
   }
   const current = await lastChecks(context, input, run);
   if ("next" in current) return current;

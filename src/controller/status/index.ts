@@ -10,7 +10,7 @@ import type { Setbacks } from "../health/setbacks.ts";
 import { createLingeringPods } from "./lingering.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { RUN_MS } from "./timing.ts";
-import { createStatusWriter, type StatusExtensions } from "./writer.ts";
+import { createStatusWriter, type StatusExtensions, type WriterContext } from "./writer.ts";
 
 /** An edit is answered soon, ms. */
 const EDIT_MS = 300;
@@ -29,18 +29,12 @@ export interface StatusReports {
   stop(graceMs: number): Promise<unknown>;
 }
 
-type StatusContext = Pick<
-  Context,
-  | ("replica" | "sharedMutexNamespaces" | "clusterPause" | "events" | "onStep")
-  | ("owners" | "ledgers" | "jobs" | "mutexes" | "members" | "relations")
->;
-
 export function createStatusReports(
   o: Pick<
     SharedOptions,
     "client" | "correctedClock" | "timers" | "random" | "lockBackend" | "whyBlocked" | "hooks"
   >,
-  context: StatusContext,
+  context: WriterContext & Pick<Context, "jobs">,
   more: {
     jobState: JobState;
     schedules: ScheduleCache;
@@ -56,23 +50,11 @@ export function createStatusReports(
   const { jobState } = more;
   const alarms = createAgenda();
   const pods = createLingeringPods({ jobState, ledgers: context.ledgers, jobs: context.jobs });
-  const { reconcile, standsBy } = createStatusWriter({
+  const { reconcile, standsBy } = createStatusWriter(context, {
     client,
-    correctedClock,
     lockBackend: o.lockBackend,
     whyBlocked: o.whyBlocked,
-    replica: context.replica,
-    sharedMutexNamespaces: context.sharedMutexNamespaces,
-    owners: context.owners,
-    ledgers: context.ledgers,
-    jobs: context.jobs,
-    mutexes: context.mutexes,
-    members: context.members,
-    clusterPause: context.clusterPause,
     pods,
-    relations: context.relations,
-    events: context.events,
-    onStep: context.onStep,
     schedules: more.schedules,
     setbacks: more.setbacks,
     extensions: more.extensions,

@@ -4,7 +4,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { afterTaken } from "../../domain/ledger/requests-done.ts";
 import { awaitedRequest, type RunFacts } from "../../domain/status/overdue.ts";
-import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
+import { undefinedIf } from "../../kube/errors.ts";
+import { resources, type KubeClient } from "../../kube/index.ts";
 import type { JobState } from "../job-state.ts";
 
 /**
@@ -22,7 +23,7 @@ export function createRequestAges(jobState: JobState) {
 }
 
 /** Without the right, or against a policy, only the ledger and its mark know of them. */
-const FINAL = ["NotFound", "Conflict", "Forbidden", "Invalid", "BadRequest"] as const;
+const FINAL = ["NotFound", "Conflict", "Forbidden", "Invalid", "BadRequest"];
 
 /** Notes on the LockedCronJob which of its requests the ledger has taken: see domain/ledger/requests-done.ts. */
 export async function noteTaken(
@@ -38,9 +39,6 @@ export async function noteTaken(
   const { namespace, name, uid, resourceVersion } = owner.metadata;
   const body = { metadata: { uid, ...(removes && { resourceVersion }), annotations } };
   const how = { priority: "low", metadataOnly: true } as const;
-  try {
-    await client.patch(resources.lockedCronJobs, { namespace, name }, { type: "merge", body }, how);
-  } catch (error) {
-    if (!hasReason(error, ...FINAL)) throw error;
-  }
+  const patch = { type: "merge", body } as const;
+  await undefinedIf(FINAL, client.patch(resources.lockedCronJobs, { namespace, name }, patch, how));
 }

@@ -23,7 +23,8 @@ import { firstWaitAt } from "../../domain/status/waiting.ts";
 import { buildStatus } from "../../domain/status/status.ts";
 import { checkSuccess } from "../../domain/status/success.ts";
 import { versionOf } from "../../domain/job/provider.ts";
-import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
+import { undefinedIf } from "../../kube/errors.ts";
+import { resources, type KubeClient } from "../../kube/index.ts";
 import type { Context } from "../context.ts";
 import type { Jobs, LedgerRecord, Ledgers, Members } from "../interfaces.ts";
 import type { JobState } from "../job-state.ts";
@@ -54,20 +55,21 @@ export interface StatusExtensions {
 
 type Needed = "owners" | "correctedClock" | "clusterPause" | "relations" | "events" | "onStep";
 
-export interface StatusWriterOptions extends Pick<Context, Needed> {
-  client: KubeClient;
+export interface WriterContext extends Pick<Context, Needed | "replica" | "sharedMutexNamespaces"> {
   ledgers: Pick<Ledgers, "cached" | "read">;
   jobs: Pick<Jobs, "cached">;
   members: Pick<Members, "live">;
-  replica: string;
-  sharedMutexNamespaces: readonly string[];
+  mutexes: Pick<Context["mutexes"], "queuesFor">;
+}
+
+export interface StatusWriterOptions {
+  client: KubeClient;
   jobState: JobState;
   schedules: ScheduleCache;
   lockBackend(): LockBackend;
   whyBlocked?: SharedOptions["whyBlocked"];
   templates: TemplateCheck;
   setbacks: Pick<Setbacks, "of" | "electionWait">;
-  mutexes: Pick<Context["mutexes"], "queuesFor">;
   pods: LingeringPods;
   extensions?: StatusExtensions | undefined;
   /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
@@ -93,27 +95,27 @@ export interface StatusWriter {
   standsBy(key: Key): boolean;
 }
 
-export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
+export function createStatusWriter(context: WriterContext, o: StatusWriterOptions): StatusWriter {
   /** When a replica that does not rank first checks whether the others have written. */
   const lookAt = new Map<Key, number>();
   const withRequestAge = createRequestAges(o.jobState);
   const { isLoading, isNewsNear, reportHealth } = o.extensions ?? {};
-  const conflictOf = createConflictCheck(o);
+  const conflictOf = createConflictCheck(context);
 
   async function reconcile(key: Key): Promise<Outcome> {
-    const asked = o.owners.cached(key);
+    const asked = context.owners.cached(key);
     if (!isAlive(asked)) {
       lookAt.delete(key);
       o.alarms.delete(key);
       return againAt((await reportHealth?.(key, Reason.Deleted)) ?? Infinity);
     }
-    let now = o.correctedClock.now();
+    let now = context.correctedClock.now();
     // It starts no runs, so it cannot say what will happen next. If no other replica can, the next time in the status passes.
-    if (isClockWrong({ clockSkewMs: o.correctedClock.skewMs() })) {
+    if (isClockWrong({ clockSkewMs: context.correctedClock.skewMs() })) {
       lookAt.delete(key);
       return again(now + STAND_BY_MS);
     }
-    const rank = rankOf(o.replica, o.members.live(splitKey(key).namespace), key);
+    const rank = rankOf(context.replica, context.members.live(splitKey(key).namespace), key);
     if (rank > 0) {
       const at = lookAt.get(key) ?? now + lookAfterMs(o, rank);
       lookAt.set(key, at);
@@ -125,26 +127,24 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
     const template = told ?? (await o.templates.verdict(key, asked));
     await o.pods.look(key);
     // ORDER: all facts are read after the dry run, which may hang at a webhook.
-    const owner = o.owners.cached(key);
-    now = o.correctedClock.now();
+    const owner = context.owners.cached(key);
+    now = context.correctedClock.now();
     if (!isAlive(owner) || (template && versionOf(owner) !== versionOf(asked))) return again(now);
-    const jobs = o.jobs.cached(key);
-    const record = o.ledgers.cached(key);
+    const jobs = context.jobs.cached(key);
+    const record = context.ledgers.cached(key);
     const ledger = ledgerOf({ ledger: ledgerFor(owner, record, jobs) });
     if (isStarting(ledger, jobs, now)) return again(now + STARTING_MS);
     const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
-    const ledgerTrouble = blockOf(o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
+    const ledgerTrouble =
+      blockOf(context, o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
-    const facts = withRequestAge(key, factsOf(o, key, known, rank));
+    const facts = withRequestAge(key, factsOf(context, o, key, known, rank));
     const stillAt = standsStillAt(facts);
     if (stillAt > now && isNewsNear?.(owner, ledger, now)) return again(now + STARTING_MS);
-    const calendars = calendarHealth(facts.schedule, now);
+    const calendarsAt = calendarHealth(facts.schedule, now)?.changesAt ?? Infinity;
     const alarmAt = stillAt > now ? stillAt : now + STILL_MS;
     const successAt = checkSuccess(facts).changesAt;
-    o.alarms.set(
-      key,
-      Math.min(alarmAt, successAt, firstWaitAt(facts), calendars?.changesAt ?? Infinity),
-    );
+    o.alarms.set(key, Math.min(alarmAt, successAt, firstWaitAt(facts), calendarsAt));
     const status = buildStatus({ ...facts, conflict: conflictOf(key, owner, now) });
     // ORDER: before the write, which may be what fails.
     const reportAt = (await reportHealth?.(key, whyDegraded(status))) ?? Infinity;
@@ -158,11 +158,11 @@ export function createStatusWriter(o: StatusWriterOptions): StatusWriter {
         return again(Math.min(lookAt.get(key) ?? writeAt, reportAt));
       }
       // Our watch may be behind, and the run has started.
-      if (stillAt <= now && (await isBehind(o, key, record))) return again(now);
+      if (stillAt <= now && (await isBehind(context, key, record))) return again(now);
       metadata = (await write(o, owner, patch)) ?? metadata;
-      warnOfDoubts(o.events, owner, status);
-      tellOfWaits(o.events, owner, status);
-      await o.onStep("statusWritten", key);
+      warnOfDoubts(context.events, owner, status);
+      tellOfWaits(context.events, owner, status);
+      await context.onStep("statusWritten", key);
     }
     await noteTaken(o.client, { ...owner, metadata }, ledger);
     return againAt(Math.min(recheckAt ?? Infinity, reportAt));
@@ -193,26 +193,28 @@ function whyDegraded(status: LockedCronJobStatus): Reason | undefined {
 }
 
 function factsOf(
+  context: WriterContext,
   o: StatusWriterOptions,
   key: Key,
   known: Pick<StatusFacts, "owner" | "ledger" | "ledgerTrouble" | "jobs" | "now" | "template">,
   rank: number,
 ): StatusFacts {
   const { owner } = known;
-  const here = { ...known, clusterPause: o.clusterPause(), schedule: o.schedules.of(key, owner) };
+  const schedule = o.schedules.of(key, owner);
+  const here = { ...known, clusterPause: context.clusterPause(), schedule };
   return {
     ...here,
-    replicas: o.members.live(owner.metadata.namespace),
+    replicas: context.members.live(owner.metadata.namespace),
     ...o.extensions?.factsOf(key, here),
     // During an upgrade, replicas of two releases must not overwrite each other's value.
     tzdata: rank > 0 ? owner.status?.tzdata : undefined,
-    mutexes: mutexesOf(owner, o.sharedMutexNamespaces),
+    mutexes: mutexesOf(owner, context.sharedMutexNamespaces),
     lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? o.lockBackend(),
     hasPods: o.pods.has(key),
     setback: o.setbacks.of(key),
-    upstream: o.relations?.upstreamOf(key),
-    disagreement: o.relations?.disagreementOf(key),
-    mutexQueues: o.mutexes.queuesFor(known.ledger),
+    upstream: context.relations?.upstreamOf(key),
+    disagreement: context.relations?.disagreementOf(key),
+    mutexQueues: context.mutexes.queuesFor(known.ledger),
     electionWait: (rank > 0 ? electionInStatus(owner) : undefined) ?? o.setbacks.electionWait(key),
     follows: rank > 0,
   };
@@ -220,7 +222,7 @@ function factsOf(
 
 /** A ledger that cannot be read may be the very trouble that the status has to tell of. */
 async function isBehind(
-  { ledgers }: StatusWriterOptions,
+  { ledgers }: WriterContext,
   key: Key,
   cached: LedgerRecord | undefined,
 ): Promise<boolean> {
@@ -229,11 +231,12 @@ async function isBehind(
 }
 
 function blockOf(
+  context: WriterContext,
   o: StatusWriterOptions,
   key: Key,
   owner: LockedCronJob,
 ): StatusFacts["ledgerTrouble"] {
-  const wanted = mutexesOf(owner, o.sharedMutexNamespaces);
+  const wanted = mutexesOf(owner, context.sharedMutexNamespaces);
   const message = o.whyBlocked?.(key, wanted.ok ? wanted.mutexes : []);
   return message === undefined ? undefined : { reason: Reason.MigrationFailed, message };
 }
@@ -254,18 +257,13 @@ async function write(
 ): Promise<LockedCronJob["metadata"] | undefined> {
   // The uid makes sure that a new LockedCronJob of the same name does not get it.
   const body = { metadata: { uid }, status };
-  try {
-    const written = await client.patch(
-      resources.lockedCronJobs,
-      { namespace, name },
-      { type: "merge", body },
-      { subresource: "status", priority: "low", fieldValidation: "Ignore", metadataOnly: true },
-    );
-    return written.metadata;
-  } catch (error) {
-    if (!hasReason(error, "NotFound", "Conflict")) throw error;
-    return undefined;
-  }
+  const patching = client.patch(
+    resources.lockedCronJobs,
+    { namespace, name },
+    { type: "merge", body },
+    { subresource: "status", priority: "low", fieldValidation: "Ignore", metadataOnly: true },
+  );
+  return (await undefinedIf(["NotFound", "Conflict"], patching))?.metadata;
 }
 
 /**

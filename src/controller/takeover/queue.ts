@@ -1,7 +1,6 @@
 /** A work queue of CronJobs. It keeps what is added, and reconciles nothing, until it is started. */
 import type { Key } from "../../api/names.ts";
-import type { SharedOptions } from "../options.ts";
-import { createWorkQueue, type Outcome } from "../queue/workqueue.ts";
+import { createWorkQueue, type Outcome, type QueueTime } from "../queue/workqueue.ts";
 
 export interface CronJobQueue {
   add(cronJob: Key): void;
@@ -12,18 +11,12 @@ export interface CronJobQueue {
 const WORKERS = 8;
 
 export function createCronJobQueue(
-  { correctedClock, timers, random }: Pick<SharedOptions, "correctedClock" | "timers" | "random">,
+  time: QueueTime,
   reconcile: (cronJob: Key) => Promise<Outcome>,
 ): CronJobQueue {
   let isStarted = false;
-  const queue = createWorkQueue({
-    correctedClock,
-    timers,
-    random,
-    reconcile,
-    isPaused: () => !isStarted,
-    concurrency: WORKERS,
-  });
+  const isPaused = (): boolean => !isStarted;
+  const queue = createWorkQueue(time, { reconcile, isPaused, concurrency: WORKERS });
   return {
     add: (key) => queue.add(key),
     start() {

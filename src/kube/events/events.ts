@@ -1,6 +1,6 @@
 import { type Clock, systemClock, systemTimers, type Timers } from "../../base/clock.ts";
 import { messageOf } from "../../base/text.ts";
-import { hasReason, isKubeError } from "../errors.ts";
+import { hasReason, isKubeError, undefinedIf } from "../errors.ts";
 import { createEventQueue, MAX_QUEUED } from "./queue.ts";
 import { createEventSeries, type EventType, type Series } from "./series.ts";
 import { notify } from "../../base/notify.ts";
@@ -104,12 +104,8 @@ async function send(client: EventRecorderOptions["client"], { event, exists }: S
       if (!hasReason(error, "NotFound")) throw error;
     }
   }
-  try {
-    await client.create(resources.events, event, LOW);
-  } catch (error) {
-    // An earlier try succeeded, and its answer was lost.
-    if (!hasReason(error, "AlreadyExists")) throw error;
-  }
+  // An earlier try may have succeeded, and its answer was lost.
+  await undefinedIf(["AlreadyExists"], client.create(resources.events, event, LOW));
 }
 
 /** A refusal (a namespace that is being deleted, a missing role) would be the same the next time. */

@@ -9,6 +9,9 @@ import { backfill } from "../../domain/gates/world.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";
 import { aLedger, aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 
+const HOURLY = parseSchedule("0 * * * *");
+const RESUME = { do: "resume", reason: Reason.Suspended, message: "" } as const;
+
 describe("a LockedCronJob that continues a CronJob", () => {
   const made = NOON + 30 * MINUTE;
   async function resumed(doneUntil: number, old: Partial<Ledger>) {
@@ -21,8 +24,8 @@ describe("a LockedCronJob that continues a CronJob", () => {
       },
       ledgers: ledgersInto(written),
     });
-    const subject = aStepInput(aLedger({ anchor: made, suspended: true, ...old }));
-    await resume(context, subject, parseSchedule("0 * * * *"));
+    const ledger = aLedger({ anchor: made, suspended: true, ...old });
+    await resume(context, aStepInput(ledger, { calendar: HOURLY }), RESUME);
     return written[0];
   }
 
@@ -63,7 +66,7 @@ it("an edit with onScheduleChange CatchUp records the waiting time that it takes
     reason: Reason.ScheduleChanged,
     message: "",
   } as const;
-  await rebase(context, aStepInput(), step, parseSchedule("45 * * * *"));
+  await rebase(context, aStepInput(aLedger(), { calendar: parseSchedule("45 * * * *") }), step);
   const decisions = [{ decision: "Missed", tick: NOON, reason: "ScheduleChanged" }];
   expect(written).toMatchObject([{ lastTick: 0, anchor: aLedger().anchor, decisions }]);
 });
@@ -108,7 +111,7 @@ describe("with onResume FromNow, runs count", () => {
       events: { event: () => undefined },
     });
     const ledger = aLedger({ anchor: NOON - 3 * HOUR, suspended: true, ...mark });
-    await resume(context, aStepInput(ledger, { owner }), parseSchedule(schedule));
+    await resume(context, aStepInput(ledger, { owner, calendar: parseSchedule(schedule) }), RESUME);
     return written[0];
   }
 
@@ -138,7 +141,7 @@ describe("with onResume FromNow, runs count", () => {
     });
     for (const _ of [1, 2, 3]) {
       expect(written.at(-1)?.suspended).toBe(true);
-      await resume(context, aStepInput(written.at(-1), { owner }), parseSchedule("0 * * * *"));
+      await resume(context, aStepInput(written.at(-1), { owner, calendar: HOURLY }), RESUME);
     }
     expect(written.at(-1)).not.toHaveProperty("suspended");
     expect(written.at(-1)?.past?.lines.map(runOfLine)).toMatchObject([
@@ -178,7 +181,8 @@ describe("an edited schedule", () => {
       ledgers: ledgersInto(written),
       calendars: { of: () => ({ ok: false, message: "there is none" }) },
     });
-    const result = await rebase(context, aStepInput(before), action, parseSpec(edited.spec, ""));
+    const calendar = parseSpec(edited.spec, "");
+    const result = await rebase(context, aStepInput(before, { calendar }), action);
     return { result, written, missed };
   }
 

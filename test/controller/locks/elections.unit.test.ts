@@ -5,17 +5,19 @@ import { aLockedCronJob, NOON } from "../../../tools/samples/objects.ts";
 it("an election asks for the lock and the mark of its run, with a value of its own for each try", async () => {
   const asked: unknown[] = [];
   let nonce = 0;
-  const { elect } = createElections({
-    locks: {
-      async tryAcquire(key, _, leaseMs) {
-        asked.push([key, leaseMs]);
-        return { outcome: "won", isValid: () => true };
+  const { elect } = createElections(
+    {
+      locks: {
+        async tryAcquire(key, _, leaseMs) {
+          asked.push([key, leaseMs]);
+          return { outcome: "won", isValid: () => true };
+        },
       },
+      random: () => ++nonce / 2 ** 48,
+      electionLeaseMs: 3_000,
     },
-    marks: { recall: async (key) => (asked.push(key), true) },
-    random: () => ++nonce / 2 ** 48,
-    leaseMs: 3_000,
-  });
+    { recall: async (key) => (asked.push(key), true) },
+  );
   const run = { key: "team/job", runId: "job-1.uid", jobName: "job-1", lockKey: "lock:job" };
   const first = await elect(run);
   expect(asked).toEqual([["lock:job", 3_000], "team/job"]);

@@ -64,45 +64,49 @@ function watchdogOf(
   const record = { contents } as LedgerRecord;
   const released: string[] = [];
   let there: LedgerRecord | undefined = record;
-  const watchdog: Watchdog = createWatchdog({
-    ledgers: {
-      inUse: () =>
-        there?.contents.state === "present" ? [[KEY, there.contents.ledger] as const] : [],
-      cached: () => there,
-      read: o.stale ?? (async () => record),
-    },
-    owners: { cached: () => aLockedCronJob({}, { uid: o.uid ?? "owner-1" }) },
-    locks: {
-      tryAcquire: async () =>
-        o.left !== undefined && !released.includes(`k ${o.left}`)
-          ? { outcome: "held", holder: o.left, isValid: () => false }
-          : { outcome: o.again ?? "held", isValid: () => false },
-      async extendMany(entries) {
-        for (const { leaseMs } of entries) {
-          expect(leaseMs).toBe(LEASE_MS);
-          renewals.push(time.clock.monotonic());
-        }
-        return entries.map(() => o.answer?.() ?? "renewed");
+  const watchdog: Watchdog = createWatchdog(
+    {
+      ledgers: {
+        inUse: () =>
+          there?.contents.state === "present" ? [[KEY, there.contents.ledger] as const] : [],
+        cached: () => there,
+        read: o.stale ?? (async () => record),
       },
-      release: async (key, value) => released.push(`${key} ${value}`),
-    },
-    members: { live: o.live ?? (() => REPLICAS) },
-    events: { event: (_, type, reason, message) => told.push(`${type} ${reason}: ${message}`) },
-    metrics: {
-      lockRenewal({ outcome, count = 1 }) {
-        if (count > 0) counted.push(outcome);
+      owners: { cached: () => aLockedCronJob({}, { uid: o.uid ?? "owner-1" }) },
+      locks: {
+        tryAcquire: async () =>
+          o.left !== undefined && !released.includes(`k ${o.left}`)
+            ? { outcome: "held", holder: o.left, isValid: () => false }
+            : { outcome: o.again ?? "held", isValid: () => false },
+        async extendMany(entries) {
+          for (const { leaseMs } of entries) {
+            expect(leaseMs).toBe(LEASE_MS);
+            renewals.push(time.clock.monotonic());
+          }
+          return entries.map(() => o.answer?.() ?? "renewed");
+        },
+        release: async (key, value) => released.push(`${key} ${value}`),
       },
-      lockTakenOver: o.onTakenOver ?? (() => undefined),
+      members: { live: o.live ?? (() => REPLICAS) },
+      events: { event: (_, type, reason, message) => told.push(`${type} ${reason}: ${message}`) },
+      metrics: {
+        lockRenewal({ outcome, count = 1 }) {
+          if (count > 0) counted.push(outcome);
+        },
+        lockTakenOver: o.onTakenOver ?? (() => undefined),
+      },
+      lockPrefix: "lockedcron:c1",
+      localClock: time.localClock,
+      replica,
+      process: `${replica}/1`,
     },
-    lockPrefix: "lockedcron:c1",
-    onLost: o.onLost ?? (async () => undefined),
-    onLostFailed: () => undefined,
-    clock: time.clock,
-    timers: time.timers,
-    isStale: () => o.stale !== undefined,
-    replica,
-    process: `${replica}/1`,
-  });
+    {
+      onLost: o.onLost ?? (async () => undefined),
+      onLostFailed: () => undefined,
+      timers: time.timers,
+      isStale: () => o.stale !== undefined,
+    },
+  );
   const becomes = (ledger: Ledger | undefined): void => {
     there = ledger === undefined ? undefined : aRecord(ledger);
   };

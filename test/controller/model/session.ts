@@ -160,12 +160,10 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
           return owner;
         },
       },
-      elections: createElections({
-        locks,
+      elections: createElections(
+        { locks, random: () => 0.5, electionLeaseMs: ELECTION_LEASE_MS },
         marks,
-        random: () => 0.5,
-        leaseMs: ELECTION_LEASE_MS,
-      }),
+      ),
       marks,
       declaredAt: () => start.declaredAt,
       locks,

@@ -2,6 +2,7 @@ import {
   createWorkQueue,
   done,
   type Outcome,
+  type QueueTime,
   type WorkQueueOptions,
 } from "../../../src/controller/queue/workqueue.ts";
 import { manualTime, type ManualTime } from "../manual-time.ts";
@@ -11,21 +12,21 @@ export type Reconcile = WorkQueueOptions["reconcile"];
 /** A queue whose time is moved by hand, with the keys in the order in which they were started. */
 export function setUp(
   reconcile: Reconcile,
-  options: Partial<Omit<WorkQueueOptions, "reconcile">> = {},
+  options: Partial<QueueTime & Omit<WorkQueueOptions, "reconcile">> = {},
   time: ManualTime = manualTime(),
 ) {
   const started: string[] = [];
-  const queue = createWorkQueue({
-    concurrency: 1,
-    correctedClock: time.correctedClock,
-    timers: time.timers,
-    random: () => 1,
-    ...options,
-    reconcile(key) {
-      started.push(key);
-      return reconcile(key);
+  const queue = createWorkQueue(
+    { ...time, random: () => 1, ...options },
+    {
+      concurrency: 1,
+      ...options,
+      reconcile(key) {
+        started.push(key);
+        return reconcile(key);
+      },
     },
-  });
+  );
   return { queue, started, time };
 }
 

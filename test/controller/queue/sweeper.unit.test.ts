@@ -12,9 +12,9 @@ function aSweeper(keys: readonly string[] = []) {
   const added: [string, number][] = [];
   const later: [string, number, number][] = [];
   const state = { skewMs: 0, paused: false };
-  const sweeper = createSweeper({
-    ...createClocks(time.clock, () => state.skewMs),
-    timers: time.timers,
+  const clocks = createClocks(time.clock, () => state.skewMs);
+  const options = { ...clocks, timers: time.timers, rankDelayMs: 50 };
+  const sweeper = createSweeper(options, {
     agenda,
     chores,
     paused: () => state.paused,
@@ -24,7 +24,6 @@ function aSweeper(keys: readonly string[] = []) {
       if (waitMs === 0) added.push([key, priority]);
       else later.push([key, waitMs, priority]);
     },
-    rankDelayMs: 50,
   });
   const beat = async (afterMs: number): Promise<[string, number][]> => {
     await time.pass(afterMs);

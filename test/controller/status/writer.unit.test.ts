@@ -65,46 +65,50 @@ function setUp(
   const events: string[] = [];
   const calendar = readCalendar({ days: o.days ?? "" }, NOON);
   const writerOf = (replica: string, quorum?: boolean) =>
-    createStatusWriter({
-      jobState: createJobState(),
-      sharedMutexNamespaces: [],
-      client: aClient({
-        async patch(_: unknown, key: unknown, { body }: { body: object }, options: unknown) {
-          const { metadata, status } = body as Pick<LockedCronJob, "metadata"> & {
-            status: Write["status"];
-          };
-          writes.push({ by: replica, key, uid: metadata.uid, status, options });
-          if (o.fails !== undefined) return o.fails();
-          world.owner = { ...world.owner, status: { ...world.owner.status, ...status } };
-          return world.owner;
+    createStatusWriter(
+      {
+        sharedMutexNamespaces: [],
+        owners: { cached: () => world.owner, read: async () => world.owner },
+        ledgers: {
+          cached: () => o.ledger && aRecord(o.ledger),
+          read: async () => world.live ?? (o.ledger && aRecord(o.ledger)),
         },
-      }),
-      owners: { cached: () => world.owner, read: async () => world.owner },
-      ledgers: {
-        cached: () => o.ledger && aRecord(o.ledger),
-        read: async () => world.live ?? (o.ledger && aRecord(o.ledger)),
+        mutexes: { queuesFor: () => undefined },
+        jobs: { cached: () => o.jobs ?? [] },
+        members: { live: () => REPLICAS },
+        ...createClocks(time.clock, () => world.clockSkewMs),
+        clusterPause: () => undefined,
+        replica,
+        events: { event: (_, type, reason) => void events.push(`${type} ${reason}`) },
+        onStep: async (point) => void steps.push(point),
       },
-      mutexes: { queuesFor: () => undefined },
-      setbacks: { electionWait: () => undefined, of: () => world.setbacks[replica] },
-      pods: { look: async () => undefined, has: () => false },
-      alarms: {
-        set: (_, when) => void (world.alarm = when),
-        delete: () => void (world.alarm = undefined),
+      {
+        jobState: createJobState(),
+        client: aClient({
+          async patch(_: unknown, key: unknown, { body }: { body: object }, options: unknown) {
+            const { metadata, status } = body as Pick<LockedCronJob, "metadata"> & {
+              status: Write["status"];
+            };
+            writes.push({ by: replica, key, uid: metadata.uid, status, options });
+            if (o.fails !== undefined) return o.fails();
+            world.owner = { ...world.owner, status: { ...world.owner.status, ...status } };
+            return world.owner;
+          },
+        }),
+        setbacks: { electionWait: () => undefined, of: () => world.setbacks[replica] },
+        pods: { look: async () => undefined, has: () => false },
+        alarms: {
+          set: (_, when) => void (world.alarm = when),
+          delete: () => void (world.alarm = undefined),
+        },
+        schedules: createScheduleCache(() => calendar),
+        lockBackend: () => ({ quorum: quorum ?? world.quorum, message: "backend" }),
+        templates: {
+          verdict: () => Promise.resolve(world.template),
+          recheckAt: () => world.recheckAt,
+        },
       },
-      jobs: { cached: () => o.jobs ?? [] },
-      members: { live: () => REPLICAS },
-      ...createClocks(time.clock, () => world.clockSkewMs),
-      clusterPause: () => undefined,
-      replica,
-      schedules: createScheduleCache(() => calendar),
-      events: { event: (_, type, reason) => void events.push(`${type} ${reason}`) },
-      lockBackend: () => ({ quorum: quorum ?? world.quorum, message: "backend" }),
-      templates: {
-        verdict: () => Promise.resolve(world.template),
-        recheckAt: () => world.recheckAt,
-      },
-      onStep: async (point) => void steps.push(point),
-    });
+    );
   return { time, world, writes, steps, events, writerOf };
 }
 
