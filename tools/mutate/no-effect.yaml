@@ -82,10 +82,10 @@
   mutants:
     src/domain/decide/missed.ts:
       - ["schedule.next(from) ?? latest", "(schedule.next(from))"]
-    src/domain/decide/requests.ts:
+    src/domain/ledger/backlog.ts:
       - ["schedule.next(from) ?? last", "(schedule.next(from))"]
     src/domain/status/overdue.ts:
-      - ["schedule.next(from) ?? latest", "(schedule.next(from))"]
+      - ["due.schedule.next(due.from) ?? due.latest", "(due.schedule.next(due.from))"]
 
 - reason: A run that is not due by the schedule has a request, and each other one has `due`.
   mutants:

@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withConfirmation } from "../history/doubt.ts";
 import { runOfLine, type PastRun } from "../history/past-run.ts";
-import { withListed } from "../ledger/backlog.ts";
+import { listTimes, withListed } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
@@ -91,14 +91,7 @@ const MOST_AHEAD = 1_000;
 /** A backfill of the next job would pass over them, to a later time that has a line. */
 function timesOfBackfill(owner: LockedCronJob, ledger: Ledger, schedule: Schedule): number[] {
   const { next = null, to = 0 } = nextBackfill(owner, ledger, schedule) ?? {};
-  const times: number[] = [];
-  for (
-    let tick = next;
-    tick !== null && tick <= to && times.length < MOST_AHEAD;
-    tick = schedule.next(tick)
-  )
-    times.push(tick);
-  return times;
+  return listTimes(schedule, next, { to, most: MOST_AHEAD });
 }
 
 /** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */

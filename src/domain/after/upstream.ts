@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { kindOfMiss } from "../history/misses.ts";
 import { endOf, type PastRun } from "../history/past-run.ts";
-import { backlogOf, type Backlog } from "../ledger/backlog.ts";
+import { backlogOf, type Due } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
@@ -213,7 +213,7 @@ export const obstaclesOf = (jobs: readonly Upstream[], tick: number, now: number
 /** The newest of the due times for which all jobs have succeeded; undefined when there is none. */
 export function newestReady(
   upstream: Upstreams | undefined,
-  { schedule, from, latest }: Backlog & { latest: number },
+  { schedule, from, latest }: Due,
 ): number | undefined {
   if (upstream === undefined) return latest;
   let tick = upstream.ok ? latest : null;

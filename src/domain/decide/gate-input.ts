@@ -7,23 +7,11 @@ import { ledgerOf, type DecisionInput, type PolicyInput } from "./types.ts";
 import { isTime } from "./timing.ts";
 
 export function gateInput({ input, owner, ledger }: Omit<PolicyInput, "schedule">): GateInput {
-  const { now, schedule, jobs, clusterPause, mutexes, mutexQueues, upstream } = input;
   const skips = owner.spec.concurrencyPolicy === "Skip";
   const lingering = skips
     ? new Set(ledger.runs.filter((run) => hasPodLeft(input, run)).map(({ runId }) => runId))
     : undefined;
-  return {
-    now,
-    owner,
-    schedule,
-    ledger,
-    jobs,
-    clusterPause,
-    mutexes,
-    mutexQueues,
-    upstream,
-    lingering,
-  };
+  return { ...input, owner, ledger, lingering };
 }
 
 /** Each rank records the end of a Job in this time after the one before, unless its pods still run, ms. */

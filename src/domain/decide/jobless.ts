@@ -139,12 +139,8 @@ function retry(
 ): Decision | undefined {
   const lastTry = endsAt - LAST_TRY_MS;
   const at = refusedAt < lastTry ? Math.min(retryAt, lastTry) : retryAt;
-  if (
-    !isTime(
-      input,
-      Math.max(at + input.standByMs, noneInFlight ? 0 : input.oursAt(run, attemptPauseMs(run))),
-    )
-  ) {
+  const oursAt = noneInFlight ? 0 : input.oursAt(run, attemptPauseMs(run));
+  if (!isTime(input, Math.max(at + input.standByMs, oursAt))) {
     return noneInFlight ? undefined : lookSoon(input);
   }
   const message = `retrying: the API server refused attempt ${run.attempts.at(-1)?.n} (${reason})`;

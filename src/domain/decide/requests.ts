@@ -3,13 +3,15 @@ import { commandFor } from "../../api/commands.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { MAX_COUNTED } from "../ledger/backlog.ts";
+import type { TimeRange } from "../history/past-run.ts";
+import { rangeOf } from "../ledger/backlog.ts";
 import {
   askedTriggers,
   cursorOf,
   hasRequest,
   isDropped,
   openTriggers,
+  singleRequests,
   wasDoneBefore,
 } from "../ledger/requests-done.ts";
 import {
@@ -17,7 +19,6 @@ import {
   jobsToStop,
   manualJobName,
   triggeredJob,
-  triggerOf,
   type Manual,
 } from "../manual/manual.ts";
 import { replacedIn, type Replaced } from "../manual/replaced.ts";
@@ -61,13 +62,7 @@ function dropReplaced(known: PolicyInput): Decision | undefined {
   return undefined;
 }
 
-interface Lost {
-  first: number;
-  last: number;
-  count: number;
-}
-
-function cancelledText({ metadata }: LockedCronJob, { id }: Manual, lost: Lost): string {
+function cancelledText({ metadata }: LockedCronJob, { id }: Manual, lost: TimeRange): string {
   const times = lost.count === 1 ? "1 time was" : `${lost.count} times were`;
   const range = ["--from", rfc3339(lost.first), "--to", rfc3339(lost.last)];
   return `backfill ${id} was cancelled, because a person or a deploy removed its annotation. ${times} not run. To run the rest: ${commandFor(metadata, "backfill", ...range)}`;
@@ -77,20 +72,13 @@ function cancelledText({ metadata }: LockedCronJob, { id }: Manual, lost: Lost):
 function lostRuns(
   { input, owner, ledger, schedule }: PolicyInput,
   { request, range }: Replaced,
-): Lost | undefined {
+): TimeRange | undefined {
   const cursor = cursorOf(ledger, request.id);
   const hasBegun = hasRequest(ledger, request);
   if (!hasBegun && wasDoneBefore(owner, ledger, request)) return undefined;
   if (range === undefined)
     return hasBegun ? undefined : { first: input.now, last: input.now, count: 1 };
-  const from = cursor ?? range.from - 1;
-  const last = schedule.lastFire(from, Math.min(range.to, input.now));
-  if (last === null) return undefined;
-  return {
-    first: schedule.next(from) ?? last,
-    last,
-    count: schedule.countFires(from, last, MAX_COUNTED),
-  };
+  return rangeOf(schedule, cursor ?? range.from - 1, Math.min(range.to, input.now));
 }
 
 function dropStopped({ input, owner, ledger }: PolicyInput): Decision | undefined {
@@ -113,16 +101,12 @@ function dropStopped({ input, owner, ledger }: PolicyInput): Decision | undefine
 
 /** The annotation of a request was copied or restored, or has come back after many others. */
 function passOver({ owner, ledger }: PolicyInput): Decision | undefined {
-  for (const [kind, asked] of [
-    ["trigger", triggerOf(owner)],
-    ["backfill", backfillOf(owner)],
-  ] as const) {
-    if (asked?.ok !== true) continue;
-    const request: Manual = { id: asked.value.id, kind };
+  for (const request of singleRequests(owner)) {
     if (hasRequest(ledger, request) || isDropped(ledger, request)) continue;
     if (!wasDoneBefore(owner, ledger, request)) continue;
-    const cursor = "to" in asked.value ? asked.value.to : 0;
-    const message = `${kind} ${request.id} was taken before, and does not start again. For a new run, use lockedcron ${kind}`;
+    const backfill = request.kind === "backfill" ? backfillOf(owner) : undefined;
+    const cursor = backfill?.ok === true ? backfill.value.to : 0;
+    const message = `${request.kind} ${request.id} was taken before, and does not start again. For a new run, use lockedcron ${request.kind}`;
     return { do: "passRequest", request, cursor, reason: Reason.RequestDone, message };
   }
   return undefined;

@@ -1,8 +1,8 @@
 /** The ways out of a run that goes nowhere: a person stops it, its pods do not start in time, or its Job stays suspended. */
-import { STOP_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
+import { jobsToStop } from "../manual/manual.ts";
 import { isClockWrong } from "./clock.ts";
 import type { DecisionInput } from "./types.ts";
 import { isTime, lookSoon, unlessPaused } from "./timing.ts";
@@ -14,8 +14,7 @@ export function stopOf(
   { stop, jobName, jobUID, formerOwner }: Run,
 ): Run["stop"] {
   if (stop !== undefined || (formerOwner !== undefined && jobUID === undefined)) return stop;
-  const names = owner?.metadata.annotations?.[STOP_ANNOTATION]?.split(",") ?? [];
-  return names.some((name) => name.trim() === jobName)
+  return owner !== undefined && jobsToStop(owner).includes(jobName)
     ? { reason: Reason.StopRequested, message: `a person stopped Job ${jobName}` }
     : undefined;
 }

@@ -17,6 +17,10 @@ export function isTime(input: DecisionInput, at: number): boolean {
   return input.now >= at;
 }
 
+/** Whether so long has passed since this process first saw `what`. Else look again then. */
+export const hasWaited = (input: DecisionInput, what: string, ms: number): boolean =>
+  isTime(input, input.now + ms - input.askedForMs(what));
+
 export function unlessPaused(input: DecisionInput, step: Decision): Decision | undefined {
   return isTime(input, input.pausedUntil?.(stepId(step)) ?? 0) ? step : undefined;
 }
@@ -35,5 +39,5 @@ const NEXT_RANK_MS = 400;
 /** Whether it is this rank's turn to act on a manual request. */
 export function isOurTurn(input: DecisionInput, request: string): boolean {
   const headStartMs = REQUEST_HEAD_START_MS + (input.rank - 1) * NEXT_RANK_MS;
-  return input.rank === 0 || isTime(input, input.now + headStartMs - input.askedForMs(request));
+  return input.rank === 0 || hasWaited(input, request, headStartMs);
 }

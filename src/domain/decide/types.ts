@@ -1,14 +1,11 @@
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Upstreams } from "../after/upstream.ts";
+import type { OutsideFacts } from "../gates/types.ts";
 import type { JobView } from "../job/job.ts";
 import type { Attempt, Ledger, Run } from "../ledger/ledger.ts";
-import type { Mutexes } from "../ledger/lock-terms.ts";
-import type { MutexQueues } from "../ledger/mutex-queue.ts";
 import type { Trigger } from "../manual/manual.ts";
 import type { Mark } from "../restore/mark.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
-import type { Suspension } from "../suspend/suspension.ts";
 import { nothing, type Decision } from "./steps.ts";
 
 /**
@@ -46,13 +43,11 @@ export type LedgerState =
   | { state: "newer"; message: string };
 
 /** Everything that a decision looks at. */
-export interface Snapshot {
+export interface Snapshot extends OutsideFacts {
   /** Wall clock, without what is known to be wrong with it, ms. */
   now: number;
   /** How far our wall clock is ahead of the API server's, as far as that is proven, ms; negative when it is behind. */
   clockSkewMs: number;
-  /** An administrator has paused the whole cluster: no run starts. */
-  clusterPause?: Suspension | undefined;
   /** undefined when the LockedCronJob is gone. */
   owner: LockedCronJob | undefined;
   schedule: ParseScheduleResult | undefined;
@@ -86,12 +81,6 @@ export interface Snapshot {
    * call starts that time. `pauseMs` comes on top, for all.
    */
   oursAt(run: Run, pauseMs?: number): number;
-  /** The mutexes that the LockedCronJob names, or what is wrong with them; absent: none. */
-  mutexes?: Mutexes | undefined;
-  /** Only while a run of it waits for mutexes. */
-  mutexQueues?: MutexQueues | undefined;
-  /** Only with spec.after. */
-  upstream?: Upstreams | undefined;
 }
 
 /** undefined while there is none, or none that can be used. */

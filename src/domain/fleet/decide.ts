@@ -1,7 +1,7 @@
 /** In a fleet, a cluster acts only while it has the turn: see fleet/state.ts. */
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { backlogOf } from "../ledger/backlog.ts";
+import { backlogOf, dueIn } from "../ledger/backlog.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { hasToLearn } from "./learn.ts";
 import { keepersOf, passedTrigger, runsAlone, type Here } from "./own-part.ts";
@@ -18,7 +18,7 @@ import { isClockWrong, MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
 import { awaitsPod, goesLast, type FleetInput } from "./hand-over.ts";
 import { dueAtOf } from "../gates/lateness.ts";
 import { warning, type PolicyInput } from "../decide/types.ts";
-import { isOurTurn, isTime, lookSoon } from "../decide/timing.ts";
+import { hasWaited, isOurTurn, isTime, lookSoon } from "../decide/timing.ts";
 import { hasTrait, nothing, type Decision, type FleetStep } from "../decide/steps.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { scheduledRun } from "../gates/candidates.ts";
@@ -116,11 +116,10 @@ function isLocal({ input, owner, ledger, schedule }: PolicyInput, step: Decision
   if (step.do !== "resume") return step.do === "noteSuspend" || step.do === "passRequest";
   const isMoved = owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined;
   if (owner.spec.onResume !== "FromNow" && !isMoved) return true;
-  const { from, schedule: open } = backlogOf(ledger, schedule);
   return (
     step.keepsTimes === true ||
     turnOf(ledger).behind === true ||
-    open.lastDue(from, input.now) === null
+    dueIn(ledger, schedule, input.now) === undefined
   );
 }
 
@@ -128,6 +127,9 @@ function byRank(input: FleetInput, step: FleetStep, message: string): Decision {
   const isOurs = isOurTurn(input, `${step} ${input.fleet?.seen?.version}`);
   return isOurs ? stepOf(step, message) : nothing(Reason.StandBy, message);
 }
+
+const takeHeldTurn = (input: FleetInput, turn: number): Decision =>
+  byRank(input, "takeTurn", `the voters say that this cluster has ownership term ${turn}`);
 
 /** The ledger, which has no turn, follows the register. */
 function decideFollow(
@@ -140,14 +142,10 @@ function decideFollow(
   if (state.holder === clusters.cluster) {
     // Mostly the watch has still to tell of the end of the turn.
     const isKnown = state.turn <= turnOf(ledger).n;
-    if (isKnown && !isTime(input, input.now + ANSWER_MS - input.askedForMs(`held ${state.turn}`))) {
+    if (isKnown && !hasWaited(input, `held ${state.turn}`, ANSWER_MS)) {
       return nothing(Reason.StandBy, `ownership term ${state.turn} has ended`);
     }
-    return byRank(
-      input,
-      "takeTurn",
-      `the voters say that this cluster has ownership term ${state.turn}`,
-    );
+    return takeHeldTurn(input, state.turn);
   }
   return hasToLearn(ledger, state, specText(owner.spec))
     ? byRank(input, "learn", "the fleet has gone on")
@@ -180,10 +178,9 @@ function afterOthers(known: PolicyInput, sight: Sight, step: Decision): Decision
   }
   // Each run in the fleet restarts the wait. A ledger that has had no run may have a higher token than the fleet.
   const { token } = sight.seen?.state?.shared ?? ledger;
-  const waitedMs = input.askedForMs(`turn ${step.do} ${ledger.lastTick} ${token}`);
-  if (isTime(input, input.now + headStartMs(known, sight, step) - waitedMs)) {
+  const wait = `turn ${step.do} ${ledger.lastTick} ${token}`;
+  if (hasWaited(input, wait, headStartMs(known, sight, step)))
     return stepOf("takeTurn", step.message);
-  }
   return nothing(Reason.OtherCluster, `another cluster of the fleet goes first: ${step.message}`);
 }
 
@@ -237,9 +234,7 @@ export function giveUpTurn(input: FleetInput, ledger: Ledger): Decision | undefi
   }
   const { holder, turn = 0 } = input.fleet?.seen?.state ?? {};
   const isHeld = ledger.turn !== undefined && holder === input.fleet?.clusters.cluster && turn > n;
-  return isHeld
-    ? byRank(input, "takeTurn", `the voters say that this cluster has ownership term ${turn}`)
-    : undefined;
+  return isHeld ? takeHeldTurn(input, turn) : undefined;
 }
 
 /** The next step of a turn that has begun; undefined while it lasts. */
@@ -255,17 +250,11 @@ function goOn(input: FleetInput, ledger: Ledger, isIdle: boolean): Decision | un
   const message = `ownership term ${n} has no run left`;
   // A replica with a right clock may be about to start a run.
   const patienceMs = isClockWrong(input) ? WRONG_CLOCK_MS : 0;
-  const isTimeToEnd = isTime(input, input.now + patienceMs - input.askedForMs(`idle ${n}`));
+  const isTimeToEnd = hasWaited(input, `idle ${n}`, patienceMs);
   // Mostly the replica that has ended the last run goes on at once. Two that tell the votes do no harm.
   const isOurs =
     is === "ended"
-      ? isTime(
-          input,
-          input.now +
-            input.rank * END_HEAD_START_MS +
-            input.standByMs -
-            input.askedForMs(`ended ${n}`),
-        )
+      ? hasWaited(input, `ended ${n}`, input.rank * END_HEAD_START_MS + input.standByMs)
       : isOurTurn(input, `end ${n}`);
   if (isTimeToEnd && isOurs) return stepOf("endTurn", message);
   return is === "ours" ? undefined : nothing(Reason.StandBy, message);

@@ -72,10 +72,14 @@ function isLeft(input: FleetInput, run: Run, tries = MOST_TRIES): boolean {
 const isRefusedBefore = ({ refusal, manual, tick }: Run, later: Run): boolean =>
   refusal !== undefined && manual === undefined && tick < later.tick;
 
+/** The scheduled runs that are claimed for later times. */
+const runsAfter = (input: FleetInput, run: Run): Run[] =>
+  ledgerOf(input)?.runs.filter(({ manual, tick }) => manual === undefined && tick > run.tick) ?? [];
+
 /** Times are left to the others from the newest one back. So the runs behind this one, which wait for its mutexes, go first. */
 function leavesLater(input: FleetInput, run: Run): boolean {
-  const { lastLaunched = 0, runs = [] } = ledgerOf(input) ?? {};
-  const later = runs.filter(({ manual, tick }) => manual === undefined && tick > run.tick);
+  const { lastLaunched = 0 } = ledgerOf(input) ?? {};
+  const later = runsAfter(input, run);
   if (run.manual !== undefined || later.length === 0 || lastLaunched > run.tick) return false;
   return (
     isLeft(input, run, 1) && later.every((one) => one.waiting !== undefined && isLeft(input, one))
@@ -87,13 +91,8 @@ const getsNoJob = (input: FleetInput, run: Run): boolean =>
 
 /** For the same reason, the later runs of a deleted LockedCronJob end first. */
 function endsLater(input: FleetInput, run: Run): boolean {
-  const { turn, runs = [] } = ledgerOf(input) ?? {};
-  const endsAtOnce = (later: Run): boolean =>
-    later.manual === undefined &&
-    later.tick > run.tick &&
-    later.waiting !== undefined &&
-    getsNoJob(input, later);
-  return turn !== undefined && run.manual === undefined && runs.some(endsAtOnce);
+  if (ledgerOf(input)?.turn === undefined || run.manual !== undefined) return false;
+  return runsAfter(input, run).some((one) => one.waiting !== undefined && getsNoJob(input, one));
 }
 
 /**
@@ -131,10 +130,9 @@ function leave(input: FleetInput, run: Run, message: string): Decision | undefin
 }
 
 /** A scheduled run, and no later one was claimed. The other clusters learn only `lastTick`, and would start those again. */
-function isNewest(input: FleetInput, { tick, manual }: Run): boolean {
-  const { lastLaunched = 0, runs = [] } = ledgerOf(input) ?? {};
-  const isLater = (run: Run): boolean => run.manual === undefined && run.tick > tick;
-  return manual === undefined && lastLaunched <= tick && !runs.some(isLater);
+function isNewest(input: FleetInput, run: Run): boolean {
+  const { lastLaunched = 0 } = ledgerOf(input) ?? {};
+  return run.manual === undefined && lastLaunched <= run.tick && runsAfter(input, run).length === 0;
 }
 
 /** Whether its time can be open again. Always in a cluster that is alone. */

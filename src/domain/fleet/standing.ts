@@ -129,11 +129,8 @@ function statusOf(
 }
 
 function blockOf(sight: Sight, owner: LockedCronJob): Verdict | undefined {
-  if (!sight.clusters.isConnected()) {
-    return { ok: false, reason: Reason.VotesLost, message: VOTES_LOST };
-  }
-  if (sight.clusters.hasTwin())
-    return { ok: false, reason: Reason.DuplicateCluster, message: HAS_TWIN };
+  if (!sight.clusters.isConnected()) return no(Reason.VotesLost, VOTES_LOST);
+  if (sight.clusters.hasTwin()) return no(Reason.DuplicateCluster, HAS_TWIN);
   const holder = otherHolder(sight);
   return holder === undefined ? undefined : standingBehind(sight, holder, owner);
 }

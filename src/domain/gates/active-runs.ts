@@ -68,34 +68,23 @@ export function activeText({ limit }: Candidate, input: GateInput): string | und
 /** What an active run is doing, for the runs behind it. */
 export function waitFor(run: Run, { jobs, lingering }: GateInput): Wait {
   const { runId, jobName, jobUID, keptUntil, waiting, stop } = run;
+  const wait = (reason: Reason, state: string): Wait => onJob(jobName, reason, state);
   if (keptUntil !== undefined) {
     const state = `is over, and lock.atLeastSeconds keeps its lock until ${rfc3339(keptUntil)}`;
-    return {
-      ...onJob(jobName, Reason.AtLeastKept, state),
-      until: keptUntil,
-      endsWhen: "TimePasses",
-    };
+    return { ...wait(Reason.AtLeastKept, state), until: keptUntil, endsWhen: "TimePasses" };
   }
   if (jobUID === undefined) {
-    return onJob(
-      jobName,
-      Reason.LaunchInProgress,
-      waiting ? "waits for a mutex" : "is being created",
-    );
+    return wait(Reason.LaunchInProgress, waiting ? "waits for a mutex" : "is being created");
   }
-  if (stop?.reason === Reason.Replaced) return onJob(jobName, Reason.Replaced, "is being stopped");
+  if (stop?.reason === Reason.Replaced) return wait(Reason.Replaced, "is being stopped");
   const job = jobs.find(({ uid }) => uid === jobUID);
   if (job !== undefined && job.outcome === undefined && !job.deleting) {
-    return onJob(
-      jobName,
-      Reason.JobAlreadyActive,
-      job.suspended ? "is suspended" : "is still active",
-    );
+    return wait(Reason.JobAlreadyActive, job.suspended ? "is suspended" : "is still active");
   }
   const end = job?.outcome === undefined ? "is deleted" : "is over";
   return lingering?.has(runId) === true
-    ? onJob(jobName, Reason.JobAlreadyActive, `${end}, and its last pod is still active`)
-    : onJob(jobName, Reason.LaunchInProgress, `${end}, and its end is being recorded`);
+    ? wait(Reason.JobAlreadyActive, `${end}, and its last pod is still active`)
+    : wait(Reason.LaunchInProgress, `${end}, and its end is being recorded`);
 }
 
 /** The oldest runs are stopped one by one, until there will be room. The new run starts when their pods are gone. */

@@ -4,10 +4,10 @@ import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { obstaclesOf, type Progress, type Upstream } from "../after/upstream.ts";
 import { choicesText, mayHaveFinished } from "../history/doubt.ts";
-import { hasTime } from "../ledger/backlog.ts";
+import { hasTime, type Due } from "../ledger/backlog.ts";
 import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
-import { OPEN, waitOn, type Answer, type Candidate, type Due, type GateInput } from "./types.ts";
+import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
 /** So many times are skipped with one write. */
 const MOST_SKIPPED = 1_000;

@@ -1,6 +1,6 @@
 /** The next run of each source. */
 import type { RunSource } from "../../api/status.ts";
-import { backlogOf } from "../ledger/backlog.ts";
+import { dueIn } from "../ledger/backlog.ts";
 import { newestReady } from "../after/upstream.ts";
 import { activeLimit, MAX_RUNS, type Run } from "../ledger/ledger.ts";
 import { requestOf } from "../ledger/retries.ts";
@@ -12,17 +12,13 @@ import type { Candidate, GateInput } from "./types.ts";
 
 export type Sources = Pick<GateInput, "owner" | "ledger" | "upstream"> & { schedule: Schedule };
 
-export function scheduledRun(
-  { owner, ledger, upstream, ...own }: Sources,
-  now: number,
-): Candidate | undefined {
-  const { from, schedule } = backlogOf(ledger, own.schedule);
-  const latest = schedule.lastDue(from, now);
-  if (latest === null) return undefined;
-  const due = { schedule, from, latest };
+export function scheduledRun(sources: Sources, now: number): Candidate | undefined {
+  const { owner, ledger, schedule, upstream } = sources;
+  const due = dueIn(ledger, schedule, now);
+  if (due === undefined) return undefined;
   // With spec.after, the latest time may never be ready, because the other job is always at work on it.
   const newest = catchUpOf(owner.spec) === "All" ? undefined : newestReady(upstream, due);
-  const tick = newest ?? schedule.next(from) ?? latest;
+  const tick = newest ?? due.schedule.next(due.from) ?? due.latest;
   const policy = owner.spec.concurrencyPolicy ?? "Forbid";
   return { source: "Schedule", tick, policy, limit: activeLimit(owner.spec), due };
 }

@@ -5,7 +5,7 @@
 import type { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { newestReady } from "../after/upstream.ts";
-import { backlogOf } from "../ledger/backlog.ts";
+import { dueIn } from "../ledger/backlog.ts";
 import { waitingTimes } from "../ledger/claim.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { DEFAULT_WAIT_SECONDS } from "../ledger/lock-terms.ts";
@@ -49,12 +49,11 @@ function countDue(input: GateInput, limit: number): number {
   const current = currentOf(input);
   // In a fleet, another schedule may count.
   if (current === undefined || ledger.turn?.behind === true) return 0;
-  const { from, schedule } = backlogOf(ledger, current);
-  const latest = schedule.lastDue(from, now);
-  if (latest === null) return 0;
-  if (catchUpOf(owner.spec) === "All") return schedule.countFires(from, latest, limit);
+  const due = dueIn(ledger, current, now);
+  if (due === undefined) return 0;
+  if (catchUpOf(owner.spec) === "All") return due.schedule.countFires(due.from, due.latest, limit);
   // With spec.after, a time that is not ready may never get a run.
-  return newestReady(upstream, { from, schedule, latest }) === undefined ? 0 : 1;
+  return newestReady(upstream, due) === undefined ? 0 : 1;
 }
 
 /** No single run of a frequent job waits for lock.waitSeconds. So the reason names the lock once the job has waited so long. */

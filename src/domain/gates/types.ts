@@ -2,7 +2,7 @@ import type { Reason } from "../../api/reasons.ts";
 import type { RunSource, WaitingStatus } from "../../api/status.ts";
 import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";
-import type { Backlog } from "../ledger/backlog.ts";
+import type { Due } from "../ledger/backlog.ts";
 import type { Ledger, Retry, Run } from "../ledger/ledger.ts";
 import type { Mutexes } from "../ledger/lock-terms.ts";
 import type { MutexQueues } from "../ledger/mutex-queue.ts";
@@ -10,11 +10,6 @@ import type { Upstreams } from "../after/upstream.ts";
 import type { Manual } from "../manual/manual.ts";
 import type { ParseScheduleResult } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
-
-/** The scheduled times that are due and not decided: after `from`, up to and including `latest`. */
-export interface Due extends Backlog {
-  latest: number;
-}
 
 /** A run that wants a Job. */
 export interface Candidate {
@@ -33,18 +28,25 @@ export interface Candidate {
   claim?: Run;
 }
 
+/** What may hold a run back from outside its LockedCronJob. */
+export interface OutsideFacts {
+  /** An administrator has paused the whole cluster: no run starts. */
+  clusterPause?: Suspension | undefined;
+  /** The mutexes that the LockedCronJob names, or what is wrong with them; absent: none. */
+  mutexes?: Mutexes | undefined;
+  /** Only while a run of it waits for mutexes. */
+  mutexQueues?: MutexQueues | undefined;
+  /** Only with spec.after. */
+  upstream?: Upstreams | undefined;
+}
+
 /** Plain data. No gate knows the rank of the replica, or starts a timer. */
-export interface GateInput {
+export interface GateInput extends OutsideFacts {
   now: number;
   owner: LockedCronJob;
   schedule: ParseScheduleResult | undefined;
   ledger: Ledger;
   jobs: readonly JobView[];
-  clusterPause?: Suspension | undefined;
-  mutexes?: Mutexes | undefined;
-  mutexQueues?: MutexQueues | undefined;
-  /** Only with spec.after. */
-  upstream?: Upstreams | undefined;
   /** The runs whose Job has ended or is deleted, and that are known to have a pod left. */
   lingering?: ReadonlySet<string> | undefined;
 }

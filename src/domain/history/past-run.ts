@@ -67,11 +67,14 @@ export function missedRun(
 export const endOf = ({ tick, startedAt = tick, seconds = 0 }: PastRun): number =>
   startedAt + seconds * 1000;
 
-/** Scheduled times that may have run between a backup and its restore. They do not start by themselves. */
-export interface MayHaveRun {
+export interface TimeRange {
   first: number;
   last: number;
   count: number;
+}
+
+/** Scheduled times that may have run between a backup and its restore. They do not start by themselves. */
+export interface MayHaveRun extends TimeRange {
   /** When they were recorded, ms. */
   at: number;
 }

@@ -16,7 +16,7 @@ import {
   TOKEN_ANNOTATION,
 } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { Job } from "../../api/types.ts";
+import type { ActiveJobReference, Job } from "../../api/types.ts";
 import { conditionOf } from "../status/condition-of.ts";
 import { parseTerms } from "../ledger/json.ts";
 import type { LockTerms } from "../ledger/lock-terms.ts";
@@ -118,9 +118,7 @@ export function viewOf(job: Job): JobView {
     hasLaunchFinalizer: isHeld(job),
     deleting: metadata.deletionTimestamp !== undefined,
     outcome: terminal?.type as "Complete" | "Failed" | undefined,
-    ...(terminal?.type === "Failed" && terminal.reason !== undefined
-      ? { failure: terminal.reason }
-      : {}),
+    ...present({ failure: terminal?.type === "Failed" ? terminal.reason : undefined }),
     finishedAt: terminal === undefined ? undefined : (time(finished) ?? 0),
     createdAt: time(metadata.creationTimestamp) ?? 0,
     startedAt: time(status?.startTime) ?? time(metadata.creationTimestamp) ?? 0,
@@ -198,6 +196,13 @@ function time(text: string | undefined): number | undefined {
   const value = text === undefined ? Number.NaN : Date.parse(text);
   return Number.isNaN(value) ? undefined : value;
 }
+
+/** An entry of status.active, of a LockedCronJob or a CronJob. */
+export const activeReference = (
+  namespace: string,
+  name: string,
+  uid?: string,
+): ActiveJobReference => present({ apiVersion: "batch/v1", kind: "Job", namespace, name, uid });
 
 /** How a run ended, in its history. */
 export const finishedText = (job: string, outcome: JobView["outcome"]): string =>

@@ -2,6 +2,7 @@
  * The scheduled times that are not decided yet. After an edit, the schedule counts from the anchor of the ledger. Earlier times
  * that had not started, and that both schedules have, are carried over in a list. Pure.
  */
+import type { TimeRange } from "../history/past-run.ts";
 import { ticksFrom, type Ledger } from "./ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 
@@ -22,6 +23,17 @@ export function backlogOf(ledger: Ledger, schedule: Schedule): Backlog {
   return first === undefined
     ? { from: ticksFrom(ledger), schedule }
     : { from: first - 1, schedule: withListed(open, anchor, schedule) };
+}
+
+/** The scheduled times that are due and not decided: after `from`, up to and including `latest`. */
+export interface Due extends Backlog {
+  latest: number;
+}
+
+export function dueIn(ledger: Ledger, schedule: Schedule, now: number): Due | undefined {
+  const backlog = backlogOf(ledger, schedule);
+  const latest = backlog.schedule.lastDue(backlog.from, now);
+  return latest === null ? undefined : { ...backlog, latest };
 }
 
 /** `@every` has no fixed times. It has each one that no limit or exclusion takes away. */
@@ -63,6 +75,14 @@ export interface Edit {
 /** Missed runs are counted up to here. A larger number means "at least". */
 export const MAX_COUNTED = 10_000;
 
+/** The times after `from`, up to and including `to`; undefined when there are none. */
+export function rangeOf(schedule: Schedule, from: number, to: number): TimeRange | undefined {
+  const last = schedule.lastFire(from, to);
+  if (last === null) return undefined;
+  const count = schedule.countFires(from, last, MAX_COUNTED);
+  return { first: schedule.next(from) ?? last, last, count };
+}
+
 /**
  * The ledger after an edit at `now`, from the schedule `old` to the schedule `edited`.
  * @param isWanted false for a time that must not stay, although both schedules seem to have it
@@ -75,7 +95,8 @@ export function carryOver(
   isWanted: (tick: number) => boolean = () => true,
 ): Edit {
   const { from, schedule } = backlogOf(ledger, old);
-  const open = lastTimes(schedule, from, now);
+  const oldest = schedule.lastFire(from, now, MAX_CARRIED - 1) ?? schedule.next(from);
+  const open = listTimes(schedule, oldest, { to: now });
   const isSameInterval = edited.intervalSeconds === old.intervalSeconds;
   const isEvery = edited.intervalSeconds !== null;
   const isKept = (tick: number): boolean =>
@@ -103,10 +124,17 @@ export function anchorAt(ledger: Ledger, schedule: Schedule | undefined, now: nu
   return schedule.lastFire(ticksFrom(ledger), now) ?? ticksFrom(ledger);
 }
 
-function lastTimes(schedule: Schedule, from: number, to: number): number[] {
+/** The times from `first` up to and including `to`, but no more than `most`. */
+export function listTimes(
+  schedule: Schedule,
+  first: number | null,
+  { to = Infinity, most = Infinity },
+): number[] {
   const times: number[] = [];
-  let tick = schedule.lastFire(from, to, MAX_CARRIED - 1) ?? schedule.next(from);
-  for (; tick !== null && tick <= to; tick = schedule.next(tick)) times.push(tick);
+  for (let tick = first; tick !== null && tick <= to; tick = schedule.next(tick)) {
+    times.push(tick);
+    if (times.length === most) break;
+  }
   return times;
 }
 

@@ -10,12 +10,12 @@ import {
   hasUnsettled,
   replaceRun,
   withEntry,
+  withJob,
   type Entry,
   type Ledger,
   type Retry,
   type Run,
 } from "./ledger.ts";
-import { withoutChanges } from "../manual/manual.ts";
 import { countLastFailure, withRetry } from "./retries.ts";
 import { addPast, type PastRun } from "../history/past-run.ts";
 
@@ -102,11 +102,7 @@ function withStart(ledger: Ledger, run: Run | undefined, { again, entry }: Endin
 
 /** A placeholder has the name of the run's Job. So its open attempts can create nothing. */
 export function nameTaken(ledger: Ledger, runId: string, jobUID: string): Ledger {
-  return changeRun(ledger, runId, ({ manual, ...run }) => ({
-    ...run,
-    ...(manual && { manual: withoutChanges(manual) }),
-    jobUID,
-  }));
+  return changeRun(ledger, runId, (run) => withJob(run, jobUID));
 }
 
 /** Removes the run from the ledger. All its attempts have to be settled. */

@@ -34,18 +34,17 @@ export type ParsedLedger =
   | { ok: true; ledger: Ledger }
   | { ok: false; reason: "empty" | "corrupt" | "newer"; message: string };
 
+const corrupt = (message: string): ParsedLedger => ({ ok: false, reason: "corrupt", message });
+
 /** Reads a ledger; never throws. The caller rebuilds a corrupt one, or stops. */
 export function parseLedger(json: string | undefined): ParsedLedger {
   if (json === undefined || json === "") {
     return { ok: false, reason: "empty", message: "there is no ledger in it" };
   }
   const value = parseJson(json);
-  if (value === undefined) {
-    return { ok: false, reason: "corrupt", message: "the ledger is not JSON" };
-  }
-  if (!isRecord(value) || typeof value.version !== "number") {
-    return { ok: false, reason: "corrupt", message: "the ledger has no version" };
-  }
+  if (value === undefined) return corrupt("the ledger is not JSON");
+  if (!isRecord(value) || typeof value.version !== "number")
+    return corrupt("the ledger has no version");
   if (value.version > LEDGER_VERSION) {
     return {
       ok: false,
@@ -54,7 +53,7 @@ export function parseLedger(json: string | undefined): ParsedLedger {
     };
   }
   const problem = problemIn(LEDGER, value, "ledger");
-  if (problem !== undefined) return { ok: false, reason: "corrupt", message: problem };
+  if (problem !== undefined) return corrupt(problem);
   const ledger = value as unknown as Ledger;
   ledger.runs = ledger.runs.map(fromJson);
   return { ok: true, ledger };

@@ -237,6 +237,12 @@ export function addMissed(ledger: Ledger, entry: Entry, count: number): Ledger {
   };
 }
 
+/** A manual run or a try gets no Job. Unlike a scheduled time, it does not count in `missed`. */
+export function addMissedJob(ledger: Ledger, entry: Entry, job: string, manual?: Manual): Ledger {
+  const past = addPast(ledger.past, { ...missedRun(entry, 1), job }, manual?.requested);
+  return { ...withEntry(ledger, { ...entry, job }), past };
+}
+
 /**
  * Authorises one more POST. Unsettled attempts stay in the list. Without one of them the finalizer could be dropped while its
  * POST may still arrive. Settled ones are removed.
@@ -268,15 +274,15 @@ export function recordStarted(
     ...withEntry(ledger, { ...entry, ...(found && { job: found.jobName }) }),
     ...(found?.manual ? {} : { lastLaunched: Math.max(entry.tick, ledger.lastLaunched ?? 0) }),
   };
-  return changeRun(started, runId, (run) => {
-    const { refusal: _, manual, ...rest } = run;
-    return {
-      ...rest,
-      ...(manual === undefined ? {} : { manual: withoutChanges(manual) }),
-      jobUID,
-      attempts: run.attempts.map((a) => (a.n === n ? { ...a, settled: true } : a)),
-    };
+  return changeRun(settle(started, runId, [n]), runId, (run) => {
+    const { refusal: _, ...rest } = run;
+    return withJob(rest, jobUID);
   });
+}
+
+/** Its Job or its placeholder exists, so the ledger need not keep the changes of a trigger. */
+export function withJob({ manual, ...run }: Run, jobUID: string): Run {
+  return { ...run, ...(manual && { manual: withoutChanges(manual) }), jobUID };
 }
 
 /** The operator stops the run. */

@@ -2,11 +2,10 @@
 import { commandFor } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
-import { addPast, missedRun } from "../history/past-run.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import type { Scene } from "../restore/restore.ts";
 import { parseTime } from "../../base/text.ts";
-import { withEntry, type Entry, type Ledger, type Run } from "./ledger.ts";
+import { addMissedJob, type Entry, type Ledger, type Run } from "./ledger.ts";
 
 type Claim = Pick<Run, "jobName" | "tick" | "manual">;
 
@@ -30,9 +29,8 @@ export function recordLostRequests(
     const command = manualKindOf(owner.metadata.name, job) ?? "trigger";
     const message = `Job ${job} did not start: the Ledger was deleted while the run waited. Ask for the run again with ${commandFor(owner.metadata, command)}`;
     const reason = Reason.LedgerMissing;
-    const entry: Entry = { at: now, tick, decision: "Missed", reason, message, replica, job };
-    const past = addPast(ledger.past, { ...missedRun(entry, 1), job }, manual?.requested);
-    ledger = { ...withEntry(ledger, entry), past };
+    const entry: Entry = { at: now, tick, decision: "Missed", reason, message, replica };
+    ledger = addMissedJob(ledger, entry, job, manual);
   }
   return ledger;
 }

@@ -61,7 +61,11 @@ export function rebuildLedger(remains: Remains): Ledger {
       schedule: specText(owner.spec),
       // The job whose times it has may be triggered in the second of the creation.
       anchor: Date.parse(owner.metadata.creationTimestamp) - (timesFrom(owner.spec) ? 1 : 0),
-      ...outcomesIn(status),
+      ...present({
+        lastSuccess: parseTime(status?.lastSuccessfulTime) || undefined,
+        lastFailure: parseTime(status?.lastFailureTime) || undefined,
+        consecutiveFailures: status?.consecutiveFailures,
+      }),
       decisions: entriesIn(status),
       // Else an old request would end a pause.
       ...(resume === undefined ? {} : { resumes: [resume] }),
@@ -74,20 +78,6 @@ export function rebuildLedger(remains: Remains): Ledger {
     runs,
   };
   return withDecidedTimes(ledger, remains);
-}
-
-/** How the latest runs ended. */
-function outcomesIn({
-  lastSuccessfulTime,
-  lastFailureTime,
-  consecutiveFailures,
-}: LockedCronJobStatus = {}): Pick<Ledger, "lastSuccess" | "lastFailure" | "consecutiveFailures"> {
-  const [lastSuccess, lastFailure] = [parseTime(lastSuccessfulTime), parseTime(lastFailureTime)];
-  return present({
-    lastSuccess: lastSuccess === 0 ? undefined : lastSuccess,
-    lastFailure: lastFailure === 0 ? undefined : lastFailure,
-    consecutiveFailures,
-  });
 }
 
 /** The triggers and the backfill that were carried out. */

@@ -73,7 +73,7 @@ export function withRequest(ledger: Ledger, { kind, id }: Manual, cursor: number
 }
 
 /** What the annotations `trigger` and `backfill` ask for. */
-function singleRequests(owner: Annotated): Manual[] {
+export function singleRequests(owner: Annotated): Manual[] {
   const asked = { trigger: triggerOf(owner), backfill: backfillOf(owner) };
   return (["trigger", "backfill"] as const).flatMap((kind) => {
     const request = asked[kind];

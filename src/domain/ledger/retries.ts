@@ -6,9 +6,8 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { orNone, present } from "../../base/present.ts";
-import { addPast, missedRun } from "../history/past-run.ts";
 import { manualJobName, manualKindOf, type Manual } from "../manual/manual.ts";
-import { withEntry, type Entry, type Ledger, type Retry, type Run } from "./ledger.ts";
+import { addMissedJob, type Entry, type Ledger, type Retry, type Run } from "./ledger.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_RETRIES = 100;
@@ -107,12 +106,10 @@ export function cancelRetry(
   why: Pick<Entry, "at" | "reason" | "message" | "replica">,
 ): Ledger {
   const job = manualJobName(name, requestOf({ id }), tick);
-  const entry: Entry = { ...why, tick, decision: "Missed", job };
   const rest = withoutRetries(ledger, (one) => one.id === id);
-  const past = addPast(ledger.past, { ...missedRun(entry, 1), job });
   // The try may have succeeded.
   const counted = why.reason === Reason.MayHaveRun ? rest : countLastFailure(rest);
-  return { ...withEntry(counted, entry), past };
+  return addMissedJob(counted, { ...why, tick, decision: "Missed" }, job);
 }
 
 /** In a lost version of the ledger, this run may have succeeded, or have had its next try. */

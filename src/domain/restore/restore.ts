@@ -5,12 +5,13 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { adopt } from "../ledger/ahead.ts";
 import { nameTaken } from "../ledger/end.ts";
-import { backlogOf, MAX_COUNTED, withOpenTimes } from "../ledger/backlog.ts";
+import { backlogOf, rangeOf, withOpenTimes } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { timesInLedger } from "../ledger/decided.ts";
 import {
   addMissed,
+  addMissedJob,
   changeRun,
   hasUnsettled,
   replaceRun,
@@ -25,7 +26,7 @@ import { cancelRetry, requestOf, tryOf, withoutFurtherTry } from "../ledger/retr
 import { timesFrom } from "../after/graph.ts";
 import { backfillOf, type Manual } from "../manual/manual.ts";
 import { shortSchedule, type Loss, type Mark } from "./mark.ts";
-import { addPast, missedRun, type MayHaveRun } from "../history/past-run.ts";
+import { addPast, missedRun, type TimeRange } from "../history/past-run.ts";
 import {
   cursorOf,
   digestOf,
@@ -63,16 +64,17 @@ export const isOfRestore = (reason: Reason): reason is Why => reason in WHY;
 const MAX_RANGES = 50;
 const MAX_PROBLEM = 1_000;
 
-export function moveForward(before: Ledger, { mark, unknownUntil }: Loss, scene: Scene): Ledger {
+export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
+  const { mark, unknownUntil } = loss;
   let ledger = before.ahead === undefined ? before : adopt(before, before.ahead);
   for (const run of ledger.runs) {
     const isJobless = run.jobUID === undefined && jobOf(scene.jobs, run.runId) === undefined;
-    const why = isJobless ? whyNot(run, { mark, unknownUntil }) : undefined;
+    const why = isJobless ? whyNot(run, loss) : undefined;
     if (why !== undefined) ledger = withoutRun(ledger, run, why, scene);
     if (!isJobless) ledger = replaceRun(ledger, withoutFurtherTry(run));
   }
   for (const retry of ledger.retries ?? []) {
-    const why = whyNot({ ...retry, manual: requestOf(retry) }, { mark, unknownUntil });
+    const why = whyNot({ ...retry, manual: requestOf(retry) }, loss);
     if (why !== undefined) ledger = holdRetry(ledger, retry, scene);
   }
   if (mark !== undefined) {
@@ -161,8 +163,7 @@ export function withoutRun(ledger: Ledger, run: Run, why: Why, scene: Scene): Le
   if (manual?.kind === "retry") return holdRetry(rest, { ...manual, tick }, scene);
   const entry = entryFor(tick, why, `Job ${jobName} was`, scene);
   if (manual === undefined) return record(rest, entry, { first: tick, count: 1 }, scene);
-  const past = addPast(rest.past, { ...missedRun(entry, 1), job: jobName }, manual.requested);
-  const told = { ...withEntry(rest, { ...entry, job: jobName }), past };
+  const told = addMissedJob(rest, entry, jobName, manual);
   return manual.kind === "backfill"
     ? withRange(told, { first: tick, last: tick, count: 1 }, scene)
     : asRestored(told, scene, triggerHeld(manual, scene.owner));
@@ -193,7 +194,7 @@ function entryFor(tick: number, reason: Why, what: string, { now, replica }: Sce
 function record(
   ledger: Ledger,
   entry: Entry,
-  { first, count }: Pick<MayHaveRun, "first" | "count">,
+  { first, count }: Pick<TimeRange, "first" | "count">,
   scene: Scene,
 ): Ledger {
   if (entry.reason === Reason.MayHaveRun) {
@@ -204,7 +205,7 @@ function record(
 }
 
 /** A range that goes on where the last one ends becomes a part of it. */
-function withRange(ledger: Ledger, times: Omit<MayHaveRun, "at">, scene: Scene): Ledger {
+function withRange(ledger: Ledger, times: TimeRange, scene: Scene): Ledger {
   const { mayHaveRun: ranges = [] } = ledger;
   const range = { ...times, at: scene.now };
   const before = ranges.at(-1);
@@ -271,11 +272,8 @@ export function holdRequests(before: Ledger, scene: Scene): Ledger {
     }
     const { from, to } = backfill.value;
     const cursor = cursorOf(ledger, request.id) ?? from - 1;
-    const last = schedule?.lastFire(cursor, Math.min(to, now)) ?? null;
-    if (schedule === undefined || last === null) continue;
-    const count = schedule.countFires(cursor, last, MAX_COUNTED);
-    const held = withRequest(ledger, request, to);
-    ledger = withRange(held, { first: schedule.next(cursor) ?? last, last, count }, scene);
+    const held = schedule && rangeOf(schedule, cursor, Math.min(to, now));
+    if (held !== undefined) ledger = withRange(withRequest(ledger, request, to), held, scene);
   }
   return ledger;
 }

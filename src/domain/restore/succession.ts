@@ -7,10 +7,12 @@ import { anchorAt, backlogOf, carryOver } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import {
+  findRun,
   hasUnsettled,
   MAX_RUNS,
   miss,
   newLedger,
+  replaceRun,
   type Ledger,
   type Run,
 } from "../ledger/ledger.ts";
@@ -144,10 +146,8 @@ const isRun = ({ name, runId, tick, token }: Trace): boolean =>
 /** From now on it is an active run, without a lock. */
 export function inherit(ledger: Ledger, trace: Trace): Ledger {
   const { name: jobName, uid: jobUID, runId = "", tick = 0, token = 0, manual } = trace;
-  if (ledger.runs.some((run) => run.runId === runId)) {
-    const runs = ledger.runs.map((run) => (run.runId === runId ? { ...run, jobUID } : run));
-    return { ...ledger, runs };
-  }
+  const known = findRun(ledger, runId);
+  if (known !== undefined) return replaceRun(ledger, { ...known, jobUID });
   if (!isRun(trace) || ledger.runs.length >= MAX_RUNS) return ledger;
   const run: Run = {
     tick,

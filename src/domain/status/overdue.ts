@@ -4,8 +4,8 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import type { ConcurrencyPolicy } from "../../api/types.ts";
-import { backlogOf } from "../ledger/backlog.ts";
-import type { GateInput } from "../gates/types.ts";
+import { backlogOf, dueIn } from "../ledger/backlog.ts";
+import type { GateInput, OutsideFacts } from "../gates/types.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { newestReady, obstaclesOf } from "../after/upstream.ts";
 import {
@@ -23,7 +23,6 @@ import { nextBackfill, nextTrigger, waitingRequest } from "../ledger/requests-do
 import { isStopped } from "../suspend/pause.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
-import type { Suspension } from "../suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Sharing } from "./sharing.ts";
 
@@ -36,15 +35,13 @@ export interface Setback {
   since?: number | undefined;
 }
 
-export interface RunFacts extends Pick<GateInput, "owner" | "mutexQueues" | "upstream" | "now"> {
+export interface RunFacts extends OutsideFacts, Pick<GateInput, "owner" | "now"> {
   schedule: ParseScheduleResult;
   ledger: Ledger | undefined;
   /** Its Jobs, also those that a person created under it. */
   jobs: readonly JobView[];
   /** The Job of a run has ended or is deleted, and a pod of this LockedCronJob has not ended. */
   hasPods?: boolean;
-  /** An administrator has paused the whole cluster. */
-  clusterPause?: Suspension | undefined;
   /** Absent: its runs start only here. */
   sharing?: Sharing | undefined;
   /** What `awaitedRequest` names, and since when it does, ms. */
@@ -132,16 +129,12 @@ function awaitedByOwnRule(o: RunFacts, ledger: Ledger, own: Schedule): string | 
   const retry = ledger.retries?.find(({ at }) => at <= now);
   if (retry !== undefined && !isHeldBack(o, active, policy === "Allow" ? policy : "Forbid"))
     return `the next try of run ${rfc3339(retry.tick)}`;
-  const { from, schedule } = backlogOf(ledger, own);
-  const latest = upstream === undefined ? null : schedule.lastDue(from, now);
-  if (latest === null || isHeldBack(o, active, policy)) return undefined;
+  const due = upstream && dueIn(ledger, own, now);
+  if (due === undefined || isHeldBack(o, active, policy)) return undefined;
   if (isBehindRequest(o, active, own)) return undefined;
   const isInOrder = policy === "Queue" || catchUp?.policy === "All";
-  const tick = newestReady(upstream, {
-    from,
-    schedule,
-    latest: isInOrder ? (schedule.next(from) ?? latest) : latest,
-  });
+  const latest = isInOrder ? (due.schedule.next(due.from) ?? due.latest) : due.latest;
+  const tick = newestReady(upstream, { ...due, latest });
   return tick === undefined ? undefined : `run ${rfc3339(tick)}`;
 }
 
@@ -227,10 +220,9 @@ function firstOpen({ owner, ledger, sharing }: RunFacts, schedule: Schedule): nu
 function isBehindRequest(facts: RunFacts, active: readonly Run[], own: Schedule): boolean {
   const { owner, ledger, jobs, upstream, now } = facts;
   if (ledger === undefined || owner.spec.concurrencyPolicy !== "Replace") return false;
-  const { from, schedule } = backlogOf(ledger, own);
-  const latest = schedule.lastDue(from, now);
-  if (latest === null) return false;
-  const dueAt = schedule.dueAt(newestReady(upstream, { from, schedule, latest }) ?? latest);
+  const due = dueIn(ledger, own, now);
+  if (due === undefined) return false;
+  const dueAt = due.schedule.dueAt(newestReady(upstream, due) ?? due.latest);
   const spared = active.filter((run) => {
     const job = jobOf(jobs, run.runId);
     return job !== undefined && wentFirst(run, job, dueAt);

@@ -1,15 +1,12 @@
 import { keyOf } from "../../api/names.ts";
-import type {
-  ActiveJobReference,
-  LockedCronJob,
-  LockedCronJobStatus,
-  LockStatus,
-} from "../../api/types.ts";
+import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "../replicas/election.ts";
 import { addedFields } from "./extensions.ts";
 import { lastResultOf, lastSuccessOf, usualRunSecondsOf } from "./last-runs.ts";
 import { checkSuccess } from "./success.ts";
+import { activeReference } from "../job/job.ts";
+import { listTimes } from "../ledger/backlog.ts";
 import { activeRuns, ticksFrom, type Ledger, type Run } from "../ledger/ledger.ts";
 import { triggerOf } from "../manual/manual.ts";
 import { isPaused } from "../suspend/pause.ts";
@@ -54,7 +51,7 @@ export function buildStatus(o: StatusFacts): LockedCronJobStatus {
     usualRunSeconds: usualRunSecondsOf(o),
     successDeadline: checkSuccess(o).deadline,
     nextScheduleTime: next[0],
-    nextScheduleTimes: next.length === 0 ? undefined : next,
+    nextScheduleTimes: orNone(next),
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
     restore: restoreStatus(owner, ledger),
     ...addedFields(o),
@@ -71,14 +68,9 @@ function nextTimes(
   const begin = Math.max(now, suspensionOf(owner, now)?.until ?? 0);
   if (begin === Infinity || isPaused(owner.spec, ledger)) return [];
   const from = ledger === undefined ? now : ticksFrom(ledger);
-  let tick: number | null = schedule.lastDue(from, begin) ?? from;
-  const times: string[] = [];
-  while (times.length < NEXT_TIMES) {
-    tick = schedule.next(tick);
-    if (tick === null) break;
-    times.push(rfc3339(schedule.dueAt(tick)));
-  }
-  return times;
+  const first = schedule.next(schedule.lastDue(from, begin) ?? from);
+  const ticks = listTimes(schedule, first, { most: NEXT_TIMES });
+  return ticks.map((tick) => rfc3339(schedule.dueAt(tick)));
 }
 
 /**
@@ -95,7 +87,7 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
   // The answer to the request that stands there now, though a newer one may have come and gone.
   const asked = triggerOf(owner);
   return {
-    active: runs.map((run) => activeReference(owner, run)),
+    active: runs.map((run) => activeReference(owner.metadata.namespace, run.jobName, run.jobUID)),
     activeCount: runs.length,
     token: ledger.token,
     lastTrigger:
@@ -145,15 +137,4 @@ function renewerOf({ owner, replicas = [] }: StatusFacts, { runId }: Run): strin
   if (holder === runId && replicas.includes(renewedBy)) return renewedBy;
   const key = keyOf(owner.metadata.namespace, owner.metadata.name);
   return replicas.find((replica) => rankOf(replica, replicas, key) === 0);
-}
-
-function activeReference({ metadata }: LockedCronJob, run: Run): ActiveJobReference {
-  const { namespace } = metadata;
-  return present({
-    apiVersion: "batch/v1",
-    kind: "Job",
-    namespace,
-    name: run.jobName,
-    uid: run.jobUID,
-  });
 }

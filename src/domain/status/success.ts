@@ -9,6 +9,7 @@ import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { isConfirmed } from "../history/doubt.ts";
 import { endOf } from "../history/past-run.ts";
+import { listTimes } from "../ledger/backlog.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
@@ -127,11 +128,9 @@ function successOverdueAt(facts: KnownFacts): number {
   if (first === null) return Infinity;
   const firstDueAt = schedule.dueAt(first);
   if (facts.now < firstDueAt + OVERDUE_MS) return firstDueAt + OVERDUE_MS;
-  let last: number | null = first;
-  for (let count = 1; count < TIMES_WITHOUT_SUCCESS && last !== null; count++) {
-    last = schedule.next(last);
-  }
-  const lastDueAt = last === null ? Infinity : schedule.dueAt(last);
+  const times = listTimes(schedule, first, { most: TIMES_WITHOUT_SUCCESS });
+  const last = times[TIMES_WITHOUT_SUCCESS - 1];
+  const lastDueAt = last === undefined ? Infinity : schedule.dueAt(last);
   // The run of the last time gets the time that it may need to start.
   const overdueAt = Math.min(lastDueAt, firstDueAt + LONGEST_WAIT_MS) + OVERDUE_MS;
   return facts.now < overdueAt

@@ -18,7 +18,7 @@ import { manualJobName } from "../manual/manual.ts";
 import { isStopped } from "../suspend/pause.ts";
 import type { RunFacts } from "./overdue.ts";
 
-export interface WaitFacts extends RunFacts, Pick<GateInput, "mutexes"> {
+export interface WaitFacts extends RunFacts {
   /** Why Redis has just refused to elect this replica. */
   electionWait?: Wait | undefined;
 }

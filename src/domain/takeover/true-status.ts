@@ -3,7 +3,7 @@ import type { CronJob } from "../../api/cron-job.ts";
 import { HOLD_ANNOTATION } from "../../api/names.ts";
 import { orNone, present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
-import { jobOf, type JobView } from "../job/job.ts";
+import { activeReference, jobOf, type JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { countsFrom, holdText, LEAD_MS, timeOrNone, type Hold } from "./hold.ts";
 
@@ -70,13 +70,7 @@ export function statusPatch(cronJob: CronJob, news: StatusNews, hold?: Hold | nu
       lastScheduleTime:
         lastScheduleTime === undefined ? undefined : (timeOrNone(lastScheduleTime) ?? null),
       lastSuccessfulTime: timeOrNone(lastSuccessfulTime),
-      active: all?.map(({ name, uid }) => ({
-        apiVersion: "batch/v1",
-        kind: "Job",
-        namespace,
-        name,
-        uid,
-      })),
+      active: all?.map(({ name, uid }) => activeReference(namespace, name, uid)),
     }),
   };
 }
