@@ -1,6 +1,6 @@
 /** Writes what people ask of a LockedCronJob (domain/requests), and reads what they need to know for it. */
 import { GROUP, NAME_LABEL, PLURAL } from "../api/names.ts";
-import type { Job, Lease, LockedCronJob } from "../api/types.ts";
+import type { Job, Lease, LockedCronJob, StoredRecord } from "../api/types.ts";
 import { systemClock, systemTimers } from "../base/clock.ts";
 import { parseLedger } from "../domain/ledger/json.ts";
 import type { Ledger } from "../domain/ledger/ledger.ts";
@@ -57,12 +57,18 @@ export async function retryConflicts<T>(readAndWrite: () => Promise<T>): Promise
 /** undefined when it has none, or the person may not read it. */
 export async function readLedger(
   client: KubeClient,
-  { metadata: { namespace, name, uid } }: LockedCronJob,
+  object: LockedCronJob,
 ): Promise<Ledger | undefined> {
+  const { namespace, name } = object.metadata;
   const selection = { namespace, fieldSelector: `metadata.name=${name}` };
   const found = await undefinedIfForbidden(client.list(resources.ledgers, selection));
-  const parsed = parseLedger(found?.items[0]?.spec.contents);
-  return parsed.ok && parsed.ledger.owner === uid ? parsed.ledger : undefined;
+  return ownLedger(object, found?.items[0]);
+}
+
+/** undefined when the record is not valid, or is that of an older LockedCronJob with the same name. */
+export function ownLedger({ metadata }: LockedCronJob, record?: StoredRecord): Ledger | undefined {
+  const parsed = parseLedger(record?.spec.contents);
+  return parsed.ok && parsed.ledger.owner === metadata.uid ? parsed.ledger : undefined;
 }
 
 export async function readSeen(

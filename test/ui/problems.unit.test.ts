@@ -126,7 +126,8 @@ async function expectAccepted(command: string): Promise<void> {
   const { entry, rest = [] } = commandIn(words) ?? {};
   const spec = await entry?.load();
   const { call, problems } = readCall(spec!, rest);
-  expect([program, ...problems, ...(spec?.problems?.(call, NOW) ?? [])]).toEqual(["lockedcron"]);
+  const mistakes = spec?.problems?.(call, NOW).filter((one) => one !== false) ?? [];
+  expect([program, ...problems, ...mistakes]).toEqual(["lockedcron"]);
 }
 
 it.each(CASES)(

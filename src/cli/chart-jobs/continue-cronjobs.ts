@@ -6,7 +6,7 @@ import { viewOf } from "../../domain/job/job.ts";
 import { holdIn, lastTimeOf, openAfter, timeUpTo } from "../../domain/takeover/hold.ts";
 import { statusNews, statusPatch } from "../../domain/takeover/true-status.ts";
 import type { KubeClient } from "../../kube/index.ts";
-import { cronJobs, jobs } from "../cluster/cluster.ts";
+import { cronJobs, jobs, find } from "../cluster/cluster.ts";
 
 export const isTakenOver = (cronJob: CronJob): boolean => holdIn(cronJob) !== undefined;
 
@@ -18,8 +18,7 @@ export async function continueCronJob(
 ): Promise<void> {
   await retryConflicts(async () => {
     // A list of one needs no right beyond those that the command has.
-    const one = { namespace, fieldSelector: `metadata.name=${name}` };
-    const [cronJob] = (await client.list(cronJobs, one)).items;
+    const cronJob = await find({ client, namespace, name }, cronJobs);
     const hold = cronJob && holdIn(cronJob);
     if (cronJob === undefined || hold === undefined) return;
     const own = await client.list(jobs, { namespace, labelSelector: `${NAME_LABEL}=${hold.by}` });
@@ -35,11 +34,7 @@ export async function continueCronJob(
     // The new `settled` changes the CronJob in any case. That wakes a controller which backs off after refusals.
     const next = { ...hold, ...(isIntact && { until }), settled: now() };
     const body = statusPatch(cronJob, { ...news, lastScheduleTime: until }, next);
-    await client.patch(
-      cronJobs,
-      { namespace, name },
-      { type: "merge", body },
-      { subresource: "status" },
-    );
+    const patch = { type: "merge", body } as const;
+    await client.patch(cronJobs, { namespace, name }, patch, { subresource: "status" });
   });
 }

@@ -31,10 +31,11 @@ import {
   ledgers,
   listIn,
   mutexes,
+  find,
   type Cluster,
 } from "../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
-import { CREDENTIALS } from "../framework/flags.ts";
+import { CREDENTIALS, ofOperator } from "../framework/flags.ts";
 import { continueCronJob, isTakenOver } from "./continue-cronjobs.ts";
 
 /** How often to look whether the last replica has ended, ms. */
@@ -60,11 +61,8 @@ export const releaseFinalizers: CommandSpec = {
       suggest: "namespace",
     },
     {
-      name: "operator-namespace",
-      value: "NAME",
-      help: "Namespace of the operator. Expired Leases of its replicas are deleted there.",
+      ...ofOperator("Expired Leases of its replicas are deleted there."),
       fallback: "look for replicas in all",
-      suggest: "namespace",
     },
     {
       name: "wait-seconds",
@@ -235,10 +233,9 @@ async function releaseRecord<T extends StoredRecord | Lease>(
   { metadata }: T,
 ): Promise<void> {
   const { namespace, name, uid } = metadata;
-  // A list of one needs no right beyond those that the command has.
-  const fieldSelector = `metadata.name=${name}`;
   await retryConflicts(async () => {
-    const [record] = (await client.list(type, { namespace, fieldSelector })).items;
+    // A list of one needs no right beyond those that the command has.
+    const record = await find({ client, namespace, name }, type);
     if (record?.metadata.uid !== uid || !isHeld(record)) return;
     const finalizers = otherFinalizers(record);
     await client.update(type, { ...record, metadata: { ...record.metadata, finalizers } });

@@ -59,25 +59,25 @@ const LOOK_MS = 200;
 
 /**
  * After a request: warns if no operator carries it out. People who may not list the Leases wait for the answer instead.
- * @param isUrgent also wait when a replica is active
- * @param isOpen whether the request has no answer yet
+ * @param urgent whether an urgent request has no answer yet. For that, it also waits when a replica is active
  * @returns whether it has warned
  */
 export async function warnIfUnheard(
   cluster: Cluster,
   objects: readonly LockedCronJob[],
   io: Io,
-  { isUrgent = false, isOpen = awaitsAnswer }: Patience = {},
+  urgent?: (seen: Seen) => boolean,
 ): Promise<boolean> {
-  if (objects.length === 0) return false;
+  const [first] = objects;
+  if (first === undefined) return false;
   const warn = (text: string): boolean => (io.error(text), true);
   const end = io.now() + ANSWER_MS;
   const then = "The request is stored, and waits.";
   const working = await workingReplicas(cluster);
   const alone = objects.filter((object) => presenceOf({ object }, working, 0) === "absent");
   if (alone.length > 0) return warn(absenceText("absent", then, alone));
-  const [first] = objects;
-  if (first === undefined || (working !== undefined && !isUrgent)) return false;
+  if (working !== undefined && urgent === undefined) return false;
+  const isOpen = urgent ?? awaitsAnswer;
   try {
     while (isOpen(await readSeen(cluster.client, first.metadata))) {
       if (io.now() >= end) return warn(absenceText("unanswered", then));
@@ -88,9 +88,4 @@ export async function warnIfUnheard(
     if (!isKubeError(error)) throw error;
   }
   return false;
-}
-
-interface Patience {
-  isUrgent?: boolean;
-  isOpen?: (seen: Seen) => boolean;
 }

@@ -9,11 +9,11 @@ import { waitingTriggers, waitOf, whyWaiting, waitText } from "../../client/view
 import { triggeredJob, type Manual } from "../../domain/manual/manual.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, isKubeError } from "../../kube/errors.ts";
-import { readCurrent, readSeen, retryConflicts, withUser } from "../../client/cluster.ts";
+import { readCurrent, readSeen, withUser } from "../../client/cluster.ts";
 import { change, lockedCronJobs, type Cluster } from "./cluster.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 import { warnIfUnheard } from "./presence.ts";
-import { writeAsked } from "./write.ts";
+import { carryOut } from "./write.ts";
 
 export const ID: Flag = {
   name: "id",
@@ -51,16 +51,13 @@ export async function request(
     io.error("The request is not checked, because you may not get this LockedCronJob.\n");
     return;
   }
-  let isFirst = true;
-  const said = await retryConflicts(async () => {
-    if (!isFirst) object = await read(cluster, call);
-    isFirst = false;
-    const { text, body } = changeOf(await readCurrent(cluster.client, object, io.now()));
-    await writeAsked(cluster.client, object, body, io);
-    return text;
-  });
-  await io.out(`${namespace}/${name}: ${said}\n`);
-  await tellAnswer(cluster, object, asked, io);
+  const known = [object];
+  const readNewest = async () => {
+    const stored = known.pop() ?? (await read(cluster, call));
+    return { object: stored, current: await readCurrent(cluster.client, stored, io.now()) };
+  };
+  const done = await carryOut({ ...cluster, name }, io, readNewest, (one) => changeOf(one.current));
+  await tellAnswer(cluster, done.object, asked, io);
 }
 
 /** The status follows a request within this time, ms. */

@@ -10,6 +10,7 @@ import { isKubeError } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import type { Io } from "../framework/command.ts";
 import { change, FIELD_MANAGER, lockedCronJobs, type Named } from "./cluster.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 /** Decides by what it reads, writes the change and says so. After a conflict it reads again. */
 export async function carryOut<Read extends Seen, Result extends Change>(
@@ -35,10 +36,9 @@ export async function writeAsked(
   body: Change["body"],
   io: Io,
 ): Promise<void> {
-  const { namespace, name } = object.metadata;
   await release(client, body ? await writeChange(client, object, body, FIELD_MANAGER) : object);
   const warning = deployWarning(object, body, io.now());
-  if (warning !== undefined) io.error(`Warning: ${keyOf(namespace, name)}: ${warning}\n`);
+  if (warning !== undefined) io.error(`Warning: ${objectKey(object)}: ${warning}\n`);
 }
 
 /** The operator does the same, but it may be away, and a script may deploy at once. */

@@ -3,7 +3,7 @@ import type { Backfill } from "../../domain/manual/manual.ts";
 import { backfillAnnotations, backfillRequested } from "../../client/requests/manual-runs.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { withCluster } from "../cluster/cluster.ts";
-import { quote, type CommandSpec } from "../framework/command.ts";
+import { quote, type Mistake, type CommandSpec } from "../framework/command.ts";
 import { ID, idOf, request } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 
@@ -38,15 +38,15 @@ export const backfill: CommandSpec = {
   ],
   problems({ values: { from = "", to = "" } }, now) {
     const [first, last] = [parseInstant(from), parseInstant(to)];
-    const problems: string[] = [];
-    if (from !== "" && first === null) problems.push(notATime("from", from));
-    if (to !== "" && last === null) problems.push(notATime("to", to));
-    if ((first ?? -Infinity) > (last ?? Infinity)) {
-      problems.push("--to is before --from. Swap them.");
-    } else if ((first ?? -Infinity) > now) {
-      problems.push(`--from: ${quote(from)} is in the future. Use a time that has passed.`);
-    }
-    return problems;
+    const isSwapped = (first ?? -Infinity) > (last ?? Infinity);
+    return [
+      from !== "" && notATime("from", from),
+      to !== "" && notATime("to", to),
+      isSwapped
+        ? "--to is before --from. Swap them."
+        : (first ?? -Infinity) > now &&
+          `--from: ${quote(from)} is in the future. Use a time that has passed.`,
+    ];
   },
   run: withCluster(async (cluster, call, io) => {
     const { from = "", to = "", policy = "Forbid" } = call.values;
@@ -64,5 +64,6 @@ export const backfill: CommandSpec = {
   }),
 };
 
-const notATime = (flag: string, text: string): string =>
+export const notATime = (flag: string, text: string | undefined): Mistake =>
+  parseInstant(text ?? "") === null &&
   `--${flag}: ${quote(text)} is not a time such as 2026-01-31T00:00:00Z.`;

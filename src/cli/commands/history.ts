@@ -4,7 +4,6 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
 import type { Kept } from "../../domain/history/object.ts";
 import { addRuns, DAY_COLUMNS } from "../../domain/history/history.ts";
-import { parseLedger } from "../../domain/ledger/json.ts";
 import { COLUMNS, OUTCOMES, runOfLine, type PastRun } from "../../domain/history/past-run.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { rfc3339, span } from "../../base/text.ts";
@@ -22,9 +21,10 @@ import {
   table,
   type Named,
 } from "../cluster/cluster.ts";
-import { quote, type Call, type CommandSpec } from "../framework/command.ts";
+import { quote, type Mistake, type Call, type CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { flagsNote } from "../../client/reader.ts";
+import { ownLedger } from "../../client/cluster.ts";
 
 export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
@@ -54,18 +54,13 @@ In a fleet, each cluster has only its own runs.`,
     },
     ...CLUSTER,
   ],
-  problems({ values: { from, to, outcome }, switches }) {
-    const wrong = Object.entries({ from, to }).filter(
-      ([, text]) => text !== undefined && Number.isNaN(momentOf(text)),
-    );
-    const problems = wrong.map(
-      ([flag, text]) =>
-        `--${flag}: ${quote(text)} is not a day such as 2026-01-31, or a time such as 2026-01-31T00:00:00Z.`,
-    );
-    return outcome !== undefined && switches.has("days")
-      ? [...problems, "--outcome does not go with --days, which shows all outcomes. Remove one."]
-      : problems;
-  },
+  problems: ({ values: { from, to, outcome }, switches }) => [
+    notAMoment("from", from),
+    notAMoment("to", to),
+    outcome !== undefined &&
+      switches.has("days") &&
+      "--outcome does not go with --days, which shows all outcomes. Remove one.",
+  ],
   run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
     const kept = await historyOf({ ...cluster, name });
     if (kept.problem !== undefined)
@@ -97,18 +92,19 @@ export async function historyOf(named: Named): Promise<Kept & Seen> {
   const { client, namespace, name } = named;
   // ORDER: each is at least as new as the one before. So no request and no run is between two of them.
   const object = withReference(await client.get(lockedCronJobs, { namespace, name }));
-  const record = await find(named, ledgers);
-  const found = await find(named, resources.histories);
-  const { uid } = object.metadata;
-  const parsed = parseLedger(record?.spec.contents);
-  const ledger = parsed.ok && parsed.ledger.owner === uid ? parsed.ledger : undefined;
-  const kept = await historyIn(found);
+  const ledger = ownLedger(object, await find(named, ledgers));
+  const kept = await historyIn(await find(named, resources.histories));
   return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
 }
 
 /** A time, or the start of a day in UTC; NaN for another text. */
 const momentOf = (text: string): number =>
   parseInstant(text) ?? parseInstant(`${text}T00:00:00Z`) ?? NaN;
+
+const notAMoment = (flag: string, text: string | undefined): Mistake =>
+  text !== undefined &&
+  Number.isNaN(momentOf(text)) &&
+  `--${flag}: ${quote(text)} is not a day such as 2026-01-31, or a time such as 2026-01-31T00:00:00Z.`;
 
 /** @param lastsMs a day counts if any moment of it does */
 export function isWithin(at: number, { from, to }: Call["values"], lastsMs = 1): boolean {

@@ -52,9 +52,7 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     isUnfinished: call.switches.has("unfinished"),
   };
   const before = await readSeen(cluster.client, named);
-  if (awaitsStop(before)) {
-    await warnIfUnheard(cluster, [before.object], io, { isUrgent: true, isOpen: awaitsStop });
-  }
+  if (awaitsStop(before)) await warnIfUnheard(cluster, [before.object], io, awaitsStop);
   const read = () => recordsOf(named);
   const retried = await carryOut(named, io, read, (all) => retryRequested(all, wanted, io.now()));
   await tellAnswer(cluster, before.object, { kind: "backfill", id: wanted.id }, io);

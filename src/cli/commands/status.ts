@@ -106,42 +106,11 @@ export function describe(
   presence: Presence = "unknown",
   slots: readonly string[][] = [],
 ): string {
-  const { metadata, spec, status: told = {} } = object;
-  const resolved = (told.resolvedSchedules ?? []).map(
-    (one) => `${one.name === undefined ? "" : `${one.name}: `}${one.schedule} (${one.timeZone})`,
-  );
+  const { metadata, status: told = {} } = object;
   const behind = (told.observedGeneration ?? 0) < (metadata.generation ?? 0);
-  const [members, others, back] = [membersText(object), otherRuns(object), standsBack(object)];
+  const [others, back] = [otherRuns(object), standsBack(object)];
   const { clauses, problems } = stateOf(object, found, now, presence);
-  const facts = table([
-    ["Name:", `${metadata.namespace}/${metadata.name}`],
-    ["State:", clauses.join("; ")],
-    ...(members === undefined ? [] : [["Fleet:", members]]),
-    [
-      "Schedule:",
-      `${scheduleText(object)}${timesFrom(spec) ? "" : ` (${spec.timeZone ?? "UTC"})`}`,
-    ],
-    ...(resolved.length > 0 ? [["Resolved:", resolved.join("; ")]] : []),
-    ...wordRows(object),
-    ["Suspended:", suspendedText(object, now)],
-    ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
-    ...coordinationRows(spec),
-    ["Start deadline:", secondsOf(spec.startingDeadlineSeconds)],
-    ...templateRows(spec),
-    ["Images:", imagesOf(object) || "-"],
-    ["Last scheduled:", timeAndAge(told.lastScheduleTime, now)],
-    ["Last success:", timeAndAge(told.lastSuccessfulTime, now)],
-    ["Last failure:", timeAndAge(told.lastFailureTime, now)],
-    ...(told.successDeadline
-      ? [["Success deadline:", timeAndAge(told.successDeadline.time, now)]]
-      : []),
-    ...(told.restore === undefined ? [] : [["Restored:", timeAndAge(told.restore.time, now)]]),
-    ["Failures in a row:", String(told.consecutiveFailures ?? 0)],
-    ["Lock:", lockText(object)],
-    ["Token:", String(told.token ?? 0)],
-    ["Time zones:", told.tzdata ?? "-"],
-    ["Operator:", OPERATOR[presence]],
-  ]);
+  const facts = table(factRows(object, clauses.join("; "), presence, now));
   const note = behind
     ? "The operator has not seen your last change yet. This status is older.\n\n"
     : "";
@@ -210,22 +179,47 @@ function wordRows(object: LockedCronJob): string[][] {
   ];
 }
 
-function coordinationRows({
-  after,
-  maxActiveRuns,
-  retry,
-  lock,
-}: LockedCronJob["spec"]): string[][] {
-  const rows = [
-    ["After:", after?.map(({ name }) => name).join(", ")],
+/** A row without a value is left out. */
+function factRows(
+  object: LockedCronJob,
+  state: string,
+  presence: Presence,
+  now: number,
+): string[][] {
+  const { metadata, spec, status: told = {} } = object;
+  const { after, maxActiveRuns, retry, lock, startingDeadlineSeconds: deadline } = spec;
+  const resolved = told.resolvedSchedules?.map(
+    (one) => `${one.name === undefined ? "" : `${one.name}: `}${one.schedule} (${one.timeZone})`,
+  );
+  const semaphores = lock?.semaphores?.map(({ name, slots }) => `${name} (slots: ${slots})`);
+  const zone = timesFrom(spec) ? "" : ` (${spec.timeZone ?? "UTC"})`;
+  return [
+    ["Name:", `${metadata.namespace}/${metadata.name}`],
+    ["State:", state],
+    ["Fleet:", membersText(object)],
+    ["Schedule:", scheduleText(object) + zone],
+    ["Resolved:", resolved?.join("; ") || undefined],
+    ...wordRows(object),
+    ["Suspended:", suspendedText(object, now)],
+    ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
+    ["After:", after?.map(({ name }) => name).join(", ") || undefined],
     ["Active runs:", maxActiveRuns && `at most ${maxActiveRuns}`],
     ["Retry:", retry && `up to ${retry.limit + 1} tries`],
-    [
-      "Semaphores:",
-      lock?.semaphores?.map(({ name, slots }) => `${name} (slots: ${slots})`).join(", "),
-    ],
-  ];
-  return rows.filter((row): row is string[] => Boolean(row[1]));
+    ["Semaphores:", semaphores?.join(", ") || undefined],
+    ["Start deadline:", deadline === undefined ? "none" : `${deadline} s`],
+    ...templateRows(spec),
+    ["Images:", imagesOf(object) || "-"],
+    ["Last scheduled:", timeAndAge(told.lastScheduleTime, now)],
+    ["Last success:", timeAndAge(told.lastSuccessfulTime, now)],
+    ["Last failure:", timeAndAge(told.lastFailureTime, now)],
+    ["Success deadline:", told.successDeadline && timeAndAge(told.successDeadline.time, now)],
+    ["Restored:", told.restore && timeAndAge(told.restore.time, now)],
+    ["Failures in a row:", String(told.consecutiveFailures ?? 0)],
+    ["Lock:", lockText(object)],
+    ["Token:", String(told.token ?? 0)],
+    ["Time zones:", told.tzdata ?? "-"],
+    ["Operator:", OPERATOR[presence]],
+  ].filter((row): row is string[] => typeof row[1] === "string");
 }
 
 function lockText(object: LockedCronJob): string {
@@ -268,14 +262,10 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
       .toReversed()
       .map(({ id }) => {
         const [job, there] = [triggeredJob(object.metadata.name, id), passedTo(object, id)];
+        const what = "requested by lockedcron trigger";
         return there === undefined
-          ? waiting(job, "requested by lockedcron trigger")
-          : [
-              job,
-              "Forwarded",
-              "-",
-              `requested by lockedcron trigger; it started in cluster ${there}`,
-            ];
+          ? waiting(job, what)
+          : [job, "Forwarded", "-", `${what}; it started in cluster ${there}`];
       }),
     ...(due === undefined
       ? []
@@ -343,9 +333,6 @@ function templateRows(spec: LockedCronJob["spec"]): string[][] {
     ["Pods of a Job:", `completions ${completions ?? 1}, parallelism ${parallelism}`],
   ];
 }
-
-const secondsOf = (seconds: number | undefined): string =>
-  seconds === undefined ? "none" : `${seconds} s`;
 
 function timeAndAge(time: string | undefined, now: number): string {
   return time === undefined ? "-" : `${time} (${ago(time, now)})`;

@@ -37,7 +37,7 @@ The scheduled times do not change. If a later run waits, it starts at once. To p
       stopRequested(seen, wanted, io.now()),
     );
     // `lockedcron retry` may follow at once. It takes only a run that the operator has begun to stop.
-    await warnIfUnheard(cluster, [object], io, { isUrgent: true, isOpen: awaitsStop });
+    await warnIfUnheard(cluster, [object], io, awaitsStop);
     if (switches.has("wait")) await haveEnded(named, jobs, io);
     return 0;
   }),

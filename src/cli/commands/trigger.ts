@@ -41,8 +41,7 @@ async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   await request(cluster, call, io, { asked: { kind: "trigger", id }, unchecked }, (object) =>
     runRequested(object, wanted, io.now()),
   );
-  const job = triggeredJob(call.operands[0] ?? "", id);
-  return call.switches.has("wait") ? endOf(cluster, call, { job, id }, io) : 0;
+  return call.switches.has("wait") ? endOf(cluster, call, id, io) : 0;
 }
 
 const VARIABLE = /^([^=]+)=([^]*)$/;
@@ -81,13 +80,9 @@ export const trigger: CommandSpec = {
 const LOOK_MS = 1_000;
 
 /** Waits until the Job has ended. @returns 0 when it succeeded */
-async function endOf(
-  cluster: Cluster,
-  call: Call,
-  { job: name, id }: { job: string; id: string },
-  io: Io,
-): Promise<ExitCode> {
-  const { namespace } = cluster;
+async function endOf(cluster: Cluster, call: Call, id: string, io: Io): Promise<ExitCode> {
+  const owner = { namespace: cluster.namespace, name: call.operands[0] ?? "" };
+  const name = triggeredJob(owner.name, id);
   const news = newsOfPods(cluster.client);
   let warnAt = io.now() + ANSWER_MS;
   let told: string | undefined;
@@ -101,8 +96,7 @@ async function endOf(
       return 0;
     }
     if (outcome === "Failed") {
-      const log = commandFor({ namespace, name: call.operands[0] ?? "" }, "logs", "--run", name);
-      io.error(`Job ${name} has failed. Log: ${log}\n`);
+      io.error(`Job ${name} has failed. Log: ${commandFor(owner, "logs", "--run", name)}\n`);
       return 1;
     }
     await io.out(await news(job));

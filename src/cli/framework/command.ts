@@ -43,6 +43,9 @@ export interface Flag extends PlainFlag {
   readonly suggest?: Suggestion;
 }
 
+/** What is wrong with a call; false when the call does not have this mistake. */
+export type Mistake = string | false;
+
 /** A line of commands/index.ts: all that `lockedcron --help` knows of a command. */
 export interface CommandEntry {
   readonly name: string;
@@ -66,7 +69,7 @@ export interface CommandSpec {
   /** Its output is the user's own files, which must not be changed on their way into a file or a pipe. */
   readonly printsFiles?: true;
   /** What is wrong with the call beyond what `operand` and `flags` can tell. */
-  readonly problems?: (call: Call, now: number) => string[];
+  readonly problems?: (call: Call, now: number) => Mistake[];
   readonly run: (call: Call, io: Io) => Promise<ExitCode>;
 }
 

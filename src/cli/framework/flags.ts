@@ -26,6 +26,25 @@ export const ALL_NAMESPACES: Flag = {
   help: "Look in all namespaces.",
 };
 
+export const SELECTOR: Flag = {
+  name: "selector",
+  selects: true,
+  short: "l",
+  value: "LABELS",
+  help: "All that have these labels, such as team=billing.",
+};
+
+/** @param more what this command does with it */
+export const ofOperator = (more: string): Flag => ({
+  name: "operator-namespace",
+  value: "NAME",
+  help: `Namespace of the operator. ${more}`,
+  suggest: "namespace",
+});
+
+export const NO_OPERATOR_NAMESPACE =
+  "--operator-namespace is missing. Add --operator-namespace lockedcron-system.";
+
 export const KUBECONFIG: Flag = {
   name: "kubeconfig",
   value: "FILE",

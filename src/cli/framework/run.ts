@@ -88,7 +88,7 @@ export async function runCli(words: readonly string[], given: Io): Promise<ExitC
   const command = await entry.load();
   const { call, help, problems } = readCall(command, found.rest);
   if (help) return print(io, await helpOf(entry.name, command));
-  problems.push(...(command.problems?.(call, io.now()) ?? []));
+  problems.push(...(command.problems?.(call, io.now()) ?? []).filter((one) => one !== false));
   if (problems.length === 0) {
     const own = command.printsFiles ? forFiles(given, io) : io;
     return inCluster(command, call, async () => {

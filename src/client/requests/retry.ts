@@ -282,13 +282,12 @@ const backfillOfTime = (object: LockedCronJob, tick: number): string =>
   commandFor(object.metadata, "backfill", "--from", rfc3339(tick), "--to", rfc3339(tick));
 
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {
-  const notes: [isTrue: boolean, text: string][] = [
-    [count > 1, `${count} runs up to this one were missed. For the others, use backfill.`],
-    [hasCalendar(object), "It does not start if a calendar excludes this time now."],
-    [suspensionOf(object, now) !== undefined, `The scheduled runs stay suspended${here(object)}.`],
-    [isPaused(object.spec, object.status), "If it succeeds, the scheduled runs start again."],
-    [waitsForTurn(object) !== undefined, `${waitsForTurn(object)}`],
-    [isInFleet(object), "Only the runs of this cluster were checked."],
-  ];
-  return notes.flatMap(([isTrue, text]) => (isTrue ? [text] : []));
+  return [
+    count > 1 && `${count} runs up to this one were missed. For the others, use backfill.`,
+    hasCalendar(object) && "It does not start if a calendar excludes this time now.",
+    suspensionOf(object, now) && `The scheduled runs stay suspended${here(object)}.`,
+    isPaused(object.spec, object.status) && "If it succeeds, the scheduled runs start again.",
+    waitsForTurn(object),
+    isInFleet(object) && "Only the runs of this cluster were checked.",
+  ].filter((text) => typeof text === "string");
 }

@@ -61,19 +61,10 @@ export function stopRequested(seen: Seen, wanted: Stop, now: number): Stopped {
   if (wanted.all === true && mayRunBeside(seen.object)) {
     next.push("Runs in other clusters of the fleet continue. To stop them, add --context.");
   }
-  if (jobs.every((job) => before.includes(job))) {
-    return {
-      jobs,
-      notes: next,
-      text: [`stop already requested for ${which}.`, ...next].join("\n"),
-    };
-  }
-  return {
-    jobs,
-    notes: next,
-    text: [`stop requested for ${which}.`, ...next].join("\n"),
-    body: { annotations: { [STOP_ANNOTATION]: names.join() }, isExact: true },
-  };
+  const isNew = jobs.some((job) => !before.includes(job));
+  const text = [`stop ${isNew ? "requested" : "already requested"} for ${which}.`, ...next];
+  const body = { annotations: { [STOP_ANNOTATION]: names.join() }, isExact: true } as const;
+  return { jobs, notes: next, text: text.join("\n"), ...(isNew && { body }) };
 }
 
 function choose(object: LockedCronJob, open: readonly OpenRun[], { run, all }: Stop): OpenRun[] {

@@ -29,18 +29,9 @@ export const mayLag = (object: LockedCronJob, now: number): boolean =>
 
 export function startsOfJobs({ metadata }: LockedCronJob, jobs: readonly Job[]): Start[] {
   return jobs.filter(isRun).flatMap((job) => {
-    const {
-      name,
-      uid,
-      ownerUid,
-      tick,
-      manual,
-      outcome,
-      runId,
-      lockKey = "",
-      token = 0,
-    } = viewOf(job);
-    if (ownerUid !== metadata.uid || manual !== undefined) return [];
+    const view = viewOf(job);
+    if (view.ownerUid !== metadata.uid || view.manual !== undefined) return [];
+    const { name, uid, tick, outcome, runId, lockKey = "", token = 0 } = view;
     if (tick === undefined || runId === undefined) return [];
     return [{ name, uid, tick, isActive: outcome === undefined, runId, lockKey, token }];
   });

@@ -10,9 +10,9 @@ import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import type { Run } from "../runs/runs.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 import { useRecords } from "../runs/use-runs.ts";
-import { ask } from "./question.tsx";
+import { ask, askButton } from "./question.tsx";
 import { Retry } from "./retry.tsx";
-import { CHANGE, may } from "./rights.ts";
+import { mayChange } from "./rights.ts";
 import { RunAgain } from "./run-again.tsx";
 import { RunNow } from "./run-now.tsx";
 import { Stop } from "./stop.tsx";
@@ -21,25 +21,18 @@ import { Resume, Suspend } from "./suspend.tsx";
 /** For one LockedCronJob: run now, suspend, resume, run past times again. */
 export function JobActions({ object }: { object: LockedCronJob }) {
   const { client, now } = useCluster();
-  if (!may(client, CHANGE, object.metadata.namespace)) return null;
-  const isStopped = doesNotRun(object, now.value);
+  if (!mayChange(client, object.metadata.namespace)) return null;
+
   const runAgain = (): void => {
     const last = lastTime(object, now.peek());
     ask(<RunAgain object={object} from={last} to={last} />);
   };
   return (
     <span class="actions">
-      <button type="button" onClick={() => ask(<RunNow object={object} />)}>
-        Run now
-      </button>
-      <button
-        type="button"
-        onClick={() =>
-          ask(isStopped ? <Resume objects={[object]} /> : <Suspend objects={[object]} />)
-        }
-      >
-        {isStopped ? "Resume" : "Suspend"}
-      </button>
+      {askButton("Run now", <RunNow object={object} />)}
+      {doesNotRun(object, now.value)
+        ? askButton("Resume", <Resume objects={[object]} />)
+        : askButton("Suspend", <Suspend objects={[object]} />)}
       <button type="button" onClick={runAgain}>
         Run past times again
       </button>
@@ -64,24 +57,17 @@ const doesNotRun = (object: LockedCronJob, now: number): boolean =>
 export function RunActions({ object, run }: { object: LockedCronJob; run: Run }) {
   const { client } = useCluster();
   const { ledger } = useRecords(object);
-  if (!may(client, CHANGE, object.metadata.namespace)) return null;
+  if (!mayChange(client, object.metadata.namespace)) return null;
   const open = openRuns({ object, ledger }).find(({ job }) => job === run.job);
   if (open !== undefined && open.isEnding !== true) {
-    return jobsToStop(object).includes(open.job) ? null : (
-      <button type="button" onClick={() => ask(<Stop object={object} job={open.job} />)}>
-        Stop
-      </button>
-    );
+    const isRequested = jobsToStop(object).includes(open.job);
+    return isRequested ? null : askButton("Stop", <Stop object={object} job={open.job} />);
   }
   const isBroken = open !== undefined || ["Failed", "Stopped", "Missed"].includes(run.state);
   const isLost = isLostInRestore(run.reason);
   // Without the ledger, the page cannot tell whether the time has succeeded since.
   if (isBroken && !isLost && run.manual !== "trigger" && ledger !== undefined) {
-    return (
-      <button type="button" onClick={() => ask(<Retry object={object} tick={run.tick} />)}>
-        Retry
-      </button>
-    );
+    return askButton("Retry", <Retry object={object} tick={run.tick} />);
   }
   if (["Running", "Waiting", "Planned"].includes(run.state)) return null;
   const { tick, manual } = run;
@@ -93,34 +79,23 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
     ) : (
       <RunAgain object={object} from={tick} to={tick} />
     );
-  return (
-    <button type="button" onClick={() => ask(question)}>
-      {isLost ? "Run it anyway" : hasRun ? "Run again" : "Run it now"}
-    </button>
-  );
+  return askButton(isLost ? "Run it anyway" : hasRun ? "Run again" : "Run it now", question);
 }
 
 /** For all that the filter of the grid shows: suspend, resume. */
 export function ManyActions({ objects }: { objects: readonly LockedCronJob[] }) {
   const { client } = useCluster();
   const now = useSlowNow();
-  const allowed = objects.filter(({ metadata }) => may(client, CHANGE, metadata.namespace));
+  const allowed = objects.filter(({ metadata }) => mayChange(client, metadata.namespace));
   const idle = allowed.filter((object) => doesNotRun(object, now));
   const others = allowed.filter((object) => suspensionOf(object, now) === undefined);
   return (
     <div class="actions">
-      {others.length > 0 && (
-        <button type="button" onClick={() => ask(<Suspend objects={others} />)}>
-          Suspend {theseJobs(others.length)}
-        </button>
-      )}
-      {idle.length > 0 && (
-        <button type="button" onClick={() => ask(<Resume objects={idle} />)}>
-          Resume {theseJobs(idle.length)}
-        </button>
-      )}
+      {others.length > 0 && askButton(`Suspend ${theseJobs(others)}`, <Suspend objects={others} />)}
+      {idle.length > 0 && askButton(`Resume ${theseJobs(idle)}`, <Resume objects={idle} />)}
     </div>
   );
 }
 
-const theseJobs = (count: number): string => (count === 1 ? "this job" : `these ${count} jobs`);
+const theseJobs = ({ length }: readonly LockedCronJob[]): string =>
+  length === 1 ? "this job" : `these ${length} jobs`;

@@ -1,10 +1,10 @@
 /** What people enter in the dialogs. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { keyOf } from "../../api/names.ts";
 import type { Change } from "../../domain/manual/change.ts";
 import { timeText } from "../parts/time.tsx";
 import { tryOut } from "./steps.ts";
 import { fieldTime, timeOfField } from "./times.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 interface TimeFieldProps {
   label: string;
@@ -71,11 +71,10 @@ export function Preview({ objects, changeOf }: PreviewProps) {
       <p>Afterwards:</p>
       <ul class="said">
         {objects.map((object) => {
-          const { namespace, name, uid } = object.metadata;
           const { text, refusal } = tryOut(() => changeOf(object));
           return (
-            <li key={uid} class={refusal === undefined ? undefined : "wrong"}>
-              {refusal ?? `${keyOf(namespace, name)}: ${text}`}
+            <li key={object.metadata.uid} class={refusal === undefined ? undefined : "wrong"}>
+              {refusal ?? `${objectKey(object)}: ${text}`}
             </li>
           );
         })}

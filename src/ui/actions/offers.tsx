@@ -7,7 +7,7 @@ import { useCluster } from "../cluster/cluster.ts";
 import { Command } from "../parts/command.tsx";
 import { ask } from "./question.tsx";
 import { Retry } from "./retry.tsx";
-import { CHANGE, may } from "./rights.ts";
+import { mayChange } from "./rights.ts";
 import { RunNow } from "./run-now.tsx";
 import { Stop } from "./stop.tsx";
 import { Resume } from "./suspend.tsx";
@@ -26,7 +26,7 @@ export function Offers({ object, actions }: { object: LockedCronJob; actions: re
     const command = commandOf(object, action);
     if (question === undefined) return <Command purpose={purpose} text={command} />;
     return (
-      may(client, CHANGE, namespace) && (
+      mayChange(client, namespace) && (
         <button type="button" title={command} onClick={() => ask(question)}>
           {label}
         </button>

@@ -20,6 +20,12 @@ export function ask(question: VNode): void {
   asked.value = question;
 }
 
+export const askButton = (label: string, question: VNode): VNode => (
+  <button type="button" onClick={() => ask(question)}>
+    {label}
+  </button>
+);
+
 /** The browser gives the focus back to the button. After an action, another button may stand in its place. */
 function end(): void {
   asked.value = undefined;

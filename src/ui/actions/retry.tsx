@@ -1,5 +1,4 @@
 import { useState } from "preact/hooks";
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
@@ -13,13 +12,13 @@ import { timeText } from "../parts/time.tsx";
 import { useRecords } from "../runs/use-runs.ts";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 export function Retry({ object, tick }: { object: LockedCronJob; tick: number }) {
   const { client, now } = useCluster();
   const [id] = useState(newId);
   const [job, setJob] = useState<string>();
   const { ledger, history } = useRecords(object);
-  const { namespace, name } = object.metadata;
   const changeOf = (newest: LockedCronJob, itsLedger: Ledger | undefined) => {
     if (itsLedger === undefined || history === undefined) {
       throw new Refusal("The page does not know yet whether this time has succeeded.");
@@ -38,7 +37,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
   const { notes, refusal } = tryOut(() => changeOf(object, ledger));
   return (
     <Question
-      title={`Retry ${keyOf(namespace, name)}`}
+      title={`Retry ${objectKey(object)}`}
       verb="Retry"
       object={object}
       job={job}

@@ -1,5 +1,4 @@
 import { useState } from "preact/hooks";
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import {
   backfillRequested,
@@ -12,6 +11,7 @@ import { timeText } from "../parts/time.tsx";
 import { Check, TimeField } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 interface Props {
   object: LockedCronJob;
@@ -26,7 +26,6 @@ export function RunAgain({ object, ...given }: Props) {
   const [from, setFrom] = useState<number | undefined>(given.from);
   const [to, setTo] = useState<number | undefined>(given.to);
   const [isAtOnce, setAtOnce] = useState(false);
-  const { namespace, name } = object.metadata;
   const isComplete = from !== undefined && to !== undefined;
   const policy = isAtOnce ? "Allow" : "Forbid";
   const changeOf = (newest: LockedCronJob) => {
@@ -37,7 +36,7 @@ export function RunAgain({ object, ...given }: Props) {
   const { text, refusal } = isComplete ? tryOut(() => changeOf(object)) : {};
   return (
     <Question
-      title={`Run ${keyOf(namespace, name)} again`}
+      title={`Run ${objectKey(object)} again`}
       verb="Run again"
       steps={[changing(client, object, changeOf)]}
       refusal={refusal}

@@ -1,6 +1,5 @@
 import { useState } from "preact/hooks";
 import { isUnlimited } from "../../domain/ledger/ledger.ts";
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { present } from "../../base/present.ts";
@@ -10,6 +9,7 @@ import { useCluster } from "../cluster/cluster.ts";
 import { Check } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 export function RunNow({ object }: { object: LockedCronJob }) {
   const { client } = useCluster();
@@ -18,7 +18,6 @@ export function RunNow({ object }: { object: LockedCronJob }) {
   const [env, setEnv] = useState<Record<string, string>>({});
   const [args, setArgs] = useState("");
   const { metadata, spec, status } = object;
-  const key = keyOf(metadata.namespace, metadata.name);
   const given = Object.entries(env).filter(([, value]) => value !== "");
   const lines = args.split("\n").filter((line) => line !== "");
   const changes = present({
@@ -35,7 +34,7 @@ export function RunNow({ object }: { object: LockedCronJob }) {
   const { env: names = [], args: hasArgs = false } = spec.manualRuns ?? {};
   return (
     <Question
-      title={`Run ${key} now`}
+      title={`Run ${objectKey(object)} now`}
       verb="Run now"
       object={object}
       job={triggeredJob(metadata.name, id)}

@@ -1,5 +1,4 @@
 import { useState } from "preact/hooks";
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isNote, NOTE_FORM, resumed, suspended } from "../../client/requests/suspend.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
@@ -10,6 +9,7 @@ import { timeText } from "../parts/time.tsx";
 import { Preview, TimeField } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId } from "./steps.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 interface Props {
   objects: readonly LockedCronJob[];
@@ -88,6 +88,6 @@ export function Resume({ objects }: Props) {
 function nameOf(objects: readonly LockedCronJob[]): string {
   const [first] = objects;
   return first !== undefined && objects.length === 1
-    ? keyOf(first.metadata.namespace, first.metadata.name)
+    ? objectKey(first)
     : `${objects.length} LockedCronJobs`;
 }

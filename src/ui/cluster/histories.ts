@@ -7,7 +7,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { readHistory, type Kept } from "../../domain/history/object.ts";
 import { BATCH, type Past } from "../../domain/history/past-run.ts";
 import { systemTimers } from "../../base/clock.ts";
-import { hasReason } from "../../kube/errors.ts";
+import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { pause, retryDelayMs } from "../../kube/transport/waiting.ts";
@@ -29,16 +29,9 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
     const fieldSelector = `metadata.name=${name}`;
     // The rows are drawn before. Until then they have the newest runs, from the ledger.
     await new Promise((resolve) => setTimeout(resolve));
-    const found = client.list(resources.histories, { namespace, fieldSelector });
-    const items = await found.then(
-      (list) => list.items,
-      (error: unknown) => {
-        // A person without this right sees what the ledger and the status have.
-        if (hasReason(error, "Forbidden")) return [];
-        throw error;
-      },
-    );
-    return readHistory(items[0], unpack);
+    const list = client.list(resources.histories, { namespace, fieldSelector });
+    // A person without this right sees what the ledger and the status have.
+    return readHistory((await undefinedIfForbidden(list))?.items[0], unpack);
   }
 
   /** Until it succeeds, because no view asks again after a failure. */

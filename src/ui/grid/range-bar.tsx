@@ -3,7 +3,7 @@ import { useEffect } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesIn } from "../../client/requests/manual-runs.ts";
 import { ask } from "../actions/question.tsx";
-import { CHANGE, may } from "../actions/rights.ts";
+import { mayChange } from "../actions/rights.ts";
 import { RunAgain } from "../actions/run-again.tsx";
 import { setQuery } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -18,9 +18,8 @@ export function RangeBar() {
   if (range === undefined || object === undefined) return null;
   // Without a schedule, it has no times to run again.
   if (writtenSchedule(object) === undefined) return null;
-  return may(client, CHANGE, object.metadata.namespace) ? (
-    <Bar object={object} range={range} />
-  ) : null;
+  if (!mayChange(client, object.metadata.namespace)) return null;
+  return <Bar object={object} range={range} />;
 }
 
 const close = (): void => setQuery({ range: "" });

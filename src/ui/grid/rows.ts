@@ -1,5 +1,4 @@
 /** Which LockedCronJobs the grid shows, and in which order. */
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import type { blocksOf } from "../../domain/job/pods.ts";
@@ -7,6 +6,7 @@ import type { Presence } from "../../client/view/presence.ts";
 import { problemOf, blockIn } from "../../client/view/problem.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn } from "../../client/view/fleet.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 export interface Row {
   readonly key: string;
@@ -40,9 +40,8 @@ export function rowOf(
   blocks?: Blocks,
   presence?: Presence,
 ): Row {
-  const { namespace, name } = object.metadata;
   const block = blockIn(object, blocks);
-  return { key: keyOf(namespace, name), object, problem: problemOf(object, now, block, presence) };
+  return { key: objectKey(object), object, problem: problemOf(object, now, block, presence) };
 }
 
 type Blocks = ReturnType<typeof blocksOf>;

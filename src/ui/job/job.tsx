@@ -36,7 +36,14 @@ export function Job({ object }: { object: LockedCronJob }) {
   );
   return (
     <div class="job">
-      <Head object={current} />
+      <header>
+        <h1>
+          <span class="quiet">{object.metadata.namespace}/</span>
+          {object.metadata.name}
+        </h1>
+        <StateNow object={current} />
+        <JobActions object={current} />
+      </header>
       <When object={current} />
       <Related key={object.metadata.uid} object={object} />
       {object.spec.lock?.semaphores && (
@@ -47,20 +54,6 @@ export function Job({ object }: { object: LockedCronJob }) {
       <Calendar object={object} days={days} />
       <Spec object={object} />
     </div>
-  );
-}
-
-function Head({ object }: { object: LockedCronJob }) {
-  const { namespace, name } = object.metadata;
-  return (
-    <header>
-      <h1>
-        <span class="quiet">{namespace}/</span>
-        {name}
-      </h1>
-      <StateNow object={object} />
-      <JobActions object={object} />
-    </header>
   );
 }
 

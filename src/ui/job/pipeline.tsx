@@ -2,7 +2,7 @@
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { counts } from "../../domain/after/results.ts";
-import { to } from "../address.ts";
+import { toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { timeText } from "../parts/time.tsx";
@@ -115,16 +115,15 @@ const Missing = ({ name }: { name: string }) => (
 
 function Box({ node, object, time }: { node: Node; object: LockedCronJob; time: number }) {
   const run = runFor(node, useRuns(object), time);
-  const path = ["jobs", object.metadata.namespace, node.name];
   return (
     <>
-      <a href={to(path)} title={node.name}>
+      <a href={toJob(object.metadata)} title={node.name}>
         {node.name}
       </a>
       {run === undefined ? (
         <span class="quiet">No run</span>
       ) : (
-        <a href={to([...path, "runs", idOf(run)])} title={run.message}>
+        <a href={toJob(object.metadata, idOf(run))} title={run.message}>
           <Mark state={run.state} /> {labelOf(run)}
           {run.manual === "retry" && ", further try"}
           {run.tick !== time && `, ${timeText(run.tick)}`}

@@ -1,10 +1,10 @@
 /** When a LockedCronJob runs, in words. */
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseSchedule, type Schedule } from "../../domain/schedule/index.ts";
 import { scheduleSpecOf } from "../../client/view/runs.ts";
 import { inWords } from "../../client/view/schedule.ts";
 import { cityOf, dayAndTime, here, midnightOf, type OffsetAt } from "../parts/clock.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 /** One of the schedules of a LockedCronJob. */
 export interface Part {
@@ -19,23 +19,16 @@ export interface Part {
 }
 
 export function partsOf(object: LockedCronJob): Part[] {
-  const [{ metadata }, spec] = [object, scheduleSpecOf(object)];
-  const { dstPolicy, hashSeed: seed = keyOf(metadata.namespace, metadata.name) } = spec;
-  const entries =
+  const spec = scheduleSpecOf(object);
+  const { dstPolicy, hashSeed: seed = objectKey(object) } = spec;
+  const entries: NonNullable<typeof spec.schedules> =
     spec.schedules ?? (spec.schedule === undefined ? [] : [{ schedule: spec.schedule }]);
-  return entries.map(({ schedule: written, ...entry }) => {
-    const own = "timeZone" in entry ? entry.timeZone : undefined;
-    const timeZone = own ?? spec.timeZone ?? "UTC";
+  return entries.map(({ name, schedule: written, timeZone = spec.timeZone ?? "UTC" }) => {
     const parsed = parseSchedule(written, { timeZone, dstPolicy, seed, seconds: "auto" });
     const schedule = parsed.ok ? parsed.schedule : undefined;
     const expression = schedule?.resolved[0]?.schedule ?? written;
-    return {
-      name: "name" in entry ? entry.name : undefined,
-      expression,
-      words: schedule === undefined ? "" : inWords(expression, timeZone),
-      timeZone,
-      schedule,
-    };
+    const words = schedule === undefined ? "" : inWords(expression, timeZone);
+    return { name, expression, words, timeZone, schedule };
   });
 }
 

@@ -4,7 +4,7 @@ import { view } from "../address.ts";
 import { Filters } from "../grid/grid.tsx";
 import { filterOf, isShown } from "../grid/rows.ts";
 import { Window } from "../grid/window.tsx";
-import { here, utc, type OffsetAt } from "../parts/clock.ts";
+import { here, utc } from "../parts/clock.ts";
 import { useNextStep } from "../parts/next-step.ts";
 import type { Period } from "./bars.ts";
 import { hoursOf, rangeOf } from "./clock.ts";
@@ -13,7 +13,7 @@ import { pathOfLines } from "./paths.ts";
 import type { Plan } from "./plan.ts";
 import { Range } from "./range.tsx";
 import { PlanRow } from "./row.tsx";
-import { Top } from "./top.tsx";
+import { Top, type Axis } from "./top.tsx";
 import { usePlans, type Plans } from "./use-plans.ts";
 import { loadText } from "./words.ts";
 
@@ -43,6 +43,7 @@ function Overview({ found }: { found: Plans }) {
   }, [found, query]);
   const load = useMemo(() => loadOf(barsIn(shown), found), [shown]);
   const range = rangeOf(query.get("from") ?? "", query.get("to") ?? "", found);
+  const axis = { clock, period: found, range };
   const hit = range === undefined ? shown : plansIn(shown, range);
   return (
     <>
@@ -53,11 +54,9 @@ function Overview({ found }: { found: Plans }) {
           {range && `${hit.length} of ${shown.length} jobs`}
         </Range>
       </div>
-      <Top load={load} clock={clock} period={found} range={range} />
+      <Top load={load} {...axis} />
       {hit.length === 0 && <p>No LockedCronJob matches.</p>}
-      {hasChart && hit.length > 0 && (
-        <Table plans={hit} clock={clock} period={found} range={range} />
-      )}
+      {hasChart && hit.length > 0 && <Table plans={hit} {...axis} />}
       <p class="quiet">
         A pale bar stands for many runs. A dashed one does not run, because it is excluded or
         suspended. Only the operator can read calendars.
@@ -78,14 +77,7 @@ function plansIn(plans: readonly Plan[], { from, to }: Period): Plan[] {
   return found.toSorted((a, b) => a.next - b.next);
 }
 
-interface TableProps {
-  readonly plans: readonly Plan[];
-  readonly clock: OffsetAt;
-  readonly period: Period;
-  readonly range: Period | undefined;
-}
-
-function Table({ plans, clock, period, range }: TableProps) {
+function Table({ plans, clock, period, range }: Axis & { plans: readonly Plan[] }) {
   const hours = hoursOf(clock, period).map(({ at }) => at);
   const lines = pathOfLines([...hours, ...(range ? [range.from, range.to] : [])], period);
   return (

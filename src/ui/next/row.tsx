@@ -18,6 +18,7 @@ export function PlanRow({ plan, index, period, clock, lines }: RowProps) {
   const notes = notesOf(plan, clock, period);
   const isOver = plan.next === undefined && notes.length > 0;
   const said = [...notes, ...(isOver ? [] : [nextText(plan, clock, period)])].join(". ");
+  const label = barsText(plan.bars, clock);
   return (
     <div class="row plan" role="row" aria-rowindex={index + 1}>
       <JobHeader object={plan.row.object} />
@@ -25,38 +26,30 @@ export function PlanRow({ plan, index, period, clock, lines }: RowProps) {
         {said}
       </span>
       <span role="cell">
-        <Timeline {...{ plan, period, lines }} label={barsText(plan.bars, clock)} />
+        <svg
+          role="img"
+          aria-label={label}
+          viewBox={`0 0 ${minuteOf(period.to, period)} ${HEIGHT}`}
+          preserveAspectRatio="none"
+        >
+          <title>{label}</title>
+          {Object.entries({ hours: lines, ...pathsOf(plan, period) }).map(([name, path]) =>
+            path === "" ? null : <path key={name} class={name} d={path} />,
+          )}
+        </svg>
       </span>
     </div>
   );
 }
 
-interface TimelineProps extends Pick<RowProps, "plan" | "period" | "lines"> {
-  readonly label: string;
-}
-
-function Timeline({ plan, period, lines, label }: TimelineProps) {
-  const { bars, wanted, clockChange } = plan;
+/** By their class in the style sheet. */
+function pathsOf({ bars, wanted, clockChange }: Plan, period: Period): Record<string, string> {
   const bands = bars.filter(({ runs }) => runs > 1);
   const others = bars.filter(({ runs }) => runs === 1);
-  const paths = {
-    hours: lines,
+  return {
     wanted: pathOfBars(wanted, period),
     band: pathOfBars(bands, period),
     bars: pathOfBars(others, period),
     change: pathOfLines(clockChange === undefined ? [] : [clockChange.at], period),
   };
-  return (
-    <svg
-      role="img"
-      aria-label={label}
-      viewBox={`0 0 ${minuteOf(period.to, period)} ${HEIGHT}`}
-      preserveAspectRatio="none"
-    >
-      <title>{label}</title>
-      {Object.entries(paths).map(([name, path]) =>
-        path === "" ? null : <path key={name} class={name} d={path} />,
-      )}
-    </svg>
-  );
 }

@@ -11,15 +11,15 @@ const HEIGHT = 48;
 const STEP = 5 * MINUTE;
 const EDGE = 45 * MINUTE;
 
-interface TopProps {
-  readonly load: Load;
+/** What the chart and the rows below it share. */
+export interface Axis {
   readonly period: Period;
   readonly clock: OffsetAt;
   readonly range: Period | undefined;
 }
 
 /** How many run at once. It stays at the top while the rows scroll. */
-export function Top({ load: { most }, period, clock, range }: TopProps) {
+export function Top({ load: { most }, period, clock, range }: Axis & { load: Load }) {
   const { drawn = range, ...handlers } = useDrawnRange(period);
   const marks = hoursOf(clock, period);
   // At the edges of the screen there is no room for a text.

@@ -1,8 +1,8 @@
 /** The calendar of a LockedCronJob, as far as the page can know it. */
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hasHiddenTimes, scheduleSpecOf } from "../../client/view/runs.ts";
 import { parseSpec, type Schedule } from "../../domain/schedule/index.ts";
+import { objectKey } from "../../kube/resources.ts";
 
 /** Its schedule, and the same without spec.excludes. */
 type Read = { ok: true; schedule: Schedule; all: Schedule } | { ok: false; message: string };
@@ -11,10 +11,10 @@ const schedules = new WeakMap<LockedCronJob["spec"], Read>();
 
 /** Each version of a spec is parsed once. */
 export function readSchedules(object: LockedCronJob): Read {
-  const [{ metadata }, spec] = [object, scheduleSpecOf(object)];
+  const spec = scheduleSpecOf(object);
   const known = schedules.get(spec);
   if (known !== undefined) return known;
-  const key = keyOf(metadata.namespace, metadata.name);
+  const key = objectKey(object);
   const { excludes, ...others } = spec;
   const parsed = parseSpec(spec, key);
   const all = excludes === undefined ? parsed : parseSpec(others, key);

@@ -13,8 +13,14 @@ import { partsOf, readPart, type Part } from "../../manifests/documents.ts";
 import { otherScheduledKind, REWRITE } from "../../manifests/other-schedulers.ts";
 import { applyEdits, editsBetween } from "./edit.ts";
 import { asOther, type Fields, type Role } from "./kinds.ts";
-import { isOfKustomize, nameReferences, retargeted } from "./references.ts";
-import type { Context, Type } from "./references.ts";
+import {
+  isOfKustomize,
+  nameReferences,
+  retargeted,
+  type Context,
+  type Type,
+} from "./references.ts";
+import type { Problem } from "../../manifests/input.ts";
 
 export interface Task {
   file: string;
@@ -26,20 +32,14 @@ export interface Task {
   role: Role | undefined;
 }
 
-/** `place` is a file and a line, or a file and the name of an object. */
-interface Line {
-  place: string;
-  message: string;
-}
-
 export interface Result {
   text: string;
   /** How many objects have another kind now. */
   converted: number;
   /** Each of these lets the command fail. */
-  lost: Line[];
+  lost: Problem[];
   /** `lost` is among them. */
-  lines: Line[];
+  lines: Problem[];
 }
 
 const SHARED =
@@ -83,7 +83,7 @@ function planned(part: Part, task: Task): Result & { wanted: unknown; changed: s
   return { ...result, text, wanted, changed };
 }
 
-function lose(result: Result, line: Line): void {
+function lose(result: Result, line: Problem): void {
   result.lost.push(line);
   result.lines.push(line);
 }
@@ -94,7 +94,7 @@ function placeOf({ file, value }: Manifest): string {
 }
 
 function contextOf(task: Task, lineOf: (path: Path) => number, result: Result): Context {
-  const lineAt = (path: Path, message: string): Line => ({
+  const lineAt = (path: Path, message: string): Problem => ({
     place: `${task.file}:${lineOf(path)}`,
     message: `${pathText(path)}: ${message}`,
   });

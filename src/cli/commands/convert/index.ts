@@ -1,15 +1,13 @@
 /** `lockedcron convert`: CronJob to LockedCronJob and back. The rest of the text stays as people wrote it. */
 import path from "node:path";
-import { API_VERSION, KIND } from "../../../api/names.ts";
+import { KIND } from "../../../api/names.ts";
 import type { CommandSpec, Io } from "../../framework/command.ts";
 import { convertPart, type Task } from "./document.ts";
-import { NATIVE } from "./kinds.ts";
+import { NATIVE, OURS } from "./kinds.ts";
 import { useFinder } from "./kustomization.ts";
 import { partsOf } from "../../manifests/documents.ts";
 import { readInput } from "../../manifests/input.ts";
 import { FILENAME } from "../../framework/flags.ts";
-
-const OURS = { apiVersion: API_VERSION, kind: KIND };
 
 export const convert: CommandSpec = {
   example: "lockedcron convert cronjob.yaml > lockedcronjob.yaml",

@@ -47,6 +47,7 @@ export interface Converted {
   notes: string[];
 }
 
+export const OURS = { apiVersion: API_VERSION, kind: KIND };
 export const NATIVE = { apiVersion: "batch/v1", kind: "CronJob" };
 export const OTHER_DEFAULT =
   "this patch removes the policy, and the default is Allow in a CronJob and Forbid in a LockedCronJob. Set the policy instead";
@@ -96,9 +97,7 @@ export function asOther(source: Fields, now: number, role?: Role): Converted {
 function asOtherPatch(source: Fields): Converted {
   const spec = isRecord(source.spec) ? source.spec : {};
   const notes = spec.concurrencyPolicy === null ? [`spec.concurrencyPolicy: ${OTHER_DEFAULT}`] : [];
-  if (source.kind !== KIND) {
-    return { object: { ...source, apiVersion: API_VERSION, kind: KIND }, lost: [], notes };
-  }
+  if (source.kind !== KIND) return { object: { ...source, ...OURS }, lost: [], notes };
   const lost = Object.keys(spec)
     .filter((field) => !isNativeField(field))
     .map((field) => lossOf(field, "a CronJob has no such field. Remove it from this patch"));
@@ -107,7 +106,7 @@ function asOtherPatch(source: Fields): Converted {
 
 /** Nothing of a CronJob is lost. */
 function toLockedCronJob(source: Fields, role?: Role): Converted {
-  const object = { ...withoutServerFields(source), apiVersion: API_VERSION, kind: KIND };
+  const object = { ...withoutServerFields(source), ...OURS };
   const { spec } = source;
   if (!isRecord(spec)) return { object, lost: [], notes: [PATCH] };
   if (role === undefined) {

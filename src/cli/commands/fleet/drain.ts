@@ -4,7 +4,7 @@ import { resources } from "../../../kube/kinds.ts";
 import { FIELD_MANAGER } from "../../cluster/cluster.ts";
 import { explain, quote, type Call, type ExitCode, type Io } from "../../framework/command.ts";
 import { openFleet } from "./config.ts";
-import { membersOf, type Vote } from "./votes.ts";
+import { answeredMembers, type Vote } from "./votes.ts";
 
 export async function writeOrder(call: Call, io: Io, order: Order | null): Promise<ExitCode> {
   const [cluster = ""] = call.operands;
@@ -43,10 +43,7 @@ const DONE = {
 
 /** All that gave a sign of life, or have an order. */
 async function clustersOf(votes: readonly Vote[]): Promise<string[]> {
-  const members = await Promise.allSettled(votes.map(membersOf));
-  const fields = members.flatMap((one) =>
-    one.status === "fulfilled" ? Object.keys(one.value) : [],
-  );
+  const fields = (await answeredMembers(votes)).flatMap((data) => Object.keys(data));
   const names = fields.flatMap((field) => clusterNameIn(field) ?? []);
   return [...new Set(names)].toSorted();
 }

@@ -7,7 +7,7 @@ import { checkVote, installVote, put } from "./install.ts";
 import { moveTo } from "./move.ts";
 import { isLoopback, kubeconfigOf, openSites, type Site } from "./sites.ts";
 import { operatorNamespace, readFleetConfig, secretWith, type FleetConfig } from "./config.ts";
-import { atVote, ofEach, openVotes } from "./votes.ts";
+import { ofEach, openVotes } from "./votes.ts";
 
 const TIMEOUT_MS = 10_000;
 /** A replica relies on an answer of a vote for 45 s. Then its last request may take a moment. */
@@ -25,16 +25,13 @@ export async function joinFleet(call: Call, io: Io, settleMs = SETTLE_MS): Promi
     );
   }
   warn(sites, io);
-  const tokens = await Promise.all(
-    sites.map(({ name, client }) => atVote(name, () => installVote(client))),
-  );
+  const tokens = await ofEach(sites, ({ client }) => installVote(client));
   const kubeconfig = kubeconfigOf(sites, tokens);
-  const votes = openVotes(kubeconfig, TIMEOUT_MS).map((vote) => stack.use(vote));
+  const open = (text: string) => openVotes(text, TIMEOUT_MS).map((vote) => stack.use(vote));
+  const votes = open(kubeconfig);
   await ofEach(votes, checkVote);
   const configs = await configsOf(operated, namespace);
-  const before = configs.map(({ kubeconfig }) =>
-    openVotes(kubeconfig, TIMEOUT_MS).map((vote) => stack.use(vote)),
-  );
+  const before = configs.map((config) => open(config.kubeconfig));
   const others = new Map(before.flat().map((vote) => [vote.name, vote]));
   for (const { name } of votes) others.delete(name);
   const hasMoved = await moveTo({
@@ -47,13 +44,10 @@ export async function joinFleet(call: Call, io: Io, settleMs = SETTLE_MS): Promi
       number,
       votes: votesText((before[i] ?? []).map(({ name }) => name)),
     })),
-    tell: ({ number }) =>
-      Promise.all(
-        operated.map(({ name, client }) => {
-          const secret = secretWith(namespace, { kubeconfig, number });
-          return atVote(name, () => put(client, secrets, secret));
-        }),
-      ),
+    tell({ number }) {
+      const secret = secretWith(namespace, { kubeconfig, number });
+      return ofEach(operated, ({ client }) => put(client, secrets, secret));
+    },
   });
   const isNews = hasMoved || configs.some((old) => old.kubeconfig !== kubeconfig);
   await io.out(nextSteps(sites, namespace, isNews));
@@ -71,12 +65,8 @@ function warn(sites: readonly Site[], io: Io): void {
 
 /** What the operators know until now. The newest one comes last, so its addresses count. */
 async function configsOf(sites: readonly Site[], namespace: string): Promise<FleetConfig[]> {
-  const all = sites.map(({ name, client }) =>
-    atVote(name, () => readFleetConfig(client, namespace)),
-  );
-  return (await Promise.all(all))
-    .filter((config) => config !== undefined)
-    .toSorted((a, b) => a.number - b.number);
+  const all = await ofEach(sites, ({ client }) => readFleetConfig(client, namespace));
+  return all.filter((config) => config !== undefined).toSorted((a, b) => a.number - b.number);
 }
 
 function nextSteps(sites: readonly Site[], namespace: string, isNews: boolean): string {

@@ -8,7 +8,7 @@ import { NoMajority } from "../../../fleet/paxos/poll.ts";
 import { copyRegisters } from "./copy.ts";
 import { copied, holds, isReady, listOf, ordersOf, started, stopped, type List } from "./lists.ts";
 import { changeNext } from "./next.ts";
-import { BUSY, editMembers, membersOf, ofEach, type Vote } from "./votes.ts";
+import { BUSY, editMembers, membersOf, ofEach, answeredMembers, type Vote } from "./votes.ts";
 
 export interface Move {
   /** All that the fleet shall have. They answer. */
@@ -42,14 +42,11 @@ export async function moveTo(o: Move): Promise<boolean> {
 
 /** @returns undefined when there is no fleet yet */
 async function newestOf(o: Move): Promise<List | undefined> {
-  const answers = await Promise.allSettled([...o.votes, ...o.others].map(membersOf));
-  const found = answers.flatMap((answer) =>
-    answer.status === "fulfilled" ? (listOf(answer.value) ?? []) : [],
-  );
+  const all = [...o.votes, ...o.others];
+  const found = (await answeredMembers(all)).flatMap((data) => listOf(data) ?? []);
   const [newest] = [...found, ...o.told].toSorted((a, b) => b.number - a.number);
   for (let list = newest; ;) {
     if (list === undefined) return undefined;
-    const all = [...o.votes, ...o.others];
     const next = await changeNext(list, all, (seen) => seen).catch(explainLoss);
     if (next?.list === undefined) return list;
     list = next.list;

@@ -107,12 +107,13 @@ type Member = Report["clusters"][number];
 function clustersIn(answers: readonly Answer[], roster: Roster, now: number): Member[] {
   const found = [...idsIn(answers.map(({ members }) => members))];
   const counting = answers.filter(({ vote }) => roster.problemWith(vote) === undefined);
-  const turnsOf = turnsIn(answers);
+  const holders = statesIn(answers).map(([, { holder }]) => holder);
   const members = found.map((id) => {
     const lastSign = lastSignOf(id, answers);
     const state = now - lastSign > SILENT_MS ? ("silent" as const) : ("live" as const);
     const order = roster.orderFor(id);
-    return { id, name: nameOf(id), state, lastSign, turns: turnsOf(id), ...present({ order }) };
+    const turns = holders.filter((holder) => holder === id).length;
+    return { id, name: nameOf(id), state, lastSign, turns, ...present({ order }) };
   });
   return members
     .map((member) => {
@@ -190,12 +191,6 @@ function jobProblems(
     ...differing(answers, clusters).filter(([key]) => !explained.has(key)),
     ...objects.flatMap((object) => misspelt(object, clusters)),
   ];
-}
-
-/** For how many LockedCronJobs each cluster has the turn. */
-function turnsIn(answers: readonly Answer[]): (cluster: Cluster) => number {
-  const holders = statesIn(answers).map(([, { holder }]) => holder);
-  return (cluster) => holders.filter((holder) => holder === cluster).length;
 }
 
 /** Mutexes have registers, too. */

@@ -20,11 +20,8 @@ export async function showStatus(call: Call, io: Io): Promise<ExitCode> {
   for (const { name, warning } of report.votes) {
     if (warning !== undefined) io.error(`Warning: voter ${name}: ${warning}.\n`);
   }
-  return Object.values(report)
-    .flat()
-    .some(({ problem }) => problem !== undefined)
-    ? 1
-    : 0;
+  const entries = Object.values(report).flat();
+  return entries.some(({ problem }) => problem !== undefined) ? 1 : 0;
 }
 
 /** The votes know only a hash of each spec. */

@@ -69,6 +69,12 @@ export async function readMembers({ client }: Vote): Promise<Members> {
 
 export const membersOf = async (vote: Vote): Promise<Data> => (await readMembers(vote)).data;
 
+/** As membersOf, of each vote that answers. */
+export async function answeredMembers(votes: readonly Vote[]): Promise<Data[]> {
+  const answers = await Promise.allSettled(votes.map(membersOf));
+  return answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+}
+
 /** @returns the new version; undefined when a replica has written in between */
 export async function writeMembers(
   { client }: Vote,
@@ -127,5 +133,7 @@ export async function atVote<T>(name: string, work: () => Promise<T>): Promise<T
 }
 
 /** The answers of all, in their order. */
-export const ofEach = <T>(votes: readonly Vote[], read: (vote: Vote) => Promise<T>): Promise<T[]> =>
-  Promise.all(votes.map((vote) => atVote(vote.name, () => read(vote))));
+export const ofEach = <V extends { name: string }, T>(
+  votes: readonly V[],
+  read: (vote: V) => Promise<T>,
+): Promise<T[]> => Promise.all(votes.map((vote) => atVote(vote.name, () => read(vote))));

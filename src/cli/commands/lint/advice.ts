@@ -84,13 +84,14 @@ function elsewhere(parent: Path, stem: string): string | undefined {
   return place === undefined ? SYNONYMS.get(stem) : pathText(place);
 }
 
-const ENDS = "and begin and end with a letter or digit";
-const LABEL = `must have only lower case letters, digits and "-", ${ENDS}`;
+export const ENDS = "and begin and end with a letter or digit";
+export const OF_SHORT_NAME = `must have only lower case letters, digits and "-", ${ENDS}`;
+export const OF_OBJECT_NAME = `must have only lower case letters, digits, "-" and ".", ${ENDS}`;
 
 const localName = (field: string, value: string): string =>
   value.includes("/")
     ? `${field} cannot cross namespaces. Put both objects into one namespace, and write only the name`
-    : `must have only lower case letters, digits, "-" and ".", ${ENDS}`;
+    : OF_OBJECT_NAME;
 
 /** The pattern of a field in words; undefined for a field that people do not write. */
 export function patternInWords(path: Path, value: string, isQuantity: boolean): string | undefined {
@@ -102,10 +103,10 @@ export function patternInWords(path: Path, value: string, isQuantity: boolean): 
       return localName("cronJobRef", value);
     case "spec.lock.mutexes":
     case "spec.lock.semaphores.name":
-      return `must be name or namespace/name. Each part may have 63 characters, ${LABEL}`;
+      return `must be name or namespace/name. Each part may have 63 characters, ${OF_SHORT_NAME}`;
     case "spec.schedules.name":
     case "spec.fleet.prefer":
-      return LABEL;
+      return OF_SHORT_NAME;
     case "spec.excludes.dates":
       return "must be a day such as 2026-12-24, or a range such as 2026-12-24/2027-01-01";
     case "spec.manualRuns.env":

@@ -1,5 +1,5 @@
 /** Fields that defeat each other, by the rules of the operator. Some rules need the other jobs, so they run after the last file. */
-import { keyOf, splitKey } from "../../../api/names.ts";
+import { splitKey } from "../../../api/names.ts";
 import { conflictsIn, conflictText, type Spec } from "../../../domain/conflicts/index.ts";
 import type { NamedSpec } from "../../../domain/conflicts/rule.ts";
 import { templateFactsOf, type TemplateFacts } from "../../../domain/conflicts/template.ts";
@@ -28,11 +28,11 @@ function pathsIn(value: unknown, path: Path): Path[] {
 
 /** Only for a valid spec. */
 export function outlineOf(
-  { name, namespace, spec: { jobTemplate, ...spec } }: Subject,
+  { key, spec: { jobTemplate, ...spec } }: Subject,
   { lineOf }: Manifest,
 ): Outline {
   return {
-    key: keyOf(namespace, name),
+    key,
     spec,
     template: jobTemplate && templateFactsOf(jobTemplate),
     lines: new Map(pathsIn(spec, []).map((path) => [path.join("."), lineOf(["spec", ...path])])),

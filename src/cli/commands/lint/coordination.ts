@@ -20,10 +20,10 @@ export interface Relations {
 }
 
 /** @param spec empty for a manifest with a wrong type. Its name still exists */
-export function relationsOf({ name, namespace, spec }: Subject, { lineOf }: Manifest): Relations {
+export function relationsOf({ key, namespace, spec }: Subject, { lineOf }: Manifest): Relations {
   const { after, fleet, lock } = spec;
   return {
-    key: keyOf(namespace, name),
+    key,
     spec: present({ after, fleet }),
     lines: (after ?? []).map((_, i) => lineOf(["spec", "after", i])),
     semaphores: (lock?.semaphores ?? []).map(({ name: own, slots }, i) => ({

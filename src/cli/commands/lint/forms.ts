@@ -2,6 +2,7 @@
 import { quote } from "../../framework/command.ts";
 import type { Path } from "../../manifests/manifests.ts";
 import type { Report } from "./schema.ts";
+import { ENDS, OF_OBJECT_NAME, OF_SHORT_NAME } from "./advice.ts";
 
 /** Judges a value whose type is known to be right. */
 export type Check<T> = (value: T, path: Path, error: Report) => void;
@@ -39,20 +40,11 @@ export function between(least: number, most: number): Check<number> {
 const WORD = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const DOMAIN = `${WORD}(\\.${WORD})*`;
 const LABEL = "[A-Za-z0-9]([-\\w.]{0,61}[A-Za-z0-9])?";
-const ENDS = "and begin and end with a letter or digit";
 const OF_LABEL = `at most 63 letters, digits, "-", "_" and ".", ${ENDS}`;
 
-export const shortName = form(
-  new RegExp(`^${WORD}$`),
-  63,
-  `must have only lower case letters, digits and "-", ${ENDS}`,
-);
+export const shortName = form(new RegExp(`^${WORD}$`), 63, OF_SHORT_NAME);
 export const OBJECT_NAME = new RegExp(`^${DOMAIN}$`);
-export const objectName = form(
-  OBJECT_NAME,
-  253,
-  `must have only lower case letters, digits, "-" and ".", ${ENDS}`,
-);
+export const objectName = form(OBJECT_NAME, 253, OF_OBJECT_NAME);
 const KEY = `^((?=[^/]{1,253}/)${DOMAIN}/)?${LABEL}$`;
 const OF_KEY = `a key must have ${OF_LABEL}. A domain and "/" may stand before it`;
 export const labelKey = form(new RegExp(KEY), 317, OF_KEY);

@@ -3,10 +3,8 @@ import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { duration } from "../../../base/text.ts";
 import { atOffsetMismatch, parseSpec } from "../../../domain/schedule/index.ts";
 import { inWords } from "../../../client/view/schedule.ts";
-import { schedulePath, type Subject } from "./rules.ts";
+import { JOB, schedulePath, type Subject } from "./rules.ts";
 import type { Report } from "./schema.ts";
-
-const JOB = ["spec", "jobTemplate", "spec"];
 
 /** Only for a valid spec. */
 export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
@@ -50,8 +48,8 @@ export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
 }
 
 /** Says each schedule in words. */
-export function explainSchedules({ name, namespace, spec }: Subject, note: Report): void {
-  const parsed = parseSpec(spec, `${namespace}/${name}`);
+export function explainSchedules({ key, spec }: Subject, note: Report): void {
+  const parsed = parseSpec(spec, key);
   if (!parsed.ok) return;
   for (const [i, { schedule, timeZone }] of parsed.schedule.resolved.entries()) {
     note(schedulePath(spec.schedules && i), `${inWords(schedule, timeZone)} (${timeZone})`);
@@ -68,12 +66,8 @@ const DEADLINES = [
 const LONGEST_DEADLINE_SECONDS = 366 * 86_400;
 
 /** Says each deadline as a time of day, for the first run after `now`. */
-export function explainDeadlines(
-  { name, namespace, spec }: Subject,
-  now: number,
-  note: Report,
-): void {
-  const parsed = parseSpec(spec, `${namespace}/${name}`);
+export function explainDeadlines({ key, spec }: Subject, now: number, note: Report): void {
+  const parsed = parseSpec(spec, key);
   if (!parsed.ok) return;
   const { next, dueAt, timestamp } = parsed.schedule;
   for (const [field, verb] of DEADLINES) {

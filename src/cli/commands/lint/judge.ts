@@ -1,5 +1,5 @@
 /** Reads the files, judges each manifest, and prints the findings. */
-import { API_VERSION, GROUP, KIND } from "../../../api/names.ts";
+import { API_VERSION, GROUP, KIND, keyOf } from "../../../api/names.ts";
 import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { isIcs } from "../../../calendars/read.ts";
 import { isRecord } from "../../../base/is-record.ts";
@@ -28,6 +28,7 @@ import { pathText, readDocument, type Manifest, type Path } from "../../manifest
 import { partsOf } from "../../manifests/documents.ts";
 import { readInput, type Input, type Problem } from "../../manifests/input.ts";
 import { otherScheduledKind, REWRITE } from "../../manifests/other-schedulers.ts";
+import { present } from "../../../base/present.ts";
 
 /** Only a list of dates has it. */
 const DATE_LINE = /^\d{4}-\d\d-\d\d/m;
@@ -174,7 +175,7 @@ function judge(manifest: Manifest, now: number): JudgedManifest {
   checkRepeated(manifest.node, [], reporter("warning"));
   // The rules rely on the types of the fields.
   const spec = isSound ? (withoutNulls(value.spec) as LockedCronJobSpec) : {};
-  const subject = { name, namespace, spec, isStored: "uid" in metadata };
+  const subject = { key: keyOf(namespace, name), namespace, spec, isStored: "uid" in metadata };
   if (isSound) {
     checkRules(subject, error);
     if (subject.spec.jobTemplate !== undefined) checkJob(subject.spec.jobTemplate, error);
@@ -187,12 +188,7 @@ function judge(manifest: Manifest, now: number): JudgedManifest {
     // People should not find a wrong schedule only after they have corrected everything else.
     const { schedule, timeZone } = value.spec;
     if (typeof schedule === "string" && (timeZone === undefined || typeof timeZone === "string")) {
-      checkSchedule(
-        { schedule, ...(timeZone !== undefined && { timeZone }) },
-        `${namespace}/${name}`,
-        ["spec"],
-        error,
-      );
+      checkSchedule({ schedule, ...present({ timeZone }) }, subject.key, ["spec"], error);
     }
   }
   const isValid = findings.every(({ severity }) => severity !== "error");

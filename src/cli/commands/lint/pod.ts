@@ -110,13 +110,8 @@ export const toleration: Check<Toleration> = (one, path, error) => {
 export const expression: Check<{ operator: string; values?: string[] }> = (one, path, error) => {
   const { operator, values } = one;
   const ofNodes = path.includes("nodeAffinity") ? ["Gt", "Lt"] : [];
-  oneOf(
-    "DoesNotExist",
-    "Exists",
-    "In",
-    "NotIn",
-    ...ofNodes,
-  )(operator, [...path, "operator"], error);
+  const operators = oneOf("DoesNotExist", "Exists", "In", "NotIn", ...ofNodes);
+  operators(operator, [...path, "operator"], error);
   if (["In", "NotIn"].includes(operator) && !isSet(values)) {
     error([...path, "values"], `Required value: the operator ${operator} needs it`);
   }

@@ -1,5 +1,5 @@
 /** The rules of the CRD beyond its schema, and what the operator would say of the schedule. */
-import { MAX_NAME_LENGTH } from "../../../api/names.ts";
+import { MAX_NAME_LENGTH, type Key } from "../../../api/names.ts";
 import { SPEC } from "../../../api/spec/index.ts";
 import { OWN_POLICIES } from "../../../api/spec/runs.ts";
 import type { Schema } from "../../../api/spec/schema.ts";
@@ -14,11 +14,12 @@ import {
   readExclude,
 } from "../../../domain/schedule/index.ts";
 import type { Path } from "../../manifests/manifests.ts";
+import { OF_OBJECT_NAME } from "./advice.ts";
 import { OBJECT_NAME } from "./forms.ts";
 import type { Report } from "./schema.ts";
 
 export interface Subject {
-  name: string;
+  key: Key;
   namespace: string;
   spec: LockedCronJobSpec;
   /** It comes from a cluster, which has filled in the defaults. */
@@ -68,7 +69,7 @@ export function checksOf({ rules = [], properties = {}, items }: Schema, select:
   ];
 }
 
-const JOB = ["spec", "jobTemplate", "spec"];
+export const JOB = ["spec", "jobTemplate", "spec"];
 
 /** The CEL rules of the CRD: those of src/api/spec, and those of tools/crd/job-template.ts. A test finds one that is missing. */
 export const RULES: readonly Check[] = [
@@ -89,22 +90,14 @@ export const RULES: readonly Check[] = [
 ];
 
 export function checkName(name: string, error: Report): void {
-  if (name.length > MAX_NAME_LENGTH) {
-    error(
-      ["metadata", "name"],
-      `Invalid value: ${JSON.stringify(name)}: must be no more than ${MAX_NAME_LENGTH} characters`,
-    );
-  }
-  if (name !== "" && !OBJECT_NAME.test(name)) {
-    error(
-      ["metadata", "name"],
-      `Invalid value: ${JSON.stringify(name)}: must have only lower case letters, digits, "-" and ".", and begin and end with a letter or digit`,
-    );
-  }
+  const wrong = (why: string): void =>
+    error(["metadata", "name"], `Invalid value: ${JSON.stringify(name)}: ${why}`);
+  if (name.length > MAX_NAME_LENGTH) wrong(`must be no more than ${MAX_NAME_LENGTH} characters`);
+  if (name !== "" && !OBJECT_NAME.test(name)) wrong(OF_OBJECT_NAME);
 }
 
 /** Only for a spec whose fields have the right types. */
-export function checkRules({ name, namespace, spec }: Subject, error: Report): void {
+export function checkRules({ key, spec }: Subject, error: Report): void {
   for (const { find, message } of RULES) for (const path of find(spec)) error(path, message);
   const { suspendUntil } = spec;
   if (suspendUntil !== undefined && parseInstant(suspendUntil) === null) {
@@ -117,12 +110,11 @@ export function checkRules({ name, namespace, spec }: Subject, error: Report): v
     if (!read.ok) error(["spec", "excludes", i, ...read.path], `Invalid value: ${read.message}`);
   }
   if ((spec.schedule === undefined) === (spec.schedules === undefined)) return;
-  const identity = `${namespace}/${name}`;
-  if (when.schedules === undefined) return checkSchedule(when, identity, ["spec"], error);
+  if (when.schedules === undefined) return checkSchedule(when, key, ["spec"], error);
   // One by one: together, only the first mistake would be reported.
   for (const [i, entry] of when.schedules.entries()) {
     const alone = { ...when, schedules: [entry] };
-    checkSchedule(alone, identity, ["spec", "schedules", i], error);
+    checkSchedule(alone, key, ["spec", "schedules", i], error);
   }
 }
 
@@ -157,16 +149,12 @@ export const schedulePath = (index: number | undefined): Path =>
   index === undefined ? ["spec", "schedule"] : ["spec", "schedules", index, "schedule"];
 
 /** What is allowed, but may surprise; `now` in ms. */
-export function checkDoubts(
-  { name, namespace, spec, isStored }: Subject,
-  now: number,
-  warn: Report,
-): void {
+export function checkDoubts({ key, spec, isStored }: Subject, now: number, warn: Report): void {
   if (!isStored && spec.cronJobRef !== undefined && spec.concurrencyPolicy === "Forbid") {
     const message = `has no effect: the policy comes from the CronJob. Set Forbid there, or ${OWN_POLICIES.join(" or ")} here`;
     warn(["spec", "concurrencyPolicy"], message);
   }
-  const parsed = parseSpec(spec, `${namespace}/${name}`);
+  const parsed = parseSpec(spec, key);
   if (!parsed.ok) return;
   const { schedule } = parsed;
   const where: Path = ["spec", spec.schedules === undefined ? "schedule" : "schedules"];

@@ -31,7 +31,7 @@ import { objectList } from "./object-list.ts";
 import { uncoveredText } from "./uncovered.ts";
 import { findBlocks } from "../../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../../cluster/presence.ts";
-import { ALL_NAMESPACES, CLUSTER } from "../../framework/flags.ts";
+import { ALL_NAMESPACES, CLUSTER, SELECTOR } from "../../framework/flags.ts";
 
 export const list: CommandSpec = {
   example: "lockedcron list --all-namespaces",
@@ -40,13 +40,7 @@ export const list: CommandSpec = {
 With -o wide, it also shows the whole schedule, the concurrency policy, the last success and the images. With json, yaml or name, it prints what kubectl get prints.`,
   flags: [
     { ...ALL_NAMESPACES, help: "List those of all namespaces." },
-    {
-      name: "selector",
-      selects: true,
-      short: "l",
-      value: "LABELS",
-      help: "List only those that have these labels, such as team=billing.",
-    },
+    { ...SELECTOR, help: "List only those that have these labels, such as team=billing." },
     { name: "problems", help: "List only those that have a problem." },
     {
       name: "not-ready",
@@ -96,12 +90,8 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     .filter(({ item }) => !switches.has("not-ready") || healthOf(item)?.status !== "True")
     .toSorted((a, b) => soonestFirst(a.item, b.item));
   if (output === "json" || output === "yaml") {
-    await io.out(
-      objectList(
-        shown.map(({ stored }) => stored),
-        output,
-      ),
-    );
+    const objects = shown.map(({ stored }) => stored);
+    await io.out(objectList(objects, output));
   } else if (output === "name") await io.out(shown.map(nameOf).join(""));
   else if (shown.length > 0) await io.out(rowsOf(shown, call, io.now()));
   else io.error(whyNone(call, namespace, items.length));
@@ -147,14 +137,11 @@ function whyNone(
 const nameOf = ({ item }: Listed): string =>
   `${KIND.toLowerCase()}.${GROUP}/${item.metadata.name}\n`;
 
-function soonestFirst(a: LockedCronJob, b: LockedCronJob): number {
-  // Times of one form sort as text. Those without one come last.
-  const [x, y] = [a, b].map(({ status }) => status?.nextScheduleTime ?? "never") as [
-    string,
-    string,
-  ];
-  return x.localeCompare(y) || a.metadata.name.localeCompare(b.metadata.name);
-}
+/** Times of one form sort as text. Those without one come last. */
+const timeOf = ({ status }: LockedCronJob): string => status?.nextScheduleTime ?? "never";
+
+const soonestFirst = (a: LockedCronJob, b: LockedCronJob): number =>
+  timeOf(a).localeCompare(timeOf(b)) || a.metadata.name.localeCompare(b.metadata.name);
 
 /** A column that says the same in each row is left out, so that the rows fit on a screen. */
 function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: number): string {

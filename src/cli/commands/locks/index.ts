@@ -84,13 +84,13 @@ function locksIn({ metadata, spec }: StoredRecord): Held[] {
     .filter((run) => !isOver(run) && run.lockKey !== "")
     .flatMap((run) => {
       const prefix = run.lockKey.slice(0, run.lockKey.lastIndexOf(`:${key}`));
-      const mutexes = (run.lock?.mutexes ?? []).map((mutex) => ({
-        key,
-        run,
+      const own = { key, run, lockKey: run.lockKey };
+      const ofMutex = (mutex: string): Held => ({
+        ...own,
         mutex,
         lockKey: mutexLockKey(prefix, mutex),
-      }));
-      return [{ key, run, lockKey: run.lockKey }, ...mutexes];
+      });
+      return [own, ...(run.lock?.mutexes ?? []).map(ofMutex)];
     });
 }
 

@@ -4,14 +4,14 @@
  */
 import { Refusal } from "../../../domain/manual/change.ts";
 import { withCluster } from "../../cluster/cluster.ts";
-import type { Call, CommandSpec, ExitCode } from "../../framework/command.ts";
+import type { Call, CommandSpec, ExitCode, Mistake } from "../../framework/command.ts";
 import { printManifests } from "./manifests.ts";
 import { moveMany, showMany } from "./many.ts";
 import { checkAll, planOf, type Way } from "./plan.ts";
 import { risksOf } from "./risks.ts";
 import { select } from "./select.ts";
 import type { Move, Step } from "./state.ts";
-import { ALL_NAMESPACES, CLUSTER } from "../../framework/flags.ts";
+import { ALL_NAMESPACES, CLUSTER, SELECTOR } from "../../framework/flags.ts";
 
 const UNTIL_THE_END =
   "Do not stop this command. If it stops, repeat it: until it is done, no run starts.";
@@ -37,13 +37,7 @@ With --all, --all-namespaces or --selector, a failure does not stop the others, 
     { name: "back", help: "Move from the LockedCronJob to the CronJob." },
     { name: "all", help: "All of the namespace." },
     { ...ALL_NAMESPACES, help: "All of all namespaces." },
-    {
-      name: "selector",
-      selects: true,
-      short: "l",
-      value: "LABELS",
-      help: "All that have these labels, such as team=billing.",
-    },
+    SELECTOR,
     {
       name: "dry-run",
       help: "Show the steps, or a table of many, and change nothing. It needs no operator.",
@@ -109,7 +103,7 @@ function textOf({ text, notes = [], stopsRuns }: Step, index: number): string {
   return [`${index + 1}. ${text}\n`, ...all.map((note) => `   ${note}\n`)].join("");
 }
 
-function problems({ operands, values, switches }: Call): string[] {
+function problems({ operands, values, switches }: Call): Mistake[] {
   const many = ["all", "all-namespaces", "selector"].find(
     (flag) => switches.has(flag) || flag in values,
   );
@@ -119,7 +113,9 @@ function problems({ operands, values, switches }: Call): string[] {
     operands.length === 0 &&
       !many &&
       "NAME is missing. Or add --all, --all-namespaces or --selector.",
-    operands.length > 0 && many && `NAME and --${many} do not go together. Keep one of them.`,
+    operands.length > 0 &&
+      many !== undefined &&
+      `NAME and --${many} do not go together. Keep one of them.`,
     isBack &&
       values.by !== undefined &&
       "--by does not work with --back, which goes back the way that it finds. Remove --by.",
@@ -127,5 +123,5 @@ function problems({ operands, values, switches }: Call): string[] {
       isBack &&
       "--output does not work with --back. For the manifest of a CronJob, use lockedcron convert --to cronjob.",
     prints && !isBack && !switches.has("dry-run") && "--output works only with --dry-run. Add it.",
-  ].filter((text) => typeof text === "string");
+  ];
 }

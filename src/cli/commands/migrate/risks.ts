@@ -1,8 +1,8 @@
 /** What can go wrong with a CronJob as it is today. */
-import { keyOf } from "../../../api/names.ts";
 import { effectText, parseSpec } from "../../../domain/schedule/index.ts";
 import { ago, parseTime, rfc3339 } from "../../../base/text.ts";
 import type { Pair } from "./state.ts";
+import { objectKey } from "../../../kube/resources.ts";
 
 /** One scheduled time without a success may be a run that is still active. */
 const TIMES_WITHOUT_SUCCESS = 2;
@@ -17,8 +17,8 @@ export function risksOf({ cronJob, locked }: Pair, now: number): string[] {
     const active = status.active?.length ?? 0;
     risks.push(active > 1 ? `${active} runs overlap` : "runs may overlap");
   }
-  const key = keyOf(metadata.namespace, metadata.name);
-  const parsed = parseSpec({ ...spec, dstPolicy: "Kubernetes" }, key);
+
+  const parsed = parseSpec({ ...spec, dstPolicy: "Kubernetes" }, objectKey(cronJob));
   if (!parsed.ok) return risks;
   const [change] = parsed.schedule.clockChanges(now);
   if (change !== undefined) {

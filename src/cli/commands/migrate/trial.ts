@@ -42,34 +42,25 @@ export async function tryJob(
   );
 }
 
-/** Why the API server refuses the Job of the operator, as the status of this version says. */
-function refusalIn(locked: LockedCronJob): string | undefined {
-  const { status, message, observedGeneration } =
-    conditionOf(locked, ConditionType.TemplateAccepted) ?? {};
-  return status === "False" && observedGeneration === locked.metadata.generation
-    ? message
-    : undefined;
-}
-
 /**
  * @param isOurs this command has created the LockedCronJob, and removes it again
- * @throws if the API server refuses its Job
+ * @throws if the API server refuses its Job, as the status of this version says
  */
 export async function failIfRefused(
   { client, namespace }: Move,
   locked: LockedCronJob,
   isOurs: boolean,
 ): Promise<void> {
-  const refusal = refusalIn(locked);
-  if (refusal === undefined) return;
-  const { name, uid } = locked.metadata;
+  const { name, uid, generation } = locked.metadata;
+  const accepted = conditionOf(locked, ConditionType.TemplateAccepted);
+  if (accepted?.status !== "False" || accepted.observedGeneration !== generation) return;
   if (isOurs) {
     await undefinedIfGone(
       client.delete(lockedCronJobs, { namespace, name }, { preconditions: { uid } }),
     );
   }
   throw new Error(
-    `the API server refuses the Job of the operator, so the CronJob was not moved: ${refusal}. ` +
+    `the API server refuses the Job of the operator, so the CronJob was not moved: ${accepted.message}. ` +
       "Allow such Jobs, and repeat this command",
   );
 }

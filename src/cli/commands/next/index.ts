@@ -100,7 +100,8 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
     },
     { name: "jsonl", help: "Read questions from standard input, one JSON object per line." },
   ],
-  problems({ values, lists, switches }, now) {
+  problems(call, now) {
+    const { values, lists, switches } = call;
     const choices = CHOICES.filter((name) => lists[name]?.length);
     if (switches.has("jsonl")) {
       return [...Object.keys(values), ...switches]
@@ -109,10 +110,11 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
         .concat(choices.map((name) => `--${name} does not go with --jsonl.`));
     }
     const alone = values.calendar === undefined ? choices : [];
-    const { problems } = checkFlags(values, switches, now);
+    const { problems } = checkFlags(call, now);
     return [...problems, ...alone.map((name) => `--${name} needs --calendar.`)];
   },
-  async run({ values, lists, switches }, io) {
+  async run(call, io) {
+    const { values, lists, switches } = call;
     if (switches.has("jsonl")) return answerLines(io);
     const [only, except] = CHOICES.map((name) => (lists[name]?.length ? lists[name] : undefined));
     // Repetitions are read for some years around this instant.
@@ -125,7 +127,7 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
       io.error(`lockedcron next: --calendar: ${calendar.message}\n`);
       return 1;
     }
-    const { question } = checkFlags(values, switches, io.now(), calendar?.times);
+    const { question } = checkFlags(call, io.now(), calendar?.times);
     if (question === undefined) return 2;
     const doubt = doubtOf(values.schedule ?? "", values["time-zone"])?.message ?? [];
     const times = nextTimes(question);
@@ -136,12 +138,7 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
   },
 };
 
-function checkFlags(
-  values: Call["values"],
-  switches: Call["switches"],
-  now: number,
-  excluded?: ExcludedTimes,
-): Checked {
+function checkFlags({ values, switches }: Call, now: number, excluded?: ExcludedTimes): Checked {
   const { schedule, after, count, name } = values;
   const given = {
     schedule,

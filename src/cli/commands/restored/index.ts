@@ -1,7 +1,6 @@
 /** `lockedcron restored`: what a restore from a backup has left for a person to decide. */
 import { keyOf } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
-import { parseLedger } from "../../../domain/ledger/json.ts";
 import { withReference } from "../../../domain/takeover/reference.ts";
 import { Refusal, type Change } from "../../../domain/manual/change.ts";
 import { dismissed, startRequested, type Choice } from "../../../client/requests/restored.ts";
@@ -16,13 +15,7 @@ import {
   type Cluster,
   type Named,
 } from "../../cluster/cluster.ts";
-import {
-  quote,
-  type Call,
-  type CommandSpec,
-  type ExitCode,
-  type Io,
-} from "../../framework/command.ts";
+import type { Mistake, Call, CommandSpec, ExitCode, Io } from "../../framework/command.ts";
 import {
   absenceText,
   isMissing,
@@ -33,8 +26,17 @@ import {
 import { declareRestore } from "./declare.ts";
 import { entryOf, reportText } from "./report.ts";
 import { recordsOf } from "../retry.ts";
-import { ALL_NAMESPACES, CLUSTER, NAME } from "../../framework/flags.ts";
+import {
+  ALL_NAMESPACES,
+  CLUSTER,
+  NAME,
+  NO_OPERATOR_NAMESPACE,
+  ofOperator,
+} from "../../framework/flags.ts";
 import { carryOut } from "../../cluster/write.ts";
+import { objectKey } from "../../../kube/resources.ts";
+import { ownLedger } from "../../../client/cluster.ts";
+import { notATime } from "../backfill.ts";
 
 export const restored: CommandSpec = {
   example: "lockedcron restored --all-namespaces",
@@ -72,12 +74,7 @@ export const restored: CommandSpec = {
     },
     { name: "dismiss", help: "Start nothing, and end the condition Restored and its alert." },
     { name: "declare", help: "Tell the operator that the whole cluster was restored." },
-    {
-      name: "operator-namespace",
-      value: "NAME",
-      help: "Namespace of the operator. Needed for --declare.",
-      suggest: "namespace",
-    },
+    ofOperator("Needed for --declare."),
     ...CLUSTER,
   ],
   problems: problemsOf,
@@ -136,15 +133,13 @@ async function search({ client, ...cluster }: Cluster, { switches }: Call) {
     client.list(lockedCronJobs, { namespace, map: withReference }),
     client.list(ledgers, { namespace }),
   ]);
-  const keyIn = ({ metadata }: Pick<LockedCronJob, "metadata">) =>
-    keyOf(metadata.namespace, metadata.name);
-  const contents = new Map(stored.map((one) => [keyIn(one), one.spec.contents]));
+  const records = new Map(stored.map((one) => [objectKey(one), one]));
   const open: LockedCronJob[] = [];
   const unseen: string[] = [];
   for (const object of objects) {
-    const parsed = parseLedger(contents.get(keyIn(object)));
-    if (!parsed.ok || parsed.ledger.owner !== object.metadata.uid) unseen.push(keyIn(object));
-    else if (needsReview(restoreStatus(object, parsed.ledger))) open.push(object);
+    const ledger = ownLedger(object, records.get(objectKey(object)));
+    if (ledger === undefined) unseen.push(objectKey(object));
+    else if (needsReview(restoreStatus(object, ledger))) open.push(object);
   }
   return { objects, open, unseen };
 }
@@ -211,57 +206,41 @@ const WORKS_WITH: Readonly<Record<string, readonly Mode[]>> = {
   output: ["list"],
 };
 
-type Mistake = [isMade: boolean, text: string];
-
 /** Only the first mistake: the others mostly follow from it. */
-function problemsOf({ operands, values, switches }: Call): string[] {
+function problemsOf({ operands, values, switches }: Call): Mistake[] {
   const has = (flag: string): boolean => switches.has(flag) || values[flag] !== undefined;
   const modes = MODES.filter(has);
   const [mode = "list"] = modes;
   const hasName = operands.length > 0;
   const ways = [has("run"), has("from") || has("to"), has("all")].filter(Boolean).length;
   const [from, to] = [parseInstant(values.from ?? ""), parseInstant(values.to ?? "")];
-  const mistakes: Mistake[] = [
-    [modes.length > 1, `--${modes.join(" and --")} do not go together. Keep one of them.`],
-    [
-      mode === "declare" && !has("operator-namespace"),
-      "--operator-namespace is missing. Add --operator-namespace lockedcron-system.",
-    ],
-    [mode === "declare" && hasName, "--declare is for all jobs of the cluster. Remove the name."],
-    ...Object.entries(WORKS_WITH).map(([flag, fits]): Mistake => {
+  const mistakes = [
+    modes.length > 1 && `--${modes.join(" and --")} do not go together. Keep one of them.`,
+    mode === "declare" && !has("operator-namespace") && NO_OPERATOR_NAMESPACE,
+    mode === "declare" && hasName && "--declare is for all jobs of the cluster. Remove the name.",
+    ...Object.entries(WORKS_WITH).map(([flag, fits]) => {
       const text =
         mode === "list"
           ? `--${flag} works only with --${fits.join(" or --")}.`
           : `--${flag} does not work with --${mode}. Remove it.`;
-      return [has(flag) && !fits.includes(mode), text];
+      return has(flag) && !fits.includes(mode) && text;
     }),
-    [
-      hasName && has("all-namespaces"),
+    hasName &&
+      has("all-namespaces") &&
       "NAME and --all-namespaces do not go together. Use -n for its namespace.",
-    ],
-    [
-      mode === "start" && !hasName,
+    mode === "start" &&
+      !hasName &&
       "NAME is missing. --start works for one LockedCronJob at a time.",
-    ],
-    [
-      mode === "start" && ways !== 1,
+    mode === "start" &&
+      ways !== 1 &&
       "Choose the times in one way: --run TIME, or --from TIME --to TIME, or --all.",
-    ],
-    [mode === "dismiss" && !hasName && !has("all"), "NAME is missing. Or add --all."],
-    [
-      mode === "dismiss" && hasName && has("all"),
+    mode === "dismiss" && !hasName && !has("all") && "NAME is missing. Or add --all.",
+    mode === "dismiss" &&
+      hasName &&
+      has("all") &&
       "NAME and --all do not go together. Keep one of them.",
-    ],
-    ...["run", "from", "to"].map((flag): Mistake => [
-      has(flag) && parseInstant(values[flag] ?? "") === null,
-      `--${flag}: ${quote(values[flag])} is not a time such as 2026-01-31T00:00:00Z.`,
-    ]),
-    [(from ?? -Infinity) > (to ?? Infinity), "--to is before --from. Swap them."],
+    ...["run", "from", "to"].map((flag) => has(flag) && notATime(flag, values[flag])),
+    (from ?? -Infinity) > (to ?? Infinity) && "--to is before --from. Swap them.",
   ];
-  return (
-    mistakes
-      .find(([isMade]) => isMade)
-      ?.slice(1)
-      .map(String) ?? []
-  );
+  return mistakes.filter(Boolean).slice(0, 1);
 }

@@ -1,6 +1,5 @@
 /** `lockedcron suspend` and `lockedcron resume`: for some LockedCronJobs by their spec, for the whole cluster by a switch. */
 import { randomUUID } from "node:crypto";
-import { keyOf } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { Refusal, type Change } from "../../../domain/manual/change.ts";
 import { isNote, NOTE_FORM, resumed, suspended } from "../../../client/requests/suspend.ts";
@@ -11,6 +10,7 @@ import { readCurrent, refuseBesideCronJob } from "../../../client/cluster.ts";
 import { withCluster, lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
 import {
   quote,
+  type Mistake,
   type Call,
   type CommandSpec,
   type ExitCode,
@@ -20,18 +20,20 @@ import {
 import { pauseCluster, resumeCluster } from "./pause.ts";
 import { warnIfUnheard } from "../../cluster/presence.ts";
 import { writeAsked } from "../../cluster/write.ts";
-import { ALL_NAMESPACES, CLUSTER, NAME } from "../../framework/flags.ts";
+import {
+  ALL_NAMESPACES,
+  CLUSTER,
+  NAME,
+  NO_OPERATOR_NAMESPACE,
+  ofOperator,
+  SELECTOR,
+} from "../../framework/flags.ts";
+import { objectKey } from "../../../kube/resources.ts";
 
 /** Which LockedCronJobs to suspend or to resume, when they have no names. */
 const MANY: readonly Flag[] = [
   { name: "all", help: "All LockedCronJobs of the namespace." },
-  {
-    name: "selector",
-    selects: true,
-    short: "l",
-    value: "LABELS",
-    help: "All that have these labels, such as team=billing.",
-  },
+  SELECTOR,
   { ...ALL_NAMESPACES, help: "With --all or --selector: look in all namespaces." },
 ];
 
@@ -41,12 +43,7 @@ const SWITCH: readonly Flag[] = [
     name: "cluster",
     help: "Act on the whole cluster. Only its administrators may do so.",
   },
-  {
-    name: "operator-namespace",
-    value: "NAME",
-    help: "Namespace of the operator. Needed for --cluster.",
-    suggest: "namespace",
-  },
+  ofOperator("Needed for --cluster."),
 ];
 
 export const suspend: CommandSpec = {
@@ -100,10 +97,9 @@ With --cluster, the whole cluster continues. LockedCronJobs that are suspended s
   ],
   problems: (call) => [
     ...selectionProblems(call),
-    ...said([
-      call.switches.has("cluster") && call.values.note !== undefined,
+    call.switches.has("cluster") &&
+      call.values.note !== undefined &&
       "--note does not work with --cluster. Remove it.",
-    ]),
   ],
   run: withCluster((cluster, call, io) => {
     if (call.switches.has("cluster")) return resumeCluster(cluster, call, io);
@@ -116,45 +112,36 @@ With --cluster, the whole cluster continues. LockedCronJobs that are suspended s
   }),
 };
 
-/** The texts of the mistakes that were made. */
-const said = (...mistakes: [isMade: boolean, text: string][]): string[] =>
-  mistakes.flatMap(([isMade, text]) => (isMade ? [text] : []));
-
-function selectionProblems({ operands, values, switches }: Call): string[] {
+function selectionProblems({ operands, values, switches }: Call): Mistake[] {
   const [all, cluster] = [switches.has("all"), switches.has("cluster")];
   const bySelector = values.selector !== undefined;
-  const ways = said(
-    [operands.length > 0, "NAME"],
-    [all, "--all"],
-    [bySelector, "--selector"],
-    [cluster, "--cluster"],
-  );
+  const ways = [
+    operands.length > 0 && "NAME",
+    all && "--all",
+    bySelector && "--selector",
+    cluster && "--cluster",
+  ].filter(Boolean);
   const inNamespace = values["operator-namespace"] !== undefined;
-  return said(
-    [ways.length === 0, "NAME is missing. Or add --all, --selector or --cluster."],
-    [ways.length > 1, `${ways.join(" and ")} do not go together. Keep one of them.`],
-    [
-      switches.has("all-namespaces") && !all && !bySelector,
+  return [
+    ways.length === 0 && "NAME is missing. Or add --all, --selector or --cluster.",
+    ways.length > 1 && `${ways.join(" and ")} do not go together. Keep one of them.`,
+    switches.has("all-namespaces") &&
+      !all &&
+      !bySelector &&
       "--all-namespaces works only with --all or --selector.",
-    ],
-    [
-      cluster && !inNamespace,
-      "--operator-namespace is missing. Add --operator-namespace lockedcron-system.",
-    ],
-    [!cluster && inNamespace, "--operator-namespace works only with --cluster."],
-  );
+    cluster && !inNamespace && NO_OPERATOR_NAMESPACE,
+    !cluster && inNamespace && "--operator-namespace works only with --cluster.",
+  ];
 }
 
-function whyProblems({ values: { until, note = "" } }: Call, now: number): string[] {
+function whyProblems({ values: { until, note = "" } }: Call, now: number): Mistake[] {
   const end = until === undefined ? Infinity : endOf(until, now);
-  return said(
-    [
-      end === null,
+  return [
+    end === null &&
       `--until: ${quote(until)} is not a time such as 2027-01-04T06:00:00Z, nor one number with m, h or d, such as 90m.`,
-    ],
-    [end !== null && end <= now, `--until: ${quote(until)} has passed.`],
-    [!isNote(note), `--note: ${NOTE_FORM}.`],
-  );
+    end !== null && end <= now && `--until: ${quote(until)} has passed.`,
+    !isNote(note) && `--note: ${NOTE_FORM}.`,
+  ];
 }
 
 const UNIT_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 };
@@ -179,11 +166,11 @@ async function changeEach(
 ): Promise<ExitCode> {
   const { client, namespace } = cluster;
   const isNamed = operands.length > 0;
-  const where = switches.has("all-namespaces") ? {} : { namespace };
-  const labels = selector === undefined ? {} : { labelSelector: selector };
+  const within = switches.has("all-namespaces") ? undefined : namespace;
+  const selection = { namespace: within, labelSelector: selector };
   const found = isNamed
     ? [...new Set(operands)].map((name) => () => client.get(lockedCronJobs, { namespace, name }))
-    : (await client.list(lockedCronJobs, { ...where, ...labels })).items.map((item) => () => item);
+    : (await client.list(lockedCronJobs, selection)).items.map((item) => () => item);
   const written: LockedCronJob[] = [];
   const done: LockedCronJob[] = [];
   let failed = 0;
@@ -191,12 +178,10 @@ async function changeEach(
     try {
       const object = await read();
       const { text, body } = await changeOf(object);
-      const { namespace, name } = object.metadata;
       if (isNamed || body !== undefined) await writeAsked(client, object, body, io);
       if (body !== undefined) written.push(object);
       done.push(object);
-      const key = keyOf(namespace, name);
-      if (isNamed || body !== undefined) await io.out(`${key}: ${text}\n`);
+      if (isNamed || body !== undefined) await io.out(`${objectKey(object)}: ${text}\n`);
     } catch (error) {
       const isAnswer = isKubeError(error) && error.status >= 400;
       if (!(error instanceof Refusal) && !isAnswer) throw error;
@@ -209,7 +194,7 @@ async function changeEach(
   if (command === "resume") await warnIfUnheard(cluster, written, io);
   if (found.length === 0) {
     const which = selector === undefined ? "" : ` with ${selector}`;
-    const place = switches.has("all-namespaces") ? "" : ` in namespace ${namespace}`;
+    const place = within === undefined ? "" : ` in namespace ${namespace}`;
     io.error(`No LockedCronJobs found${which}${place}.\n`);
     return 1;
   }
