@@ -227,7 +227,9 @@ function isBehindRequest(facts: RunFacts, active: readonly Run[], own: Schedule)
     const job = jobOf(jobs, run.runId);
     return job !== undefined && wentFirst(run, job, dueAt);
   });
-  return isHeldBack(facts, spared, "Forbid");
+  // A Job of the provider excuses the wait only while it is being stopped.
+  const isStopping = activeJobsOfProvider(owner).some(({ deleting }) => deleting);
+  return (spared.length > 0 || isStopping) && isHeldBack(facts, spared, "Forbid");
 }
 
 /** By what Kubernetes says. A run that is over, and only stands in the ledger, is no reason. */

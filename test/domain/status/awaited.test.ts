@@ -44,10 +44,9 @@ const started = (count = 1): Run[] =>
   Array.from({ length: count }, (_, i) => aStartedRun({ tick: TEN - i * HOUR }));
 
 /** The CronJob that it has taken over has a running Job. */
-function besideCronJob(world: World): World {
-  return {
-    owner: resolved(factsOf(world).owner, { name: "old", jobs: [aJobView({ runId: undefined })] }),
-  };
+function besideCronJob(world: World, job: Partial<JobView> = {}): World {
+  const jobs = [aJobView({ runId: undefined, ...job })];
+  return { owner: resolved(factsOf(world).owner, { name: "old", jobs }) };
 }
 
 function checkRequests(cases: [situation: string, world: World, awaited?: string][]): void {
@@ -312,6 +311,12 @@ describe("the scheduled run that has to get the next Job", () => {
       due(NOON),
     ],
     ["is none behind a Job of the CronJob", besideCronJob({})],
+    [
+      "is the due one if Replace has not stopped that Job",
+      besideCronJob({ spec: replace }),
+      due(NOON),
+    ],
+    ["is none while Replace stops that Job", besideCronJob({ spec: replace }, { deleting: true })],
     ["is none while Replace stops one run to make room", oneIsStopping(2)],
     ["is the due one if there is room without that", oneIsStopping(3), due(NOON)],
     [
