@@ -5,8 +5,9 @@ import { lastUntil, type Turn } from "../ledger/turn.ts";
 import type { JobView } from "../job/job.ts";
 import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger/ledger.ts";
 import { isOrphan, ledgerOf, type DecisionInput, type HandOver } from "../decide/types.ts";
-import { abandon, type Decision } from "../decide/steps.ts";
+import { abandon, nothing, type Decision } from "../decide/steps.ts";
 import type { InSight } from "./sight.ts";
+import { hasWaited } from "../decide/timing.ts";
 
 export type FleetInput = DecisionInput & InSight;
 
@@ -24,11 +25,20 @@ export function handOverOf(input: FleetInput, run: Run): Omit<HandOver, "isNameT
   };
 }
 
+/** The Job controller needs much less to fail a Job whose deadline has passed, ms. */
+const FAILS_WITHIN_MS = 5_000;
+
 /** A Job that has had no pod does not use up its time, if the run can still move. */
 export function withMove(input: FleetInput, step: Decision): Decision {
   if (step.do === "finish" && mayMove(input, step.run, step.job)) {
     const message = `Job ${step.job.name} got no pod, so another cluster may start the run`;
     return { ...step, again: true, reason: Reason.OtherCluster, message };
+  }
+  // Replace would record a Job as stopped that was just made to fail, so that its run can move.
+  const isEnding =
+    step.do === "stop" && step.job.expired === true && mayMove(input, step.run, step.job);
+  if (isEnding && !hasWaited(input, `expired ${step.job.uid}`, FAILS_WITHIN_MS)) {
+    return nothing(Reason.StandBy, `Job ${step.job.name} got no pod, and is about to fail`);
   }
   if (step.do !== "lookAtPods" || step.reason !== Reason.PodsPending) return step;
   const moves = step.job.unready === true && mayMove(input, step.run, step.job) && hasOthers(input);

@@ -117,6 +117,14 @@ describe("while a Job has had no pod", () => {
   const endTurn: Want = { do: "endTurn", reason };
   const unready = { job: { ...job, unready: true }, now: NOON + 30_000, spec: {} } as const;
   const look: Want = { do: "lookAtPods", reason: "PodsPending", isLate: false };
+  const replaced = (more: Partial<JobView>, waitedMs: number) =>
+    podless({
+      spec: { concurrencyPolicy: "Replace" },
+      job: { ...job, ...more },
+      now: ONE_PM,
+      askedForMs: () => waitedMs,
+    });
+  const stop: Want = { do: "stop", reason: "Replaced" };
   const older = aStartedRun({ tick: ELEVEN, jobUID: "job-0" });
   const olderJob = aJobView({
     name: older.jobName,
@@ -133,6 +141,17 @@ describe("while a Job has had no pod", () => {
     ],
     ["it releases the job if no other cluster may get the run", podless(OTHER_IS_OFF), endTurn],
     ["it releases the job once the next run is due", podless({ now: ONE_PM }), endTurn],
+    [
+      "Replace waits for a Job that was made to fail, so that its run can move",
+      replaced({ expired: true }, 4_999),
+      idle(ONE_PM + 1, "StandBy"),
+    ],
+    [
+      "Replace stops that Job if it has not failed after 5 seconds",
+      replaced({ expired: true }, 5_000),
+      stop,
+    ],
+    ["Replace stops any other Job at once", replaced({}, 0), stop],
     ["the look at its pods may move the run", podless(unready), { ...look, moves: true }],
     [
       "that look moves nothing if no other cluster may get the run",

@@ -316,6 +316,11 @@ describe("the scheduled run that has to get the next Job", () => {
       besideCronJob({ spec: replace }),
       due(NOON),
     ],
+    [
+      "is the due one under Replace behind a request whose Job has ended",
+      active([aStartedRun(manual)], { spec: replace }, { outcome: "Complete", createdAt: NOON }),
+      due(NOON),
+    ],
     ["is none while Replace stops that Job", besideCronJob({ spec: replace }, { deleting: true })],
     ["is none while Replace stops one run to make room", oneIsStopping(2)],
     ["is the due one if there is room without that", oneIsStopping(3), due(NOON)],
