@@ -32,6 +32,8 @@ export interface Sweeper {
   dueAtOnce(): number;
   /** Time of the last pulse, local clock, ms. */
   beatAt(): number;
+  /** The process was paused, so its caches are old. That ends with the second pulse after it, when the watches have caught up. */
+  isCatchingUp(): boolean;
 }
 
 /** We look at the clock so long before each pulse, ms. */
@@ -101,6 +103,7 @@ export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
   const isWithin = (times: number): boolean =>
     o.localClock.monotonic() - burst.at < times * burstMs(burst.size);
   let beatAt = o.localClock.now();
+  let gapMs = 0;
   let wasWrong = false;
   let wasPaused = false;
 
@@ -125,7 +128,7 @@ export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
 
   return {
     beat() {
-      const gapMs = o.localClock.now() - beatAt;
+      gapMs = o.localClock.now() - beatAt;
       beatAt = o.localClock.now();
       const wrong = isClockWrong({ clockSkewMs: o.correctedClock.skewMs() });
       const hasChanged = wasWrong !== wrong;
@@ -140,7 +143,7 @@ export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
         // Any of them may have a run that waits.
         sweep([...parts.keys()]);
       } else if (gapMs <= PAUSED_MS) {
-        // After a pause the caches are old. The next pulse sweeps, when the watches have caught up.
+        // After a pause, the next pulse sweeps (isCatchingUp).
         const now = o.correctedClock.now();
         sweep(parts.agenda.due(now));
         for (const key of parts.chores.due(now))
@@ -150,5 +153,6 @@ export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
     pauseSeen: () => void (wasPaused = true),
     dueAtOnce: () => (isWithin(WHOLE_LIFE) ? burst.size : 1),
     beatAt: () => beatAt,
+    isCatchingUp: () => Math.max(gapMs, o.localClock.now() - beatAt) > PAUSED_MS,
   };
 }

@@ -40,7 +40,7 @@ export function createStatusReports(
     schedules: ScheduleCache;
     setbacks: Pick<Setbacks, "of" | "electionWait">;
     extensions?: StatusExtensions;
-    /** Runs are due and have to start first. */
+    /** Runs are due and have to start first, or a status would be made from old caches. */
     busy(): boolean;
     burstMs?(): number;
     keys(): Iterable<Key>;

@@ -115,6 +115,18 @@ describe("a burst of 1,000", () => {
   });
 });
 
+it("a process that was paused catches up from when it wakes until its second pulse", async () => {
+  const { time, beat, sweeper } = aSweeper();
+  await beat(5_000);
+  expect(sweeper.isCatchingUp()).toBe(false);
+  await time.pass(5_001);
+  expect(sweeper.isCatchingUp()).toBe(true);
+  await beat(0);
+  expect(sweeper.isCatchingUp()).toBe(true);
+  await beat(1_000);
+  expect(sweeper.isCatchingUp()).toBe(false);
+});
+
 it("after a pause of the cluster, every key is looked at, as if all were due at once", async () => {
   const { state, beat, later, sweeper } = aSweeper(["first", "second"]);
   state.paused = true;
