@@ -45,6 +45,8 @@ export const fleetCommand = (...words: string[]): string =>
     ...flag("operator-namespace", reader().operatorNamespace),
   );
 
-/** A line to print behind messages of the operator, which knows no kubeconfig. */
-export const flagsNote = (): string =>
-  command() && `A command in a message of the operator also needs: ${command()}\n`;
+/** A line to print behind messages of the operator, which knows no kubeconfig. Empty if they name no program. */
+export const flagsNote = (messages: readonly (string | undefined)[]): string =>
+  command() && messages.some((text = "") => /\b(lockedcron|kubectl) /.test(text))
+    ? `A command in a message of the operator also needs: ${command()}\n`
+    : "";

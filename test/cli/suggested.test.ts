@@ -27,11 +27,19 @@ it.each([
     () => fleetCommand("drain", "eu-1", "--lost"),
   ],
   ["lockedcron restored -A --context prod", () => command("lockedcron", "restored", "-A")],
-  ["A command in a message of the operator also needs: --context prod\n", flagsNote],
+  [
+    "A command in a message of the operator also needs: --context prod\n",
+    () => flagsNote([undefined, "To see why, run: lockedcron fleet status"]),
+  ],
 ])("the chosen cluster is in %s", (expected, build) => {
   expect(build()).not.toContain("--context");
   setReader(() => ({ context: "prod", operatorNamespace: "cron" }));
   expect(build()).toBe(expected);
+});
+
+it("the flags are not named behind messages without a command", () => {
+  setReader(() => ({ context: "prod" }));
+  expect(flagsNote([undefined, "replica lockedcron-6d5f holds the mutex"])).toBe("");
 });
 
 it("a shell reads each word as it was meant", () => {

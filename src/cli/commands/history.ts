@@ -64,7 +64,7 @@ In a fleet, each cluster has only its own runs.`,
   run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
     const kept = await historyOf({ ...cluster, name });
     if (kept.problem !== undefined)
-      io.error(`Older runs are left out. ${kept.problem}\n${flagsNote()}`);
+      io.error(`Older runs are left out. ${kept.problem}\n${flagsNote([kept.problem])}`);
     const [head, lines] = switches.has("days")
       ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values, DAY_MS))]
       : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];

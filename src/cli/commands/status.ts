@@ -114,6 +114,7 @@ export function describe(
   const note = behind
     ? "The operator has not seen your last change yet. This status is older.\n\n"
     : "";
+  const flags = flagsNote([JSON.stringify(told)]);
   return [
     note + facts,
     actionsSection(object, problems, doubtOf(found.upstream, now)),
@@ -136,7 +137,7 @@ export function describe(
         .map((d) => [d.time, d.scheduledTime, d.decision, d.reason, d.message]),
       ["DECIDED AT", "SCHEDULED FOR", "DECISION", "REASON", "MESSAGE"],
     ),
-    flagsNote() && `\n${flagsNote()}`,
+    flags && `\n${flags}`,
   ].join("");
 }
 

@@ -34,7 +34,7 @@ export function Why({ object, run, found }: WhyProps) {
         <p class="sentence">{sentenceOf(asked)}</p>
         {text !== undefined && <p>{text}</p>}
         <Offers object={object} actions={actions} />
-        {run.message !== undefined && (actions[0] ?? text) && <p class="quiet">{flagsNote()}</p>}
+        {flagsNote([run.message]) && <p class="quiet">{flagsNote([run.message])}</p>}
       </div>
       <dl>
         {factsOf(asked).map(({ name, value, title, isCode }) => (

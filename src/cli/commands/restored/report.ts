@@ -61,7 +61,7 @@ export function reportText(entries: readonly Entry[]): string {
         problem === undefined ? [] : [[`Problem of ${keyOf(namespace, name)}: ${problem}`]],
       ),
     ),
-    entries.some(({ problem }) => problem !== undefined) && flagsNote(),
+    flagsNote(entries.map(({ problem }) => problem)),
     nextSteps(entries.filter((entry) => entry.needsReview)),
   ]
     .filter(Boolean)
