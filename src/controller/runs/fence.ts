@@ -1,8 +1,9 @@
 /**
- * The last check before a claim, and before each POST. A process sends only within 15 s after it has renewed its membership Lease.
+ * A check before each election, and before each POST. A process sends only within 15 s after it has renewed its membership Lease.
  * The others prove a silent process dead by overwriting that Lease, when its pod is gone or after 15 minutes
  * (membership/fencing.ts). So a frozen process that wakes up fails here. Its attempts are "past" REQUEST_BOUND_MS later. A POST
- * that arrives after those four minutes, or after a person has removed the finalizer, can create a second Job.
+ * that arrives after those four minutes, or after a person has removed the finalizer, can create a second Job. That includes
+ * the POST of a process that freezes for so long between this check and its request.
  */
 import type { Needs } from "../context.ts";
 import { notAMember, type StepInput, type StepResult } from "../step.ts";

@@ -32,7 +32,7 @@ import { decideCoordinated, initLedger, ledgerTroubleOf } from "./ledger.ts";
 /** As long as a request may take by default, ms. */
 const HANGS_MS = 10_000;
 
-/** A step that has failed may hang again, at a webhook. So it comes after all others, and not right before a run. */
+/** A step that has failed may hang again, at a webhook. So it comes after all others, and `dropFinalizer` not right before a run. */
 export function decideWith(extensions: DecisionExtensions, snapshot: Snapshot): Decision {
   const { pausedUntil, now } = snapshot;
   if (pausedUntil === undefined) return decideStep(extensions, snapshot);

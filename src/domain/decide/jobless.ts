@@ -43,6 +43,7 @@ export function decideJobless(input: DecisionInput, run: Run): Decision | undefi
   }
   if (answer.is !== "skip") return createJob(input, run, fates, answer.until);
   const missed = abandon(run, answer.reason, answer.message);
+  // The CronJob's Job has the name, so it refuses a late POST for as long as it exists.
   if (isNameTaken && answer.reason === Reason.StartedByCronJob)
     return isTime(input, input.oursAt(run)) ? missed : undefined;
   const left = noneInFlight && missed.reason === Reason.CreateRefused ? whenRefused : undefined;

@@ -29,7 +29,10 @@ export interface Claim extends Names {
   hasRetry?: boolean;
 }
 
-/** THE COMMIT POINT: adds the run with its first attempt, marks its scheduled time as decided, and gives it the next token. */
+/**
+ * THE COMMIT POINT: adds the run with the next token, and marks its scheduled time as decided, or its request as carried out. The
+ * run has its first attempt, unless it waits for a mutex.
+ */
 export function claim(ledger: Ledger, claimed: Claim): Ledger {
   const { by, superseded, outdated, passed, locks, manual, hasRetry, ...names } = claimed;
   const token = ledger.token + 1;
