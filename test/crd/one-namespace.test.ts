@@ -81,6 +81,10 @@ describe.each(["view", "edit"])("the role %s", (role) => {
   });
 });
 
+test("the command that asks Redis through a replica is for the chosen cluster", async () => {
+  expect((await site.command("locks")).error).toMatch(/kubectl .*--kubeconfig \S+ exec /);
+});
+
 test("an administrator sees only the namespace of -n", async () => {
   expect((await site.command("locks", "-n", TEAM)).out).toContain("database");
   expect((await site.command("locks", "-n", "one-namespace-system")).out).toBe(

@@ -55,11 +55,15 @@ describe.concurrent("lockedcron", () => {
       code: 1,
       error: expect.stringContaining(`To end it first: lockedcron stop ${name}`),
     });
-    expect(await command("stop", name)).toMatchObject({
+    const stopped = await command("stop", name);
+    expect(stopped).toMatchObject({
       code: 0,
       out: expect.stringContaining(`stop requested for Job ${job}.`),
     });
-    expect(await command("retry", name, "--wait")).toMatchObject({
+    const offer = `If its work is still to do: lockedcron retry ${name} .*--run ${job}\n`;
+    expect(stopped.out).toMatch(new RegExp(offer));
+    const chosen = name === "daily" ? ["--run", String(job)] : [];
+    expect(await command("retry", name, ...chosen, "--wait")).toMatchObject({
       code: 0,
       out: expect.stringContaining("has succeeded."),
     });

@@ -233,3 +233,53 @@ it("the status of a job that waits offers the choices for an earlier run that ma
     `lockedcron retry load -n team --context prod --run ${JOB} --unfinished`,
   ]);
 });
+
+const missedAfter = (...names: string[]): LockedCronJob => ({
+  ...aLockedCronJob({ after: names.map((name) => ({ name })) }),
+  status: { conditions: [READY], decisions: [decided("Missed", "UpstreamFailed")] },
+});
+const alone = (status: LockedCronJobStatus): LockedCronJob => ({
+  ...aLockedCronJob(),
+  status: { conditions: [READY], ...status },
+});
+const REPEAT = `retry report -n team --context prod --run ${at(NOON)}`;
+const refused = (reason: string) =>
+  alone({
+    conditions: [ready(reason, "False")],
+    waiting: waiting(reason, { kind: "Job", name: JOB }),
+  });
+
+it.each<[string, LockedCronJob, string[]]>([
+  [
+    "a run that was missed for a failed earlier run: the repair, then the retry",
+    following({ conditions: [READY], decisions: [decided("Missed", "UpstreamFailed")] }),
+    [
+      `retry load -n team --context prod --run ${at(NOON)}`,
+      "status load -n team --context prod",
+      REPEAT,
+    ],
+  ],
+  [
+    "the same with several earlier jobs: each of them, then the retry",
+    missedAfter("load", "clean"),
+    ["status load -n team --context prod", "status clean -n team --context prod", REPEAT],
+  ],
+  [
+    "a run that was missed for a mutex: its holder, then the retry",
+    alone({ decisions: [decided("Missed", "MutexBusy")] }),
+    ["locks --context prod", REPEAT],
+  ],
+  [
+    "a paused job: the log of the last failure, then the resume",
+    alone({
+      conditions: [ready("PausedAfterFailures", "True")],
+      decisions: [decided("Finished", "JobFinished")],
+    }),
+    [`logs report -n team --context prod --run ${JOB}`, "resume report -n team --context prod"],
+  ],
+  ["a refused Job: no log, because it does not exist", refused("CreateRefused"), []],
+  ["a Job of someone else: no log, because it is no run", refused("ForeignJob"), []],
+])("the actions for %s", (_title, object, commands) => {
+  const lines = statusText(object, NOTHING, NOW).matchAll(/^ {2}To [^:]+: +lockedcron (.*)$/gm);
+  expect([...lines].map(([, command]) => command)).toEqual(commands);
+});

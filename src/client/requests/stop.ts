@@ -5,7 +5,7 @@ import { Reason } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { isUnlimited, ticksFrom } from "../../domain/ledger/ledger.ts";
-import { jobsToStop, triggeredJob } from "../../domain/manual/manual.ts";
+import { jobsToStop, manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
@@ -63,6 +63,11 @@ export function stopRequested(seen: Seen, wanted: Stop, now: number): Stopped {
   }
   const isNew = jobs.some((job) => !before.includes(job));
   const text = [`stop ${isNew ? "requested" : "already requested"} for ${which}.`, ...next];
+  const [first = ""] = jobs;
+  if (jobs.length === 1 && manualKindOf(seen.object.metadata.name, first) !== "trigger") {
+    const retry = commandFor(seen.object.metadata, "retry", "--run", first);
+    text.push(`A stopped run is not repeated. If its work is still to do: ${retry}`);
+  }
   const body = { annotations: { [STOP_ANNOTATION]: names.join() }, isExact: true } as const;
   return { jobs, notes: next, text: text.join("\n"), ...(isNew && { body }) };
 }

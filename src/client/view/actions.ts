@@ -7,7 +7,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { command, commandFor, fleetCommand } from "../reader.ts";
-import { NAME_LABEL } from "../../api/names.ts";
+import { KIND, NAME_LABEL } from "../../api/names.ts";
 
 /** A reason, and the run that it concerns. */
 export interface Cause {
@@ -31,6 +31,7 @@ export interface Action extends Pick<Cause, "job" | "tick"> {
 }
 
 export const TRIGGER: Action = { purpose: "start a run now", verb: "trigger" };
+const TO_LOCKS: Action = { purpose: "see who holds it", verb: "locks" };
 
 export function commandOf({ metadata }: LockedCronJob, action: Action): string {
   const { verb, name = metadata.name, job, tick, words = [] } = action;
@@ -63,6 +64,10 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
       // The Job is known only where its pod has said why.
       return job === undefined ? [see, stop] : [stop];
     }
+    // The Job that such a run waits on does not exist, or is not a run.
+    case Reason.CreateRefused:
+    case Reason.ForeignJob:
+      return [];
     case Reason.MayHaveRun:
     case Reason.BackupIncomplete:
       return [{ purpose: "review the restore", verb: "restored" }];
@@ -85,6 +90,15 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
     }
   }
   return [...inFleet(object, reason), ...toSee(on)];
+}
+
+/** What has to be mended before a missed run can be repeated. Its record has the reason, but not what it waited on. */
+export function beforeRepeat(object: LockedCronJob, cause: Cause): Action[] {
+  if (cause.reason === Reason.MutexBusy)
+    return [{ ...TO_LOCKS, purpose: "see who holds its mutex" }];
+  if (cause.reason !== Reason.UpstreamFailed && cause.reason !== Reason.UpstreamPending) return [];
+  const jobs = (object.spec.after ?? []).map(({ name }) => ({ kind: KIND, name }) as const);
+  return jobs.length === 1 ? actionsFor(object, { ...cause, on: jobs[0] }) : jobs.flatMap(toSee);
 }
 
 /** For a run that may have done its work. Each command names the Job, so it acts once if two people paste it. */
@@ -116,5 +130,5 @@ function toSee(on: Cause["on"]): Action[] {
   if (on?.kind === "LockedCronJob")
     return [{ purpose: `see ${on.name}`, verb: "status", name: on.name }];
   const isLock = on?.kind === "Mutex" || on?.kind === "Semaphore";
-  return isLock ? [{ purpose: "see who holds it", verb: "locks" }] : [];
+  return isLock ? [TO_LOCKS] : [];
 }

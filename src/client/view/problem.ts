@@ -10,7 +10,7 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
 import { shownTime } from "../reader.ts";
-import { actionsFor, type Action, type Cause, TRIGGER } from "./actions.ts";
+import { actionsFor, beforeRepeat, type Action, type Cause, TRIGGER } from "./actions.ts";
 import { disagreement, here } from "./fleet.ts";
 import { unfinishedMove } from "./move.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
@@ -144,9 +144,8 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
   const left = restored?.reason === Reason.MayHaveRun ? "times that may have run" : "a problem";
   const isFailing = failures > 0 && ready.reason !== Reason.PausedAfterFailures;
   const told = (condition: Condition | undefined) => condition && toldBy(object, condition);
-  const decisions = decisionsOf(object.status);
-  const failure = decisions.findLast(({ outcome }) => outcome === "Failed");
-  const miss = decisions.findLast(
+  const failure = lastFailure(object);
+  const miss = decisionsOf(object.status).findLast(
     ({ decision, time }) => decision === "Missed" && Date.parse(time) === missed,
   );
   return [
@@ -174,17 +173,25 @@ export function toldBy(
 ): Problem {
   const wait = object.status?.waiting?.find((one) => one.reason === reason);
   const cause = { reason, job, ...(wait && causeOfWait(wait)) };
-  return { ...cause, text: message, actions: actionsFor(object, cause) };
+  const failed = reason === Reason.PausedAfterFailures ? lastFailure(object)?.job : undefined;
+  const log = failed ? [{ purpose: "read the last log", verb: "logs", job: failed }] : [];
+  return { ...cause, text: message, actions: [...log, ...actionsFor(object, cause)] };
 }
 
-function ofRun({ metadata }: LockedCronJob, reason: string, text: string, run?: Decided): Problem {
+const lastFailure = ({ status }: LockedCronJob): Decided | undefined =>
+  decisionsOf(status).findLast(({ outcome }) => outcome === "Failed");
+
+function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decided): Problem {
   if (run === undefined) return { reason, text, actions: [] };
   const [job, tick] = [run.job, Date.parse(run.scheduledTime)];
   const hasNoTime =
-    run.reason === Reason.AlreadyPast || manualKindOf(metadata.name, job ?? "") === "trigger";
-  const again = hasNoTime ? TRIGGER : { purpose: "repeat it", verb: "retry", job, tick };
+    run.reason === Reason.AlreadyPast ||
+    manualKindOf(object.metadata.name, job ?? "") === "trigger";
+  const first = beforeRepeat(object, { reason: run.reason, tick });
+  const purpose = first.length === 0 ? "repeat it" : "repeat it after that";
+  const again = hasNoTime ? TRIGGER : { purpose, verb: "retry", job, tick };
   const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
   // That problem has its own choices.
-  const actions = run.reason === Reason.MayHaveFinished ? log : [...log, again];
+  const actions = run.reason === Reason.MayHaveFinished ? log : [...log, ...first, again];
   return { reason, text, job, tick, actions };
 }

@@ -45,7 +45,10 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
       refusal={refusal}
     >
       <p>The run of {timeText(tick)} starts again, with the present Job template.</p>
-      <p>The old run may have done a part of its work. Check that repeating it does no harm.</p>
+      <p>
+        If the old run started, it may have done a part of its work. Check that repeating it does no
+        harm.
+      </p>
       {notes?.map((note) => (
         <p key={note}>{note}</p>
       ))}

@@ -11,6 +11,8 @@ import { sentenceOf } from "../why/explain.ts";
 import type { Row } from "./rows.ts";
 import { timeText } from "../parts/time.tsx";
 import { Offers } from "../actions/offers.tsx";
+import { Reason } from "../../api/reasons.ts";
+import { conditionOf } from "../../domain/status/condition-of.ts";
 import { toJob } from "../address.ts";
 
 export function State({ row: { object, problem } }: { row: Row }) {
@@ -18,7 +20,9 @@ export function State({ row: { object, problem } }: { row: Row }) {
   const suspension = suspensionOf(object, now);
   const { activeCount = 0, nextScheduleTime, consecutiveFailures = 0 } = object.status ?? {};
   const other = activeIn(object);
-  const idle = other === undefined ? `Next ${ago(nextScheduleTime, now)}` : `Running in ${other}`;
+  const isOnRequest = conditionOf(object, "ScheduleValid")?.reason === Reason.OnRequest;
+  const planned = isOnRequest ? "On request" : `Next ${ago(nextScheduleTime, now)}`;
+  const idle = other === undefined ? planned : `Running in ${other}`;
   const next = activeCount > 0 ? "Running" : idle;
   const off = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
   const times =

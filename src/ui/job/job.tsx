@@ -23,6 +23,7 @@ import { Spec } from "./spec.tsx";
 import { troublesOf } from "./troubles.ts";
 import { usePods } from "./use-pods.ts";
 import { When } from "./when.tsx";
+import { flagsNote } from "../../client/reader.ts";
 import { Offers } from "../actions/offers.tsx";
 import { toJob } from "../address.ts";
 
@@ -63,13 +64,16 @@ function StateNow({ object }: { object: LockedCronJob }) {
   const presence = cluster.presenceOf(object, now);
   const pods = usePods(object);
   const { clauses, problems } = stateOf(object, { pods, warnings: [] }, now, presence);
+  // JobActions has the button that resumes.
+  const actions = problems.flatMap((one) => one.actions).filter(({ verb }) => verb !== "resume");
   return (
     <>
       <p class="state">
         <Mark state={problems.length > 0 ? "Failed" : signOf(object, now)} /> {clauses.join("; ")}{" "}
         <LastTrouble object={object} />
       </p>
-      <Offers object={object} actions={problems.flatMap(({ actions }) => actions)} />
+      <Offers object={object} actions={actions} />
+      {flagsNote(clauses) && <p class="quiet">{flagsNote(clauses)}</p>}
       <ul class="troubles">
         {troublesOf(object)
           .filter(({ message }) => !clauses.includes(message))

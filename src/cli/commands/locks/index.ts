@@ -28,12 +28,13 @@ Without the address of Redis, it shows what the cluster knows. A replica has all
     const argv = [...(await flagsOfReplica()), ...rest];
     const work = withSettings("locks", (view) => show(view, scope, io));
     if (namesRedis(argv, io)) return work({ ...call, argv }, io);
-    io.error(NOT_ASKED);
+    io.error(notAsked());
     return work({ ...call, argv: [...argv, "--lock-backend=kubernetes"] }, io);
   },
 };
 
-const NOT_ASKED = `Redis is not asked, because --redis is not set. An administrator can ask it through a replica:
+const notAsked =
+  (): string => `Redis is not asked, because --redis is not set. An administrator can ask it through a replica:
   ${inReplica()} locks
 
 `;
