@@ -12,15 +12,15 @@ import type { SharedOptions } from "../options.ts";
 
 /** @param marks asked together with the lock, so that it takes no time */
 export function createElections(
-  o: Pick<SharedOptions, "random" | "electionLeaseMs"> & { locks: Pick<Locks, "tryAcquire"> },
+  options: Pick<SharedOptions, "random" | "electionLeaseMs"> & { locks: Pick<Locks, "tryAcquire"> },
   marks: Pick<Marks, "recall">,
 ): Elections {
-  const leaseMs = o.electionLeaseMs;
+  const leaseMs = options.electionLeaseMs;
   return {
     async elect({ key, runId, lockKey }) {
-      const lockValue = newLockValue(runId, o.random);
+      const lockValue = newLockValue(runId, options.random);
       const [attempt] = await Promise.all([
-        o.locks.tryAcquire(lockKey, lockValue, leaseMs),
+        options.locks.tryAcquire(lockKey, lockValue, leaseMs),
         marks.recall(key),
       ]);
       return { ...attempt, lockValue, leaseMs };

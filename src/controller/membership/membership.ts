@@ -43,28 +43,28 @@ export interface Membership extends Members, AsyncDisposable {
 /** How long the Leases of replicas that are gone are kept, ms; longer than GONE_FOR_GOOD_MS. */
 const COLLECT_MS = 3_600_000;
 
-export function createMembership(o: MembershipOptions): Membership {
-  const requestBoundMs = o.requestBoundMs ?? REQUEST_BOUND_MS;
+export function createMembership(options: MembershipOptions): Membership {
+  const requestBoundMs = options.requestBoundMs ?? REQUEST_BOUND_MS;
   /** A hash, and each look at a key needs it. */
-  const ownName = memberLeaseName(o.replica);
-  const roster = createRoster(o);
-  const fencing = createFencing(o, roster);
-  const own = createOwnLease(o, (lease) => {
+  const ownName = memberLeaseName(options.replica);
+  const roster = createRoster(options);
+  const fencing = createFencing(options, roster);
+  const own = createOwnLease(options, (lease) => {
     roster.note(lease);
-    void collect(o, roster);
+    void collect(options, roster);
   });
 
   function stateOf(process: string): ReturnType<Members["stateOf"]> {
-    if (process === o.process) return "alive";
+    if (process === options.process) return "alive";
     const replica = replicaOf(process);
     // ORDER: only once the Lease is ours. Until then the process may run beside us, if two have the same name.
-    if (replica === o.replica && own.held()) roster.proveDead(process);
+    if (replica === options.replica && own.held()) roster.proveDead(process);
     const deadForMs = roster.deadForMs(process);
     if (deadForMs !== undefined) {
       fencing.clear(process);
       return deadForMs > requestBoundMs ? "past" : "dead";
     }
-    if (replica === o.replica) return "silent";
+    if (replica === options.replica) return "silent";
     const member = roster.get(memberLeaseName(replica));
     if (member?.process === process && roster.isAlive(member)) {
       fencing.clear(process);
@@ -76,7 +76,7 @@ export function createMembership(o: MembershipOptions): Membership {
 
   function isConnected(): boolean {
     const member = roster.get(ownName);
-    return member?.process === o.process && roster.isAlive(member);
+    return member?.process === options.process && roster.isAlive(member);
   }
 
   return {
@@ -87,12 +87,12 @@ export function createMembership(o: MembershipOptions): Membership {
     start: own.start,
     rank(key) {
       const live = roster.live(splitKey(key).namespace);
-      return isConnected() ? rankOf(o.replica, live, key) : live.length;
+      return isConnected() ? rankOf(options.replica, live, key) : live.length;
     },
     observe(lease) {
       const isOwn = lease.metadata.name === ownName;
       if (isOwn) own.observe(lease);
-      if (!isOwn || processOf(lease) === o.process) roster.note(lease);
+      if (!isOwn || processOf(lease) === options.process) roster.note(lease);
     },
     observeDeleted(lease) {
       if (lease.metadata.name === ownName) own.observeDeleted(lease);
@@ -104,14 +104,15 @@ export function createMembership(o: MembershipOptions): Membership {
 }
 
 /** Deletes the Leases of replicas that are gone, when no ledger depends on them. */
-async function collect(o: MembershipOptions, roster: Roster): Promise<void> {
-  const now = o.localClock.monotonic();
+async function collect(options: MembershipOptions, roster: Roster): Promise<void> {
+  const now = options.localClock.monotonic();
   for (const [name, { replica, changedAt, version, deleted }] of roster.all()) {
-    if (replica === o.replica || now - changedAt < COLLECT_MS || o.owes(replica)) continue;
-    if (!deleted && rankOf(o.replica, roster.live(), name) > 0) continue;
-    const key = { namespace: o.namespace, name };
+    if (replica === options.replica || now - changedAt < COLLECT_MS || options.owes(replica))
+      continue;
+    if (!deleted && rankOf(options.replica, roster.live(), name) > 0) continue;
+    const key = { namespace: options.namespace, name };
     try {
-      if (!deleted) await o.client.delete(resources.leases, key, { preconditions: version });
+      if (!deleted) await options.client.delete(resources.leases, key, { preconditions: version });
     } catch (error) {
       // The replica renewed it after all, or the API server is away: the next round looks again.
       if (!hasReason(error, "NotFound")) continue;

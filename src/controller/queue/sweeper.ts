@@ -97,12 +97,12 @@ interface SweeperParts {
   add(key: Key, priority: number, waitMs?: number): void;
 }
 
-export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
+export function createSweeper(options: SweeperOptions, parts: SweeperParts): Sweeper {
   /** `at`: monotonic, ms. */
   let burst = { size: 1, at: -Infinity };
   const isWithin = (times: number): boolean =>
-    o.localClock.monotonic() - burst.at < times * burstMs(burst.size);
-  let beatAt = o.localClock.now();
+    options.localClock.monotonic() - burst.at < times * burstMs(burst.size);
+  let beatAt = options.localClock.now();
   let gapMs = 0;
   let wasWrong = false;
   let wasPaused = false;
@@ -112,7 +112,7 @@ export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
     if (keys.length === 0) return;
     // A few runs that become due during a burst do not end it.
     if (keys.length >= burst.size || !isWithin(1))
-      burst = { size: keys.length, at: o.localClock.monotonic() };
+      burst = { size: keys.length, at: options.localClock.monotonic() };
     addDue([...fairly(keys)]);
   }
 
@@ -121,16 +121,16 @@ export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
     const end = from + KEYS_AT_ONCE;
     for (const key of keys.slice(from, end)) {
       const rank = parts.rank(key);
-      parts.add(key, duePriority(rank), standByMs(rank, keys.length, o.rankDelayMs));
+      parts.add(key, duePriority(rank), standByMs(rank, keys.length, options.rankDelayMs));
     }
-    if (end < keys.length) o.timers.after(0, () => addDue(keys, end));
+    if (end < keys.length) options.timers.after(0, () => addDue(keys, end));
   }
 
   return {
     beat() {
-      gapMs = o.localClock.now() - beatAt;
-      beatAt = o.localClock.now();
-      const wrong = isClockWrong({ clockSkewMs: o.correctedClock.skewMs() });
+      gapMs = options.localClock.now() - beatAt;
+      beatAt = options.localClock.now();
+      const wrong = isClockWrong({ clockSkewMs: options.correctedClock.skewMs() });
       const hasChanged = wasWrong !== wrong;
       wasWrong = wrong;
       const paused = parts.paused();
@@ -144,7 +144,7 @@ export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
         sweep([...parts.keys()]);
       } else if (gapMs <= PAUSED_MS) {
         // After a pause, the next pulse sweeps (isCatchingUp).
-        const now = o.correctedClock.now();
+        const now = options.correctedClock.now();
         sweep(parts.agenda.due(now));
         for (const key of parts.chores.due(now))
           parts.add(key, ownFirst(parts.rank(key), PRIORITY.followUp));
@@ -153,6 +153,6 @@ export function createSweeper(o: SweeperOptions, parts: SweeperParts): Sweeper {
     pauseSeen: () => void (wasPaused = true),
     dueAtOnce: () => (isWithin(WHOLE_LIFE) ? burst.size : 1),
     beatAt: () => beatAt,
-    isCatchingUp: () => Math.max(gapMs, o.localClock.now() - beatAt) > PAUSED_MS,
+    isCatchingUp: () => Math.max(gapMs, options.localClock.now() - beatAt) > PAUSED_MS,
   };
 }

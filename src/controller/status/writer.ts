@@ -95,18 +95,21 @@ export interface StatusWriter {
   standsBy(key: Key): boolean;
 }
 
-export function createStatusWriter(context: WriterContext, o: StatusWriterOptions): StatusWriter {
+export function createStatusWriter(
+  context: WriterContext,
+  options: StatusWriterOptions,
+): StatusWriter {
   /** When a replica that does not rank first checks whether the others have written. */
   const lookAt = new Map<Key, number>();
-  const withRequestAge = createRequestAges(o.jobState);
-  const { isLoading, isNewsNear, reportHealth } = o.extensions ?? {};
+  const withRequestAge = createRequestAges(options.jobState);
+  const { isLoading, isNewsNear, reportHealth } = options.extensions ?? {};
   const conflictOf = createConflictCheck(context);
 
   async function reconcile(key: Key): Promise<Outcome> {
     const asked = context.owners.cached(key);
     if (!isAlive(asked)) {
       lookAt.delete(key);
-      o.alarms.delete(key);
+      options.alarms.delete(key);
       return againAt((await reportHealth?.(key, Reason.Deleted)) ?? Infinity);
     }
     let now = context.correctedClock.now();
@@ -117,15 +120,15 @@ export function createStatusWriter(context: WriterContext, o: StatusWriterOption
     }
     const rank = rankOf(context.replica, context.members.live(splitKey(key).namespace), key);
     if (rank > 0) {
-      const at = lookAt.get(key) ?? now + lookAfterMs(o, rank);
+      const at = lookAt.get(key) ?? now + lookAfterMs(options, rank);
       lookAt.set(key, at);
       if (now < at) return again(at);
     }
     lookAt.delete(key);
     if (isLoading?.(key)) return again(now + STARTING_MS);
     const told = rank > 0 ? verdictInStatus(asked) : undefined;
-    const template = told ?? (await o.templates.verdict(key, asked));
-    await o.pods.look(key);
+    const template = told ?? (await options.templates.verdict(key, asked));
+    await options.pods.look(key);
     // ORDER: all facts are read after the dry run, which may hang at a webhook.
     const owner = context.owners.cached(key);
     now = context.correctedClock.now();
@@ -134,55 +137,55 @@ export function createStatusWriter(context: WriterContext, o: StatusWriterOption
     const record = context.ledgers.cached(key);
     const ledger = ledgerOf({ ledger: ledgerFor(owner, record, jobs) });
     if (isStarting(ledger, jobs, now)) return again(now + STARTING_MS);
-    const recheckAt = rank > 0 ? undefined : o.templates.recheckAt(key);
+    const recheckAt = rank > 0 ? undefined : options.templates.recheckAt(key);
     const ledgerTrouble =
-      blockOf(context, o, key, owner) ?? (record && ledgerTroubleOf(record.contents));
+      blockOf(context, options, key, owner) ?? (record && ledgerTroubleOf(record.contents));
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
-    const facts = withRequestAge(key, factsOf(context, o, key, known, rank));
+    const facts = withRequestAge(key, factsOf(context, options, key, known, rank));
     const stillAt = standsStillAt(facts);
     if (stillAt > now && isNewsNear?.(owner, ledger, now)) return again(now + STARTING_MS);
     const calendarsAt = calendarHealth(facts.schedule, now)?.changesAt ?? Infinity;
     const alarmAt = stillAt > now ? stillAt : now + STILL_MS;
     const successAt = checkSuccess(facts).changesAt;
-    o.alarms.set(key, Math.min(alarmAt, successAt, firstWaitAt(facts), calendarsAt));
+    options.alarms.set(key, Math.min(alarmAt, successAt, firstWaitAt(facts), calendarsAt));
     const status = buildStatus({ ...facts, conflict: conflictOf(key, owner, now) });
     // ORDER: before the write, which may be what fails.
     const reportAt = (await reportHealth?.(key, whyDegraded(status))) ?? Infinity;
     const patch = difference(owner.status ?? {}, status);
     let { metadata } = owner;
     if (patch !== undefined) {
-      const writeAt = turnAt(o, patch, facts, rank);
+      const writeAt = turnAt(options, patch, facts, rank);
       if (now < writeAt) {
         // Until the next look, more urgent news may come.
-        if (rank > 0) lookAt.set(key, Math.min(writeAt, now + lookAfterMs(o, rank)));
+        if (rank > 0) lookAt.set(key, Math.min(writeAt, now + lookAfterMs(options, rank)));
         return again(Math.min(lookAt.get(key) ?? writeAt, reportAt));
       }
       // Our watch may be behind, and the run has started.
       if (stillAt <= now && (await isBehind(context, key, record))) return again(now);
-      metadata = (await write(o, owner, patch)) ?? metadata;
+      metadata = (await write(options, owner, patch)) ?? metadata;
       warnOfDoubts(context.events, owner, status);
       tellOfWaits(context.events, owner, status);
       await context.onStep("statusWritten", key);
     }
-    await noteTaken(o.client, { ...owner, metadata }, ledger);
+    await noteTaken(options.client, { ...owner, metadata }, ledger);
     return againAt(Math.min(recheckAt ?? Infinity, reportAt));
   }
 
   return { reconcile, standsBy: (key) => lookAt.has(key) };
 }
 
-const lookAfterMs = (o: StatusWriterOptions, rank: number): number =>
-  rank * (STAND_BY_MS + (o.burstMs?.() ?? 0));
+const lookAfterMs = (options: StatusWriterOptions, rank: number): number =>
+  rank * (STAND_BY_MS + (options.burstMs?.() ?? 0));
 
 /** From when this rank writes the patch. The first replica has its time from when the news is due, however often the others look. */
 function turnAt(
-  o: StatusWriterOptions,
+  options: StatusWriterOptions,
   patch: object,
   { owner, ledger, now }: StatusFacts,
   rank: number,
 ): number {
   const dueAt = newsDueAt(patch, owner.status ?? {}, ledger, now) ?? -Infinity;
-  return rank === 0 ? dueAt : dueAt + RUN_MS + lookAfterMs(o, rank);
+  return rank === 0 ? dueAt : dueAt + RUN_MS + lookAfterMs(options, rank);
 }
 
 const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));
@@ -194,28 +197,29 @@ function whyDegraded(status: LockedCronJobStatus): Reason | undefined {
 
 function factsOf(
   context: WriterContext,
-  o: StatusWriterOptions,
+  options: StatusWriterOptions,
   key: Key,
   known: Pick<StatusFacts, "owner" | "ledger" | "ledgerTrouble" | "jobs" | "now" | "template">,
   rank: number,
 ): StatusFacts {
   const { owner } = known;
-  const schedule = o.schedules.of(key, owner);
+  const schedule = options.schedules.of(key, owner);
   const here = { ...known, clusterPause: context.clusterPause(), schedule };
   return {
     ...here,
     replicas: context.members.live(owner.metadata.namespace),
-    ...o.extensions?.factsOf(key, here),
+    ...options.extensions?.factsOf(key, here),
     // During an upgrade, replicas of two releases must not overwrite each other's value.
     tzdata: rank > 0 ? owner.status?.tzdata : undefined,
     mutexes: mutexesOf(owner, context.sharedMutexNamespaces),
-    lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? o.lockBackend(),
-    hasPods: o.pods.has(key),
-    setback: o.setbacks.of(key),
+    lock: (rank > 0 ? lockInStatus(owner) : undefined) ?? options.lockBackend(),
+    hasPods: options.pods.has(key),
+    setback: options.setbacks.of(key),
     upstream: context.relations?.upstreamOf(key),
     disagreement: context.relations?.disagreementOf(key),
     mutexQueues: context.mutexes.queuesFor(known.ledger),
-    electionWait: (rank > 0 ? electionInStatus(owner) : undefined) ?? o.setbacks.electionWait(key),
+    electionWait:
+      (rank > 0 ? electionInStatus(owner) : undefined) ?? options.setbacks.electionWait(key),
     follows: rank > 0,
   };
 }
@@ -232,12 +236,12 @@ async function isBehind(
 
 function blockOf(
   context: WriterContext,
-  o: StatusWriterOptions,
+  options: StatusWriterOptions,
   key: Key,
   owner: LockedCronJob,
 ): StatusFacts["ledgerTrouble"] {
   const wanted = mutexesOf(owner, context.sharedMutexNamespaces);
-  const message = o.whyBlocked?.(key, wanted.ok ? wanted.mutexes : []);
+  const message = options.whyBlocked?.(key, wanted.ok ? wanted.mutexes : []);
   return message === undefined ? undefined : { reason: Reason.MigrationFailed, message };
 }
 

@@ -65,64 +65,68 @@ export interface StatusFacts extends ExtendedFacts {
 }
 
 export function conditions(
-  o: StatusFacts,
+  facts: StatusFacts,
   runs: readonly Run[],
   waits: readonly WaitingRun[],
 ): Condition[] {
-  const schedule: Verdict = o.schedule.ok
-    ? valid(o.schedule.schedule, o)
-    : no(o.schedule.reason, o.schedule.message);
-  const lock = o.lock.quorum
-    ? yes(Reason.QuorumReachable, o.lock.message)
-    : no(Reason.QuorumLost, o.lock.message);
-  const template = templateOf(o);
-  const mutexes = mutexVerdict(o, waits);
+  const schedule: Verdict = facts.schedule.ok
+    ? valid(facts.schedule.schedule, facts)
+    : no(facts.schedule.reason, facts.schedule.message);
+  const lock = facts.lock.quorum
+    ? yes(Reason.QuorumReachable, facts.lock.message)
+    : no(Reason.QuorumLost, facts.lock.message);
+  const template = templateOf(facts);
+  const mutexes = mutexVerdict(facts, waits);
   // A run can wait for a busy mutex. A mutex that it can never get needs a fix.
   const hopeless =
     mutexes?.reason === Reason.MutexNotAllowed || mutexes?.reason === Reason.MutexHolderUnknown
       ? mutexes
       : undefined;
-  const trouble = o.ledgerTrouble && { ok: false, ...o.ledgerTrouble };
-  const added = addedVerdicts(o, template);
+  const trouble = facts.ledgerTrouble && { ok: false, ...facts.ledgerTrouble };
+  const added = addedVerdicts(facts, template);
   const troubles = [
     trouble,
     refusalOf(runs),
-    prunedOf(o),
+    prunedOf(facts),
     schedule,
     template,
     hopeless,
-    o.upstream?.ok === false ? o.upstream : undefined,
+    facts.upstream?.ok === false ? facts.upstream : undefined,
     ...added.blocks,
-    waiting(o, lock, runs),
-    podsPending(o, runs),
-    standsStill(o),
+    waiting(facts, lock, runs),
+    podsPending(facts, runs),
+    standsStill(facts),
     ...added.risks,
   ];
   const health =
     troubles.find((one) => one?.ok === false) ??
-    withSuspendedJob(asScheduled(o, runs, waits, schedule), runs, o.jobs);
-  const mistake = mistakeAmong(o, troubles);
-  const review = reviewOf(o.owner, restoreStatus(o.owner, o.ledger));
-  const conflict = o.conflict === undefined ? undefined : yes(Reason.FieldsConflict, o.conflict);
+    withSuspendedJob(asScheduled(facts, runs, waits, schedule), runs, facts.jobs);
+  const mistake = mistakeAmong(facts, troubles);
+  const review = reviewOf(facts.owner, restoreStatus(facts.owner, facts.ledger));
+  const conflict =
+    facts.conflict === undefined ? undefined : yes(Reason.FieldsConflict, facts.conflict);
   const all: (readonly [ConditionType, Verdict | SuccessCheck | false | undefined])[] = [
     [ConditionType.Ready, { ...health, ok: mistake === undefined }],
     [ConditionType.ScheduleValid, schedule],
     [ConditionType.TemplateAccepted, template],
-    [ConditionType.ClockChangeSafe, o.schedule.ok && clockChanges(o.schedule.schedule, o.now)],
-    [ConditionType.CalendarsHealthy, calendarHealth(o.schedule, o.now)],
+    [
+      ConditionType.ClockChangeSafe,
+      facts.schedule.ok && clockChanges(facts.schedule.schedule, facts.now),
+    ],
+    [ConditionType.CalendarsHealthy, calendarHealth(facts.schedule, facts.now)],
     [ConditionType.LockBackendAvailable, lock],
     [ConditionType.MutexesAvailable, mutexes],
-    [ConditionType.SemaphoresInSync, hasSemaphores(o) && slotsVerdict(o)],
+    [ConditionType.SemaphoresInSync, hasSemaphores(facts) && slotsVerdict(facts)],
     [ConditionType.FieldsConflict, conflict],
     ...added.conditions,
-    [ConditionType.Suspended, suspended(o)],
-    [ConditionType.SuccessOverdue, checkSuccess(o)],
+    [ConditionType.Suspended, suspended(facts)],
+    [ConditionType.SuccessOverdue, checkSuccess(facts)],
     [ConditionType.Restored, review && { ...review, ok: true }],
   ];
   return [
-    ...all.flatMap(([type, verdict]) => (verdict ? toCondition(o, type, verdict) : [])),
-    ...(health.ok ? [] : [degraded(o, health)]),
-    ...(mistake ? [toCondition(o, kstatusOf(mistake), { ...mistake, ok: true })] : []),
+    ...all.flatMap(([type, verdict]) => (verdict ? toCondition(facts, type, verdict) : [])),
+    ...(health.ok ? [] : [degraded(facts, health)]),
+    ...(mistake ? [toCondition(facts, kstatusOf(mistake), { ...mistake, ok: true })] : []),
   ];
 }
 
@@ -130,32 +134,36 @@ const kstatusOf = ({ isFinal }: Mistake): ConditionType =>
   isFinal ? ConditionType.Stalled : ConditionType.Reconciling;
 
 /** Alerts count from its time. So it continues a trouble that an older operator has reported. */
-function degraded(o: StatusFacts, trouble: Verdict): Condition {
-  const old = healthOf(o.owner);
+function degraded(facts: StatusFacts, trouble: Verdict): Condition {
+  const old = healthOf(facts.owner);
   return {
-    ...toCondition(o, ConditionType.Degraded, { ...trouble, ok: true }),
-    lastTransitionTime: old?.status === "False" ? old.lastTransitionTime : rfc3339(o.now),
+    ...toCondition(facts, ConditionType.Degraded, { ...trouble, ok: true }),
+    lastTransitionTime: old?.status === "False" ? old.lastTransitionTime : rfc3339(facts.now),
   };
 }
 
-function toCondition(o: StatusFacts, type: ConditionType, v: Verdict | SuccessCheck): Condition {
+function toCondition(
+  facts: StatusFacts,
+  type: ConditionType,
+  v: Verdict | SuccessCheck,
+): Condition {
   const status = "status" in v ? v.status : v.ok ? "True" : "False";
-  const old = conditionOf(o.owner, type);
+  const old = conditionOf(facts.owner, type);
   return {
     type,
     status,
     reason: v.reason,
     message: cut(v.message),
-    observedGeneration: o.owner.metadata.generation ?? 0,
-    lastTransitionTime: old?.status === status ? old.lastTransitionTime : rfc3339(o.now),
+    observedGeneration: facts.owner.metadata.generation ?? 0,
+    lastTransitionTime: old?.status === status ? old.lastTransitionTime : rfc3339(facts.now),
   };
 }
 
-function valid(schedule: Schedule, o: StatusFacts): Verdict {
-  const { owner, now } = o;
+function valid(schedule: Schedule, facts: StatusFacts): Verdict {
+  const { owner, now } = facts;
   if (schedule.next(now) === null) {
     const never = "the schedule is valid, but has no time in the next five years";
-    const why = withoutNextTime(o, schedule);
+    const why = withoutNextTime(facts, schedule);
     if (why !== undefined) return why;
     if (schedule.isIncomplete !== true) return yes(Reason.NeverFires, never);
   }
@@ -180,13 +188,13 @@ function templateOf({ template }: StatusFacts): Verdict | undefined {
 }
 
 /** The mutex that the oldest waiting run waits for; undefined without mutexes. */
-function mutexVerdict(o: StatusFacts, waits: readonly WaitingRun[]): Verdict | undefined {
-  const { mutexes } = o;
+function mutexVerdict(facts: StatusFacts, waits: readonly WaitingRun[]): Verdict | undefined {
+  const { mutexes } = facts;
   const { wait } =
     waits.find(({ wait: { on } }) => on.kind === "Mutex" || on.kind === "Semaphore") ?? {};
   if (mutexes?.ok === false) return mutexes;
   if (wait !== undefined) return no(wait.reason, wait.message);
-  if (hasSemaphores(o)) return yes(Reason.MutexesFree, "no run waits for a mutex or a slot");
+  if (hasSemaphores(facts)) return yes(Reason.MutexesFree, "no run waits for a mutex or a slot");
   if (mutexes === undefined || mutexes.mutexes.length === 0) return undefined;
   return yes(Reason.MutexesFree, "no run waits for a mutex");
 }
@@ -249,32 +257,36 @@ function podsPending({ owner, jobs }: StatusFacts, runs: readonly Run[]): Verdic
 }
 
 /** From when it stands still, unless something happens until then, ms. */
-export function standsStillAt(o: StatusFacts): number {
-  return Math.min(overdueAt(o), requestOverdueAt(o), (o.setback?.since ?? Infinity) + OVERDUE_MS);
+export function standsStillAt(facts: StatusFacts): number {
+  return Math.min(
+    overdueAt(facts),
+    requestOverdueAt(facts),
+    (facts.setback?.since ?? Infinity) + OVERDUE_MS,
+  );
 }
 
 /** Runs that were due during a suspension get their time after it. */
-function overdueAt(o: StatusFacts): number {
-  const { at = Infinity, isClaimed = false } = awaitedRun(o) ?? {};
-  return isClaimed ? at : Math.max(at, resumedAt(o.owner) + OVERDUE_MS);
+function overdueAt(facts: StatusFacts): number {
+  const { at = Infinity, isClaimed = false } = awaitedRun(facts) ?? {};
+  return isClaimed ? at : Math.max(at, resumedAt(facts.owner) + OVERDUE_MS);
 }
 
 const STILL: readonly string[] = [Reason.RunOverdue, Reason.ReconcileFailed];
 
 /** Judges by the outcome, so it needs to know no cause. */
-function standsStill(o: StatusFacts): Verdict | undefined {
-  const { owner, setback, sharing, now } = o;
-  const isStill = standsStillAt(o) <= now;
+function standsStill(facts: StatusFacts): Verdict | undefined {
+  const { owner, setback, sharing, now } = facts;
+  const isStill = standsStillAt(facts) <= now;
   const told = conditionOf(owner, ConditionType.Ready);
   // Each replica has its own errors, and they would overwrite each other for ever.
-  if (o.follows === true && STILL.includes(told?.reason ?? "")) {
+  if (facts.follows === true && STILL.includes(told?.reason ?? "")) {
     if (isStill || setback?.since !== undefined)
       return no(told?.reason as Reason, told?.message ?? "");
   }
   if (!isStill) return undefined;
   const error = setback === undefined ? "" : `. Last error: ${setback.message}`;
-  const { tick } = (overdueAt(o) <= now && awaitedRun(o)) || {};
-  const request = requestOverdueAt(o) <= now ? o.request?.name : undefined;
+  const { tick } = (overdueAt(facts) <= now && awaitedRun(facts)) || {};
+  const request = requestOverdueAt(facts) <= now ? facts.request?.name : undefined;
   const run = tick === undefined ? request : `run ${rfc3339(tick)}`;
   const isKeptOut = tick === undefined && sharing?.elsewhere !== undefined;
   const where = isKeptOut ? sharing.keptOut : (sharing?.overdue ?? "has no Job");
@@ -285,12 +297,12 @@ function standsStill(o: StatusFacts): Verdict | undefined {
 
 /** What the condition Ready says when nothing is wrong. */
 function asScheduled(
-  o: WaitFacts,
+  facts: WaitFacts,
   runs: readonly Run[],
   waits: readonly WaitingRun[],
   schedule: Verdict,
 ): Verdict {
-  const { owner, ledger, now, clusterPause } = o;
+  const { owner, ledger, now, clusterPause } = facts;
   const suspension = suspensionOf(owner, now);
   if (suspension !== undefined) {
     return yes(Reason.Suspended, `suspended${untilAndWhy(suspension)}: no scheduled run starts`);
@@ -299,7 +311,7 @@ function asScheduled(
   if (clusterPause !== undefined) {
     return yes(Reason.ClusterPaused, clusterPausedMessage(clusterPause));
   }
-  const behind = leftToOthers(o) ?? behindActive(o, runs, waits);
+  const behind = leftToOthers(facts) ?? behindActive(facts, runs, waits);
   if (behind !== undefined) return behind;
   if (schedule.reason === Reason.OnRequest || schedule.reason === Reason.RunsOnce) return schedule;
   return schedule.reason === Reason.NeverFires
@@ -315,7 +327,7 @@ function leftToOthers({ owner, ledger, schedule, sharing, now }: WaitFacts): Ver
 
 /** A scheduled run waits, or was missed while the active run went on. */
 function behindActive(
-  o: WaitFacts,
+  facts: WaitFacts,
   runs: readonly Run[],
   waits: readonly WaitingRun[],
 ): Verdict | undefined {
@@ -329,10 +341,10 @@ function behindActive(
   const { run, wait } = waits.find((one) => (one.run.due ?? one.run.retry) !== undefined) ?? {};
   if (run !== undefined && wait !== undefined)
     return told(wait, `${runText(run)} waits: ${wait.message}`);
-  const input = gateInputOf(o);
+  const input = gateInputOf(facts);
   const last = input?.ledger.decisions.at(-1);
   if (input === undefined || active === undefined || active.manual !== undefined) return undefined;
-  const { spec } = o.owner;
+  const { spec } = facts.owner;
   if (spec.concurrencyPolicy === "Replace" || runs.length < activeLimit(spec)) return undefined;
   // Runs up to the anchor were missed for another reason, for example while it was suspended.
   const isMissed =

@@ -68,32 +68,32 @@ export function awaitedRun(facts: RunFacts): Awaited | undefined {
 }
 
 /** Names a run that has to get a Job, and of which nothing stored shows since when: a request, a try, or a run whose wait for others is over. */
-export function awaitedRequest(o: RunFacts): string | undefined {
-  const { owner, ledger, schedule, sharing } = o;
-  if (ledger === undefined || !schedule.ok || o.clusterPause !== undefined) return undefined;
+export function awaitedRequest(facts: RunFacts): string | undefined {
+  const { owner, ledger, schedule, sharing } = facts;
+  if (ledger === undefined || !schedule.ok || facts.clusterPause !== undefined) return undefined;
   if (sharing?.isDrained === true) return undefined;
-  if (sharing?.elsewhere !== undefined) return requestBehindOwner(o, ledger, schedule.schedule);
+  if (sharing?.elsewhere !== undefined) return requestBehindOwner(facts, ledger, schedule.schedule);
   const active = activeRuns(ledger);
   const unblocked = active.find(
-    (run) => waitsForNothing(o, run) || (isJobless(o, run) && !isTimed(o, run)),
+    (run) => waitsForNothing(facts, run) || (isJobless(facts, run) && !isTimed(facts, run)),
   );
   if (unblocked !== undefined) return `the run of Job ${unblocked.jobName}`;
   const trigger = nextTrigger(owner, ledger);
   const policy = owner.spec.concurrencyPolicy;
   const isBeside = trigger?.policy === "Override" && active.length < MAX_RUNS;
-  if (trigger !== undefined && (isBeside || !isHeldBack(o, active, policy)))
+  if (trigger !== undefined && (isBeside || !isHeldBack(facts, active, policy)))
     return `the run of trigger ${trigger.id}`;
-  const own = isStopped(owner, ledger, o.now)
+  const own = isStopped(owner, ledger, facts.now)
     ? undefined
-    : awaitedByOwnRule(o, ledger, schedule.schedule);
+    : awaitedByOwnRule(facts, ledger, schedule.schedule);
   if (own !== undefined) return own;
   const backfill = nextBackfill(owner, ledger, schedule.schedule);
-  if (backfill === undefined || isHeldBack(o, active, backfill.policy)) return undefined;
+  if (backfill === undefined || isHeldBack(facts, active, backfill.policy)) return undefined;
   const isClaimed = active.some(
     (run) => run.tick === backfill.next && (run.manual ?? run.jobUID) === undefined,
   );
   const isDecided = !isClaimed && backfill.next <= backlogOf(ledger, schedule.schedule).from;
-  const isAwaited = isDecided && isReady(o, backfill.next);
+  const isAwaited = isDecided && isReady(facts, backfill.next);
   return isAwaited ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
 }
 
@@ -122,16 +122,16 @@ export function requestOverdueAt({ request, sharing }: RunFacts): number {
 }
 
 /** A try whose delay is over, or a time for which the jobs in spec.after have succeeded. */
-function awaitedByOwnRule(o: RunFacts, ledger: Ledger, own: Schedule): string | undefined {
-  const { owner, upstream, now } = o;
+function awaitedByOwnRule(facts: RunFacts, ledger: Ledger, own: Schedule): string | undefined {
+  const { owner, upstream, now } = facts;
   const { concurrencyPolicy: policy, catchUp } = owner.spec;
   const active = activeRuns(ledger);
   const retry = ledger.retries?.find(({ at }) => at <= now);
-  if (retry !== undefined && !isHeldBack(o, active, policy === "Allow" ? policy : "Forbid"))
+  if (retry !== undefined && !isHeldBack(facts, active, policy === "Allow" ? policy : "Forbid"))
     return `the next try of run ${rfc3339(retry.tick)}`;
   const due = upstream && dueIn(ledger, own, now);
-  if (due === undefined || isHeldBack(o, active, policy)) return undefined;
-  if (isBehindRequest(o, active, own)) return undefined;
+  if (due === undefined || isHeldBack(facts, active, policy)) return undefined;
+  if (isBehindRequest(facts, active, own)) return undefined;
   const isInOrder = policy === "Queue" || catchUp?.policy === "All";
   const latest = isInOrder ? (due.schedule.next(due.from) ?? due.latest) : due.latest;
   const tick = newestReady(upstream, { ...due, latest });
@@ -153,20 +153,20 @@ function waitsForNothing({ mutexQueues }: RunFacts, { waiting, lock, lockValue }
 }
 
 /** @param isOff the job is suspended or paused */
-function awaitedHere(o: RunFacts, schedule: Schedule, isOff: boolean): Awaited | undefined {
-  const { owner, ledger } = o;
+function awaitedHere(facts: RunFacts, schedule: Schedule, isOff: boolean): Awaited | undefined {
+  const { owner, ledger } = facts;
   const active = ledger === undefined ? [] : activeRuns(ledger);
   const claimed = active.find(
-    (run) => isJobless(o, run) && isTimed(o, run) && (!isOff || isAwaitedInSuspension(run)),
+    (run) => isJobless(facts, run) && isTimed(facts, run) && (!isOff || isAwaitedInSuspension(run)),
   );
-  const policy = policyHere(o);
+  const policy = policyHere(facts);
   const mayStart =
     !isOff &&
     owner.spec.after === undefined &&
-    !isHeldBack(o, active, policy) &&
-    !isBehindRequest(o, active, schedule) &&
-    o.sharing?.elsewhere === undefined;
-  const tick = claimed?.tick ?? (mayStart ? firstOpen(o, schedule) : null);
+    !isHeldBack(facts, active, policy) &&
+    !isBehindRequest(facts, active, schedule) &&
+    facts.sharing?.elsewhere === undefined;
+  const tick = claimed?.tick ?? (mayStart ? firstOpen(facts, schedule) : null);
   if (tick === null) return undefined;
   // It may have waited for long behind the run before it.
   const kind = isUnlimited(owner.spec, policy) ? "Launched" : "Finished";
@@ -174,7 +174,7 @@ function awaitedHere(o: RunFacts, schedule: Schedule, isOff: boolean): Awaited |
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
   const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : (before?.at ?? 0));
   const isClaimed = claimed !== undefined;
-  const from = isClaimed ? since : (o.sharing?.patience(since) ?? since);
+  const from = isClaimed ? since : (facts.sharing?.patience(since) ?? since);
   return { tick, at: from + OVERDUE_MS, isClaimed };
 }
 

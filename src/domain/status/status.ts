@@ -35,27 +35,27 @@ const OF_LEDGER = [
 /**
  * The status as a function of spec, ledger and schedule. Any replica would write the same, and a lost status loses nothing.
  */
-export function buildStatus(o: StatusFacts): LockedCronJobStatus {
-  const { owner, ledger, schedule } = o;
+export function buildStatus(facts: StatusFacts): LockedCronJobStatus {
+  const { owner, ledger, schedule } = facts;
   const runs = ledger === undefined ? [] : activeRuns(ledger);
-  const waits = waitingRuns(o);
-  const lastSuccess = lastSuccessOf(o);
-  const next = schedule.ok ? nextTimes(owner, schedule.schedule, ledger, o.now) : [];
+  const waits = waitingRuns(facts);
+  const lastSuccess = lastSuccessOf(facts);
+  const next = schedule.ok ? nextTimes(owner, schedule.schedule, ledger, facts.now) : [];
   return present({
     observedGeneration: owner.metadata.generation ?? 0,
-    conditions: conditions(o, runs, waits),
-    waiting: orNone(waits.map((one) => waitingStatus(one, o))),
-    ...(ledger === undefined ? keptFrom(owner) : factsOf(o, ledger, runs)),
+    conditions: conditions(facts, runs, waits),
+    waiting: orNone(waits.map((one) => waitingStatus(one, facts))),
+    ...(ledger === undefined ? keptFrom(owner) : factsOf(facts, ledger, runs)),
     lastSuccessfulTime: lastSuccess === 0 ? undefined : rfc3339(lastSuccess),
-    lastResult: lastResultOf(o),
-    usualRunSeconds: usualRunSecondsOf(o),
-    successDeadline: checkSuccess(o).deadline,
+    lastResult: lastResultOf(facts),
+    usualRunSeconds: usualRunSecondsOf(facts),
+    successDeadline: checkSuccess(facts).deadline,
     nextScheduleTime: next[0],
     nextScheduleTimes: orNone(next),
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
     restore: restoreStatus(owner, ledger),
-    ...addedFields(o),
-    tzdata: o.tzdata ?? tzdataVersion,
+    ...addedFields(facts),
+    tzdata: facts.tzdata ?? tzdataVersion,
   });
 }
 
@@ -117,14 +117,14 @@ function resolvedIn({ spec }: LockedCronJob, { resolved }: Schedule) {
   return resolved.every((one) => one.schedule === spec.schedule) ? undefined : [...resolved];
 }
 
-function lockOf(o: StatusFacts, runs: readonly Run[]): LockStatus | undefined {
+function lockOf(facts: StatusFacts, runs: readonly Run[]): LockStatus | undefined {
   const newest = runs.at(-1);
   if (newest === undefined) return undefined;
   return present({
     key: newest.lockKey,
     holder: newest.runId,
     mutexes: newest.lock?.mutexes,
-    renewedBy: newest.waiting === undefined ? renewerOf(o, newest) : undefined,
+    renewedBy: newest.waiting === undefined ? renewerOf(facts, newest) : undefined,
   });
 }
 
