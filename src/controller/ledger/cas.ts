@@ -21,7 +21,7 @@ export async function hasChanged(
   return (await context.ledgers.read(key))?.resourceVersion !== record.resourceVersion;
 }
 
-/** Writes the next version of the ledger. */
+/** Writes the next version of the ledger. The API server takes it only over the resourceVersion of `input.record`. */
 export async function writeLedger<S extends StepInput>(
   context: Needs<Writes>,
   input: S,
@@ -59,7 +59,7 @@ async function confirmed<S extends StepInput>(
 ): Promise<Written<S>> {
   reportPast(context, input.key, input.owner, input.ledger, ledger);
   // ORDER: before a POST that this version allows. The checkpoint is kept in Redis and in memory. It shows that a restored
-  // ledger has lost this version, and the ledger is then moved past its times.
+  // ledger has lost this version, and the ledger is then moved past its times. Without Redis, the POST still follows.
   await context.marks.raise(input.key, record);
   return { written: { ...input, record, ledger } };
 }

@@ -2,7 +2,7 @@
  * Keeps the locks of live runs. A run is live until the ledger has its end, which takes a live read that shows that its Job is
  * over and its pods are gone. So any replica that reads the ledger may renew its locks, and several do (renewals.ts). An extra
  * renewal costs one call per node and round, for all runs together. Runs do not depend on these locks to exclude each other:
- * the gates count the active runs in the ledger.
+ * the gates count the active runs in the ledger. The locks exclude applications that take the same keys in Redis.
  */
 import { runIdOf, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";

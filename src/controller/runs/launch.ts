@@ -49,6 +49,7 @@ export const launch: Step<
     giveUp();
     return restored;
   }
+  // While Redis has no majority, the claim follows without a winner, unless lock.onQuorumLoss is Wait.
   const wait = await checkElection(context, input, candidate, election, due);
   if (wait !== undefined) return wait;
   // CRASH WINDOW elected -> claimed: nothing happened yet. The lock's short lease expires, and another replica is elected.

@@ -1,6 +1,6 @@
 /**
  * The claim of a run: from then on its scheduled time, or its manual request, is decided. The time is open again only if the run
- * ends without a Job that could have had a pod, and no POST of it can arrive (`putBack`).
+ * ends without a Job that could have had a pod, and no POST of it can arrive (`putBack` in backlog.ts).
  */
 import { addMissed, MAX_REQUESTS, type Entry, type Ledger, type Run } from "./ledger.ts";
 import type { Manual } from "../manual/manual.ts";
@@ -30,8 +30,8 @@ export interface Claim extends Names {
 }
 
 /**
- * THE COMMIT POINT: adds the run with the next token, and marks its scheduled time as decided, or its request as carried out. The
- * run has its first attempt, unless it waits for a mutex.
+ * Adds the run with the next token, and marks its scheduled time as decided, or its request as carried out. The run has its
+ * first attempt, unless it waits for a mutex. The write of this version is THE COMMIT POINT.
  */
 export function claim(ledger: Ledger, claimed: Claim): Ledger {
   const { by, superseded, outdated, passed, locks, manual, hasRetry, ...names } = claimed;

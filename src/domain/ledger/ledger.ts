@@ -214,7 +214,7 @@ export function hasUnsettled(run: Run): boolean {
   return run.attempts.some((a) => !a.settled);
 }
 
-/** True while the ledger must not be deleted, because only the ledger knows of POSTs that may still arrive. */
+/** True while a finalizer must keep the ledger, because only the ledger knows of POSTs that may still arrive. */
 export function mustStay(ledger: Ledger): boolean {
   const mayHaveTurn = ledger.turn !== undefined && ledger.turn.is !== "over";
   return mayHaveTurn || withClaims(ledger).some(hasUnsettled);
@@ -290,7 +290,7 @@ export function stopRun(ledger: Ledger, runId: string, stop: NonNullable<Run["st
   return changeRun(ledger, runId, (run) => ({ ...run, stop }));
 }
 
-/** These attempts' POSTs were answered, or their processes are proven dead. */
+/** These attempts' POSTs were answered, or REQUEST_BOUND_MS has passed since their senders gave up or were proven dead. */
 export function settle(ledger: Ledger, runId: string, ns: readonly number[]): Ledger {
   return changeRun(ledger, runId, (run) => ({
     ...run,
