@@ -97,9 +97,11 @@ function leavesLater(input: FleetInput, run: Run): boolean {
 }
 
 const getsNoJob = (input: FleetInput, run: Run): boolean =>
-  isOrphan(input, run) || run.overruled === true;
+  isOrphan(input, run) ||
+  run.overruled === true ||
+  (ledgerOf(input)?.suspended === true && input.clusterPause === undefined);
 
-/** For the same reason, the later runs of a deleted LockedCronJob end first. */
+/** For the same reason, the later runs of a deleted or suspended LockedCronJob end first. */
 function endsLater(input: FleetInput, run: Run): boolean {
   if (ledgerOf(input)?.turn === undefined || run.manual !== undefined) return false;
   return runsAfter(input, run).some((one) => one.waiting !== undefined && getsNoJob(input, one));

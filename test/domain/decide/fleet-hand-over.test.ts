@@ -310,6 +310,23 @@ describe("in a suspended cluster, the time of a run that waits for mutexes", () 
   ]);
 });
 
+describe("the runs of a suspended job that wait for mutexes", () => {
+  const suspended = { spec: { suspend: true }, stored: { suspended: true } } as const;
+  const open = (run: Run): Want => ({
+    do: "abandon",
+    run,
+    missed: false,
+    later: true,
+    reason: "Suspended",
+  });
+  const [first, next] = [waiter(ELEVEN), waiter(NOON)];
+  checkWhole([
+    ["are put back from the newest one on", withRuns([first, next], suspended), open(next)],
+    ["go before a refused run", withRuns([refused(ELEVEN), next], suspended), left(next)],
+    ["are put back down to the oldest", withRuns([first], suspended), open(first)],
+  ]);
+});
+
 describe("the runs of a deleted job that wait for mutexes", () => {
   const gone = { owner: undefined };
   const open = (run: Run): Want => ({
