@@ -169,6 +169,7 @@ export async function resume(
   context: Needs<Writes | "owners" | "extensions">,
   input: StepInput,
   { keepsTimes, since = Infinity }: DecisionTo<"resume">,
+  { now: decidedAt }: { now: number },
 ): Promise<StepResult> {
   const { calendar } = input;
   const owner = await liveOwner(context, input);
@@ -189,8 +190,8 @@ export async function resume(
   if (owner.spec.onResume !== "FromNow" || keepsTimes === true) {
     return commit(context, input, resumed, "resumed");
   }
-  // A run that is due when the suspension ends by itself, or later, starts.
-  const end = Math.min(now, Math.min(since, resumed.suspendedUntil ?? Infinity) - 1);
+  // A run that is due when the suspension ends by itself, or later, starts. So does one that has come since the decision.
+  const end = Math.min(decidedAt, Math.min(since, resumed.suspendedUntil ?? Infinity) - 1);
   const known = { owner, ledger: resumed, schedule: calendar };
   return startFromNow(context, input, known, Math.max(end, ticksFrom(resumed)));
 }

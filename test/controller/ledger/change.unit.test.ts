@@ -25,7 +25,9 @@ describe("a LockedCronJob that continues a CronJob", () => {
       ledgers: ledgersInto(written),
     });
     const ledger = aLedger({ anchor: made, suspended: true, ...old });
-    await resume(context, aStepInput(ledger, { calendar: HOURLY }), RESUME);
+    await resume(context, aStepInput(ledger, { calendar: HOURLY }), RESUME, {
+      now: context.correctedClock.now(),
+    });
     return written[0];
   }
 
@@ -100,7 +102,7 @@ describe("a person who asks to go on after failures", () => {
 });
 
 describe("with onResume FromNow, runs count", () => {
-  async function resumed(mark: Partial<Ledger>, schedule = "0 * * * *") {
+  async function resumed(mark: Partial<Ledger>, schedule = "0 * * * *", decidedAt = NOON + MINUTE) {
     const written: Ledger[] = [];
     const owner = aLockedCronJob({ onResume: "FromNow", suspendUntil: at(NOON) });
     const context = aContext({
@@ -111,9 +113,19 @@ describe("with onResume FromNow, runs count", () => {
       events: { event: () => undefined },
     });
     const ledger = aLedger({ anchor: NOON - 3 * HOUR, suspended: true, ...mark });
-    await resume(context, aStepInput(ledger, { owner, calendar: parseSchedule(schedule) }), RESUME);
+    await resume(
+      context,
+      aStepInput(ledger, { owner, calendar: parseSchedule(schedule) }),
+      RESUME,
+      { now: decidedAt },
+    );
     return written[0];
   }
+
+  it("from the decision: a run that becomes due during the step starts", async () => {
+    const ledger = await resumed({}, undefined, NOON - 1);
+    expect(ledger).toMatchObject({ anchor: NOON - 1, lastTick: NOON - HOUR });
+  });
 
   it("from the end of a suspension that ended by itself: a run that is due then starts", async () => {
     const ledger = await resumed({ suspendedUntil: NOON });
@@ -141,7 +153,9 @@ describe("with onResume FromNow, runs count", () => {
     });
     for (const _ of [1, 2, 3]) {
       expect(written.at(-1)?.suspended).toBe(true);
-      await resume(context, aStepInput(written.at(-1), { owner, calendar: HOURLY }), RESUME);
+      await resume(context, aStepInput(written.at(-1), { owner, calendar: HOURLY }), RESUME, {
+        now: context.correctedClock.now(),
+      });
     }
     expect(written.at(-1)).not.toHaveProperty("suspended");
     expect(written.at(-1)?.past?.lines.map(runOfLine)).toMatchObject([
