@@ -277,3 +277,31 @@ it("says each schedule in words, and warns of a doubtful one", () => {
   expect(all).toMatch(/^In words: +At 02:00 each day; At 10 minutes past the hour$/m);
   expect(all).toMatch(/^Warning: .*EventBridge.*Write "0 10 \* \* \*"$/m);
 });
+
+describe("with a pod that cannot start", () => {
+  const found = {
+    jobs: [],
+    pods: [aPod({ phase: "Pending", ...waiting("ErrImagePull") }, { namespace: "team" })],
+    warnings: [],
+  };
+  const on = { kind: "Job", name: JOB };
+  const status = {
+    conditions: [{ ...READY, status: "False", reason: "PodsPending" }],
+    active: [{ name: JOB }],
+    waiting: [
+      { source: "Schedule", scheduledTime: at(NOON), reason: "JobAlreadyActive", message: "", on },
+    ],
+  };
+
+  it("offers no log, and the stop comes last", () => {
+    expect(shown(status, found).match(/^ {2}To [^:]+(?=:  )/gm)).toEqual([
+      "  To see why",
+      "  To end the run",
+    ]);
+  });
+
+  it("still says that the job is suspended", () => {
+    const object = { ...aLockedCronJob({ suspend: true }), status: status as never };
+    expect(text(object, found, NOON)).toMatch(/^State: .*ErrImagePull.*; suspended$/m);
+  });
+});

@@ -85,6 +85,8 @@ itInAll("a run that waits for a failed one is repaired by a button, or by a comm
       "m",
     ),
   );
+  await using overview = await pages.open("/");
+  await overview.getByText(/also needs: .*--kubeconfig/).waitFor();
   await using page = await pages.open(`/jobs/${SPACE}/report/runs/${time}`);
   await page.getByText(`lockedcron retry load -n ${SPACE} --run ${time}`).waitFor();
   await page.getByRole("button", { name: "Repair load" }).click();
@@ -92,4 +94,23 @@ itInAll("a run that waits for a failed one is repaired by a button, or by a comm
   await dialog.getByRole("button", { name: "Retry" }).click();
   await dialog.getByRole("link", { name: "See the run" }).click();
   await page.getByText("The backfill of").waitFor();
+});
+
+itInAll("a request that has missed its slot has no log", async () => {
+  await until(
+    "both slots are held",
+    () => site.admin.list(resources.jobs, { namespace: SPACE }),
+    ({ items }) =>
+      items.filter(({ metadata }) => REPORTS.some((name) => metadata.name.startsWith(name)))
+        .length === 2,
+  );
+  const lock = { semaphores: [{ name: "db", slots: 2 }], waitSeconds: 0 };
+  await site.admin.create(
+    resources.lockedCronJobs,
+    manifest(SPACE, "late", { schedule: "@manual", lock }),
+  );
+  const { out } = await site.command("trigger", "late", "-n", SPACE);
+  await using page = await pages.open(`/jobs/${SPACE}/late/runs/${/late-\w+/.exec(out)?.[0]}`);
+  await page.getByText("did not start").waitFor();
+  expect(await page.getByRole("heading", { name: "Log" }).count()).toBe(0);
 });

@@ -157,10 +157,15 @@ function actionsSection(
 ): string {
   const told = [conditionOf(object, "Ready") ?? [], object.status?.waiting ?? []].flat();
   const isOld = problems[0]?.effect === "Unattended";
+  // Of the problems that hold runs back, only a pod that cannot start names a Job. It has no log.
+  const blockedJob = problems.find(({ effect, job }) => effect === "Held" && job)?.job;
   const rows = [...problems, ...(isOld ? [] : told.map((one) => toldBy(object, one)))]
     .flatMap(({ reason, actions }) =>
       reason === Reason.UpstreamFailed && doubt[0] ? doubt : actions,
     )
+    .filter(({ verb, job }) => verb !== "logs" || job !== blockedJob)
+    // A stop deletes what the other commands show.
+    .toSorted((a, b) => Number(a.verb === "stop") - Number(b.verb === "stop"))
     .map((action) => [`To ${action.purpose}:`, commandOf(object, action)]);
   const once = rows.filter(([purpose], i) => rows.findIndex((row) => row[0] === purpose) === i);
   return once.length === 0 ? "" : section("Actions", once);

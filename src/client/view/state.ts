@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { blocksOf, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
+import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn, isInFleet, standsBack, withoutUs } from "./fleet.ts";
 import type { Presence } from "./presence.ts";
 import { blockIn, problemsOf, type Problem } from "./problem.ts";
@@ -36,6 +37,7 @@ export function stateOf(
   const all = new Set([
     !isSaid && (trouble ?? message),
     ...texts,
+    ready.reason === Reason.Suspended ? ready.message : suspensionOf(object, now) && "suspended",
     ...otherClusters(object, ready.reason),
   ]);
   return { problems, clauses: [...all].filter((clause) => typeof clause === "string") };

@@ -2,10 +2,11 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { ago } from "../../base/text.ts";
+import { flagsNote } from "../../client/reader.ts";
 import { activeIn, goesOnElsewhere } from "../../client/view/fleet.ts";
 import { stateOf } from "../../client/view/state.ts";
 import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
-import { idOf } from "../runs/runs.ts";
+import { idOf, jobWithLog } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { sentenceOf } from "../why/explain.ts";
 import type { Row } from "./rows.ts";
@@ -64,7 +65,7 @@ function Problem({ object, problem }: { object: LockedCronJob; problem: string }
       <p class="message">
         {sentenceOf({ object, run, now })}{" "}
         <a href={toJob(object.metadata, idOf(run))}>
-          {run.job === undefined ? "Details" : "Log and details"}
+          {jobWithLog(run) === undefined ? "Details" : "Log and details"}
         </a>
       </p>
     );
@@ -74,6 +75,7 @@ function Problem({ object, problem }: { object: LockedCronJob; problem: string }
   return (
     <div class="message">
       {clauses.join("; ")} <Offers object={object} actions={problems[0]?.actions ?? []} />
+      {flagsNote(clauses) && <p class="quiet">{flagsNote(clauses)}</p>}
     </div>
   );
 }

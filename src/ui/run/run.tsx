@@ -5,7 +5,7 @@ import { RunActions } from "../actions/actions.tsx";
 import { useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";
-import { idOf, type Run } from "../runs/runs.ts";
+import { idOf, jobWithLog, type Run } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { Why } from "../why/why.tsx";
 import { durationText } from "./duration.ts";
@@ -18,7 +18,7 @@ export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
   const { client, now } = useCluster();
   const runs = useRuns(object);
   const { namespace, name } = object.metadata;
-  const { job } = run;
+  const job = jobWithLog(run);
   const watched = useMemo(
     () => (job === undefined ? undefined : watchJob(client, namespace, job)),
     [client, namespace, job],

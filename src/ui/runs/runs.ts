@@ -25,6 +25,10 @@ export type { Run, State } from "./run.ts";
 /** Names a run in an address: by its Job, or by its scheduled time if it has none. `lockedcron logs --run` takes the same. */
 export const idOf = ({ job, tick }: Pick<Run, "job" | "tick">): string => job ?? rfc3339(tick);
 
+/** A request that never started has only the name of a Job. */
+export const jobWithLog = ({ job, state }: Pick<Run, "job" | "state">): string | undefined =>
+  state === "Missed" || state === "Skipped" ? undefined : job;
+
 /** A run gets its Job later. Its old address still leads to it. */
 export const runIn = (runs: readonly Run[], id: string): Run | undefined =>
   runs.findLast((run) => idOf(run) === id) ??

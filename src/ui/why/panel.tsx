@@ -9,7 +9,7 @@ import { setQuery, view, toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useMirror } from "../cluster/use-mirror.ts";
 import { Mark } from "../parts/mark.tsx";
-import { idOf, runIn, type Run } from "../runs/runs.ts";
+import { idOf, jobWithLog, runIn, type Run } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { sentenceOf, unknownText } from "./explain.ts";
 import { chosenCell, useKeys } from "./keys.ts";
@@ -62,7 +62,7 @@ function Panel({ object, id }: { object: LockedCronJob; id: string }) {
         {run !== undefined && (
           <>
             <a href={toJob(object.metadata, idOf(run))}>
-              {run.job === undefined ? "Details" : "Log and details"}
+              {jobWithLog(run) === undefined ? "Details" : "Log and details"}
             </a>
             <RunActions object={object} run={run} />
           </>
