@@ -3,10 +3,12 @@
  * for all others. These are their own rules.
  */
 import { QUEUED_TRIGGER_PREFIX } from "../../../src/api/names.ts";
+import { LEAD_MS } from "../../../src/domain/takeover/hold.ts";
 import type { KubeClient } from "../../../src/kube/index.ts";
 import { cronJobs, lockedCronJobs } from "../../../tools/lab/fixture.ts";
 import { manifest, type Lab, type SpecChange } from "../../../tools/lab/lab.ts";
 import type { CreatedJob } from "../../../tools/lab/ticks.ts";
+import { until } from "../../../tools/until.ts";
 
 const every = (seconds: number) => ({ schedule: `*/${seconds} * * * * *` });
 /** The Job controller ends it by itself. Its pod waits for a node that never comes. */
@@ -35,6 +37,8 @@ export async function addFeatures(client: KubeClient, lab: Lab) {
   for (const [name, spec] of Object.entries(JOBS)) await lab.create(name, spec);
   const metadata = { namespace, name: REFERENCE };
   const { spec } = manifest(namespace, REFERENCE, { schedule: "* * * * *" });
+  // The CronJob controller may start a time that comes during the takeover, and the rules count only the operator's runs.
+  await until("the next minute is far enough", () => Date.now() % 60_000 < 60_000 - LEAD_MS);
   await client.create(cronJobs, { metadata, spec });
   const reference = { metadata, spec: { cronJobRef: { name: REFERENCE } } };
   await client.create(lockedCronJobs, reference);
