@@ -27,7 +27,7 @@ export const NEXT: readonly (readonly [file: string, after: string, more: string
   ["src/domain/ledger/claim.ts", "const run: Run = { ...names,", ` outlook: "fair",`],
   [
     "src/domain/status/status.ts",
-    "    tzdata: o.tzdata ?? tzdataVersion,\n",
+    "    tzdata: facts.tzdata ?? tzdataVersion,\n",
     `    outlook: "fair",\n`,
   ],
   [
