@@ -3,8 +3,7 @@
  * (docs/design/extensions.md#takeovers).
  */
 import { Reason } from "../../api/reasons.ts";
-import { catchUpOf } from "../gates/lateness.ts";
-import { notHeldText } from "./gates.ts";
+import { notHeldText, whyPassed } from "./gates.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { holdOf, SETTLE_MS } from "./hold.ts";
@@ -48,12 +47,10 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
     return { do: "follow", tick: next?.tick ?? tick, reason: Reason.CronJobHeld, message };
   }
   const { count, text } = missedRuns(schedule, from, missed);
-  // A job that wants each time has lost these, and Superseded would raise no alert.
-  const passed = catchUpOf(owner.spec) === "All" ? Reason.CronJobNotHeld : Reason.Superseded;
   const [reason, why] =
     missed <= created
       ? [Reason.CronJobNotFound, "was deleted"]
-      : [passed, "has started a later run while the operator was away"];
+      : [whyPassed(owner), "has started a later run while the operator was away"];
   return {
     do: "miss",
     tick: missed,

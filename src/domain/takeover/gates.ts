@@ -1,8 +1,13 @@
 /** The gates that keep the runs of a reference apart from those of the CronJob controller. */
 import { Reason } from "../../api/reasons.ts";
+import { catchUpOf } from "../gates/lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "../gates/types.ts";
 import { isGuarded, settledOf, startedByController } from "./guard.ts";
 import { referenceOf } from "./reference.ts";
+
+/** The controller has started a later time. A job that wants each time has lost a run, and Superseded would raise no alert. */
+export const whyPassed = ({ spec }: GateInput["owner"]): Reason =>
+  catchUpOf(spec) === "All" ? Reason.CronJobNotHeld : Reason.Superseded;
 
 /** A time that the controller has started gets no Job. */
 export function startedByCronJob({ source, claim }: Candidate, { owner }: GateInput): Answer {
@@ -12,7 +17,7 @@ export function startedByCronJob({ source, claim }: Candidate, { owner }: GateIn
   const { name = "", jobs = [] } = referenceOf(owner) ?? {};
   const isSame = claim.tick === started || jobs.some(({ tick }) => tick === claim.tick);
   const message = `the controller of CronJob ${name} has started ${isSame ? "this time" : "a later time"}`;
-  return { is: "skip", reason: isSame ? Reason.StartedByCronJob : Reason.Superseded, message };
+  return { is: "skip", reason: isSame ? Reason.StartedByCronJob : whyPassed(owner), message };
 }
 
 /** No time is decided while the controller may start it. */

@@ -397,6 +397,20 @@ describe("a claimed run whose time the CronJob controller has started", () => {
   ]);
 });
 
+describe("a claimed run that the CronJob controller has passed", () => {
+  const passed = (concurrencyPolicy: "Queue" | "Allow") =>
+    taken({
+      run: aRun({ tick: hour(-1) }),
+      its: [jobAt(0)],
+      lastStarted: NOON,
+      spec: { concurrencyPolicy },
+    });
+  checkWhole([
+    ["is superseded", passed("Allow"), { do: "takeName", reason: "Superseded" }],
+    ["raises an alert with Queue", passed("Queue"), { do: "takeName", reason: "CronJobNotHeld" }],
+  ]);
+});
+
 describe("a Job of the CronJob that still runs", () => {
   const job = jobAt(-1, { outcome: undefined, finishedAt: undefined });
   checkWhole([
