@@ -15,7 +15,7 @@ import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords } from "../../client/view/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
-import { stateOf } from "../../client/view/state.ts";
+import { stateOf, offered, type State } from "../../client/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { ago, rfc3339 } from "../../base/text.ts";
 import {
@@ -43,7 +43,7 @@ import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { commandFor, kubectlIn, flagsNote } from "../../client/reader.ts";
 import { commandOf, actionsFor, type Action } from "../../client/view/actions.ts";
-import { toldBy, type Problem } from "../../client/view/problem.ts";
+import { toldBy } from "../../client/view/problem.ts";
 import { Reason } from "../../api/reasons.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { runInDoubt } from "../../domain/status/last-runs.ts";
@@ -109,15 +109,15 @@ export function describe(
   const { metadata, status: told = {} } = object;
   const behind = (told.observedGeneration ?? 0) < (metadata.generation ?? 0);
   const [others, back] = [otherRuns(object), standsBack(object)];
-  const { clauses, problems } = stateOf(object, found, now, presence);
-  const facts = table(factRows(object, clauses.join("; "), presence, now));
+  const state = stateOf(object, found, now, presence);
+  const facts = table(factRows(object, state.clauses.join("; "), presence, now));
   const note = behind
     ? "The operator has not seen your last change yet. This status is older.\n\n"
     : "";
   const flags = flagsNote([JSON.stringify(told)]);
   return [
     note + facts,
-    actionsSection(object, problems, doubtOf(found.upstream, now)),
+    actionsSection(object, state, doubtOf(found.upstream, now)),
     section("Next", nextRows(object, now)),
     back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
     section(
@@ -150,23 +150,17 @@ function doubtOf(upstream: LockedCronJob | undefined, now: number): Action[] {
 }
 
 /** For the problems, and for what the operator says of the job and of the runs that wait. */
-function actionsSection(
-  object: LockedCronJob,
-  problems: readonly Problem[],
-  doubt: Action[],
-): string {
+function actionsSection(object: LockedCronJob, state: State, doubt: Action[]): string {
+  const { problems } = state;
   const told = [conditionOf(object, "Ready") ?? [], object.status?.waiting ?? []].flat();
   const isOld = problems[0]?.effect === "Unattended";
-  // Of the problems that hold runs back, only a pod that cannot start names a Job. It has no log.
-  const blockedJob = problems.find(({ effect, job }) => effect === "Held" && job)?.job;
-  const rows = [...problems, ...(isOld ? [] : told.map((one) => toldBy(object, one)))]
-    .flatMap(({ reason, actions }) =>
-      reason === Reason.UpstreamFailed && doubt[0] ? doubt : actions,
-    )
-    .filter(({ verb, job }) => verb !== "logs" || job !== blockedJob)
-    // A stop deletes what the other commands show.
-    .toSorted((a, b) => Number(a.verb === "stop") - Number(b.verb === "stop"))
-    .map((action) => [`To ${action.purpose}:`, commandOf(object, action)]);
+  const all = [...problems, ...(isOld ? [] : told.map((one) => toldBy(object, one)))].flatMap(
+    ({ reason, actions }) => (reason === Reason.UpstreamFailed && doubt[0] ? doubt : actions),
+  );
+  const rows = offered(all, state).map((action) => [
+    `To ${action.purpose}:`,
+    commandOf(object, action),
+  ]);
   const once = rows.filter(([purpose], i) => rows.findIndex((row) => row[0] === purpose) === i);
   return once.length === 0 ? "" : section("Actions", once);
 }

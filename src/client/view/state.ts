@@ -6,12 +6,14 @@ import { conditionOf } from "../../domain/status/condition-of.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn, isInFleet, standsBack, withoutUs } from "./fleet.ts";
 import type { Presence } from "./presence.ts";
-import { blockIn, problemsOf, type Problem } from "./problem.ts";
+import { blockIn, problemsOf, type Problem, type Block } from "./problem.ts";
+import type { Action } from "./actions.ts";
 
 export interface State {
   readonly problems: readonly Problem[];
   /** To be joined by semicolons. */
   readonly clauses: readonly string[];
+  readonly block: Block | undefined;
 }
 
 export function stateOf(
@@ -30,7 +32,7 @@ export function stateOf(
   const texts = problems.map(({ text }) => text);
   const [ready, mutexes] = [conditionOf(object, "Ready"), conditionOf(object, "MutexesAvailable")];
   const effect = problems[0]?.effect;
-  if (ready === undefined || effect === "Unattended") return { problems, clauses: texts };
+  if (ready === undefined || effect === "Unattended") return { problems, block, clauses: texts };
   const trouble = object.status?.active?.map(({ name }) => troubleOf(name)).find(Boolean);
   const { message } = mutexes?.status === "False" ? mutexes : ready;
   const isSaid = effect === "Held" || texts.includes(message);
@@ -40,8 +42,14 @@ export function stateOf(
     ready.reason === Reason.Suspended ? ready.message : suspensionOf(object, now) && "suspended",
     ...otherClusters(object, ready.reason),
   ]);
-  return { problems, clauses: [...all].filter((clause) => typeof clause === "string") };
+  return { problems, block, clauses: [...all].filter((clause) => typeof clause === "string") };
 }
+
+/** A Job whose pod cannot start has no log. A stop comes last, because it deletes what the other actions show. */
+export const offered = (actions: readonly Action[], { block }: State): Action[] =>
+  actions
+    .filter(({ verb, job }) => verb !== "logs" || job !== block?.job)
+    .toSorted((a, b) => Number(a.verb === "stop") - Number(b.verb === "stop"));
 
 /** With these reasons, the operator names the cluster that owns the job. */
 const NAMES_OWNER: readonly string[] = [

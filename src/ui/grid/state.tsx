@@ -2,7 +2,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { ago } from "../../base/text.ts";
-import { flagsNote } from "../../client/reader.ts";
 import { activeIn, goesOnElsewhere } from "../../client/view/fleet.ts";
 import { stateOf } from "../../client/view/state.ts";
 import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
@@ -15,6 +14,7 @@ import { Offers } from "../actions/offers.tsx";
 import { Reason } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { toJob } from "../address.ts";
+import { FlagsNote } from "../parts/flags-note.tsx";
 
 export function State({ row: { object, problem } }: { row: Row }) {
   const now = useCluster().now.value;
@@ -61,13 +61,15 @@ function Problem({ object, problem }: { object: LockedCronJob; problem: string }
     ? runs.findLast(({ state }) => state === problem)
     : undefined;
   if (run !== undefined) {
+    const sentence = sentenceOf({ object, run, now });
     return (
-      <p class="message">
-        {sentenceOf({ object, run, now })}{" "}
+      <div class="message">
+        {sentence}{" "}
         <a href={toJob(object.metadata, idOf(run))}>
           {jobWithLog(run) === undefined ? "Details" : "Log and details"}
         </a>
-      </p>
+        <FlagsNote texts={[sentence]} />
+      </div>
     );
   }
   const presence = cluster.presenceOf(object, now);
@@ -75,7 +77,7 @@ function Problem({ object, problem }: { object: LockedCronJob; problem: string }
   return (
     <div class="message">
       {clauses.join("; ")} <Offers object={object} actions={problems[0]?.actions ?? []} />
-      {flagsNote(clauses) && <p class="quiet">{flagsNote(clauses)}</p>}
+      <FlagsNote texts={clauses} />
     </div>
   );
 }

@@ -3,7 +3,7 @@ import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { addRuns, EMPTY } from "../../domain/history/history.ts";
 import { semaphoresOf } from "../../domain/ledger/lock-terms.ts";
-import { stateOf } from "../../client/view/state.ts";
+import { stateOf, offered } from "../../client/view/state.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn, isInFleet, membersText } from "../../client/view/fleet.ts";
 import { JobActions } from "../actions/actions.tsx";
@@ -23,9 +23,9 @@ import { Spec } from "./spec.tsx";
 import { troublesOf } from "./troubles.ts";
 import { usePods } from "./use-pods.ts";
 import { When } from "./when.tsx";
-import { flagsNote } from "../../client/reader.ts";
 import { Offers } from "../actions/offers.tsx";
 import { toJob } from "../address.ts";
+import { FlagsNote } from "../parts/flags-note.tsx";
 
 export function Job({ object }: { object: LockedCronJob }) {
   const { ledger, history = EMPTY } = useRecords(object);
@@ -63,7 +63,8 @@ function StateNow({ object }: { object: LockedCronJob }) {
   const now = cluster.now.value;
   const presence = cluster.presenceOf(object, now);
   const pods = usePods(object);
-  const { clauses, problems } = stateOf(object, { pods, warnings: [] }, now, presence);
+  const state = stateOf(object, { pods, warnings: [] }, now, presence);
+  const { clauses, problems } = state;
   // JobActions has the button that resumes.
   const actions = problems.flatMap((one) => one.actions).filter(({ verb }) => verb !== "resume");
   return (
@@ -72,8 +73,8 @@ function StateNow({ object }: { object: LockedCronJob }) {
         <Mark state={problems.length > 0 ? "Failed" : signOf(object, now)} /> {clauses.join("; ")}{" "}
         <LastTrouble object={object} />
       </p>
-      <Offers object={object} actions={actions} />
-      {flagsNote(clauses) && <p class="quiet">{flagsNote(clauses)}</p>}
+      <Offers object={object} actions={offered(actions, state)} />
+      <FlagsNote texts={clauses} />
       <ul class="troubles">
         {troublesOf(object)
           .filter(({ message }) => !clauses.includes(message))

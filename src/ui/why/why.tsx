@@ -7,7 +7,7 @@ import { adviceFor } from "./advice.ts";
 import { sentenceOf } from "./explain.ts";
 import { factsOf } from "./facts.ts";
 import { Offers } from "../actions/offers.tsx";
-import { flagsNote } from "../../client/reader.ts";
+import { FlagsNote } from "../parts/flags-note.tsx";
 
 interface WhyProps {
   object: LockedCronJob;
@@ -34,7 +34,7 @@ export function Why({ object, run, found }: WhyProps) {
         <p class="sentence">{sentenceOf(asked)}</p>
         {text !== undefined && <p>{text}</p>}
         <Offers object={object} actions={actions} />
-        {flagsNote([run.message]) && <p class="quiet">{flagsNote([run.message])}</p>}
+        <FlagsNote texts={[run.message]} />
       </div>
       <dl>
         {factsOf(asked).map(({ name, value, title, isCode }) => (
