@@ -100,6 +100,36 @@ for (const [name, spec] of Object.entries(SPECS)) {
   row(`  ${name}`, ...figures.map(micro));
 }
 
+/** Ten holidays a year. */
+const HOLIDAYS = Array.from({ length: 50 }, (_, i) =>
+  new Date(START + Math.floor(i * 36.5) * DAY).toISOString().slice(0, 10),
+);
+
+/** As the operator asks: when the run after the last decided time is due. */
+function nextRunOf(spec: ScheduleSpec): (i: number) => unknown {
+  const parsed = parseSpec(
+    { ...spec, timeZone: "Europe/Berlin", excludes: [{ dates: HOLIDAYS }] },
+    "team/report",
+  );
+  if (!parsed.ok) throw new Error(parsed.message);
+  const { next, dueAt } = parsed.schedule;
+  return (i) => dueAt(next(START + ((i * 7_654_321_987) % (4 * 365 * DAY))) ?? NaN);
+}
+
+row("\nnext run with a calendar, p50", "alone", "businessDays", "ratio");
+for (const [schedule, roll, offset] of [
+  ["0 6 1 * *", "Following", 2],
+  ["0 18 L * *", "Preceding", 0],
+  ["0 6 15,L * *", "ModifiedFollowing", -5],
+  ["0 6 * * *", "Following", 2],
+  ["0 6,18 * * 1-5", "Following", 0],
+  ["0 6 1 * *", "Following", 60],
+] as const) {
+  const [alone] = measure(nextRunOf({ schedule }));
+  const [moved] = measure(nextRunOf({ schedule, businessDays: { roll, offset } }));
+  row(`  ${schedule} ${roll} ${offset}`, micro(alone), micro(moved), (moved / alone).toFixed(2));
+}
+
 row("\nlastFire / countFires over ten years", "lastFire", "countFires");
 for (const [expression, timeZone, seconds] of [
   ["* * * * *", "Europe/Berlin", false],

@@ -19,6 +19,7 @@ export const EventReason = {
   UnknownTimeZone: "UnknownTimeZone",
 
   CalendarUnavailable: "CalendarUnavailable",
+  NoBusinessDay: "NoBusinessDay",
   CalendarOutdated: "CalendarOutdated",
   CalendarRunsOut: "CalendarRunsOut",
   CalendarDoubtful: "CalendarDoubtful",
@@ -217,6 +218,7 @@ export const Reason = {
   UnparseableSchedule: "UnparseableSchedule",
   UnknownTimeZone: "UnknownTimeZone",
   CalendarUnavailable: "CalendarUnavailable",
+  NoBusinessDay: "NoBusinessDay",
   CalendarRunsOut: "CalendarRunsOut",
   CalendarDoubtful: "CalendarDoubtful",
   ScheduleDoubtful: "ScheduleDoubtful",

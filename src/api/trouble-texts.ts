@@ -65,7 +65,7 @@ export const TROUBLE: Rows = {
     "Make one of the changes in the message. `lockedcron lint` finds the same conflicts in manifests.",
   ],
   FieldsPruned: [
-    "The job had `after`, `retry`, `maxActiveRuns` or `lock.semaphores`, and the CRD of an older release has dropped them. No run starts.",
+    "The job had `businessDays`, `after`, `retry`, `maxActiveRuns` or `lock.semaphores`, and the CRD of an older release has dropped them. No run starts.",
     "Upgrade the chart and its CRDs, then apply the manifest again. To continue without these fields, edit anything in `spec`.",
   ],
   FinalizerStuck: [
@@ -159,6 +159,10 @@ export const TROUBLE: Rows = {
   NeverStarted: [
     "Its pods did not start within `pendingTimeoutSeconds`. The run has failed.",
     "Correct what the message names. Then run `lockedcron retry NAME`.",
+  ],
+  NoBusinessDay: [
+    "The job has `businessDays`, and `excludes` leaves none in 366 days. No run starts.",
+    "Correct the dates or the calendar. The message names the first of those days.",
   ],
   NoFleet: [
     "`spec.fleet` is set, but this cluster is in no fleet. No run starts.",

@@ -20,7 +20,13 @@ export type { FieldNameOf, FieldPath, LockedCronJobSpec } from "./spec/index.ts"
 export type { Container, EnvVar, JobTemplate, PodTemplate } from "./spec/job.ts";
 export type { LockSpec, OnLost } from "./spec/lock.ts";
 export type { ConcurrencyPolicy } from "./spec/runs.ts";
-export type { DstPolicy, EventChoice, ExcludeSpec, ScheduleSpec } from "./spec/schedule.ts";
+export type {
+  BusinessDaysSpec,
+  DstPolicy,
+  EventChoice,
+  ExcludeSpec,
+  ScheduleSpec,
+} from "./spec/schedule.ts";
 
 export interface OwnerReference {
   apiVersion: string;
@@ -82,6 +88,8 @@ export interface LockedCronJobStatus {
   successDeadline?: { scheduledTime: string; time: string };
   nextScheduleTime?: string;
   nextScheduleTimes?: string[];
+  /** Only where spec.businessDays moves runs: the last time, those that wait, and the next ones. */
+  movedTimes?: { scheduledTime: string; time: string }[];
   /** The schedules with numbers for each `H`. */
   resolvedSchedules?: { schedule: string; timeZone: string; name?: string }[];
   /** The newest fencing token given to a run. */

@@ -30,6 +30,7 @@ import type { DecisionExtensions } from "../domain/decide/types.ts";
 import type { ExtensionAction } from "../domain/decide/steps.ts";
 import type { Busy } from "../domain/ledger/lock-terms.ts";
 import type { ReconcileInput, StepInput, DecisionTo, StepResult } from "./step.ts";
+import type { PastRun } from "../domain/history/past-run.ts";
 
 /** What each step has: which process this is, the time, and where to report. */
 export interface Basics {
@@ -98,6 +99,10 @@ export interface Relations {
   timesFor(key: Key): Schedule | undefined;
   /** The scheduled times of this job itself, with those that only its History has. */
   readTimes(key: Key): Promise<Schedule>;
+  /** Its runs that are over, with those that only its History has. Oldest first. */
+  readPast(key: Key, ledger: Ledger): Promise<PastRun[]>;
+  /** So many runs its History has to keep, for the jobs after it. */
+  runsToKeep(key: Key): number;
   /** How other jobs disagree with it on the slots of a semaphore. */
   disagreementOf(key: Key): string | undefined;
   /** undefined: no job has this semaphore. */

@@ -29,7 +29,7 @@ import {
 } from "./ledger/change.ts";
 import { initLedger } from "./ledger/make.ts";
 import { dropRequest, skipRun } from "./ledger/requests.ts";
-import { inheritJob, mayBeRestored, passRequest, restore } from "./restore/index.ts";
+import { inheritJob, mayBeRestored, passRequest, restore, noteMoves } from "./restore/index.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import { discard, prune, replaceJob, stop } from "./runs/delete.ts";
 import { abandon } from "./runs/abandon.ts";
@@ -123,6 +123,7 @@ const EFFECTS: {
   noteSuspend,
   resume,
   resetFailures,
+  noteMoves,
   noteCoordinated,
   restore,
   inherit: inheritJob,

@@ -158,7 +158,7 @@ function contextOf(
     members,
     owners: watches.owners,
     elections,
-    history: createHistoryBook(options, watches.owners, busy),
+    history: createHistoryBook(options, watches.owners, busy, caches.relations.runsToKeep),
     attempts: createAttemptBook({ process, clock: localClock, members, requestBoundMs }),
   } satisfies Omit<Context, "extensions">;
   return withExtensions(core, options.fleet, caches.takeovers);

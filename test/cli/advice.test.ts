@@ -12,14 +12,11 @@ const inZone = (schedule: string, timeZone = "America/New_York") =>
 
 describe("a schedule", () => {
   test.each([
-    ["@at 2027-02-01T09:00:00", "@at 2027-02-01T09:00:00-05:00"],
-    ["@at 2027-07-01 9:30", "@at 2027-07-01T09:30:00-04:00"],
-    ["2027-07-01", "@at 2027-07-01T00:00:00-04:00"],
-    ["@at 2027-03-14T02:30", "@at 2027-03-14T03:30:00-04:00"],
-    ["@at 2027-11-07T01:30", "@at 2027-11-07T01:30:00-04:00"],
+    ["@at 2027-07-01 9:30", "@at 2027-07-01 09:30"],
+    ["2027-07-01", "@at 2027-07-01 00:00"],
     ["@at 2027-07-01T09:00-0400", "@at 2027-07-01T09:00:00-04:00"],
     ["@at 2027-07-01T09:00:00.000Z", "@at 2027-07-01T09:00:00Z"],
-    ["@at 2027-03-14T09:00:00-05:00", "@at 2027-03-14T09:00:00-04:00"],
+    ["@at 2027-03-14T09:00:00-05:00", "@at 2027-03-14 09:00"],
     ["manual", "@manual"],
     ["@never", "@manual"],
     ["Daily", "@daily"],
@@ -32,6 +29,38 @@ describe("a schedule", () => {
     expect((await inZone(meant)).code).toBe(0);
   });
 
+  test.each([
+    ["@at 2027-01-04 06:00", "2027-01-04T06:00:00-05:00"],
+    ["@at 2027-07-01T09:00:30", "2027-07-01T09:00:30-04:00"],
+    // A clock change skips the first, and repeats the second.
+    ["@at 2027-03-14 02:30", "2027-03-14T03:00:00-04:00"],
+    ["@at 2027-11-07 01:30", "2027-11-07T01:30:00-04:00"],
+  ])("%s is read in its zone, as %s", async (typed, time) => {
+    expect(await inZone(typed)).toMatchObject({
+      code: 0,
+      error: expect.stringContaining(`Once, at ${time}`),
+    });
+    const { out } = await call(["next", "--schedule", typed, "--time-zone=America/New_York"]);
+    expect(out).toContain(time);
+  });
+
+  test.each([
+    ["0 18 LW * *", "write L, and set businessDays: {roll: Preceding}"],
+    ["0 0 18 15W * ?", "Write 15, and set businessDays: {roll: Following}"],
+  ])("%s is pointed to businessDays", async (typed, advice) => {
+    expect((await inZone(typed)).out).toContain(advice);
+  });
+
+  test.each([
+    ["0 6 1 * *", "excludes: [{calendar: holidays}]", true],
+    ["0 6 1 * *", "excludes: [{dates: ['2027-05-01']}]", true],
+    ["0 6 1 * *", "excludes: [{dates: ['2027-05-02']}]", false],
+    ["0 6 * * 1-5", "excludes: [{calendar: holidays}]", false],
+  ])("%s with %s gets a hint at businessDays: %s", async (schedule, excludes, isHinted) => {
+    const { out, error } = await lint(`schedule: "${schedule}"`, excludes);
+    expect((out + error).includes("To move it instead")).toBe(isHinted);
+  });
+
   test("with a day that does not exist is told so", async () => {
     expect((await inZone("@at 2027-02-30T09:00:00Z")).out).toContain("does not exist");
   });
@@ -39,7 +68,7 @@ describe("a schedule", () => {
   test("with @at in UTC is said in local time", async () => {
     const { error } = await inZone("@at 2027-07-01T09:00:00Z");
     expect(error).toContain("Once, at 2027-07-01T05:00:00-04:00 (America/New_York)");
-    expect(error).toContain("timeZone does not move @at");
+    expect(error).toContain("timeZone does not move a time with an offset");
   });
 
   test("may have any offset in UTC, and either offset in a repeated hour", async () => {

@@ -286,6 +286,7 @@ describe("back to a CronJob", () => {
       notAfter: "2036-01-01T00:00:00Z",
       suspendUntil: "2036-01-01T00:00:00Z",
       excludes: [{ dates: ["2026-12-24"] }],
+      businessDays: { roll: "Preceding" },
       queueLimit: 2,
       catchUp: { policy: "None" },
       onResume: "FromNow",

@@ -49,7 +49,14 @@ describe.each(recordings().filter((one) => namesIn(one).includes("coordinated"))
         const { owner, ledger, schedule } = open(stored, name);
         if (!schedule.ok) throw new Error(schedule.message);
         const results = resultsOf(owner, ledger, schedule.schedule, ledger.past?.lines ?? []);
-        return { ...results, name, waitMs: waitSeconds! * 1000, hasSameTimes: false };
+        return {
+          ...results,
+          name,
+          waitMs: waitSeconds! * 1000,
+          hasSameTimes: false,
+          needsAll: false,
+          follower: () => results,
+        };
       });
       return jobs && { ok: true, jobs };
     }

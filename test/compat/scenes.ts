@@ -310,6 +310,22 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"carried"');
     },
   },
+  moved: {
+    needs: "businessDays",
+    async play(s) {
+      await s.create(
+        {
+          schedule: OFTEN,
+          businessDays: { offset: -1, weekdays: "MON-SUN" },
+          successfulJobsHistoryLimit: 0,
+        },
+        SHORT,
+      );
+      await s.ledgerHas('"succeeded"');
+      await s.edit({ jobTemplate: { spec: { completions: 1, parallelism: 1 } } });
+      await s.ledgerHas('"previous"');
+    },
+  },
   restored: {
     needs: "restore",
     async play(s) {

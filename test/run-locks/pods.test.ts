@@ -20,6 +20,7 @@ import {
   type Scene,
 } from "./scene.ts";
 import type { SeenPod, SeenRun } from "./seen.ts";
+import { monthEnd } from "./month-end.ts";
 
 vi.setConfig({ maxConcurrency: 20 });
 
@@ -197,5 +198,6 @@ describe.concurrent("the lock of a run", () => {
 failedLogs(() => scene);
 neverStarts(() => scene);
 pipeline(() => scene);
+monthEnd(() => scene);
 disruptions(() => scene);
 nodesLost(() => scene);

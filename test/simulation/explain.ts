@@ -4,6 +4,7 @@ import { clock } from "./judge/seen.ts";
 import type { Plan } from "./plan.ts";
 import { smallerTakeover } from "./takeover/plan.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
+import { smallerCalendar } from "./calendar/plan.ts";
 
 /** The rules that each job has. */
 const REQUIRED = new Set(["policy", "catchUp", "onResume", "after", "times"]);
@@ -60,6 +61,7 @@ function* smallerFleet(plan: FleetPlan): Iterable<FleetPlan> {
 }
 
 function* simplerThan(plan: AnyPlan): Iterable<AnyPlan> {
+  if ("holidays" in plan) return yield* smallerCalendar(plan);
   if ("cronJob" in plan) return yield* smallerTakeover(plan);
   yield* "sites" in plan ? smallerFleet(plan) : smallerCluster(plan);
   const { jobs } = plan;
@@ -99,7 +101,8 @@ export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> 
 }
 
 function settingOf(plan: AnyPlan): string[] {
-  if ("cronJob" in plan) return [JSON.stringify({ ...plan, steps: undefined })];
+  if ("cronJob" in plan || "holidays" in plan)
+    return [JSON.stringify({ ...plan, steps: undefined })];
   return [
     "sites" in plan
       ? `replicas: ${plan.sites.map(({ name, replicas }) => `${name} ${replicas}`).join(", ")}`

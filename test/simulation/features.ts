@@ -92,6 +92,10 @@ export const FIELDS: Record<Field, Generator | Reason> = {
     const from = betweenTimes(f.moment());
     return { job: { excludesMs: [from, betweenTimes(from + 5_000 + aWhile(f))] } };
   },
+  businessDays: { playedBy: "the calendar plans" },
+  "businessDays.roll": { playedBy: "the calendar plans" },
+  "businessDays.offset": { playedBy: "the calendar plans" },
+  "businessDays.weekdays": { playedBy: "the calendar plans" },
 
   startingDeadlineSeconds: ({ pick }) => ({ rules: { deadlineSeconds: pick(10, 10, 25, 90) } }),
   concurrencyPolicy: { playedBy: "every plan" },

@@ -14,6 +14,7 @@ import { RARE, ROWS } from "./rows.ts";
 import { takeoverPlanOf } from "./takeover/plan.ts";
 import { TAKEOVER_ROWS } from "./takeover/rows.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
+import { CALENDAR_RARE, calendarPlanOf } from "./calendar/plan.ts";
 
 interface Family {
   flags: string[];
@@ -36,6 +37,7 @@ const FAMILIES: Family[] = [
     fixed: COORDINATION_RARE,
     limits: LIMITS.coordination,
   },
+  { flags: ["--calendar"], draw: calendarPlanOf, fixed: CALENDAR_RARE, limits: {} },
   { flags: ["--burst"], draw: burstPlanOf, fixed: {}, limits: LIMITS.burst },
   { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE }, limits: LIMITS.plain },
 ];
@@ -54,6 +56,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --fleet            plans of fleets, and not of one cluster
   --takeover         plans of CronJobs that are taken over
   --coordination     plans with after, semaphores, maxActiveRuns and retry
+  --calendar         plans over ten days, with businessDays, periods and require: All
   --burst            plans with many jobs that are due at once
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
@@ -195,6 +198,7 @@ async function main(): Promise<boolean> {
       fleet: flag,
       takeover: flag,
       burst: flag,
+      calendar: flag,
       coordination: flag,
       brief: flag,
       rare: flag,

@@ -144,3 +144,14 @@ describe("a CronJob that is taken over, on virtual time", () => {
     expect(await faultsIn(IS_QUICK ? 12 : 40, "--takeover")).toBe("");
   });
 });
+
+describe("business days and periods, on virtual time", () => {
+  it("have no duplicate and no gap in rare histories", async () => {
+    const { ok, output } = await simulate("--calendar", "--rare");
+    expect(ok ? "" : output).toBe("");
+  });
+
+  it("have none in random histories", async () => {
+    expect(await faultsIn(IS_QUICK ? 12 : 300, "--calendar")).toBe("");
+  });
+});

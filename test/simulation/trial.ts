@@ -15,8 +15,11 @@ import { playTakeover } from "./takeover/world.ts";
 import type { Tell } from "./world/stage.ts";
 import { BEGIN } from "./world/time.ts";
 import { play } from "./world/world.ts";
+import { judgeCalendar } from "./calendar/judge.ts";
+import { DAYS, OPEN_MS, type CalendarPlan } from "./calendar/plan.ts";
+import { playCalendar } from "./calendar/world.ts";
 
-export type AnyPlan = Plan | FleetPlan | TakeoverPlan;
+export type AnyPlan = Plan | FleetPlan | TakeoverPlan | CalendarPlan;
 
 export interface Verdict {
   violations: Violation[];
@@ -27,6 +30,14 @@ export interface Verdict {
 }
 
 export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
+  if ("holidays" in plan) {
+    const seen = await playCalendar(plan, tell);
+    return {
+      ...verdictOf(() => judgeCalendar(plan, seen)),
+      runs: seen.starts.length,
+      virtualMs: DAYS.length * OPEN_MS,
+    };
+  }
   if ("cronJob" in plan) {
     const seen = await playTakeover(plan, tell);
     const virtualMs = seen.end - seen.begin;

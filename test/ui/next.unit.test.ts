@@ -43,6 +43,15 @@ describe("a job in the next 24 hours", () => {
     expect(textOf(plan)).toBe(text);
   });
 
+  test("has a moved run at its new time, which only the status knows with a calendar", () => {
+    const spec = { schedule: "0 6 3 * *", businessDays: { roll: "Preceding" } } as const;
+    expect(textOf(planned(spec))).toBe("06:00 to 06:30");
+    const withCalendar = (time: number) =>
+      planned({ ...spec, excludes: [{ calendar: "holidays" }] }, { nextScheduleTimes: [at(time)] });
+    expect(textOf(withCalendar(NOON + 18 * HOUR))).toBe("06:00 to 06:30");
+    expect(withCalendar(NOON + 800 * HOUR)).toMatchObject({ bars: [], next: NOON + 800 * HOUR });
+  });
+
   test("counts the run that is active now, and the next one waits for it", () => {
     const status = { activeCount: 1, lastScheduleTime: at(NOON - 10 * MINUTE) };
     expect(textOf(planned({ schedule: "10 12 * * *" }, status))).toBe(

@@ -100,12 +100,23 @@ function historyFields(): Fields {
 
 function calendarFields(): Fields {
   return {
-    nextScheduleTime: time("When the next run is due, jitter included."),
+    nextScheduleTime: time("When the next run is due, with businessDays and jitter."),
     nextScheduleTimes: {
-      description: "When the next runs are due, jitter included. The earliest comes first.",
+      description:
+        "When the next runs are due, with businessDays and jitter. The earliest comes first.",
       type: "array",
       maxItems: 5,
       items: { type: "string", format: "date-time" },
+      "x-kubernetes-list-type": "atomic",
+    },
+    movedTimes: {
+      description:
+        "Only where businessDays moves runs: the last run, those that wait, and the next ones.",
+      type: "array",
+      items: object("One run.", {
+        scheduledTime: { ...time("Its unmoved time."), mandatory: true },
+        time: { ...time("When it is due."), mandatory: true },
+      }),
       "x-kubernetes-list-type": "atomic",
     },
     resolvedSchedules: {

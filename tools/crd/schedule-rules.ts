@@ -31,7 +31,7 @@ const FIELDS: Field[] = [
     name: "day of month",
     min: 1,
     max: 31,
-    also: { text: "L for the last day", alone: "L" },
+    also: { text: "L for the last day. In place of W, set businessDays", alone: "L" },
   },
   { name: "month", min: 1, max: 12, names: MONTHS },
   {
@@ -85,7 +85,7 @@ export function scheduleRules(): ValidationRule[] {
       rule: `self.matches(${celString(shapePattern())})`,
       message:
         "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of " +
-        `${MACROS.map((macro) => `@${macro}`).join(", ")}, @every and a duration such as 1h30m, @at and a time such as 2027-01-04T06:00:00Z, or @manual`,
+        `${MACROS.map((macro) => `@${macro}`).join(", ")}, @every and a duration such as 1h30m, @at and a time such as 2027-01-04 06:00 or 2027-01-04T06:00:00Z, or @manual`,
     },
     ...FIELDS.map((field, i) => ({ rule: matches(fieldPattern(i)), message: fieldMessage(field) })),
     ...FIELDS.map((field, i) => ({
@@ -174,9 +174,10 @@ function fieldMessage({ name, min, max, names, also }: Field): string {
   return `${name}: expected *, H, or numbers and ranges within ${range} separated by commas, each with an optional /step${more}`;
 }
 
-/** RFC 3339 in whole seconds. The operator finds a day that its month lacks. */
+/** RFC 3339 in whole seconds, or a local time. The operator finds a day that its month lacks. */
 const INSTANT =
-  "[0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])T(?:[01][0-9]|2[0-3])(?::[0-5][0-9]){2}(?:Z|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])";
+  "[0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])" +
+  "(?:T(?:[01][0-9]|2[0-3])(?::[0-5][0-9]){2}(?:Z|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])|[T ](?:[01][0-9]|2[0-3])(?::[0-5][0-9]){1,2})";
 
 /** A macro, `@every` with a Go duration, `@at` with a time, or five words. */
 export function shapePattern(): string {

@@ -26,7 +26,6 @@
     src/domain/ledger/backlog.ts:
       - ["0", "1", "lastLaunched = 0"]
     src/domain/ledger/end.ts:
-      - ["0", "1", "lastSuccess = 0"]
       - ["0", "1", "lastFailure = 0"]
     src/domain/ledger/ledger.ts:
       - ["0", "1", "ledger.lastLaunched ?? 0"]

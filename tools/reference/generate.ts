@@ -38,7 +38,7 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
       Health: "conditions observedGeneration restore",
       "Active and past runs":
         "active activeCount waiting decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures lastResult usualRunSeconds successDeadline",
-      "Next runs": "nextScheduleTime nextScheduleTimes resolvedSchedules cronJob tzdata",
+      "Next runs": "nextScheduleTime nextScheduleTimes movedTimes resolvedSchedules cronJob tzdata",
       "Requested runs": "lastTrigger backfill",
       "Locks and tokens": "lock token",
       Fleet: "lastCluster fleet",

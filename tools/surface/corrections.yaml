@@ -43,3 +43,6 @@
 - why: Two waits of 150 seconds exceeded the five minutes for which Flux waits for the Job. The pods need at most 95.
   entries:
     - "values.redis.auth.rotationStepSeconds default = 150"
+- why: The time of `@at` may be a local one. All that was accepted still is.
+  entries:
+    - 'v1alpha1 LockedCronJob.spec.schedule rule = "self.matches(''^(?:(?:CRON_)?TZ=[\\\\s\\\\S]*|@(?:yearly|ann…#da1f620c'

@@ -23,6 +23,9 @@ export async function jsonEntries(types: Types): Promise<string[]> {
     ...types.ofType("history: requested", "src/domain/history/past-run.ts", "Requested"),
     ...DAY_COLUMNS.map((name, i) => entry(`history --days: ${name}`, `column ${i + 1}`)),
     ...foundIn("src/cli/**/*.ts", /= take\("(\w+)"/g).map((field) => `next: question.${field}`),
+    ...foundIn("src/cli/commands/next/fields.ts", /given\.(\w+)/g).map(
+      (field) => `next: question.${field}`,
+    ),
     ...(out.match(/.+/g) ?? []).flatMap((line) =>
       fieldsOf("next: answer", JSON.parse(line), (value) => typeof value),
     ),

@@ -4,7 +4,7 @@ import { ownField, type SpecOf } from "./field.ts";
 import type { FLEET_FIELDS } from "./fleet.ts";
 import type { LOCK_FIELDS } from "./lock.ts";
 import type { ScheduleSpec } from "./schedule.ts";
-import { integer, list, object, required, text, uniqueNames, type Rule } from "./schema.ts";
+import { choice, integer, list, object, required, text, uniqueNames, type Rule } from "./schema.ts";
 
 const SECONDS_PER_WEEK = 604_800;
 
@@ -18,6 +18,14 @@ const AFTER = object({
         pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$",
       }),
     ),
+    require: choice({
+      description: "Which times of that job a run needs, if the two jobs have different times.",
+      values: {
+        Latest: "the latest one at or before its own.",
+        All: "each one since its previous scheduled time, up to 1000.",
+      },
+      absent: "Latest",
+    }),
     waitSeconds: integer({
       description:
         "How long a run waits for a repair after that job has failed or missed the time. Unless catchUp.policy is All, the " +
@@ -109,6 +117,7 @@ const OF_A_SCHEDULE = ["timeZone", "jitterSeconds", "notBefore", "notAfter", "ex
 
 export const COORDINATION_RULES: readonly Rule<Spec>[] = [
   notInFleet(["after"], "clusters do not share the result of each time"),
+  notInFleet(["businessDays"], "each cluster would move a run by its own calendars"),
   notInFleet(["retry"], "clusters do not share tries"),
   notInFleet(["lock", "semaphores"], "each cluster would count its own slots"),
   {

@@ -80,6 +80,44 @@ export type EventChoice = {
 export interface ExcludeSpec
   extends Omit<ValueOf<typeof EXCLUDE>, keyof EventChoice>, EventChoice {}
 
+const WEEKDAY =
+  "([0-6]|SUN|MON|TUE|WED|THU|FRI|SAT|[Ss]un|[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at)";
+
+/** About three months. Each business day costs a step of the search. */
+export const MAX_OFFSET = 60;
+
+const BUSINESS_DAYS = object({
+  description:
+    "Moves each run to a business day: first roll, then offset. It keeps its time of day, and its scheduled time stays the unmoved one. " +
+    "The days of excludes are no business days.",
+  properties: {
+    roll: choice({
+      description: "Where a run moves whose day is no business day.",
+      values: {
+        Following: "to the next one.",
+        Preceding: "to the one before.",
+        ModifiedFollowing: "to the next one of the same month, or else to the one before.",
+      },
+      absent: "Following",
+    }),
+    offset: integer({
+      description:
+        "Each run then moves by so many business days. A negative number moves it earlier.",
+      minimum: -MAX_OFFSET,
+      maximum: MAX_OFFSET,
+      absent: "0",
+    }),
+    weekdays: text({
+      description: "The days of the week that are business days, such as SUN-THU or MON,WED-FRI.",
+      maxLength: 64,
+      pattern: `^${WEEKDAY}(-${WEEKDAY})?(,${WEEKDAY}(-${WEEKDAY})?)*$`,
+      absent: "MON-FRI",
+    }),
+  },
+});
+
+export type BusinessDaysSpec = ValueOf<typeof BUSINESS_DAYS>;
+
 export const SCHEDULE_FIELDS = {
   schedule: nativeField({
     group: "When it runs",
@@ -89,7 +127,7 @@ export const SCHEDULE_FIELDS = {
         "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is for " +
         "seconds. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a " +
         "fixed number that is made from the name, so that many jobs do not start together. @manual runs only on request, and " +
-        "@at 2027-01-04T06:00:00Z once. One of schedule, schedules, after and cronJobRef is required.",
+        "@at 2027-01-04 06:00 once. One of schedule, schedules, after and cronJobRef is required.",
       maxLength: 512, // bounds the estimated cost of the rules
       generated: "cron",
     }),
@@ -176,16 +214,25 @@ export const SCHEDULE_FIELDS = {
     group: "When it runs",
     lost: "a CronJob runs on each day of its schedule",
     schema: list<ExcludeSpec>({
-      description: "Times without runs, such as holidays.",
+      description:
+        "Times without runs, such as holidays. With businessDays, their runs move to another day.",
       // Each date can cost a step of the search for the next run. A calendar has no such limit.
       maxItems: 8,
       items: EXCLUDE,
     }),
   }),
+
+  businessDays: ownField({
+    group: "When it runs",
+    lost: "a CronJob moves no run to a business day",
+    schema: BUSINESS_DAYS,
+  }),
 };
 
 export interface ScheduleSpec extends SpecOf<typeof SCHEDULE_FIELDS> {}
 export type DstPolicy = NonNullable<ScheduleSpec["dstPolicy"]>;
+
+const NO_CRON = /^@(every|at|manual)/;
 
 export const SCHEDULE_RULES: readonly Rule<
   ScheduleSpec & { cronJobRef?: object; after?: object }
@@ -213,5 +260,24 @@ export const SCHEDULE_RULES: readonly Rule<
       notBefore !== undefined &&
       notAfter !== undefined &&
       Date.parse(notBefore) > Date.parse(notAfter),
+  },
+  {
+    rule: `!has(self.businessDays) || has(self.schedules) || has(self.schedule) && !self.schedule.matches('${NO_CRON.source}')`,
+    message:
+      "needs a schedule with cron fields, such as 0 6 1 * *. It cannot move @every, @at, @manual, or the times of after or cronJobRef",
+    reason: "FieldValueForbidden",
+    fieldPath: ".businessDays",
+    isBroken: ({ businessDays, schedule, schedules }) =>
+      businessDays !== undefined &&
+      schedules === undefined &&
+      (schedule === undefined || NO_CRON.test(schedule)),
+  },
+  {
+    rule: "!has(self.businessDays) || !has(self.schedules) || self.schedules.all(a, !has(a.timeZone))",
+    message: "counts days in one time zone. Set spec.timeZone, and remove timeZone from schedules",
+    reason: "FieldValueForbidden",
+    fieldPath: ".businessDays",
+    isBroken: ({ businessDays, schedules = [] }) =>
+      businessDays !== undefined && schedules.some((one) => one.timeZone !== undefined),
   },
 ];

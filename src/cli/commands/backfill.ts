@@ -2,16 +2,31 @@
 import type { Backfill } from "../../domain/manual/manual.ts";
 import { backfillAnnotations, backfillRequested } from "../../client/requests/manual-runs.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
-import { withCluster } from "../cluster/cluster.ts";
-import { quote, type Mistake, type CommandSpec } from "../framework/command.ts";
-import { ID, idOf, request } from "../cluster/request.ts";
+import { withCluster, type Cluster } from "../cluster/cluster.ts";
+import {
+  quote,
+  type Mistake,
+  type CommandSpec,
+  type Call,
+  type ExitCode,
+  type Io,
+} from "../framework/command.ts";
+import { ID, idOf, request, read } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
+import { needsPlan, PLAN_FLAGS, requestWithPlan } from "./downstream.ts";
+import { dueUpTo } from "../../client/view/moved.ts";
+import { undefinedIfForbidden } from "../../kube/errors.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import type { Change } from "../../domain/manual/change.ts";
+
+/** A time that is further ahead is a mistake, whatever the job is. */
+const YEAR_MS = 366 * 86_400_000;
 
 export const backfill: CommandSpec = {
   example:
     "lockedcron backfill report --namespace team --from 2026-01-01T00:00:00Z --to 2026-01-31T23:59:59Z",
   details:
-    "Starts one run for each scheduled time from --from to --to, the oldest first. It does so whether or not these times ran before. A time that the schedule has still to start runs once.",
+    "Starts one run for each scheduled time from --from to --to, the oldest first. It does so whether or not these times ran before. A time that the schedule has still to start runs once. With businessDays, these are the unmoved times.",
   operand: NAME,
   flags: [
     {
@@ -33,6 +48,7 @@ export const backfill: CommandSpec = {
       oneOf: ["Forbid", "Allow"],
       fallback: "Forbid",
     },
+    ...PLAN_FLAGS,
     ID,
     ...CLUSTER,
   ],
@@ -44,25 +60,41 @@ export const backfill: CommandSpec = {
       to !== "" && notATime("to", to),
       isSwapped
         ? "--to is before --from. Swap them."
-        : (first ?? -Infinity) > now &&
-          `--from: ${quote(from)} is in the future. Use a time that has passed.`,
+        : (first ?? -Infinity) > now + YEAR_MS && inTheFuture(from),
     ];
   },
-  run: withCluster(async (cluster, call, io) => {
-    const { from = "", to = "", policy = "Forbid" } = call.values;
-    const [last, now] = [parseInstant(to) ?? NaN, io.now()];
-    // The schedule starts the runs that are still to come. A backfill would start them again.
-    if (last > now) io.error(`--to: ${quote(to)} is in the future. Only past times run again.\n`);
-    const range = { from: parseInstant(from) ?? NaN, to: Math.min(last, now) };
-    const wanted = { id: idOf(call), ...range, policy: policy as Backfill["policy"] };
-    const asked = { kind: "backfill", id: wanted.id } as const;
-    const unchecked = backfillAnnotations(wanted);
-    await request(cluster, call, io, { asked, unchecked }, (object) =>
-      backfillRequested(object, wanted, now),
+  run: withCluster(requestBackfill),
+};
+
+async function requestBackfill(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
+  const { from = "", to = "", policy = "Forbid" } = call.values;
+  const [first, last, now] = [parseInstant(from) ?? NaN, parseInstant(to) ?? NaN, io.now()];
+  // With businessDays, a time of the future may have run.
+  const stored = last > now ? await undefinedIfForbidden(read(cluster, call)) : undefined;
+  const latest = Math.max(now, stored === undefined ? now : dueUpTo(stored, now));
+  if (first > latest) {
+    io.error(`lockedcron backfill: ${inTheFuture(from)}\n`);
+    return 2;
+  }
+  // The schedule starts the runs that are still to come. A backfill would start them again.
+  if (last > latest) io.error(`--to: ${quote(to)} is in the future. Only past times run again.\n`);
+  const range = { from: first, to: Math.min(last, latest) };
+  const wanted = { id: idOf(call), ...range, policy: policy as Backfill["policy"] };
+  const changeOf = (object: LockedCronJob): Required<Change> =>
+    backfillRequested(object, { ...wanted, to: Math.min(wanted.to, dueUpTo(object, now)) }, now);
+  if (needsPlan(call)) {
+    await requestWithPlan({ ...cluster, name: call.operands[0] ?? "" }, call, io, ({ object }) =>
+      changeOf(object),
     );
     return 0;
-  }),
-};
+  }
+  const asked = { kind: "backfill", id: wanted.id } as const;
+  await request(cluster, call, io, { asked, unchecked: backfillAnnotations(wanted) }, changeOf);
+  return 0;
+}
+
+const inTheFuture = (from: string): string =>
+  `--from: ${quote(from)} is in the future. Use a time that has passed.`;
 
 export const notATime = (flag: string, text: string | undefined): Mistake =>
   parseInstant(text ?? "") === null &&

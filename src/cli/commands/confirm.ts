@@ -4,8 +4,8 @@ import { withCluster } from "../cluster/cluster.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
-import { recordsOf } from "./retry.ts";
 import { carryOut } from "../cluster/write.ts";
+import { recordsOf } from "./history.ts";
 
 export const confirm: CommandSpec = {
   example: "lockedcron confirm report --namespace team",

@@ -23,8 +23,10 @@ import {
 } from "../cluster/cluster.ts";
 import { quote, type Mistake, type Call, type CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
-import { flagsNote } from "../../client/reader.ts";
+import { flagsNote, commandFor } from "../../client/reader.ts";
 import { ownLedger } from "../../client/cluster.ts";
+import type { Records } from "../../client/view/may-have-run.ts";
+import { hasReason } from "../../kube/errors.ts";
 
 export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
@@ -95,6 +97,23 @@ export async function historyOf(named: Named): Promise<Kept & Seen> {
   const ledger = ownLedger(object, await find(named, ledgers));
   const kept = await historyIn(await find(named, resources.histories));
   return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
+}
+
+/** @param why for people who may not read the history */
+export async function recordsOf(
+  named: Named,
+  why = "retry needs the history, to see whether the run has succeeded",
+): Promise<Records> {
+  const { object, ledger, runs } = await historyOf(named).catch((error: unknown) => {
+    if (!hasReason(error, "Forbidden")) throw error;
+    throw new Error(`${error.message}. ${why}. Ask for the role view`, { cause: error });
+  });
+  if (ledger === undefined) {
+    throw new Error(
+      `the operator has no record of its runs. See ${commandFor(object.metadata, "status")}`,
+    );
+  }
+  return { object, ledger, past: runs.flatMap((line) => runOfLine(line) ?? []) };
 }
 
 /** A time, or the start of a day in UTC; NaN for another text. */

@@ -3,23 +3,22 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { withJobAndOutcome } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
-import { runOfLine } from "../../domain/history/past-run.ts";
 import { retryRequested, type Retried } from "../../client/requests/retry.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
 import { whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { openBackfill, openRuns } from "../../client/view/runs.ts";
-import { hasReason } from "../../kube/errors.ts";
 import { readSeen } from "../../client/cluster.ts";
 import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
-import { historyOf } from "./history.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { tellAnswer } from "../cluster/request.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { commandFor } from "../../client/reader.ts";
 import { actionsFor, actionsText } from "../../client/view/actions.ts";
 import { carryOut } from "../cluster/write.ts";
+import { recordsOf } from "./history.ts";
+import { needsPlan, PLAN_FLAGS, requestWithPlan } from "./downstream.ts";
 
 export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
@@ -34,12 +33,17 @@ It refuses a time that has succeeded, or whose run is still active. To repeat a 
       help: "The run failed as MayHaveFinished, and you have checked that its work is not done. Needs --run.",
     },
     { name: "wait", help: "Wait until the run has ended. The exit code is 1 unless it succeeded." },
+    ...PLAN_FLAGS,
     ...CLUSTER,
   ],
-  problems: ({ values, switches }) =>
-    switches.has("unfinished") && values.run === undefined
-      ? ["--unfinished needs --run, with the Job whose results you have checked."]
-      : [],
+  problems: (call) => [
+    call.switches.has("unfinished") &&
+      call.values.run === undefined &&
+      "--unfinished needs --run, with the Job whose results you have checked.",
+    call.switches.has("wait") &&
+      needsPlan(call) &&
+      "--wait follows one run, so it does not go with --downstream or --dry-run. Remove it.",
+  ],
   run: withCluster(retryRun),
 };
 
@@ -51,29 +55,16 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     run: call.values.run,
     isUnfinished: call.switches.has("unfinished"),
   };
+  if (needsPlan(call)) {
+    await requestWithPlan(named, call, io, (all) => retryRequested(all, wanted, io.now()));
+    return 0;
+  }
   const before = await readSeen(cluster.client, named);
   if (awaitsStop(before)) await warnIfUnheard(cluster, [before.object], io, awaitsStop);
   const read = () => recordsOf(named);
   const retried = await carryOut(named, io, read, (all) => retryRequested(all, wanted, io.now()));
   await tellAnswer(cluster, before.object, { kind: "backfill", id: wanted.id }, io);
   return call.switches.has("wait") ? endOf(named, retried, io) : 0;
-}
-
-/** @param why for people who may not read the history */
-export async function recordsOf(
-  named: Named,
-  why = "retry needs the history, to see whether the run has succeeded",
-): Promise<Records> {
-  const { object, ledger, runs } = await historyOf(named).catch((error: unknown) => {
-    if (!hasReason(error, "Forbidden")) throw error;
-    throw new Error(`${error.message}. ${why}. Ask for the role view`, { cause: error });
-  });
-  if (ledger === undefined) {
-    throw new Error(
-      `the operator has no record of its runs. See ${commandFor(object.metadata, "status")}`,
-    );
-  }
-  return { object, ledger, past: runs.flatMap((line) => runOfLine(line) ?? []) };
 }
 
 /** How often to look whether the run has ended, ms. */

@@ -13,7 +13,7 @@ import type { Presence } from "../../client/view/presence.ts";
 import { isRun, openBackfill, parseWritten, waitingTries } from "../../client/view/runs.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
-import { inWords } from "../../client/view/schedule.ts";
+import { inWords, movesInWords } from "../../client/view/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf, offered, type State } from "../../client/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
@@ -47,6 +47,7 @@ import { toldBy } from "../../client/view/problem.ts";
 import { Reason } from "../../api/reasons.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { runInDoubt } from "../../domain/status/last-runs.ts";
+import { lastDueTime } from "../../client/view/moved.ts";
 
 const LAST_RUNS = 10;
 
@@ -175,6 +176,7 @@ function wordRows(object: LockedCronJob): string[][] {
   );
   return [
     ["In words:", words.join("; ")],
+    ...(spec.businessDays ? [["Business days:", movesInWords(spec.businessDays)]] : []),
     ...doubtsIn(spec).map(({ message }) => ["Warning:", message]),
   ];
 }
@@ -202,14 +204,22 @@ function factRows(
     ...wordRows(object),
     ["Suspended:", suspendedText(object, now)],
     ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
-    ["After:", after?.map(({ name }) => name).join(", ") || undefined],
+    [
+      "After:",
+      after
+        ?.map(({ name, require }) => (require === "All" ? `${name} (all times)` : name))
+        .join(", ") || undefined,
+    ],
     ["Active runs:", maxActiveRuns && `at most ${maxActiveRuns}`],
     ["Retry:", retry && `up to ${retry.limit + 1} tries`],
     ["Semaphores:", semaphores?.join(", ") || undefined],
     ["Start deadline:", deadline === undefined ? "none" : `${deadline} s`],
     ...templateRows(spec),
     ["Images:", imagesOf(object) || "-"],
-    ["Last scheduled:", timeAndAge(told.lastScheduleTime, now)],
+    [
+      "Last scheduled:",
+      timeAndAge(lastDueTime(object), now) + movedFrom(told.lastScheduleTime, lastDueTime(object)),
+    ],
     ["Last success:", timeAndAge(told.lastSuccessfulTime, now)],
     ["Last failure:", timeAndAge(told.lastFailureTime, now)],
     ["Success deadline:", told.successDeadline && timeAndAge(told.successDeadline.time, now)],
@@ -311,11 +321,16 @@ function section(
 
 function nextRows(object: LockedCronJob, now: number): string[][] {
   const parsed = parseWritten(object);
-  return (object.status?.nextScheduleTimes ?? []).map((time) => [
+  const { nextScheduleTimes = [], movedTimes = [] } = object.status ?? {};
+  const moved = movedTimes.slice(-nextScheduleTimes.length);
+  return nextScheduleTimes.map((time, i) => [
     ...(parsed.ok ? onClocks(parsed.schedule, Date.parse(time)) : [time]),
-    ago(time, now),
+    ago(time, now) + movedFrom(moved[i]?.scheduledTime, time),
   ]);
 }
+
+const movedFrom = (scheduled: string | undefined, due: string | undefined): string =>
+  scheduled === undefined || scheduled === due ? "" : `, moved from ${scheduled}`;
 
 function templateRows(spec: LockedCronJob["spec"]): string[][] {
   const {

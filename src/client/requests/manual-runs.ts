@@ -29,6 +29,7 @@ import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
 import { commandFor, kubectlIn } from "../reader.ts";
 import { underWay } from "../view/move.ts";
+import { dueUpTo, isMoved } from "../view/moved.ts";
 
 export interface RunNow {
   id: string;
@@ -82,9 +83,16 @@ export function triggerAnnotations(wanted: RunNow, now: number): Annotations {
   };
 }
 
-export function backfillAnnotations({ id, from, to, policy }: Backfill): Annotations {
-  const range = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
-  return { [BACKFILL_ANNOTATION]: JSON.stringify({ id, ...range, policy }) };
+export function backfillAnnotations(backfill: Backfill): Annotations {
+  const rangeOf = ({ from, to }: Pick<Backfill, "from" | "to">): object => ({
+    from: new Date(from).toISOString(),
+    to: new Date(to).toISOString(),
+  });
+  const { id, policy } = backfill;
+  const upstream = backfill.upstream?.map(({ from, to, ...rest }) =>
+    from === backfill.from && to === backfill.to ? rest : { ...rest, ...rangeOf({ from, to }) },
+  );
+  return { [BACKFILL_ANNOTATION]: JSON.stringify({ id, ...rangeOf(backfill), policy, upstream }) };
 }
 
 /** What a new run means for others. */
@@ -172,11 +180,17 @@ function firstIn(object: LockedCronJob, from: number, to: number, now: number): 
   const first = schedule.next(beginFor(schedule, from) - 1);
   if (first !== null && first <= to) return first;
   const more = first === null || first > now ? "" : `. There are runs ${onwards(object, first)}`;
-  throw new Refusal(`no scheduled time from ${formatInstant(from)} to ${formatInstant(to)}${more}`);
+  const near = [schedule.previous(from) ?? [], first ?? []]
+    .flat()
+    .map((time) => formatInstant(time));
+  const moved = ` that has been due. With businessDays, name a run by its unmoved time. The nearest ones are ${near.join(" and ")}`;
+  throw new Refusal(
+    `no scheduled time from ${formatInstant(from)} to ${formatInstant(Math.max(from, to))}${isMoved(object) ? moved : more}`,
+  );
 }
 
 /** While an earlier backfill has runs to start, as far as we know. Another annotation would cancel them. */
-function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
+export function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
   const earlier = backfillOf(object);
   if (earlier?.ok !== true || earlier.value.id === id) return;
   // Only the operator knows which times a calendar excludes.
@@ -185,7 +199,7 @@ function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
   const { from, to, id: other } = earlier.value;
   const { id: newest, cursor = "" } = object.status?.backfill ?? {};
   const next = scheduleOf(object).next(newest === other ? Date.parse(cursor) : from - 1);
-  if (next === null || next > Math.min(to, now)) return;
+  if (next === null || next > Math.min(to, dueUpTo(object, now))) return;
   throw new Refusal(
     `backfill ${other} has still to start the runs ${onwards(object, next)}. Wait for them, or cancel them: ` +
       cancelBackfill(object),

@@ -83,6 +83,9 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
       return spec.cronJobRef ? [] : [{ purpose: "suspend the CronJob", verb: "migrate" }];
     case Reason.UpstreamFailed: {
       if (on === undefined) return [];
+      // Only the operator's message has the times that lack.
+      if (spec.after?.some(({ name, require }) => name === on.name && require === "All"))
+        return toSee(on);
       // Of a job with other times, retry takes the newest run that did not succeed.
       const time = on.name === timesFrom(spec) ? tick : undefined;
       const repair = { purpose: `repair ${on.name}`, verb: "retry", name: on.name, tick: time };

@@ -85,8 +85,9 @@ export function writtenTimes(object: LockedCronJob): Schedule | undefined {
   return parsed.ok ? parsed.schedule : undefined;
 }
 
-export const hasCalendar = ({ spec: { excludes = [] } }: LockedCronJob): boolean =>
-  excludes.some(({ calendar }) => calendar !== undefined);
+/** A calendar may take times away. With businessDays, it only moves them. */
+export const hasCalendar = ({ spec: { excludes = [], businessDays } }: LockedCronJob): boolean =>
+  businessDays === undefined && excludes.some(({ calendar }) => calendar !== undefined);
 
 /** Only the operator knows each of its times. */
 export const hasHiddenTimes = (object: LockedCronJob): boolean =>

@@ -1,11 +1,20 @@
 /** A schedule in words. */
 import cronstrue from "cronstrue";
-import { localTime, parseExpression, type CronFields } from "../../domain/schedule/index.ts";
+import {
+  localTime,
+  parseExpression,
+  DEFAULT_ROLL,
+  DEFAULT_WEEKDAYS,
+  loadZone,
+  type CronFields,
+} from "../../domain/schedule/index.ts";
 import { duration } from "../../base/text.ts";
+import type { BusinessDaysSpec } from "../../api/types.ts";
 
 /** @param expression valid, and with a number for each H */
 export function inWords(expression: string, timeZone = "UTC"): string {
-  const parsed = parseExpression(expression, "auto");
+  const loaded = loadZone(timeZone);
+  const parsed = parseExpression(expression, "auto", loaded.ok ? loaded.zone : undefined);
   if ("times" in parsed) {
     const [time] = parsed.times;
     return time === undefined ? "Only on request" : `Once, at ${localTime(1_000 * time, timeZone)}`;
@@ -18,6 +27,23 @@ export function inWords(expression: string, timeZone = "UTC"): string {
   const words = cronstrue.toString(plain.join(" "), { use24HourTimeFormat: true });
   if (/^At [\d:, and]+$/.test(words)) return `${words} each day`;
   return words.replace(/between (\S+) and \1/, "at $1");
+}
+
+const ROLLS = {
+  Following: "the next business day",
+  Preceding: "the business day before",
+  ModifiedFollowing: "the next business day of its month, or else to the one before",
+};
+
+export function movesInWords({
+  roll = DEFAULT_ROLL,
+  offset = 0,
+  weekdays = DEFAULT_WEEKDAYS,
+}: BusinessDaysSpec): string {
+  const days = `${Math.abs(offset)} business day${Math.abs(offset) === 1 ? "" : "s"}`;
+  const then =
+    offset === 0 ? "" : `, and then each run moves ${days} ${offset > 0 ? "later" : "earlier"}`;
+  return `A run outside ${weekdays} or on an excluded day moves to ${ROLLS[roll]}${then}`;
 }
 
 function plainFields(fields: CronFields): string[] {

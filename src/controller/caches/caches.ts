@@ -93,7 +93,9 @@ export function createCaches(
     restoreDeclared: on.restoreDeclared,
   });
   const clusterPause = (): Suspension | undefined => pauseOf(orders.pause(), correctedClock.now());
-  const calendars = calendarsOf(o, owners, on.changed);
+  const calendars = calendarsOf(o, owners, (key) =>
+    [on.changed, relations.calendarChanged].forEach((tell) => tell(key)),
+  );
   const unresolved = createWatches({
     ...watchOptionsOf(o, own),
     ownerChanged(key) {

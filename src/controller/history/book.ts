@@ -49,6 +49,7 @@ export function createHistoryBook(
   o: HistoryOptions,
   owners: Owners,
   busy: () => boolean,
+  runsToKeep: (key: Key) => number = () => MAX_PAST_RUNS,
 ): HistoryBook {
   const batches = new Map<Key, Batch>();
   const sweep = startHistorySweep(o, owners, (key) => add(key, NO_RUNS, 0));
@@ -66,7 +67,12 @@ export function createHistoryBook(
       const before = await stored(o, key);
       // ORDER: after the History was read. That request may have waited for the end of a restore.
       const lines = keptOf(batch, await newerLedger(key, batch));
-      await write(o, key, { before, lines, logs: added }, { owner, isSwept });
+      await write(
+        o,
+        key,
+        { before, lines, logs: added },
+        { owner, isSwept, most: runsToKeep(key) },
+      );
       if (batches.get(key) === batch) batches.delete(key);
       return done();
     },
@@ -89,7 +95,7 @@ export function createHistoryBook(
     batches.set(key, {
       source: source ?? before.source,
       // What has no room in the history need not wait for it.
-      lines: [...new Set([...keptOf(before, source?.ledger), ...lines])].slice(-MAX_PAST_RUNS),
+      lines: [...new Set([...keptOf(before, source?.ledger), ...lines])].slice(-runsToKeep(key)),
       logs: [...before.logs, ...logs].slice(-o.keepFailedLogs),
     });
     queue.addAfter(key, delayMs);
@@ -128,6 +134,8 @@ interface Keeping {
   owner: string | undefined;
   /** undefined: not known. Without a sweep, only the garbage collector can delete the History. */
   isSwept: boolean | undefined;
+  /** So many runs. */
+  most: number;
 }
 
 interface Addition {
@@ -140,7 +148,7 @@ async function write(
   o: HistoryOptions,
   key: Key,
   { before, lines, logs }: Addition,
-  { owner, isSwept }: Keeping,
+  { owner, isSwept, most }: Keeping,
 ) {
   const { client } = o;
   const kept = await historyIn(before);
@@ -149,7 +157,7 @@ async function write(
   // The batch waits, so its runs go into the object that replaces this one.
   if (kept.problem !== undefined) throw new Error(kept.problem);
   const next = {
-    ...addRuns(kept, lines),
+    ...addRuns(kept, lines, most),
     logs: addLogs(kept.logs, logs, o.keepFailedLogs),
   };
   const object = await objectWith(next, key, owner, before);

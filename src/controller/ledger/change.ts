@@ -17,6 +17,7 @@ import {
   parseSpec,
   specOfText,
   specText,
+  NO_TIMES,
   type ParseScheduleResult,
   type Schedule,
 } from "../../domain/schedule/index.ts";
@@ -81,10 +82,12 @@ async function editOf(
   const { parsed: old, isKnown } = withoutMissingCalendars(context, key, before, followed);
   const now = context.correctedClock.now();
   const next = { ...ledger, schedule: specText(spec) };
-  if (!old.ok)
+  if (!old.ok && !edited.isMoved)
     return { ledger: { ...next, anchor: Math.max(now, ledger.anchor) }, dropped: undefined };
-  const isWanted = (tick: number): boolean => isKnown || tick <= ledger.anchor;
-  return carryOver(next, old.schedule, follows ?? edited, now, isWanted);
+  // With businessDays, a holiday takes no time away.
+  const isWanted = (tick: number): boolean =>
+    isKnown || before.businessDays !== undefined || tick <= ledger.anchor;
+  return carryOver(next, old.ok ? old.schedule : NO_TIMES, follows ?? edited, now, isWanted);
 }
 
 /** The caches have the times of a job only while another one names it, and only a moment after that. */
@@ -113,7 +116,8 @@ export function withoutMissingCalendars(
     isKnown &&= calendar.ok;
     return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
   });
-  return { parsed, isKnown };
+  if (parsed.ok || parsed.reason !== Reason.NoBusinessDay) return { parsed, isKnown };
+  return { parsed: parseSpec({ ...spec, excludes: [] }, key), isKnown: false };
 }
 
 /** Marks the ledger as suspended, so that onResume can be obeyed later. */
@@ -193,7 +197,7 @@ export async function resume(
   // A run that is due when the suspension ends by itself, or later, starts. So does one that has come since the decision.
   const end = Math.min(decidedAt, Math.min(since, resumed.suspendedUntil ?? Infinity) - 1);
   const known = { owner, ledger: resumed, schedule: calendar };
-  return startFromNow(context, input, known, Math.max(end, ticksFrom(resumed)));
+  return startFromNow(context, input, known, end);
 }
 
 export const recordMiss: Step<"miss", Writes | "jobs"> = async (context, input, missed) => {
@@ -287,10 +291,17 @@ async function startFromNow(
   const { ledger: resumed, schedule: calendar } = known;
   const { carried: _, ...rest } = resumed;
   const schedule = calendar.ok ? calendar.schedule : undefined;
-  const next: Ledger = { ...rest, anchor: anchorAt(resumed, schedule, now) };
+  const next: Ledger = {
+    ...rest,
+    anchor: Math.max(anchorAt(resumed, schedule, now), ticksFrom(resumed)),
+  };
   const outcome = "runs count from now on";
   const backlog = schedule && backlogOf(resumed, schedule);
-  const last = backlog?.schedule.lastFire(backlog.from, now) ?? null;
+  const last =
+    backlog?.schedule.lastFire(
+      backlog.from,
+      Math.max(backlog.schedule.unmovedAt(now), ticksFrom(resumed)),
+    ) ?? null;
   if (backlog === undefined || last === null) return commit(context, input, next, outcome);
   const why = "the LockedCronJob was suspended, and onResume is FromNow";
   const all = { reason: Reason.Suspended, message: why, tick: last };

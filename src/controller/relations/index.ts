@@ -8,6 +8,7 @@ import { createUpstreams, type UpstreamParts } from "./upstreams.ts";
 export interface RelationCache extends Relations, Pick<Semaphores, "version"> {
   ownerChanged(key: Key): void;
   ledgerChanged(key: Key): void;
+  calendarChanged(key: Key): void;
   close(): void;
 }
 

@@ -35,8 +35,8 @@ interface Known extends PastLines {
 const [AWAITED_READS, MOST_READS] = [3, 10];
 const PAUSE = { baseMs: 1_000, maxMs: 60_000 };
 
-const joined = (older: readonly string[], newer: readonly string[]): string[] =>
-  [...new Set([...older, ...newer])].slice(-MAX_PAST_RUNS);
+const joined = (older: readonly string[], newer: readonly string[], most: number): string[] =>
+  [...new Set([...older, ...newer])].slice(-Math.max(most, older.length));
 
 export async function readHistory(
   client: SharedOptions["client"],
@@ -50,6 +50,7 @@ export async function readHistory(
 export function createPasts(
   { client, timers }: Pick<SharedOptions, "client" | "timers">,
   loaded: (key: Key) => void,
+  runsToKeep: (key: Key) => number = () => MAX_PAST_RUNS,
 ): Pasts {
   const all = new Map<Key, Known>();
   let isClosed = false;
@@ -58,7 +59,7 @@ export function createPasts(
     const runs = await readHistory(client, key).catch(() => NO_LINES);
     if (all.get(key) !== known) return;
     const isWhole = runs.some((line) => known.first.includes(line));
-    known.lines = joined(runs, known.lines);
+    known.lines = joined(runs, known.lines, runsToKeep(key));
     known.isLoading = !isWhole && reads < AWAITED_READS;
     if (!isWhole && reads < MOST_READS) {
       const pauseMs = backoffMs(reads, PAUSE.baseMs, PAUSE.maxMs);
@@ -79,7 +80,8 @@ export function createPasts(
       const known = all.get(key);
       const added = known?.owner === ledger.owner ? count - known.count : -1;
       if (known !== undefined && added >= 0 && added <= lines.length) {
-        if (added > 0) Object.assign(known, { count, lines: joined(known.lines, lines) });
+        if (added > 0)
+          Object.assign(known, { count, lines: joined(known.lines, lines, runsToKeep(key)) });
         return known;
       }
       forget(key);

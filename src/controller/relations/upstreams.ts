@@ -20,6 +20,9 @@ import { ledgerFor } from "../ledger/make.ts";
 import type { SharedOptions } from "../options.ts";
 import { createPasts, readHistory, type Pasts } from "./past.ts";
 import { createUsers } from "../caches/users.ts";
+import { MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
+import { runsOfLines } from "../../domain/history/past-run.ts";
+import { needsPeriods } from "../../domain/after/needs.ts";
 
 export interface UpstreamParts {
   owners(): Pick<Owners, "cached">;
@@ -27,9 +30,11 @@ export interface UpstreamParts {
   schedules: Pick<ScheduleCache, "of">;
 }
 
-export interface UpstreamCache extends Pick<Relations, "upstreamOf" | "timesFor" | "readTimes"> {
+export interface UpstreamCache extends Omit<Relations, "disagreementOf" | "slotsOf"> {
   ownerChanged(key: Key): void;
   ledgerChanged(key: Key): void;
+  /** The jobs after it may have its moved times. */
+  calendarChanged(key: Key): void;
   close(): void;
 }
 
@@ -39,7 +44,9 @@ export function createUpstreams(
   wake: (key: Key) => void,
 ): UpstreamCache {
   const followers = createUsers<true>();
-  const pasts = createPasts(o, (key) => wakeAfter(key, true));
+  const runsToKeep = (key: Key): number =>
+    isWholeNeeded(key, followers, living) ? MAX_NEEDED_RUNS : MAX_PAST_RUNS;
+  const pasts = createPasts(o, (key) => wakeAfter(key, true), runsToKeep);
   const known = createResults(parts, pasts);
   /** What the times of a job, and its place in the graph, follow from. */
   const shapes = new Map<Key, string>();
@@ -49,13 +56,8 @@ export function createUpstreams(
     return isAlive(owner) ? owner : undefined;
   }
 
-  function wakeAfter(key: Key, isDeep: boolean): void {
-    const keys = new Set(followers.of(key).keys());
-    // A Set also visits what is added during the loop.
-    for (const one of isDeep ? keys : [])
-      for (const next of followers.of(one).keys()) keys.add(next);
-    keys.forEach((one) => wake(one));
-  }
+  const wakeAfter = (key: Key, isDeep: boolean): void =>
+    jobsAfter(key, followers, isDeep).forEach((one) => wake(one));
 
   function changed(key: Key): void {
     if (followers.of(key).size === 0) return;
@@ -81,22 +83,21 @@ export function createUpstreams(
       const place = keyOf(namespace, job);
       return known.of(place, living(place) as LockedCronJob);
     };
-    const jobs = after.slice(0, most).map((entry) => upstreamFor(owner, entry, specOf, resultsFor));
+    const jobs = after
+      .slice(0, most)
+      .map((entry) =>
+        upstreamFor(owner, entry, specOf, resultsFor, () => sourcesOf(parts, key, owner)),
+      );
     return { ok: true, jobs };
   }
 
   return {
     upstreamOf,
+    runsToKeep,
+    ...createReaders(o, parts, living),
     timesFor(key) {
       const upstream = upstreamOf(key, 1);
       return upstream && ((upstream.ok ? upstream.jobs[0]?.times : undefined) ?? NO_TIMES);
-    },
-    async readTimes(key) {
-      const older = await readHistory(o.client, key);
-      const owner = living(key);
-      if (owner === undefined) return NO_TIMES;
-      const { ledger, schedule } = sourcesOf(parts, key, owner);
-      return resultsOf(owner, ledger, schedule, [...older, ...(ledger?.past?.lines ?? [])]).times;
     },
     ownerChanged(key) {
       const { namespace } = splitKey(key);
@@ -109,9 +110,46 @@ export function createUpstreams(
       changed(key);
     },
     ledgerChanged: changed,
+    calendarChanged: (key) => wakeAfter(key, true),
     close: pasts.close,
   };
 }
+
+/** These read the History of a job from the API server. */
+function createReaders(
+  o: Pick<SharedOptions, "client">,
+  parts: UpstreamParts,
+  living: (key: Key) => LockedCronJob | undefined,
+): Pick<Relations, "readPast" | "readTimes"> {
+  return {
+    readPast: async (key, { past }) =>
+      runsOfLines([...(await readHistory(o.client, key)), ...(past?.lines ?? [])]),
+    async readTimes(key) {
+      const older = await readHistory(o.client, key);
+      const owner = living(key);
+      if (owner === undefined) return NO_TIMES;
+      const { ledger, schedule } = sourcesOf(parts, key, owner);
+      return resultsOf(owner, ledger, schedule, [...older, ...(ledger?.past?.lines ?? [])]).times;
+    },
+  };
+}
+
+type Followers = ReturnType<typeof createUsers<true>>;
+
+function jobsAfter(key: Key, followers: Followers, isDeep: boolean): Set<Key> {
+  const keys = new Set(followers.of(key).keys());
+  // A Set also visits what is added during the loop.
+  for (const one of isDeep ? keys : []) for (const next of followers.of(one).keys()) keys.add(next);
+  return keys;
+}
+
+/** A job further down counts too, because it takes the list of times from their origin. */
+const isWholeNeeded = (
+  key: Key,
+  followers: Followers,
+  living: (key: Key) => LockedCronJob | undefined,
+): boolean =>
+  [...jobsAfter(key, followers, true)].flatMap((one) => living(one) ?? []).some(needsPeriods);
 
 function sourcesOf(
   { ledgers, schedules }: UpstreamParts,

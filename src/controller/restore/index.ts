@@ -27,6 +27,7 @@ import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult 
 import { takeName } from "../runs/take-name.ts";
 import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { liveOwner, withoutMissingCalendars } from "../ledger/change.ts";
+import { withMoves } from "../../domain/restore/moved.ts";
 
 export function sceneOf(
   context: Needs<Schedules>,
@@ -72,7 +73,8 @@ export function mayBeRestored(
 ): StepResult | undefined {
   if (lossIn(context, input) !== undefined)
     return decideAgain("a checkpoint is ahead of our copy of the ledger");
-  if (!context.marks.awaitsRedis(dueAt)) return undefined;
+  // A moved time may have been due long before it.
+  if (!context.marks.awaitsRedis(input.ledger.moved === true ? 0 : dueAt)) return undefined;
   const outcome = "this replica has just started, and waits for the checkpoints in Redis";
   return againIn(context, REDIS_MS, outcome);
 }
@@ -116,6 +118,16 @@ export const restore: Step<
   const held = unknownUntil === undefined ? moved : holdRequests(moved, scene);
   const token = leap(held.token, Math.max(scene.now, unknownUntil ?? 0));
   return recordRestore(context, input, { ...asRestored(held, scene), token }, scene);
+};
+
+export const noteMoves: Step<"noteMoves", Writes | Schedules> = async (context, input) => {
+  const { key, owner, calendar } = input;
+  if (owner === undefined || calendar?.ok !== true) return decideAgain("the schedule has changed");
+  const scene = { ...sceneOf(context, key, owner, []), schedule: calendar.schedule };
+  const ledger = withMoves(input.ledger, scene);
+  return ledger.mayHaveRun === input.ledger.mayHaveRun
+    ? commit(context, input, ledger, "noted")
+    : recordRestore(context, input, ledger, scene);
 };
 
 /** A POST may still create its Job. */

@@ -3,7 +3,7 @@
  * windows between them are marked, and test/controller/model kills the process in each.
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { buildJob, occasionOf, type NewJob } from "../../domain/job/build.ts";
+import { buildJob, occasionWithPeriod, type NewJob } from "../../domain/job/build.ts";
 import { claim, type Claim } from "../../domain/ledger/claim.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
@@ -20,6 +20,8 @@ import { checkFence } from "./fence.ts";
 import { checkElection, elect } from "./elect.ts";
 import { found, send } from "./send.ts";
 import { providerOf } from "../../domain/job/provider.ts";
+import { needsHistory, periodStart } from "../../domain/ledger/period.ts";
+import { present } from "../../base/present.ts";
 
 /** Between two dry runs, ms. */
 const PROBE_MS = 5_000;
@@ -27,11 +29,14 @@ const PROBE_MS = 5_000;
 /** A run is due, and the policy allows it: elect a replica, claim the run, create its Job. */
 export const launch: Step<
   "launch",
-  Sends | Ends | "elections" | "lockPrefix" | "sharedMutexNamespaces",
+  Sends | Ends | "elections" | "relations" | "lockPrefix" | "sharedMutexNamespaces",
   LaunchInput
 > = async (context, input, due) => {
   const mutexes = mutexesOf(input.owner, context.sharedMutexNamespaces);
   if (!mutexes.ok) return againIn(context, 1_000, mutexes.message);
+  const past = needsHistory(input, due)
+    ? await context.relations?.readPast(input.key, input.ledger)
+    : undefined;
   // ORDER: a process holds its Lease before a ledger names it. That Lease can prove its death.
   const trouble = await checkFence(context, input);
   if (trouble !== undefined) return trouble;
@@ -60,7 +65,8 @@ export const launch: Step<
   }
 
   const wanted = claimOf(context, input, due, candidate, election, mutexes.mutexes);
-  const claimed = claim(input.ledger, wanted);
+  const previous = periodStart({ ...input, past }, due);
+  const claimed = claim(input.ledger, { ...wanted, ...present({ previous }) });
   const { written, lost } = await writeLedger(context, input, claimed);
   if (written === undefined) {
     giveUp();
@@ -143,7 +149,7 @@ export const takeOver: Step<"takeOver", Sends, LaunchInput> = async (
   if (job !== undefined) return found(context, input, run, job);
   const probe = async (): Promise<NewJob> => {
     const owner = (await context.withTemplate?.(input.owner)) ?? input.owner;
-    const body = buildJob(owner, run, 1, occasionOf(run, input.schedule));
+    const body = buildJob(owner, run, 1, occasionWithPeriod(run, input));
     return providerOf(owner)?.adopt(body) ?? body;
   };
   if (probes === true && !(await context.jobs.wouldCreate(await probe()))) {

@@ -2,7 +2,7 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { backoffMs, pauseWhenLateMs } from "../../base/backoff.ts";
 import { isAlive } from "../../domain/decide/index.ts";
-import { buildJob, occasionOf, type NewJob } from "../../domain/job/build.ts";
+import { buildJob, occasionWithPeriod, type NewJob } from "../../domain/job/build.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { recordRefusal, type Run } from "../../domain/ledger/ledger.ts";
@@ -40,7 +40,7 @@ export async function send(
   const owner = (await context.withTemplate?.(input.owner)) ?? input.owner;
   let body: NewJob;
   try {
-    body = buildJob(owner, run, n, occasionOf(run, schedule));
+    body = buildJob(owner, run, n, occasionWithPeriod(run, input));
   } catch (error) {
     // Its template is too large (caches/templates.ts). To the user this is the same as a refusal by the API server.
     if (!isKubeError(error)) throw error;

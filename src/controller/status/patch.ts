@@ -45,6 +45,7 @@ const FIELDS = {
   },
   nextScheduleTime: true,
   nextScheduleTimes: true,
+  movedTimes: true,
   resolvedSchedules: true,
   token: true,
   lock: LOCK,

@@ -27,6 +27,7 @@ const OF_EACH_RUN: ReadonlySet<string> = new Set<keyof LockedCronJobStatus>([
   "successDeadline",
   "nextScheduleTime",
   "nextScheduleTimes",
+  "movedTimes",
 ]);
 
 /**

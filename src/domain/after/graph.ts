@@ -67,3 +67,21 @@ export function graphTrouble(name: string, specOf: SpecOf): GraphTrouble | undef
   }
   return visit([], name);
 }
+
+/** The jobs that come after this one, through all steps. Each stands behind those that it waits for, unless they form a cycle. */
+export function downstreamOf(
+  name: string,
+  specs: ReadonlyMap<string, LockedCronJobSpec>,
+): string[] {
+  const [seen, ordered] = [new Set([name]), [] as string[]];
+  function visit(upstream: string): void {
+    for (const [other, spec] of specs) {
+      if (seen.has(other) || !namesAfter(spec).includes(upstream)) continue;
+      seen.add(other);
+      visit(other);
+      ordered.unshift(other);
+    }
+  }
+  visit(name);
+  return ordered;
+}

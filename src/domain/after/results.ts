@@ -2,13 +2,14 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withConfirmation } from "../history/doubt.ts";
-import { runOfLine, type PastRun } from "../history/past-run.ts";
+import { runsOfLines, type PastRun } from "../history/past-run.ts";
 import { listTimes, withListed } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
+import { previousTime } from "../ledger/period.ts";
 
 export interface Results {
   owner: LockedCronJob;
@@ -18,6 +19,8 @@ export interface Results {
   schedule: Schedule | undefined;
   /** For each time that is over, the line that counts. */
   lines: ReadonlyMap<number, PastRun>;
+  /** The times that have a line or a claim, or that wait. Oldest first. */
+  known: readonly number[];
   /** The times that it has had, whatever its schedule was then, and those that it will have. */
   times: Schedule;
 }
@@ -47,7 +50,7 @@ export function resultsOf(
   past: readonly string[],
 ): Results {
   const lines = new Map<number, PastRun>();
-  const recorded = past.flatMap((line) => runOfLine(line) ?? []);
+  const recorded = runsOfLines(past);
   const uncounted = jobsOfTriggers(owner.metadata.name, isManual(owner.spec) ? [] : recorded);
   for (const run of recorded.map((one) => withConfirmation(owner, one))) {
     const kind = manualKindOf(owner.metadata.name, run.job ?? "");
@@ -78,11 +81,15 @@ export function resultsOf(
     lastFire,
     lastDue,
     countFires,
+    // The jobs with these times get the same periods.
+    previous: (tick: number): number | null =>
+      (ledger && own && previousTime({ owner, ledger, schedule: own, past: recorded }, tick)) ??
+      null,
     intervalSeconds: null,
     subMinute: true,
     ...(own !== undefined && schedule === undefined && { isIncomplete: true }),
   };
-  return { owner, ledger, schedule, lines, times };
+  return { owner, ledger, schedule, lines, known: listed, times };
 }
 
 /** So many times of a backfill are known ahead. */
@@ -95,4 +102,5 @@ function timesOfBackfill(owner: LockedCronJob, ledger: Ledger, schedule: Schedul
 }
 
 /** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */
-const hasStarted = ({ outcome }: PastRun): boolean => outcome !== "Missed" && outcome !== "Skipped";
+export const hasStarted = ({ outcome }: PastRun): boolean =>
+  outcome !== "Missed" && outcome !== "Skipped";

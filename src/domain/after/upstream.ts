@@ -2,30 +2,24 @@
 import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { kindOfMiss } from "../history/misses.ts";
-import { endOf, type PastRun } from "../history/past-run.ts";
-import { backlogOf, type Due } from "../ledger/backlog.ts";
-import { ticksFrom } from "../ledger/ledger.ts";
-import { nextBackfill } from "../ledger/requests-done.ts";
-import { isOfTrigger, requestOf } from "../ledger/retries.ts";
-import { isManual } from "../schedule/index.ts";
-import { isStopped } from "../suspend/pause.ts";
-import { activeJobsOfProvider } from "../job/provider.ts";
+import type { Due } from "../ledger/backlog.ts";
+import { isManual, NO_TIMES } from "../schedule/index.ts";
 import { originOf, timesFrom, type GraphTrouble, type SpecOf } from "./graph.ts";
-import { counts, isLeftOut, type Results } from "./results.ts";
+import type { Results } from "./results.ts";
 import { pairRounds, type Partner } from "./rounds.ts";
-
-export interface Upstream extends Results {
-  name: string;
-  /** How long a run waits for a repair, ms. */
-  waitMs: number;
-  /** Both jobs have their times from the same one. */
-  hasSameTimes: boolean;
-  /** The job that it has its times from, through all steps; absent when it has its own. */
-  origin?: Results | undefined;
-  /** Only if both jobs have their times from triggers, and from different ones. */
-  partnerOf?: ((tick: number) => Partner | undefined) | undefined;
-}
+import {
+  isInBackfill,
+  missedWithOthers,
+  progressAt,
+  resultAt,
+  resultOfAll,
+  type JobRecords,
+  type Progress,
+  type Upstream,
+} from "./progress.ts";
+import { lastWithout, neededUpTo, rerunsFor, timesBetween, type Pair } from "./needs.ts";
+import { previousTime } from "../ledger/period.ts";
+import type { Rerun } from "../manual/manual.ts";
 
 export type Upstreams = { ok: true; jobs: readonly Upstream[] } | ({ ok: false } & GraphTrouble);
 
@@ -33,14 +27,27 @@ export const DEFAULT_WAIT_SECONDS = 86_400;
 
 /** One entry of spec.after, as the follower sees it. Only for a graph without trouble. */
 export function upstreamFor(
-  { metadata, spec }: LockedCronJob,
-  { name, waitSeconds = DEFAULT_WAIT_SECONDS }: { name: string; waitSeconds?: number },
+  owner: LockedCronJob,
+  {
+    name,
+    waitSeconds = DEFAULT_WAIT_SECONDS,
+    require,
+  }: NonNullable<LockedCronJob["spec"]["after"]>[number],
   specOf: SpecOf,
   resultsFor: (name: string) => Results,
+  ownRecords: () => Omit<JobRecords, "owner"> = () => resultsFor(owner.metadata.name),
 ): Upstream {
+  const { metadata, spec } = owner;
   const [ours, theirs] = [originOf(metadata.name, specOf), originOf(name, specOf)];
   const waitMs = waitSeconds * 1000;
-  const upstream = { ...resultsFor(name), name, waitMs, hasSameTimes: ours === theirs };
+  const upstream = {
+    ...resultsFor(name),
+    name,
+    waitMs,
+    hasSameTimes: ours === theirs,
+    needsAll: require === "All",
+    follower: () => ({ ...ownRecords(), owner }),
+  };
   if (upstream.hasSameTimes) return upstream;
   const origin = theirs === name ? undefined : resultsFor(theirs);
   const first = timesFrom(spec);
@@ -54,22 +61,6 @@ export function upstreamFor(
   const partnerOf = (tick: number): Partner | undefined =>
     (tick < createdAt ? pairsSince(0) : (pairs ??= pairsSince(createdAt))).get(tick);
   return { ...upstream, origin, partnerOf };
-}
-
-export interface Progress {
-  upstream: Upstream;
-  /**
-   * `skipped`: it has the same times, and has left this one out on purpose. `absent`: it has had no run that could count. `failed`
-   * is each other end without a success.
-   */
-  is: "succeeded" | "pending" | "failed" | "skipped" | "absent";
-  /** Its own scheduled time, ms. */
-  time: number;
-  /** When that ended, as far as it is known, ms. */
-  endedAt: number;
-  text: string;
-  /** A wait for a trigger ends then, ms. */
-  until?: number;
 }
 
 /** As far as a schedule looks ahead, ms. */
@@ -89,8 +80,7 @@ function latestTime(upstream: Results, tick: number): number | null {
 }
 
 function neededTime(upstream: Upstream, tick: number): number | null {
-  const { hasSameTimes, origin } = upstream;
-  if (hasSameTimes) return tick;
+  const { origin } = upstream;
   const own = latestTime(upstream, tick);
   const inherited = origin && latestTime(origin, tick);
   if (origin === undefined || typeof inherited !== "number" || inherited <= (own ?? 0)) return own;
@@ -98,73 +88,26 @@ function neededTime(upstream: Upstream, tick: number): number | null {
   return missedWithOthers(origin, inherited)?.tick ?? own;
 }
 
-function isInBackfill({ owner, ledger, schedule }: Results, time: number): boolean {
-  const backfill = ledger && schedule && nextBackfill(owner, ledger, schedule);
-  if (backfill === undefined || schedule === undefined || time > backfill.to) return false;
-  return time === backfill.next || schedule.lastFire(backfill.next, time) === time;
-}
+const pairOf = ({ follower, times, needsAll }: Upstream): Pair => ({
+  follower: follower().schedule ?? NO_TIMES,
+  upstream: times,
+  needsAll,
+});
 
-/** Why a run of this time is still to come or to end; undefined when none is. */
-function pendingText(upstream: Upstream, time: number, now: number): string | undefined {
-  const { owner, ledger, schedule, hasSameTimes } = upstream;
-  if (ledger === undefined) return "has records that are not known yet";
-  const run = `run ${rfc3339(time)}`;
-  const isActive = ledger.runs.some(
-    ({ tick, ended, manual }) =>
-      tick === time && ended !== true && counts(owner, isOfTrigger(manual)),
+/** With `All`, each time in the period of a run. Otherwise those of them that run again, so that it starts on no old result. */
+function timesOfPeriod(upstream: Upstream, tick: number, rerun: Rerun | undefined): number[] {
+  const range = upstream.needsAll ? { from: 0, to: Infinity } : rerun;
+  const { owner, ledger, schedule } = upstream.follower();
+  const previous = range && ledger && schedule && previousTime({ owner, ledger, schedule }, tick);
+  if (range === undefined || previous === undefined) return [];
+  const pair = pairOf(upstream);
+  const [from, to] = [neededUpTo(pair, previous), neededUpTo(pair, tick)];
+  return timesBetween(
+    upstream.origin ?? upstream,
+    Math.max(from, range.from - 1),
+    Math.min(to, range.to),
   );
-  if (isActive || activeJobsOfProvider(owner).some(({ tick }) => tick === time))
-    return `has not finished ${run}`;
-  const retry = ledger.retries?.find(
-    (one) => one.tick === time && counts(owner, isOfTrigger(requestOf(one))),
-  );
-  if (retry !== undefined) return `has failed ${run}, and tries again at ${rfc3339(retry.at)}`;
-  if (isInBackfill(upstream, time)) return `has still to start ${run} for a backfill`;
-  if (schedule === undefined) {
-    return hasSameTimes && upstream.lines.has(time)
-      ? undefined
-      : "has a schedule that is not valid, or was just edited";
-  }
-  const open = backlogOf(ledger, schedule);
-  // A job with the same times may not know this one yet: our copy of a ledger is behind.
-  const isUnknown = hasSameTimes && time > ticksFrom(ledger) && !upstream.lines.has(time);
-  if (!isUnknown && open.schedule.lastFire(open.from, time) !== time) return undefined;
-  return isStopped(owner, ledger, now)
-    ? `is suspended or paused before ${run}`
-    : `has not started ${run}`;
 }
-
-function progressAt(upstream: Upstream, time: number, is: Progress["is"], text: string): Progress {
-  return { upstream, is, time, endedAt: time, text: `LockedCronJob ${upstream.name} ${text}` };
-}
-
-/** How far the job is with one of its own times. */
-function resultAt(upstream: Upstream, time: number, now: number): Progress {
-  const pending = pendingText(upstream, time, now);
-  if (pending !== undefined) return progressAt(upstream, time, "pending", pending);
-  const run = `run ${rfc3339(time)}`;
-  const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
-  if (line === undefined) {
-    return time <= Date.parse(upstream.owner.metadata.creationTimestamp)
-      ? progressAt(upstream, time, "absent", `did not exist at the time of ${run}`)
-      : progressAt(upstream, time, "failed", `has no result of ${run}`);
-  }
-  const { outcome, reason } = line;
-  const endedAt = endOf({ ...line, tick: time });
-  if (outcome === "Succeeded")
-    return { ...progressAt(upstream, time, "succeeded", `has succeeded in ${run}`), endedAt };
-  const is = isLeftOut(line) || isLeftToNextRun(upstream, line) ? "skipped" : "failed";
-  const text = `has ${outcome.toLowerCase()} ${run} (${reason})`;
-  return { ...progressAt(upstream, time, is, text), endedAt };
-}
-
-/** The time was too late for the job's own limits, and its next run does the work. A job with the same times waits for a repair. */
-const isLeftToNextRun = ({ hasSameTimes, owner: { spec } }: Upstream, line: PastRun): boolean =>
-  !hasSameTimes &&
-  line.job === undefined &&
-  spec.concurrencyPolicy !== "Queue" &&
-  spec.catchUp?.policy !== "All" &&
-  kindOfMiss(line, spec) === "tolerated";
 
 function progressOfRound(upstream: Upstream, tick: number, now: number): Progress {
   // Without a partner, the first job has no success of this time, and ends the wait.
@@ -188,22 +131,26 @@ function progressOf(upstream: Upstream, tick: number, now: number): Progress {
     return progressAt(upstream, tick, "pending", text);
   }
   if (upstream.partnerOf !== undefined) return progressOfRound(upstream, tick, now);
-  const needed = neededTime(upstream, tick);
-  let progress = resultAt(upstream, needed ?? tick, now);
+  const follower = upstream.follower();
+  const rerun = rerunsFor(follower.owner).find(
+    ({ name }) => name === upstream.name && isInBackfill(follower, tick),
+  );
+  if (upstream.hasSameTimes) return resultAt(upstream, tick, now, rerun);
+  const times = timesOfPeriod(upstream, tick, rerun);
+  const lacking = resultOfAll(upstream, times, now, rerun);
+  if (lacking !== undefined) return lacking;
+  const last = upstream.needsAll ? times.at(-1) : undefined;
+  const needed = last ?? neededTime(upstream, neededUpTo(pairOf(upstream), tick));
+  let progress = resultAt(upstream, needed ?? tick, now, rerun);
   if (needed === null && progress.is !== "pending")
     return progressAt(upstream, tick, "absent", `has no run at or before ${rfc3339(tick)}`);
   // For a job with other times, the next run takes the place of one that was left out.
-  while (progress.is === "skipped" && !upstream.hasSameTimes) {
+  while (progress.is === "skipped") {
     const next = upstream.times.next(progress.time);
     if (next === null) return { ...progress, is: "failed" };
-    progress = resultAt(upstream, next, now);
+    progress = resultAt(upstream, next, now, rerun);
   }
   return progress;
-}
-
-function missedWithOthers({ lines, times }: Results, time: number): PastRun | undefined {
-  const later = lines.get(times.next(time) ?? 0);
-  return later?.count === undefined ? undefined : later;
 }
 
 /** The jobs that have not succeeded for this time. */
@@ -231,7 +178,11 @@ export function newestReady(
     );
     if (successes.length === 0) return undefined;
     const end = times.next(Math.max(...successes.map((run) => run.tick))) ?? Infinity;
-    tick = schedule.lastFire(from, Math.min(tick, obstacle.time, end) - 1);
+    const blocked = Math.min(obstacle.time, end);
+    const free = obstacle.upstream.hasSameTimes
+      ? blocked - 1
+      : lastWithout(pairOf(obstacle.upstream), blocked);
+    tick = schedule.lastFire(from, Math.min(tick - 1, free));
   }
   return undefined;
 }

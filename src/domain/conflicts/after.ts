@@ -4,7 +4,9 @@ import { catchUpOf } from "../gates/lateness.ts";
 import { isManual } from "../schedule/index.ts";
 import { latenessLimit, ON_TIME_SECONDS, waitCutShort } from "./late-runs.ts";
 import { conflictAt, type Conflict, type ConflictFacts } from "./rule.ts";
-import { nextDueWithin, scheduleOwner, siblingOf } from "./times.ts";
+import { nextDueWithin, scheduleOwner, siblingOf, recurringTimes, SAMPLE_START } from "./times.ts";
+import { listTimes } from "../ledger/backlog.ts";
+import { MAX_PERIOD_TIMES } from "../after/needs.ts";
 
 /** A longer deadline may allow for the time of the other job. So may a short one, if the job runs each minute. */
 export function noTimeForUpstream(facts: ConflictFacts): Conflict[] {
@@ -47,3 +49,21 @@ const endedByNextTime = (waitSeconds: number, interval = Infinity): string | und
   waitSeconds > interval
     ? `no run waits ${waitSeconds} s, because the next scheduled time ends the wait within ${interval} s. Write at most ${interval}, or set concurrencyPolicy to Queue`
     : undefined;
+
+/** So many periods are sampled: each month of a year. */
+const SAMPLED_PERIODS = 12;
+
+export function periodTooLong(facts: ConflictFacts): Conflict[] {
+  const { key, spec } = facts;
+  return (spec.after ?? []).flatMap(({ name, require }, index) => {
+    if (require !== "All") return [];
+    const owners = [key, siblingOf(key, name)].map((job) => scheduleOwner(facts, job));
+    const [ours, theirs] = owners.map((owner) => owner && recurringTimes(owner));
+    if (ours === undefined || theirs === undefined) return [];
+    const ticks = listTimes(ours, ours.next(SAMPLE_START), { most: SAMPLED_PERIODS });
+    const isTooLong = (tick: number): boolean =>
+      theirs.countFires(tick, ours.next(tick) ?? tick, MAX_PERIOD_TIMES + 1) > MAX_PERIOD_TIMES;
+    const message = `${name} has more than ${MAX_PERIOD_TIMES} times in a period of this job, so such a run is missed. Put a job with a shorter period between the two`;
+    return ticks.some(isTooLong) ? [{ path: ["after", index, "require"], message }] : [];
+  });
+}

@@ -2,7 +2,7 @@
  * Fields of a valid spec that defeat each other. `lockedcron lint` and the condition FieldsConflict both report these rules. A rule
  * reads only specs, so its answer stays the same until an edit. Pure.
  */
-import { noTimeForUpstream, noWaitForTrigger, repairWaitCutShort } from "./after.ts";
+import { noTimeForUpstream, noWaitForTrigger, repairWaitCutShort, periodTooLong } from "./after.ts";
 import {
   catchUpLimitUnused,
   catchUpSkipped,
@@ -31,12 +31,16 @@ import {
 } from "./retry.ts";
 import type { Conflict, ConflictFacts, Rule } from "./rule.ts";
 import { orderChangesWithClocks } from "./zones.ts";
+import { movedTimeDelayed, movedTimeDropped } from "./business-days.ts";
 
 export type { Conflict, ConflictFacts, Spec } from "./rule.ts";
 
 /** ORDER: the gravest first, because the status has room for only a few. */
 export const CONFLICT_RULES = {
   withoutScheduledTimes,
+  periodTooLong,
+  movedTimeDropped,
+  movedTimeDelayed,
   delayAboveMaximum,
   nextTimeCancelsTries,
   podsAreReplaced,

@@ -30,7 +30,7 @@ export function recurringTimes(
 }
 
 /** A fixed instant, so that the answer changes only with the spec. */
-const SAMPLE_START = Date.UTC(2027, 0, 1);
+export const SAMPLE_START = Date.UTC(2027, 0, 1);
 const CONSECUTIVE_SAMPLES = 64;
 /** A day, an hour, a minute and a second. The samples of a year then meet each value of each cron field. */
 const STRIDE_MS = 90_061_000;

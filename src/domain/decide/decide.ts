@@ -9,7 +9,7 @@ import { clockSkewMessage, isClockWrong } from "./clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { decidePastTime } from "./past-time.ts";
 import { decidePause } from "./pause.ts";
-import { decideInherit, decideRestore } from "./restore.ts";
+import { decideInherit, decideRestore, decideMoves } from "./restore.ts";
 import { afterTimeLimit } from "./rescue.ts";
 import { decideRun } from "./runs.ts";
 import { decideStrays } from "./strays.ts";
@@ -28,6 +28,7 @@ import { lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 import { upkeepOf } from "./upkeep.ts";
 import { decideCoordinated, initLedger, ledgerTroubleOf } from "./ledger.ts";
+import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 
 /** As long as a request may take by default, ms. */
 const HANGS_MS = 10_000;
@@ -112,6 +113,9 @@ function decideTick(known: PolicyInput): Decision {
     return nothing(Reason.ClockSkew, clockSkewMessage(input.clockSkewMs));
   }
   const schedule = specText(owner.spec);
+  // Without the pruned fields, the schedule would look edited.
+  if (ledger.schedule !== schedule && isPruned(owner, ledger))
+    return nothing(Reason.FieldsPruned, PRUNED_TEXT);
   if (ledger.schedule !== schedule && known.standsBack === undefined) {
     const then =
       owner.spec.onScheduleChange === "CatchUp"
@@ -120,5 +124,5 @@ function decideTick(known: PolicyInput): Decision {
     const message = `the schedule was edited: ${then}`;
     return { do: "rebase", schedule, reason: Reason.ScheduleChanged, message };
   }
-  return decidePause(known) ?? decidePastTime(known) ?? decideNextRun(known);
+  return decideMoves(known) ?? decidePause(known) ?? decidePastTime(known) ?? decideNextRun(known);
 }

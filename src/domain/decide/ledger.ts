@@ -1,16 +1,17 @@
 /** A ledger that is missing, cannot be used, or has to change its version. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { coordinatedOf, isPruned } from "../ledger/coordinated.ts";
+import { isNoted, isPruned } from "../ledger/coordinated.ts";
 import { isFromVelero } from "../ledger/first.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { DecisionInput, LedgerState } from "./types.ts";
 import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
+import { dueAfter } from "../ledger/backlog.ts";
 
 /** No rank waits for another, because a replica of an older release may rank first. */
 export function decideCoordinated(owner: LockedCronJob, ledger: Ledger): Decision | undefined {
-  if (coordinatedOf(owner) === ledger.coordinated || isPruned(owner, ledger)) return undefined;
+  if (isNoted(owner, ledger) || isPruned(owner, ledger)) return undefined;
   const message = "the ledger has to show whether replicas of an older release may start runs";
   return { do: "noteCoordinated", reason: Reason.LedgerVersion, message };
 }
@@ -52,7 +53,7 @@ export function initLedger(input: DecisionInput, owner: LockedCronJob): Decision
   const isSuccessor =
     input.mark !== undefined ||
     (input.ledger.state === "orphan" && input.ledger.why === "namesake");
-  const next = input.schedule?.ok === true ? input.schedule.schedule.next(createdAt) : null;
+  const next = input.schedule?.ok === true ? dueAfter(input.schedule.schedule, createdAt) : null;
   const first = isSuccessor ? createdAt : next;
   // The first run must not wait for a replica that is dead.
   const headStartMs = Math.min(

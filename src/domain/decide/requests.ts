@@ -78,7 +78,11 @@ function lostRuns(
   if (!hasBegun && wasDoneBefore(owner, ledger, request)) return undefined;
   if (range === undefined)
     return hasBegun ? undefined : { first: input.now, last: input.now, count: 1 };
-  return rangeOf(schedule, cursor ?? range.from - 1, Math.min(range.to, input.now));
+  return rangeOf(
+    schedule,
+    cursor ?? range.from - 1,
+    Math.min(range.to, schedule.unmovedAt(input.now)),
+  );
 }
 
 function dropStopped({ input, owner, ledger }: PolicyInput): Decision | undefined {

@@ -4,9 +4,10 @@ import type { Ledger } from "../ledger/ledger.ts";
 import { descendsFrom, isAhead, type Loss } from "../restore/mark.ts";
 import { isToInherit } from "../restore/succession.ts";
 import { isClockWrong } from "./clock.ts";
-import { isGone, type DecisionInput, type Snapshot } from "./types.ts";
+import { isGone, type DecisionInput, type Snapshot, type PolicyInput } from "./types.ts";
 import { isTime, lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
+import { lacksMoves } from "../restore/moved.ts";
 
 /** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */
 const AWAIT_OWNER_MS = 600_000;
@@ -48,4 +49,11 @@ export function decideInherit(input: DecisionInput, ledger: Ledger): Decision | 
   if (job === undefined) return undefined;
   const message = `Job ${job.name} of an earlier LockedCronJob of this name, or from before a restore, still runs`;
   return { do: "inherit", job, reason: Reason.JobInherited, message };
+}
+
+export function decideMoves({ ledger, schedule }: PolicyInput): Decision | undefined {
+  if (!lacksMoves(ledger, schedule)) return undefined;
+  const message =
+    "the ledger has to show which moved times were due at the creation or the restore";
+  return { do: "noteMoves", reason: Reason.LedgerVersion, message };
 }

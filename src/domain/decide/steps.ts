@@ -22,6 +22,8 @@ export type Action =
   | { do: "rebase"; schedule: string }
   /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
   | { do: "noteCoordinated" }
+  /** Applies spec.businessDays to the creation of the job, or to a restore. */
+  | { do: "noteMoves" }
   /** The next run of the backfill, or this try, never starts. Later ones may. `upstream`: as in `miss`. */
   | { do: "skipRun"; request: Manual; tick: number; upstream?: string | undefined }
   /** Deletes a Job that is no run of this ledger. */
@@ -146,6 +148,7 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   dropRequest: ["isEdit"],
   rebase: ["misses", "isEdit"],
   noteCoordinated: [],
+  noteMoves: ["misses"],
   skipRun: ["misses"],
   replaceJob: [],
   releaseLedger: [],

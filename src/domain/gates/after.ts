@@ -2,12 +2,14 @@
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { obstaclesOf, type Progress, type Upstream } from "../after/upstream.ts";
+import { obstaclesOf } from "../after/upstream.ts";
 import { choicesText, mayHaveFinished } from "../history/doubt.ts";
 import { hasTime, type Due } from "../ledger/backlog.ts";
 import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
+import type { Progress, Upstream } from "../after/progress.ts";
+import { hasStarted } from "../after/results.ts";
 
 /** So many times are skipped with one write. */
 const MOST_SKIPPED = 1_000;
@@ -43,13 +45,27 @@ function repairText(progress: Progress): string {
   const line = progress.is === "failed" ? lines.get(progress.time) : undefined;
   if (line?.job !== undefined && mayHaveFinished(line))
     return `. Job ${line.job} may have finished. ${choicesText(owner, line.job, isManual(owner.spec))}`;
-  const command = commandFor(owner.metadata, "retry", "--run", rfc3339(progress.time));
+  const { time, through } = progress;
+  const command =
+    through === undefined
+      ? commandFor(owner.metadata, "retry", "--run", rfc3339(time))
+      : backfillText(progress, through);
   return canBeRepaired(progress) ? `. A trigger does not count. To repair it: ${command}` : "";
 }
 
+/** A job inherits only the times that its origin has a result of. */
+function backfillText({ time, upstream }: Progress, through: number): string {
+  const { owner, origin } = upstream;
+  const range = ["--from", rfc3339(time), "--to", rfc3339(through)];
+  const line = origin?.lines.get(time);
+  if (origin === undefined || (line !== undefined && hasStarted(line)))
+    return commandFor(owner.metadata, "backfill", ...range);
+  return commandFor(origin.owner.metadata, "backfill", ...range, "--downstream", "--dry-run");
+}
+
 /** Only a time of its present schedule can run again. So a trigger cannot. */
-const canBeRepaired = ({ is, time, upstream: { schedule } }: Progress): boolean =>
-  is === "failed" && (schedule === undefined || hasTime(schedule, time));
+const canBeRepaired = ({ is, time, through, upstream: { schedule } }: Progress): boolean =>
+  is === "failed" && (through !== undefined || schedule === undefined || hasTime(schedule, time));
 
 const REASONS = {
   succeeded: Reason.Due,

@@ -14,14 +14,20 @@ export const EMPTY: History = { runs: [], days: [] };
 export const DAY_COLUMNS = ["day", ...OUTCOMES, "seconds"] as const;
 
 export const MAX_PAST_RUNS = 500;
+/** For a job of which another one needs a whole period: that period, and as many later runs or repetitions. */
+export const MAX_NEEDED_RUNS = 2_000;
 const MAX_DAYS = 366;
 
-/** Adds the lines that are not there yet. */
-export function addRuns({ runs, days }: History, lines: readonly string[]): History {
+/** Adds the lines that are not there yet. A history never gets shorter, because a job that needs it may be created again. */
+export function addRuns(
+  { runs, days }: History,
+  lines: readonly string[],
+  most = MAX_PAST_RUNS,
+): History {
   const known = new Set(runs);
   const added = lines.filter((line) => !known.has(line));
   return {
-    runs: [...runs, ...added].slice(-MAX_PAST_RUNS),
+    runs: [...runs, ...added].slice(-Math.max(most, Math.min(runs.length, MAX_NEEDED_RUNS))),
     days: added.reduce(countIn, days).slice(-MAX_DAYS),
   };
 }

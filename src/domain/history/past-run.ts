@@ -63,6 +63,9 @@ export function missedRun(
   return { tick, outcome, reason, replica, ...(count > 1 ? { count } : {}) };
 }
 
+/** A line of the history has its start and its duration in whole seconds, ms. */
+export const ROUNDING_MS = 2_000;
+
 /** When a run ended, ms. Without a known start, this is its scheduled time. */
 export const endOf = ({ tick, startedAt = tick, seconds = 0 }: PastRun): number =>
   startedAt + seconds * 1000;
@@ -154,6 +157,9 @@ export function runOfLine(line: string): PastRun | undefined {
     }),
   };
 }
+
+export const runsOfLines = (lines: readonly string[] = []): PastRun[] =>
+  lines.flatMap((line) => runOfLine(line) ?? []);
 
 /** Reasons come from other programs, too. */
 const word = (text = ""): string => text.replaceAll(/[^\w.-]/g, "").slice(0, 63);

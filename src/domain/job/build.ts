@@ -25,6 +25,9 @@ import {
   TRY_ENV,
   TRY_LABEL,
   splitKey,
+  LAST_SUCCESS_TIME_ENV,
+  PREVIOUS_TIME_ENV,
+  SCHEDULED_DATE_ENV,
   type Key,
 } from "../../api/names.ts";
 import type {
@@ -41,6 +44,7 @@ import type { Run } from "../ledger/ledger.ts";
 import { tryOf } from "../ledger/retries.ts";
 import { backfillOf, type Annotated } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
+import { lastSuccessBefore, periodStart, type PeriodFacts } from "../ledger/period.ts";
 
 /** The scheduled time of a run, as its schedule shows it. */
 export interface Occasion {
@@ -48,6 +52,9 @@ export interface Occasion {
   timestamp: string;
   /** The names of the schedules that it belongs to. */
   names: readonly string[];
+  /** Earlier scheduled times, ms: see ledger/period.ts. */
+  previous?: number | undefined;
+  lastSuccess?: number | undefined;
 }
 
 export function occasionOf(
@@ -57,6 +64,16 @@ export function occasionOf(
   // The time of a triggered run is when it was claimed. A schedule that is due at the same time is not why it runs.
   const names = manual?.kind === "trigger" ? [] : schedule.namesAt(tick);
   return { timestamp: schedule.timestamp(tick), names };
+}
+
+/** A claim of an older release has no period. */
+export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
+  const previous = run.previous ?? periodStart(facts, run);
+  return {
+    ...occasionOf(run, facts.schedule),
+    previous,
+    lastSuccess: lastSuccessBefore(facts, run),
+  };
 }
 
 export type NewJob = Omit<Job, "metadata"> & { metadata: Partial<ObjectMeta> };
@@ -72,8 +89,9 @@ export function buildJob(
   },
   run: Run,
   attempt: number,
-  { timestamp, names }: Occasion,
+  occasion: Occasion,
 ): NewJob {
+  const { timestamp, names } = occasion;
   const { name, namespace, uid } = owner.metadata;
   const { jobTemplate } = owner.spec;
   if (jobTemplate === undefined) throw new Error(`the CronJob of ${name} is not known`);
@@ -114,7 +132,7 @@ export function buildJob(
       ...spec,
       ...deadlineOf(spec, run),
       ...ttlOf(spec, run),
-      template: withRun(spec.template, name, run, names),
+      template: withRun(spec.template, name, run, occasion),
     },
   };
 }
@@ -186,16 +204,22 @@ function deadlineOf(spec: Record<string, unknown>, { lock }: Run): object {
   return { activeDeadlineSeconds: seconds };
 }
 
-function runEnv(run: Run, names: readonly string[]): EnvVar[] {
+const timeEnv = (name: string, ms: number | undefined): EnvVar[] =>
+  ms === undefined ? [] : [{ name, value: new Date(ms).toISOString() }];
+
+function runEnv(run: Run, { timestamp, names, previous, lastSuccess }: Occasion): EnvVar[] {
   return [
     { name: RUN_ID_ENV, value: run.runId },
     { name: TOKEN_ENV, value: String(run.token) },
-    { name: SCHEDULED_TIME_ENV, value: new Date(run.tick).toISOString() },
+    ...timeEnv(SCHEDULED_TIME_ENV, run.tick),
     { name: LOCK_KEY_ENV, value: run.lockKey },
     ...(run.mayRetry === true || run.manual?.kind === "retry"
       ? [{ name: TRY_ENV, value: String(tryOf(run.manual)) }]
       : []),
     ...(names.length === 0 ? [] : [{ name: SCHEDULE_NAMES_ENV, value: names.join() }]),
+    { name: SCHEDULED_DATE_ENV, value: timestamp.slice(0, "2027-01-04".length) },
+    ...timeEnv(PREVIOUS_TIME_ENV, previous),
+    ...timeEnv(LAST_SUCCESS_TIME_ENV, lastSuccess),
   ];
 }
 
@@ -219,14 +243,9 @@ function backfillAnnotation(owner: Annotated, { tick }: Run): Record<string, str
   return hasTime ? { [PENDING_BACKFILL_ANNOTATION]: asked.value.id } : {};
 }
 
-function withRun(
-  template: PodTemplate,
-  name: string,
-  run: Run,
-  names: readonly string[],
-): PodTemplate {
+function withRun(template: PodTemplate, name: string, run: Run, occasion: Occasion): PodTemplate {
   const { spec, metadata } = template;
-  const env = runEnv(run, names);
+  const env = runEnv(run, occasion);
   const { env: values, args } = run.manual?.changes ?? {};
   const give = (c: Container): Container => ({
     ...c,
@@ -241,7 +260,7 @@ function withRun(
         [NAME_LABEL]: name,
         ...(run.mayRetry && { [TRY_LABEL]: String(tryOf(run.manual)) }),
       },
-      annotations: { ...runAnnotations(run, names), ...metadata?.annotations },
+      annotations: { ...runAnnotations(run, occasion.names), ...metadata?.annotations },
     },
     spec: {
       ...spec,

@@ -36,6 +36,12 @@ export function dueIn(ledger: Ledger, schedule: Schedule, now: number): Due | un
   return latest === null ? undefined : { ...backlog, latest };
 }
 
+/** When the first run is due whose moved time is after an instant. */
+export function dueAfter(schedule: Schedule, instant: number): number | null {
+  const tick = schedule.next(schedule.unmovedAt(instant));
+  return tick === null ? null : schedule.dueAt(tick);
+}
+
 /** `@every` has no fixed times. It has each one that no limit or exclusion takes away. */
 export function hasTime(schedule: Schedule, tick: number): boolean {
   const stepMs = schedule.intervalSeconds === null ? 1 : schedule.intervalSeconds * 1000;
@@ -61,7 +67,9 @@ export function withListed(list: readonly number[], anchor: number, schedule: Sc
       null,
     lastDue: (from, now) =>
       schedule.lastDue(rest(from), now) ??
-      listed(from, now).findLast((tick) => schedule.dueAt(tick) <= now) ??
+      listed(from, schedule.isMoved ? Infinity : now).findLast(
+        (tick) => schedule.dueAt(tick) <= now,
+      ) ??
       null,
   };
 }
@@ -95,32 +103,57 @@ export function carryOver(
   isWanted: (tick: number) => boolean = () => true,
 ): Edit {
   const { from, schedule } = backlogOf(ledger, old);
-  const oldest = schedule.lastFire(from, now, MAX_CARRIED - 1) ?? schedule.next(from);
-  const open = listTimes(schedule, oldest, { to: now });
+  const [oldNow, editedNow] = [old.unmovedAt(now), edited.unmovedAt(now)];
+  // A time that the edit moves into the past is carried, too.
+  const to = Math.max(oldNow, editedNow);
+  const oldest = schedule.lastFire(from, to, MAX_CARRIED - 1) ?? schedule.next(from);
+  const open = listTimes(schedule, oldest, { to });
+  const due = open.filter((tick) => tick <= oldNow);
   const isSameInterval = edited.intervalSeconds === old.intervalSeconds;
   const isEvery = edited.intervalSeconds !== null;
   const isKept = (tick: number): boolean =>
     isWanted(tick) &&
     hasTime(edited, tick) &&
     (!isEvery || isSameInterval || edited.lastFire(ticksFrom(ledger), tick) === tick);
-  const carried = open.filter(isKept);
-  const count = schedule.countFires(from, now, MAX_COUNTED) - carried.length;
+  const kept = open.filter(isKept);
+  const count =
+    schedule.countFires(from, oldNow, MAX_COUNTED) - kept.filter((tick) => tick <= oldNow).length;
   const last =
-    open.findLast((tick) => !isKept(tick)) ?? schedule.lastFire(from, now, open.length) ?? now;
+    due.findLast((tick) => !isKept(tick)) ?? schedule.lastFire(from, oldNow, due.length) ?? oldNow;
   // The same interval keeps its rhythm.
-  const beat = Math.max(anchorAt(ledger, edited, now), ...carried);
+  const beat = Math.max(anchorAt(ledger, edited, now), ...kept);
+  const isMoved = old.isMoved || edited.isMoved;
   // It never goes back, whatever the clock says. It keeps times decided that are after one that was put back.
-  const anchor = isEvery && isSameInterval ? beat : Math.max(now, ledger.anchor);
+  const least = isMoved ? Math.max(leastAnchor(ledger), ledger.lastTick) : ledger.anchor;
+  const anchor = isEvery && isSameInterval ? beat : Math.max(editedNow, least);
+  const carried = kept.filter((tick) => tick <= anchor);
   const { carried: _, ...rest } = ledger;
   return {
-    ledger: { ...rest, anchor, ...(carried.length > 0 && { carried }) },
+    ledger: {
+      ...rest,
+      anchor,
+      ...(carried.length > 0 && { carried }),
+      ...(isMoved && { moved: true }),
+    },
     dropped: count > 0 ? { last, count } : undefined,
   };
 }
 
+/** The anchor has to go back for an earlier time that has moved to the future. Up to here, a time may have started. */
+export function leastAnchor(ledger: Ledger): number {
+  const { anchor, lastLaunched = 0, runs, carried = [], mayHaveRun = [], backfill } = ledger;
+  const claimed = runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
+  const held = mayHaveRun.map(({ last }) => last);
+  return Math.min(
+    anchor,
+    Math.max(lastLaunched, backfill?.cursor ?? 0, ...claimed, ...carried, ...held),
+  );
+}
+
 /** The anchor that leaves no time up to `now` open. `@every` counts from the anchor, so it gets its last time, and keeps its rhythm. */
 export function anchorAt(ledger: Ledger, schedule: Schedule | undefined, now: number): number {
-  if (typeof schedule?.intervalSeconds !== "number") return Math.max(now, ledger.anchor);
+  if (typeof schedule?.intervalSeconds !== "number")
+    return Math.max(schedule?.unmovedAt(now) ?? now, ledger.anchor);
   return schedule.lastFire(ticksFrom(ledger), now) ?? ticksFrom(ledger);
 }
 

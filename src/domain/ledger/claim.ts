@@ -12,7 +12,7 @@ import { isSameWork, withoutRetries, workOfTry } from "./retries.ts";
 export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
   [...old, added].slice(-MAX_REQUESTS);
 
-type Names = Pick<Run, "tick" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
+type Names = Pick<Run, "tick" | "previous" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
 
 export interface Claim extends Names {
   by: string;

@@ -6,7 +6,7 @@ import { parseTime } from "../../base/text.ts";
 import { MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import type { Mark } from "../restore/mark.ts";
-import type { Schedule } from "../schedule/index.ts";
+import { mayBeMoved, type Schedule } from "../schedule/index.ts";
 import { hasTime } from "./backlog.ts";
 import { ticksFrom, type Ledger } from "./ledger.ts";
 
@@ -59,11 +59,16 @@ export function closedInStatus(owner: LockedCronJob, schedule: Schedule | undefi
 
 const tickOf = ({ scheduledTime }: Decided): number => parseTime(scheduledTime);
 
-function scheduledDecisions({ metadata, status }: LockedCronJob): Decided[] {
+/** Only spec.businessDays makes a time due before it has come. */
+export const canBeDue = ({ spec }: LockedCronJob, tick: number, at: number): boolean =>
+  tick <= at + MAX_CLOCK_SKEW_MS || mayBeMoved(spec);
+
+function scheduledDecisions(owner: LockedCronJob): Decided[] {
+  const { metadata, status } = owner;
   return decisionsOf(status).filter(
     (told) =>
       manualKindOf(metadata.name, told.job ?? "") === undefined &&
-      tickOf(told) <= parseTime(told.time) + MAX_CLOCK_SKEW_MS,
+      canBeDue(owner, tickOf(told), parseTime(told.time)),
   );
 }
 

@@ -18,6 +18,8 @@ import {
 } from "./ledger.ts";
 import { countLastFailure, withRetry } from "./retries.ts";
 import { addPast, type PastRun } from "../history/past-run.ts";
+import { withPeriodPassedOn, withSuccess } from "./period.ts";
+import { present } from "../../base/present.ts";
 
 /** How a run ended. */
 export interface Ending {
@@ -52,7 +54,8 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
     ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
   };
-  const counted = withOutcome(told, run, ending);
+  const isDropped = run !== undefined && entry.reason === Reason.ScheduleChanged;
+  const counted = withOutcome(isDropped ? withPeriodPassedOn(told, run) : told, run, ending);
   const kept = ending.keptUntil === undefined ? undefined : { keptUntil: ending.keptUntil };
   const stays = run !== undefined && (hasUnsettled(run) || kept !== undefined);
   return withoutTurn(
@@ -61,14 +64,16 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
 }
 
 /** The scheduled time or the try waits again, as before its claim. */
-const reopened = (ledger: Ledger, { tick, manual }: Run, at: number): Ledger =>
-  manual?.kind === "retry" ? withRetry(ledger, { id: manual.id, tick, at }) : putBack(ledger, tick);
+const reopened = (ledger: Ledger, { tick, manual, previous }: Run, at: number): Ledger =>
+  manual?.kind === "retry"
+    ? withRetry(ledger, { id: manual.id, tick, at, ...present({ previous }) })
+    : putBack(ledger, tick);
 
 function withOutcome(ledger: Ledger, run: Run | undefined, ending: Ending): Ledger {
   const { success, failure, retry, later } = ending;
-  const { lastSuccess = 0, lastFailure = 0, consecutiveFailures = 0 } = ledger;
+  const { lastFailure = 0, consecutiveFailures = 0 } = ledger;
   if (success !== undefined) {
-    return { ...ledger, lastSuccess: Math.max(success, lastSuccess), consecutiveFailures: 0 };
+    return { ...withSuccess(ledger, run, success), consecutiveFailures: 0 };
   }
   if (failure === undefined)
     return run?.manual?.kind === "retry" && later !== true ? countLastFailure(ledger) : ledger;

@@ -64,7 +64,7 @@ export function serializeLedger(ledger: Ledger): string {
   // A replica that does not know of fleets or of coordination must not start their runs.
   const least = (ledger.coordinated ?? ledger.retries) === undefined ? 1 : 5;
   const ofFleet = ledger.turn === undefined ? 1 : 4;
-  const version = Math.max(least, ofFleet, ...ledger.runs.map(versionFor));
+  const version = Math.max(ledger.needsVersion ?? least, ofFleet, ...ledger.runs.map(versionFor));
   // A run that is put back may need them until a later one is decided.
   const carried = ledger.lastTick > ledger.anchor ? undefined : ledger.carried;
   return JSON.stringify({ ...ledger, version, runs: ledger.runs.map(toJson), carried });
@@ -156,6 +156,7 @@ const REFUSAL = openObject<Run["refusal"]>()({
 
 const RUN = openObject<StoredRun>()({
   tick: number,
+  previous: v.optional(number),
   token: number,
   runId: text,
   jobName: text,
@@ -218,12 +219,20 @@ const LEDGER = openObject<Ledger>()({
   runs: v.array(v.pipe(RUN, hasAttemptOrWaits)),
   carried: v.optional(v.array(number)),
   ahead: v.optional(RUN),
-  retries: v.optional(v.array(openObject<Retry>()({ id: text, tick: number, at: number }))),
+  retries: v.optional(
+    v.array(
+      openObject<Retry>()({ id: text, tick: number, at: number, previous: v.optional(number) }),
+    ),
+  ),
   coordinated: v.optional(number),
+  needsVersion: v.optional(number),
+  moved: v.optional(flag),
+  unknownUntil: v.optional(number),
   decisions: v.array(ENTRY),
   past: v.optional(openObject<Past>()({ count: number, lines: v.pipe(texts, v.readonly()) })),
   lastLaunched: v.optional(number),
   lastSuccess: v.optional(number),
+  succeeded: v.optional(openObject<Ledger["succeeded"]>()({ tick: number, at: number })),
   lastFailure: v.optional(number),
   consecutiveFailures: v.optional(number),
   resumes: v.optional(texts),

@@ -19,9 +19,9 @@ import type { FleetPart } from "./turn.ts";
 
 /**
  * Version of its JSON (json.ts). The second version has runs that wait for mutexes or keep their locks. The third one has
- * the changes of a trigger, and the fourth one belongs to a fleet. The fifth one is `coordinated`.
+ * the changes of a trigger, and the fourth one belongs to a fleet. The fifth one is `coordinated`, and the sixth one `needsVersion`.
  */
-export const LEDGER_VERSION = 5;
+export const LEDGER_VERSION = 6;
 
 /** Older entries are dropped. The ledger has to stay small, because each run writes it. */
 export const MAX_DECISIONS = 10;
@@ -55,6 +55,8 @@ export interface Attempt {
 export interface Run {
   /** The scheduled time, ms since the epoch. */
   tick: number;
+  /** The scheduled time before it, where its period begins, ms. */
+  previous?: number;
   runId: string;
   jobName: string;
   /** Fencing token: strictly increasing per LockedCronJob. */
@@ -94,7 +96,7 @@ export interface Run {
 }
 
 /** A try that is not claimed yet. */
-export interface Retry {
+export interface Retry extends Pick<Run, "previous"> {
   /** The end of the name of the first Job, and the number of this try: `29975040-2`. */
   id: string;
   tick: number;
@@ -138,12 +140,20 @@ export interface Ledger extends FleetPart {
   retries?: Retry[];
   /** The newest generation of the LockedCronJob, if that has fields which coordinate runs: see coordinated.ts. */
   coordinated?: number;
+  /** The version that those fields need, if it is above 5. */
+  needsVersion?: number;
+  /** spec.businessDays moves its times, or has done so. Then `anchor` is an unmoved time, and times of the future may be decided. */
+  moved?: true;
+  /** A restore has still to hold back the moved times that were due until then, ms: see restore/moved.ts. */
+  unknownUntil?: number;
   decisions: Entry[];
   /** Runs that are over. */
   past?: Past;
   /** Scheduled time of the newest run that started, ms. */
   lastLaunched?: number;
   lastSuccess?: number;
+  /** The newest scheduled time that had succeeded when `lastSuccess` was `at`: see period.ts. */
+  succeeded?: { tick: number; at: number };
   lastFailure?: number;
   consecutiveFailures?: number;
   /** The newest requests to go on after failures that were carried out, oldest first. */

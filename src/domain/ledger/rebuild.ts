@@ -4,11 +4,17 @@ import { Reason } from "../../api/reasons.ts";
 import { keyOf, runIdOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { timesFrom } from "../after/graph.ts";
-import { MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
 import type { JobView } from "../job/job.ts";
 import type { Mark } from "../restore/mark.ts";
 import { withOpenTimes } from "./backlog.ts";
-import { closedInStatus, openTimes, timesInLedger, timesInMark, timesInStatus } from "./decided.ts";
+import {
+  closedInStatus,
+  openTimes,
+  timesInLedger,
+  timesInMark,
+  timesInStatus,
+  canBeDue,
+} from "./decided.ts";
 import {
   MAX_DECISIONS,
   MAX_REQUESTS,
@@ -52,7 +58,7 @@ export function rebuildLedger(remains: Remains): Ledger {
   const launched = Math.max(
     parseTime(status?.lastScheduleTime),
     last?.lastLaunched ?? 0,
-    ...jobs.map(scheduledTimeOf),
+    ...jobs.map((job) => scheduledTimeOf(owner, job)),
   );
   const base =
     last ??
@@ -114,8 +120,8 @@ function manualRunsIn(
 }
 
 /** 0 for a manual run, and for a Job that claims to be older than its scheduled time. */
-function scheduledTimeOf({ tick = 0, manual, createdAt }: JobView): number {
-  return manual === undefined && tick <= createdAt + MAX_CLOCK_SKEW_MS ? tick : 0;
+function scheduledTimeOf(owner: LockedCronJob, { tick = 0, manual, createdAt }: JobView): number {
+  return manual === undefined && canBeDue(owner, tick, createdAt) ? tick : 0;
 }
 
 /** What the lost ledger had decided stays decided. A time that waited for its Job is open again, and is claimed anew. */
@@ -123,7 +129,7 @@ function withDecidedTimes(ledger: Ledger, { owner, jobs, last, mark, schedule }:
   const { lastLaunched = 0, runs } = ledger;
   const inStatus = timesInStatus(owner, schedule);
   const inMark = mark && timesInMark(mark);
-  const started = jobs.map(scheduledTimeOf);
+  const started = jobs.map((job) => scheduledTimeOf(owner, job));
   const launched = Math.max(0, ...started);
   const token = Math.max(0, ...jobs.map((job) => job.token ?? 0));
   const inJobs = { token, launched, until: launched, open: [], isComplete: false };

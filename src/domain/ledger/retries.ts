@@ -61,7 +61,7 @@ export function jobsOfTriggers(
 /** The try that follows when this run has failed at `failedAt`; undefined when it was the last one. */
 export function nextTry(
   { metadata, spec }: LockedCronJob,
-  { tick, jobName, manual }: Run,
+  { tick, jobName, manual, previous }: Run,
   failedAt: number,
 ): Retry | undefined {
   const { limit = 0, delaySeconds = DEFAULT_DELAY_SECONDS } = spec.retry ?? {};
@@ -73,7 +73,7 @@ export function nextTry(
       ? manual.id.slice(0, manual.id.lastIndexOf("-"))
       : jobName.slice(metadata.name.length + 1);
   const at = failedAt + 1000 * backoffMs(failed, delaySeconds, maxDelaySeconds);
-  return { id: `${first}-${failed + 1}`, tick, at };
+  return { id: `${first}-${failed + 1}`, tick, at, ...present({ previous }) };
 }
 
 /** In the order in which they may start. */

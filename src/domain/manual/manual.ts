@@ -51,6 +51,14 @@ export interface Backfill {
   to: number;
   /** Whether its runs may run beside each other and beside others. */
   policy: "Forbid" | "Allow";
+  /** Of `--downstream`: the jobs in spec.after whose times run again, too. An older release refuses a request with this field. */
+  upstream?: readonly Rerun[];
+}
+
+/** Of these times of a job, only a run with a higher token counts. */
+export interface Rerun extends Pick<Backfill, "from" | "to"> {
+  name: string;
+  token: number;
 }
 
 const MAX_ID = 253;
@@ -151,13 +159,28 @@ export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefine
   if (text === undefined || text === "") return undefined;
   const refuse = (): Parsed<Backfill> =>
     wrong(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);
-  const { id, from, to, policy = "Forbid", ...rest } = fieldsOf(text) ?? {};
+  const { id, from, to, policy = "Forbid", upstream, ...rest } = fieldsOf(text) ?? {};
   const [first, last] = [instantOf(from), instantOf(to)];
   if (typeof id !== "string" || id === "" || id.length > MAX_ID) return refuse();
   if (first === undefined || last === undefined || first > last) return refuse();
   if (policy !== "Forbid" && policy !== "Allow") return refuse();
   if (Object.keys(rest).length > 0) return refuse();
-  return { ok: true, value: { id, from: first, to: last, policy } };
+  const value: Backfill = { id, from: first, to: last, policy };
+  if (upstream === undefined) return { ok: true, value };
+  const reruns = Array.isArray(upstream)
+    ? upstream.map((one) => rerunOf(one, { from, to }))
+    : [undefined];
+  return reruns.every((one) => one !== undefined)
+    ? { ok: true, value: { ...value, upstream: reruns } }
+    : refuse();
+}
+
+/** @param range that of the backfill, which is the default */
+function rerunOf(fields: unknown, range: Record<string, unknown>): Rerun | undefined {
+  const { name, token, ...times } = { ...range, ...(isRecord(fields) && fields) };
+  const [from, to] = [instantOf(times.from), instantOf(times.to)];
+  if (typeof name !== "string" || typeof token !== "number") return undefined;
+  return from === undefined || to === undefined ? undefined : { name, token, from, to };
 }
 
 /** A request in JSON; undefined when it is not valid or too long. */

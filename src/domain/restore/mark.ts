@@ -37,6 +37,8 @@ export interface Mark extends Position {
   succeeded?: number;
   failures: number;
   suspended?: boolean;
+  /** As in the ledger. */
+  moved?: boolean;
   /** Digests of the requests that were carried out. */
   done: string[];
   /** The newest backfill, which may go on. */
@@ -89,7 +91,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     launched: lastLaunched,
     failures: ledger.consecutiveFailures ?? 0,
     done: doneIn(ledger, unsent),
-    ...present({ succeeded: ledger.lastSuccess, suspended: ledger.suspended }),
+    ...present({ succeeded: ledger.lastSuccess, suspended: ledger.suspended, moved: ledger.moved }),
     ...present({ retries: orNone(retriesIn(ledger, unsent)) }),
     ...(backfill && { backfill: progressOf(backfill, unsent) }),
   };
@@ -132,13 +134,13 @@ export function isAhead(
 export const descendsFrom = ({ owners }: Mark, { owner }: Ledger): boolean =>
   owners.includes(shortUid(owner));
 
-/** The latest time in a mark that lies in the future. Obeyed, it would prevent each run until then. */
+/** The latest time in a mark that lies in the future. Obeyed, it would prevent each run until then. A moved time can be decided that early. */
 export function futureIn(
-  { settled, gaps, tried, launched }: Mark,
+  { settled, gaps, tried, launched, moved }: Mark,
   now: number,
 ): number | undefined {
   const latest = Math.max(settled, gaps?.until ?? 0, tried, launched);
-  return latest > now + 2 * MAX_CLOCK_SKEW_MS ? latest : undefined;
+  return moved !== true && latest > now + 2 * MAX_CLOCK_SKEW_MS ? latest : undefined;
 }
 
 export function markText(mark: Mark): string {
@@ -161,6 +163,7 @@ const MARK = openObject<Omit<Mark, "past" | "isHere">>()({
   succeeded: v.optional(count),
   failures: count,
   suspended: v.optional(v.boolean()),
+  moved: v.optional(v.boolean()),
   done: texts,
   backfill: v.optional(openObject<Mark["backfill"]>()({ digest: text, cursor: number })),
   retries: v.optional(texts),

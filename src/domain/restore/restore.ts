@@ -77,6 +77,13 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
     const why = whyNot({ ...retry, manual: requestOf(retry) }, loss);
     if (why !== undefined) ledger = holdRetry(ledger, retry, scene);
   }
+  if (mark?.moved === true && ledger.moved !== true) {
+    ledger = {
+      ...ledger,
+      moved: true,
+      anchor: Math.min(ledger.anchor, mark.gaps?.until ?? mark.settled),
+    };
+  }
   if (mark !== undefined) {
     ledger = passOver(ledger, (s, from) => s.lastFire(from, mark.settled), Reason.Restored, scene);
     ledger = passOver(ledger, (s, from) => s.lastFire(from, mark.tried), Reason.MayHaveRun, scene);
@@ -84,14 +91,24 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
     ledger = withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
   }
   if (unknownUntil === undefined) return ledger;
-  const held = passOver(
-    ledger,
-    (s, from) => s.lastDue(from, unknownUntil),
-    Reason.MayHaveRun,
-    scene,
-  );
+  const { spec } = scene.owner;
+  const isMoved =
+    (spec.businessDays ?? ledger.moved) !== undefined || scene.schedule?.isMoved === true;
+  // The schedule of the scene may lack a calendar: see moved.ts.
+  return isMoved
+    ? { ...passOverDue(ledger, unknownUntil, scene), unknownUntil }
+    : holdDue(ledger, unknownUntil, scene);
+}
+
+const passOverDue = (ledger: Ledger, until: number, scene: Scene): Ledger =>
+  passOver(ledger, (s, from) => s.lastDue(from, until), Reason.MayHaveRun, scene);
+
+/** Each open time that was due by this instant may have run. */
+export function holdDue(ledger: Ledger, until: number, scene: Scene): Ledger {
+  const held = passOverDue(ledger, until, scene);
   // The job whose times this one has may be restored later, and bring further times.
-  const anchor = timesFrom(scene.owner.spec) === undefined ? 0 : unknownUntil;
+  const anchor =
+    timesFrom(scene.owner.spec) === undefined ? 0 : (scene.schedule?.unmovedAt(until) ?? until);
   return { ...held, anchor: Math.max(held.anchor, anchor) };
 }
 
@@ -272,7 +289,8 @@ export function holdRequests(before: Ledger, scene: Scene): Ledger {
     }
     const { from, to } = backfill.value;
     const cursor = cursorOf(ledger, request.id) ?? from - 1;
-    const held = schedule && rangeOf(schedule, cursor, Math.min(to, now));
+    const held =
+      schedule && rangeOf(schedule, cursor, Math.min(to, Math.max(now, ticksFrom(ledger))));
     if (held !== undefined) ledger = withRange(withRequest(ledger, request, to), held, scene);
   }
   return ledger;

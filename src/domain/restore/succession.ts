@@ -59,6 +59,7 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
     schedule: mark.schedule === shortSchedule(schedule) ? schedule : mark.schedule,
     anchor: mark.gaps?.until ?? mark.settled,
     ...present({ carried: mark.gaps?.open, past: mark.past, suspended: mark.suspended }),
+    ...(mark.moved === true && { moved: true }),
     // Else an old request would end a pause.
     ...(resume !== undefined && { resumes: [resume] }),
     // Else it may be the mark of a twin in another cluster.
@@ -87,8 +88,13 @@ export function withOwnTimes(ledger: Ledger, scene: Scene): Ledger {
     return carryOver({ ...ledger, schedule }, old, scene.schedule, created).ledger;
   }
   const { carried: _, ...rest } = ledger;
-  const unedited = schedule === ledger.schedule ? scene.schedule : undefined;
-  return { ...rest, schedule, anchor: anchorAt(ledger, unedited, created) };
+  const counts = schedule === ledger.schedule || scene.schedule?.isMoved === true;
+  return {
+    ...rest,
+    schedule,
+    anchor: anchorAt(ledger, counts ? scene.schedule : undefined, created),
+    ...(scene.schedule?.isMoved === true && { moved: true }),
+  };
 }
 
 /** After a long gap, the times before the creation are recorded as missed. */
@@ -97,7 +103,7 @@ export function afterGap(ledger: Ledger, scene: Scene, endedAt = 0): Ledger {
   const created = createdAt(scene.owner);
   const { from, schedule } = backlogOf(ledger, scene.schedule);
   const tick = schedule.lastDue(from, created);
-  const since = Math.max(endedAt, schedule.next(from) ?? 0);
+  const since = Math.max(endedAt, schedule.movedAt(schedule.next(from) ?? 0));
   if (tick === null || created - since <= LONGEST_GAP_MS) return ledger;
   const { count, text } = missedRuns(schedule, from, tick);
   const message = `${text} missed: the LockedCronJob of this name was deleted`;

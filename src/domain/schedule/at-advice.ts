@@ -1,6 +1,7 @@
-/** `@at` beside a time zone. Its offset alone decides the instant, and people expect the zone to. */
+/** `@at` beside a time zone. If it has an offset, that alone decides the instant, and people expect the zone to. */
 import { formatInstant, parseInstant } from "./rfc3339.ts";
-import { instantOf, loadZone } from "./zone.ts";
+import { loadZone } from "./zone.ts";
+import { LOCAL_AT } from "./expression.ts";
 
 /** A time as people type it. Each part but the date may be missing. */
 const TYPED =
@@ -30,15 +31,8 @@ export function localTime(ms: number, timeZone: string): string {
 }
 
 function forLocalTime(reading: string, timeZone: string): string {
-  const loaded = loadZone(timeZone);
-  const shown = Date.parse(`${reading}Z`) / 1000;
-  const time = loaded.ok
-    ? localTime(1000 * instantOf(shown, loaded.zone), timeZone)
-    : `${reading}Z`;
-  const clock = reading.slice(reading.indexOf("T") + 1).replace(/:00$/, "");
-  return time.startsWith(reading)
-    ? `For ${clock} in ${timeZone}, write "@at ${time}"`
-    : `A clock change skips ${clock} in ${timeZone}. Write "@at ${time}"`;
+  const [date, clock] = reading.replace(/:00$/, "").split("T");
+  return `For ${clock} in ${timeZone}, write "@at ${date} ${clock}"`;
 }
 
 /** Why a typed time is no valid `@at`, and its valid form; undefined if it is valid, or no time at all. */
@@ -50,7 +44,9 @@ export function atMistake(expression: string, timeZone: string): string | undefi
     return `${quoted} has a date, a time or an offset that does not exist. Correct it, with the date as year-month-day`;
   }
   if (offset === undefined) {
-    return `${quoted} has no offset, and timeZone does not apply to @at. ${forLocalTime(reading, timeZone)}`;
+    return LOCAL_AT.test(expression)
+      ? undefined
+      : `${quoted} is not in the form of @at. ${forLocalTime(reading, timeZone)}`;
   }
   const valid = `@at ${reading}${offset}`;
   return valid === expression ? undefined : `${quoted} is not in the form of @at. Write "${valid}"`;
@@ -71,6 +67,6 @@ export function atOffsetMismatch(
   if (local.startsWith(reading)) return undefined;
   return {
     isMeant: offset === "Z" || timeZone.endsWith("UTC"),
-    text: `${JSON.stringify(expression)} is ${local} in ${timeZone}, because timeZone does not move @at. ${forLocalTime(reading, timeZone)}`,
+    text: `${JSON.stringify(expression)} is ${local} in ${timeZone}, because timeZone does not move a time with an offset. ${forLocalTime(reading, timeZone)}`,
   };
 }

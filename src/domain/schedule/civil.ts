@@ -17,3 +17,5 @@ export function dayOfDate(year: number, month: number, day: number): number {
 export function yearOf(second: number): number {
   return new Date(second * 1000).getUTCFullYear();
 }
+
+export const dayOf = (second: number): number => Math.floor(second / SECONDS_PER_DAY);

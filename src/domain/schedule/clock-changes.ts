@@ -51,7 +51,7 @@ export function clockChangesOf(
 }
 
 /** The spans before and after each change of a zone's clocks. */
-function* changesOf(zone: Zone, from: number, to: number): Generator<[Span, Span]> {
+export function* changesOf(zone: Zone, from: number, to: number): Generator<[Span, Span]> {
   let before = zone.spanAt(from);
   while (before.end <= to) {
     const after = zone.spanAt(before.end);
@@ -134,7 +134,7 @@ function effectOf(
 const ticksIn = (ticks: TickSource, begin: number, end: number): Set<number> =>
   new Set(ticks.firstOnes(begin, end - 1, Infinity));
 
-function timeOfDay(local: number): string {
+export function timeOfDay(local: number): string {
   const iso = new Date(local * 1000).toISOString();
   return local % 60 === 0 ? iso.slice(11, 16) : iso.slice(11, 19);
 }

@@ -5,10 +5,11 @@ import type { TickSource } from "./tick-source.ts";
 const MAX_UNION_COUNT = 10_000;
 
 /**
- * Equal instants are one tick. `@every` cannot be a source, because its ticks depend on `from`. A range has what each source has
+ * Equal instants are one tick. `@every` cannot be one of several sources, because its ticks depend on `from`. A range has what each source has
  * alone. With robfig/cron, `firstFrom` can find one more at a clock change, when another source has a tick that day.
  */
 export function unionOf(sources: readonly TickSource[]): TickSource {
+  if (sources.length === 1 && sources[0] !== undefined) return sources[0];
   function firstOnes(from: number, to: number, count: number): number[] {
     const lists = sources.map((source) => source.firstOnes(from, to, count));
     return lists.reduce((a, b) => merge(a, b, count, 1), []);

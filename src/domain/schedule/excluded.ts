@@ -2,7 +2,7 @@
 import { chainStart } from "./combine.ts";
 import type { TickSource } from "./tick-source.ts";
 import { endOfSearch } from "./walk.ts";
-import type { Zone } from "./zone.ts";
+import { firstInstantOf, type Zone } from "./zone.ts";
 
 /** In seconds. `to` is the first one after it. */
 export interface Period {
@@ -77,6 +77,22 @@ function beginAfter(all: readonly ExcludedTimes[], zone: Zone, at: number): numb
     begin = Math.min(begin, periodAt(instants, at)?.from ?? Infinity, shown - offset);
   }
   return begin;
+}
+
+/** Whether a part of the readings from `from` until before `to` is excluded. */
+export function excludesAny(
+  all: readonly ExcludedTimes[],
+  zone: Zone,
+  from: number,
+  to: number,
+): boolean {
+  for (const { readings, instants } of all) {
+    if ((periodAt(readings, from)?.from ?? Infinity) < to) return true;
+    const period =
+      instants.length === 0 ? undefined : periodAt(instants, firstInstantOf(from, zone));
+    if (period !== undefined && period.from <= firstInstantOf(to - 1, zone)) return true;
+  }
+  return false;
 }
 
 type Part = readonly [from: number, to: number];

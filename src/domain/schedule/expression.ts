@@ -9,6 +9,7 @@
  */
 import { delaySeconds, parseGoDuration } from "./duration.ts";
 import { parseInstant } from "./rfc3339.ts";
+import { firstInstantOf, type Zone } from "./zone.ts";
 
 /** The numbers that match, in order. */
 export interface CronFields {
@@ -91,8 +92,11 @@ const MAX_INT64 = 9_223_372_036_854_775_807n;
 /** What is wrong with an expression. */
 export class Refused extends Error {}
 
-/** @throws Refused */
-export function parseExpression(text: string, withSeconds: SecondsField): Expression {
+/**
+ * @param zone of an `@at` without an offset. Default: UTC
+ * @throws Refused
+ */
+export function parseExpression(text: string, withSeconds: SecondsField, zone?: Zone): Expression {
   if (text === "") throw new Refused("schedule is empty");
   if (text.length > MAX_LENGTH) {
     throw new Refused(`schedule is longer than ${MAX_LENGTH} characters`);
@@ -101,6 +105,7 @@ export function parseExpression(text: string, withSeconds: SecondsField): Expres
   if (text.includes("TZ")) {
     throw new Refused("cannot use TZ or CRON_TZ in schedule, use the timeZone field instead");
   }
+  if (text.startsWith(AT)) return readAt(text, zone);
   if (text.startsWith("@")) return readDescriptor(text);
   const parts = splitFields(text);
   const layout = layoutOf(parts, withSeconds);
@@ -131,7 +136,6 @@ function readDescriptor(text: string): Expression {
     return { fields: readFields(macro.split(" "), false), intervalSeconds: null, subMinute: false };
   }
   if (text === MANUAL) return { fields: null, intervalSeconds: null, subMinute: false, times: [] };
-  if (text.startsWith(AT)) return readAt(text);
   if (!text.startsWith(EVERY)) {
     throw new Refused(
       `unrecognized descriptor ${quote(text)} (known: ${[...MACROS.keys()].join(", ")}, @every <duration>, @at <time>, ${MANUAL})`,
@@ -143,13 +147,18 @@ function readDescriptor(text: string): Expression {
   return { fields: null, intervalSeconds, subMinute: intervalSeconds < 60 };
 }
 
-function readAt(text: string): Expression {
-  const second = (parseInstant(text.slice(AT.length)) ?? NaN) / 1000;
-  if (!Number.isInteger(second)) {
+export const LOCAL_AT = /^@at (\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d)?$/;
+
+function readAt(text: string, zone: Zone | undefined): Expression {
+  const [, date, clock, seconds = ":00"] = LOCAL_AT.exec(text) ?? [];
+  const timestamp = date === undefined ? text.slice(AT.length) : `${date}T${clock}${seconds}Z`;
+  const written = (parseInstant(timestamp) ?? NaN) / 1000;
+  if (!Number.isInteger(written)) {
     throw new Refused(
-      `${quote(text)} has no valid time. Write a date that exists, whole seconds and an offset, such as @at 2027-01-04T06:00:00Z`,
+      `${quote(text)} has no valid time. Write a date that exists and whole seconds, such as @at 2027-01-04 06:00 or @at 2027-01-04T06:00:00Z`,
     );
   }
+  const second = date === undefined || zone === undefined ? written : firstInstantOf(written, zone);
   return { fields: null, intervalSeconds: null, subMinute: second % 60 !== 0, times: [second] };
 }
 
@@ -250,6 +259,12 @@ export function readNumber(text: string, range: string, bounds: Bounds): number 
 
 /** What a person may have meant by a text that is no number. */
 function adviceOn(text: string, bounds: Bounds): string {
+  const [, day] = (bounds === DAY_OF_MONTH && /^(L|\d+)W$/.exec(text.toUpperCase())) || [];
+  if (day === "L")
+    return ". For the last business day, write L, and set businessDays: {roll: Preceding}";
+  if (day !== undefined) {
+    return `. There is no nearest weekday. Write ${day}, and set businessDays: {roll: Following} for the next business day, or Preceding for the one before`;
+  }
   if (bounds === DAY_OF_MONTH && /^l/i.test(text)) return ". L stands alone, as a capital letter";
   if (bounds === DAY_OF_WEEK && /l$/i.test(text)) {
     return ". L works only as the day of the month. There is no last Friday";

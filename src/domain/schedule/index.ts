@@ -1,6 +1,7 @@
 /** The calendar: when a schedule runs (docs/design/scheduling.md#cron). */
 export type { DstPolicy, ScheduleSpec } from "../../api/types.ts";
 export { atOffsetMismatch, localTime } from "./at-advice.ts";
+export { DEFAULT_ROLL, DEFAULT_WEEKDAYS } from "./business-days.ts";
 export { dayOfDate, SECONDS_PER_DAY } from "./civil.ts";
 export {
   comparePolicies,
@@ -17,6 +18,6 @@ export { MAX_LENGTH as MAX_EXPRESSION, parseExpression, type CronFields } from "
 export { DST_POLICIES } from "./member.ts";
 export { formatInstant, parseInstant } from "./rfc3339.ts";
 export { NO_TIMES, parseSchedule, type ParseScheduleResult, type Schedule } from "./schedule.ts";
-export { isManual, parseSpec, specOfText, specText } from "./spec.ts";
+export { isManual, mayBeMoved, parseSpec, specOfText, specText } from "./spec.ts";
 export { tzdataVersion } from "./tz-table.ts";
 export { instantOf, loadZone, zoneFrom, type Zone } from "./zone.ts";

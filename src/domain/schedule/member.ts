@@ -30,6 +30,7 @@ export type ScheduleErrorReason =
   | "UnparseableSchedule"
   | "UnknownTimeZone"
   | "CalendarUnavailable"
+  | "NoBusinessDay"
   | "CronJobNotFound"
   | "CronJobInUse"
   | "CronJobNotHeld";
@@ -80,7 +81,7 @@ export function readMember(expression: string, options: ReadOptions): MemberResu
   const { zone } = loaded;
   try {
     const resolved = resolveHashed(expression, seed, seconds);
-    const parsed = parseExpression(resolved, seconds);
+    const parsed = parseExpression(resolved, seconds, zone);
     const withExcluded = ticksOf(parsed, zone, dstPolicy);
     const isChained = parsed.intervalSeconds !== null;
     const ticks =

@@ -6,19 +6,22 @@ import type { CalendarUse } from "./excludes.ts";
 import type { TickSource } from "./tick-source.ts";
 import { readMember, type Member, type ReadOptions, type ScheduleErrorReason } from "./member.ts";
 import { formatInstant } from "./rfc3339.ts";
+import { movesOf, type MoveRules, type Moves, type Skipped } from "./moves.ts";
+import { remembered } from "./remembered.ts";
+import { YEARS_AHEAD } from "./walk.ts";
 
 export type ParseScheduleResult =
   /** `calendars` is absent without one that is known. */
   { ok: true; schedule: Schedule; calendars?: readonly CalendarUse[] } | ScheduleError;
 
-interface ScheduleError {
+export interface ScheduleError {
   ok: false;
   reason: ScheduleErrorReason;
   message: string;
   /** The spec may be right, and its calendar has not been read. */
   isUnread?: true;
   /** The mistake is in this field, and in no expression. */
-  field?: "notBefore" | "notAfter";
+  field?: "notBefore" | "notAfter" | "businessDays";
 }
 
 /** A schedule as the operator reads it. */
@@ -36,6 +39,8 @@ interface ScheduleLimits {
   /** The longest delay of a tick. Replicas with the same `seed` get the same delays. */
   jitterSeconds?: number | undefined;
   seed?: string | undefined;
+  /** Only with spec.businessDays. */
+  moveRules?: MoveRules | undefined;
 }
 
 /**
@@ -78,9 +83,17 @@ export interface Schedule {
   lastFire(fromMs: number, toMs: number, later?: number): number | null;
   /** Number of ticks in (fromMs, toMs] of the same chain, at most `limit`. Several schedules are counted up to 10,000 only. */
   countFires(fromMs: number, toMs: number, limit?: number): number;
-  /** When a tick is due, jitter included. This is always before the next tick. */
+  /** The tick before this one, also if that is before `notBefore`; null when there is none within five years. */
+  previous(tickMs: number): number | null;
+  /** spec.businessDays moves its runs. So a tick may be due days before or after its time. */
+  readonly isMoved: boolean;
+  /** Where spec.businessDays moves a tick; without that field, the tick. */
+  movedAt(tickMs: number): number;
+  /** What ticks are compared with in place of an instant: exactly those up to the answer move to that instant or an earlier one. */
+  unmovedAt(instantMs: number): number;
+  /** When a tick is due: its moved time, and jitter. This is never after the next tick is due. */
   dueAt(tickMs: number): number;
-  /** Last tick in (fromMs, nowMs] of the same chain that is due by `nowMs`, or null. */
+  /** Last tick after `fromMs` of the same chain that is due by `nowMs`, or null. */
   lastDue(fromMs: number, nowMs: number): number | null;
   /** The clock changes in the year after an instant that skip, repeat or move a tick. */
   clockChanges(nowMs: number): readonly ClockChange[];
@@ -112,21 +125,27 @@ export function scheduleOf(members: readonly Member[], limits: ScheduleLimits): 
   const begin = Math.ceil((limits.notBefore ?? -Infinity) / 1000);
   const end = Math.floor((limits.notAfter ?? Infinity) / 1000);
   const always = begin === -Infinity && end === Infinity;
-  const ticksOf = (sources: readonly TickSource[]): ReturnType<typeof onMilliseconds> => {
-    const all = sources.length === 1 && sources[0] !== undefined ? sources[0] : unionOf(sources);
-    return onMilliseconds(always ? all : withinWindow(all, begin, end, intervalSeconds !== null));
-  };
-  const onMs = ticksOf(members.map(({ ticks }) => ticks));
-  const { jitterSeconds = 0, seed = "" } = limits;
-  const withExcluded = jitterSeconds > 0 ? ticksOf(members.map((one) => one.withExcluded)) : onMs;
+  const limited = (source: TickSource): TickSource =>
+    always ? source : withinWindow(source, begin, end, intervalSeconds !== null);
+  const unlimited = unionOf(members.map(({ ticks }) => ticks));
+  const onMs = onMilliseconds(limited(unlimited));
+  const { jitterSeconds = 0, seed = "", moveRules } = limits;
+  const withExcluded =
+    jitterSeconds > 0
+      ? onMilliseconds(limited(unionOf(members.map((one) => one.withExcluded))))
+      : onMs;
+  const moves = moveRules
+    ? movesOnMilliseconds(movesOf(limited(unlimited), moveRules), onMs)
+    : UNMOVED;
 
   function dueAt(tickMs: number): number {
-    if (jitterSeconds <= 0) return tickMs;
+    const moved = moves.movedAt(tickMs);
+    if (jitterSeconds <= 0) return moved;
     // An excluded tick counts too. So an exclusion never makes the delay longer.
-    const gap = ((withExcluded.next(tickMs) ?? Infinity) - tickMs) / 1000;
+    const gap = Math.max(1, (moves.movedAt(withExcluded.next(tickMs) ?? Infinity) - moved) / 1000);
     // It is less than the gap to the next tick, so that runs stay in order. It comes from a hash, so that all replicas agree.
     const delay = hash32(`${seed}|jitter|${tickMs / 1000}`) % Math.min(jitterSeconds + 1, gap);
-    return tickMs + 1000 * delay;
+    return moved + 1000 * delay;
   }
 
   const named = members.some(({ name }) => name !== undefined);
@@ -147,14 +166,16 @@ export function scheduleOf(members: readonly Member[], limits: ScheduleLimits): 
     ),
     eitherDay: members.some(({ fields }) => fields?.eitherDay === true),
     ...onMs,
+    ...moves,
+    previous: (tickMs) => tickBefore(unlimited, tickMs, intervalSeconds ?? 1),
     dueAt,
     lastDue(fromMs, nowMs) {
-      const last = onMs.lastFire(fromMs, nowMs);
+      const last = onMs.lastFire(fromMs, moves.unmovedAt(nowMs));
       if (last === null || dueAt(last) <= nowMs) return last;
       // The one before it is due, because no delay reaches the next tick.
       return onMs.lastFire(fromMs, last - 1);
     },
-    clockChanges: rememberedChanges(members, begin, end),
+    clockChanges: rememberedChanges(members, begin, end, moveRules?.skipped),
     timestamp(tickMs) {
       const second = Math.floor(tickMs / 1000);
       if (!inRange(second)) return formatInstant(tickMs);
@@ -174,6 +195,7 @@ function rememberedChanges(
   members: readonly Member[],
   begin: number,
   end: number,
+  skipped: readonly Skipped[] = [],
 ): (nowMs: number) => readonly ClockChange[] {
   let from = 0;
   let until = -Infinity;
@@ -182,7 +204,11 @@ function rememberedChanges(
     const now = Math.floor(nowMs / 1000);
     if (!inRange(now)) return [];
     if (now < from || now >= until) {
-      known = clockChangesOf(members, Math.max(now, begin), Math.min(now + YEAR, end));
+      const [first, last] = [Math.max(now, begin), Math.min(now + YEAR, end)];
+      const ofMoves = skipped
+        .map(({ change }) => change)
+        .filter(({ at }) => first * 1000 < at && at <= last * 1000);
+      known = [...clockChangesOf(members, first, last), ...ofMoves];
       from = now;
       until = Math.min(
         now + CLOCK_CHANGES_KEPT,
@@ -222,20 +248,36 @@ function onMilliseconds(
   };
 }
 
-/** So many answers are kept. Each scrape of the metrics asks about fewer instants. */
-const ANSWERS_KEPT = 8;
+type MovesOnMs = Pick<Schedule, "isMoved" | "movedAt" | "unmovedAt">;
 
-/** The operator often asks about the same instants. A search through five years can take several milliseconds. */
-function remembered(next: Schedule["next"]): Schedule["next"] {
-  const known = new Map<number, number | null>();
-  return (afterMs) => {
-    let tick = known.get(afterMs);
-    if (tick !== undefined) return tick;
-    if (known.size >= ANSWERS_KEPT) known.clear();
-    tick = next(afterMs);
-    known.set(afterMs, tick);
-    return tick;
+const UNMOVED: MovesOnMs = { isMoved: false, movedAt: (ms) => ms, unmovedAt: (ms) => ms };
+
+function movesOnMilliseconds(moves: Moves, { lastFire }: Pick<Schedule, "lastFire">): MovesOnMs {
+  return {
+    isMoved: true,
+    movedAt: (ms) => (inRange(ms / 1000) ? 1000 * moves.movedAt(Math.floor(ms / 1000)) : ms),
+    // Of all right answers, the one that is nearest to the instant.
+    unmovedAt(ms) {
+      if (!inRange(ms / 1000)) return ms;
+      const end =
+        1000 * (moves.firstAfter(Math.floor(ms / 1000)) ?? ms / 1000 + YEARS_AHEAD * YEAR) - 1;
+      return lastFire(ms, end) ?? Math.min(ms, end);
+    },
   };
+}
+
+/** Some sources search from the start of a range, so it tries a short one first. Seconds. */
+const LOOK_BACK = [3_600, 32 * 86_400, YEARS_AHEAD * YEAR];
+
+/** @param step the chain of `@every` has to begin a whole number of intervals before the tick */
+function tickBefore(ticks: TickSource, tickMs: number, step: number): number | null {
+  const second = Math.ceil(tickMs / 1000);
+  for (const span of LOOK_BACK) {
+    const from = second - (Math.ceil(span / step) + 1) * step + 1;
+    const [found] = inRange(from) && inRange(second) ? ticks.lastOnes(from, second - 1, 1) : [];
+    if (found !== undefined) return found * 1000;
+  }
+  return null;
 }
 
 /** The first whole second strictly after an instant. */

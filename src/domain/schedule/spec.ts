@@ -6,7 +6,10 @@ import { readExcludes, type CalendarOf } from "./excludes.ts";
 import { MANUAL } from "./expression.ts";
 import { readMember, type Member } from "./member.ts";
 import { parseInstant } from "./rfc3339.ts";
-import { scheduleOf, type ParseScheduleResult } from "./schedule.ts";
+import { scheduleOf, type ParseScheduleResult, type ScheduleError } from "./schedule.ts";
+import { readBusinessDays } from "./business-days.ts";
+import { excludedTimes, without, type ExcludedTimes } from "./excluded.ts";
+import { hoursOf, skippedTicks, type MoveRules } from "./moves.ts";
 
 /**
  * The fields that decide when a LockedCronJob runs. A change of any of them is a new schedule (`onScheduleChange`).
@@ -22,6 +25,7 @@ const FIELDS = Object.keys({
   notBefore: true,
   notAfter: true,
   excludes: true,
+  businessDays: true,
 } satisfies Record<keyof ScheduleSpec, true>) as (keyof ScheduleSpec)[];
 
 /**
@@ -49,10 +53,13 @@ export function parseSpec(
     const read = readMember(entry.schedule, {
       timeZone: ("timeZone" in entry ? entry.timeZone : undefined) ?? spec.timeZone,
       seconds: "auto",
-      dstPolicy: spec.dstPolicy,
       seed,
       name: "name" in entry ? entry.name : undefined,
-      excluded: excludes.times,
+      // With businessDays, both apply to the day to which a time moves.
+      ...(spec.businessDays === undefined && {
+        dstPolicy: spec.dstPolicy,
+        excluded: excludes.times,
+      }),
     });
     const where = spec.schedules === undefined ? "" : placeOf(i);
     if (!read.ok) return { ...read, message: `${where}${read.message}` };
@@ -69,9 +76,49 @@ export function parseSpec(
   const field = Number.isNaN(notBefore) ? "notBefore" : Number.isNaN(notAfter) && "notAfter";
   if (field) return { ...refused(`${field} ${quote(spec[field])} is no RFC 3339 time`), field };
   const { jitterSeconds } = spec;
-  const schedule = scheduleOf(members, { notBefore, notAfter, jitterSeconds, seed });
+  const moved = withMoves(members, spec, excludes.times);
+  if (!moved.ok) return { ...moved, field: "businessDays" };
+  const { moveRules } = moved;
+  const schedule = scheduleOf(moved.members, {
+    notBefore,
+    notAfter,
+    jitterSeconds,
+    seed,
+    moveRules,
+  });
   return { ok: true, schedule, ...(excludes.uses.length > 0 && { calendars: excludes.uses }) };
 }
+
+function withMoves(
+  members: readonly Member[],
+  { businessDays, dstPolicy = "RunOnce" }: ScheduleSpec,
+  excluded: readonly ExcludedTimes[],
+): { ok: true; members: readonly Member[]; moveRules?: MoveRules } | ScheduleError {
+  if (businessDays === undefined || members[0] === undefined) return { ok: true, members };
+  const { zone, timeZone, resolved } = members[0];
+  const fields = members.flatMap((one) => one.fields ?? []);
+  if (fields.length === 0)
+    return refused(
+      `businessDays cannot move ${quote(resolved)}. Write cron fields, such as 0 6 1 * *`,
+    );
+  const read = readBusinessDays(businessDays, { excluded, zone, hours: hoursOf(fields) });
+  if (!read.ok) return read;
+  const moveRules = { days: read.days, zone, fields };
+  const skipped =
+    dstPolicy === "RunOnce"
+      ? []
+      : members.flatMap(({ ticks }) => skippedTicks(ticks, moveRules, timeZone));
+  if (skipped.length === 0) return { ok: true, members, moveRules };
+  const dropped = [
+    excludedTimes({ readings: [], instants: skipped.flatMap(({ periods }) => periods) }),
+  ];
+  const rest = members.map((one) => ({ ...one, ticks: without(one.ticks, dropped, zone, false) }));
+  return { ok: true, members: rest, moveRules: { ...moveRules, skipped } };
+}
+
+/** Its times may be moved, by its own spec.businessDays or by that of the job which it has them from. */
+export const mayBeMoved = (spec: ScheduleSpec): boolean =>
+  (spec.businessDays ?? timesFrom(spec)) !== undefined;
 
 export const isManual = ({ schedule }: ScheduleSpec): boolean => schedule === MANUAL;
 

@@ -146,3 +146,10 @@ export function instantOf(reading: number, zone: Zone | undefined, later = false
   const fits = (offset: number): boolean => zone.spanAt(reading - offset).offset === offset;
   return reading - (fits(after) && (later || !fits(before)) ? after : before);
 }
+
+/** When the clock first shows a reading, or jumps past it. */
+export function firstInstantOf(reading: number, zone: Zone): number {
+  const instant = instantOf(reading, zone);
+  const { start, offset } = zone.spanAt(instant);
+  return instant + offset === reading ? instant : start;
+}

@@ -161,7 +161,7 @@ function toCondition(
 
 function valid(schedule: Schedule, facts: StatusFacts): Verdict {
   const { owner, now } = facts;
-  if (schedule.next(now) === null) {
+  if (schedule.next(schedule.unmovedAt(now)) === null) {
     const never = "the schedule is valid, but has no time in the next five years";
     const why = withoutNextTime(facts, schedule);
     if (why !== undefined) return why;

@@ -178,7 +178,7 @@ function nextRun({
 }: JobFacts): number | undefined {
   if (!schedule.ok || clusterPause !== undefined || isStopped(owner, ledger, now)) return undefined;
   if (sharing?.left !== undefined) return schedule.schedule.dueAt(sharing.left.tick);
-  const created = Date.parse(owner.metadata.creationTimestamp);
+  const created = schedule.schedule.unmovedAt(Date.parse(owner.metadata.creationTimestamp));
   const { lastLaunched = 0, anchor } = ledger ?? { anchor: created };
   const dueAfter = (from: number): number | undefined => {
     const tick = schedule.schedule.next(from);
@@ -199,8 +199,9 @@ function neverSucceeded(job: JobFacts): number | undefined {
   const { lastLaunched = 0, missed = 0, anchor = 0 } = job.ledger ?? {};
   if (!job.schedule.ok || lastLaunched + missed === 0 || lastSuccessOf(job) > 0) return undefined;
   if (endsElsewhere(job.owner)) return undefined;
-  const from = Math.max(anchor, resumedAt(job.owner));
-  return from === Infinity ? undefined : (job.schedule.schedule.next(from) ?? undefined);
+  const { next, movedAt, unmovedAt } = job.schedule.schedule;
+  const first = next(Math.max(anchor, unmovedAt(resumedAt(job.owner))));
+  return first === null ? undefined : movedAt(first);
 }
 
 function activeSince(job: JobFacts): number | undefined {

@@ -5,7 +5,7 @@ import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { confirmedJobs, isConfirmed } from "../history/doubt.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
-import { endOf, runOfLine, type PastRun } from "../history/past-run.ts";
+import { endOf, runsOfLines, type PastRun } from "../history/past-run.ts";
 import { lastResult, type Ledger, type Run } from "../ledger/ledger.ts";
 import { triggeredJob } from "../manual/manual.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
@@ -36,7 +36,7 @@ export const isNewerThan = (instant: number, stored: string | undefined): boolea
 
 /** The newest runs that are over, oldest first. */
 export const pastRunsOf = (ledger: Ledger | undefined): PastRun[] =>
-  ledger?.past?.lines.flatMap((line) => runOfLine(line) ?? []) ?? [];
+  runsOfLines(ledger?.past?.lines);
 
 /** How the newest run that had a Job has ended. */
 export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["lastResult"] {
@@ -114,7 +114,8 @@ export function missedAt(owner: LockedCronJob, now: number): number | undefined 
     if (kind === "lost" && now < at + LOST_RUN_MS) return true;
     // A later run is in another cluster.
     if (conditionOf(owner, ConditionType.Ready)?.reason === Reason.OtherCluster) return false;
-    const isExpected = resumedAt(owner) < (kind === "lost" ? Infinity : tick);
+    const isExpected =
+      resumedAt(owner) < (kind === "lost" ? Infinity : owner.status?.movedTimes ? at : tick);
     return isExpected && tick > parseTime(lastScheduleTime) && at > parseTime(lastSuccessfulTime);
   });
   return missed && Date.parse(missed.time);

@@ -23,6 +23,7 @@ const OF_THE_SPEC: readonly Reason[] = [
 
 const OF_WHAT_IT_NAMES: readonly Reason[] = [
   Reason.CalendarUnavailable,
+  Reason.NoBusinessDay,
   Reason.UpstreamNotFound,
   Reason.UpstreamCycle,
   Reason.UpstreamUnusable,

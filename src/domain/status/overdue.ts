@@ -207,8 +207,8 @@ const isJobless = ({ jobs, now }: RunFacts, { runId, jobUID, waiting }: Run): bo
 
 function firstOpen({ owner, ledger, sharing }: RunFacts, schedule: Schedule): number | null {
   if (ledger === undefined) {
-    const known = [owner.metadata.creationTimestamp, owner.status?.lastScheduleTime];
-    return schedule.next(Math.max(...known.map(parseTime)));
+    const created = schedule.unmovedAt(parseTime(owner.metadata.creationTimestamp));
+    return schedule.next(Math.max(created, parseTime(owner.status?.lastScheduleTime)));
   }
   // It is not known yet from when the edited schedule counts.
   if (ledger.schedule !== specText(owner.spec)) return null;

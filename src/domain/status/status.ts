@@ -15,7 +15,9 @@ import { tzdataVersion, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { restoreStatus } from "../restore/review.ts";
-import { waitingRuns, waitingStatus } from "./waiting.ts";
+import { waitingRuns, waitingStatus, type WaitingRun } from "./waiting.ts";
+import { dueAtOf } from "../gates/lateness.ts";
+import { timesInLedger } from "../ledger/decided.ts";
 
 const NEXT_TIMES = 5;
 /** The fields that only the ledger knows. */
@@ -40,7 +42,8 @@ export function buildStatus(facts: StatusFacts): LockedCronJobStatus {
   const runs = ledger === undefined ? [] : activeRuns(ledger);
   const waits = waitingRuns(facts);
   const lastSuccess = lastSuccessOf(facts);
-  const next = schedule.ok ? nextTimes(owner, schedule.schedule, ledger, facts.now) : [];
+  const ticks = schedule.ok ? nextTicks(owner, schedule.schedule, ledger, facts.now) : [];
+  const next = ticks.map((tick) => rfc3339(dueAtOf(facts, tick)));
   return present({
     observedGeneration: owner.metadata.generation ?? 0,
     conditions: conditions(facts, runs, waits),
@@ -52,6 +55,7 @@ export function buildStatus(facts: StatusFacts): LockedCronJobStatus {
     successDeadline: checkSuccess(facts).deadline,
     nextScheduleTime: next[0],
     nextScheduleTimes: orNone(next),
+    movedTimes: movedTimes(facts, waits, ticks),
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
     restore: restoreStatus(owner, ledger),
     ...addedFields(facts),
@@ -59,18 +63,41 @@ export function buildStatus(facts: StatusFacts): LockedCronJobStatus {
   });
 }
 
-function nextTimes(
+function nextTicks(
   owner: LockedCronJob,
   schedule: Schedule,
   ledger: Ledger | undefined,
   now: number,
-): string[] {
+): number[] {
   const begin = Math.max(now, suspensionOf(owner, now)?.until ?? 0);
   if (begin === Infinity || isPaused(owner.spec, ledger)) return [];
-  const from = ledger === undefined ? now : ticksFrom(ledger);
+  const from = ledger === undefined ? schedule.unmovedAt(now) : ticksFrom(ledger);
   const first = schedule.next(schedule.lastDue(from, begin) ?? from);
-  const ticks = listTimes(schedule, first, { most: NEXT_TIMES });
-  return ticks.map((tick) => rfc3339(schedule.dueAt(tick)));
+  const later = listTimes(schedule, first, { most: NEXT_TIMES });
+  if (!schedule.isMoved || ledger === undefined) return later;
+  // A carried time may have moved to the future.
+  const carried = timesInLedger({ ...ledger, runs: [] }).open.filter(
+    (tick) => schedule.dueAt(tick) > begin,
+  );
+  return [...carried, ...later].slice(0, NEXT_TIMES);
+}
+
+/** Only the operator can read the calendars, so the views get the moved times from here. */
+function movedTimes(
+  facts: StatusFacts,
+  waits: readonly WaitingRun[],
+  next: readonly number[],
+): LockedCronJobStatus["movedTimes"] {
+  const { schedule, ledger } = facts;
+  if (!schedule.ok || !schedule.schedule.isMoved) return undefined;
+  const waiting = waits.filter(({ run }) => run.source === "Schedule").map(({ run }) => run.tick);
+  const ticks = new Set([ledger?.lastLaunched ?? [], waiting, next].flat());
+  return orNone(
+    [...ticks].map((tick) => ({
+      scheduledTime: rfc3339(tick),
+      time: rfc3339(dueAtOf(facts, tick)),
+    })),
+  );
 }
 
 /**

@@ -8,7 +8,7 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { isConfirmed } from "../history/doubt.ts";
-import { endOf } from "../history/past-run.ts";
+import { endOf, ROUNDING_MS } from "../history/past-run.ts";
 import { listTimes } from "../ledger/backlog.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
@@ -23,6 +23,7 @@ import {
   startOf,
 } from "./last-runs.ts";
 import { OVERDUE_MS, type RunFacts } from "./overdue.ts";
+import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
 
 /** A success is overdue when so many scheduled times have passed without one. */
 const TIMES_WITHOUT_SUCCESS = 3;
@@ -30,8 +31,6 @@ const TIMES_WITHOUT_SUCCESS = 3;
 const LONGEST_WAIT_MS = 86_400_000;
 /** After so many runs have ended without success, an active run gives no more time. With Replace, a run is always active. */
 const UNSUCCESSFUL_RUNS = 2;
-/** A line of the history has its start and its duration in whole seconds, ms. */
-const ROUNDING_MS = 2_000;
 
 export interface SuccessCheck extends Pick<Condition, "status" | "message"> {
   reason: Reason;
@@ -123,8 +122,11 @@ function staysOverdue(facts: RunFacts): boolean {
 /** From when a success is overdue, ms. For a healthy job this is only when to look again, which needs one scheduled time. */
 function successOverdueAt(facts: KnownFacts): number {
   const { schedule } = facts;
-  const from = Math.max(lastSuccessOf(facts), expectedSince(facts), facts.ledger.anchor);
-  const first = timeAfter(from, facts);
+  const since = Math.max(lastSuccessOf(facts), expectedSince(facts));
+  // An edit of a calendar may move a time to the future that has succeeded.
+  const done = schedule.isMoved ? newestSucceededTime(facts) : 0;
+  const first = timeAfter(Math.max(schedule.unmovedAt(since), facts.ledger.anchor, done), facts);
+  const from = Math.max(since, facts.ledger.anchor);
   if (first === null) return Infinity;
   const firstDueAt = schedule.dueAt(first);
   if (facts.now < firstDueAt + OVERDUE_MS) return firstDueAt + OVERDUE_MS;
@@ -165,21 +167,25 @@ function nextDeadline(facts: KnownFacts): SuccessCheck["deadline"] {
   const allowedMs = successDeadlineSeconds * 1000;
   const tick = oldestWithoutSuccess(facts, allowedMs);
   if (tick === null) return undefined;
-  return { scheduledTime: rfc3339(tick), time: rfc3339(tick + allowedMs) };
+  return { scheduledTime: rfc3339(tick), time: rfc3339(facts.schedule.movedAt(tick) + allowedMs) };
 }
 
 function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | null {
-  const { owner, ledger, now } = facts;
+  const { owner, ledger, schedule, now } = facts;
   const stored = parseTime(owner.status?.successDeadline?.scheduledTime);
   // The stored time was not due yet, so no earlier one was open. An edit may have changed it.
-  if (stored > now) return timeAfter(now, facts);
   const succeeded = newestSucceededTime(facts);
+  if (stored > succeeded && schedule.movedAt(stored) > now)
+    return timeAfter(Math.max(schedule.unmovedAt(now), succeeded), facts);
   if (stored > succeeded) return stored;
   // A deadline that passed while no success was expected does not count.
   const from =
     stored > 0
       ? succeeded
-      : Math.max(succeeded, lastSuccessOf(facts), expectedSince(facts) - allowedMs);
+      : Math.max(
+          succeeded,
+          schedule.unmovedAt(Math.max(lastSuccessOf(facts), expectedSince(facts) - allowedMs)),
+        );
   const next = timeAfter(Math.max(from, ledger.anchor), facts);
   // A run that started before an edit or a resume keeps its deadline.
   const { lastLaunched = 0 } = ledger;
@@ -190,7 +196,7 @@ function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | nu
  * The newest scheduled time whose run has succeeded, ms. A success without a line in this ledger, such as one in another cluster,
  * has no known scheduled time. That success counts for each time before its end.
  */
-function newestSucceededTime({ owner, ledger, jobs }: KnownFacts): number {
+function newestSucceededTime({ owner, ledger, jobs, schedule }: KnownFacts): number {
   const { lastSuccess = 0 } = ledger;
   const recorded = pastRunsOf(ledger).filter(
     (run) => run.outcome === "Succeeded" || isConfirmed(owner, run),
@@ -199,5 +205,11 @@ function newestSucceededTime({ owner, ledger, jobs }: KnownFacts): number {
     jobs.some(({ uid, outcome }) => uid === jobUID && outcome === "Complete"),
   );
   const hasLine = recorded.some((run) => endOf(run) + ROUNDING_MS >= lastSuccess);
-  return Math.max(hasLine ? 0 : lastSuccess, ...[...recorded, ...complete].map(({ tick }) => tick));
+  const triggered = jobsOfTriggers(owner.metadata.name, schedule.isMoved ? pastRunsOf(ledger) : []);
+  // The time of a trigger is an instant.
+  return Math.max(
+    hasLine || lastSuccess === 0 ? 0 : schedule.unmovedAt(lastSuccess),
+    ...recorded.map(({ tick, job = "" }) => (triggered.has(job) ? schedule.unmovedAt(tick) : tick)),
+    ...complete.map(({ tick, manual }) => (isOfTrigger(manual) ? schedule.unmovedAt(tick) : tick)),
+  );
 }

@@ -17,6 +17,7 @@ import { RunAgain } from "./run-again.tsx";
 import { RunNow } from "./run-now.tsx";
 import { Stop } from "./stop.tsx";
 import { Resume, Suspend } from "./suspend.tsx";
+import { dueUpTo } from "../../client/view/moved.ts";
 
 /** For one LockedCronJob: run now, suspend, resume, run past times again. */
 export function JobActions({ object }: { object: LockedCronJob }) {
@@ -47,7 +48,7 @@ function lastTime(object: LockedCronJob, now: number): number {
   const started = Date.parse(object.status?.lastScheduleTime ?? "");
   const schedule = writtenSchedule(object);
   const isEvery = schedule !== undefined && schedule.intervalSeconds !== null;
-  return (isEvery ? started : schedule?.lastFire(now - YEAR_MS, now)) || now;
+  return (isEvery ? started : schedule?.lastFire(now - YEAR_MS, dueUpTo(object, now))) || now;
 }
 
 const doesNotRun = (object: LockedCronJob, now: number): boolean =>

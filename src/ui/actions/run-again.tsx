@@ -12,6 +12,7 @@ import { Check, TimeField } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
+import { dueUpTo } from "../../client/view/moved.ts";
 
 interface Props {
   object: LockedCronJob;
@@ -26,6 +27,7 @@ export function RunAgain({ object, ...given }: Props) {
   const [from, setFrom] = useState<number | undefined>(given.from);
   const [to, setTo] = useState<number | undefined>(given.to);
   const [isAtOnce, setAtOnce] = useState(false);
+  const latest = Math.max(now.peek(), dueUpTo(object, now.peek()));
   const isComplete = from !== undefined && to !== undefined;
   const policy = isAtOnce ? "Allow" : "Forbid";
   const changeOf = (newest: LockedCronJob) => {
@@ -42,8 +44,8 @@ export function RunAgain({ object, ...given }: Props) {
       refusal={refusal}
     >
       {text !== undefined && <p>{text}</p>}
-      <TimeField label="First time" at={from} change={setFrom} max={now.peek()} isRequired />
-      <TimeField label="Last time" at={to} change={setTo} max={now.peek()} isRequired />
+      <TimeField label="First time" at={from} change={setFrom} max={latest} isRequired />
+      <TimeField label="Last time" at={to} change={setTo} max={latest} isRequired />
       <Check label="Start at once, beside active runs" isOn={isAtOnce} change={setAtOnce} />
     </Question>
   );

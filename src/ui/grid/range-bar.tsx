@@ -10,6 +10,7 @@ import { useCluster } from "../cluster/cluster.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 import { tree } from "../tree.ts";
 import { chosenRange, type Range } from "./range.ts";
+import { dueUpTo } from "../../client/view/moved.ts";
 
 export function RangeBar() {
   const { client, jobs } = useCluster();
@@ -27,7 +28,7 @@ const close = (): void => setQuery({ range: "" });
 function Bar({ object, range }: { object: LockedCronJob; range: Range }) {
   const { now } = useCluster();
   const { from } = range;
-  const to = Math.min(range.to, now.peek());
+  const to = Math.min(range.to, dueUpTo(object, now.peek()));
   const open = (): void => ask(<RunAgain object={object} from={from} to={to} />);
   useEffect(() => {
     const obey = (event: KeyboardEvent): void => {

@@ -2,9 +2,10 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { OUTCOMES, type Outcome } from "../../domain/history/past-run.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
-import { duration, rfc3339 } from "../../base/text.ts";
+import { duration, rfc3339, parseTime } from "../../base/text.ts";
 import { DATE, dateText } from "../parts/clock.ts";
 import { chainStart, scheduleOf } from "../runs/schedule.ts";
+import { isMoved } from "../../client/view/moved.ts";
 
 const DAY_MS = 86_400_000;
 const MONTHS = { before: 10, after: 1 };
@@ -86,13 +87,18 @@ function pastDay(at: number, line: string): Omit<Day, "date"> {
 /** @returns how many runs a day has that begins at an instant */
 function plannedRuns(object: LockedCronJob, now: number): (day: number) => number {
   const schedule = scheduleOf(object);
-  if (schedule === undefined) return () => 0;
+  const told = isMoved(object) ? (object.status?.nextScheduleTimes ?? []).map(parseTime) : [];
+  if (schedule === undefined)
+    return (day) => told.filter((at) => day <= at && at < day + DAY_MS).length;
   const start = chainStart(object, schedule, now);
   const from = Math.max(now, stoppedUntil(object, object.status, now) ?? 0);
   return (day) => {
     const end = day + DAY_MS - 1;
     if (end < from) return 0;
-    return schedule.countFires(schedule.lastFire(start, Math.max(day - 1, from)) ?? start, end);
+    return schedule.countFires(
+      schedule.lastFire(start, schedule.unmovedAt(Math.max(day - 1, from))) ?? start,
+      schedule.unmovedAt(end),
+    );
   };
 }
 

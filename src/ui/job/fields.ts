@@ -29,6 +29,9 @@ const APPLIES: { readonly [Path in FieldPath]?: (spec: LockedCronJobSpec) => boo
   jitterSeconds: hasSchedule,
   notBefore: hasSchedule,
   notAfter: hasSchedule,
+  "businessDays.roll": hasMoves,
+  "businessDays.offset": hasMoves,
+  "businessDays.weekdays": hasMoves,
   queueLimit: ({ concurrencyPolicy }) => concurrencyPolicy === "Queue",
   "catchUp.limit": (spec) => catchUpOf(spec) === "All",
   maxActiveRuns: ({ maxActiveRuns }) => maxActiveRuns !== undefined,
@@ -37,6 +40,10 @@ const APPLIES: { readonly [Path in FieldPath]?: (spec: LockedCronJobSpec) => boo
   "lock.waitSeconds": hasMutexes,
   "lock.retryIntervalSeconds": hasMutexes,
 };
+
+function hasMoves({ businessDays }: LockedCronJobSpec): boolean {
+  return businessDays !== undefined;
+}
 
 function hasSchedule(spec: LockedCronJobSpec): boolean {
   return timesFrom(spec) === undefined;

@@ -6,6 +6,7 @@ import { timesFrom } from "../../domain/after/graph.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
 import { partsOf, timeInWords, type Part } from "./schedule.ts";
+import { movesInWords } from "../../client/view/schedule.ts";
 
 /** Its schedules in words, and the next times. */
 export function When({ object }: { object: LockedCronJob }) {
@@ -29,6 +30,7 @@ export function When({ object }: { object: LockedCronJob }) {
           </li>
         ))}
       </ul>
+      {object.spec.businessDays && <p>{movesInWords(object.spec.businessDays)}.</p>}
       <NextTimes object={object} parts={parts} />
     </section>
   );

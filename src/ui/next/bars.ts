@@ -27,7 +27,8 @@ const OFTEN = 3;
 const MANY = 10_000;
 
 /** @param after where the chain of scheduled times continues; see Schedule */
-export function duesOf(schedule: Schedule, after: number, end: number): Due[] {
+export function duesOf(schedule: Schedule, after: number, to: number): Due[] {
+  const end = schedule.unmovedAt(to - 1) + 1;
   const dues: Due[] = [];
   let tick = schedule.next(after);
   while (tick !== null && tick < end) {

@@ -6,6 +6,8 @@ import type { ClockChange, Schedule } from "../../domain/schedule/index.ts";
 import type { Row } from "../grid/rows.ts";
 import { chainStart, readSchedules } from "../runs/schedule.ts";
 import { barsOf, duesOf, type Bar, type Period } from "./bars.ts";
+import { hasHiddenMoves, lastDueTime } from "../../client/view/moved.ts";
+import { parseTime } from "../../base/text.ts";
 
 export interface Plan {
   /** As the grid has it, so that both have the same filters. */
@@ -49,15 +51,23 @@ export function planOf(
   // The operator knows the calendars, and says when the next run is.
   const first = calendars.length === 0 ? 0 : (told[0] ?? 0) - 1000 * (spec.jitterSeconds ?? 0) - 1;
   const begin = Math.max(stopped ?? 0, first);
-  const after = begin === Infinity ? begin : (schedule.lastFire(start, begin) ?? start);
-  const dues = [...lateDue(object, schedule, stopped), ...duesOf(schedule, after, to)];
+  const after =
+    begin === Infinity
+      ? begin
+      : (schedule.lastFire(start, schedule.unmovedAt(Math.max(begin, now))) ?? start);
+  const isHidden = hasHiddenMoves(object);
+  const coming = isHidden
+    ? told.map((time) => ({ from: time, to: time, runs: 1 }))
+    : duesOf(schedule, after, to);
+  const dues = [...lateDue(object, schedule, stopped), ...coming];
   const running = runningNow(object, length, now, from);
   const free = running?.to ?? 0;
   // A run that has to wait may begin later than that.
   const bars = barsOf(spec, dues, length, free).filter((bar) => bar.from < to);
-  const isLess = all !== schedule || begin > now;
+  const isLess = !isHidden && (all !== schedule || begin > now);
   const wanted = isLess ? barsOf(spec, duesOf(all, start, to), length, free) : [];
-  const next = schedule.next(after);
+  const tick = schedule.next(after);
+  const next = isHidden ? (told[0] ?? null) : tick && schedule.dueAt(tick);
   const clockChange = schedule.clockChanges(now).find(({ at }) => at < to);
   return {
     row,
@@ -65,8 +75,8 @@ export function planOf(
     bars: running === undefined ? bars : [running, ...bars],
     wanted,
     excluded: isLess && stopped === undefined ? countOf(wanted) - countOf(bars) : 0,
-    calendars: bars.some((bar) => bar.to > (told.at(-1) ?? 0)) ? calendars : [],
-    ...(next !== null && { next: schedule.dueAt(next) }),
+    calendars: !isHidden && bars.some((bar) => bar.to > (told.at(-1) ?? 0)) ? calendars : [],
+    ...(next !== null && { next }),
     ...(stopped !== undefined && { stopped }),
     ...(clockChange !== undefined && { clockChange }),
   };
@@ -76,7 +86,7 @@ export function planOf(
 function lateDue({ metadata, spec, status }: LockedCronJob, schedule: Schedule, stopped = 0) {
   if (stopped === 0 || stopped === Infinity) return [];
   const last = Date.parse(status?.lastScheduleTime ?? metadata.creationTimestamp);
-  const tick = schedule.lastFire(last, stopped);
+  const tick = schedule.lastFire(last, schedule.unmovedAt(stopped));
   const isWanted = spec.onResume !== "FromNow" && catchUpOf(spec) !== "None";
   const starts = tick === stopped || (tick !== null && isWanted);
   return starts ? [{ from: stopped, to: stopped, runs: 1 }] : [];
@@ -85,12 +95,13 @@ function lateDue({ metadata, spec, status }: LockedCronJob, schedule: Schedule, 
 const countOf = (bars: readonly Bar[]): number => bars.reduce((sum, { runs }) => sum + runs, 0);
 
 function runningNow(
-  { status: { activeCount = 0, lastScheduleTime = "" } = {} }: LockedCronJob,
+  object: LockedCronJob,
   length: number,
   now: number,
   from: number,
 ): Bar | undefined {
+  const { activeCount = 0 } = object.status ?? {};
   if (activeCount === 0) return undefined;
-  const end = (Date.parse(lastScheduleTime) || 0) + length;
+  const end = parseTime(lastDueTime(object)) + length;
   return { from, to: Math.max(end, now), runs: activeCount, atOnce: activeCount };
 }

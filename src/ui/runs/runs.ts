@@ -18,7 +18,8 @@ import { rfc3339 } from "../../base/text.ts";
 import { lastIn, passedTo, standsBack } from "../../client/view/fleet.ts";
 import { runsOfStatus } from "./from-status.ts";
 import type { Run } from "./run.ts";
-import { scheduleOf } from "./schedule.ts";
+import { scheduleOf, dueAtOf } from "./schedule.ts";
+import { nextScheduledTime } from "../../client/view/moved.ts";
 
 export type { Run, State } from "./run.ts";
 
@@ -165,12 +166,15 @@ const nextTries = (object: LockedCronJob, ledger: Ledger | undefined): Run[] =>
 /** The run that is due and has not begun, and the next one. */
 function comingRuns(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {
   const parsed = scheduleOf(object);
-  const told = Date.parse(object.status?.nextScheduleTime ?? "");
+  const told = Date.parse(nextScheduledTime(object) ?? "");
   if (ledger === undefined || parsed === undefined) {
-    const { scheduledTime = "", job } = (object.spec.after && waitOf(object)) ?? {};
+    const { scheduledTime = "", job } =
+      ((object.spec.after ?? object.spec.businessDays) && waitOf(object)) ?? {};
     const waiting = job === undefined ? Date.parse(scheduledTime) : NaN;
     const ticks = [...new Set([waiting, told])].filter((tick) => !Number.isNaN(tick));
-    return ticks.map((tick) => (tick > now ? planned(tick) : dueRun(object, tick)));
+    return ticks.map((tick) =>
+      dueAtOf(object, tick) > now ? planned(tick) : dueRun(object, tick),
+    );
   }
   const { from, schedule } = backlogOf(ledger, parsed);
   const stopped = stoppedUntil(object, ledger, now);

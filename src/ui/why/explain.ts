@@ -138,18 +138,18 @@ export function causeOf(asked: Asked): string | undefined {
 
 function plannedText(asked: Asked): string {
   const { object, run, now, timeZone } = asked;
-  const { tick, reason } = run;
+  const { reason } = run;
+  const dueAt = dueAtOf(object, run.tick);
+  const time = timeText(dueAt, timeZone);
   if (reason !== "") {
     const suspension = suspensionOf(object, now);
     const why = suspension && `the job is suspended${untilAndWhy(suspension, timeText)}`;
-    const time = timeText(tick, timeZone);
     if (reason === Reason.Suspended && goesOnElsewhere(object)) {
       return `From ${time} on, this cluster starts no runs: ${why}. But ${withoutUs(object)}.`;
     }
-    const since = tick > now ? `Runs do not start from ${time} on` : `No run starts since ${time}`;
+    const since = dueAt > now ? `Runs do not start from ${time} on` : `No run starts since ${time}`;
     return `${since}: ${why ?? meaningOf(reason, object)}.`;
   }
-  const time = timeText(dueAtOf(object, tick), timeZone);
   const [obstacle, back] = [obstacleOf(asked), standsBack(object)];
   if (obstacle !== undefined) return `The next run is due on ${time}, but ${obstacle.text}`;
   return back === undefined

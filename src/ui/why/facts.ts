@@ -5,6 +5,7 @@ import { changesText, requesterText } from "../../client/view/requested.ts";
 import { dueAtOf, writtenSchedule } from "../runs/schedule.ts";
 import { timeText } from "../parts/time.tsx";
 import type { Asked } from "./explain.ts";
+import { hasHiddenMoves, isMoved, movedTimeOf } from "../../client/view/moved.ts";
 
 export interface Fact {
   readonly name: string;
@@ -28,7 +29,8 @@ export function factsOf({ object, run, now, timeZone }: Asked): Fact[] {
   const text = (name: string, value: string | undefined): Fact[] =>
     value === undefined ? [] : [{ name, value }];
 
-  const late = startedAt === undefined || manual !== undefined ? 0 : startedAt - dueAt;
+  const isUnknown = hasHiddenMoves(object) && movedTimeOf(object, tick) === undefined;
+  const late = startedAt === undefined || manual !== undefined || isUnknown ? 0 : startedAt - dueAt;
   const lasts = state === "Running" && startedAt !== undefined ? now - startedAt : undefined;
   return [
     ...time(
@@ -38,7 +40,9 @@ export function factsOf({ object, run, now, timeZone }: Asked): Fact[] {
     ),
     ...text("Asked by", requesterText(requested) || undefined),
     ...text("Changed", changesText(requested) || undefined),
-    ...(dueAt === tick ? [] : time("Due", dueAt, ", moved by jitterSeconds")),
+    ...(dueAt === tick
+      ? []
+      : time("Due", dueAt, `, moved by ${isMoved(object) ? "businessDays" : "jitterSeconds"}`)),
     ...time("Started", startedAt, late < LATE_MS ? "" : `, ${duration(late)} late`),
     ...text("Starts in", state === "Planned" && reason === "" ? duration(dueAt - now) : undefined),
     ...text("Running for", lasts === undefined ? undefined : duration(lasts)),

@@ -29,6 +29,7 @@ const OTHERS: Readonly<Record<string, Spec>> = {
   "team/new-york": { ...DAILY, timeZone: "America/New_York" },
   "team/follower": after("daily"),
   "team/jittered": { ...DAILY, jitterSeconds: 900 },
+  "team/moved": { ...DAILY, businessDays: {} },
   "team/left": MANUAL,
   "team/right": MANUAL,
   "team/loop": after("report"),
@@ -108,6 +109,40 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
       { ...after("left"), pauseAfterFailures: 2 },
       { ...DAILY, ...after("left") },
     ],
+  },
+  periodTooLong: {
+    broken: [
+      [
+        { ...DAILY, after: [{ name: "minutely", require: "All" }] },
+        "minutely has more than 1000 times",
+      ],
+    ],
+    sound: [
+      { schedule: "0 2 1 * *", after: [{ name: "hourly", require: "All" }] },
+      { ...DAILY, ...after("minutely") },
+    ],
+  },
+  movedTimeDropped: {
+    broken: [
+      [{ businessDays: {} }, "set concurrencyPolicy to Queue"],
+      [{ schedule: "0 2 1,3 * *", businessDays: {}, ...ALLOW }, "only one of them runs"],
+      [
+        { schedule: "0 2 * * 1-5", businessDays: {}, excludes: [{ calendar: "holidays" }] },
+        "spec.businessDays: ",
+      ],
+      [after("moved"), "spec.after: "],
+    ],
+    sound: [
+      { businessDays: {}, ...QUEUE },
+      { schedule: "0 2 * * 1-5", businessDays: { offset: 2 } },
+      { schedule: "0 2,14 1,15 * *", businessDays: {}, excludes: [{ calendar: "holidays" }] },
+    ],
+  },
+  movedTimeDelayed: {
+    broken: [
+      [{ schedule: "0 2,14 * * *", businessDays: {}, ...QUEUE }, "one job for each time of day"],
+    ],
+    sound: [{ schedule: "0 2,14 1 * *", businessDays: {}, ...QUEUE }],
   },
   delayAboveMaximum: {
     broken: [

@@ -64,7 +64,11 @@ function follower(spec: LockedCronJobSpec, jobs: Results[], now = NOON + 70 * MI
   );
   return {
     owner: own.owner,
-    ledger: { anchor: NOON - 1, coordinated: 1 },
+    ledger: {
+      anchor: NOON - 1,
+      coordinated: 1,
+      ...(spec.after![0]!.require === "All" && { needsVersion: 6 }),
+    },
     upstream: { ok: true, jobs: parents },
     now,
     ...(timesFrom(spec) !== undefined && { schedule: { ok: true, schedule: parents[0]!.times } }),
@@ -242,4 +246,80 @@ describe("manual parents", () => {
       tick: NOON + 1000,
     });
   });
+});
+
+describe("require: All", () => {
+  const all = (name: string): LockedCronJobSpec => ({
+    ...QUEUE,
+    after: [{ name, require: "All" }],
+  });
+  const ago = (hours: number): number => NOON - hours * HOUR;
+  /** The hours up to noon have succeeded, but for those with another line or none. */
+  const hours = (count: number, others: Record<number, Run[]> = {}): Run[] =>
+    Array.from({ length: count }, (_, i) => count - 1 - i).flatMap(
+      (hour) => others[hour] ?? [success(ago(hour))],
+    );
+  const day = (runs: Run[], schedule = "0 12 * * *"): World =>
+    follower({ schedule, ...all("hour") }, [job("hour", HOURLY, runs)]);
+  const waitIn = (world: World) => statusIn(world).waiting?.[0];
+
+  it("needs the hours of its period, and no other", () => {
+    expect(stepIn(day(hours(25, { 24: [failure(ago(24))] })))).toMatchObject({
+      do: "launch",
+      tick: NOON,
+    });
+    expect(waitIn(day(hours(25, { 23: [failure(ago(23))] })))?.message).toContain(
+      `--run ${at(ago(23))}`,
+    );
+    expect(waitIn(day(hours(24, { 5: [ago(5)] })))?.reason).toBe("UpstreamPending");
+  });
+
+  it("names the hours that lack, and a backfill that repeats no success", () => {
+    const { reason, message } = waitIn(
+      day(hours(24, { 9: [], 8: [missed(ago(8), "Superseded", 2)], 3: [failure(ago(3))] })),
+    )!;
+    expect(reason).toBe("UpstreamFailed");
+    expect(message).toContain(
+      `lacks 3 of its 24 times: ${at(ago(9))} to ${at(ago(8))}, ${at(ago(3))}.`,
+    );
+    expect(message).toContain(`--from ${at(ago(9))} --to ${at(ago(8))}`);
+  });
+
+  it("takes no hour for granted that has no record", () => {
+    expect(waitIn(day(hours(3)))?.message).toContain("lacks 21 of its 24");
+    expect(waitIn(day(hours(24, { 1: [] })))?.message).toContain("lacks 1 of its 24");
+  });
+
+  it("needs no time that an edit has dropped, or that the old schedule did not have", () => {
+    expect(stepIn(day(hours(25, { 9: [], 3: [missed(ago(3.5), "ScheduleChanged")] }))).do).toBe(
+      "launch",
+    );
+  });
+
+  it("sees a month of hours, and says when a period has too many", () => {
+    expect(stepIn(day(hours(744), "0 12 1 * *")).do).toBe("launch");
+    expect(waitIn(day(hours(744, { 743: [failure(ago(743))] }), "0 12 1 * *"))?.message).toContain(
+      "lacks 1 of its 744",
+    );
+    expect(waitIn(day(hours(1500), "0 12 1 1,11 *"))?.message).toContain("more than 1000 times");
+  });
+
+  it("sees through a step the hours that its origin has missed together", () => {
+    const lost = (reason: string, count: number) =>
+      hours(24, { 9: [], 8: [missed(ago(8), reason, count)] });
+    const hour = job("hour", HOURLY, lost("Superseded", 2));
+    const step = job("step", after("hour"), lost("UpstreamSkipped", 1), hour);
+    expect(
+      waitIn(follower({ schedule: "0 12 * * *", ...all("step") }, [hour, step]))?.message,
+    ).toMatch(/lacks 2 of its 24.*backfill hour.*--downstream/);
+  });
+});
+
+it("a job with its own schedule needs the latest time that has been due, by the moved times", () => {
+  // Noon is on a Thursday. The run of that day moves to Friday.
+  const bill = (offset: number) =>
+    job("bill", { schedule: "0 6 * * *", businessDays: { offset } }, [success(NOON - 30 * HOUR)]);
+  const spec = { schedule: "0 12 * * *", ...after("bill") };
+  expect(stepIn(follower(spec, [bill(1)])).do).toBe("launch");
+  expect(stepIn(follower(spec, [bill(0)])).do).toBe("nothing");
 });

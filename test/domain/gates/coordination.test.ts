@@ -106,7 +106,7 @@ describe("@manual and @at", () => {
     expect(reasonOf(done)).toMatchObject({ status: "True", reason: "RunsOnce" });
   });
 
-  it.each(["@at", "@at tomorrow", "@at 2027-01-04T06:00:00", "@at 2027-02-30T06:00:00Z"])(
+  it.each(["@at", "@at tomorrow", "@at 2027-01-04 24:00", "@at 2027-02-30T06:00:00Z"])(
     "%j is refused",
     (schedule) => expect(parseSpec({ schedule }, "team/report").ok).toBe(false),
   );

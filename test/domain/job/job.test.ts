@@ -12,6 +12,7 @@ const OURS = [
   "LOCKEDCRON_TOKEN",
   "LOCKEDCRON_SCHEDULED_TIME",
   "LOCKEDCRON_LOCK_KEY",
+  "LOCKEDCRON_SCHEDULED_DATE",
 ];
 
 type Template = ReturnType<typeof aLockedCronJob>["spec"]["jobTemplate"];
@@ -112,6 +113,7 @@ describe("its containers", () => {
       { name: "LOCKEDCRON_TOKEN", value: "7" },
       { name: "LOCKEDCRON_SCHEDULED_TIME", value: "2026-01-01T12:00:00.000Z" },
       { name: "LOCKEDCRON_LOCK_KEY", value: aRun().lockKey },
+      { name: "LOCKEDCRON_SCHEDULED_DATE", value: "2026-01-01" },
     ]);
   });
 

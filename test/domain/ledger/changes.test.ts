@@ -267,7 +267,7 @@ describe("the end of a run", () => {
       after({ lastFailure: 7, consecutiveFailures: 1 }),
     );
     expect(endRun(before, runId, { entry, success: 7 })).toEqual(
-      after({ lastSuccess: 7, consecutiveFailures: 0 }),
+      after({ lastSuccess: 7, succeeded: { tick: NOON, at: 7 }, consecutiveFailures: 0 }),
     );
   });
 

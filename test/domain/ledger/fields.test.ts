@@ -140,8 +140,8 @@ describe("a stored ledger", () => {
     expect(parseLedger(storedWith("runs.0.waiting", waiting))).toMatchObject(corrupt);
   });
 
-  it("is newer from version 6 on", () => {
-    expect(parseLedger(storedWith("version", 6))).toMatchObject({ reason: "newer" });
+  it("is newer from version 7 on", () => {
+    expect(parseLedger(storedWith("version", 7))).toMatchObject({ reason: "newer" });
   });
 
   it("calls the former owner of a run `of`, as older releases do", () => {

@@ -65,6 +65,14 @@ spec:
          - rule: "!has(self.notBefore) || !has(self.notAfter) || self.notBefore <= self.notAfter"
            message: must not be before notBefore
            fieldPath: .notAfter
+         - rule: "!has(self.businessDays) || has(self.schedules) || has(self.schedule) && !self.schedule.matches('^@(every|at|manual)')"
+           message: needs a schedule with cron fields, such as 0 6 1 * *. It cannot move @every, @at, @manual, or the times of after or cronJobRef
+           reason: FieldValueForbidden
+           fieldPath: .businessDays
+         - rule: "!has(self.businessDays) || !has(self.schedules) || self.schedules.all(a, !has(a.timeZone))"
+           message: counts days in one time zone. Set spec.timeZone, and remove timeZone from schedules
+           reason: FieldValueForbidden
+           fieldPath: .businessDays
          - rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy != 'All' || self.concurrencyPolicy != 'Replace'"
            message: cannot be All with concurrencyPolicy Replace, because each late run would stop the one before it
            fieldPath: .catchUp.policy
@@ -85,6 +93,10 @@ spec:
            message: cannot be set together with fleet, because clusters do not share the result of each time. Remove one of the two
            reason: FieldValueForbidden
            fieldPath: .after
+         - rule: "!has(self.fleet) || !has(self.businessDays)"
+           message: cannot be set together with fleet, because each cluster would move a run by its own calendars. Remove one of the two
+           reason: FieldValueForbidden
+           fieldPath: .businessDays
          - rule: "!has(self.fleet) || !has(self.retry)"
            message: cannot be set together with fleet, because clusters do not share tries. Remove one of the two
            reason: FieldValueForbidden
@@ -131,14 +143,14 @@ spec:
            fieldPath: .failedJobsHistoryLimit
         properties:
          schedule:
-          description: "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is for seconds. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a fixed number that is made from the name, so that many jobs do not start together. @manual runs only on request, and @at 2027-01-04T06:00:00Z once. One of schedule, schedules, after and cronJobRef is required."
+          description: "When to run, in cron format: minute, hour, day of month, month, day of week. With six fields, the first is for seconds. L is the last day of the month, and fri#3 the third Friday. @daily and @every 90m work too. H stands for a fixed number that is made from the name, so that many jobs do not start together. @manual runs only on request, and @at 2027-01-04 06:00 once. One of schedule, schedules, after and cronJobRef is required."
           type: string
           maxLength: 512
           x-kubernetes-validations:
            - rule: "!self.contains('TZ')"
              message: cannot use TZ or CRON_TZ in schedule, use timeZone field instead
-           - rule: self.matches('^(?:(?:CRON_)?TZ=[\\s\\S]*|@(?:yearly|annually|monthly|weekly|daily|midnight|hourly|every [+-]?(?:0|(?:(?:0*[0-9]{1,7}(?:\\.[0-9]*)?|\\.[0-9]+)h|(?:0*[0-9]{1,9}(?:\\.[0-9]*)?|\\.[0-9]+)m|(?:0*[0-9]{1,10}(?:\\.[0-9]*)?|\\.[0-9]+)s|(?:0*[0-9]{1,13}(?:\\.[0-9]*)?|\\.[0-9]+)ms|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)us|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)\u00b5s|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)\u03bcs|(?:0*[0-9]{1,19}(?:\\.[0-9]*)?|\\.[0-9]+)ns)+)|at [0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])T(?:[01][0-9]|2[0-3])(?::[0-5][0-9]){2}(?:Z|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])|manual)|(?:[^@\\t-\\r\u0085\\p{Z}][^\\t-\\r\u0085\\p{Z}]*|[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+)(?:[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+){4,5}[\\t-\\r\u0085\\p{Z}]*)$')
-             message: expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of @yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, @at and a time such as 2027-01-04T06:00:00Z, or @manual
+           - rule: self.matches('^(?:(?:CRON_)?TZ=[\\s\\S]*|@(?:yearly|annually|monthly|weekly|daily|midnight|hourly|every [+-]?(?:0|(?:(?:0*[0-9]{1,7}(?:\\.[0-9]*)?|\\.[0-9]+)h|(?:0*[0-9]{1,9}(?:\\.[0-9]*)?|\\.[0-9]+)m|(?:0*[0-9]{1,10}(?:\\.[0-9]*)?|\\.[0-9]+)s|(?:0*[0-9]{1,13}(?:\\.[0-9]*)?|\\.[0-9]+)ms|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)us|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)\u00b5s|(?:0*[0-9]{1,16}(?:\\.[0-9]*)?|\\.[0-9]+)\u03bcs|(?:0*[0-9]{1,19}(?:\\.[0-9]*)?|\\.[0-9]+)ns)+)|at [0-9]{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12][0-9]|3[01])(?:T(?:[01][0-9]|2[0-3])(?::[0-5][0-9]){2}(?:Z|[+-](?:[01][0-9]|2[0-3]):[0-5][0-9])|[T ](?:[01][0-9]|2[0-3])(?::[0-5][0-9]){1,2})|manual)|(?:[^@\\t-\\r\u0085\\p{Z}][^\\t-\\r\u0085\\p{Z}]*|[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+)(?:[\\t-\\r\u0085\\p{Z}]+[^\\t-\\r\u0085\\p{Z}]+){4,5}[\\t-\\r\u0085\\p{Z}]*)$')
+             message: expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of @yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, @at and a time such as 2027-01-04 06:00 or 2027-01-04T06:00:00Z, or @manual
            - rule: "(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]') ? self : 'TZ ' + self).matches('^(?:TZ |TZ @|(?:TZ )?(?:CRON_)?TZ=|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}]+|$)){0,0}$|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:,|(?:[*?](?:-[^,/\\\\t-\\\\r\\u0085\\\\p{Z}]*)?|H(?:\\\\(\\\\+?0*(?:[0-9]|[1-5][0-9])-\\\\+?0*(?:[0-9]|[1-5][0-9])\\\\))?|\\\\+?0*(?:[0-9]|[1-5][0-9])(?:-\\\\+?0*(?:[0-9]|[1-5][0-9]))?)(?:/\\\\+?0*[1-9][0-9]{0,18})?(?:,|[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*|$))+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*)?$)')"
              message: "second: expected *, H, or numbers and ranges within 0-59 separated by commas, each with an optional /step"
            - rule: "(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]') ? self : 'TZ ' + self).matches('^(?:TZ @|(?:TZ )?(?:CRON_)?TZ=|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}]+|$)){0,1}$|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){1}(?:,|(?:[*?](?:-[^,/\\\\t-\\\\r\\u0085\\\\p{Z}]*)?|H(?:\\\\(\\\\+?0*(?:[0-9]|[1-5][0-9])-\\\\+?0*(?:[0-9]|[1-5][0-9])\\\\))?|\\\\+?0*(?:[0-9]|[1-5][0-9])(?:-\\\\+?0*(?:[0-9]|[1-5][0-9]))?)(?:/\\\\+?0*[1-9][0-9]{0,18})?(?:,|[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*|$))+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*)?$)')"
@@ -146,7 +158,7 @@ spec:
            - rule: "(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]') ? self : 'TZ ' + self).matches('^(?:TZ @|(?:TZ )?(?:CRON_)?TZ=|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}]+|$)){0,2}$|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){2}(?:,|(?:[*?](?:-[^,/\\\\t-\\\\r\\u0085\\\\p{Z}]*)?|H(?:\\\\(\\\\+?0*(?:[0-9]|1[0-9]|2[0-3])-\\\\+?0*(?:[0-9]|1[0-9]|2[0-3])\\\\))?|\\\\+?0*(?:[0-9]|1[0-9]|2[0-3])(?:-\\\\+?0*(?:[0-9]|1[0-9]|2[0-3]))?)(?:/\\\\+?0*[1-9][0-9]{0,18})?(?:,|[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*|$))+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*)?$)')"
              message: "hour: expected *, H, or numbers and ranges within 0-23 separated by commas, each with an optional /step"
            - rule: "(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]') ? self : 'TZ ' + self).matches('^(?:TZ @|(?:TZ )?(?:CRON_)?TZ=|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}]+|$)){0,3}$|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){3}(?:,|(?:(?:[*?](?:-[^,/\\\\t-\\\\r\\u0085\\\\p{Z}]*)?|H(?:\\\\(\\\\+?0*(?:[1-9]|[12][0-9]|3[01])-\\\\+?0*(?:[1-9]|[12][0-9]|3[01])\\\\))?|\\\\+?0*(?:[1-9]|[12][0-9]|3[01])(?:-\\\\+?0*(?:[1-9]|[12][0-9]|3[01]))?)(?:/\\\\+?0*[1-9][0-9]{0,18})?|L)(?:,|[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*|$))+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*)?$)')"
-             message: "day of month: expected *, H, or numbers and ranges within 1-31 separated by commas, each with an optional /step; or L for the last day"
+             message: "day of month: expected *, H, or numbers and ranges within 1-31 separated by commas, each with an optional /step; or L for the last day. In place of W, set businessDays"
            - rule: "(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]') ? self : 'TZ ' + self).matches('^(?:TZ @|(?:TZ )?(?:CRON_)?TZ=|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}]+|$)){0,4}$|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){4}(?:,|(?:[*?](?:-[^,/\\\\t-\\\\r\\u0085\\\\p{Z}]*)?|H(?:\\\\((?:\\\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])-(?:\\\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])\\\\))?|(?:\\\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc])(?:-(?:\\\\+?0*(?:[1-9]|1[0-2])|[Jj][Aa][Nn]|[Ff][Ee][Bb]|[Mm][Aa][Rr]|[Aa][Pp][Rr]|[Mm][Aa][Yy]|[Jj][Uu][Nn]|[Jj][Uu][Ll]|[Aa][Uu][Gg]|[Ss][Ee][Pp]|[Oo][Cc][Tt]|[Nn][Oo][Vv]|[Dd][Ee][Cc]))?)(?:/\\\\+?0*[1-9][0-9]{0,18})?(?:,|[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*|$))+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*)?$)')"
              message: "month: expected *, H, or numbers and ranges within 1-12 (or jan-dec) separated by commas, each with an optional /step"
            - rule: "(self.matches('^[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}[^\\\\t-\\\\r\\u0085\\\\p{Z}]') ? self : 'TZ ' + self).matches('^(?:TZ @|(?:TZ )?(?:CRON_)?TZ=|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}]+|$)){0,5}$|[\\\\t-\\\\r\\u0085\\\\p{Z}]*(?:[^\\\\t-\\\\r\\u0085\\\\p{Z}]+[\\\\t-\\\\r\\u0085\\\\p{Z}]+){5}(?:,|(?:(?:[*?](?:-[^,/\\\\t-\\\\r\\u0085\\\\p{Z}]*)?|H(?:\\\\((?:\\\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\\u0130]|[Ss][Aa][Tt])-(?:\\\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\\u0130]|[Ss][Aa][Tt])\\\\))?)(?:/\\\\+?0*[1-9][0-9]{0,18})?|(?:\\\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\\u0130]|[Ss][Aa][Tt])(?:#[1-5]|(?:-(?:\\\\+?0*[0-6]|[Ss][Uu][Nn]|[Mm][Oo][Nn]|[Tt][Uu][Ee]|[Ww][Ee][Dd]|[Tt][Hh][Uu]|[Ff][Rr][Ii\\u0130]|[Ss][Aa][Tt]))?(?:/\\\\+?0*[1-9][0-9]{0,18})?))(?:,|[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*|$))+(?:[\\\\t-\\\\r\\u0085\\\\p{Z}][\\\\s\\\\S]*)?$)')"
@@ -252,7 +264,7 @@ spec:
          notBefore: {description: "The schedule has no runs before this time. Default: no limit.", type: string, format: date-time}
          notAfter: {description: "The schedule has no runs after this time. Default: no limit.", type: string, format: date-time}
          excludes:
-          description: Times without runs, such as holidays.
+          description: Times without runs, such as holidays. With businessDays, their runs move to another day.
           type: array
           maxItems: 8
           items:
@@ -292,6 +304,21 @@ spec:
              items: {type: string, maxLength: 128}
              x-kubernetes-list-type: atomic
           x-kubernetes-list-type: atomic
+         businessDays:
+          description: "Moves each run to a business day: first roll, then offset. It keeps its time of day, and its scheduled time stays the unmoved one. The days of excludes are no business days."
+          type: object
+          properties:
+           roll:
+            description: |-
+             Where a run moves whose day is no business day.
+             Following: to the next one.
+             Preceding: to the one before.
+             ModifiedFollowing: to the next one of the same month, or else to the one before.
+             Default: Following.
+            type: string
+            enum: [Following, Preceding, ModifiedFollowing]
+           offset: {description: "Each run then moves by so many business days. A negative number moves it earlier. Default: 0.", type: integer, format: int32, minimum: -60, maximum: 60}
+           weekdays: {description: "The days of the week that are business days, such as SUN-THU or MON,WED-FRI. Default: MON-FRI.", type: string, maxLength: 64, pattern: "^([0-6]|SUN|MON|TUE|WED|THU|FRI|SAT|[Ss]un|[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at)(-([0-6]|SUN|MON|TUE|WED|THU|FRI|SAT|[Ss]un|[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at))?(,([0-6]|SUN|MON|TUE|WED|THU|FRI|SAT|[Ss]un|[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at)(-([0-6]|SUN|MON|TUE|WED|THU|FRI|SAT|[Ss]un|[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at))?)*$"}
          startingDeadlineSeconds: {description: "How many seconds late a run may start. A run that cannot start by then is recorded as missed. Default: no limit.", type: integer, format: int64, minimum: 0}
          concurrencyPolicy:
           description: |-
@@ -2850,6 +2877,14 @@ spec:
            required: [name]
            properties:
             name: {description: A LockedCronJob of this namespace., type: string, maxLength: 52, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"}
+            require:
+             description: |-
+              Which times of that job a run needs, if the two jobs have different times.
+              Latest: the latest one at or before its own.
+              All: each one since its previous scheduled time, up to 1000.
+              Default: Latest.
+             type: string
+             enum: [Latest, All]
             waitSeconds: {description: "How long a run waits for a repair after that job has failed or missed the time. Unless catchUp.policy is All, the wait also ends at the next scheduled time. Default: 86400.", type: integer, format: int32, minimum: 0, maximum: 604800}
           x-kubernetes-list-type: atomic
           x-kubernetes-validations:
@@ -2945,12 +2980,23 @@ spec:
            scheduledTime: {description: The oldest scheduled time that still has to succeed., type: string, format: date-time}
            time: {description: By when it has to succeed., type: string, format: date-time}
          lastCluster: {description: "In a fleet: the name of the cluster in which the newest scheduled run started.", type: string}
-         nextScheduleTime: {description: "When the next run is due, jitter included.", type: string, format: date-time}
+         nextScheduleTime: {description: "When the next run is due, with businessDays and jitter.", type: string, format: date-time}
          nextScheduleTimes:
-          description: When the next runs are due, jitter included. The earliest comes first.
+          description: When the next runs are due, with businessDays and jitter. The earliest comes first.
           type: array
           maxItems: 5
           items: {type: string, format: date-time}
+          x-kubernetes-list-type: atomic
+         movedTimes:
+          description: "Only where businessDays moves runs: the last run, those that wait, and the next ones."
+          type: array
+          items:
+           description: One run.
+           type: object
+           required: [scheduledTime, time]
+           properties:
+            scheduledTime: {description: Its unmoved time., type: string, format: date-time}
+            time: {description: When it is due., type: string, format: date-time}
           x-kubernetes-list-type: atomic
          resolvedSchedules:
           description: The schedules as the operator reads them, with a number for each H. Absent when spec says the same.

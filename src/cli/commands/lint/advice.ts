@@ -108,7 +108,11 @@ export function patternInWords(path: Path, value: string, isQuantity: boolean): 
     case "spec.fleet.prefer":
       return OF_SHORT_NAME;
     case "spec.excludes.dates":
+    case "excludes.dates":
       return "must be a day such as 2026-12-24, or a range such as 2026-12-24/2027-01-01";
+    case "spec.businessDays.weekdays":
+    case "businessDays.weekdays":
+      return "must be weekdays such as MON-FRI or MON,WED-SAT, without blanks";
     case "spec.manualRuns.env":
       return 'must be the name of a variable: letters, digits, "_", "-" and ".", and no digit first';
     default:

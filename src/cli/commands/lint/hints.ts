@@ -2,12 +2,13 @@
 import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { duration } from "../../../base/text.ts";
 import { atOffsetMismatch, parseSpec } from "../../../domain/schedule/index.ts";
-import { inWords } from "../../../client/view/schedule.ts";
+import { inWords, movesInWords } from "../../../client/view/schedule.ts";
 import { JOB, schedulePath, type Subject } from "./rules.ts";
 import type { Report } from "./schema.ts";
+import { hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
 
 /** Only for a valid spec. */
-export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
+export function checkHints(spec: LockedCronJobSpec, now: number, hint: Report): void {
   if (spec.jobTemplate === undefined) return;
   // Only the numbers for H depend on the name.
   const when = parseSpec(spec, "");
@@ -16,6 +17,13 @@ export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
       ["spec", spec.schedules === undefined ? "schedule" : "schedules"],
       "runs on these days of the month, and also on these weekdays, not only where both match. For the third Friday, " +
         "write * as the day of the month, and FRI#3",
+    );
+  }
+  if (canLoseMonth(spec, now)) {
+    hint(
+      ["spec", "excludes"],
+      "a run on an excluded day is dropped, and the next one is a month or more later. To move it instead, set " +
+        "businessDays: {roll: Following}. If it may run on weekends, add weekdays: MON-SUN",
     );
   }
   const job = spec.jobTemplate.spec;
@@ -47,6 +55,25 @@ export function checkHints(spec: LockedCronJobSpec, hint: Report): void {
   }
 }
 
+const SAMPLED_MONTHS = 24;
+/** February, less an hour for a clock change. */
+const SHORTEST_MONTH_MS = (28 * 24 - 1) * 3_600_000;
+
+/** A calendar can get any day. Dates and windows count only if they have a scheduled time. */
+function canLoseMonth({ excludes = [], ...spec }: LockedCronJobSpec, now: number): boolean {
+  if (excludes.length === 0 || (spec.businessDays ?? spec.fleet) !== undefined) return false;
+  const [all, left] = [parseSpec(spec, ""), parseSpec({ ...spec, excludes }, "")];
+  if (!all.ok || !left.ok || all.schedule.intervalSeconds !== null) return false;
+  const ticks = listTimes(all.schedule, all.schedule.next(now), { most: SAMPLED_MONTHS });
+  const isMonthly =
+    ticks.length > 1 && ticks.every((tick, i) => tick - (ticks[i - 1] ?? 0) >= SHORTEST_MONTH_MS);
+  return (
+    isMonthly &&
+    (excludes.some(({ calendar }) => calendar !== undefined) ||
+      ticks.some((tick) => !hasTime(left.schedule, tick)))
+  );
+}
+
 /** Says each schedule in words. */
 export function explainSchedules({ key, spec }: Subject, note: Report): void {
   const parsed = parseSpec(spec, key);
@@ -56,6 +83,8 @@ export function explainSchedules({ key, spec }: Subject, note: Report): void {
     const mismatch = spec.timeZone === undefined ? undefined : atOffsetMismatch(schedule, timeZone);
     if (mismatch?.isMeant === true) note(["spec", "timeZone"], mismatch.text);
   }
+  if (spec.businessDays !== undefined)
+    note(["spec", "businessDays"], movesInWords(spec.businessDays));
 }
 
 const DEADLINES = [
@@ -69,15 +98,18 @@ const LONGEST_DEADLINE_SECONDS = 366 * 86_400;
 export function explainDeadlines({ key, spec }: Subject, now: number, note: Report): void {
   const parsed = parseSpec(spec, key);
   if (!parsed.ok) return;
-  const { next, dueAt, timestamp } = parsed.schedule;
+  const { next, dueAt, movedAt, unmovedAt, timestamp } = parsed.schedule;
+  const mayMove =
+    spec.businessDays && spec.excludes?.some(({ calendar }) => calendar !== undefined);
+  const unless = mayMove === true ? ", unless a calendar moves it" : "";
   for (const [field, verb] of DEADLINES) {
     const seconds = spec[field] ?? Infinity;
-    const tick = seconds > LONGEST_DEADLINE_SECONDS ? null : next(now);
+    const tick = seconds > LONGEST_DEADLINE_SECONDS ? null : next(unmovedAt(now));
     if (tick === null) continue;
-    const deadline = (verb === "start" ? dueAt(tick) : tick) + seconds * 1000;
+    const deadline = (verb === "start" ? dueAt(tick) : movedAt(tick)) + seconds * 1000;
     note(
       ["spec", field],
-      `${duration(seconds * 1000)}, so the run of ${timestamp(tick)} must ${verb} by ${timestamp(deadline)}`,
+      `${duration(seconds * 1000)}, so the run of ${timestamp(tick)} must ${verb} by ${timestamp(deadline)}${unless}`,
     );
   }
 }

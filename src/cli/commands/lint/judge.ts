@@ -181,7 +181,7 @@ function judge(manifest: Manifest, now: number): JudgedManifest {
     if (subject.spec.jobTemplate !== undefined) checkJob(subject.spec.jobTemplate, error);
     checkDoubts(subject, now, reporter("warning"));
     checkOctal(manifest.node, [], reporter("warning"));
-    checkHints(subject.spec, reporter("hint"));
+    checkHints(subject.spec, now, reporter("hint"));
     explainSchedules(subject, reporter("note"));
     explainDeadlines(subject, now, reporter("note"));
   } else if (isRecord(value.spec)) {

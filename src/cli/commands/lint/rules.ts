@@ -104,11 +104,14 @@ export function checkRules({ key, spec }: Subject, error: Report): void {
     const message = `Invalid value: ${JSON.stringify(suspendUntil)}: write a time such as 2027-01-04T06:00:00Z`;
     error(["spec", "suspendUntil"], message);
   }
-  const { excludes = [], ...when } = spec;
+  const { excludes = [], businessDays, ...when } = spec;
   for (const [i, exclude] of excludes.entries()) {
     const read = readExclude(exclude);
     if (!read.ok) error(["spec", "excludes", i, ...read.path], `Invalid value: ${read.message}`);
   }
+  const moved = businessDays && parseSpec(spec, key);
+  if (moved?.ok === false && moved.reason === "NoBusinessDay")
+    error(["spec", "excludes"], moved.message);
   if ((spec.schedule === undefined) === (spec.schedules === undefined)) return;
   if (when.schedules === undefined) return checkSchedule(when, key, ["spec"], error);
   // One by one: together, only the first mistake would be reported.
@@ -161,7 +164,11 @@ export function checkDoubts({ key, spec, isStored }: Subject, now: number, warn:
   for (const { isMistake, index, message } of doubtsIn(spec)) {
     if (!isMistake) warn(schedulePath(index), message);
   }
-  if (schedule.next(now) === null && !isManual(spec) && !(isStored && schedule.listed)) {
+  if (
+    schedule.next(schedule.unmovedAt(now)) === null &&
+    !isManual(spec) &&
+    !(isStored && schedule.listed)
+  ) {
     const never = "has no scheduled time in the next five years";
     warn(
       where,

@@ -32,6 +32,7 @@ import { uncoveredText } from "./uncovered.ts";
 import { findBlocks } from "../../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../../cluster/presence.ts";
 import { ALL_NAMESPACES, CLUSTER, SELECTOR } from "../../framework/flags.ts";
+import { lastDueTime } from "../../../client/view/moved.ts";
 
 export const list: CommandSpec = {
   example: "lockedcron list --all-namespaces",
@@ -154,7 +155,7 @@ function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: numb
     ["SCHEDULE", true, ({ item }) => (isWide ? scheduleText(item) : short(scheduleText(item)))],
     ["TIMEZONE", isWide || hasZones, ({ item }) => zoneOf(item)],
     ["ACTIVE", true, ({ item }) => String(item.status?.activeCount ?? 0)],
-    ["LAST", true, ({ item }) => ago(item.status?.lastScheduleTime, now)],
+    ["LAST", true, ({ item }) => ago(lastDueTime(item), now)],
     ["NEXT", true, ({ item }) => nextOf(item, now)],
     ["PROBLEM", true, ({ problem = "-" }) => problem],
     ["POLICY", isWide, ({ item }) => item.spec.concurrencyPolicy ?? "Forbid"],

@@ -3,10 +3,8 @@ import { isRecord } from "../../../base/is-record.ts";
 import { parseJson } from "../../../base/json.ts";
 import {
   doubtOf,
-  DST_POLICIES,
   formatInstant,
   parseInstant,
-  parseSchedule,
   type ExcludedTimes,
   type Schedule,
 } from "../../../domain/schedule/index.ts";
@@ -17,31 +15,18 @@ import {
   type ExitCode,
   type Io,
 } from "../../framework/command.ts";
+import { check, nextTimes, type Checked, type Question } from "./question.ts";
+import { present } from "../../../base/present.ts";
+import { MAX_OFFSET, type BusinessDaysSpec } from "../../../api/spec/schedule.ts";
 
-const DEFAULT_COUNT = 5;
-const MAX_COUNT = 10_000;
 const CHOICES = ["only", "except"];
 const MAX_LINE = 1024 * 1024;
 
-interface Question {
-  schedule: Schedule;
-  /** Milliseconds. */
-  after: number;
-  count: number;
-}
-
-interface Checked {
-  /** Absent without a schedule that can be read. */
-  question?: Question;
-  /** Everything that is wrong. */
-  problems: string[];
-}
-
 export const next: CommandSpec = {
   example: "lockedcron next --schedule '0 9 * * 1-5' --time-zone Europe/Berlin --count 3",
-  details: `Prints the next scheduled times in UTC, one per line. With a time zone, a second column has the local time. It prints fewer lines when the schedule ends within five years.
+  details: `Prints the next scheduled times in UTC, one per line. With a time zone, a second column has the local time. With business days, these are the times at which the runs start. It prints fewer lines when the schedule ends within five years.
 
-With --jsonl it answers many questions. Each line of the input is a JSON object with schedule, and optionally timeZone, after, count, seconds, dstPolicy and hashSeed. Each line of the output is {"next": [...]} or {"error": "..."}. There, dstPolicy is Kubernetes by default, as for a CronJob.`,
+With --jsonl it answers many questions. Each line of the input is a JSON object with schedule, and optionally timeZone, after, count, seconds, dstPolicy, hashSeed, businessDays and excludes. Each line of the output is {"next": [...]} or {"error": "..."}. There, dstPolicy is Kubernetes by default, as for a CronJob, but RunOnce with businessDays.`,
   flags: [
     {
       name: "schedule",
@@ -98,6 +83,18 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
       help: "Of the calendar, do not count events with this name or category.",
       many: true,
     },
+    {
+      name: "roll",
+      value: "RULE",
+      help: "Move the runs to business days, as businessDays.roll does. The days of --calendar are none.",
+      oneOf: ["Following", "Preceding", "ModifiedFollowing"],
+    },
+    { name: "offset", value: "N", help: "The value of businessDays.offset." },
+    {
+      name: "weekdays",
+      value: "DAYS",
+      help: "The value of businessDays.weekdays, such as SUN-THU.",
+    },
     { name: "jsonl", help: "Read questions from standard input, one JSON object per line." },
   ],
   problems(call, now) {
@@ -127,8 +124,11 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
       io.error(`lockedcron next: --calendar: ${calendar.message}\n`);
       return 1;
     }
-    const { question } = checkFlags(call, io.now(), calendar?.times);
-    if (question === undefined) return 2;
+    const { question, problems } = checkFlags(call, io.now(), calendar?.times);
+    if (question === undefined) {
+      io.error(`lockedcron next: ${problems.join("; ")}.\n`);
+      return 1;
+    }
     const doubt = doubtOf(values.schedule ?? "", values["time-zone"])?.message ?? [];
     const times = nextTimes(question);
     for (const text of [doubt, calendar?.warnings(question.after, times.at(-1)) ?? []].flat()) {
@@ -139,7 +139,14 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
 };
 
 function checkFlags({ values, switches }: Call, now: number, excluded?: ExcludedTimes): Checked {
-  const { schedule, after, count, name } = values;
+  const { schedule, after, count, name, roll, offset = "0", weekdays } = values;
+  const isMoved = (roll ?? values.offset ?? weekdays) !== undefined;
+  const isOffset = /^[+-]?\d+$/.test(offset) && Math.abs(Number(offset)) <= MAX_OFFSET;
+  const businessDays = present({
+    roll: roll as BusinessDaysSpec["roll"],
+    offset: Number(offset),
+    weekdays,
+  });
   const given = {
     schedule,
     after,
@@ -153,8 +160,12 @@ function checkFlags({ values, switches }: Call, now: number, excluded?: Excluded
     given,
     now,
     (field) => `--${field.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`,
-    excluded,
+    { calendar: excluded, ...(isMoved && isOffset && { businessDays }) },
   );
+  if (!isOffset)
+    checked.problems.push(
+      `--offset: ${quote(offset)} is not a whole number from -${MAX_OFFSET} to ${MAX_OFFSET}.`,
+    );
   if (name !== undefined && !/^[^/]+\/[^/]+$/.test(name)) {
     checked.problems.push(`--name: ${quote(name)} is not NAMESPACE/NAME, such as team/report.`);
   }
@@ -168,7 +179,7 @@ async function answerOne(io: Io, question: Question, times: readonly number[]): 
     io.error(`lockedcron next: the schedule has no time in the five years after ${after}.\n`);
   }
   const repeated = times.find((time, index) => time <= (times[index - 1] ?? question.after));
-  if (repeated !== undefined) {
+  if (repeated !== undefined && !question.schedule.isMoved) {
     io.error(
       `lockedcron next: at this clock change a CronJob stops: it repeats ${formatInstant(repeated)} for ever. ` +
         `A LockedCronJob continues at ${formatInstant(question.schedule.next(repeated) ?? NaN)}.\n`,
@@ -185,7 +196,8 @@ export function onClocks(schedule: Schedule, time: number): string[] {
 /** A bad line gets an error for an answer, and the rest is answered all the same. */
 async function answerLines(io: Io): Promise<ExitCode> {
   for await (const lines of linesOf(io.stdin)) {
-    const answers = lines.map((line) => `${JSON.stringify(answerLine(line, io.now()))}\n`);
+    const answers: string[] = [];
+    for (const line of lines) answers.push(`${JSON.stringify(await answerLine(line, io.now()))}\n`);
     if (!(await io.out(answers.join("")))) return 0;
   }
   return 0;
@@ -209,18 +221,37 @@ async function* linesOf(input: Io["stdin"]): AsyncGenerator<string[]> {
   if (pending !== "") yield [pending];
 }
 
-function answerLine(line: string, now: number): { next: string[] } | { error: string } {
+async function answerLine(
+  line: string,
+  now: number,
+): Promise<{ next: string[] } | { error: string }> {
   if (line.length > MAX_LINE) return { error: `line is longer than ${MAX_LINE} characters` };
   const fields = parseJson(line);
   if (fields === undefined) return { error: `not JSON: ${quote(line)}` };
   if (!isRecord(fields)) return { error: `not a JSON object: ${quote(line)}` };
-  const { question, problems } = check(fields, now, (field) => field);
+  // Most questions have neither field, and do not load their schema.
+  const days =
+    (fields.businessDays ?? fields.excludes ?? null) === null
+      ? undefined
+      : (await import("./fields.ts")).readDayFields(fields);
+  if (days !== undefined && days.problems.length > 0) return { error: days.problems.join("; ") };
+  const { question, problems } = check(fields, now, (field) => field, days?.fields);
   problems.push(...misspelt(Object.keys(fields)));
   if (problems.length > 0 || question === undefined) return { error: problems.join("; ") };
   return { next: nextTimes(question).map((time) => formatInstant(time)) };
 }
 
-const FIELDS = ["schedule", "timeZone", "after", "count", "seconds", "dstPolicy", "hashSeed"];
+const FIELDS = [
+  "schedule",
+  "timeZone",
+  "after",
+  "count",
+  "seconds",
+  "dstPolicy",
+  "hashSeed",
+  "businessDays",
+  "excludes",
+];
 
 /** Finds `timezone` and `time_zone`. Other fields are ignored, so that programs can keep their own there. */
 function misspelt(names: readonly string[]): string[] {
@@ -229,84 +260,4 @@ function misspelt(names: readonly string[]): string[] {
     const near = FIELDS.find((field) => lettersOf(field) === lettersOf(name));
     return near === undefined || near === name ? [] : [`${quote(name)}: did you mean ${near}?`];
   });
-}
-
-/** With dstPolicy Kubernetes as a CronJob has them, so not always in order: see `robfigNext`. */
-function nextTimes({ schedule, after, count }: Question): number[] {
-  const times: number[] = [];
-  let at: number | null = after;
-  while (times.length < count) {
-    at = schedule.robfigNext(at);
-    if (at === null) break;
-    times.push(at);
-  }
-  return times;
-}
-
-/** Fills in defaults. Null counts as absent. */
-function check(
-  given: Record<string, unknown>,
-  now: number,
-  nameOf: (field: string) => string,
-  excluded?: ExcludedTimes,
-): Checked {
-  const problems: string[] = [];
-  const take = <T>(
-    field: string,
-    read: (value: unknown) => T | null | undefined,
-    want: string,
-  ): T | undefined => {
-    const value = given[field] ?? undefined;
-    if (value === undefined) return undefined;
-    const taken = read(value) ?? undefined;
-    if (taken === undefined) problems.push(`${nameOf(field)}: ${quote(value)} is not ${want}`);
-    return taken;
-  };
-  const text = (value: unknown) => (typeof value === "string" ? value : undefined);
-  const instant = (value: unknown) => parseInstant(text(value) ?? "");
-  const truth = (value: unknown) => (typeof value === "boolean" ? value : undefined);
-  const policy = (value: unknown) => DST_POLICIES.find((each) => each === value);
-
-  const expression = take("schedule", text, "a string");
-  if (expression === undefined && problems.length === 0) {
-    problems.push(`${nameOf("schedule")} is missing`);
-  }
-  const timeZone = take("timeZone", text, "a string");
-  const after = take("after", instant, "a time such as 2026-11-30T12:00:00Z") ?? now;
-  const count = take("count", readCount, `a whole number from 1 to ${MAX_COUNT}`) ?? DEFAULT_COUNT;
-  const seconds = take("seconds", truth, "true or false");
-  const dstPolicy = take("dstPolicy", policy, `one of ${DST_POLICIES.join(", ")}`) ?? "Kubernetes";
-  const seed = take("hashSeed", text, "a string");
-  if (expression === undefined) return { problems };
-  const how = { seconds, dstPolicy, seed, excluded: excluded && [excluded] };
-  const parsed = parseSchedule(expression, { timeZone, ...how });
-  if (parsed.ok && parsed.schedule.hasLastOrNth && dstPolicy === "Kubernetes") {
-    problems.push(
-      `${nameOf("schedule")}: a CronJob has neither L nor #. For a LockedCronJob, set ${nameOf("dstPolicy")} to RunOnce`,
-    );
-    return { problems };
-  }
-  if (parsed.ok) return { question: { schedule: parsed.schedule, after, count }, problems };
-  // An unknown zone is found first. It must not hide a mistake in the expression.
-  const alone = timeZone === undefined ? parsed : parseSchedule(expression, how);
-  if (!alone.ok) {
-    const isMeant =
-      seconds !== true &&
-      parseSchedule(expression, { ...how, seconds: true }).ok &&
-      doubtOf(expression)?.isMistake !== true;
-    const hint = isMeant ? `. For a schedule with seconds, set ${nameOf("seconds")}` : "";
-    problems.push(`${nameOf("schedule")}: ${alone.message}${hint}`);
-  }
-  if (parsed.reason === "UnknownTimeZone") {
-    problems.push(`${nameOf("timeZone")}: ${parsed.message}`);
-  }
-  return { problems };
-}
-
-/** A number in JSON, its digits on the command line. */
-function readCount(value: unknown): number | undefined {
-  const count = typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value;
-  const fits =
-    typeof count === "number" && Number.isInteger(count) && count >= 1 && count <= MAX_COUNT;
-  return fits ? count : undefined;
 }

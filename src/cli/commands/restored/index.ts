@@ -25,7 +25,6 @@ import {
 } from "../../cluster/presence.ts";
 import { declareRestore } from "./declare.ts";
 import { entryOf, reportText } from "./report.ts";
-import { recordsOf } from "../retry.ts";
 import {
   ALL_NAMESPACES,
   CLUSTER,
@@ -37,6 +36,7 @@ import { carryOut } from "../../cluster/write.ts";
 import { objectKey } from "../../../kube/resources.ts";
 import { ownLedger } from "../../../client/cluster.ts";
 import { notATime } from "../backfill.ts";
+import { recordsOf } from "../history.ts";
 
 export const restored: CommandSpec = {
   example: "lockedcron restored --all-namespaces",

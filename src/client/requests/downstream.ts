@@ -1,0 +1,190 @@
+/** `--downstream`: one backfill for each job after the first one, which counts no old result (docs/design/launch.md#after). */
+import { BACKFILL_ANNOTATION } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/after/graph.ts";
+import { lastWithout, MAX_PERIOD_TIMES } from "../../domain/after/needs.ts";
+import { resultsOf } from "../../domain/after/results.ts";
+import { lineOf } from "../../domain/history/past-run.ts";
+import { listTimes } from "../../domain/ledger/backlog.ts";
+import { activeRuns } from "../../domain/ledger/ledger.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
+import {
+  backfillOf,
+  manualJobName,
+  type Backfill,
+  type Rerun,
+} from "../../domain/manual/manual.ts";
+import { isManual, type Schedule } from "../../domain/schedule/index.ts";
+import { commandFor, shownTime } from "../reader.ts";
+import type { Records } from "../view/may-have-run.ts";
+import { dueUpTo } from "../view/moved.ts";
+import { hasCalendar } from "../view/runs.ts";
+import {
+  backfillAnnotations,
+  fromFor,
+  refuseStuck,
+  refuseToCancel,
+  scheduleOf,
+  MANY_TIMES,
+} from "./manual-runs.ts";
+
+/** What one job of the pipeline runs again. */
+export interface Stage {
+  records: Records;
+  /** Oldest first. A calendar may take some away. */
+  times: readonly number[];
+  /** The earlier stages that it waits for. */
+  upstream: readonly Rerun[];
+}
+
+export interface Pipeline {
+  /** All LockedCronJobs of the namespace. */
+  objects: readonly LockedCronJob[];
+  recordsOf(name: string): Promise<Records>;
+  /** false: only the first job. */
+  hasDownstream: boolean;
+}
+
+/**
+ * The first job, and each one after it, in an order in which they can be requested.
+ * @param backfill as the annotation of the first job will have it
+ * @throws Refusal if one of the jobs could not do its part
+ */
+export async function planDownstream(
+  first: Records,
+  backfill: Backfill,
+  { objects, recordsOf, hasDownstream }: Pipeline,
+  now: number,
+): Promise<Stage[]> {
+  const specs = new Map(objects.map(({ metadata, spec }) => [metadata.name, spec]));
+  const specOf: SpecOf = (name) => specs.get(name);
+  const planned = new Map<string, Stage & { origin: string; schedule: Schedule }>();
+  const root = first.object.metadata.name;
+  for (const name of [root, ...(hasDownstream ? downstreamOf(root, specs) : [])]) {
+    const trouble = graphTrouble(name, specOf);
+    if (trouble !== undefined) throw new Refusal(`${name}: ${trouble.message}`);
+    const records = name === root ? first : await recordsOf(name);
+    const origin = originOf(name, specOf);
+    const schedule = knownTimes(origin === name ? records : await recordsOf(origin));
+    const before = (records.object.spec.after ?? []).flatMap((entry) => {
+      const stage = planned.get(entry.name);
+      return stage?.times.length ? [{ ...stage, needsAll: entry.require === "All" }] : [];
+    });
+    const dependent = before.flatMap((stage) =>
+      stage.origin === origin
+        ? stage.times
+        : timesAfter(stage, schedule, dueUpTo(records.object, now)),
+    );
+    const own = origin === name ? scheduleOf(records.object) : schedule;
+    const times =
+      name === root
+        ? timesIn(own, backfill.from - 1, backfill.to)
+        : withTimesBetween(dependent, schedule);
+    const stage = { records, times, upstream: before.map((one) => rerunOf(one, backfill.id)) };
+    if (name !== root && times.length > 0) stageRequested(records.object, stage, backfill.id, now);
+    if (hasDownstream) refuseUnsafe(stage);
+    planned.set(name, { ...stage, origin, schedule });
+  }
+  return [...planned.values()];
+}
+
+const timesIn = (schedule: Schedule, after: number, to: number): number[] =>
+  listTimes(schedule, schedule.next(after), { to, most: MANY_TIMES });
+
+/** A backfill has one range. */
+function withTimesBetween(times: readonly number[], schedule: Schedule): number[] {
+  const isFixed = times.length > 0 && schedule.intervalSeconds === null;
+  const between = isFixed ? timesIn(schedule, Math.min(...times), Math.max(...times)) : [];
+  return [...new Set([...times, ...between])].toSorted((a, b) => a - b);
+}
+
+/** Only its records tell the times of `@every` and `@manual`, and those that a calendar has left. */
+function knownTimes({ object, ledger, past }: Records): Schedule {
+  const written = scheduleOf(object);
+  if (!hasCalendar(object) && !isManual(object.spec) && written.intervalSeconds === null)
+    return written;
+  const { times, known } = resultsOf(object, ledger, written, past.map(lineOf));
+  const oldest = hasCalendar(object) ? (known[0] ?? Infinity) : -Infinity;
+  return { ...written, next: (after) => (after < oldest ? written : times).next(after) };
+}
+
+/** The times of a job whose period has a time of the stage, or for which that time is the latest one. */
+function timesAfter(
+  { times, schedule: upstream, needsAll }: Stage & { schedule: Schedule; needsAll: boolean },
+  follower: Schedule,
+  latest: number,
+): number[] {
+  const pair = { follower, upstream, needsAll };
+  const [first, last] = [Math.min(...times), Math.max(...times)];
+  const end = Math.max(
+    follower.next(lastWithout(pair, last)) ?? 0,
+    lastWithout(pair, upstream.next(last) ?? Infinity),
+  );
+  // A trigger cannot run again.
+  return follower.listed?.length === 0
+    ? []
+    : timesIn(follower, lastWithout(pair, first), Math.min(end, latest));
+}
+
+/** If the command is repeated, the runs that it has started so far are new ones. */
+function rerunOf({ records: { object, ledger, past }, times }: Stage, id: string): Rerun {
+  const { name } = object.metadata;
+  const started = [...past, ...ledger.runs.map((run) => ({ ...run, job: run.jobName }))]
+    .filter(({ job, tick }) => job === manualJobName(name, { id, kind: "backfill" }, tick))
+    .map(({ token = Infinity }) => token - 1);
+  return {
+    name,
+    token: Math.min(ledger.token, ...started),
+    from: Math.min(...times),
+    to: Math.max(...times),
+  };
+}
+
+function refuseUnsafe({ records: { object, ledger }, times }: Stage): void {
+  const { metadata } = object;
+  if (times.length > MAX_PERIOD_TIMES) {
+    throw new Refusal(
+      `${metadata.name} would run more than ${MAX_PERIOD_TIMES} times, which is the limit with --downstream. Use a shorter range`,
+    );
+  }
+  // Such a run has passed spec.after, and would also count as the run of the backfill.
+  const claim = activeRuns(ledger).find(
+    ({ tick, manual, jobUID }) => (manual ?? jobUID) === undefined && times.includes(tick),
+  );
+  if (claim === undefined) return;
+  throw new Refusal(
+    `${metadata.name} is about to start its run of ${shownTime(claim.tick)}. Try again when it has, or end it: ${commandFor(metadata, "stop", "--run", claim.jobName)}`,
+  );
+}
+
+/** For a later stage that has times. @throws Refusal when it would not start, or would cancel another backfill */
+export function stageRequested(
+  object: LockedCronJob,
+  { times, upstream }: Stage,
+  id: string,
+  now: number,
+): Change {
+  const earlier = backfillOf(object);
+  if (earlier?.ok === true && earlier.value.id === id) return { text: "requested already" };
+  refuseStuck(object);
+  refuseToCancel(object, id, now);
+  const range = { from: fromFor(object, Math.min(...times)), to: Math.max(...times) };
+  const body = {
+    annotations: backfillAnnotations({ id, ...range, policy: "Forbid", upstream }),
+    isExact: true,
+  } as const;
+  const names = upstream.map(({ name }) => name).join(", ");
+  if (backfillIn({ body }) === undefined) {
+    throw new Refusal(
+      `${object.metadata.name}: one request has no room for the times of ${names}. Run backfill for each job in turn`,
+    );
+  }
+  return { text: `backfill requested, after the new runs of ${names}`, body };
+}
+
+/** What a change asks for. */
+export function backfillIn({ body }: Pick<Change, "body">): Backfill | undefined {
+  const annotations = { [BACKFILL_ANNOTATION]: body?.annotations[BACKFILL_ANNOTATION] ?? "" };
+  const parsed = backfillOf({ metadata: { annotations } });
+  return parsed?.ok === true ? parsed.value : undefined;
+}

@@ -1,0 +1,76 @@
+/** Which times of a job in spec.after a run needs, if the two jobs have different times. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { listTimes } from "../ledger/backlog.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import { backfillOf, type Rerun } from "../manual/manual.ts";
+import type { Schedule } from "../schedule/index.ts";
+import type { Results } from "./results.ts";
+
+/** A month has up to 745 hours. */
+export const MAX_PERIOD_TIMES = 1_000;
+
+export const rerunsFor = (owner: LockedCronJob): readonly Rerun[] => {
+  const backfill = backfillOf(owner);
+  return (backfill?.ok === true ? backfill.value.upstream : undefined) ?? [];
+};
+
+/** It may need more results of the jobs before it than a History usually keeps. */
+export const needsPeriods = (owner: LockedCronJob): boolean =>
+  owner.spec.after?.some(({ require }) => require === "All") === true ||
+  rerunsFor(owner).length > 0;
+
+export interface Pair {
+  follower: Schedule;
+  upstream: Schedule;
+  /** `require: All`. */
+  needsAll: boolean;
+}
+
+/** A run needs no later time of the upstream than this: none that is due after it, and with `All` none beyond its period. */
+export function neededUpTo({ follower, upstream, needsAll }: Pair, tick: number): number {
+  const due = upstream.unmovedAt(follower.movedAt(tick));
+  return needsAll ? Math.min(tick, due) : due;
+}
+
+/** The inverse: the follower's runs up to the answer need only earlier times than this one of the upstream. */
+export function lastWithout({ follower, upstream, needsAll }: Pair, time: number): number {
+  const due = follower.unmovedAt(upstream.movedAt(time) - 1);
+  return needsAll ? Math.max(time - 1, due) : due;
+}
+
+/**
+ * The times that a job has had or will have after `from`, up to and including `to`. Oldest first. The search ends beyond
+ * MAX_PERIOD_TIMES.
+ */
+export function timesBetween(job: Results, from: number, to: number): number[] {
+  const { known, times, lines, ledger, schedule } = job;
+  if (ledger === undefined || schedule === undefined) return [];
+  const first = times.next(Math.max(from, ticksFrom(ledger)));
+  const coming = listTimes(times, first, { to, most: MAX_PERIOD_TIMES + 1 });
+  const recorded = new Set([...known.filter((tick) => from < tick && tick <= to), ...coming]);
+  const found: number[] = [];
+  let before = known.findLast((tick) => tick <= from);
+  for (const tick of [...recorded, times.next(to) ?? to + 1]) {
+    const { count = 1, reason } = lines.get(tick) ?? {};
+    const isDropped = reason === Reason.ScheduleChanged;
+    // Between two records from before an edit, the times of the present schedule never were times of the job.
+    const hasUnrecorded = before === undefined || (count > 1 && !isDropped);
+    const floor = Math.max(from, before ?? from, hasUnrecorded ? from : ledger.anchor);
+    found.push(...timesUpTo(schedule, tick, floor, to));
+    if (tick <= to && !isDropped) found.push(tick);
+    if (found.length > MAX_PERIOD_TIMES) break;
+    before = tick;
+  }
+  return found;
+}
+
+/** The times of a schedule before `next`, which gives the rhythm of `@every`, that are after `from` and up to `to`. */
+function timesUpTo(schedule: Schedule, next: number, from: number, to: number): number[] {
+  const stepMs = 1000 * (schedule.intervalSeconds ?? 0);
+  const start = stepMs === 0 ? from : next - Math.ceil((next - from) / stepMs) * stepMs;
+  return listTimes(schedule, schedule.next(start), {
+    to: Math.min(to, next - 1),
+    most: MAX_PERIOD_TIMES + 1,
+  });
+}

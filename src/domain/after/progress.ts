@@ -1,0 +1,195 @@
+/** How far one job in spec.after is with its own times. Pure. */
+import { rfc3339 } from "../../base/text.ts";
+import { kindOfMiss } from "../history/misses.ts";
+import { endOf, type PastRun } from "../history/past-run.ts";
+import { activeJobsOfProvider } from "../job/provider.ts";
+import { backlogOf, hasTime } from "../ledger/backlog.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import { nextBackfill } from "../ledger/requests-done.ts";
+import { isOfTrigger, requestOf } from "../ledger/retries.ts";
+import type { Rerun } from "../manual/manual.ts";
+import { isStopped } from "../suspend/pause.ts";
+import { MAX_PERIOD_TIMES } from "./needs.ts";
+import { counts, hasStarted, isLeftOut, type Results } from "./results.ts";
+import type { Partner } from "./rounds.ts";
+
+export type JobRecords = Pick<Results, "owner" | "ledger" | "schedule">;
+
+export interface Upstream extends Results {
+  name: string;
+  /** How long a run waits for a repair, ms. */
+  waitMs: number;
+  /** `require: All`. */
+  needsAll: boolean;
+  /** The job that comes after it. A function, because its schedule may follow from this one. */
+  follower(): JobRecords;
+  /** Both jobs have their times from the same one. */
+  hasSameTimes: boolean;
+  /** The job that it has its times from, through all steps; absent when it has its own. */
+  origin?: Results | undefined;
+  /** Only if both jobs have their times from triggers, and from different ones. */
+  partnerOf?: ((tick: number) => Partner | undefined) | undefined;
+}
+
+export interface Progress {
+  upstream: Upstream;
+  /**
+   * `skipped`: it has the same times, and has left this one out on purpose. `absent`: it has had no run that could count. `failed`
+   * is each other end without a success.
+   */
+  is: "succeeded" | "pending" | "failed" | "skipped" | "absent";
+  /** Its own scheduled time, ms. */
+  time: number;
+  /** When that ended, as far as it is known, ms. */
+  endedAt: number;
+  text: string;
+  /** A wait for a trigger ends then, ms. */
+  until?: number;
+  /** A backfill from `time` to this one is the repair. */
+  through?: number;
+}
+
+export function isInBackfill({ owner, ledger, schedule }: JobRecords, time: number): boolean {
+  const backfill = ledger && schedule && nextBackfill(owner, ledger, schedule);
+  if (backfill === undefined || schedule === undefined || time > backfill.to) return false;
+  return time === backfill.next || schedule.lastFire(backfill.next, time) === time;
+}
+
+/** Why a run of this time is still to come or to end; undefined when none is. */
+function pendingText(upstream: Upstream, time: number, now: number): string | undefined {
+  const { owner, ledger, schedule, hasSameTimes } = upstream;
+  if (ledger === undefined) return "has records that are not known yet";
+  const run = `run ${rfc3339(time)}`;
+  const isActive = ledger.runs.some(
+    ({ tick, ended, manual }) =>
+      tick === time && ended !== true && counts(owner, isOfTrigger(manual)),
+  );
+  if (isActive || activeJobsOfProvider(owner).some(({ tick }) => tick === time))
+    return `has not finished ${run}`;
+  const retry = ledger.retries?.find(
+    (one) => one.tick === time && counts(owner, isOfTrigger(requestOf(one))),
+  );
+  if (retry !== undefined) return `has failed ${run}, and tries again at ${rfc3339(retry.at)}`;
+  if (isInBackfill(upstream, time)) return `has still to start ${run} for a backfill`;
+  if (schedule === undefined) {
+    return hasSameTimes && upstream.lines.has(time)
+      ? undefined
+      : "has a schedule that is not valid, or was just edited";
+  }
+  const open = backlogOf(ledger, schedule);
+  // A job with the same times may not know this one yet: our copy of a ledger is behind.
+  const isUnknown = hasSameTimes && time > ticksFrom(ledger) && !upstream.lines.has(time);
+  if (!isUnknown && open.schedule.lastFire(open.from, time) !== time) return undefined;
+  return isStopped(owner, ledger, now)
+    ? `is suspended or paused before ${run}`
+    : `has not started ${run}`;
+}
+
+export function progressAt(
+  upstream: Upstream,
+  time: number,
+  is: Progress["is"],
+  text: string,
+): Progress {
+  return { upstream, is, time, endedAt: time, text: `LockedCronJob ${upstream.name} ${text}` };
+}
+
+/** How far the job is with one of its own times. */
+export function resultAt(upstream: Upstream, time: number, now: number, rerun?: Rerun): Progress {
+  const pending = pendingText(upstream, time, now);
+  if (pending !== undefined) return progressAt(upstream, time, "pending", pending);
+  const run = `run ${rfc3339(time)}`;
+  const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
+  if (line === undefined) {
+    return time <= Date.parse(upstream.owner.metadata.creationTimestamp)
+      ? progressAt(upstream, time, "absent", `did not exist at the time of ${run}`)
+      : progressAt(upstream, time, "failed", `has no result of ${run}`);
+  }
+  const { outcome, reason } = line;
+  const endedAt = endOf({ ...line, tick: time });
+  if (outcome === "Succeeded" && isOutdated(upstream, line, rerun)) {
+    const text = `has not repeated ${run}, and its old result does not count`;
+    return { ...progressAt(upstream, time, "failed", text), through: time };
+  }
+  if (outcome === "Succeeded")
+    return { ...progressAt(upstream, time, "succeeded", `has succeeded in ${run}`), endedAt };
+  const is = isLeftOut(line) || isLeftToNextRun(upstream, line) ? "skipped" : "failed";
+  const text = `has ${outcome.toLowerCase()} ${run} (${reason})`;
+  return { ...progressAt(upstream, time, is, text), endedAt };
+}
+
+/** The time was too late for the job's own limits, and its next run does the work. A job with the same times waits for a repair. */
+const isLeftToNextRun = ({ hasSameTimes, owner: { spec } }: Upstream, line: PastRun): boolean =>
+  !hasSameTimes &&
+  line.job === undefined &&
+  spec.concurrencyPolicy !== "Queue" &&
+  spec.catchUp?.policy !== "All" &&
+  kindOfMiss(line, spec) === "tolerated";
+
+export function missedWithOthers({ lines, times }: Results, time: number): PastRun | undefined {
+  const later = lines.get(times.next(time) ?? 0);
+  return later?.count === undefined ? undefined : later;
+}
+
+/** A success from before the request to repeat this time. A time that an edit has removed cannot be repeated. */
+function isOutdated(
+  { hasSameTimes, origin, schedule }: Upstream,
+  { tick, token = 0 }: PastRun,
+  rerun: Rerun | undefined,
+): boolean {
+  if (rerun === undefined || tick < rerun.from || tick > rerun.to || token > rerun.token)
+    return false;
+  const present = origin?.schedule ?? schedule;
+  return hasSameTimes || present === undefined || hasTime(present, tick);
+}
+
+/** So many ranges fit into a message. */
+const MOST_NAMED = 8;
+
+/** How far the job is with all these times; undefined when each has succeeded. */
+export function resultOfAll(
+  upstream: Upstream,
+  times: readonly number[],
+  now: number,
+  rerun: Rerun | undefined,
+): Progress | undefined {
+  if (times.length > MAX_PERIOD_TIMES) {
+    const text = `has more than ${MAX_PERIOD_TIMES} times in the period of this run, which is the limit. Put a job with a shorter period between the two`;
+    return progressAt(upstream, times[0] ?? now, "absent", text);
+  }
+  const results = times.map((time) => resultAt(upstream, time, now, rerun));
+  const lacks = ({ is }: Progress): boolean => is !== "succeeded";
+  const isLost = (one: Progress): boolean => lacks(one) && one.is !== "pending";
+  const [lacking, lost] = [results.filter(lacks), results.filter(isLost)];
+  const first = lost[0] ?? lacking[0];
+  if (first === undefined) return undefined;
+  const ranges = rangesOf(results, lacks).map((range) =>
+    [...new Set(range)].map((time) => rfc3339(time)).join(" to "),
+  );
+  const named =
+    ranges.slice(0, MOST_NAMED).join(", ") + (ranges.length > MOST_NAMED ? " and later ones" : "");
+  const text = `${first.text}. This run lacks ${lacking.length} of its ${times.length} times: ${named}`;
+  if (lost.length === 0) return { ...first, text };
+  const needsBackfill = (one: Progress): boolean => {
+    const line = upstream.lines.get(one.time);
+    return isLost(one) && (line === undefined || !hasStarted(line));
+  };
+  const [, through] = (needsBackfill(first) && rangesOf(results, needsBackfill)[0]) || [];
+  const endedAt = Math.max(...lost.map((one) => one.endedAt));
+  return { ...first, is: "failed", text, endedAt, ...(through !== undefined && { through }) };
+}
+
+/** The first and the last time of each row of neighbors that match. */
+function rangesOf(
+  results: readonly Progress[],
+  matches: (one: Progress) => boolean,
+): [number, number][] {
+  const ranges: [number, number][] = [];
+  let open: [number, number] | undefined;
+  for (const one of results) {
+    if (!matches(one)) open = undefined;
+    else if (open === undefined) ranges.push((open = [one.time, one.time]));
+    else open[1] = one.time;
+  }
+  return ranges;
+}

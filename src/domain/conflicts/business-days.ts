@@ -1,0 +1,58 @@
+/** Scheduled times that spec.businessDays moves to one day. */
+import { present } from "../../base/present.ts";
+import { catchUpOf } from "../gates/lateness.ts";
+import { listTimes } from "../ledger/backlog.ts";
+import { parseSpec, type Schedule } from "../schedule/index.ts";
+import { conflictAt, type Conflict, type ConflictFacts } from "./rule.ts";
+import { SAMPLE_START, scheduleOwner } from "./times.ts";
+
+const DAY_MS = 86_400_000;
+/** Each day of the week meets each day of the month in so many days with runs. */
+const SAMPLED_DAYS = 60;
+/** From Good Friday to the Tuesday after Easter. */
+const LONG_WEEKEND_DAYS = 4;
+
+/** The schedule in UTC, if two of its days can move to one. It reads no calendar, and so assumes a long weekend. */
+function withSharedDay(facts: ConflictFacts): Schedule | undefined {
+  const owner = scheduleOwner(facts);
+  if (owner?.spec.businessDays === undefined) return undefined;
+  const { schedule: written, schedules, hashSeed, businessDays, excludes = [] } = owner.spec;
+  const own = excludes.filter(({ dates }) => dates !== undefined);
+  const parsed = parseSpec(
+    present({ schedule: written, schedules, hashSeed, businessDays, excludes: own }),
+    owner.key,
+  );
+  if (!parsed.ok) return undefined;
+  const { schedule } = parsed;
+  const dayOf = (ms: number): number => Math.floor(ms / DAY_MS);
+  let tick = schedule.next(SAMPLE_START);
+  for (let sample = 0; sample < SAMPLED_DAYS && tick !== null; sample++) {
+    const next = schedule.next((dayOf(tick) + 1) * DAY_MS - 1);
+    if (next === null) return undefined;
+    const isNear = excludes.length > 0 && dayOf(next) - dayOf(tick) <= LONG_WEEKEND_DAYS;
+    if (isNear || dayOf(schedule.movedAt(tick)) === dayOf(schedule.movedAt(next))) return schedule;
+    tick = next;
+  }
+  return undefined;
+}
+
+export function movedTimeDropped(facts: ConflictFacts): Conflict[] {
+  const { spec } = facts;
+  const keepsEach = catchUpOf(spec) === "All" && spec.concurrencyPolicy !== "Skip";
+  if (keepsEach || withSharedDay(facts) === undefined) return [];
+  return conflictAt(
+    spec.businessDays === undefined ? "after" : "businessDays",
+    "businessDays can move the times of several days to one day, and then only one of them runs. To run each, set concurrencyPolicy to Queue",
+  );
+}
+
+export function movedTimeDelayed(facts: ConflictFacts): Conflict[] {
+  const schedule = facts.spec.businessDays && withSharedDay(facts);
+  if (schedule === undefined) return [];
+  const ticks = listTimes(schedule, schedule.next(SAMPLE_START), { most: SAMPLED_DAYS });
+  if (new Set(ticks.map((tick) => tick % DAY_MS)).size === 1) return [];
+  return conflictAt(
+    "businessDays",
+    "runs keep their order, so when several days move to one day, an early run waits for the late run of the day before. Use one job for each time of day",
+  );
+}

@@ -1,0 +1,145 @@
+/**
+ * The period of a run, and the success before it (docs/design/scheduling.md#periods). Both come from the records first, because the
+ * present schedule does not know the times from before an edit. Pure.
+ */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { withConfirmation } from "../history/doubt.ts";
+import {
+  runsOfLines,
+  endOf,
+  ROUNDING_MS,
+  type PastRun,
+  type Requested,
+} from "../history/past-run.ts";
+import { manualKindOf } from "../manual/manual.ts";
+import type { Schedule } from "../schedule/index.ts";
+import type { Ledger, Run } from "./ledger.ts";
+import { isOfTrigger } from "./retries.ts";
+import { restoredAt } from "../restore/review.ts";
+
+export interface PeriodFacts {
+  owner: LockedCronJob;
+  ledger: Ledger;
+  schedule: Schedule;
+  /** Oldest first. Default: those of the ledger. */
+  past?: readonly PastRun[] | undefined;
+}
+
+const isScheduled = ({ metadata }: LockedCronJob, { job = "" }: PastRun): boolean =>
+  manualKindOf(metadata.name, job) === undefined;
+
+/** No backfill can start a time that an edit has dropped, so the next period includes it. Of an inherited time, its origin knows. */
+const endsPeriod = ({ reason }: PastRun): boolean =>
+  reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
+
+/** The scheduled time before `tick`; undefined when there is none. */
+export function previousTime(facts: PeriodFacts, tick: number): number | undefined {
+  const { owner, ledger, schedule, past = runsOfLines(ledger.past?.lines) } = facts;
+  const { anchor, lastTick, lastLaunched = 0, carried = [], runs } = ledger;
+  const lines = past.filter((run) => isScheduled(owner, run));
+  const times = [...lines.filter(endsPeriod), ...runs.filter(({ manual }) => manual === undefined)]
+    .map((run) => run.tick)
+    .concat(
+      lastLaunched,
+      carried.filter((time) => time > lastTick),
+    );
+  const recorded = Math.max(0, ...times.filter((time) => time < tick));
+  const written = schedule.previous(tick) ?? undefined;
+  if (recorded === 0) return written;
+  if (written === undefined || written <= recorded) return recorded;
+  // The two runs followed each other.
+  const tokenOf = (time: number): number =>
+    [...lines, ...runs].find((run) => run.tick === time)?.token ?? NaN;
+  if (tokenOf(recorded) + 1 === tokenOf(tick)) return recorded;
+  // The schedule has a time that the records lack. Either it is from before an edit, and never was one, or it has no line of its own.
+  const { count = 1 } = lines.find((run) => run.tick >= written && endsPeriod(run)) ?? {};
+  const isDecided = written === lastTick && lines.every((run) => run.tick !== written);
+  // Only a backfill has a time that the job has never had. Each cluster of a fleet records only its own runs.
+  const lacksRecords = tick <= anchor && (!times.includes(tick) || owner.spec.fleet !== undefined);
+  return written > anchor || count > 1 || isDecided || lacksRecords ? written : recorded;
+}
+
+/** Where the period of a run begins. A trigger has none, because the next scheduled run would cover it again. */
+export function periodStart(
+  facts: PeriodFacts,
+  { tick, manual }: Pick<Run, "tick" | "manual">,
+): number | undefined {
+  if (isOfTrigger(manual)) return undefined;
+  const { retries, backfill } = facts.ledger;
+  // After a restore, the cursor may stand a millisecond before the next time.
+  if (manual?.kind === "backfill" && backfill?.id === manual.id && backfill.cursor < tick - 1)
+    return Math.max(backfill.cursor, facts.schedule.previous(tick) ?? 0);
+  return retries?.find((retry) => retry.tick === tick)?.previous ?? previousTime(facts, tick);
+}
+
+/** The first run of a backfill may repeat a period that an edit has shaped, and whose lines have left the ledger. */
+export function needsHistory(
+  { owner, ledger, schedule }: PeriodFacts,
+  { tick, manual }: Pick<Run, "tick" | "manual">,
+): boolean {
+  const { anchor, backfill, past = { count: 0, lines: [] } } = ledger;
+  if (manual?.kind !== "backfill" || backfill?.id === manual.id || past.count <= past.lines.length)
+    return false;
+  return (
+    (schedule.previous(tick) ?? 0) <= anchor ||
+    owner.spec.excludes !== undefined ||
+    owner.spec.onScheduleChange === "CatchUp"
+  );
+}
+
+/** A claim that an edit has dropped leaves its period to the next one. */
+export function withPeriodPassedOn(ledger: Ledger, { tick, previous }: Run): Ledger {
+  const inherits = (run: Run): boolean =>
+    run.previous === tick && (run.manual ?? run.jobUID) === undefined;
+  if (previous === undefined) return ledger;
+  return {
+    ...ledger,
+    runs: ledger.runs.map((run) => (inherits(run) ? { ...run, previous } : run)),
+  };
+}
+
+/** A trigger with other variables or arguments may not have done the usual work. */
+const isUsual = ({ env, args }: Requested = {}): boolean => (env ?? args) === undefined;
+
+/** 0: there was none. It is not known after a restore, or if an older release or another cluster has raised `lastSuccess` alone. */
+function newestSuccess(ledger: Ledger): number | undefined {
+  const { succeeded, lastSuccess } = ledger;
+  if (restoredAt(ledger) > (lastSuccess ?? 0)) return undefined;
+  if (lastSuccess === undefined) return 0;
+  return succeeded?.at === lastSuccess ? succeeded.tick : undefined;
+}
+
+export function withSuccess(ledger: Ledger, run: Run | undefined, endedAt: number): Ledger {
+  const { succeeded: _, ...rest } = ledger;
+  const at = Math.max(endedAt, ledger.lastSuccess ?? 0);
+  const own = run !== undefined && isUsual(run.manual?.requested) ? run.tick : 0;
+  const before = newestSuccess(ledger);
+  const isKnown = before !== undefined || (own > 0 && own >= (ledger.lastLaunched ?? 0));
+  return {
+    ...rest,
+    lastSuccess: at,
+    ...(isKnown && { succeeded: { tick: Math.max(own, before ?? 0), at } }),
+  };
+}
+
+/** The scheduled time of the newest success before that of a run; undefined when there is none, or it is not known. */
+export function lastSuccessBefore(
+  { owner, ledger }: PeriodFacts,
+  { tick, previous }: Pick<Run, "tick" | "previous">,
+): number | undefined {
+  const past = runsOfLines(ledger.past?.lines).map((run) => withConfirmation(owner, run));
+  const successes = past.filter(
+    (run) => run.outcome === "Succeeded" && run.tick < tick && isUsual(run.requested),
+  );
+  const newest = newestSuccess(ledger) ?? Infinity;
+  const time = Math.max(newest < tick ? newest : 0, ...successes.map((run) => run.tick));
+  // The lines have all results since a scheduled run that is among them, unless some were lost or are in another cluster.
+  const hasNewest = past.some(
+    (run) => run.outcome === "Succeeded" && endOf(run) + ROUNDING_MS >= (ledger.lastSuccess ?? 0),
+  );
+  const hasAllSince = (run: PastRun): boolean =>
+    hasNewest && isScheduled(owner, run) && endOf(run) > restoredAt(ledger);
+  const isKnown = newest < tick || time === previous || successes.some(hasAllSince);
+  return time > 0 && isKnown ? time : undefined;
+}

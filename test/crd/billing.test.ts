@@ -1,0 +1,242 @@
+/** Business days, periods and `--downstream`, with an API server and the rights of the chart. No Job has a pod. */
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { CALENDAR_LABEL, NAME_LABEL } from "../../src/api/names.ts";
+import type { JobTemplate } from "../../src/api/types.ts";
+import { rfc3339 } from "../../src/base/text.ts";
+import { resources } from "../../src/kube/kinds.ts";
+import { until } from "../../tools/until.ts";
+import { describeInAll } from "../harness/long.ts";
+import { sourceOf } from "../lock/stored/source.ts";
+import { LASTING, locked, openSite, SUCCEEDING, type Site } from "../takeover/site.ts";
+
+let site: Site;
+beforeAll(async () => {
+  site = await openSite("billing");
+  await site.replica("a");
+});
+afterAll(() => site?.close());
+
+const DAY = 86_400_000;
+const QUEUE = { concurrencyPolicy: "Queue", ...SUCCEEDING };
+/** Only a backfill starts its times. */
+const PAST = { ...QUEUE, notAfter: "2025-01-01T00:00:00Z" };
+const hour = (n: number) => rfc3339(Date.UTC(2024, 0, 1, n));
+const range = (from: number, to: number) => ["--from", hour(from), "--to", hour(to)];
+const after = (name: string, more = {}) => ({ after: [{ name, ...more }] });
+const patch = (name: string, spec: object) =>
+  site.kubectl(`patch lcj ${name} --type=merge -p ${JSON.stringify({ spec })}`);
+const failing = (name: string, fails: boolean) =>
+  patch(name, {
+    jobTemplate: { spec: { activeDeadlineSeconds: fails ? 1 : null, completions: fails ? 1 : 0 } },
+  });
+
+async function create(specs: Record<string, object>): Promise<void> {
+  await site.create(...Object.entries(specs).map(([name, spec]) => locked(name, spec)));
+  for (const name of Object.keys(specs))
+    await until(`${name} has a ledger`, async () => (await site.get(name)).status?.token);
+}
+
+/** Waits for so many runs that are over. */
+const outcomes = (name: string, count: number): Promise<string[]> =>
+  until(
+    `${name} has ${count} results`,
+    async () =>
+      JSON.parse((await site.command("history", name, "-o", "json")).out).map(
+        ({ outcome }: { outcome: string }) => outcome,
+      ),
+    ({ length }) => length >= count,
+  );
+
+async function ask(...argv: string[]): Promise<string> {
+  await until("no status shows a backfill that is over", async () => {
+    const { items } = await site.client.list(resources.lockedCronJobs, {
+      namespace: site.namespace,
+    });
+    return items
+      .filter(({ metadata }) => metadata.name[0] === argv[1]![0])
+      .every(({ status }) => status?.waiting === undefined);
+  });
+  const { code, out, error } = await site.command(...argv);
+  expect({ code, error }).toMatchObject({ code: 0 });
+  return out;
+}
+
+/** The variables of each Job that is left, without their prefix, oldest first. */
+async function variablesOf(name: string): Promise<Record<string, string>[]> {
+  const { items } = await site.client.list(resources.jobs, {
+    namespace: site.namespace,
+    labelSelector: `${NAME_LABEL}=${name}`,
+  });
+  return items
+    .map(({ spec }) => (spec as JobTemplate["spec"]).template.spec.containers[0]!.env!)
+    .map((env) =>
+      Object.fromEntries(env.map((one) => [one.name.replace("LOCKEDCRON_", ""), one.value!])),
+    )
+    .toSorted((a, b) => Number(a.TOKEN) - Number(b.TOKEN));
+}
+
+// The jobs of one test share their first letter.
+describe.concurrent("billing by the calendar", () => {
+  it("a holiday moves a future time into the past, and it runs once", async () => {
+    const tick = new Date(Date.now() - (Date.now() % DAY) + 3 * DAY);
+    const date = (days: number) => rfc3339(Number(tick) + days * DAY).slice(0, 10);
+    const metadata = { name: "closed", labels: { [CALENDAR_LABEL]: "true" } };
+    const close = (days: string) =>
+      site.kubectl("apply -f -", { apiVersion: "v1", kind: "ConfigMap", metadata, data: { days } });
+    const nextIs = (days: number) =>
+      until("it has moved", async () =>
+        (await site.get("moved")).status?.nextScheduleTime?.startsWith(date(days)),
+      );
+    await close(date(0));
+    const businessDays = { roll: "Preceding", weekdays: "MON-SUN" };
+    await create({
+      moved: {
+        ...QUEUE,
+        schedule: `0 0 ${tick.getUTCDate()} * *`,
+        businessDays,
+        excludes: [{ calendar: "closed" }],
+      },
+      "moved-too": { ...QUEUE, ...after("moved") },
+    });
+    await nextIs(-1);
+    await close(`${date(-3)}/${date(0)}`);
+    expect(await outcomes("moved-too", 1)).toEqual(["Succeeded"]);
+    await close(`${date(-2)}/${date(0)}`);
+    await until("the status has the new day", async () =>
+      (await site.get("moved")).status?.movedTimes?.[0]?.time.startsWith(date(-3)),
+    );
+    expect(await variablesOf("moved")).toMatchObject([
+      { SCHEDULED_TIME: tick.toISOString(), SCHEDULED_DATE: date(0) },
+    ]);
+
+    await ask(
+      "backfill",
+      "moved",
+      "--from",
+      tick.toISOString(),
+      "--to",
+      tick.toISOString(),
+      "--downstream",
+    );
+    await outcomes("moved-too", 2);
+    const all = [...(await variablesOf("moved")), ...(await variablesOf("moved-too"))];
+    expect(all.map((one) => one.PREVIOUS_TIME)).toEqual(
+      Array(4).fill(all[0]!.PREVIOUS_TIME!.toString()),
+    );
+    await close(`${date(0)}/${date(400)}`);
+    expect(await site.says("moved", "ScheduleValid", "NoBusinessDay")).toContain(date(0));
+  });
+
+  it("no job of a pipeline starts on an old result, and retry --downstream repairs all", async () => {
+    await create({
+      "p-load": { ...PAST, schedule: "@hourly" },
+      "p-clean": { ...QUEUE, ...after("p-load") },
+      "p-bill": { ...PAST, schedule: "0 */2 * * *", ...after("p-clean") },
+    });
+    const plan = await ask("backfill", "p-load", ...range(1, 2), "--downstream", "--dry-run");
+    expect(plan).toMatch(/p-load +2 .*\np-clean +2 .*p-load.*\np-bill +1 +2024-01-01T02:00:00Z/);
+    expect((await site.get("p-load")).metadata.annotations).toBeUndefined();
+    await ask("backfill", "p-load", ...range(1, 2), "--downstream");
+    expect(await outcomes("p-bill", 1)).toEqual(["Succeeded"]);
+
+    await failing("p-load", true);
+    await ask("backfill", "p-load", ...range(1, 1), "--downstream");
+    expect(await outcomes("p-bill", 2)).toEqual(["Succeeded", "Missed"]);
+    await failing("p-load", false);
+    await ask("retry", "p-load", "--downstream");
+    expect(await outcomes("p-bill", 3)).toEqual(["Succeeded", "Missed", "Succeeded"]);
+    expect(await outcomes("p-clean", 4)).toEqual(["Succeeded", "Succeeded", "Missed", "Succeeded"]);
+  });
+
+  it("a job that cannot do its part keeps --downstream from asking any", async () => {
+    await create({
+      "r-load": { ...PAST, schedule: "@hourly" },
+      "r-bill": { ...PAST, ...LASTING, schedule: "@hourly", ...after("r-load") },
+    });
+    await ask("backfill", "r-load", ...range(1, 2), "--downstream", "--id=first");
+    await until(
+      "r-load has started both",
+      async () => (await site.get("r-load")).status?.backfill?.cursor === hour(2),
+    );
+    const { code, error } = await site.command(
+      "backfill",
+      "r-load",
+      ...range(5, 5),
+      "--downstream",
+    );
+    expect({ code, error }).toEqual({ code: 1, error: expect.stringContaining("lcj r-bill") });
+    expect((await site.get("r-load")).metadata.annotations?.["lockedcron.io/backfill"]).toContain(
+      '"first"',
+    );
+  });
+
+  it.each([
+    [{ schedule: "@every 24h" }, "needs a schedule with cron fields"],
+    [after("moved"), "needs a schedule with cron fields"],
+    [{ schedule: "@monthly", fleet: {} }, "cannot be set together with fleet"],
+    [
+      { schedules: [{ schedule: "@monthly", timeZone: "Asia/Tokyo" }] },
+      "counts days in one time zone",
+    ],
+  ])("the CRD refuses businessDays with %j", async (spec, text) => {
+    await expect(
+      site.create(locked("wrong", { ...QUEUE, ...spec, businessDays: {} })),
+    ).rejects.toThrow(`spec.businessDays: Forbidden: ${text}`);
+  });
+
+  it("@at without an offset is in the zone of the job", async () => {
+    await create({ local: { ...QUEUE, schedule: "@at 2099-01-04 06:00", timeZone: "Asia/Tokyo" } });
+    expect((await site.get("local")).status?.nextScheduleTime).toBe("2099-01-03T21:00:00Z");
+  });
+});
+
+describeInAll("with many runs, and with an older release", () => {
+  it("a month waits for each of its 744 hours, and a new replica finds them in the History", async () => {
+    const own = await openSite("billing-month");
+    const [shared, first] = [site, await own.replica("a")];
+    site = own;
+    try {
+      await create({
+        hours: { ...PAST, schedule: "@hourly", maxActiveRuns: 8 },
+        "hours-sum": { ...PAST, schedule: "@monthly", ...after("hours", { require: "All" }) },
+      });
+      await ask("backfill", "hours", ...range(1, 743), "--downstream");
+      for (const count of [250, 500, 743]) await outcomes("hours", count);
+      expect(await outcomes("hours-sum", 1)).toEqual(["Missed"]);
+      await first.stop();
+      await site.replica("b");
+      await ask("backfill", "hours", ...range(744, 744), "--downstream");
+      expect(await outcomes("hours-sum", 2)).toEqual(["Missed", "Succeeded"]);
+    } finally {
+      site = shared;
+      await own.close();
+    }
+  });
+
+  it("a replica of bd616cb6 starts no job with the new fields", async () => {
+    const mixed = await openSite("billing-mixed");
+    try {
+      using source = sourceOf("bd616cb6");
+      const current = await mixed.replica("new");
+      const often = { ...SUCCEEDING, schedule: "* * * * * *" };
+      await mixed.create(
+        locked("plain", often),
+        locked("moved", { ...often, businessDays: { weekdays: "MON-SUN" } }),
+        locked("whole", { ...often, ...after("plain", { require: "All" }) }),
+      );
+      await Promise.all([mixed.next("moved"), mixed.next("whole")]);
+      await current.stop();
+      const stopped = Date.now();
+      await mixed.replica("old", { program: join(source.dir, "src/main.ts") });
+      await mixed.next("plain", Date.now() + 5_000);
+      expect(
+        [...mixed.jobsOf("moved"), ...mixed.jobsOf("whole")].filter(({ time }) => time > stopped),
+      ).toEqual([]);
+      await mixed.replica("again");
+      await mixed.next("moved");
+    } finally {
+      await mixed.close();
+    }
+  });
+});

@@ -1,0 +1,84 @@
+/** Decisions and the status with businessDays. 31 January 2027 is a Sunday. */
+import { describe, expect, it } from "vitest";
+import type { LockedCronJobSpec } from "../../../src/api/types.ts";
+import { dueUpTo, lastDueTime } from "../../../src/client/view/moved.ts";
+import { withCoordinated } from "../../../src/domain/ledger/coordinated.ts";
+import { serializeLedger } from "../../../src/domain/ledger/json.ts";
+import { specText } from "../../../src/domain/schedule/index.ts";
+import { at, HOUR } from "../../../tools/samples/objects.ts";
+import { factsOf, statusIn, stepIn, type World } from "./world.ts";
+
+const SUNDAY = Date.UTC(2027, 0, 31, 18);
+const [FRIDAY, MONDAY] = [SUNDAY - 48 * HOUR, SUNDAY + 24 * HOUR];
+const LAST = { schedule: "0 18 L * *" };
+const NOTED = {
+  anchor: Date.UTC(2027, 0, 15),
+  coordinated: 1,
+  needsVersion: 6,
+  moved: true,
+} as const;
+
+describe.each([
+  ["Preceding", FRIDAY],
+  ["Following", MONDAY],
+] as const)("a Sunday with %s", (roll, moved) => {
+  const world = (now: number, spec: LockedCronJobSpec = {}): World => ({
+    spec: { ...LAST, businessDays: { roll }, ...spec },
+    ledger: NOTED,
+    now,
+  });
+
+  it("starts at the moved time, under its unmoved one", () => {
+    expect(stepIn(world(moved - 1))).toMatchObject({ do: "nothing", at: moved });
+    expect(stepIn(world(moved))).toMatchObject({ do: "launch", tick: SUNDAY, reason: "Due" });
+  });
+
+  it("has its deadlines after the moved time", () => {
+    const limits = { startingDeadlineSeconds: 60, successDeadlineSeconds: 3600 };
+    expect(stepIn(world(moved + 60_000, limits)).do).toBe("launch");
+    expect(stepIn(world(moved + 61_000, limits))).toMatchObject({ do: "miss", tick: SUNDAY });
+    expect(statusIn(world(moved - HOUR, limits)).successDeadline).toEqual({
+      scheduledTime: at(SUNDAY),
+      time: at(moved + HOUR),
+    });
+  });
+
+  it("is shown with both times, and can be backfilled once it has been due", () => {
+    const seen = (one: World) => ({ ...factsOf(one).owner, status: statusIn(one) });
+    const hidden = { excludes: [{ calendar: "holidays" }] };
+    const before = seen(world(moved - HOUR, hidden));
+    expect(before.status.movedTimes?.[0]).toEqual({ scheduledTime: at(SUNDAY), time: at(moved) });
+    expect(dueUpTo(before, moved - HOUR)).toBeLessThan(SUNDAY);
+    const after = seen({
+      ...world(moved + HOUR, hidden),
+      ledger: { ...NOTED, lastTick: SUNDAY, lastLaunched: SUNDAY },
+    });
+    expect(lastDueTime(after)).toBe(at(moved));
+    expect(dueUpTo(after, moved + HOUR)).toBe(Math.max(SUNDAY, moved + HOUR));
+  });
+});
+
+describe("older releases", () => {
+  it.each<[LockedCronJobSpec, number]>([
+    [{ businessDays: {} }, 6],
+    [{ after: [{ name: "load", require: "All" }] }, 6],
+    [{ after: [{ name: "load", require: "Latest" }] }, 5],
+    [{}, 1],
+  ])("find the ledger of %j in version %i", (spec, version) => {
+    const { ledger, owner } = factsOf({ spec, ledger: NOTED });
+    expect(JSON.parse(serializeLedger(withCoordinated(ledger, owner))).version).toBe(version);
+  });
+
+  it("are shut out of a ledger that one of them has noted", () => {
+    const spec = { businessDays: {}, retry: { limit: 1 } };
+    expect(stepIn({ spec, ledger: { coordinated: 1 } }).do).toBe("noteCoordinated");
+  });
+
+  it("start no unmoved run by a CRD that prunes only businessDays", () => {
+    const ledger = { ...NOTED, schedule: specText({ ...LAST, businessDays: {} }) };
+    expect(stepIn({ spec: { ...LAST, retry: { limit: 1 } }, ledger, now: SUNDAY })).toMatchObject({
+      do: "nothing",
+      reason: "FieldsPruned",
+    });
+  });
+});

@@ -1,0 +1,119 @@
+/** examples/month-end with real pods and PostgreSQL. */
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { call } from "../../tools/lab/call.ts";
+import { until } from "../../tools/until.ts";
+import { psqlImage, startPostgres } from "./postgres-server.ts";
+import { openScene, type Scene } from "./scene.ts";
+
+const NAMESPACE = "month-end";
+const example = (file: string): string =>
+  readFileSync(new URL(`../../examples/month-end/${file}`, import.meta.url), "utf8");
+
+/** Each hour of October and November, with a clock change, and one hour on either side. */
+const USAGE = `INSERT INTO usage (customer, used_at, amount)
+  SELECT 'a', at, 1 FROM generate_series(timestamptz '2025-09-30 23:00+02', '2025-12-01 00:00+01', '1 hour') at`;
+
+/** In the middle of its rows, October fails and November hangs, until the test removes the trouble. `offer` counts each committed try to book a row. */
+const TROUBLE = `CREATE TABLE trouble AS VALUES (300), (1000);
+  CREATE TABLE offer (usage_id bigint);
+  CREATE FUNCTION disturb() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+    WHILE EXISTS (SELECT FROM trouble WHERE column1 = NEW.usage_id) LOOP
+      IF NEW.usage_id = 300 THEN RAISE 'the disk is full'; END IF;
+      PERFORM pg_sleep(0.2);
+    END LOOP;
+    INSERT INTO offer VALUES (NEW.usage_id);
+    RETURN NEW;
+  END $$;
+  CREATE TRIGGER disturb BEFORE INSERT ON booking FOR EACH ROW EXECUTE FUNCTION disturb()`;
+
+export function monthEnd(scene: () => Scene): void {
+  describe("examples/month-end", () => {
+    it("books each row once, through a failure, a drain and a backfill", async () => {
+      await using own = await openScene({ within: scene(), namespace: NAMESPACE });
+      const { cluster } = own;
+      const kubectl = (args: string[], stdin = "") =>
+        cluster.kubectl(["-n", NAMESPACE, ...args], { stdin });
+      const command = (...argv: string[]) =>
+        call([...argv, "-n", NAMESPACE, "--kubeconfig", cluster.kubeconfigPath], "", Date.now);
+      const outcomes = (name: string, count: number): Promise<string[]> =>
+        until(
+          `${name} has ${count} results`,
+          async () =>
+            (await command("history", name, "-o", "csv")).out.match(
+              /Succeeded|Failed|Stopped|Missed/g,
+            ) ?? [],
+          ({ length }) => length >= count,
+        );
+      const backfill = async (from: string): Promise<void> => {
+        await until(
+          "both are idle",
+          () =>
+            kubectl([
+              "get",
+              "lcj",
+              "-o",
+              "jsonpath={.items[*].status.activeCount}{.items[*].status.waiting}",
+            ]),
+          (text) => text.trim() === "0 0",
+        );
+        expect(
+          await command(
+            "backfill",
+            "book",
+            `--from=${from}T00:00:00+01:00`,
+            "--to=2025-12-01T00:00:00+01:00",
+            "--downstream",
+          ),
+        ).toMatchObject({ code: 0 });
+      };
+
+      // The host's end of the network of the nodes.
+      const host = (cluster.nodes[0]?.address ?? "").replace(/\d+$/, "254");
+      await using postgres = await startPostgres(host);
+      await cluster.loadImage(await psqlImage());
+      await postgres.sql([example("schema.sql"), USAGE, TROUBLE].join(";"));
+      const connection = [`PGHOST=${host}`, `PGPORT=${postgres.port}`, "PGUSER=postgres"];
+      await kubectl([
+        "create",
+        "secret",
+        "generic",
+        "billing",
+        ...connection.map((one) => `--from-literal=${one}`),
+      ]);
+      await kubectl(
+        ["apply", "-f", "-"],
+        example("bank-holidays.yaml").replace("lockedcron-system", NAMESPACE),
+      );
+      await kubectl(["apply", "-f", "-"], example("billing.yaml"));
+
+      await backfill("2025-11-01");
+      await outcomes("book", 1);
+      await postgres.sql("DELETE FROM trouble WHERE column1 = 300");
+      await until(
+        "November hangs",
+        () => postgres.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"),
+        (rows) => rows !== "",
+      );
+      const node = own.nodeOf(await own.running("book")).name;
+      await kubectl(["drain", node, "--pod-selector=lockedcron.io/name=book"]);
+      await kubectl(["uncordon", node]);
+      await postgres.sql("DELETE FROM trouble");
+      expect(await outcomes("invoice", 2)).toEqual(["Succeeded", "Succeeded"]);
+      expect(await outcomes("book", 4)).toEqual(["Failed", "Failed", "Succeeded", "Succeeded"]);
+      // So the periods alone have kept the rows apart, and not the key.
+      expect(await postgres.sql("SELECT count(*), count(DISTINCT usage_id) FROM offer")).toBe(
+        "1465|1465",
+      );
+
+      await postgres.sql(
+        "INSERT INTO usage (customer, used_at, amount) VALUES ('a', '2025-11-15', 1000)",
+      );
+      await backfill("2025-12-01");
+      await outcomes("invoice", 3);
+      expect(await postgres.sql("SELECT invoice_date, total FROM invoice ORDER BY 1")).toBe(
+        "2025-11-01|745\n2025-12-01|1720",
+      );
+    });
+  });
+}
