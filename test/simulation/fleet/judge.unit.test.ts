@@ -15,7 +15,15 @@ function verdictsOn(
   const end = 390 * S;
   const reports = [{ at: S, sync: "InSync", failures: 0 }];
   const copy = { ...nothingSeen(), name: "report", uid: "1", rules, specs: [SPEC], reports };
-  const site = { end, faults: [], errors: [], orders: [], slow: [], builtAt: 0, goneAt: Infinity };
+  const site = {
+    end,
+    faults: [],
+    errors: [],
+    orders: [],
+    unresponsive: [],
+    builtAt: 0,
+    goneAt: Infinity,
+  };
   const sites = [
     {
       ...site,
