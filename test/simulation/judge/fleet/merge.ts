@@ -73,9 +73,10 @@ export function mergedOf(fleet: FleetSeen, job: FleetJob, phases: readonly Phase
     const isOutside = specAt(fleet.sites[run.site]!, name, run.sentAt)?.isOutside === true;
     if (run.apartFrom === 0 || (isApart && isOutside)) delete run.token;
     if (!hasNeverBegun(run) && !isDecidedAgain(run, { runs, entries, requests }, phases)) continue;
+    const beside = requests.some((one) => one.id === run.request && one.beside);
     run.request = `${VOID} ${i}`;
     const at = run.sentAt;
-    requests.unshift({ at, until: at, kind: "trigger", id: run.request, runs: [], beside: false });
+    requests.unshift({ at, until: at, kind: "trigger", id: run.request, runs: [], beside });
   }
   const absences = joined(phases.filter(({ specs }) => specs.every((spec) => spec === undefined)));
   return {
