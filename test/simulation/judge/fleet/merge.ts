@@ -215,11 +215,18 @@ export function resumedRequests({ sites }: FleetSeen, { name, asked, versions }:
     const { deletedAt, runs, entries } = copiesOf(site, name).find(({ requests }) =>
       requests.some(({ id }) => id === request.id),
     )!;
+    // "The operator carries out each ID only once", whichever cluster has given its run up.
+    const givenUp = sites.flatMap((other) =>
+      copiesOf(other, name).flatMap((copy) =>
+        copy.entries.filter((entry) => entry.job === job && isGivenUp(entry, copy.requests, other)),
+      ),
+    );
     // The merged job lacks a run that was given up, or that never had a pod.
     const decidedAt = Math.min(
       one.decidedAt,
       runs.find((run) => run.job === job)?.createdAt ?? Infinity,
       entries.find((entry) => entry.job === job)?.at ?? Infinity,
+      ...givenUp.map((entry) => entry.at),
     );
     const edit = versions.find((spec) => request.kind === "backfill" && !has(spec, time));
     const wantedUntil = Math.min(deletedAt, request.replacedAt ?? Infinity, edit?.from ?? Infinity);
