@@ -1,4 +1,5 @@
 /** Which run of another job a time of a follower needs, by docs/run-policies.md#run-b-after-a. */
+import { allows } from "../judge/allows.ts";
 import { STEP_MS } from "../judge/faults.ts";
 import { isManual, isMiss, type Model } from "../judge/model.ts";
 import type { Entry, Run } from "../judge/seen.ts";
@@ -26,6 +27,16 @@ export function linesOf(job: Model, time: number): Entry[] {
 export function inheritedAs(history: Case, job: Model, time: number): number {
   const origin = originOf(history, job);
   return origin === job ? time : (linesOf(origin, time)[0]?.time ?? time);
+}
+
+/** Its origin was deleted before `at`, and the unrecorded result of this time with it. So the job has no such time to inherit. */
+export function isLostWithOrigin(history: Case, job: Model, time: number, at: number): boolean {
+  const origin = originOf(history, job);
+  const hasIt = (one: Run | Entry): boolean => one.time === time;
+  if (origin === job || [...origin.entries, ...job.entries, ...job.runs].some(hasIt)) return false;
+  const { sentAt = Infinity } = origin.runs.find(hasIt) ?? {};
+  const { gaps = [] } = origin;
+  return gaps.some(({ from }) => sentAt <= from && from <= at) && allows("deletedResults");
 }
 
 /** The job has left the time out on purpose: by its concurrencyPolicy or catchUp, an edit, a suspension, or because it inherits that. */

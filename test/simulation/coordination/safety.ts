@@ -15,6 +15,7 @@ import {
   inheritedAs,
   isDeliberate,
   isInRounds,
+  isLostWithOrigin,
   linesOf,
   originOf,
   parentsOf,
@@ -32,7 +33,10 @@ function isNeeded(history: Case, job: Model, parent: Model, run: Run, time: numb
   const leftOut = parent.entries.filter((line) => isDeliberate(line) && !isTrigger(line));
   const known = [...times, ...leftOut.map((line) => line.time)];
   const latest = Math.max(...known.filter((one) => one <= run.time));
-  return [latest, ...times.filter((one) => latest < one && one < time)].every((one) =>
+  const between = times.filter(
+    (one) => latest < one && one < time && !isLostWithOrigin(history, parent, one, run.sentAt),
+  );
+  return [latest, ...between].every((one) =>
     linesOf(parent, inheritedAs(history, parent, one)).some(
       (line) => isDeliberate(line) && line.at <= run.sentAt,
     ),
