@@ -34,6 +34,12 @@ export function leftToSuccessor(input: DecisionInput, run: Run, end: Decision): 
   return isOpen ? { ...end, missed: false, later: true } : end;
 }
 
+/** Whether a suspension ends this run's wait for its mutexes. Triggers and backfills also start in a suspended job. */
+export function endsBySuspension(input: DecisionInput, run: Run): boolean {
+  const isRequest = run.manual !== undefined && run.manual.kind !== "retry";
+  return ledgerOf(input)?.suspended === true && !isRequest && input.clusterPause === undefined;
+}
+
 /** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
 export function whileSuspended(input: DecisionInput, run: Run, message: string): Decision {
   const { runsElsewhere, mayPutBack } = input.extensions.handOver(input, run);
@@ -85,8 +91,7 @@ export function decideWaiting(
   if (stop !== undefined) return abandon(run, stop.reason, stop.message);
   // A wrong clock cannot tell whether lock.waitSeconds are over.
   if (isClockWrong(input)) return lookSoon(input);
-  const isRequest = run.manual !== undefined && run.manual.kind !== "retry";
-  if (ledgerOf(input)?.suspended === true && !isRequest && input.clusterPause === undefined) {
+  if (endsBySuspension(input, run)) {
     return whileSuspended(
       input,
       run,

@@ -5,6 +5,7 @@ import { lastUntil, type Turn } from "../ledger/turn.ts";
 import type { JobView } from "../job/job.ts";
 import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger/ledger.ts";
 import { isOrphan, ledgerOf, type DecisionInput, type HandOver } from "../decide/types.ts";
+import { endsBySuspension } from "../decide/mutex-wait.ts";
 import { abandon, nothing, type Decision } from "../decide/steps.ts";
 import type { InSight } from "./sight.ts";
 import { hasWaited } from "../decide/timing.ts";
@@ -97,9 +98,7 @@ function leavesLater(input: FleetInput, run: Run): boolean {
 }
 
 const getsNoJob = (input: FleetInput, run: Run): boolean =>
-  isOrphan(input, run) ||
-  run.overruled === true ||
-  (ledgerOf(input)?.suspended === true && input.clusterPause === undefined);
+  isOrphan(input, run) || run.overruled === true || endsBySuspension(input, run);
 
 /** For the same reason, the later runs of a deleted or suspended LockedCronJob end first. */
 function endsLater(input: FleetInput, run: Run): boolean {
