@@ -31,18 +31,18 @@ const failing = (name: string, fails: boolean) =>
     jobTemplate: { spec: { activeDeadlineSeconds: fails ? 1 : null, completions: fails ? 1 : 0 } },
   });
 
-async function create(specs: Record<string, object>): Promise<void> {
-  await site.create(...Object.entries(specs).map(([name, spec]) => locked(name, spec)));
+async function create(specs: Record<string, object>, on = site): Promise<void> {
+  await on.create(...Object.entries(specs).map(([name, spec]) => locked(name, spec)));
   for (const name of Object.keys(specs))
-    await until(`${name} has a ledger`, async () => (await site.get(name)).status?.token);
+    await until(`${name} has a ledger`, async () => (await on.get(name)).status?.token);
 }
 
 /** Waits for so many runs that are over. */
-const outcomes = (name: string, count: number): Promise<string[]> =>
+const outcomes = (name: string, count: number, on = site): Promise<string[]> =>
   until(
     `${name} has ${count} results`,
     async () =>
-      JSON.parse((await site.command("history", name, "-o", "json")).out).map(
+      JSON.parse((await on.command("history", name, "-o", "json")).out).map(
         ({ outcome }: { outcome: string }) => outcome,
       ),
     ({ length }) => length >= count,
@@ -58,7 +58,7 @@ async function ask(...argv: string[]): Promise<string> {
       .every(({ status }) => status?.waiting === undefined);
   });
   const { code, out, error } = await site.command(...argv);
-  expect({ code, error }).toMatchObject({ code: 0 });
+  expect(code === 0 ? "" : error).toBe("");
   return out;
 }
 
@@ -194,22 +194,31 @@ describe.concurrent("billing by the calendar", () => {
 describeInAll("with many runs, and with an older release", () => {
   it("a month waits for each of its 744 hours, and a new replica finds them in the History", async () => {
     const own = await openSite("billing-month");
-    const [shared, first] = [site, await own.replica("a")];
-    site = own;
+    const backfill = async (from: number, to: number) =>
+      expect(
+        await own.command("backfill", "hours", ...range(from, to), "--downstream"),
+      ).toMatchObject({ code: 0 });
     try {
-      await create({
-        hours: { ...PAST, schedule: "@hourly", maxActiveRuns: 8 },
-        "hours-sum": { ...PAST, schedule: "@monthly", ...after("hours", { require: "All" }) },
-      });
-      await ask("backfill", "hours", ...range(1, 743), "--downstream");
-      for (const count of [250, 500, 743]) await outcomes("hours", count);
-      expect(await outcomes("hours-sum", 1)).toEqual(["Missed"]);
+      const first = await own.replica("a");
+      await create(
+        {
+          hours: { ...PAST, schedule: "@hourly", maxActiveRuns: 8 },
+          month: { ...PAST, schedule: "@monthly", ...after("hours", { require: "All" }) },
+        },
+        own,
+      );
+      await backfill(1, 743);
+      for (const count of [250, 500, 743]) await outcomes("hours", count, own);
+      expect(await outcomes("month", 1, own)).toEqual(["Missed"]);
+      await until(
+        "the status has the end",
+        async () => (await own.get("hours")).status?.backfill?.cursor === hour(743),
+      );
       await first.stop();
-      await site.replica("b");
-      await ask("backfill", "hours", ...range(744, 744), "--downstream");
-      expect(await outcomes("hours-sum", 2)).toEqual(["Missed", "Succeeded"]);
+      await own.replica("b");
+      await backfill(744, 744);
+      expect(await outcomes("month", 2, own)).toEqual(["Missed", "Succeeded"]);
     } finally {
-      site = shared;
       await own.close();
     }
   });

@@ -33,6 +33,8 @@ export interface Retry {
   run?: string | undefined;
   /** That run may have finished, and a person has found that it has not. */
   isUnfinished?: boolean;
+  /** `--downstream`: the jobs after it count only the newest run of a time, so a repetition that failed may run again. */
+  hasDownstream?: boolean;
 }
 
 export interface Retried extends Change {
@@ -54,7 +56,7 @@ interface Run extends Omit<PastRun, "outcome" | "reason" | "replica"> {
 /** @throws Refusal when the time could run twice by accident, or would not start */
 export function retryRequested(
   records: Records,
-  { id, run: wanted, isUnfinished }: Retry,
+  { id, run: wanted, isUnfinished, hasDownstream }: Retry,
   now: number,
 ): Retried {
   const { object } = records;
@@ -65,7 +67,9 @@ export function retryRequested(
   const { tick } = run;
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
-  for (const one of same) refuseTwice(object, one);
+  const repeatedAt = hasDownstream === true ? same.findLastIndex(isBroken) : 0;
+  for (const [index, one] of same.entries())
+    if (one.outcome !== "Succeeded" || index >= repeatedAt) refuseTwice(object, one);
   refuseDoubt(object, same, isUnfinished === true ? run : undefined);
   refuseListed(records, tick);
   refuseLost(records, same.at(-1) ?? run);

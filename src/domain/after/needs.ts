@@ -6,6 +6,7 @@ import { ticksFrom } from "../ledger/ledger.ts";
 import { backfillOf, type Rerun } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Results } from "./results.ts";
+import type { PastRun } from "../history/past-run.ts";
 
 /** A month has up to 745 hours. */
 export const MAX_PERIOD_TIMES = 1_000;
@@ -44,25 +45,26 @@ export function lastWithout({ follower, upstream, needsAll }: Pair, time: number
  * MAX_PERIOD_TIMES.
  */
 export function timesBetween(job: Results, from: number, to: number): number[] {
-  const { known, times, lines, ledger, schedule } = job;
+  const { known, times, lines, scheduled, ledger, schedule } = job;
   if (ledger === undefined || schedule === undefined) return [];
+  const isDropped = (line: PastRun | undefined): boolean => line?.reason === Reason.ScheduleChanged;
   const first = times.next(Math.max(from, ticksFrom(ledger)));
-  const coming = listTimes(times, first, { to, most: MAX_PERIOD_TIMES + 1 });
-  const recorded = new Set([...known.filter((tick) => from < tick && tick <= to), ...coming]);
-  const found: number[] = [];
-  let before = known.findLast((tick) => tick <= from);
-  for (const tick of [...recorded, times.next(to) ?? to + 1]) {
-    const { count = 1, reason } = lines.get(tick) ?? {};
-    const isDropped = reason === Reason.ScheduleChanged;
-    // Between two records from before an edit, the times of the present schedule never were times of the job.
-    const hasUnrecorded = before === undefined || (count > 1 && !isDropped);
-    const floor = Math.max(from, before ?? from, hasUnrecorded ? from : ledger.anchor);
-    found.push(...timesUpTo(schedule, tick, floor, to));
-    if (tick <= to && !isDropped) found.push(tick);
-    if (found.length > MAX_PERIOD_TIMES) break;
-    before = tick;
+  const found = new Set([
+    ...known.filter((tick) => from < tick && tick <= to && !isDropped(lines.get(tick))),
+    ...listTimes(times, first, { to, most: MAX_PERIOD_TIMES + 1 }),
+  ]);
+  // A time has no record if it was missed with others, or is older than the job or its History.
+  const claimed = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
+  const own = [...scheduled.keys(), ...claimed, first ?? to + 1].toSorted((a, b) => a - b);
+  for (const [index, tick] of own.entries()) {
+    const [before, line] = [own[index - 1], scheduled.get(tick)];
+    // Between two single records from before an edit, the times of the present schedule never were times of the job.
+    const isComplete = before !== undefined && (line?.count === undefined || isDropped(line));
+    const floor = Math.max(from, before ?? from, isComplete ? ledger.anchor : from);
+    if (floor >= Math.min(tick, to) || found.size > MAX_PERIOD_TIMES) continue;
+    for (const time of timesUpTo(schedule, tick, floor, to)) found.add(time);
   }
-  return found;
+  return [...found].toSorted((a, b) => a - b);
 }
 
 /** The times of a schedule before `next`, which gives the rhythm of `@every`, that are after `from` and up to `to`. */

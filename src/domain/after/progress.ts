@@ -91,7 +91,13 @@ export function progressAt(
   is: Progress["is"],
   text: string,
 ): Progress {
-  return { upstream, is, time, endedAt: time, text: `LockedCronJob ${upstream.name} ${text}` };
+  return {
+    upstream,
+    is,
+    time,
+    endedAt: upstream.times.movedAt(time),
+    text: `LockedCronJob ${upstream.name} ${text}`,
+  };
 }
 
 /** How far the job is with one of its own times. */
@@ -106,7 +112,7 @@ export function resultAt(upstream: Upstream, time: number, now: number, rerun?: 
       : progressAt(upstream, time, "failed", `has no result of ${run}`);
   }
   const { outcome, reason } = line;
-  const endedAt = endOf({ ...line, tick: time });
+  const endedAt = endOf({ ...line, tick: upstream.times.movedAt(time) });
   if (outcome === "Succeeded" && isOutdated(upstream, line, rerun)) {
     const text = `has not repeated ${run}, and its old result does not count`;
     return { ...progressAt(upstream, time, "failed", text), through: time };

@@ -19,6 +19,8 @@ export interface Results {
   schedule: Schedule | undefined;
   /** For each time that is over, the line that counts. */
   lines: ReadonlyMap<number, PastRun>;
+  /** The lines of the schedule itself, which no backfill or try replaces. */
+  scheduled: ReadonlyMap<number, PastRun>;
   /** The times that have a line or a claim, or that wait. Oldest first. */
   known: readonly number[];
   /** The times that it has had, whatever its schedule was then, and those that it will have. */
@@ -50,10 +52,12 @@ export function resultsOf(
   past: readonly string[],
 ): Results {
   const lines = new Map<number, PastRun>();
+  const scheduled = new Map<number, PastRun>();
   const recorded = runsOfLines(past);
   const uncounted = jobsOfTriggers(owner.metadata.name, isManual(owner.spec) ? [] : recorded);
   for (const run of recorded.map((one) => withConfirmation(owner, one))) {
     const kind = manualKindOf(owner.metadata.name, run.job ?? "");
+    if (kind === undefined) scheduled.set(run.tick, run);
     const before = lines.get(run.tick);
     // Without the line of its first Job, a try may be that of a trigger.
     if (uncounted.has(run.job ?? "") || (kind === "retry" && before === undefined)) continue;
@@ -89,7 +93,7 @@ export function resultsOf(
     subMinute: true,
     ...(own !== undefined && schedule === undefined && { isIncomplete: true }),
   };
-  return { owner, ledger, schedule, lines, known: listed, times };
+  return { owner, ledger, schedule, lines, scheduled, known: listed, times };
 }
 
 /** So many times of a backfill are known ahead. */

@@ -18,7 +18,7 @@ export const MAX_PAST_RUNS = 500;
 export const MAX_NEEDED_RUNS = 2_000;
 const MAX_DAYS = 366;
 
-/** Adds the lines that are not there yet. A history never gets shorter, because a job that needs it may be created again. */
+/** Adds the lines that are not there yet. A long history stays long, because a job that needs it may be created again. */
 export function addRuns(
   { runs, days }: History,
   lines: readonly string[],
@@ -27,7 +27,7 @@ export function addRuns(
   const known = new Set(runs);
   const added = lines.filter((line) => !known.has(line));
   return {
-    runs: [...runs, ...added].slice(-Math.max(most, Math.min(runs.length, MAX_NEEDED_RUNS))),
+    runs: [...runs, ...added].slice(runs.length > MAX_PAST_RUNS ? -MAX_NEEDED_RUNS : -most),
     days: added.reduce(countIn, days).slice(-MAX_DAYS),
   };
 }

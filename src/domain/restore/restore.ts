@@ -85,8 +85,16 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
     };
   }
   if (mark !== undefined) {
-    ledger = passOver(ledger, (s, from) => s.lastFire(from, mark.settled), Reason.Restored, scene);
-    ledger = passOver(ledger, (s, from) => s.lastFire(from, mark.tried), Reason.MayHaveRun, scene);
+    // A lost edit may have passed over moved times that were still to come. No run has their period, so a person decides.
+    const isEdited = ledger.moved === true && mark.schedule !== shortSchedule(ledger.schedule);
+    const sure = isEdited ? Math.min(mark.settled, mark.launched) : mark.settled;
+    ledger = passOver(ledger, (s, from) => s.lastFire(from, sure), Reason.Restored, scene);
+    ledger = passOver(
+      ledger,
+      (s, from) => s.lastFire(from, Math.max(mark.settled, mark.tried)),
+      Reason.MayHaveRun,
+      scene,
+    );
     ledger = withFacts(ledger, mark, scene.owner);
     ledger = withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
   }

@@ -290,6 +290,13 @@ describe("require: All", () => {
     expect(waitIn(day(hours(24, { 1: [] })))?.message).toContain("lacks 1 of its 24");
   });
 
+  it("still lacks an hour when its neighbors are backfilled", () => {
+    const again = (hour: number): PastRun => ({ ...success(ago(hour)), job: "hour-b123456789" });
+    const group = hours(25, { 10: [], 9: [], 8: [missed(ago(8), "Suspended", 3)] });
+    expect(waitIn(day([...group, again(9), again(8)]))?.message).toContain("lacks 1 of its 24");
+    expect(waitIn(day([...hours(3), again(23)]))?.message).toContain("lacks 20 of its 24");
+  });
+
   it("needs no time that an edit has dropped, or that the old schedule did not have", () => {
     expect(stepIn(day(hours(25, { 9: [], 3: [missed(ago(3.5), "ScheduleChanged")] }))).do).toBe(
       "launch",

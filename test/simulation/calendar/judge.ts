@@ -83,7 +83,12 @@ export function judgeCalendar(
     const isRight = Number.isNaN(lastSuccess)
       ? success < 0 || losesResults
       : lastSuccess === success;
-    if (!isRight) wrong("wrong last success", start);
+    // The result of a run that was active at the backup is lost, and its pod fails after the restore.
+    const backupAt = BEGIN + (restore?.at ?? Infinity);
+    const isUndone = earlier.some(
+      (one) => one.time === success && one.at <= backupAt && backupAt <= one.succeededAt,
+    );
+    if (!isRight && !isUndone) wrong("wrong last success", start);
     if (name === "mail" && !hasSucceeded(time, at)) wrong("starts before its upstream", start);
     if (
       name === "bill" &&
