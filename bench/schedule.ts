@@ -123,7 +123,7 @@ for (const [schedule, roll, offset] of [
   ["0 6 15,L * *", "ModifiedFollowing", -5],
   ["0 6 * * *", "Following", 2],
   ["0 6,18 * * 1-5", "Following", 0],
-  ["0 6 1 * *", "Following", 60],
+  ["0 6 * * *", "Following", 60],
 ] as const) {
   const [alone] = measure(nextRunOf({ schedule }));
   const [moved] = measure(nextRunOf({ schedule, businessDays: { roll, offset } }));

@@ -83,7 +83,7 @@ export interface ExcludeSpec
 const WEEKDAY =
   "([0-6]|SUN|MON|TUE|WED|THU|FRI|SAT|[Ss]un|[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at)";
 
-/** About three months. Each business day costs a step of the search. */
+/** About three months. */
 export const MAX_OFFSET = 60;
 
 const BUSINESS_DAYS = object({

@@ -95,6 +95,33 @@ const dateOf = (day: number): Date => new Date(day * SECONDS_PER_DAY * 1000);
 
 const firstOfMonth = (day: number): number => day - dateOf(day).getUTCDate() + 1;
 
+const BLOCK_DAYS = 64;
+/** About five years. */
+const BLOCKS_KEPT = 32;
+
+/** Counts from one business day to another. It lists them in blocks, so a long offset costs no more than a short one. */
+function counterOf(isOpen: IsOpen): (from: number, count: number) => number {
+  const blocks = new Map<number, number[]>();
+
+  function openIn(block: number): number[] {
+    let days = blocks.get(block);
+    if (days !== undefined) return days;
+    if (blocks.size >= BLOCKS_KEPT) blocks.clear();
+    days = Array.from({ length: BLOCK_DAYS }, (_, i) => block * BLOCK_DAYS + i).filter(isOpen);
+    blocks.set(block, days);
+    return days;
+  }
+
+  return (from, count) => {
+    if (count === 0) return from;
+    let block = Math.floor(from / BLOCK_DAYS);
+    let place = openIn(block).indexOf(from) + count;
+    while (place < 0) place += openIn(--block).length;
+    while (place >= openIn(block).length) place -= openIn(block++).length;
+    return openIn(block)[place] as number;
+  };
+}
+
 function businessDays(
   isOpen: IsOpen,
   roll: BusinessDaysSpec["roll"],
@@ -106,12 +133,7 @@ function businessDays(
     return day;
   }
 
-  function counted(from: number, count: number): number {
-    const step = Math.sign(count);
-    let day = from;
-    for (let done = 0; done !== count; done += step) day = nearest(day + step, step);
-    return day;
-  }
+  const counted = counterOf(isOpen);
 
   function rolled(day: number): number {
     const found = nearest(day, roll === "Preceding" ? -1 : 1);
