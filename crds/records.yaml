@@ -68,7 +68,7 @@ spec:
         description: What the operator remembers.
         type: object
         properties:
-         runs: {type: string, description: "The last 500 runs, as CSV, packed with gzip and base64."}
+         runs: {type: string, description: "The last 500 runs, or 2000 for a job of which another needs a whole period, as CSV, packed with gzip and base64."}
          days: {type: string, description: "How many runs each day of a year had, as CSV, packed with gzip and base64."}
          logs: {type: string, description: "The last lines of the newest failed runs, as JSON, packed in the same way. The operator keeps them with --keep-failed-logs."}
 ---

@@ -122,7 +122,7 @@ describe.concurrent("billing by the calendar", () => {
     await outcomes("moved-too", 2);
     const all = [...(await variablesOf("moved")), ...(await variablesOf("moved-too"))];
     expect(all.map((one) => one.PREVIOUS_TIME)).toEqual(
-      Array(4).fill(all[0]!.PREVIOUS_TIME!.toString()),
+      Array(4).fill(new Date(all[0]!.PREVIOUS_TIME!).toISOString()),
     );
     await close(`${date(0)}/${date(400)}`);
     expect(await site.says("moved", "ScheduleValid", "NoBusinessDay")).toContain(date(0));

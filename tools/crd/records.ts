@@ -40,7 +40,10 @@ const RECORDS = [
       "Runs of the LockedCronJob with the same name that are over. Only the operator writes it. `lockedcron history` shows it.",
     columns: [AGE_COLUMN],
     spec: {
-      runs: { type: "string", description: `The last 500 runs, ${PACKED}.` },
+      runs: {
+        type: "string",
+        description: `The last 500 runs, or 2000 for a job of which another needs a whole period, ${PACKED}.`,
+      },
       days: { type: "string", description: `How many runs each day of a year had, ${PACKED}.` },
       logs: {
         type: "string",

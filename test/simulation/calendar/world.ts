@@ -149,8 +149,10 @@ export async function playCalendar(plan: CalendarPlan, tell?: Tell): Promise<Cal
         time.after(step.ageMs + step.downMs, () => versions.push({ ...now, from: time.now }));
         // The backup may lack the calendar.
         time.after(step.ageMs + step.downMs + 5_000, writeCalendar);
+        return take(step);
+      default:
+        return take(step);
     }
-    take(step);
   }
 
   writeCalendar();
