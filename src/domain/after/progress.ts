@@ -12,6 +12,7 @@ import { isStopped } from "../suspend/pause.ts";
 import { MAX_PERIOD_TIMES } from "./needs.ts";
 import { counts, hasStarted, isLeftOut, type Results } from "./results.ts";
 import type { Partner } from "./rounds.ts";
+import { isLostInRestore } from "../restore/review.ts";
 
 export type JobRecords = Pick<Results, "owner" | "ledger" | "schedule">;
 
@@ -182,7 +183,24 @@ export function resultOfAll(
   };
   const [, through] = (needsBackfill(first) && rangesOf(results, needsBackfill)[0]) || [];
   const endedAt = Math.max(...lost.map((one) => one.endedAt));
-  return { ...first, is: "failed", text, endedAt, ...(through !== undefined && { through }) };
+  const doubt = lost.some(({ time }) => mayHaveRun(upstream, time))
+    ? ". Some have lost their record, so check first whether they have run"
+    : "";
+  return {
+    ...first,
+    is: "failed",
+    text: text + doubt,
+    endedAt,
+    ...(through !== undefined && { through }),
+  };
+}
+
+function mayHaveRun(upstream: Upstream, time: number): boolean {
+  const { origin = upstream, owner, lines } = upstream;
+  const line = lines.get(time) ?? missedWithOthers(origin, time);
+  return line === undefined
+    ? time > Date.parse(owner.metadata.creationTimestamp)
+    : isLostInRestore(line.reason);
 }
 
 /** The first and the last time of each row of neighbors that match. */

@@ -48,9 +48,21 @@ export function hasTime(schedule: Schedule, tick: number): boolean {
   return schedule.next(tick - stepMs) === tick;
 }
 
-/** The times of the list, and then those of the schedule after `anchor`. */
+/** By bisection, because `require: All` asks about each of a thousand times. */
+function countUpTo(sorted: readonly number[], limit: number): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((sorted[middle] as number) > limit) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+/** The times of the sorted list, and then those of the schedule after `anchor`. */
 export function withListed(list: readonly number[], anchor: number, schedule: Schedule): Schedule {
-  const listed = (from: number, to: number): number[] => list.filter((t) => from < t && t <= to);
+  const listed = (from: number, to: number): number[] =>
+    list.slice(countUpTo(list, from), countUpTo(list, to));
   // The times of `@every` follow from where its chain begins.
   const rest = (from: number): number =>
     schedule.intervalSeconds === null
@@ -58,7 +70,7 @@ export function withListed(list: readonly number[], anchor: number, schedule: Sc
       : (schedule.lastFire(anchor, from) ?? anchor);
   return {
     ...schedule,
-    next: (from) => list.find((tick) => tick > from) ?? schedule.next(rest(from)),
+    next: (from) => list[countUpTo(list, from)] ?? schedule.next(rest(from)),
     countFires: (from, to, limit = Infinity) =>
       Math.min(limit, listed(from, to).length + schedule.countFires(rest(from), to, limit)),
     lastFire: (from, to, later = 0) =>

@@ -287,7 +287,7 @@ describe("require: All", () => {
 
   it("takes no hour for granted that has no record", () => {
     expect(waitIn(day(hours(3)))?.message).toContain("lacks 21 of its 24");
-    expect(waitIn(day(hours(24, { 1: [] })))?.message).toContain("lacks 1 of its 24");
+    expect(waitIn(day(hours(24, { 1: [] })))?.message).toMatch(/lacks 1 of its 24.*check first/);
   });
 
   it("still lacks an hour when its neighbors are backfilled", () => {

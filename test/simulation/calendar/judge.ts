@@ -49,11 +49,21 @@ export function judgeCalendar(
   const restore = plan.steps.find((step) => step.do === "restore");
   const losesResults =
     restore !== undefined || plan.steps.some((step) => step.do === "deleteLedger");
-  /** The versions that a replica may have acted on, with when they ended at the latest. */
-  const spans = versions.map((one, i) => ({
+  /** What a replica may have acted on, and until when. Its watches of the job and of the calendar lag independently. */
+  const lagging = versions.map((one, i) => ({
     ...one,
     to: (versions[i + 1]?.from ?? Infinity) + OPEN_MS,
   }));
+  const spans = lagging
+    .flatMap((job) =>
+      lagging.map(({ holidays, from, to }) => ({
+        ...job,
+        holidays,
+        from: Math.max(job.from, from),
+        to: Math.min(job.to, to),
+      })),
+    )
+    .filter(({ from, to }) => from <= to);
 
   for (const start of starts) {
     const { name, time, at, previous, lastSuccess } = start;
