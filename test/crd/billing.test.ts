@@ -25,7 +25,11 @@ const hour = (n: number) => rfc3339(Date.UTC(2024, 0, 1, n));
 const range = (from: number, to: number) => ["--from", hour(from), "--to", hour(to)];
 const after = (name: string, more = {}) => ({ after: [{ name, ...more }] });
 const patch = (name: string, spec: object) =>
-  site.kubectl(`patch lcj ${name} --type=merge -p ${JSON.stringify({ spec })}`);
+  site.client.patch(
+    resources.lockedCronJobs,
+    { namespace: site.namespace, name },
+    { type: "merge", body: { spec } },
+  );
 const failing = (name: string, fails: boolean) =>
   patch(name, {
     jobTemplate: { spec: { activeDeadlineSeconds: fails ? 1 : null, completions: fails ? 1 : 0 } },
@@ -191,7 +195,69 @@ describe.concurrent("billing by the calendar", () => {
   });
 });
 
-describeInAll("with many runs, and with an older release", () => {
+describeInAll("with cancellations, edits, many runs and an older release", () => {
+  it("a follower records each time of a backfill that is cancelled before it", async () => {
+    await create({
+      "c-load": { ...PAST, ...LASTING, schedule: "@hourly" },
+      "c-bill": { ...QUEUE, ...after("c-load") },
+    });
+    await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once");
+    await until("a run is active", async () => (await site.get("c-load")).status?.active?.[0]?.uid);
+    await site.kubectl("annotate lcj c-load lockedcron.io/backfill-");
+    await site.command("stop", "c-load");
+    expect(await outcomes("c-bill", 4)).toEqual(Array(4).fill("Missed"));
+    expect(
+      (await site.command("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once")).error,
+    ).toContain("Use another --id");
+    await until("status offers the repair", async () =>
+      /retry c-load .*--downstream/.test((await site.command("status", "c-bill")).out),
+    );
+  });
+
+  it("after an edit, a pipeline can retry a time of the old schedule, and backfill those of the new one", async () => {
+    const kept = { successfulJobsHistoryLimit: 10 };
+    await create({
+      "e-load": { ...PAST, ...kept, schedule: "0 */2 * * *" },
+      "e-bill": { ...QUEUE, ...kept, ...after("e-load") },
+    });
+    await failing("e-load", true);
+    await ask("backfill", "e-load", ...range(4, 4));
+    await outcomes("e-load", 1);
+    await failing("e-load", false);
+    await patch("e-load", { schedule: "0 */3 * * *" });
+    await ask("retry", "e-load", "--downstream");
+    await outcomes("e-bill", 1);
+    await ask("backfill", "e-load", ...range(3, 6), "--downstream");
+    expect(await outcomes("e-bill", 3)).toEqual(Array(3).fill("Succeeded"));
+    const hours = (await variablesOf("e-bill")).map((one) =>
+      [one.PREVIOUS_TIME!, one.SCHEDULED_TIME!].map((time) => new Date(time).getUTCHours()),
+    );
+    expect(hours).toEqual([
+      [expect.any(Number), 4],
+      [0, 3],
+      [3, 6],
+    ]);
+  });
+
+  it("a pipeline with @every repeats only the times that it has had", async () => {
+    await create({
+      "i-load": { ...PAST, schedule: "@every 2h" },
+      "i-bill": { ...QUEUE, ...after("i-load") },
+    });
+    await ask("backfill", "i-load", ...range(3, 5), "--downstream");
+    await outcomes("i-bill", 2);
+    expect((await variablesOf("i-bill")).map((one) => Date.parse(one.SCHEDULED_TIME!))).toEqual(
+      [3, 5].map((n) => Date.parse(hour(n))),
+    );
+    await until(
+      "the status has the end",
+      async () => (await site.get("i-load")).status?.backfill?.cursor === hour(5),
+    );
+    expect(
+      (await site.command("backfill", "i-load", ...range(2, 6), "--downstream")).error,
+    ).toContain(`--from ${hour(3)}`);
+  });
+
   it("a month waits for each of its 744 hours, and a new replica finds them in the History", async () => {
     const own = await openSite("billing-month");
     const backfill = async (from: number, to: number) =>

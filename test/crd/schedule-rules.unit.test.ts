@@ -86,7 +86,7 @@ describe("each mistake is named once, by the rule for it", () => {
     [
       "0 4 * *",
       [
-        "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of @yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, @at and a time such as 2027-01-04T06:00:00Z, or @manual",
+        "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of @yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, @at and a time such as 2027-01-04 06:00 or 2027-01-04T06:00:00Z, or @manual",
       ],
     ],
     ["0 0 0 4 * * *", [expect.stringContaining("expected exactly 5 fields")]],

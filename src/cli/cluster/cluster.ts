@@ -142,5 +142,6 @@ export function table(texts: readonly (readonly string[])[]): string {
 export function scheduleText({ spec }: LockedCronJob): string {
   const first = timesFrom(spec);
   if (first !== undefined) return `after ${first}`;
-  return spec.schedule ?? (spec.schedules ?? []).map((one) => one.schedule).join("; ");
+  const text = spec.schedule ?? (spec.schedules ?? []).map((one) => one.schedule).join("; ");
+  return spec.businessDays === undefined ? text : `${text}, moved`;
 }

@@ -1,15 +1,14 @@
 /** `--downstream` and `--dry-run` of `backfill` and `retry`. All requests are written at once, and the operator keeps their order. */
-import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf, rfc3339 } from "../../base/text.ts";
-import { commandFor, kubectlIn } from "../../client/reader.ts";
+import { commandFor } from "../../client/reader.ts";
 import {
   backfillIn,
   planDownstream,
   stageRequested,
   type Stage,
 } from "../../client/requests/downstream.ts";
-import { MANY_TIMES } from "../../client/requests/manual-runs.ts";
+import { MANY_TIMES, cancelBackfill } from "../../client/requests/manual-runs.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { hasHiddenMoves } from "../../client/view/moved.ts";
 import { hasCalendar } from "../../client/view/runs.ts";
@@ -96,14 +95,7 @@ export async function requestWithPlan(
       );
     });
   }
-  const cancel = kubectlIn(
-    namespace,
-    "annotate",
-    "lcj",
-    ...later.map(nameOf).toReversed(),
-    named.name,
-    `${BACKFILL_ANNOTATION}-`,
-  );
+  const cancel = cancelBackfill(first.object, later.map(nameOf).toReversed());
   await io.out(`${plan}\n${lines.join("")}The operator does the rest. To cancel it: ${cancel}\n`);
   await warnIfUnheard(named, [first.object], io);
 }

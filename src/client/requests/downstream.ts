@@ -3,7 +3,7 @@ import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { lastWithout, MAX_PERIOD_TIMES } from "../../domain/after/needs.ts";
-import { resultsOf } from "../../domain/after/results.ts";
+import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { lineOf } from "../../domain/history/past-run.ts";
 import { listTimes } from "../../domain/ledger/backlog.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
@@ -27,12 +27,16 @@ import {
   scheduleOf,
   MANY_TIMES,
 } from "./manual-runs.ts";
+import { scheduleFor } from "../../domain/ledger/requests-done.ts";
+import { rfc3339 } from "../../base/text.ts";
 
 /** What one job of the pipeline runs again. */
 export interface Stage {
   records: Records;
   /** Oldest first. A calendar may take some away. */
   times: readonly number[];
+  /** Its only time is in the history of the job that it has its times from. */
+  isRecorded: boolean;
   /** The earlier stages that it waits for. */
   upstream: readonly Rerun[];
 }
@@ -65,7 +69,8 @@ export async function planDownstream(
     if (trouble !== undefined) throw new Refusal(`${name}: ${trouble.message}`);
     const records = name === root ? first : await recordsOf(name);
     const origin = originOf(name, specOf);
-    const schedule = knownTimes(origin === name ? records : await recordsOf(origin));
+    const source = origin === name ? records : await recordsOf(origin);
+    const schedule = knownTimes(source);
     const before = (records.object.spec.after ?? []).flatMap((entry) => {
       const stage = planned.get(entry.name);
       return stage?.times.length ? [{ ...stage, needsAll: entry.require === "All" }] : [];
@@ -75,13 +80,23 @@ export async function planDownstream(
         ? stage.times
         : timesAfter(stage, schedule, dueUpTo(records.object, now)),
     );
-    const own = origin === name ? scheduleOf(records.object) : schedule;
     const times =
-      name === root
-        ? timesIn(own, backfill.from - 1, backfill.to)
-        : withTimesBetween(dependent, schedule);
-    const stage = { records, times, upstream: before.map((one) => rerunOf(one, backfill.id)) };
-    if (name !== root && times.length > 0) stageRequested(records.object, stage, backfill.id, now);
+      name === root ? firstTimes(records, source, backfill) : withTimesBetween(dependent, schedule);
+    const isRecorded =
+      origin !== name && times.length === 1 && source.past.some(({ tick }) => tick === times[0]);
+    const stage = {
+      records,
+      times,
+      isRecorded,
+      upstream: before.map((one) => rerunOf(one, backfill.id)),
+    };
+    if (name !== root && times.length > 0) {
+      const { body } = stageRequested(records.object, stage, backfill.id, now);
+      if (body === undefined && !hasBackfill(first.object, backfill.id))
+        throw new Refusal(
+          `backfill ${backfill.id} was cancelled in ${root}, and ${name} has gone on without it. Use another --id`,
+        );
+    }
     if (hasDownstream) refuseUnsafe(stage);
     planned.set(name, { ...stage, origin, schedule });
   }
@@ -91,6 +106,28 @@ export async function planDownstream(
 const timesIn = (schedule: Schedule, after: number, to: number): number[] =>
   listTimes(schedule, schedule.next(after), { to, most: MANY_TIMES });
 
+function hasBackfill(object: LockedCronJob, id: string): boolean {
+  const backfill = backfillOf(object);
+  return backfill?.ok === true && backfill.value.id === id;
+}
+
+/** @param source the job that it has its times from, or itself */
+function firstTimes(records: Records, source: Records, backfill: Backfill): number[] {
+  const { from, to } = backfill;
+  const recorded = timesIn(resultsIn(source).times, from - 1, to);
+  if (source !== records) return recorded;
+  const schedule = scheduleFor(backfill, scheduleOf(records.object));
+  const times = timesIn(schedule, from - 1, to);
+  const real = recorded.find((tick) => tick >= (times[0] ?? Infinity));
+  if (schedule.intervalSeconds === null || real === undefined || times.includes(real)) return times;
+  throw new Refusal(
+    `@every counts from --from, so the runs would get other times than they had. Begin at a time of the history: --from ${rfc3339(real)}`,
+  );
+}
+
+const resultsIn = ({ object, ledger, past }: Records): Results =>
+  resultsOf(object, ledger, scheduleOf(object), past.map(lineOf));
+
 /** A backfill has one range. */
 function withTimesBetween(times: readonly number[], schedule: Schedule): number[] {
   const isFixed = times.length > 0 && schedule.intervalSeconds === null;
@@ -99,11 +136,12 @@ function withTimesBetween(times: readonly number[], schedule: Schedule): number[
 }
 
 /** Only its records tell the times of `@every` and `@manual`, and those that a calendar has left. */
-function knownTimes({ object, ledger, past }: Records): Schedule {
+function knownTimes(records: Records): Schedule {
+  const { object } = records;
   const written = scheduleOf(object);
   if (!hasCalendar(object) && !isManual(object.spec) && written.intervalSeconds === null)
     return written;
-  const { times, known } = resultsOf(object, ledger, written, past.map(lineOf));
+  const { times, known } = resultsIn(records);
   const oldest = hasCalendar(object) ? (known[0] ?? Infinity) : -Infinity;
   return { ...written, next: (after) => (after < oldest ? written : times).next(after) };
 }
@@ -160,17 +198,22 @@ function refuseUnsafe({ records: { object, ledger }, times }: Stage): void {
 /** For a later stage that has times. @throws Refusal when it would not start, or would cancel another backfill */
 export function stageRequested(
   object: LockedCronJob,
-  { times, upstream }: Stage,
+  { times, upstream, isRecorded }: Stage,
   id: string,
   now: number,
 ): Change {
-  const earlier = backfillOf(object);
-  if (earlier?.ok === true && earlier.value.id === id) return { text: "requested already" };
+  if (hasBackfill(object, id)) return { text: "requested already" };
   refuseStuck(object);
   refuseToCancel(object, id, now);
   const range = { from: fromFor(object, Math.min(...times)), to: Math.max(...times) };
   const body = {
-    annotations: backfillAnnotations({ id, ...range, policy: "Forbid", upstream }),
+    annotations: backfillAnnotations({
+      id,
+      ...range,
+      policy: "Forbid",
+      upstream,
+      ...(isRecorded && { recorded: true }),
+    }),
     isExact: true,
   } as const;
   const names = upstream.map(({ name }) => name).join(", ");

@@ -30,6 +30,7 @@ import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from ".
 import { commandFor, kubectlIn } from "../reader.ts";
 import { underWay } from "../view/move.ts";
 import { dueUpTo, isMoved } from "../view/moved.ts";
+import { scheduleFor } from "../../domain/ledger/requests-done.ts";
 
 export interface RunNow {
   id: string;
@@ -88,11 +89,13 @@ export function backfillAnnotations(backfill: Backfill): Annotations {
     from: new Date(from).toISOString(),
     to: new Date(to).toISOString(),
   });
-  const { id, policy } = backfill;
+  const { id, policy, recorded } = backfill;
   const upstream = backfill.upstream?.map(({ from, to, ...rest }) =>
     from === backfill.from && to === backfill.to ? rest : { ...rest, ...rangeOf({ from, to }) },
   );
-  return { [BACKFILL_ANNOTATION]: JSON.stringify({ id, ...rangeOf(backfill), policy, upstream }) };
+  return {
+    [BACKFILL_ANNOTATION]: JSON.stringify({ id, ...rangeOf(backfill), policy, upstream, recorded }),
+  };
 }
 
 /** What a new run means for others. */
@@ -198,7 +201,9 @@ export function refuseToCancel(object: LockedCronJob, id: string, now: number): 
   if (hasHiddenTimes(object) && isWaiting !== true) return;
   const { from, to, id: other } = earlier.value;
   const { id: newest, cursor = "" } = object.status?.backfill ?? {};
-  const next = scheduleOf(object).next(newest === other ? Date.parse(cursor) : from - 1);
+  const next = scheduleFor(earlier.value, scheduleOf(object)).next(
+    newest === other ? Date.parse(cursor) : from - 1,
+  );
   if (next === null || next > Math.min(to, dueUpTo(object, now))) return;
   throw new Refusal(
     `backfill ${other} has still to start the runs ${onwards(object, next)}. Wait for them, or cancel them: ` +
@@ -206,8 +211,11 @@ export function refuseToCancel(object: LockedCronJob, id: string, now: number): 
   );
 }
 
-export const cancelBackfill = ({ metadata: { namespace, name } }: LockedCronJob): string =>
-  kubectlIn(namespace, "annotate", "lcj", name, `${BACKFILL_ANNOTATION}-`);
+/** @param later jobs after it, which come first so that they record no miss */
+export const cancelBackfill = (
+  { metadata: { namespace, name } }: LockedCronJob,
+  later: readonly string[] = [],
+): string => kubectlIn(namespace, "annotate", "lcj", ...later, name, `${BACKFILL_ANNOTATION}-`);
 
 /** More are not counted. */
 export const MANY_TIMES = 10_000;

@@ -26,6 +26,7 @@ import {
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
 import { actionsText, choicesFor } from "../view/actions.ts";
+import { catchUpOf } from "../../domain/gates/lateness.ts";
 
 export interface Retry {
   id: string;
@@ -33,7 +34,7 @@ export interface Retry {
   run?: string | undefined;
   /** That run may have finished, and a person has found that it has not. */
   isUnfinished?: boolean;
-  /** `--downstream`: the jobs after it count only the newest run of a time, so a repetition that failed may run again. */
+  /** `--downstream`: the jobs after it count only the newest run of a time, so a repetition without success may run again. */
   hasDownstream?: boolean;
 }
 
@@ -67,13 +68,18 @@ export function retryRequested(
   const { tick } = run;
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
-  const repeatedAt = hasDownstream === true ? same.findLastIndex(isBroken) : 0;
+  const repeatedAt =
+    hasDownstream === true
+      ? same.findLastIndex((one) => isBroken(one) || one.outcome === "Missed")
+      : 0;
   for (const [index, one] of same.entries())
     if (one.outcome !== "Succeeded" || index >= repeatedAt) refuseTwice(object, one);
   refuseDoubt(object, same, isUnfinished === true ? run : undefined);
   refuseListed(records, tick);
   refuseLost(records, same.at(-1) ?? run);
-  if (timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined) {
+  const isRemoved =
+    timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
+  if (isRemoved && !keepsPeriod(object, run)) {
     throw new Refusal(
       `${shownTime(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );
@@ -104,8 +110,21 @@ export function retryRequested(
     ...notesOn(object, run, now),
   ];
   const text = [done, ...notes].join("\n");
-  const annotations = backfillAnnotations({ id, from, to: tick, policy });
+  const annotations = backfillAnnotations({
+    id,
+    from,
+    to: tick,
+    policy,
+    ...(isRemoved && { recorded: true }),
+  });
   return { job, tick, text, notes, body: { annotations, isExact: true } };
+}
+
+/** Each time of such a job has its own work, and no later run does that of one which had ended before the edit. */
+function keepsPeriod(object: LockedCronJob, { tick, reason }: Run): boolean {
+  const { excludes: _, notBefore: __, notAfter: ___, ...spec } = object.spec;
+  const isExcluded = timesIn({ ...object, spec }, tick, tick) !== undefined;
+  return catchUpOf(spec) === "All" && reason !== Reason.ScheduleChanged && !isExcluded;
 }
 
 /** Oldest first. */

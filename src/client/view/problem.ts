@@ -15,7 +15,7 @@ import { disagreement, here } from "./fleet.ts";
 import { unfinishedMove } from "./move.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { causeOfWait } from "./waiting.ts";
-import { manualKindOf } from "../../domain/manual/manual.ts";
+import { manualKindOf, backfillOf, manualJobName } from "../../domain/manual/manual.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
 
 export interface Problem extends Cause {
@@ -181,6 +181,15 @@ export function toldBy(
 const lastFailure = ({ status }: LockedCronJob): Decided | undefined =>
   decisionsOf(status).findLast(({ outcome }) => outcome === "Failed");
 
+/** The Job belongs to a backfill of a whole pipeline. */
+function isInDownstream(object: LockedCronJob, job: string | undefined, tick: number): boolean {
+  const backfill = backfillOf(object);
+  if (backfill?.ok !== true || backfill.value.upstream === undefined) return false;
+  return (
+    job === manualJobName(object.metadata.name, { id: backfill.value.id, kind: "backfill" }, tick)
+  );
+}
+
 function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decided): Problem {
   if (run === undefined) return { reason, text, actions: [] };
   const [job, tick] = [run.job, Date.parse(run.scheduledTime)];
@@ -188,8 +197,12 @@ function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decide
     run.reason === Reason.AlreadyPast ||
     manualKindOf(object.metadata.name, job ?? "") === "trigger";
   const first = beforeRepeat(object, { reason: run.reason, tick });
+  const words = isInDownstream(object, job, tick) && { words: ["--downstream"] };
+  // That repair also repeats this job.
+  if (words && first[0]?.verb === "retry")
+    return { reason, text, job, tick, actions: first.with(0, { ...first[0], ...words }) };
   const purpose = first.length === 0 ? "repeat it" : "repeat it after that";
-  const again = hasNoTime ? TRIGGER : { purpose, verb: "retry", job, tick };
+  const again = hasNoTime ? TRIGGER : { purpose, verb: "retry", job, tick, ...words };
   const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
   // That problem has its own choices.
   const actions = run.reason === Reason.MayHaveFinished ? log : [...log, ...first, again];

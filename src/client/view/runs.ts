@@ -3,7 +3,7 @@ import { keyOf, PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
 import type { Job, LockedCronJob, ScheduleSpec } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { requestOf } from "../../domain/ledger/retries.ts";
-import { cursorOf } from "../../domain/ledger/requests-done.ts";
+import { cursorOf, scheduleFor } from "../../domain/ledger/requests-done.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import { backfillOf, manualJobName, type Backfill } from "../../domain/manual/manual.ts";
 import { parseSpec, type ParseScheduleResult, type Schedule } from "../../domain/schedule/index.ts";
@@ -63,7 +63,9 @@ export function openBackfill({ object, ledger }: Seen, now = 0): OpenBackfill | 
     ledger === undefined
       ? Math.max(parseTime(lastScheduleTime), parseTime(object.metadata.creationTimestamp))
       : ticksFrom(ledger);
-  const next = writtenTimes(object)?.next(cursor ?? from - 1) ?? Infinity;
+  const written = writtenTimes(object);
+  const next =
+    (written && scheduleFor(backfill.value, written).next(cursor ?? from - 1)) ?? Infinity;
   if (next > Math.min(to, Math.max(decided, now))) return undefined;
   const job = manualJobName(object.metadata.name, { id, kind: "backfill" }, next);
   return { ...backfill.value, next, job };

@@ -138,7 +138,7 @@ export function missedWithOthers({ lines, times }: Results, time: number): PastR
   return later?.count === undefined ? undefined : later;
 }
 
-/** A success from before the request to repeat this time. A time that an edit has removed cannot be repeated. */
+/** A success from before the request to repeat this time. A time that an edit has removed is repeated only alone. */
 function isOutdated(
   { hasSameTimes, origin, schedule }: Upstream,
   { tick, token = 0 }: PastRun,
@@ -147,7 +147,7 @@ function isOutdated(
   if (rerun === undefined || tick < rerun.from || tick > rerun.to || token > rerun.token)
     return false;
   const present = origin?.schedule ?? schedule;
-  return hasSameTimes || present === undefined || hasTime(present, tick);
+  return hasSameTimes || rerun.from === rerun.to || present === undefined || hasTime(present, tick);
 }
 
 /** So many ranges fit into a message. */

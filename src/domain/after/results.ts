@@ -10,6 +10,7 @@ import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
 import { previousTime } from "../ledger/period.ts";
+import { timesFrom } from "./graph.ts";
 
 export interface Results {
   owner: LockedCronJob;
@@ -89,6 +90,7 @@ export function resultsOf(
     previous: (tick: number): number | null =>
       (ledger && own && previousTime({ owner, ledger, schedule: own, past: recorded }, tick)) ??
       null,
+    origin: timesFrom(owner.spec) === undefined ? own : own?.origin,
     intervalSeconds: null,
     subMinute: true,
     ...(own !== undefined && schedule === undefined && { isIncomplete: true }),

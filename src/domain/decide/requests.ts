@@ -13,6 +13,7 @@ import {
   openTriggers,
   singleRequests,
   wasDoneBefore,
+  scheduleFor,
 } from "../ledger/requests-done.ts";
 import {
   backfillOf,
@@ -79,7 +80,7 @@ function lostRuns(
   if (range === undefined)
     return hasBegun ? undefined : { first: input.now, last: input.now, count: 1 };
   return rangeOf(
-    schedule,
+    scheduleFor(range, schedule),
     cursor ?? range.from - 1,
     Math.min(range.to, schedule.unmovedAt(input.now)),
   );

@@ -50,7 +50,11 @@ function repairText(progress: Progress): string {
     through === undefined
       ? commandFor(owner.metadata, "retry", "--run", rfc3339(time))
       : backfillText(progress, through);
-  return canBeRepaired(progress) ? `. A trigger does not count. To repair it: ${command}` : "";
+  const keepsPeriod =
+    line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);
+  return canBeRepaired(progress) || keepsPeriod
+    ? `. A trigger does not count. To repair it: ${command}`
+    : "";
 }
 
 /** A job inherits only the times that its origin has a result of. */
@@ -63,7 +67,7 @@ function backfillText({ time, upstream }: Progress, through: number): string {
   return commandFor(origin.owner.metadata, "backfill", ...range, "--downstream", "--dry-run");
 }
 
-/** Only a time of its present schedule can run again. So a trigger cannot. */
+/** A repair is expected only of a time of its present schedule, and so of no trigger. */
 const canBeRepaired = ({ is, time, through, upstream: { schedule } }: Progress): boolean =>
   is === "failed" && (through !== undefined || schedule === undefined || hasTime(schedule, time));
 

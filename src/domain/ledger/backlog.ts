@@ -115,7 +115,9 @@ export function carryOver(
   isWanted: (tick: number) => boolean = () => true,
 ): Edit {
   const { from, schedule } = backlogOf(ledger, old);
-  const [oldNow, editedNow] = [old.unmovedAt(now), edited.unmovedAt(now)];
+  const editedNow = edited.unmovedAt(now);
+  // A time that has passed and waits for its moved run gets a record too, if the edit passes over it.
+  const oldNow = Math.max(old.unmovedAt(now), Math.min(now, editedNow));
   // A time that the edit moves into the past is carried, too.
   const to = Math.max(oldNow, editedNow);
   const oldest = schedule.lastFire(from, to, MAX_CARRIED - 1) ?? schedule.next(from);

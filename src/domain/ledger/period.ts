@@ -12,11 +12,12 @@ import {
   type PastRun,
   type Requested,
 } from "../history/past-run.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { manualKindOf, backfillOf } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, Run } from "./ledger.ts";
 import { isOfTrigger } from "./retries.ts";
 import { restoredAt } from "../restore/review.ts";
+import { scheduleFor } from "./requests-done.ts";
 
 export interface PeriodFacts {
   owner: LockedCronJob;
@@ -68,8 +69,11 @@ export function periodStart(
   if (isOfTrigger(manual)) return undefined;
   const { retries, backfill } = facts.ledger;
   // After a restore, the cursor may stand a millisecond before the next time.
-  if (manual?.kind === "backfill" && backfill?.id === manual.id && backfill.cursor < tick - 1)
-    return Math.max(backfill.cursor, facts.schedule.previous(tick) ?? 0);
+  if (manual?.kind === "backfill" && backfill?.id === manual.id && backfill.cursor < tick - 1) {
+    const asked = backfillOf(facts.owner);
+    const schedule = asked?.ok === true ? scheduleFor(asked.value, facts.schedule) : facts.schedule;
+    return Math.max(backfill.cursor, schedule.previous(tick) ?? 0);
+  }
   return retries?.find((retry) => retry.tick === tick)?.previous ?? previousTime(facts, tick);
 }
 

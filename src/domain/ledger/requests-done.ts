@@ -23,6 +23,7 @@ import {
   type Trigger,
 } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
+import { withListed } from "./backlog.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_DONE = 500;
@@ -131,6 +132,19 @@ export function nextTrigger(owner: LockedCronJob, ledger: Ledger): Trigger | und
   return open.find(({ policy }) => policy === "Override") ?? open[0];
 }
 
+/**
+ * The schedule that a backfill follows. With `--downstream`, a job with inherited times follows their origin, and not its records. So
+ * it has the same periods, and records each time of a backfill that is cancelled there.
+ */
+export function scheduleFor(
+  { from, upstream, recorded }: Pick<Backfill, "from" | "upstream" | "recorded">,
+  own: Schedule,
+): Schedule {
+  const schedule = (upstream && own.listed === undefined ? own.origin : undefined) ?? own;
+  const hasFrom = recorded === true || (schedule !== own && schedule.intervalSeconds !== null);
+  return hasFrom ? withListed([from], from, schedule) : schedule;
+}
+
 /** The backfill of the annotation, and the time that it starts next; undefined when it has none left. */
 export function nextBackfill(
   owner: LockedCronJob,
@@ -143,7 +157,7 @@ export function nextBackfill(
   const cursor = cursorOf(ledger, id);
   if (cursor === undefined && wasDoneBefore(owner, ledger, { kind: "backfill", id }))
     return undefined;
-  const next = schedule.next(cursor ?? from - 1);
+  const next = scheduleFor(backfill.value, schedule).next(cursor ?? from - 1);
   return next === null || next > to ? undefined : { ...backfill.value, next };
 }
 

@@ -53,6 +53,8 @@ export interface Backfill {
   policy: "Forbid" | "Allow";
   /** Of `--downstream`: the jobs in spec.after whose times run again, too. An older release refuses a request with this field. */
   upstream?: readonly Rerun[];
+  /** `from` is a time of the history, and runs although an edit has removed it. An older release refuses this, too. */
+  recorded?: true;
 }
 
 /** Of these times of a job, only a run with a higher token counts. */
@@ -159,13 +161,14 @@ export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefine
   if (text === undefined || text === "") return undefined;
   const refuse = (): Parsed<Backfill> =>
     wrong(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);
-  const { id, from, to, policy = "Forbid", upstream, ...rest } = fieldsOf(text) ?? {};
+  const { id, from, to, policy = "Forbid", upstream, recorded, ...rest } = fieldsOf(text) ?? {};
   const [first, last] = [instantOf(from), instantOf(to)];
   if (typeof id !== "string" || id === "" || id.length > MAX_ID) return refuse();
   if (first === undefined || last === undefined || first > last) return refuse();
   if (policy !== "Forbid" && policy !== "Allow") return refuse();
-  if (Object.keys(rest).length > 0) return refuse();
-  const value: Backfill = { id, from: first, to: last, policy };
+  if (Object.keys(rest).length > 0 || (recorded !== undefined && recorded !== true))
+    return refuse();
+  const value: Backfill = { id, from: first, to: last, policy, ...(recorded && { recorded }) };
   if (upstream === undefined) return { ok: true, value };
   const reruns = Array.isArray(upstream)
     ? upstream.map((one) => rerunOf(one, { from, to }))

@@ -10,7 +10,7 @@ import { backfillOf, triggerOf, type Backfill, type Manual } from "./manual.ts";
 export interface Replaced {
   request: Manual;
   /** Only of a backfill. */
-  range?: Pick<Backfill, "from" | "to">;
+  range?: Omit<Backfill, "id" | "policy">;
   /** No other request has taken its place. */
   isRemoved?: true;
 }
@@ -35,9 +35,9 @@ export function withReplaced(object: LockedCronJob, known: LockedCronJob | undef
     before.push({ request: { kind: "trigger", id: trigger.value.id } });
   }
   if (backfill?.ok === true && mayHaveRunsLeft(backfill.value, object, known)) {
-    const { id, from, to } = backfill.value;
+    const { id, policy: _, ...range } = backfill.value;
     const how = backfillOf(object) === undefined && ({ isRemoved: true } as const);
-    before.push({ request: { kind: "backfill", id }, range: { from, to }, ...how });
+    before.push({ request: { kind: "backfill", id }, range, ...how });
   }
   if (before.length === 0) return object;
   const asked = requestsOf(object);

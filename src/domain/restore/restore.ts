@@ -35,6 +35,7 @@ import {
   wasDoneBefore,
   withDone,
   withRequest,
+  scheduleFor,
 } from "../ledger/requests-done.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -298,7 +299,12 @@ export function holdRequests(before: Ledger, scene: Scene): Ledger {
     const { from, to } = backfill.value;
     const cursor = cursorOf(ledger, request.id) ?? from - 1;
     const held =
-      schedule && rangeOf(schedule, cursor, Math.min(to, Math.max(now, ticksFrom(ledger))));
+      schedule &&
+      rangeOf(
+        scheduleFor(backfill.value, schedule),
+        cursor,
+        Math.min(to, Math.max(now, ticksFrom(ledger))),
+      );
     if (held !== undefined) ledger = withRange(withRequest(ledger, request, to), held, scene);
   }
   return ledger;

@@ -59,6 +59,8 @@ export interface Schedule {
   readonly listed?: readonly number[];
   /** Its ticks come from another job, whose ledger is not known yet. More will follow. */
   readonly isIncomplete?: boolean;
+  /** Its ticks come from another job, through all steps, which has this schedule now. */
+  readonly origin?: Schedule | undefined;
   /** Whether two ticks can be in the same minute. Then the name of a Job must have the second. */
   readonly subMinute: boolean;
   /** Whether it has `L` or `n#k`, which a CronJob cannot have. */

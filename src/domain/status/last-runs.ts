@@ -121,10 +121,15 @@ export function missedAt(owner: LockedCronJob, now: number): number | undefined 
   return missed && Date.parse(missed.time);
 }
 
+/** The repair of an `@at` that had passed is a trigger, which has another time. */
 const hasStartedAgain = (entry: DecisionRecord, all: readonly DecisionRecord[]): boolean =>
   all
     .slice(all.indexOf(entry))
-    .some((later) => later.decision === "Launched" && later.scheduledTime === entry.scheduledTime);
+    .some(
+      (later) =>
+        later.decision === "Launched" &&
+        (later.scheduledTime === entry.scheduledTime || entry.reason === Reason.AlreadyPast),
+    );
 
 /** The newest failed run that may have done its work. Unless a person decides, it is a problem for as long as a lost run, and until a run succeeds. */
 export function runInDoubt(owner: LockedCronJob, now: number): DecisionRecord | undefined {

@@ -7,6 +7,7 @@ import { serializeLedger } from "../../../src/domain/ledger/json.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { factsOf, statusIn, stepIn, type World } from "./world.ts";
+import { carryOver } from "../../../src/domain/ledger/backlog.ts";
 
 const SUNDAY = Date.UTC(2027, 0, 31, 18);
 const [FRIDAY, MONDAY] = [SUNDAY - 48 * HOUR, SUNDAY + 24 * HOUR];
@@ -81,4 +82,18 @@ describe("older releases", () => {
       reason: "FieldsPruned",
     });
   });
+});
+
+it("an edit records a time that waits for its moved run, if it passes over that time", () => {
+  const [old, edited] = ["0 18 L * *", "0 6 L * *"].map((schedule) =>
+    factsOf({ spec: { schedule, businessDays: {} }, ledger: NOTED }),
+  );
+  if (!old?.schedule.ok || !edited?.schedule.ok) throw new Error("a schedule is not valid");
+  const { dropped } = carryOver(
+    old.ledger,
+    old.schedule.schedule,
+    edited.schedule.schedule,
+    MONDAY - HOUR,
+  );
+  expect(dropped).toEqual({ last: SUNDAY, count: 1 });
 });

@@ -98,6 +98,12 @@ describe("a one-time job", () => {
     expect(stepIn(late(ledger)).do).not.toBe("miss");
   });
 
+  it("is no problem any more once it is triggered", () => {
+    const trigger: Entry = { ...miss("Triggered"), decision: "Launched", tick: NOON + MINUTE };
+    const status = statusIn(late({ lastTick: NOON, decisions: [miss("AlreadyPast"), trigger] }));
+    expect(missedAt({ ...factsOf({ spec }).owner, status }, NOON + 2 * MINUTE)).toBeUndefined();
+  });
+
   it.each(["AlreadyPast", "TooLate"])(
     "stays a problem after %s, though its first status came later",
     (reason) => {

@@ -12,7 +12,7 @@ import { specOf } from "../world/spec.ts";
 import { createStage, type Stage, type Tell } from "../world/stage.ts";
 import { BEGIN } from "../world/time.ts";
 import { CREATED_MS, noteErrors } from "../world/world.ts";
-import { dateOf, DAY_MS, DAYS, OPEN_MS, type CalendarPlan, type Times } from "./plan.ts";
+import { dateOf, DAY_MS, DAYS, OPEN_MS, type CalendarPlan, type Times, type Edit } from "./plan.ts";
 
 export interface Start {
   name: string;
@@ -47,6 +47,9 @@ const CALENDAR = { namespace: NAMESPACE, name: "holidays" };
 
 const cronOf = ({ days, second }: Times): string =>
   `${second} 0 12 ${days.map((day) => dateOf(day).getUTCDate()).join()} * *`;
+
+const isEdit = (step: CalendarPlan["steps"][number]): step is Edit =>
+  ["toggleHoliday", "editTimes", "hideCalendar", "deleteLedger"].includes(step.do);
 
 function jobsOf({ times, fails, followers }: CalendarPlan): JobPlan[] {
   const { businessDays } = times;
@@ -123,9 +126,8 @@ export async function playCalendar(plan: CalendarPlan, tell?: Tell): Promise<Cal
     else api.create(resources.configMaps, object as unknown as Stored);
   }
 
-  function act(step: CalendarPlan["steps"][number]): void {
+  function edit(step: Edit): void {
     const now = versions.at(-1)!;
-    say?.(`STEP ${JSON.stringify(step)}`);
     switch (step.do) {
       case "toggleHoliday": {
         const others = now.holidays.filter((day) => day !== step.day);
@@ -145,14 +147,19 @@ export async function playCalendar(plan: CalendarPlan, tell?: Tell): Promise<Cal
         return api.find("configmaps", CALENDAR) && api.delete("configmaps", CALENDAR);
       case "deleteLedger":
         return api.find("ledgers", BILL) && api.delete("ledgers", BILL);
-      case "restore":
-        time.after(step.ageMs + step.downMs, () => versions.push({ ...now, from: time.now }));
-        // The backup may lack the calendar.
-        time.after(step.ageMs + step.downMs + 5_000, writeCalendar);
-        return take(step);
-      default:
-        return take(step);
     }
+  }
+
+  function act(step: CalendarPlan["steps"][number]): void {
+    say?.(`STEP ${JSON.stringify(step)}`);
+    if (isEdit(step)) return edit(step);
+    if (step.do === "restore") {
+      const saved = versions.at(-1)!;
+      time.after(step.ageMs + step.downMs, () => versions.push({ ...saved, from: time.now }));
+      // The backup may lack the calendar.
+      time.after(step.ageMs + step.downMs + 5_000, writeCalendar);
+    }
+    take(step);
   }
 
   writeCalendar();
