@@ -49,9 +49,9 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
   const written = schedule.previous(tick) ?? undefined;
   if (recorded === 0) return written;
   if (written === undefined || written <= recorded) return recorded;
-  // The two runs followed each other.
   const tokenOf = (time: number): number =>
     [...lines, ...runs].find((run) => run.tick === time)?.token ?? NaN;
+  // The two runs followed each other.
   if (tokenOf(recorded) + 1 === tokenOf(tick)) return recorded;
   // The schedule has a time that the records lack. Either it is from before an edit, and never was one, or it has no line of its own.
   const { count = 1 } = lines.find((run) => run.tick >= written && endsPeriod(run)) ?? {};
@@ -85,8 +85,10 @@ export function needsHistory(
   const { anchor, backfill, past = { count: 0, lines: [] } } = ledger;
   if (manual?.kind !== "backfill" || backfill?.id === manual.id || past.count <= past.lines.length)
     return false;
+  const mayBeEdited =
+    anchor !== Date.parse(owner.metadata.creationTimestamp) || ledger.formerOwners !== undefined;
   return (
-    (schedule.previous(tick) ?? 0) <= anchor ||
+    (mayBeEdited && (schedule.previous(tick) ?? 0) <= anchor) ||
     owner.spec.excludes !== undefined ||
     owner.spec.onScheduleChange === "CatchUp"
   );

@@ -78,27 +78,7 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
     const why = whyNot({ ...retry, manual: requestOf(retry) }, loss);
     if (why !== undefined) ledger = holdRetry(ledger, retry, scene);
   }
-  if (mark?.moved === true && ledger.moved !== true) {
-    ledger = {
-      ...ledger,
-      moved: true,
-      anchor: Math.min(ledger.anchor, mark.gaps?.until ?? mark.settled),
-    };
-  }
-  if (mark !== undefined) {
-    // A lost edit may have passed over moved times that were still to come. No run has their period, so a person decides.
-    const isEdited = ledger.moved === true && mark.schedule !== shortSchedule(ledger.schedule);
-    const sure = isEdited ? Math.min(mark.settled, mark.launched) : mark.settled;
-    ledger = passOver(ledger, (s, from) => s.lastFire(from, sure), Reason.Restored, scene);
-    ledger = passOver(
-      ledger,
-      (s, from) => s.lastFire(from, Math.max(mark.settled, mark.tried)),
-      Reason.MayHaveRun,
-      scene,
-    );
-    ledger = withFacts(ledger, mark, scene.owner);
-    ledger = withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
-  }
+  if (mark !== undefined) ledger = upToMark(ledger, mark, scene);
   if (unknownUntil === undefined) return ledger;
   const { spec } = scene.owner;
   const isMoved =
@@ -107,6 +87,21 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
   return isMoved
     ? { ...passOverDue(ledger, unknownUntil, scene), unknownUntil }
     : holdDue(ledger, unknownUntil, scene);
+}
+
+function upToMark(before: Ledger, mark: Mark, scene: Scene): Ledger {
+  const { settled, launched, tried, gaps } = mark;
+  // Only the mark has an anchor that is an unmoved time.
+  const anchor = Math.min(before.anchor, gaps?.until ?? settled);
+  let ledger: Ledger =
+    mark.moved === true && before.moved !== true ? { ...before, moved: true, anchor } : before;
+  // A lost edit may have passed over moved times that were still to come. No run has their period, so a person decides.
+  const isEdited = ledger.moved === true && mark.schedule !== shortSchedule(ledger.schedule);
+  const [sure, last] = [isEdited ? Math.min(settled, launched) : settled, Math.max(settled, tried)];
+  ledger = passOver(ledger, (s, from) => s.lastFire(from, sure), Reason.Restored, scene);
+  ledger = passOver(ledger, (s, from) => s.lastFire(from, last), Reason.MayHaveRun, scene);
+  ledger = withFacts(ledger, mark, scene.owner);
+  return withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
 }
 
 const passOverDue = (ledger: Ledger, until: number, scene: Scene): Ledger =>

@@ -173,8 +173,8 @@ function nextDeadline(facts: KnownFacts): SuccessCheck["deadline"] {
 function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | null {
   const { owner, ledger, schedule, now } = facts;
   const stored = parseTime(owner.status?.successDeadline?.scheduledTime);
-  // The stored time was not due yet, so no earlier one was open. An edit may have changed it.
   const succeeded = newestSucceededTime(facts);
+  // The stored time was not due yet, so no earlier one was open. An edit may have changed it.
   if (stored > succeeded && schedule.movedAt(stored) > now)
     return timeAfter(Math.max(schedule.unmovedAt(now), succeeded), facts);
   if (stored > succeeded) return stored;

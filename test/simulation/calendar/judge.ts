@@ -48,7 +48,8 @@ export function judgeCalendar(
       ) === true;
   const restore = plan.steps.find((step) => step.do === "restore");
   const losesResults =
-    restore !== undefined || plan.steps.some((step) => step.do === "deleteLedger");
+    restore !== undefined ||
+    plan.steps.some((step) => step.do === "deleteLedger" || step.do === "recreate");
   /** What a replica may have acted on, and until when. Its watches of the job and of the calendar lag independently. */
   const lagging = versions.map((one, i) => ({
     ...one,

@@ -33,7 +33,7 @@ export type Edit = { at: number } & (
   | { do: "toggleHoliday"; day: number }
   | { do: "editTimes"; times: Times }
   | { do: "hideCalendar"; forMs: number }
-  | { do: "deleteLedger" }
+  | { do: "deleteLedger" | "recreate" }
 );
 
 export interface CalendarPlan {
@@ -98,6 +98,8 @@ export function calendarPlanOf(seed: number): CalendarPlan {
       forMs: between(3_000, 15_000),
     });
   if (chance(0.1)) edits.push({ do: "deleteLedger", at: moment() });
+  const hasRestore = chance(0.3);
+  if (!hasRestore && chance(0.15)) edits.push({ do: "recreate", at: moment() });
   const steps = [...faults, ...edits];
   return {
     seed,
@@ -106,7 +108,7 @@ export function calendarPlanOf(seed: number): CalendarPlan {
     holidays: NEAR_DAYS.filter(() => chance(0.12)),
     fails: chance(0.3),
     followers: (["mail", "sum"] as const).filter(() => chance(0.4)),
-    steps: chance(0.3) ? withRestore(frame, steps) : steps,
+    steps: hasRestore ? withRestore(frame, steps) : steps,
   };
 }
 

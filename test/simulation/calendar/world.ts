@@ -49,7 +49,7 @@ const cronOf = ({ days, second }: Times): string =>
   `${second} 0 12 ${days.map((day) => dateOf(day).getUTCDate()).join()} * *`;
 
 const isEdit = (step: CalendarPlan["steps"][number]): step is Edit =>
-  ["toggleHoliday", "editTimes", "hideCalendar", "deleteLedger"].includes(step.do);
+  ["toggleHoliday", "editTimes", "hideCalendar", "deleteLedger", "recreate"].includes(step.do);
 
 function jobsOf({ times, fails, followers }: CalendarPlan): JobPlan[] {
   const { businessDays } = times;
@@ -145,6 +145,11 @@ export async function playCalendar(plan: CalendarPlan, tell?: Tell): Promise<Cal
       case "hideCalendar":
         time.after(step.forMs, writeCalendar);
         return api.find("configmaps", CALENDAR) && api.delete("configmaps", CALENDAR);
+      case "recreate": {
+        const { spec } = api.get("lockedcronjobs", BILL);
+        api.delete("lockedcronjobs", BILL);
+        return void api.create(resources.lockedCronJobs, { metadata: { ...BILL }, spec } as Stored);
+      }
       case "deleteLedger":
         return api.find("ledgers", BILL) && api.delete("ledgers", BILL);
     }
