@@ -100,6 +100,11 @@ function upToMark(before: Ledger, mark: Mark, scene: Scene): Ledger {
   const [sure, last] = [isEdited ? Math.min(settled, launched) : settled, Math.max(settled, tried)];
   ledger = passOver(ledger, (s, from) => s.lastFire(from, sure), Reason.Restored, scene);
   ledger = passOver(ledger, (s, from) => s.lastFire(from, last), Reason.MayHaveRun, scene);
+  // A time that only the lost schedule has. The next period must not cover it again.
+  if (isEdited && tried > Math.max(launched, ledger.lastTick)) {
+    const entry = entryFor(tried, Reason.MayHaveRun, `run ${rfc3339(tried)} was`, scene);
+    ledger = record(ledger, entry, { first: tried, count: 1 }, scene);
+  }
   ledger = withFacts(ledger, mark, scene.owner);
   return withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
 }
