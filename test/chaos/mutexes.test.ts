@@ -175,7 +175,11 @@ describe.concurrent("runs that share a mutex", () => {
     await lab.create("holder", { lock, job: NEVER_FINISHES });
     const [held] = await lab.seen.created("holder", 1);
     expect(await lab.violationsAtEnd("holder")).toEqual([]);
-    await lab.create("waiter", { lock: { ...lock, onQuorumLoss: "Wait" } });
+    // With Forbid, the next second could end the claim before it has asked Redis.
+    await lab.create("waiter", {
+      concurrencyPolicy: "Queue",
+      lock: { ...lock, onQuorumLoss: "Wait" },
+    });
     const waitsFor = (reason: string) =>
       lab.seen.until(`it waits: ${reason}`, () =>
         lab.seen.ledger("waiter")?.runs.find(({ waiting }) => waiting?.on?.reason === reason),

@@ -25,7 +25,7 @@ const POD = "spec.jobTemplate.spec.template.spec";
 const FIVE_FIELDS =
   "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of " +
   "@yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, " +
-  "@at and a time such as 2027-01-04T06:00:00Z, or @manual";
+  "@at and a time such as 2027-01-04 06:00 or 2027-01-04T06:00:00Z, or @manual";
 
 describe("an invalid manifest is refused, naming the field and what is wrong", () => {
   const schedule =

@@ -388,8 +388,9 @@ function columns(line: string | undefined): string[] {
 
 describe("the examples", () => {
   const files = readdirSync(EXAMPLES, { recursive: true, encoding: "utf8" }).filter(
-    // That of Kustomize has no object in it.
-    (file) => file.endsWith(".yaml") && !file.startsWith("kustomize"),
+    // That of Kustomize has no object in it, and a calendar has no pods.
+    (file) =>
+      file.endsWith(".yaml") && !file.startsWith("kustomize") && !file.endsWith("holidays.yaml"),
   );
 
   test.each(files)(

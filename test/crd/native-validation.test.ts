@@ -25,7 +25,7 @@ const POD = `${JOB}.template.spec`;
 const FORMS =
   "expected exactly 5 fields (minute, hour, day of month, month, day of week), 6 with the second first, one of " +
   "@yearly, @annually, @monthly, @weekly, @daily, @midnight, @hourly, @every and a duration such as 1h30m, " +
-  "@at and a time such as 2027-01-04T06:00:00Z, or @manual";
+  "@at and a time such as 2027-01-04 06:00 or 2027-01-04T06:00:00Z, or @manual";
 
 /** What the API server says of a CronJob, and, where that is something else, of a LockedCronJob. */
 type Row = [mistake: string, change: (m: Manifest) => void, native: string[], ours?: string[]];
