@@ -196,10 +196,10 @@ export function resultOfAll(
 }
 
 function mayHaveRun(upstream: Upstream, time: number): boolean {
-  const { origin = upstream, owner, lines } = upstream;
+  const { origin = upstream, owner, ledger, lines } = upstream;
   const line = lines.get(time) ?? missedWithOthers(origin, time);
   return line === undefined
-    ? time > Date.parse(owner.metadata.creationTimestamp)
+    ? time > Date.parse(owner.metadata.creationTimestamp) || ledger?.formerOwners !== undefined
     : isLostInRestore(line.reason);
 }
 
