@@ -120,11 +120,15 @@ export const restore: Step<
   return recordRestore(context, input, { ...asRestored(held, scene), token }, scene);
 };
 
-export const noteMoves: Step<"noteMoves", Writes | Schedules> = async (context, input) => {
+export const noteMoves: Step<"noteMoves", Writes | Schedules> = async (
+  context,
+  input,
+  { inherited },
+) => {
   const { key, owner, calendar } = input;
   if (owner === undefined || calendar?.ok !== true) return decideAgain("the schedule has changed");
   const scene = { ...sceneOf(context, key, owner, []), schedule: calendar.schedule };
-  const ledger = withMoves(input.ledger, scene);
+  const ledger = withMoves(input.ledger, scene, inherited);
   return ledger.mayHaveRun === input.ledger.mayHaveRun
     ? commit(context, input, ledger, "noted")
     : recordRestore(context, input, ledger, scene);

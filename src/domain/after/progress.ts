@@ -73,7 +73,9 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
   if (retry !== undefined) return `has failed ${run}, and tries again at ${rfc3339(retry.at)}`;
   if (isInBackfill(upstream, time)) return `has still to start ${run} for a backfill`;
   if (schedule === undefined) {
-    return hasSameTimes && upstream.lines.has(time)
+    // Only the calendar tells where a first period begins.
+    const lacksPeriod = owner.spec.excludes !== undefined && upstream.times.previous(time) === null;
+    return hasSameTimes && upstream.lines.has(time) && !lacksPeriod
       ? undefined
       : "has a schedule that is not valid, or was just edited";
   }

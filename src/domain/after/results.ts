@@ -88,7 +88,8 @@ export function resultsOf(
     countFires,
     // The jobs with these times get the same periods.
     previous: (tick: number): number | null =>
-      (ledger && own && previousTime({ owner, ledger, schedule: own, past: recorded }, tick)) ??
+      (ledger &&
+        previousTime({ owner, ledger, schedule: own ?? NO_TIMES, past: recorded }, tick)) ??
       null,
     origin: timesFrom(owner.spec) === undefined ? own : own?.origin,
     intervalSeconds: null,

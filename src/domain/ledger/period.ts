@@ -16,7 +16,7 @@ import { manualKindOf, backfillOf } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, Run } from "./ledger.ts";
 import { isOfTrigger } from "./retries.ts";
-import { restoredAt } from "../restore/review.ts";
+import { restoredAt, isLostInRestore } from "../restore/review.ts";
 import { scheduleFor } from "./requests-done.ts";
 
 export interface PeriodFacts {
@@ -146,6 +146,9 @@ export function lastSuccessBefore(
   );
   const hasAllSince = (run: PastRun): boolean =>
     hasNewest && isScheduled(owner, run) && endOf(run) > restoredAt(ledger);
-  const isKnown = newest < tick || time === previous || successes.some(hasAllSince);
+  const hasGap =
+    past.some((run) => run.tick > time && isLostInRestore(run.reason)) ||
+    (previous !== undefined && past.every((run) => run.tick !== previous));
+  const isKnown = newest < tick || time === previous || (!hasGap && successes.some(hasAllSince));
   return time > 0 && isKnown ? time : undefined;
 }

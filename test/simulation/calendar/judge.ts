@@ -110,8 +110,7 @@ export function judgeCalendar(
 
   // Each time that all versions have must run, unless it was due before the job existed.
   const wanted = timesIn(plan.times).filter(
-    (time) =>
-      dueAt(versions[0]!, time) > CREATED_AT && versions.every((one) => dueAt(one, time) > 0),
+    (time) => dueAt(versions[0]!, time) > CREATED_AT && spans.every((one) => dueAt(one, time) > 0),
   );
   const isCalm = (day: number): boolean =>
     plan.steps.every(
