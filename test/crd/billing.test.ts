@@ -9,6 +9,7 @@ import { until } from "../../tools/until.ts";
 import { describeInAll } from "../harness/long.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import { LASTING, locked, openSite, SUCCEEDING, type Site } from "../takeover/site.ts";
+import { showsNoBackfill } from "../harness/backfills.ts";
 
 let site: Site;
 beforeAll(async () => {
@@ -57,9 +58,7 @@ async function ask(...argv: string[]): Promise<string> {
     const { items } = await site.client.list(resources.lockedCronJobs, {
       namespace: site.namespace,
     });
-    return items
-      .filter(({ metadata }) => metadata.name[0] === argv[1]![0])
-      .every(({ status }) => status?.waiting === undefined);
+    return items.filter(({ metadata }) => metadata.name[0] === argv[1]![0]).every(showsNoBackfill);
   });
   const { code, out, error } = await site.command(...argv);
   expect(code === 0 ? "" : error).toBe("");
@@ -276,9 +275,8 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       await backfill(1, 743);
       for (const count of [250, 500, 743]) await outcomes("hours", count, own);
       expect(await outcomes("month", 1, own)).toEqual(["Missed"]);
-      await until(
-        "the status has the end",
-        async () => (await own.get("hours")).status?.backfill?.cursor === hour(743),
+      await until("the status has the end", async () =>
+        [await own.get("hours"), await own.get("month")].every(showsNoBackfill),
       );
       await first.stop();
       await own.replica("b");
