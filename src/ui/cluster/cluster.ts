@@ -32,6 +32,8 @@ export interface Cluster {
   readonly presenceOf: (object: LockedCronJob, now: number) => Presence;
   /** Wall clock, ms; changes each second. */
   readonly now: ReadonlySignal<number>;
+  /** The template of links to the company's log system: see client/view/log-link.ts. */
+  readonly logsUrl?: string | undefined;
   close(): void;
 }
 
