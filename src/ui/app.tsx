@@ -31,9 +31,11 @@ interface Props {
   context: string;
   /** Lets the person choose another namespace. Without it, the command line does that. */
   chooser?: ComponentChildren;
+  /** Who is signed in, and the way to sign out. */
+  account?: ComponentChildren;
 }
 
-export function App({ cluster, context, chooser }: Props) {
+export function App({ cluster, context, chooser, account }: Props) {
   const [first] = view.value.path;
   return (
     <ClusterProvider value={cluster}>
@@ -52,6 +54,7 @@ export function App({ cluster, context, chooser }: Props) {
         <span class="context">
           {context}, times in {timeZone}
         </span>
+        {account && <div class="account">{account}</div>}
       </header>
       <main>
         <Connection

@@ -98,9 +98,9 @@ async function serve(
   return `http://${line.split(" ").at(-1)}/page/`;
 }
 
-/** By the commands of docs/daily-use.md. Of `make package`, only the part for Headlamp has run. */
+/** By the commands of docs/headlamp.md. Of `make package`, only the part for Headlamp has run. */
 async function installOn(system: string): Promise<void> {
-  const block = blocksOf("docs/daily-use.md").find(({ section }) => section === "In Headlamp");
+  const block = blocksOf("docs/headlamp.md").find(({ section }) => section === "The desktop app");
   const script = `make() { test "$*" = package; }; uname() { echo ${system}; }\n${block?.text}`;
   await run("sh", ["-euc", script], { cwd: home, env: { HOME: home } });
 }
@@ -178,4 +178,15 @@ it("takes that namespace from the settings of Headlamp, or from a shared address
   await page.reload();
   await page.getByRole("link", { name: "first" }).first().waitFor();
   expect(await chooserOf(page).inputValue()).toBe(TEAM);
+});
+
+it("follows a link into another namespace, and says that it is forbidden", async () => {
+  const page = await open(`#/jobs/${TEAM}/first`, addressOfViewer);
+  await page.getByRole("heading", { name: "first" }).waitFor();
+  await page.goto(`${addressOfViewer}#/jobs/other/first`);
+  await page.getByText("cannot read the LockedCronJobs in namespace other").waitFor();
+  await chooserOf(page).fill(TEAM);
+  await page.getByRole("button", { name: "Show" }).click();
+  await page.getByRole("link", { name: "first" }).first().waitFor();
+  expect(await hashOf(page)).toBe("#/");
 });

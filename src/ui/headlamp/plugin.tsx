@@ -5,7 +5,8 @@ import { followAddress, readAddress } from "../address.ts";
 import { App } from "../app.tsx";
 import { openCluster, type Cluster } from "../cluster/cluster.ts";
 import { standIn } from "../tree.ts";
-import { firstNamespace, NamespaceChooser } from "./namespace.tsx";
+import { firstNamespace, NamespaceChooser } from "../parts/namespace.tsx";
+import { namespacesInSettings } from "./settings.ts";
 import { createHeadlampTransport } from "./transport.ts";
 import { timeText } from "../parts/time.tsx";
 import { setReader } from "../../client/reader.ts";
@@ -47,6 +48,7 @@ function show(place: HTMLElement, cluster: string): () => void {
   followAddress(BEHIND_HASH.exec(location.hash)?.[1]);
   setReader(() => ({ context: cluster, timeText }));
   const transport = createHeadlampTransport(ApiProxy, cluster);
+  const choices = { cluster, suggested: namespacesInSettings(cluster) };
   let [opened, isOver] = [undefined as Cluster | undefined, false];
 
   function close(): void {
@@ -60,7 +62,7 @@ function show(place: HTMLElement, cluster: string): () => void {
     close();
     opened = openCluster(transport, namespace);
     const chooser = namespace !== undefined && (
-      <NamespaceChooser cluster={cluster} namespace={namespace} onChoose={open} />
+      <NamespaceChooser {...choices} namespace={namespace} onChoose={open} />
     );
     render(<App cluster={opened} context={cluster} chooser={chooser} />, root);
   }
@@ -68,7 +70,7 @@ function show(place: HTMLElement, cluster: string): () => void {
   // Without an answer, the views say what is wrong with the connection.
   void seesAll(transport)
     .catch(() => true)
-    .then((isAll) => open(isAll ? undefined : firstNamespace(cluster)));
+    .then((isAll) => open(isAll ? undefined : firstNamespace(choices)));
   return () => {
     isOver = true;
     close();
