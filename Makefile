@@ -76,7 +76,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-lock ## all of them, one after the other (about two hours; results in bench/out)
+bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-ui bench-lock ## all of them, one after the other (about two hours; results in bench/out)
 
 .PHONY: bench-whole-life
 bench-whole-life: setup ## the main benchmark: what a run costs over its whole life, beside CronJob (bench/out/whole-life.json)
@@ -97,6 +97,10 @@ bench-marks: setup ## tick to Job, with and without the marks in Redis (bench/ou
 .PHONY: bench-coordination
 bench-coordination: setup ## from the end of a job or a free slot to the next Job, and requests with 1,000 waiters (bench/out/coordination.json)
 	@node bench/coordination.ts $(BENCH)
+
+.PHONY: bench-ui
+bench-ui: setup ## the first view of the web UI, local and in the cluster, and the server's memory with 20 tabs (bench/out/ui.json)
+	@node bench/ui.ts $(BENCH)
 
 .PHONY: bench-fair
 bench-fair: setup ## how late a run is while another namespace has 10,000 due runs or broken objects (bench/out/fair.json)

@@ -102,6 +102,8 @@ rbac:
   create: true
   # -- Lets everybody with the built-in roles `view`, `edit` and `admin` use LockedCronJobs in the same way.
   aggregate: true
+  # -- Creates the ClusterRole `lockedcron-operate`, which may run jobs but not edit them. It needs `admissionPolicy.enabled`. See docs/team.md.
+  operate: true
   # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade from the Lease release needs it, see docs/upgrade.md. `auto`: if Helm finds signs of that release in the cluster. With Argo CD or `helm template`, set `true` for that upgrade.
   leaseMigration: auto
   # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it.
@@ -111,7 +113,7 @@ rbac:
 takeoverByLabel: false
 
 admissionPolicy:
-  # -- Refuses the scheduled Jobs of each CronJob that is taken over. `auto`: if the chart installs the CRDs, or a ClusterRole for the operator.
+  # -- Refuses the scheduled Jobs of each CronJob that is taken over, limits the role `lockedcron-operate`, and checks the user's name in a request. `auto`: if the chart installs the CRDs, or a ClusterRole for the operator.
   enabled: auto
 
 # -- Requests and limits of the operator. A higher memory limit also gives it a larger heap.
@@ -207,6 +209,58 @@ networkPolicy:
   redisFrom: []
   # -- Peers of a NetworkPolicy that may read `/metrics`. If empty: all.
   metricsFrom: []
+
+ui:
+  # -- Serves the web UI in the cluster, with a login. It needs `url`, `existingSecret`, `oidc.issuer`, `oidc.clientId` and `groups`. See docs/team.md.
+  enabled: false
+  # -- The address that people open, such as `https://ops.example.com/cron`. The chart's alerts link to it.
+  url: ""
+  # -- Your Secret with the keys `client-secret` and `cookie-secret`.
+  existingSecret: ""
+  oidc:
+    # -- Issuer of your OpenID Connect provider.
+    issuer: ""
+    # -- ID of the client there. Its redirect URI is `ui.url` with `/callback`.
+    clientId: ""
+    # -- Scopes beside `openid`. If empty: those of `email`, `profile` and `groups` that the provider lists.
+    scopes: []
+    # -- The claim with the name for the history. Choose one that users cannot edit.
+    nameClaim: email
+    # -- The claim with the groups.
+    groupsClaim: groups
+    # -- ConfigMap with the key `ca.crt`, if the provider has a private certificate authority.
+    caConfigMap: ""
+  # -- The groups that may sign in, such as `{name: billing, role: operate, namespaces: [billing]}`. `role` is `operate` or `read`, and `["*"]` stands for all namespaces. Without a role, bind the group `lockedcron:NAME` yourself.
+  groups: []
+  # -- Address of a run in your log system, with `{namespace}`, `{name}`, `{job}`, `{from}`, `{to}`, `{fromMs}` or `{toMs}`.
+  logsUrl: ""
+  # -- Replicas of the UI. They have the operator's image, security context, `nodeSelector` and `tolerations`.
+  replicas: 2
+  # -- Requests and limits of the UI.
+  resources:
+    requests:
+      cpu: 20m
+      memory: 128Mi
+    limits:
+      memory: 256Mi
+  # -- More environment variables. To reach the provider through a proxy, set `HTTPS_PROXY` and `NODE_USE_ENV_PROXY=1`.
+  extraEnv: []
+  # -- Annotations for the UI's pods.
+  podAnnotations: {}
+  # -- Annotations of the UI's Service.
+  serviceAnnotations: {}
+  ingress:
+    # -- Creates an Ingress for the host and path of `ui.url`.
+    enabled: false
+    # -- Its IngressClass. If empty: the default of the cluster.
+    className: ""
+    # -- Its annotations.
+    annotations: {}
+    # -- Secret with the certificate of the host. If empty: the controller must have one.
+    tlsSecret: ""
+  httpRoute:
+    # -- Gateways, such as `{name: public, namespace: gateways}`. With any, the chart creates an HTTPRoute for the host and path of `ui.url`.
+    parentRefs: []
 
 uninstallHook:
   # -- Cleans up after `helm uninstall`. Without it, finalizers can keep Jobs and namespaces from being deleted.

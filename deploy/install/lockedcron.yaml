@@ -275,6 +275,65 @@ data:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  name: lockedcron-operate
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.2.0
+  annotations:
+    argocd.argoproj.io/sync-wave: "1"
+rules:
+  - apiGroups:
+      - lockedcron.io
+    resources:
+      - lockedcronjobs
+      - lockedcronjobs/status
+      - ledgers
+      - histories
+      - mutexes
+      - takeovers
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - batch
+    resources:
+      - jobs
+      - cronjobs
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - ""
+    resources:
+      - pods
+      - events
+    verbs:
+      - get
+      - list
+      - watch
+  - apiGroups:
+      - ""
+    resources:
+      - pods/log
+    verbs:
+      - get
+  - apiGroups:
+      - lockedcron.io
+    resources:
+      - lockedcronjobs
+    verbs:
+      - patch
+      - operate
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
   name: lockedcron-operator
   labels:
     app.kubernetes.io/component: operator
@@ -441,6 +500,12 @@ rules:
       - patch
       - delete
       - deletecollection
+  - apiGroups:
+      - lockedcron.io
+    resources:
+      - lockedcronjobs
+    verbs:
+      - operate
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -1193,6 +1258,100 @@ spec:
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: lockedcron-requester
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.2.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups:
+          - lockedcron.io
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+        resources:
+          - lockedcronjobs
+        scope: Namespaced
+  variables:
+    - name: now
+      expression: dyn(object).metadata.?annotations.orValue({})
+    - name: before
+      expression: dyn(oldObject).metadata.?annotations.orValue({})
+    - name: changed
+      expression: (variables.now.filter(k, !(k in variables.before) || variables.now[k] != variables.before[k]) + variables.before.filter(k, !(k in variables.now)))
+    - name: user
+      expression: "request.userInfo.username == 'lockedcron:ui' && has(request.userInfo.extra) && 'lockedcron.io/person' in request.userInfo.extra ? request.userInfo.extra['lockedcron.io/person'][0] : request.userInfo.username"
+    - name: forged
+      expression: variables.changed.filter(k, k in variables.now && (k.startsWith('lockedcron.io/trigger.') && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) || k == 'lockedcron.io/backfill-by' && variables.now[k].startsWith('{"uid":"' + dyn(oldObject).metadata.uid + '"')) && !variables.now[k].endsWith(',"user":' + strings.quote(variables.user) + '}'))
+  validations:
+    - expression: size(variables.forged) == 0
+      messageExpression: "'the annotation ' + variables.forged[0] + ' names another user than ' + variables.user + '. Leave it out'"
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: lockedcron-operate
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.2.0
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - apiGroups:
+          - lockedcron.io
+        apiVersions:
+          - "*"
+        operations:
+          - UPDATE
+        resources:
+          - lockedcronjobs
+        scope: Namespaced
+  matchConditions:
+    - name: no-editor
+      expression: "!authorizer.requestResource.check('update').allowed()"
+    - name: operates
+      expression: authorizer.requestResource.check('operate').allowed() || !authorizer.requestResource.check('patch').allowed()
+  variables:
+    - name: now
+      expression: dyn(object).metadata.?annotations.orValue({})
+    - name: before
+      expression: dyn(oldObject).metadata.?annotations.orValue({})
+    - name: changed
+      expression: (variables.now.filter(k, !(k in variables.before) || variables.now[k] != variables.before[k]) + variables.before.filter(k, !(k in variables.now)))
+    - name: refused
+      expression: variables.changed.filter(k, !k.matches('^lockedcron[.]io/(trigger|trigger[.].+|trigger-policy|trigger-by|backfill|backfill-by|stop|resume|suspend-note|deployed)$')).map(k, 'the annotation ' + k) + (dyn(object).spec.filter(k, !(k in dyn(oldObject).spec) || dyn(object).spec[k] != dyn(oldObject).spec[k]) + dyn(oldObject).spec.filter(k, !(k in dyn(object).spec))) .filter(k, !(k in ['suspend', 'suspendUntil'])).map(k, 'spec.' + k) + (dyn(object).metadata.filter(k, !(k in dyn(oldObject).metadata) || dyn(object).metadata[k] != dyn(oldObject).metadata[k]) + dyn(oldObject).metadata.filter(k, !(k in dyn(object).metadata))) .filter(k, !(k in ['annotations', 'generation', 'managedFields', 'resourceVersion'])).map(k, 'metadata.' + k)
+    - name: applied
+      expression: "[dyn(object), dyn(oldObject)].map(o, o.metadata.?managedFields.orValue([]).filter(e, e.operation == 'Apply').map(e, [dyn(e.manager), dyn( e.?fieldsV1[?'f:spec'].orValue({}).filter(k, !(k in ['.', 'f:suspend', 'f:suspendUntil'])).map(k, dyn({k: e.fieldsV1['f:spec'][k]})) + e.?fieldsV1[?'f:metadata'].orValue({}).filter(k, k != 'f:annotations').map(k, dyn({k: e.fieldsV1['f:metadata'][k]})) + e.?fieldsV1[?'f:metadata'][?'f:annotations'].orValue({}).filter(k, !k.matches('^([.]|f:lockedcron[.]io/(trigger|trigger[.].+|trigger-policy|trigger-by|backfill|backfill-by|stop|resume|suspend-note|deployed))$')).map(k, dyn(k)))]))"
+  validations:
+    - expression: size(variables.refused) == 0
+      messageExpression: "'your role may trigger, stop, retry, backfill, suspend and resume, but not change ' + variables.refused[0] + '. Ask someone who may edit this LockedCronJob'"
+      reason: Forbidden
+    - expression: "[0, 1].all(i, variables.applied[i].all(a, a[1].all(field, variables.applied[1 - i].exists(b, a[0] == b[0] && field in b[1]))))"
+      message: your role may not change which tool owns a field (metadata.managedFields). Send only the request, with kubectl annotate or kubectl patch
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: lockedcron-takeover
@@ -1245,3 +1404,35 @@ spec:
   paramRef:
     selector: {}
     parameterNotFoundAction: Allow
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: lockedcron-requester
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.2.0
+spec:
+  policyName: lockedcron-requester
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: lockedcron-operate
+  labels:
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/instance: lockedcron
+    app.kubernetes.io/managed-by: kubectl
+    app.kubernetes.io/name: lockedcron
+    app.kubernetes.io/part-of: lockedcron
+    app.kubernetes.io/version: 0.2.0
+spec:
+  policyName: lockedcron-operate
+  validationActions:
+    - Deny

@@ -15,6 +15,11 @@ export const TAKEOVER_KIND = "Takeover";
 /** The default namespace of the operator. */
 export const OPERATOR_NAMESPACE = "lockedcron-system";
 
+/** The web UI in the cluster acts as this user, with the groups of a login behind this prefix, and its name in this extra. */
+export const UI_USER = "lockedcron:ui";
+export const UI_GROUP_PREFIX = "lockedcron:";
+export const PERSON_EXTRA = `${GROUP}/person`;
+
 /** On Jobs and their pods: the name of the LockedCronJob. The operator selects them by it. */
 export const NAME_LABEL = `${GROUP}/name`;
 /** On the pods of a run with spec.retry: the number of its try. The operator watches only these pods. */

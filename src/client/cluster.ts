@@ -27,18 +27,22 @@ export async function writeChange(
   body: NonNullable<Change["body"]>,
   fieldManager: string,
 ): Promise<LockedCronJob> {
-  const asked = await withUser(client, body.annotations);
+  const asked = await withUser(client, body.annotations, object.metadata.uid);
   const annotations = { ...asked, ...deployedAnnotation(object, body) };
   const patch = { type: "merge", body: patchOf(object, { ...body, annotations }) } as const;
   return client.patch(resources.lockedCronJobs, object.metadata, patch, { fieldManager });
 }
 
 /** If the annotations of a patch ask for a manual run, they also get the name of the user. */
-export async function withUser(client: KubeClient, patch: Annotations): Promise<Annotations> {
+export async function withUser(
+  client: KubeClient,
+  patch: Annotations,
+  uid?: string,
+): Promise<Annotations> {
   const set = Object.entries(patch).filter((entry): entry is [string, string] => entry[1] !== null);
   const asked = { metadata: { annotations: Object.fromEntries(set) } };
   if (requestsOf(asked).length === 0) return patch;
-  return { ...patch, ...userAnnotations(asked, await userOf(client)) };
+  return { ...patch, ...userAnnotations(asked, await userOf(client), uid) };
 }
 
 const MAX_TRIES = 5;

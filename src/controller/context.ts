@@ -31,6 +31,7 @@ import type { ExtensionAction } from "../domain/decide/steps.ts";
 import type { Busy } from "../domain/ledger/lock-terms.ts";
 import type { ReconcileInput, StepInput, DecisionTo, StepResult } from "./step.ts";
 import type { PastRun } from "../domain/history/past-run.ts";
+import type { Manual } from "../domain/manual/manual.ts";
 
 /** What each step has: which process this is, the time, and where to report. */
 export interface Basics {
@@ -80,6 +81,8 @@ export interface Context extends Basics {
   relations?: Relations | undefined;
   /** A large template is not kept. This reads it, for a Job that is about to be built. */
   withTemplate?: ((owner: LockedCronJob) => Promise<LockedCronJob>) | undefined;
+  /** Adds the name of its user to a request, if the API server has checked that. */
+  withVerifiedUser?: ((owner: LockedCronJob, manual: Manual) => Promise<Manual>) | undefined;
   extensions: StepExtensions;
   /** Set while an administrator has paused the whole cluster. */
   clusterPause(): Suspension | undefined;

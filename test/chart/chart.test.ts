@@ -190,8 +190,10 @@ describe("what is rendered", () => {
     ],
     [{ admissionPolicy: { enabled: false } }, false],
   ])("the admission policy, with %j: %s", async (values, isThere) => {
-    const kinds = manifests(await textOf("helm", values)).map(({ kind }) => kind);
-    expect(kinds.includes("ValidatingAdmissionPolicyBinding")).toBe(isThere);
+    const all = manifests(await textOf("helm", values));
+    expect(all.some(({ kind }) => kind === "ValidatingAdmissionPolicyBinding")).toBe(isThere);
+    const operate = all.filter(({ metadata }) => metadata.name === "lockedcron-operate");
+    expect(operate, "the role, its policy and the binding of that").toHaveLength(isThere ? 3 : 0);
   });
 
   it("kinds of the Prometheus operator only where there are such, or where asked for", async () => {

@@ -6,6 +6,18 @@ const URLS = ["redis://a:6379", "redis://b:6379", "redis://c:6379"];
 const GROUP = { masterName: "cron", sentinels: ["redis://sentinel-a:26379"] };
 const external = (externalRedis: object): object => ({ redis: { enabled: false }, externalRedis });
 
+export const UI = {
+  enabled: true,
+  url: "https://ops.example.com/cron/",
+  existingSecret: "ui",
+  oidc: { issuer: "https://id.example.com", clientId: "lockedcron", caConfigMap: "ca" },
+  groups: [
+    { name: "billing", role: "operate", namespaces: ["team-a", "team-b"] },
+    { name: "/Audit, all", role: "read", namespaces: ["*"] },
+    { name: "bound-by-hand" },
+  ],
+};
+
 export const MATRIX: Readonly<Record<string, object>> = {
   defaults: {},
   "no Redis at all": { lock: { backend: "kubernetes" }, redis: { enabled: false } },
@@ -75,6 +87,7 @@ export const MATRIX: Readonly<Record<string, object>> = {
     lock: { backend: "kubernetes" },
     redis: { enabled: false },
   },
+  "the web UI": { ui: { ...UI, ingress: { enabled: true, className: "a", tlsSecret: "b" } } },
   "another Redis": { redis: { image: { repository: "library/redis", tag: "8.2-alpine" } } },
   "air gap": {
     global: { imageRegistry: "registry.example.com/mirror", imagePullSecrets: ["a"] },
@@ -145,6 +158,22 @@ export const REFUSED: readonly [what: string, values: object, says: RegExp][] = 
     "the label without rights",
     { takeoverByLabel: true, rbac: { takeover: false } },
     /rbac\.takeover: true/,
+  ],
+  [
+    "a UI without a login",
+    { ui: { enabled: true, url: UI.url } },
+    /Set ui.existingSecret, ui.groups, ui.oidc.clientId, ui.oidc.issuer/,
+  ],
+  ["a UI without TLS", { ui: { ...UI, url: "http://a" } }, /ui.url "http:..a": write an https/],
+  [
+    "a role without its policy",
+    { ui: UI, admissionPolicy: { enabled: false } },
+    /exists only with its policy/,
+  ],
+  [
+    "a role without a place",
+    { ui: { ...UI, groups: [{ name: "a", role: "read" }] } },
+    /no namespaces/,
   ],
   ["no replica", { replicas: 0 }, /replicas/],
   ["a number in words", { replicas: "three" }, /replicas.*integer/s],

@@ -25,6 +25,9 @@ const INSTALLATIONS: readonly Values[] = [
     "redis.auth.rotation": "a",
     "redis.persistence.enabled": true,
     "redis.exporter.enabled": true,
+    "ui.enabled": true,
+    "ui.ingress.enabled": true,
+    "ui.groups": [{ name: "a" }],
   },
   {
     "redis.enabled": false,
@@ -80,7 +83,7 @@ function another(value: unknown): unknown {
   if (typeof value === "boolean") return !value;
   if (typeof value === "number") return value + 1;
   if (typeof value === "string") return value === "auto" ? true : `${value}x`;
-  if (Array.isArray(value)) return [...value, "x"];
+  if (Array.isArray(value)) return [...value, value[0] ?? "x"];
   // Any key would do, except for `global`.
   return { ...(value as Values), imageRegistry: "x" };
 }

@@ -71,7 +71,7 @@ export interface Site extends AsyncDisposable {
   helmTest(): Promise<string>;
   /** Until every operator replica of the newest version is ready, and no other is left. */
   operatorReady(): Promise<void>;
-  pods(component: "operator" | "redis"): Promise<Pod[]>;
+  pods(component: "operator" | "redis" | "ui"): Promise<Pod[]>;
   /** SIGKILL to its container, by the node: nobody is told before. */
   kill(pod: Pod): Promise<void>;
   nodeOf(pod: Pod): ClusterNode;

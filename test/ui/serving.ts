@@ -7,6 +7,7 @@ import { listen, startServer } from "../../src/cli/commands/ui/server.ts";
 import { createKubeTransport } from "../../src/kube/index.ts";
 import { startFakeApi } from "../kube/fake-api.ts";
 import { PATIENCE_MS } from "../../tools/until.ts";
+import { accessByToken } from "../../src/cli/commands/ui/guard.ts";
 
 /** Of the address that `lockedcron ui` prints. */
 export const TOKEN = "token-of-the-page";
@@ -40,7 +41,8 @@ export async function startSite(
   });
   const page = { type: "text/html", body: Buffer.from("<title>page</title>") };
   const files = new Map([["/index.html", page]]);
-  const server = startServer({ transport, files, token: TOKEN, about: {} });
+  const about = () => Promise.resolve({ where: "test", skewMs: 0, cluster: {} });
+  const server = startServer(files, accessByToken(TOKEN, { transport, about }));
   const port = await listen(server, 0, { orAnother: false });
   const host = `127.0.0.1:${port}`;
   return {

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, it, vi } from "vitest";
 import { WebSocketServer } from "ws";
-import { createPageTransport, ENDED } from "../../src/ui/cluster/transport.ts";
+import { createPageTransport, ENDED, linkByToken } from "../../src/ui/cluster/transport.ts";
 
 afterEach(() => void vi.unstubAllGlobals());
 
@@ -14,9 +14,9 @@ it("asks nothing more after lockedcron ui has ended: another program may have it
     socket.send("", () => socket.terminate());
   });
   await once(server, "listening");
-  vi.stubGlobal("location", { host: `127.0.0.1:${(server.address() as AddressInfo).port}` });
+  vi.stubGlobal("location", { href: `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
   vi.stubGlobal("fetch", () => Promise.resolve(Response.json({ forged: ++asked })));
-  const transport = createPageTransport("token");
+  const transport = createPageTransport(linkByToken("token"));
   const request = { method: "GET", path: "/api/v1/pods" };
   const watch = () => transport.stream(request, "watches", { data: () => undefined });
   for (const ask of [watch, watch, () => transport.call(request)]) {

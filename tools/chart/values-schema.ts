@@ -106,6 +106,39 @@ const externalRedis = object({
 /** A URL with a key in it, so it comes from a Secret. */
 const receiver = object({ existingSecret: name, key: text({ minLength: 1 }) });
 
+/** ui/_checks.tpl explains what is missing, and a wrong address. */
+const ui = object({
+  enabled: flag,
+  url: text(),
+  existingSecret: text(),
+  oidc: object({
+    issuer: text(),
+    clientId: text(),
+    scopes: list(word),
+    nameClaim: word,
+    groupsClaim: word,
+    caConfigMap: text(),
+  }),
+  groups: list(
+    object(
+      {
+        name: text({ pattern: "^\\S(.*\\S)?$" }),
+        role: oneOf("operate", "read"),
+        namespaces: list(text({ pattern: `^(${DNS_LABEL}|[*])$` })),
+      },
+      { required: ["name"] },
+    ),
+  ),
+  logsUrl: text({ pattern: "^(https?://.+)?$" }),
+  replicas: whole(1, 20),
+  resources,
+  extraEnv: list(anything),
+  podAnnotations: words,
+  serviceAnnotations: words,
+  ingress: object({ enabled: flag, className: text(), annotations: words, tlsSecret: text() }),
+  httpRoute: object({ parentRefs: list(anything) }),
+});
+
 export const valuesSchema: Schema = {
   $schema: "http://json-schema.org/draft-07/schema#",
   title: "Values of the chart lockedcron",
@@ -141,7 +174,13 @@ export const valuesSchema: Schema = {
     extraInitContainers: list(anything),
     extraObjects: list(anything),
     serviceAccount: object({ create: flag, name, annotations: words }),
-    rbac: object({ create: flag, aggregate: flag, leaseMigration: auto, takeover: flag }),
+    rbac: object({
+      create: flag,
+      aggregate: flag,
+      operate: flag,
+      leaseMigration: auto,
+      takeover: flag,
+    }),
     takeoverByLabel: flag,
     admissionPolicy: object({ enabled: { enum: ["auto", true, false] } }),
     resources,
@@ -173,6 +212,7 @@ export const valuesSchema: Schema = {
       redisFrom: list(anything),
       metricsFrom: list(anything),
     }),
+    ui,
     uninstallHook: object({ enabled: flag }),
     redis,
     externalRedis,

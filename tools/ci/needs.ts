@@ -45,7 +45,7 @@ export const NEEDS: readonly Need[] = [
   },
   {
     name: "a browser",
-    files: ["test/ui/!(*.unit).test.ts"],
+    files: ["test/ui/!(*.unit).test.ts", "test/e2e/team.e2e.ts"],
     whyNot: () => whyMissing(PROGRAMS.ui),
   },
   {

@@ -50,7 +50,7 @@ const RUN: Required<Notice["run"]> = {
   replica: "a",
   job: "report-1",
   count: 2,
-  requested: { unverifiedUser: "alice" },
+  requested: { unverifiedUser: "alice", verifiedUser: "alice" },
 };
 
 function eventOf(what: Notice["what"]): { type: string } {

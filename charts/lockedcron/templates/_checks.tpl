@@ -1,6 +1,7 @@
 {{/* What the schema cannot check, or cannot explain. Each message says what to set instead. */}}
 {{- define "lockedcron.checks" -}}
 {{- $v := .Values -}}
+{{- if ($v.ui).enabled }}{{ include "lockedcron.uiChecks" . }}{{ end -}}
 {{- $external := or $v.externalRedis.nodes $v.externalRedis.configSecret -}}
 {{- if and $v.externalRedis.nodes $v.externalRedis.configSecret -}}
 {{- fail "externalRedis.nodes and externalRedis.configSecret are both set. Leave one of them empty, because the Secret lists all nodes" -}}

@@ -150,3 +150,15 @@ tolerations:
 priorityClassName: {{ . }}
 {{- end }}
 {{- end -}}
+
+{{/* Whether the chart installs admission policies. With --reuse-values, a release from before this value does not have it. */}}
+{{- define "lockedcron.hasPolicies" -}}
+{{- $wish := toString (dig "admissionPolicy" "enabled" "auto" .Values.AsMap) -}}
+{{- $ownsCluster := or .Values.crds.install (and .Values.rbac.create (not .Values.watchNamespaces)) -}}
+{{- if or (eq $wish "true") (and (eq $wish "auto") $ownsCluster) }}yes{{ end -}}
+{{- end -}}
+
+{{/* Without its policy, the role operate could edit. */}}
+{{- define "lockedcron.hasOperateRole" -}}
+{{- if and (include "lockedcron.hasPolicies" .) .Values.rbac.create (ne (toString .Values.rbac.operate) "false") }}yes{{ end -}}
+{{- end -}}

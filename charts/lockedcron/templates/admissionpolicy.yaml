@@ -1,7 +1,4 @@
-{{- /* With --reuse-values, a release from before this value does not have it. */ -}}
-{{- $wish := toString (dig "admissionPolicy" "enabled" "auto" .Values.AsMap) -}}
-{{- $ownsCluster := or .Values.crds.install (and .Values.rbac.create (not .Values.watchNamespaces)) -}}
-{{- if or (eq $wish "true") (and (eq $wish "auto") $ownsCluster) -}}
+{{- if include "lockedcron.hasPolicies" . -}}
 {{- $name := printf "%s-takeover" (include "lockedcron.fullname" .) -}}
 {{- $o := dict "root" . "component" "operator" "cluster" true "name" $name -}}
 {{- $late := merge (dict "name" (printf "%s-late" $name)) $o -}}

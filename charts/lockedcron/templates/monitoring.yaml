@@ -49,6 +49,11 @@ spec:
   {{- with $m.prometheusRule.runbookUrl }}
   {{- $alerts = regexReplaceAll "runbook(_url)?: \\S*docs/on-call[.]md" $alerts (printf "runbook_url: %s" .) }}
   {{- end }}
+  {{- /* Each alert about one job names it in its summary. */}}
+  {{- if (.Values.ui).enabled }}
+  {{- $link := print (trimSuffix "/" .Values.ui.url) "/#/jobs/{{ $$labels.job_namespace }}/{{ $$labels.lockedcronjob }}" }}
+  {{- $alerts = regexReplaceAll `(?m)^( +)summary: .*labels\.lockedcronjob.*$` $alerts (printf "${0}\n${1}dashboard_url: %q" $link) }}
+  {{- end }}
   {{- with ternary $m.prometheusRule.ticksMissedSeverity "none" (hasKey $m.prometheusRule "ticksMissedSeverity") }}
   {{- $alerts | replace "{severity: none}" (printf "{severity: %q}" .) | nindent 2 }}
   {{- else }}

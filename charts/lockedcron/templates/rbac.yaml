@@ -161,6 +161,12 @@ rules:
   - apiGroups: [lockedcron.io]
     resources: [lockedcronjobs]
     verbs: [create, update, patch, delete, deletecollection]
+  {{- if include "lockedcron.hasOperateRole" . }}
+  # The admin of a namespace may bind only roles whose rights it has.
+  - apiGroups: [lockedcron.io]
+    resources: [lockedcronjobs]
+    verbs: [operate]
+  {{- end }}
 {{- end }}
 {{- define "lockedcron.rules" -}}
 # patch notes in an annotation which trigger and backfill have run, so that a copy does not run them again.

@@ -36,6 +36,7 @@ export const GROUPS: Readonly<Record<string, readonly CommandEntry[]>> = {
     { name: "locks", summary: "show the locks of active runs", load: async () => (await import("./locks/index.ts")).locks },
     { name: "mutex-options", summary: "print what an application needs to share a mutex with jobs", load: async () => (await import("./mutex-options.ts")).mutexOptions },
     { name: "operator", summary: "run one replica of the operator, outside of a pod", load: async () => (await import("./operator.ts")).operator },
+    { name: "ui-server", summary: "serve the web UI to a team, with an OIDC login", load: async () => (await import("./ui-server/index.ts")).uiServer },
     { name: "redis-password", summary: "create or replace the passwords of the chart's Redis", load: async () => (await import("../chart-jobs/redis-password.ts")).redisPassword },
     { name: "redis-certificate", summary: "create or renew the certificate of the chart's Redis", load: async () => (await import("../chart-jobs/redis-certificate.ts")).redisCertificate },
     { name: "release-finalizers", summary: "remove finalizers left by an uninstalled operator", load: async () => (await import("../chart-jobs/release-finalizers.ts")).releaseFinalizers },

@@ -2,8 +2,15 @@
 import type { Requested } from "../../domain/history/past-run.ts";
 
 /** Such as `alice (unverified) with lockedcron-cli`; empty when nothing is known. */
-export function requesterText({ unverifiedUser: user, tool }: Requested = {}): string {
-  return [user && `${user} (unverified)`, tool].filter(Boolean).join(" with ");
+export function requesterText({
+  unverifiedUser: user,
+  verifiedUser,
+  tool,
+}: Requested = {}): string {
+  // A program names itself, and must not pass for a verified user.
+  const program = tool?.replaceAll(/[^\w./:-]/g, "_");
+  const proof = verifiedUser === undefined ? "unverified" : "verified";
+  return [user && `${user} (${proof})`, program].filter(Boolean).join(" with ");
 }
 
 /** Such as `variable MONTH; arguments`; empty when nothing was changed. */

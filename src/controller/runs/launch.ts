@@ -29,7 +29,13 @@ const PROBE_MS = 5_000;
 /** A run is due, and the policy allows it: elect a replica, claim the run, create its Job. */
 export const launch: Step<
   "launch",
-  Sends | Ends | "elections" | "relations" | "lockPrefix" | "sharedMutexNamespaces",
+  | Sends
+  | Ends
+  | "elections"
+  | "relations"
+  | "lockPrefix"
+  | "sharedMutexNamespaces"
+  | "withVerifiedUser",
   LaunchInput
 > = async (context, input, due) => {
   const mutexes = mutexesOf(input.owner, context.sharedMutexNamespaces);
@@ -37,6 +43,7 @@ export const launch: Step<
   const past = needsHistory(input, due)
     ? await context.relations?.readPast(input.key, input.ledger)
     : undefined;
+  const manual = due.manual && (await context.withVerifiedUser?.(input.owner, due.manual));
   // ORDER: a process holds its Lease before a ledger names it. That Lease can prove its death.
   const trouble = await checkFence(context, input);
   if (trouble !== undefined) return trouble;
@@ -66,7 +73,7 @@ export const launch: Step<
 
   const wanted = claimOf(context, input, due, candidate, election, mutexes.mutexes);
   const previous = periodStart({ ...input, past }, due);
-  const claimed = claim(input.ledger, { ...wanted, ...present({ previous }) });
+  const claimed = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
   const { written, lost } = await writeLedger(context, input, claimed);
   if (written === undefined) {
     giveUp();

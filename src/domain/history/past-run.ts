@@ -34,6 +34,8 @@ export interface PastRun {
 export interface Requested {
   /** Everyone who may ask for a run can write any name. */
   unverifiedUser?: string;
+  /** The same name, if the API server has checked it. */
+  verifiedUser?: string;
   /** The field manager that wrote the request. A program chooses this name itself. */
   tool?: string;
   /** The names of the variables. */
@@ -117,16 +119,19 @@ export function lineOf(run: PastRun): string {
 }
 
 /** One more cell behind COLUMNS, which older releases pass over. As the query of a URL, it has no comma and no line break. */
-function cellOf({ unverifiedUser: user, tool, env = [], args }: Requested): string {
+function cellOf({ unverifiedUser: user, verifiedUser, tool, env = [], args }: Requested): string {
   const query = new URLSearchParams(present({ user, tool, args: args && "changed" }));
+  if (verifiedUser !== undefined) query.set("verified", "1");
   for (const name of env) query.append("env", name);
   return query.toString();
 }
 
 function requestedIn(cell: string): Requested {
   const query = new URLSearchParams(cell);
+  const user = query.get("user") ?? undefined;
   return present({
-    unverifiedUser: query.get("user") ?? undefined,
+    unverifiedUser: user,
+    verifiedUser: query.has("verified") ? user : undefined,
     tool: query.get("tool") ?? undefined,
     env: orNone(query.getAll("env")),
     args: query.has("args") || undefined,

@@ -134,6 +134,7 @@ const WAITING = openObject<Waiting>()({
 
 const REQUESTED = openObject<Requested>()({
   unverifiedUser: v.optional(text),
+  verifiedUser: v.optional(text),
   tool: v.optional(text),
   env: v.optional(texts),
   args: v.optional(flag),

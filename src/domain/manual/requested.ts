@@ -11,6 +11,7 @@ import { fieldsOf, parseTrigger, queuedTriggers, type Annotated, type Manual } f
 import type { Requested } from "../history/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
 import { requestsOf } from "../ledger/requests-done.ts";
+import { boundBackfill, boundSuffix } from "./bound-request.ts";
 
 /** The user is in another annotation, because release d0ec88d refuses a request with an unknown field. */
 const ANNOTATIONS = {
@@ -26,17 +27,26 @@ const short = (name: unknown): string | undefined =>
     ? undefined
     : (name.length > MAX_NAME ? `${name.slice(0, MAX_NAME - 1)}…` : name).toWellFormed();
 
-/** The annotations that name the user of the requests in a patch. With the id, a later request of kubectl does not get the name. */
+/**
+ * The annotations that name the user of the requests in a patch. With the id, a later request of kubectl does not get the name.
+ * @param uid of the LockedCronJob, to bind the requests to it
+ */
 export function userAnnotations(
   patch: Annotated,
   user: string | undefined,
+  uid?: string,
 ): Record<string, string | null> {
   const named: Record<string, string | null> = {};
+  // The policy compares the whole name, and escapes control characters in another way than JSON.
+  const binds =
+    uid !== undefined && user !== undefined && short(user) === user && !/\p{Cc}/u.test(user);
   for (const { kind, id } of requestsOf(patch)) {
-    if (kind === "retry" || patch.metadata.annotations?.[ANNOTATIONS[kind].request] === undefined)
-      continue;
-    named[ANNOTATIONS[kind].by] =
-      user === undefined ? null : JSON.stringify({ id, user: short(user) });
+    if (kind === "retry") continue;
+    const request = patch.metadata.annotations?.[ANNOTATIONS[kind].request];
+    if (request === undefined) continue;
+    const plain = user === undefined ? null : JSON.stringify({ id, user: short(user) });
+    const bound = binds && kind === "backfill" ? boundBackfill(uid, id, request, user) : "";
+    named[ANNOTATIONS[kind].by] = fieldsOf(bound) === undefined ? plain : bound;
   }
   for (const { annotation } of queuedTriggers(patch)) {
     const text = JSON.stringify({
@@ -44,7 +54,9 @@ export function userAnnotations(
       user: short(user),
     });
     // A request that the name would make too long goes without it.
-    if (parseTrigger(annotation, text).ok) named[annotation] = text;
+    if (!parseTrigger(annotation, text).ok) continue;
+    named[annotation] = binds ? null : text;
+    if (binds) named[annotation + boundSuffix(uid)] = text;
   }
   return named;
 }

@@ -80,7 +80,7 @@ function headersOf({ headers, auth }: RequestOptions): Record<string, string> {
   return result;
 }
 
-function impersonationOf(user: WholeUser): Identity["headers"] {
+export function impersonationOf(user: WholeUser): Identity["headers"] {
   const extra = Object.entries(user.impersonateExtra ?? {}).map(
     ([key, values]) =>
       [`impersonate-extra-${encodeURIComponent(key)}`, values.map(inUtf8)] as const,

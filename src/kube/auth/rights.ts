@@ -1,4 +1,5 @@
-import { valueAt } from "../../base/is-record.ts";
+import { PERSON_EXTRA, UI_USER } from "../../api/names.ts";
+import { fieldAt, valueAt } from "../../base/is-record.ts";
 import { isKubeError } from "../errors.ts";
 import type { KubeClient } from "../verbs.ts";
 
@@ -25,13 +26,15 @@ export async function isAllowed(client: KubeClient, right: Right): Promise<boole
   return status?.allowed === true;
 }
 
-/** The name that the API server has for the user of this client; undefined when it does not tell. */
+/** The name that the API server has for the user of this client, or for the person behind the web UI; undefined when it does not tell. */
 export async function userOf(client: KubeClient): Promise<string | undefined> {
   const body = { apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" };
   const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
   try {
     const review = await client.raw({ method: "POST", path, body });
-    const name = valueAt(review, "status.userInfo.username");
+    const info = valueAt(review, "status.userInfo");
+    const [user, person] = [valueAt(info, "username"), fieldAt(info, ["extra", PERSON_EXTRA])];
+    const name: unknown = user === UI_USER && Array.isArray(person) ? person[0] : user;
     return typeof name === "string" ? name : undefined;
   } catch (error) {
     if (!isKubeError(error)) throw error;

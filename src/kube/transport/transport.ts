@@ -35,6 +35,8 @@ export interface TransportRequest extends CallOptions {
   body?: unknown;
   /** A longer answer fails with AnswerTooLarge, before it is parsed. */
   maxBytes?: number;
+  /** Further headers, to impersonate a user. */
+  headers?: Credentials["headers"];
 }
 
 export type Query = Readonly<Record<string, string | undefined>>;
@@ -127,8 +129,9 @@ export function createTransport(options: TransportOptions): Transport {
       for (let sent = 1; sent <= MAX_READS; sent++) {
         const user = await login(request, deadline);
         const what = exchangeOf(request, user, options.userAgent, deadline);
+        const dispatcher = connections.lane(user, repeatsHeader(what) ? "logs" : lane);
         try {
-          if ((await streams.read(connections.lane(user, lane), what, reader)) === "ended") return;
+          if ((await streams.read(dispatcher, what, reader)) === "ended") return;
         } catch (error) {
           if (isKubeError(error) && error.status === 401) credentials.refused(user);
           throw error;
@@ -144,6 +147,10 @@ export function createTransport(options: TransportOptions): Transport {
     },
   };
 }
+
+/** Over HTTP/2, undici joins the values with commas, and the API server takes several impersonated groups for one. */
+const repeatsHeader = ({ headers }: ExchangeRequest): boolean =>
+  Object.values(headers).some((value) => Array.isArray(value) && value.length > 1);
 
 async function send(
   calls: Dispatcher,
@@ -202,6 +209,7 @@ function exchangeOf(
       "user-agent": userAgent,
       ...(body !== null && { "content-type": contentType }),
       ...user.headers,
+      ...request.headers,
     },
     body,
     signal: request.signal,

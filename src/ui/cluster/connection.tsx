@@ -61,7 +61,7 @@ function Unread({ error, otherNamespace }: Way & { error: { reason: string; mess
       <p class="broken">{error.message}</p>
       {error.reason === "Forbidden" ? (
         <p>
-          Ask an administrator of the cluster for the role <code>view</code>
+          Ask an administrator of the cluster for access, such as the role <code>view</code>
           {where}. Then load this page again. {otherNamespace}
         </p>
       ) : (

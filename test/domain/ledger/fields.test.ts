@@ -6,7 +6,13 @@ import { aDecision, aLedger, aRun, NOON } from "../../../tools/samples/objects.t
 
 const on = { mutex: "team/db", reason: "MutexBusy", message: "held", isExternal: true } as const;
 const waiting = { by: "me/1", since: 1, until: 2, retryMs: 3, on };
-const requested = { unverifiedUser: "alice", tool: "kubectl", env: ["A"], args: true as const };
+const requested = {
+  unverifiedUser: "alice",
+  verifiedUser: "alice",
+  tool: "kubectl",
+  env: ["A"],
+  args: true as const,
+};
 const full = aLedger({
   version: 5,
   formerOwners: ["owner-0"],
@@ -97,7 +103,7 @@ const OPTIONAL = [
   ...fields("", "suspended formerOwners retries coordinated passed done restore restore.problem"),
   ...fields("", "mayHaveRun turn.behind turn.left turn.endedAt runs.0.mayRetry"),
   ...fields("", "runs.0.lock.semaphores runs.1.waiting.on.isExternal"),
-  ...fields("runs.0.manual.requested.", "unverifiedUser tool env args"),
+  ...fields("runs.0.manual.requested.", "unverifiedUser verifiedUser tool env args"),
   "runs.1.waiting.on",
 ];
 

@@ -7,6 +7,7 @@ const OWN = `/apis/${API_VERSION}`;
 
 const CALLS: readonly (readonly [method: string, path: string])[] = [
   ["GET", `${OWN}${IN}/(lockedcronjobs|ledgers|histories|mutexes)`],
+  ["GET", `${OWN}/namespaces/NAME/(ledgers|histories)/NAME`],
   ["GET", `/api/v1${IN}/(pods|events)`],
   ["GET", "/api/v1/namespaces/NAME/pods/NAME/log"],
   ["GET", `/apis/coordination.k8s.io/v1${IN}/leases`],

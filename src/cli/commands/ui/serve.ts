@@ -8,14 +8,14 @@ import { createKubeTransport, loadKubeConfig, withProxies } from "../../../kube/
 import { seesAll } from "../../../client/cluster.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 import { readFiles } from "./files.ts";
-import { newToken } from "./guard.ts";
+import { accessByToken, newToken } from "./guard.ts";
 import { listen, startServer } from "./server.ts";
 
 /** Always the same one, so that the address of a view works again tomorrow, and for a colleague. */
 const PORT = 7_700;
 
 /** As long as the API server itself may take for an answer (its --request-timeout). */
-const TIMEOUT_MS = 60_000;
+export const TIMEOUT_MS = 60_000;
 
 export async function serve({ values }: Call, io: Io): Promise<ExitCode> {
   const load = () =>
@@ -47,7 +47,8 @@ export async function serve({ values }: Call, io: Io): Promise<ExitCode> {
   const cluster = { context, kubeconfig: file };
   // Only now: while a laptop sleeps, its monotonic clock stands still.
   const about = { where: where.join(", "), namespace, cluster, skewMs: Math.round(skew.skewMs()) };
-  const server = startServer({ transport, files, token, about });
+  const visitor = { transport, about: () => Promise.resolve(about) };
+  const server = startServer(files, accessByToken(token, visitor));
   const port = await listen(server, values.port === undefined ? PORT : Number(values.port), {
     orAnother: values.port === undefined,
   });

@@ -1,64 +1,73 @@
-/** Serves the files of the page, and passes its calls to the API server. */
+/** Serves the files of the page, and passes its calls to the API server: for `lockedcron ui` and for `lockedcron ui-server`. */
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
-import { WebSocketServer, type WebSocket } from "ws";
-import { PATCH_TYPE } from "../../../kube/client.ts";
-import { hasReason, isKubeError, KubeError, type Transport } from "../../../kube/index.ts";
-import { NO_LIMIT_MS } from "../../../kube/log.ts";
-import { explain } from "../../framework/command.ts";
-import { isAllowed, strangeFieldIn } from "./allowed.ts";
+import { WebSocketServer } from "ws";
+import type { About } from "../../../client/about.ts";
+import type { Transport } from "../../../kube/index.ts";
+import { isAllowed } from "./allowed.ts";
+import { redirect, refusal, say, statusOf } from "./answers.ts";
 import type { PageFile } from "./files.ts";
-import { isToken, strangerIn } from "./guard.ts";
+import { keepAlive, passAnswer, passChange, passStream } from "./pass.ts";
 
-export interface ServerOptions {
+export interface Visitor {
+  /** It has the rights of this person. */
   readonly transport: Transport;
-  readonly files: ReadonlyMap<string, PageFile>;
-  readonly token: string;
-  /** What the page cannot learn from the cluster. */
-  readonly about: object;
+  about(): Promise<About>;
 }
 
-const HEADERS = {
-  "cache-control": "no-store",
-  "content-security-policy":
-    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; " +
-    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-  "cross-origin-opener-policy": "same-origin",
-  "cross-origin-resource-policy": "same-origin",
-  "referrer-policy": "no-referrer",
-  "x-content-type-options": "nosniff",
-};
+export type Route = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
+
+/** Who may use the server, and with which rights. */
+export interface Access {
+  /** In front of each path, such as `/cron`. */
+  readonly prefix: string;
+  /** Whether sockets pass proxies and mobile networks. */
+  readonly isRemote: boolean;
+  /** Why a request comes from elsewhere; undefined for our page. */
+  strangerIn(request: IncomingMessage): string | undefined;
+  /** Rejects with a refusal. */
+  admit(request: IncomingMessage): Promise<Visitor>;
+  /** The routes that need no login, by method and path, such as `GET /login`. */
+  readonly routes?: ReadonlyMap<string, Route>;
+}
+
+type Files = ReadonlyMap<string, PageFile>;
 
 /** In front of the path of a call to the API server. */
 const CLUSTER = "/cluster";
-/** A change that the page sends has a few fields. */
-const MAX_BODY = 100_000;
-/** It sends nothing through a socket. */
+/** The page sends nothing through a socket. */
 const MAX_MESSAGE = 1_000;
 
-export function startServer(options: ServerOptions): Server {
+export function startServer(files: Files, access: Access): Server {
   const server = createServer((request, response) => {
-    void answer(request, response, options);
+    answer(request, response, files, access).catch((error: unknown) => {
+      const status = statusOf(error);
+      const code = status.code || 502;
+      if (response.headersSent) response.destroy();
+      else say(response, code, JSON.stringify({ ...status, code }));
+    });
   });
   const sockets = new WebSocketServer({
     noServer: true,
     maxPayload: MAX_MESSAGE,
     handleProtocols: () => "lockedcron",
   });
+  async function upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
+    const { path, url } = callIn(request, access);
+    const { transport } = await access.admit(request);
+    if (url === undefined || !isAllowed("GET", path)) throw unknown("GET", path);
+    sockets.handleUpgrade(request, socket, head, (opened) => {
+      if (access.isRemote) keepAlive(opened);
+      void passStream(opened, url, transport);
+    });
+  }
   server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     // SECURITY: without this, each web page could end the process: it opens a socket and closes it at once.
     socket.on("error", () => socket.destroy());
-    const [, token] = (request.headers["sec-websocket-protocol"] ?? "").split(/, */);
-    const { path, url } = callIn(request);
-    const isFine = strangerIn(request) === undefined && isToken(token, options.token);
-    if (!isFine || url === undefined || !isAllowed("GET", path)) {
-      socket.end("HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n");
-      return;
-    }
-    sockets.handleUpgrade(request, socket, head, (opened) => {
-      void passStream(opened, url, options.transport);
+    upgrade(request, socket, head).catch(() => {
+      socket.end("HTTP/1.1 403 Forbidden\r\nconnection: close\r\n\r\n", () => socket.destroy());
     });
   });
   return server;
@@ -84,114 +93,49 @@ export async function listen(
 async function answer(
   request: IncomingMessage,
   response: ServerResponse,
-  { transport, files, token, about }: ServerOptions,
+  files: Files,
+  access: Access,
 ): Promise<void> {
-  const say = (status: number, body: string | Buffer, type = "application/json"): void => {
-    response.writeHead(status, { ...HEADERS, "content-type": type }).end(body);
-  };
-  /** As the API server says it, so that the page reads both in the same way. */
-  const refuse = (code: number, reason: string, message: string): void =>
-    say(code, JSON.stringify({ kind: "Status", code, reason, message }));
+  // The kubelet and load balancers ask by the address of the pod.
+  if (access.isRemote && request.url === "/healthz") return say(response, 200, "ok", "text/plain");
   const { method = "" } = request;
-  const { path, url } = callIn(request);
-  const stranger = strangerIn(request);
-  if (stranger !== undefined) return refuse(403, "Forbidden", stranger);
-  const file = files.get(path === "/" ? "/index.html" : path);
-  if (file !== undefined && url === undefined) return say(200, file.body, file.type);
-  if (!isToken(request.headers.authorization?.replace(/^Bearer /, ""), token)) {
-    return refuse(401, "Unauthorized", "open the address that lockedcron ui has printed");
+  const { path, url } = callIn(request, access);
+  if (url === undefined) {
+    // The addresses in the page are relative.
+    if (path === "") return redirect(response, `${access.prefix}/`);
+    const file = files.get(path === "/" ? "/index.html" : path);
+    if (file !== undefined) return say(response, 200, file.body, file.type);
+    const route = access.routes?.get(`${method} ${path}`);
+    if (route !== undefined) return route(request, response);
   }
-  if (path === "/about") return say(200, JSON.stringify(about));
-  if (url === undefined || !isAllowed(method, path)) {
-    return refuse(404, "NotFound", `${method} ${path} is not for this page`);
-  }
-  try {
-    if (method === "GET") await passAnswer(response, url, transport);
-    else say(200, JSON.stringify(await passChange(request, { method, path: url }, transport)));
-  } catch (error) {
-    const { status, reason } = isKubeError(error) ? error : { status: 0, reason: "Error" };
-    if (response.headersSent) response.destroy();
-    else refuse(status || 502, reason, explain(error));
-  }
+  const visitor = await access.admit(request);
+  if (path === "/about") return say(response, 200, JSON.stringify(await visitor.about()));
+  if (url === undefined || !isAllowed(method, path)) throw unknown(method, path);
+  if (method === "GET") return passAnswer(response, url, visitor.transport);
+  const changed = await passChange(request, { method, path: url }, visitor.transport);
+  say(response, 200, JSON.stringify(changed));
 }
 
-/** The path without its query; and the address of a call to the API server. */
-function callIn({ url = "/" }: IncomingMessage): { path: string; url?: string } {
+const unknown = (method: string, path: string): Error =>
+  refusal(404, "NotFound", `${method} ${path} is not for this page`);
+
+/**
+ * The path without the prefix and the query; and the address of a call to the API server.
+ * @throws a refusal if the request comes from elsewhere
+ */
+function callIn(request: IncomingMessage, access: Access): { path: string; url?: string } {
+  const stranger = access.strangerIn(request);
+  if (stranger !== undefined) throw refusal(403, "Forbidden", stranger);
+  const { url: whole = "/" } = request;
+  if (!whole.startsWith(access.prefix)) {
+    throw refusal(
+      404,
+      "NotFound",
+      `the page is at ${access.prefix}/. A proxy must not remove that prefix`,
+    );
+  }
+  const url = whole.slice(access.prefix.length);
   const own = url.startsWith(`${CLUSTER}/`) ? url.slice(CLUSTER.length) : undefined;
   const path = (own ?? url).split("?", 1)[0] ?? "";
   return own === undefined ? { path } : { path, url: own };
 }
-
-/** A long list goes through as it comes, and as fast as the browser reads it. */
-async function passAnswer(response: ServerResponse, path: string, transport: Transport) {
-  const ended = new AbortController();
-  response.on("close", () => ended.abort());
-  const pass = (): Promise<void> =>
-    transport.stream({ method: "GET", path, signal: ended.signal }, "calls", {
-      open: () => void response.writeHead(200, { ...HEADERS, "content-type": "application/json" }),
-      data: (chunk) => new Promise((resolve) => response.write(chunk, () => resolve())),
-    });
-  await pass().catch((error: unknown) => {
-    // The login or the connection was too old. The next try gets a new one.
-    if (response.headersSent || !hasReason(error, "Unauthorized", "ConnectionLost")) throw error;
-    return pass();
-  });
-  response.end();
-}
-
-/**
- * A watch, or the log of a container. What the API server sends is binary. Texts are ours: an empty one says that it has accepted, another
- * one is its error.
- */
-async function passStream(socket: WebSocket, path: string, transport: Transport): Promise<void> {
-  const ended = new AbortController();
-  socket.on("close", () => ended.abort());
-  socket.on("error", () => ended.abort());
-  const isLog = path.split("?", 1)[0]?.endsWith("/log") === true;
-  const request = {
-    method: "GET",
-    path,
-    signal: ended.signal,
-    ...(isLog && { accept: "*/*", timeoutMs: NO_LIMIT_MS }),
-  };
-  try {
-    await transport.stream(request, isLog ? "logs" : "watches", {
-      open: () => socket.send(""),
-      // A log can be longer than our memory.
-      data: (chunk) => new Promise((resolve) => socket.send(chunk, () => resolve())),
-    });
-  } catch (error) {
-    const { status, reason } = isKubeError(error) ? error : { status: 0, reason: "Error" };
-    const said = { kind: "Status", code: status, reason, message: explain(error) };
-    socket.send(JSON.stringify(said));
-  }
-  socket.close();
-}
-
-async function passChange(
-  from: IncomingMessage,
-  { method, path }: { method: string; path: string },
-  transport: Transport,
-): Promise<unknown> {
-  const body = await bodyOf(from);
-  if (method !== "PATCH") return transport.call({ method, path, body });
-  const strange = strangeFieldIn(body);
-  if (strange !== undefined) throw refusal(403, "Forbidden", `the page cannot change ${strange}`);
-  // Other types could create an object.
-  return transport.call({ method, path, body, contentType: PATCH_TYPE.merge });
-}
-
-async function bodyOf(request: IncomingMessage): Promise<unknown> {
-  let text = "";
-  for await (const part of request.setEncoding("utf8")) {
-    // The rest is read and forgotten. A browser shows no answer that comes before it has sent everything.
-    if (text.length <= MAX_BODY) text += part as string;
-  }
-  if (text.length > MAX_BODY) {
-    throw refusal(413, "RequestEntityTooLarge", "the change is too long");
-  }
-  return text === "" ? undefined : (JSON.parse(text) as unknown);
-}
-
-const refusal = (status: number, reason: string, message: string): KubeError =>
-  new KubeError({ status, reason, message, outcome: "rejected" });

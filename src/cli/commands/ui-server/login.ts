@@ -1,0 +1,134 @@
+/** The routes that sign a person in and out. */
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Clock } from "../../../base/clock.ts";
+import { valueAt } from "../../../base/is-record.ts";
+import { isKubeError } from "../../../kube/index.ts";
+import type { Logger } from "../../../telemetry/logger.ts";
+import { redirect, refusal, say } from "../ui/answers.ts";
+import type { Route } from "../ui/server.ts";
+import type { Cookies } from "./cookies.ts";
+import type { Attempt, Provider } from "./provider.ts";
+import type { Sessions } from "./session.ts";
+
+interface Parts {
+  readonly url: string;
+  readonly provider: Provider;
+  readonly cookies: Cookies;
+  readonly sessions: Sessions;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+/** Each tab has a cookie of its own for its login. Proxies limit the size of all of them together. */
+const ATTEMPT = "login-";
+const MAX_ATTEMPTS = 4;
+const ATTEMPT_MS = 15 * 60_000;
+const cookieOf = (state: string): string => ATTEMPT + state.slice(0, 8);
+/** SECURITY: a login leads only to a view of this page. */
+const VIEW = /^#\/[!-~]{0,500}$/;
+
+export function loginRoutes({
+  url,
+  provider,
+  cookies,
+  sessions,
+  clock,
+  log,
+}: Parts): Map<string, Route> {
+  const queryOf = (request: IncomingMessage): URLSearchParams =>
+    new URL(request.url ?? "", url).searchParams;
+
+  function fail(response: ServerResponse, error: unknown, view: string): void {
+    // The causes of the library's errors hold claims and answers of the provider.
+    const details = ["message", "cause.message", "error", "error_description", "status"].map((at) =>
+      valueAt(error, at),
+    );
+    const why = details
+      .filter((one) => typeof one === "string" || typeof one === "number")
+      .join(": ");
+    log.warn("A login has failed", { event: "LoginFailed", why });
+    const { status, message } = isKubeError(error) ? error : ofProvider(error);
+    say(response, status, failurePage(message, view), "text/html; charset=utf-8");
+  }
+
+  const login: Route = async (request, response) => {
+    const query = queryOf(request);
+    const view = VIEW.exec(query.get("view") ?? "")?.[0] ?? "#/";
+    try {
+      const { url: there, attempt } = await provider.begin(query.has("anew"));
+      const older = cookies.namesIn(request).filter((name) => name.startsWith(ATTEMPT));
+      for (const name of older.slice(0, 1 - MAX_ATTEMPTS)) cookies.remove(response, name);
+      await cookies.write(
+        response,
+        cookieOf(attempt.state),
+        { ...attempt, view },
+        clock.now() + ATTEMPT_MS,
+      );
+      redirect(response, there);
+    } catch (error) {
+      fail(response, error, view);
+    }
+  };
+
+  const callback: Route = async (request, response) => {
+    const query = queryOf(request);
+    const cookie = cookieOf(query.get("state") ?? "");
+    const attempt = await cookies.read<Attempt & { view: string }>(request, cookie);
+    if (attempt === undefined) {
+      // The Back button leads here again.
+      if ((await sessions.of(request)) !== undefined) return redirect(response, url);
+      const message = "The login took too long, or began in another browser, or cookies are off.";
+      return fail(response, refusal(400, "BadRequest", message), "#/");
+    }
+    cookies.remove(response, cookie);
+    try {
+      const { name } = await sessions.begin(response, await provider.finish(query, attempt));
+      log.info("A person has signed in", { event: "SignedIn", person: name });
+      redirect(response, url + attempt.view);
+    } catch (error) {
+      sessions.end(response);
+      fail(response, error, attempt.view);
+    }
+  };
+
+  const logout: Route = (_request, response) => {
+    sessions.end(response);
+    return Promise.resolve(say(response, 200, "{}"));
+  };
+
+  return new Map([
+    ["GET /login", login],
+    ["GET /callback", callback],
+    ["POST /logout", logout],
+  ]);
+}
+
+const ofProvider = (error: unknown): { status: number; message: string } =>
+  valueAt(error, "error") === "access_denied"
+    ? {
+        status: 403,
+        message: "The login was cancelled, or your provider does not let you use this page.",
+      }
+    : {
+        status: 502,
+        message:
+          "The login provider cannot be reached, or its answer is not valid. Your administrator finds the cause in the log of this page's pods.",
+      };
+
+const escaped = (text: string): string =>
+  text.replaceAll(/[&<>"']/g, (char) => `&#${char.charCodeAt(0)};`);
+
+const failurePage = (message: string, view: string): string => `<!doctype html>
+<html lang="en">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>No access: LockedCronJobs</title>
+<link rel="icon" href="data:,">
+<link rel="stylesheet" href="page.css">
+<div id="page"><main class="failure">
+<h1>No access</h1>
+<p>${escaped(message)}</p>
+<p><a href="login?anew&amp;view=${escaped(encodeURIComponent(view))}">Sign in again</a></p>
+</main></div>
+</html>
+`;

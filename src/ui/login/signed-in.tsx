@@ -1,0 +1,86 @@
+/** The page for a person who has signed in, until that login ends. */
+import { render, type JSX } from "preact";
+import { useState } from "preact/hooks";
+import { LOGIN_REQUIRED, type AboutLogin } from "../../client/about.ts";
+import { hasReason, noAnswer } from "../../kube/errors.ts";
+import { App } from "../app.tsx";
+import { openCluster, type Cluster } from "../cluster/cluster.ts";
+import { createPageTransport, type Link } from "../cluster/transport.ts";
+import { firstNamespace, NamespaceChooser } from "../parts/namespace.tsx";
+import { askAbout } from "./about.ts";
+import { noteSignedIn, SIGNED_OUT, SignIn } from "./sign-in.tsx";
+
+/** After a broken connection the page asks again, and another replica answers. */
+function linkByLogin(onExpired: () => void): Link {
+  const refused = (error: unknown): void => {
+    if (hasReason(error, LOGIN_REQUIRED)) onExpired();
+  };
+  return {
+    refused,
+    lost(cause) {
+      // A browser does not tell why a socket was refused.
+      askAbout().catch(refused);
+      return noAnswer(
+        "ConnectionLost",
+        "the connection to the page's server broke",
+        "unknown",
+        cause,
+      );
+    },
+  };
+}
+
+export function showSignedIn(
+  root: Element,
+  { where, user, namespaces, now, logsUrl }: AboutLogin,
+): void {
+  noteSignedIn();
+  const skewMs = Date.now() - now;
+  const transport = createPageTransport(linkByLogin(() => end("Your login has expired")));
+  const choices = { cluster: `${location.pathname} ${user}`, suggested: namespaces ?? [] };
+  let opened: Cluster | undefined;
+  let isOver = false;
+
+  function end(why: string): void {
+    if (isOver) return;
+    isOver = true;
+    render(<SignIn why={why} />, root);
+    opened?.close();
+  }
+  const onSignedOut = (): void => end("You have signed out");
+  addEventListener("storage", ({ key, newValue }) => {
+    if (key === SIGNED_OUT && newValue !== null) onSignedOut();
+  });
+
+  /** @param namespace undefined: all */
+  function open(namespace: string | undefined): void {
+    if (isOver) return;
+    render(null, root);
+    opened?.close();
+    opened = { ...openCluster(transport, namespace, skewMs), logsUrl };
+    const chooser = namespace !== undefined && (
+      <NamespaceChooser {...choices} namespace={namespace} onChoose={open} />
+    );
+    const account = <Account user={user} onSignedOut={onSignedOut} />;
+    render(<App cluster={opened} context={where} chooser={chooser} account={account} />, root);
+  }
+  open(namespaces && firstNamespace(choices));
+}
+
+function Account({ user, onSignedOut }: { user: string; onSignedOut: () => void }): JSX.Element {
+  const [hasFailed, setHasFailed] = useState(false);
+  async function signOut(): Promise<void> {
+    const answer = await fetch("logout", { method: "POST" }).catch(() => undefined);
+    if (answer?.ok !== true) return setHasFailed(true);
+    localStorage.setItem(SIGNED_OUT, "yes");
+    onSignedOut();
+  }
+  return (
+    <>
+      <span>{user}</span>
+      <button type="button" onClick={() => void signOut()}>
+        {hasFailed ? "Still signed in. Try again" : "Sign out"}
+      </button>
+    </>
+  );
+}
