@@ -102,8 +102,8 @@ rbac:
   create: true
   # -- Lets everybody with the built-in roles `view`, `edit` and `admin` use LockedCronJobs in the same way.
   aggregate: true
-  # -- Creates the ClusterRole `lockedcron-operate`, which may run jobs but not edit them. It needs `admissionPolicy.enabled`. See docs/team.md.
-  operate: true
+  # -- Creates the ClusterRole `lockedcron-operate`, which may run jobs but not edit them. See docs/team.md. `auto`: with `create`, `aggregate` and the admission policies.
+  operate: auto
   # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade from the Lease release needs it, see docs/upgrade.md. `auto`: if Helm finds signs of that release in the cluster. With Argo CD or `helm template`, set `true` for that upgrade.
   leaseMigration: auto
   # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it.

@@ -30,6 +30,7 @@ const INSTALLATIONS: readonly Values[] = [
     "ui.groups": [{ name: "a" }],
   },
   {
+    "rbac.aggregate": false,
     "redis.enabled": false,
     "externalRedis.nodes": [{ masterName: "a", sentinels: ["rediss://a:26379"] }],
     "externalRedis.existingSecret": "a",

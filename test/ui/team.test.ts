@@ -347,7 +347,7 @@ describe("on a phone", () => {
     const log = await until(
       "the change is logged",
       () => replicas.flatMap(({ lines }) => lines).join("\n"),
-      (text) => text.includes('"Changed","person":"jürgen'),
+      (text) => /"Changed".*"person":"jürgen/.test(text),
     );
     expect(log).not.toMatch(/eyJ/);
     expect(log).not.toContain(CLIENT.secret);

@@ -177,7 +177,7 @@ export const valuesSchema: Schema = {
     rbac: object({
       create: flag,
       aggregate: flag,
-      operate: flag,
+      operate: auto,
       leaseMigration: auto,
       takeover: flag,
     }),

@@ -2,6 +2,9 @@
 {{- define "lockedcron.checks" -}}
 {{- $v := .Values -}}
 {{- if ($v.ui).enabled }}{{ include "lockedcron.uiChecks" . }}{{ end -}}
+{{- if and (eq (toString $v.rbac.operate) "true") (not (include "lockedcron.hasPolicies" .)) -}}
+{{- fail "rbac.operate: true needs the policy that limits the role. Set admissionPolicy.enabled: true" -}}
+{{- end -}}
 {{- $external := or $v.externalRedis.nodes $v.externalRedis.configSecret -}}
 {{- if and $v.externalRedis.nodes $v.externalRedis.configSecret -}}
 {{- fail "externalRedis.nodes and externalRedis.configSecret are both set. Leave one of them empty, because the Secret lists all nodes" -}}

@@ -160,5 +160,7 @@ priorityClassName: {{ . }}
 
 {{/* Without its policy, the role operate could edit. */}}
 {{- define "lockedcron.hasOperateRole" -}}
-{{- if and (include "lockedcron.hasPolicies" .) .Values.rbac.create (ne (toString .Values.rbac.operate) "false") }}yes{{ end -}}
+{{- $wish := toString (dig "rbac" "operate" "auto" .Values.AsMap) -}}
+{{- $isWanted := or (eq $wish "true") (and (eq $wish "auto") .Values.rbac.create .Values.rbac.aggregate) -}}
+{{- if and $isWanted (include "lockedcron.hasPolicies" .) }}yes{{ end -}}
 {{- end -}}

@@ -66,7 +66,7 @@ spec:
       reason: Forbidden
     - expression: >-
         [0, 1].all(i, variables.applied[i].all(a, a[1].all(field, variables.applied[1 - i].exists(b, a[0] == b[0] && field in b[1]))))
-      message: your role may not change which tool owns a field (metadata.managedFields). Send only the request, with kubectl annotate or kubectl patch
+      message: your role may not change which tool owns a field (metadata.managedFields). Send a patch that has only your request
       reason: Forbidden
 ---
 {{ include "lockedcron.policyBinding" $o }}
