@@ -4,7 +4,13 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
 import type { Kept } from "../../domain/history/object.ts";
 import { addRuns, DAY_COLUMNS } from "../../domain/history/history.ts";
-import { COLUMNS, OUTCOMES, runOfLine, type PastRun } from "../../domain/history/past-run.ts";
+import {
+  COLUMNS,
+  OUTCOMES,
+  runOfLine,
+  runsOfLines,
+  type PastRun,
+} from "../../domain/history/past-run.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { rfc3339, span } from "../../base/text.ts";
 import type { Seen } from "../../client/view/runs.ts";
@@ -113,7 +119,7 @@ export async function recordsOf(
       `the operator has no record of its runs. See ${commandFor(object.metadata, "status")}`,
     );
   }
-  return { object, ledger, past: runs.flatMap((line) => runOfLine(line) ?? []) };
+  return { object, ledger, past: runsOfLines(runs) };
 }
 
 /** A time, or the start of a day in UTC; NaN for another text. */
@@ -154,7 +160,7 @@ function objectOf(head: readonly string[], line: string): object {
 }
 
 function runsTable(object: LockedCronJob, lines: readonly string[]): string {
-  const runs = lines.flatMap((line) => runOfLine(line) ?? []);
+  const runs = runsOfLines(lines);
   const more = OF_MANUAL_RUNS.filter(([, textOf]) => runs.some((run) => textOf(run.requested)));
   return table([
     ["SCHEDULED", "OUTCOME", "STARTED", "TOOK", "REASON", "JOB", ...more.map(([name]) => name)],

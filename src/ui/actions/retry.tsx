@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { runOfLine } from "../../domain/history/past-run.ts";
+import { runsOfLines } from "../../domain/history/past-run.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { retryRequested } from "../../client/requests/retry.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -25,7 +25,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
     }
     const seen = addRuns(history, ledger?.past?.lines ?? []);
     const { runs } = addRuns(seen, itsLedger.past?.lines ?? []);
-    const past = runs.flatMap((line) => runOfLine(line) ?? []);
+    const past = runsOfLines(runs);
     const records = { object: newest, ledger: itsLedger, past };
     return retryRequested(records, { id, run: rfc3339(tick) }, now.peek());
   };

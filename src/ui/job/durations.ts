@@ -1,5 +1,5 @@
 /** How long the runs took, for a chart. */
-import { runOfLine, type PastRun } from "../../domain/history/past-run.ts";
+import { runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
 import { usualSeconds } from "../runs/usual.ts";
 
 const UNITS = [
@@ -25,8 +25,7 @@ interface Durations {
  * @param lines of its history
  */
 export function durationsOf(lines: readonly string[]): Durations | undefined {
-  const runs = lines
-    .flatMap((line) => runOfLine(line) ?? [])
+  const runs = runsOfLines(lines)
     .flatMap(({ seconds, ...run }) => (seconds === undefined ? [] : [{ ...run, seconds }]))
     .toSorted((a, b) => startOf(a) - startOf(b));
   if (runs.length === 0) return undefined;

@@ -8,7 +8,7 @@ import { withConfirmation } from "../../domain/history/doubt.ts";
 import { addRuns, type History } from "../../domain/history/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
 import { manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
-import { runOfLine, type PastRun } from "../../domain/history/past-run.ts";
+import { runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
 import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { present } from "../../base/present.ts";
 import { requestedOf } from "../../domain/manual/requested.ts";
@@ -43,10 +43,8 @@ export interface Known {
 }
 
 export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
-  const past = addRuns(history, ledger?.past?.lines ?? []).runs.flatMap((line) => {
-    const run = runOfLine(line);
-    return run === undefined ? [] : [pastRun(object, withConfirmation(object, run))];
-  });
+  const lines = addRuns(history, ledger?.past?.lines ?? []).runs;
+  const past = runsOfLines(lines).map((run) => pastRun(object, withConfirmation(object, run)));
   const known = ledger === undefined ? [...past, ...runsOfStatus(object, past)] : past;
   // The locks of a run that is over may be kept. The history has such a run already.
   const active = (ledger === undefined ? [] : activeRuns(ledger))

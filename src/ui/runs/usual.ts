@@ -1,4 +1,4 @@
-import { runOfLine } from "../../domain/history/past-run.ts";
+import { runsOfLines } from "../../domain/history/past-run.ts";
 
 /** How long runs usually take, seconds. */
 export interface Usual {
@@ -28,9 +28,8 @@ export function usualOf(taken: readonly number[]): Usual | undefined {
  * @param lines of its history
  */
 export function usualSeconds(lines: readonly string[]): number | undefined {
-  const taken = lines.flatMap((line) => {
-    const run = runOfLine(line);
-    return run?.outcome === "Succeeded" ? (run.seconds ?? []) : [];
-  });
+  const taken = runsOfLines(lines).flatMap(({ outcome, seconds }) =>
+    outcome === "Succeeded" ? (seconds ?? []) : [],
+  );
   return usualOf(taken)?.middle;
 }

@@ -7,7 +7,7 @@ import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts
 import type { FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
 import { triggeredJob } from "../../../domain/manual/manual.ts";
-import { runOfLine, type PastRun } from "../../../domain/history/past-run.ts";
+import { runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
 import { waitingTriggers, whyWaiting, waitText } from "../../../client/view/waiting.ts";
 import { isRun } from "../../../client/view/runs.ts";
 import { formatInstant, parseInstant } from "../../../domain/schedule/index.ts";
@@ -144,7 +144,7 @@ async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<
     historyOf({ ...cluster, name }),
     client.list(jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }),
   ]);
-  const past = lines.flatMap((line) => runOfLine(line) ?? []);
+  const past = runsOfLines(lines);
   const runs = new Map<string, Run>();
   for (const { job, tick, token = 0, outcome, startedAt, seconds = 0 } of past) {
     const endedAt = startedAt === undefined ? undefined : startedAt + seconds * 1000;
