@@ -2812,7 +2812,7 @@ spec:
            name: {description: The name of the CronJob., type: string, maxLength: 52, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"}
            fallback: {description: "Lets the CronJob controller start the runs while the operator is down, unless that would break a rule such as a mutex. Default: false.", type: boolean}
          successfulJobsHistoryLimit: {description: "How many successful Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 3.", type: integer, format: int32, minimum: 0, default: 3}
-         failedJobsHistoryLimit: {description: "How many failed Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 1.", type: integer, format: int32, minimum: 0, default: 1}
+         failedJobsHistoryLimit: {description: "How many failed Jobs to keep. Older ones are deleted, and their pods and logs with them. Unless it is 0, up to 10 tries of the newest failed run stay too. Default: 1.", type: integer, format: int32, minimum: 0, default: 1}
          heartbeat: {description: "Set it to true to report each run to the monitoring service that your administrator has chosen. It hears when a run starts, succeeds, fails or is missed. It can also alert you when it hears nothing. Default: false.", type: boolean}
          lock:
           description: How a run excludes other runs. A change applies from the next run on.

@@ -8,7 +8,7 @@ export interface DetailedPod extends Pod {
   };
   spec?: NonNullable<Pod["spec"]> & {
     restartPolicy?: string;
-    containers?: { name: string; env?: { name: string }[] }[];
+    containers?: { name: string; image?: string; env?: { name: string }[] }[];
   };
   status?: NonNullable<Pod["status"]> & { reason?: string; message?: string };
 }

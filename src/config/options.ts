@@ -156,7 +156,7 @@ export const OPTIONS = {
     min: 0,
     max: 3,
     fallback: 0,
-    help: "For how many failed or stopped runs of each LockedCronJob to keep the last log lines. Logs can contain secrets. See docs/daily-use.md.",
+    help: "For how many failed or stopped runs of each LockedCronJob to keep the last log lines, with up to 10 tries of the newest. Logs can contain secrets. See docs/daily-use.md.",
   }),
   takeoverByLabel: oneOf({
     values: ["false", "true"],

@@ -37,6 +37,8 @@ const AFTER = object({
   },
 });
 
+export const MAX_RETRY_LIMIT = 100;
+
 const RETRY = object({
   description:
     "Starts another Job for the same scheduled time after a run has failed. A run that was stopped, or may have run, is not retried.",
@@ -45,7 +47,7 @@ const RETRY = object({
       integer({
         description: "How many tries may follow the first one.",
         minimum: 1,
-        maximum: 100,
+        maximum: MAX_RETRY_LIMIT,
       }),
     ),
     delaySeconds: integer({

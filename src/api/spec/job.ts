@@ -39,12 +39,12 @@ const TEMPLATE: Schema<JobTemplate> = {
   generated: "jobTemplate",
 };
 
-const jobsToKeep = (which: string, count: number): NativeField<number> =>
+const jobsToKeep = (which: string, count: number, more = ""): NativeField<number> =>
   nativeField({
     group: "Old Jobs",
     withCronJobRef: "refused",
     schema: integer({
-      description: `How many ${which} Jobs to keep. Older ones are deleted, and their pods and logs with them.`,
+      description: `How many ${which} Jobs to keep. Older ones are deleted, and their pods and logs with them.${more}`,
       minimum: 0,
       default: count,
     }),
@@ -78,7 +78,11 @@ export const JOB_FIELDS = {
   }),
 
   successfulJobsHistoryLimit: jobsToKeep("successful", 3),
-  failedJobsHistoryLimit: jobsToKeep("failed", 1),
+  failedJobsHistoryLimit: jobsToKeep(
+    "failed",
+    1,
+    " Unless it is 0, up to 10 tries of the newest failed run stay too.",
+  ),
 
   heartbeat: ownField({
     group: "Monitoring",

@@ -7,6 +7,8 @@ import { splitKey, type Key } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
 import { addLogs, type FailedLog } from "../../domain/history/failed-log.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history/history.ts";
+import { runsOfLines } from "../../domain/history/past-run.ts";
+import { keptJobs, triesOf, type Tries } from "../../domain/history/tries.ts";
 import { parseLedger } from "../../domain/ledger/json.ts";
 import { hasLostPast, type PastOf } from "../../domain/restore/restore.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
@@ -33,7 +35,7 @@ interface Batch {
   /** The ledger that had the newest lines, and when; monotonic, ms. */
   source?: { ledger: PastOf; at: Stamp } | undefined;
   /** Of runs that failed. Each reads its log once: at the next try the pod may be gone. */
-  logs: readonly (() => Promise<FailedLog>)[];
+  logs: readonly { job: string; read: () => Promise<FailedLog> }[];
 }
 
 /** Only its owners have to be written. */
@@ -63,7 +65,7 @@ export function createHistoryBook(
       const isSwept = await sweep.isPossible(splitKey(key).namespace);
       const living = owners.cached(key)?.metadata;
       const owner = living?.deletionTimestamp === undefined ? living?.uid : undefined;
-      const added = await Promise.all(batch.logs.map((read) => read()));
+      const added = await Promise.all(batch.logs.map(({ read }) => read()));
       const before = await stored(o, key);
       // ORDER: after the History was read. That request may have waited for the end of a restore.
       const lines = keptOf(batch, await newerLedger(key, batch));
@@ -92,12 +94,10 @@ export function createHistoryBook(
 
   function add(key: Key, { lines, logs, source }: Batch, delayMs: number): void {
     const before = batches.get(key) ?? NO_RUNS;
-    batches.set(key, {
-      source: source ?? before.source,
-      // What has no room in the history need not wait for it.
-      lines: [...new Set([...keptOf(before, source?.ledger), ...lines])].slice(-runsToKeep(key)),
-      logs: [...before.logs, ...logs].slice(-o.keepFailedLogs),
-    });
+    // What has no room in the history need not wait for it.
+    const all = [...new Set([...keptOf(before, source?.ledger), ...lines])].slice(-runsToKeep(key));
+    const kept = logsToRead(o, key, all, [...before.logs, ...logs]);
+    batches.set(key, { source: source ?? before.source, lines: all, logs: kept });
     queue.addAfter(key, delayMs);
   }
 
@@ -111,7 +111,8 @@ export function createHistoryBook(
     add: (key, ledger) => add(key, batchOf(ledger, []), DELAY_MS),
     addFailed(key, ledger, run) {
       // Its pod may be deleted in a moment.
-      if (keeper !== undefined) add(key, batchOf(ledger, [keeper.of(key, run)]), 0);
+      if (keeper !== undefined)
+        add(key, batchOf(ledger, [{ job: run.job, read: keeper.of(key, run) }]), 0);
     },
     check: (key) =>
       stored(o, key)
@@ -125,6 +126,17 @@ export function createHistoryBook(
     },
   };
 }
+
+/** Parsing a whole history takes time, so only logs beyond the limit cause it. */
+const triesIn = (o: HistoryOptions, key: Key, lines: readonly string[], logs: number): Tries =>
+  triesOf(splitKey(key).name, logs > o.keepFailedLogs ? runsOfLines(lines) : []);
+
+const logsToRead = (
+  o: HistoryOptions,
+  key: Key,
+  lines: readonly string[],
+  logs: Batch["logs"],
+): Batch["logs"] => keptJobs(logs, o.keepFailedLogs, triesIn(o, key, lines, logs.length));
 
 const stored = ({ client }: HistoryOptions, key: Key) =>
   undefinedIfGone(client.get(resources.histories, splitKey(key), { priority: "low" }));
@@ -156,10 +168,9 @@ async function write(
   if (!isWanted && (before === undefined || kept.problem !== undefined)) return;
   // The batch waits, so its runs go into the object that replaces this one.
   if (kept.problem !== undefined) throw new Error(kept.problem);
-  const next = {
-    ...addRuns(kept, lines, most),
-    logs: addLogs(kept.logs, logs, o.keepFailedLogs),
-  };
+  const history = addRuns(kept, lines, most);
+  const tries = triesIn(o, key, history.runs, kept.logs.length + logs.length);
+  const next = { ...history, logs: addLogs(kept.logs, logs, o.keepFailedLogs, tries) };
   const object = await objectWith(next, key, owner, before);
   const how = { priority: "low", fieldValidation: "Ignore", metadataOnly: true } as const;
   if (before === undefined) {

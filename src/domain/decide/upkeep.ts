@@ -1,5 +1,6 @@
 /** What is done when there is nothing else to do, mostly by the first replica in rank. */
 import { Reason } from "../../api/reasons.ts";
+import { keptJobs, triesOf } from "../history/tries.ts";
 import { mustStay, type Ledger } from "../ledger/ledger.ts";
 import { lookAtPods } from "./rescue.ts";
 import { isGone, ledgerOf, type DecisionInput, type Snapshot } from "./types.ts";
@@ -45,6 +46,8 @@ export function beyondHistory(
   jobs: readonly JobView[],
 ): JobView[] {
   const open = new Set(ledger.runs.map((run) => run.jobName));
+  // Earlier tries stay for their logs, but must not use up a quota of Jobs that a run needs.
+  const isRefused = ledger.runs.some(({ refusal }) => refusal !== undefined);
   const oldest = (outcome: JobView["outcome"], limit: number): JobView[] => {
     const finished = jobs.filter(
       (j) =>
@@ -55,9 +58,11 @@ export function beyondHistory(
         !open.has(j.name),
     );
     if (finished.length <= limit) return [];
-    return finished
+    const all = finished
       .toSorted((a, b) => a.startedAt - b.startedAt || a.name.localeCompare(b.name))
-      .slice(0, finished.length - limit);
+      .map((view) => ({ job: view.name, tick: view.tick, view }));
+    const kept = new Set(keptJobs(all, limit, triesOf(owner.metadata.name, isRefused ? [] : all)));
+    return all.filter((one) => !kept.has(one)).map(({ view }) => view);
   };
   return [
     ...oldest("Complete", owner.spec.successfulJobsHistoryLimit ?? 3),

@@ -2,6 +2,7 @@
 import type { Pod } from "../../api/types.ts";
 import { sourcesIn, type LogSource } from "./container-log.ts";
 import { mainOf } from "../job/pods.ts";
+import { keptJobs, type Tries } from "./tries.ts";
 
 export interface FailedLog {
   job: string;
@@ -33,13 +34,13 @@ export function addLogs(
   before: readonly FailedLog[],
   added: readonly FailedLog[],
   atMost: number,
+  tries: Tries = new Map(),
 ): FailedLog[] {
   const others = before.filter(({ job }) => !added.some((log) => log.job === job));
   const all = [...others, ...added];
-  const hasLines = ({ container }: FailedLog): boolean => container !== "";
-  return all.filter(
-    (log, i) => all.slice(i).filter((one) => hasLines(one) === hasLines(log)).length <= atMost,
-  );
+  const kinds = Map.groupBy(all, ({ container }) => container !== "");
+  const kept = [...kinds.values()].flatMap((logs) => keptJobs(logs, atMost, tries));
+  return all.filter((log) => kept.includes(log));
 }
 
 /** The container whose failure tells most. Sidecars are init containers, and often fail after the first failure. */

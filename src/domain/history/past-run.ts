@@ -69,8 +69,11 @@ export function missedRun(
 export const ROUNDING_MS = 2_000;
 
 /** When a run ended, ms. Without a known start, this is its scheduled time. */
-export const endOf = ({ tick, startedAt = tick, seconds = 0 }: PastRun): number =>
-  startedAt + seconds * 1000;
+export const endOf = ({
+  tick,
+  startedAt = tick,
+  seconds = 0,
+}: Pick<PastRun, "tick" | "startedAt" | "seconds">): number => startedAt + seconds * 1000;
 
 export interface TimeRange {
   first: number;

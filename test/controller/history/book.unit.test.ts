@@ -3,12 +3,14 @@ import type { HistoryObject } from "../../../src/api/types.ts";
 import { createHistoryBook } from "../../../src/controller/history/book.ts";
 import { serializeLedger } from "../../../src/domain/ledger/json.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { lineOf } from "../../../src/domain/history/past-run.ts";
 import { historyIn } from "../../../src/kube/history.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { ObjectKey } from "../../../src/kube/resources.ts";
 import type { LogRequest } from "../../../src/kube/verbs.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
 import { aContext } from "../../builders/context.ts";
+import { failedTries } from "../../builders/tries.ts";
 import { aLedger, aLockedCronJob } from "../../../tools/samples/objects.ts";
 import { until } from "../../../tools/until.ts";
 import { manualTime } from "../manual-time.ts";
@@ -112,6 +114,18 @@ it("reads only the logs that it keeps, however many runs failed before it could 
   await time.pass(10_000);
   await until("the history", () => written[0]);
   expect(pods).toEqual(["pod-47", "pod-48", "pod-49"]);
+});
+
+it("keeps the log of each try of the newest failure, beyond its limit", async () => {
+  const { book, time, written } = aBook(1, async () => "no disk\n");
+  const runs = [...failedTries(2, 0), ...failedTries(3)];
+  for (const [i, { job }] of runs.entries()) {
+    const lines = runs.slice(0, i + 1).map(lineOf);
+    book.addFailed("team/report", aLedger({ past: { count: i + 1, lines } }), { ...failed, job });
+  }
+  await time.pass(10_000);
+  const { logs } = await historyIn(await until("the history", () => written[0]));
+  expect(logs.map(({ job }) => job)).toEqual(runs.slice(2).map(({ job }) => job));
 });
 
 it("the log is read once, also when another replica was first to write the history", async () => {
