@@ -13,7 +13,9 @@ import {
 } from "../../domain/history/past-run.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { rfc3339, span } from "../../base/text.ts";
-import type { Seen } from "../../client/view/runs.ts";
+import { triesOf, type Try } from "../../domain/history/tries.ts";
+import { openRuns, waitingTries, type Seen } from "../../client/view/runs.ts";
+import { foldTries, tryText, type Folded } from "../../client/view/tries.ts";
 import { here, otherRuns } from "../../client/view/fleet.ts";
 import { changesText, requesterText } from "../../client/view/requested.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
@@ -36,7 +38,7 @@ import { hasReason } from "../../kube/errors.ts";
 
 export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
-  details: `Shows how the last 500 runs ended, also when their Jobs are deleted. The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one.
+  details: `Shows how the last 500 runs ended, also when their Jobs are deleted. The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one. A run with several tries is one line too, which shows the last try that has ended.
 
 For a manual run, it shows who asked for it, and what it changed. The name of the user is not verified.
 
@@ -52,6 +54,7 @@ In a fleet, each cluster has only its own runs.`,
     },
     { name: "to", value: "TIME", help: "Last scheduled time." },
     { name: "outcome", value: "OUTCOME", help: "Only these runs.", oneOf: OUTCOMES },
+    { name: "tries", help: "One line for each try, as CSV and JSON always have." },
     { name: "days", help: "One line for each day." },
     {
       name: "output",
@@ -76,6 +79,7 @@ In a fleet, each cluster has only its own runs.`,
     const [head, lines] = switches.has("days")
       ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values, DAY_MS))]
       : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];
+    const runs = shownRuns(kept, switches.has("tries")).filter(({ run }) => isMeant(run, values));
     if (values.output === "csv") {
       const rows = [head, ...lines.map((line) => cellsOf(head, line))];
       await io.out(rows.map((row) => `${row.join(",")}\n`).join(""));
@@ -85,10 +89,10 @@ In a fleet, each cluster has only its own runs.`,
         requested: runOfLine(line)?.requested,
       }));
       await io.out(`${JSON.stringify(objects, null, 2)}\n`);
-    } else if (lines.length === 0) {
+    } else if ((switches.has("days") ? lines : runs).length === 0) {
       const isFiltered = (values.from ?? values.to ?? values.outcome) !== undefined;
       io.error(`No run${here(kept.object)} ${isFiltered ? "matches" : "has ended yet"}.\n`);
-    } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(kept.object, lines));
+    } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(kept.object, runs));
     const others = otherRuns(kept.object);
     if (others !== undefined) io.error(`${others}.\n`);
     return 0;
@@ -159,14 +163,30 @@ function objectOf(head: readonly string[], line: string): object {
   return Object.fromEntries(cells.filter(([, cell]) => cell !== ""));
 }
 
-function runsTable(object: LockedCronJob, lines: readonly string[]): string {
-  const runs = runsOfLines(lines);
-  const more = OF_MANUAL_RUNS.filter(([, textOf]) => runs.some((run) => textOf(run.requested)));
+type Shown = Folded<PastRun & { try: Try | undefined }>;
+
+function shownRuns(kept: Kept & Seen, hasEachTry: boolean): Shown[] {
+  const past = runsOfLines(kept.runs);
+  const tries = triesOf(kept.object.metadata.name, [
+    ...past,
+    ...openRuns(kept),
+    ...waitingTries(kept),
+  ]);
+  const runs = past.map((run) => ({ ...run, try: tries.get(run.job ?? "") }));
+  return hasEachTry
+    ? runs.map((run) => ({ run, tries: [run] }))
+    : foldTries(runs, ({ outcome }) => outcome);
+}
+
+function runsTable(object: LockedCronJob, runs: readonly Shown[]): string {
+  const more = OF_MANUAL_RUNS.filter(([, textOf]) =>
+    runs.some(({ tries }) => textOf(tries[0]?.requested)),
+  );
   return table([
     ["SCHEDULED", "OUTCOME", "STARTED", "TOOK", "REASON", "JOB", ...more.map(([name]) => name)],
-    ...runs.map((run) => [
-      ...rowOf(run, isConfirmed(object, run)),
-      ...more.map(([, textOf]) => textOf(run.requested) || "-"),
+    ...runs.map((shown) => [
+      ...rowOf(object, shown),
+      ...more.map(([, textOf]) => textOf(shown.tries[0]?.requested) || "-"),
     ]),
   ]);
 }
@@ -177,20 +197,21 @@ const OF_MANUAL_RUNS = [
   ["CHANGED", changesText],
 ] as const;
 
-function rowOf(
-  { tick, outcome, count = 1, startedAt, seconds, ...run }: PastRun,
-  isDone: boolean,
-): string[] {
+function rowOf(object: LockedCronJob, { run, cancelled }: Shown): string[] {
+  const { tick, outcome, count = 1, startedAt, seconds } = run;
   const exit = run.exitCode === undefined ? "" : `exit code ${run.exitCode}`;
   // "Missed" would read as a call to run it again.
   const what = run.reason === Reason.MayHaveRun ? "May have run" : outcome;
   const exitReason = run.exitReason === "Error" ? "" : run.exitReason;
+  const which = count > 1 ? `${count} runs up to this one` : run.try && tryText(object, run.try);
+  const done = isConfirmed(object, run) && "confirmed as done";
+  const next = cancelled && `next try cancelled: ${cancelled.reason}`;
   return [
     rfc3339(tick),
-    count > 1 ? `${what} (${count} runs up to this one)` : what,
+    which === undefined ? what : `${what} (${which})`,
     startedAt === undefined ? "-" : rfc3339(startedAt),
     seconds === undefined ? "-" : span(seconds * 1000),
-    [run.reason, exit, exitReason, isDone && "confirmed as done"].filter(Boolean).join(", ") || "-",
+    [run.reason, exit, exitReason, done, next].filter(Boolean).join(", ") || "-",
     run.job ?? "-",
   ];
 }
