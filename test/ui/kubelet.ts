@@ -20,6 +20,8 @@ export async function startKubelet(
   { dir }: ControlPlaneCluster,
   admin: KubeClient,
   name: string,
+  /** Answers each request at once. */
+  linesOf?: (pod: string) => string[],
 ): Promise<Kubelet> {
   const certificates = await openCertificates(path.join(dir, "pki"));
   const { cert, key } = await certificates.issue("kubelet", {
@@ -27,7 +29,14 @@ export async function startKubelet(
     hosts: ["127.0.0.1"],
   });
   const logs: ServerResponse[] = [];
-  const server = createServer({ cert, key }, (_request, response) => void logs.push(response));
+  const server = createServer({ cert, key }, (request, response) => {
+    logs.push(response);
+    const { pathname, searchParams } = new URL(request.url ?? "", "https://node");
+    const lines = linesOf?.(pathname.split("/")[3] ?? "").slice(
+      -Number(searchParams.get("tailLines")),
+    );
+    if (lines !== undefined) response.end(`${lines.join("\n")}\n`);
+  });
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port: Port } = server.address() as AddressInfo;

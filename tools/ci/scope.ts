@@ -58,6 +58,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/run-locks/pods.test.ts": "test/e2e/core.test.ts",
   "test/takeover/argocd.test.ts": "test/takeover/takeover.test.ts",
   "test/takeover/outages.test.ts": "test/simulation/simulation.unit.test.ts",
+  "test/ui/failed-run.test.ts": "test/ui/failures.unit.test.ts",
   "test/ui/grid.test.ts": "test/ui/views.test.ts",
   "test/ui/headlamp.test.ts": "test/ui/views.test.ts",
   "test/ui/no-operator.test.ts": "test/ui/trouble.test.ts",

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { runsOfLines } from "../../domain/history/past-run.ts";
@@ -9,7 +10,8 @@ import { rfc3339 } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { timeText } from "../parts/time.tsx";
-import { useRecords } from "../runs/use-runs.ts";
+import { useRecords, useRuns } from "../runs/use-runs.ts";
+import { Check } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -19,6 +21,11 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
   const [id] = useState(newId);
   const [job, setJob] = useState<string>();
   const { ledger, history } = useRecords(object);
+  const last = useRuns(object).findLast((run) => run.tick === tick && run.manual !== "trigger");
+  const inDoubt = last?.state === "Failed" && mayHaveFinished(last) ? last.job : undefined;
+  /** The Job whose results the person has checked. A later one in doubt needs its own check. */
+  const [checked, setChecked] = useState<string>();
+  const request = { id, run: checked ?? rfc3339(tick), isUnfinished: checked !== undefined };
   const changeOf = (newest: LockedCronJob, itsLedger: Ledger | undefined) => {
     if (itsLedger === undefined || history === undefined) {
       throw new Refusal("The page does not know yet whether this time has succeeded.");
@@ -27,7 +34,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
     const { runs } = addRuns(seen, itsLedger.past?.lines ?? []);
     const past = runsOfLines(runs);
     const records = { object: newest, ledger: itsLedger, past };
-    return retryRequested(records, { id, run: rfc3339(tick) }, now.peek());
+    return retryRequested(records, request, now.peek());
   };
   const retry = changing(client, object, async (newest) => {
     const change = changeOf(newest, await readLedger(client, newest));
@@ -42,13 +49,24 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
       object={object}
       job={job}
       steps={[retry]}
-      refusal={refusal}
+      refusal={
+        inDoubt !== undefined && checked !== inDoubt
+          ? `Job ${inDoubt} failed, but may have done its work. Check its results first.`
+          : refusal
+      }
     >
       <p>The run of {timeText(tick)} starts again, with the present Job template.</p>
       <p>
         If the old run started, it may have done a part of its work. Check that repeating it does no
         harm.
       </p>
+      {inDoubt !== undefined && (
+        <Check
+          label="I have checked its results, and its work is not done"
+          isOn={checked === inDoubt}
+          change={(isOn) => setChecked(isOn ? inDoubt : undefined)}
+        />
+      )}
       {notes?.map((note) => (
         <p key={note}>{note}</p>
       ))}

@@ -1,9 +1,11 @@
 /** All about one LockedCronJob. */
 import { useMemo } from "preact/hooks";
-import type { LockedCronJob } from "../../api/types.ts";
+import { keyOf } from "../../api/names.ts";
+import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { addRuns, EMPTY } from "../../domain/history/history.ts";
 import { semaphoresOf } from "../../domain/ledger/lock-terms.ts";
 import { stateOf, offered } from "../../client/view/state.ts";
+import { foldTries } from "../../client/view/tries.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn, isInFleet, membersText } from "../../client/view/fleet.ts";
 import { JobActions } from "../actions/actions.tsx";
@@ -13,10 +15,13 @@ import { Mark } from "../parts/mark.tsx";
 import { Time, timeText } from "../parts/time.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type State } from "../runs/runs.ts";
-import { useRecords, useRuns } from "../runs/use-runs.ts";
+import { runsIn, useRecords, useRuns } from "../runs/use-runs.ts";
 import { Calendar } from "./calendar.tsx";
 import { Cells } from "./cells.tsx";
+import { Containers } from "./containers.tsx";
 import { DurationChart } from "./duration-chart.tsx";
+import { FailedRuns } from "./failed-run.tsx";
+import { failuresOf, isCovered, type JobRuns } from "./failures.ts";
 import { Related } from "./pipeline.tsx";
 import { RunTable } from "./run-table.tsx";
 import { Spec } from "./spec.tsx";
@@ -30,6 +35,7 @@ import { FlagsNote } from "../parts/flags-note.tsx";
 export function Job({ object }: { object: LockedCronJob }) {
   const { ledger, history = EMPTY } = useRecords(object);
   const current = currentOf(useCluster(), object);
+  const pods = usePods(object);
   // The newest runs are only in the ledger.
   const { runs, days } = useMemo(
     () => addRuns(history, ledger?.past?.lines ?? []),
@@ -42,15 +48,18 @@ export function Job({ object }: { object: LockedCronJob }) {
           <span class="quiet">{object.metadata.namespace}/</span>
           {object.metadata.name}
         </h1>
-        <StateNow object={current} />
+        <StateNow object={current} pods={pods} />
         <JobActions object={current} />
       </header>
-      <When object={current} />
+      <div class="what-and-when">
+        <Containers object={object} />
+        <When object={current} />
+      </div>
       <Related key={object.metadata.uid} object={object} />
       {object.spec.lock?.semaphores && (
         <Slots only={semaphoresOf(object).map(({ name }) => name)} />
       )}
-      <LastRuns object={object} />
+      <LastRuns object={object} pods={pods} />
       <DurationChart lines={runs} />
       <Calendar object={object} days={days} />
       <Spec object={object} />
@@ -58,21 +67,28 @@ export function Job({ object }: { object: LockedCronJob }) {
   );
 }
 
-function StateNow({ object }: { object: LockedCronJob }) {
+function StateNow({ object, pods }: { object: LockedCronJob; pods: readonly Pod[] }) {
   const cluster = useCluster();
   const now = cluster.now.value;
   const presence = cluster.presenceOf(object, now);
-  const pods = usePods(object);
   const state = stateOf(object, { pods, warnings: [] }, now, presence);
   const { clauses, problems } = state;
+  const jobNamed = (name: string): JobRuns | undefined => {
+    const other = cluster.jobs.found.value.objects.get(keyOf(object.metadata.namespace, name));
+    return other && { object: other, runs: runsIn(cluster, other) };
+  };
+  const failures = failuresOf({ object, runs: useRuns(object) }, problems, jobNamed);
   // JobActions has the button that resumes.
-  const actions = problems.flatMap((one) => one.actions).filter(({ verb }) => verb !== "resume");
+  const actions = problems
+    .flatMap((one) => one.actions)
+    .filter((action) => action.verb !== "resume" && !(failures && isCovered(failures, action)));
   return (
     <>
       <p class="state">
-        <Mark state={problems.length > 0 ? "Failed" : signOf(object, now)} /> {clauses.join("; ")}{" "}
-        <LastTrouble object={object} />
+        <Mark state={problems.length > 0 || failures ? "Failed" : signOf(object, now)} />{" "}
+        {clauses.join("; ")} {failures === undefined && <LastTrouble object={object} />}
       </p>
+      {failures && <FailedRuns {...failures} />}
       <Offers object={object} actions={offered(actions, state)} />
       <FlagsNote texts={clauses} />
       <ul class="troubles">
@@ -110,8 +126,10 @@ function signOf(object: LockedCronJob, now: number): State {
 
 const LAST_RUNS = 60;
 
-function LastRuns({ object }: { object: LockedCronJob }) {
-  const runs = useRuns(object).filter(({ state }) => state !== "Planned");
+function LastRuns({ object, pods }: { object: LockedCronJob; pods: readonly Pod[] }) {
+  const runs = foldTries(useRuns(object), ({ state }) => state).filter(
+    ({ run }) => run.state !== "Planned",
+  );
   const members = membersText(object);
   return (
     <section>
@@ -125,8 +143,8 @@ function LastRuns({ object }: { object: LockedCronJob }) {
         <p class="quiet">None yet.</p>
       ) : (
         <>
-          <Cells object={object} runs={runs.slice(-LAST_RUNS)} />
-          <RunTable object={object} runs={runs} />
+          <Cells object={object} runs={runs.slice(-LAST_RUNS).map(({ run }) => run)} />
+          <RunTable object={object} pods={pods} runs={runs} />
         </>
       )}
     </section>

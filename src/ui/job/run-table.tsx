@@ -1,12 +1,15 @@
 /** The runs of one job, the newest first. */
 import { useState } from "preact/hooks";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
 import { podTrouble } from "../../domain/job/pods.ts";
 import { changesText, requesterText } from "../../client/view/requested.ts";
-import { pendingIn, useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { tryText, type Folded } from "../../client/view/tries.ts";
+import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";
+import { isPending } from "../run/pods.ts";
+import { TryLinks } from "../run/try-links.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";
 import { causeOf } from "../why/explain.ts";
@@ -15,7 +18,12 @@ import { toJob } from "../address.ts";
 const FIRST = 10;
 const MORE = 50;
 
-export function RunTable({ object, runs }: { object: LockedCronJob; runs: readonly Run[] }) {
+interface OfJob {
+  readonly object: LockedCronJob;
+  readonly pods: readonly Pod[];
+}
+
+export function RunTable({ object, pods, runs }: OfJob & { runs: readonly Folded<Run>[] }) {
   const [count, setCount] = useState(FIRST);
   const shown = runs.slice(-count).toReversed();
   const older = Math.min(MORE, runs.length - count);
@@ -30,8 +38,8 @@ export function RunTable({ object, runs }: { object: LockedCronJob; runs: readon
           </tr>
         </thead>
         <tbody>
-          {shown.map((run) => (
-            <RunRow key={idOf(run)} object={object} run={run} />
+          {shown.map((folded) => (
+            <RunRow key={idOf(folded.run)} object={object} pods={pods} {...folded} />
           ))}
         </tbody>
       </table>
@@ -44,13 +52,14 @@ export function RunTable({ object, runs }: { object: LockedCronJob; runs: readon
   );
 }
 
-function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
+function RunRow({ object, pods, run, tries, cancelled }: OfJob & Folded<Run>) {
   const now = useSlowNow();
   const cluster = useCluster();
-  const { namespace } = object.metadata;
+  const found = { pods, warnings: [] };
   const { tick, state, startedAt, seconds, job, count = 1 } = run;
+  const [first = run] = tries;
   const isActive = state === "Running" && job !== undefined;
-  const trouble = isActive ? podTrouble(pendingIn(cluster, namespace), job, now) : undefined;
+  const trouble = isActive ? podTrouble(found, job, now) : undefined;
   const cause = causeOf({ object, run, now, trouble, presence: cluster.presenceOf(object, now) });
   return (
     <tr>
@@ -62,17 +71,22 @@ function RunRow({ object, run }: { object: LockedCronJob; run: Run }) {
       <td class="short">
         <Mark state={state} /> {labelOf(run)}
         {count > 1 && `, ${count} runs`}
+        {run.try !== undefined && ` (${tryText(object, run.try)})`}
       </td>
       <td class="short">
         {seconds !== undefined && duration(1_000 * seconds)}
-        {state === "Running" &&
+        {isActive &&
           startedAt !== undefined &&
-          `${duration(Math.max(0, now - startedAt))} so far`}
+          `${duration(Math.max(0, now - startedAt))} ${isPending(found, job, now) ? "pending" : "so far"}`}
       </td>
       <td class="name">{job !== undefined && <code>{job}</code>}</td>
       <td class="cause">
         {cause}
-        {run.manual !== undefined && <div class="quiet">{requestText(run)}</div>}
+        {cancelled && (
+          <div>The next try did not start: {causeOf({ object, run: cancelled, now })}</div>
+        )}
+        {first.manual !== undefined && <div class="quiet">{requestText(first)}</div>}
+        <TryLinks object={object} runs={tries} run={run} />
       </td>
     </tr>
   );

@@ -10,36 +10,50 @@ export function Spec({ object }: { object: LockedCronJob }) {
   return (
     <section>
       <h2>Settings</h2>
-      <table class="fields">
-        <thead>
-          <tr>
-            <th>Field</th>
-            <th>Value</th>
-            <th>What it does</th>
-          </tr>
-        </thead>
-        {fieldsOf(object.spec).map(({ heading, fields }) => (
-          <tbody key={heading}>
-            <tr>
-              <th colSpan={3} scope="rowgroup">
-                {heading}
-              </th>
-            </tr>
-            {fields.map(({ path, value, isDefault, text }) => (
-              <tr key={path} class={isDefault ? "quiet" : undefined}>
-                <th scope="row">{path}</th>
-                <td class="value">
-                  {value}
-                  {isDefault && " (default)"}
-                </td>
-                <td>{text}</td>
-              </tr>
-            ))}
-          </tbody>
-        ))}
-      </table>
+      <Fields object={object} areDefaults={false} />
+      <details>
+        <summary>Settings with their default value</summary>
+        <Fields object={object} areDefaults />
+      </details>
       <Manifest object={object} />
     </section>
+  );
+}
+
+function Fields({ object, areDefaults }: { object: LockedCronJob; areDefaults: boolean }) {
+  const groups = fieldsOf(object.spec)
+    .map(({ heading, fields }) => ({
+      heading,
+      fields: fields.filter(({ isDefault }) => isDefault === areDefaults),
+    }))
+    .filter(({ fields }) => fields.length > 0);
+  if (groups.length === 0) return null;
+  return (
+    <table class="fields">
+      <thead>
+        <tr>
+          <th>Field</th>
+          <th>Value</th>
+          <th>What it does</th>
+        </tr>
+      </thead>
+      {groups.map(({ heading, fields }) => (
+        <tbody key={heading}>
+          <tr>
+            <th colSpan={3} scope="rowgroup">
+              {heading}
+            </th>
+          </tr>
+          {fields.map(({ path, value, text }) => (
+            <tr key={path}>
+              <th scope="row">{path}</th>
+              <td class="value">{value}</td>
+              <td>{text}</td>
+            </tr>
+          ))}
+        </tbody>
+      ))}
+    </table>
   );
 }
 

@@ -1,6 +1,7 @@
 /** The log of a run: live, or what is left of it. */
-import { useMemo } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { messageOf } from "../../base/text.ts";
 import { LOG_RIGHTS, whyNotKept, type LogSource } from "../../domain/history/container-log.ts";
 import { podTrouble } from "../../domain/job/pods.ts";
 import { hasReason } from "../../kube/errors.ts";
@@ -10,6 +11,7 @@ import { Command } from "../parts/command.tsx";
 import { exitText } from "../parts/exit.ts";
 import type { Run, State } from "../runs/runs.ts";
 import { useRecords } from "../runs/use-runs.ts";
+import { downloadLog } from "./download.ts";
 import { Lines } from "./lines.tsx";
 import { logCommand, firstShown, idOf, mainOf, nameOf } from "./sources.ts";
 import { addLines, EMPTY } from "./tail.ts";
@@ -22,11 +24,16 @@ interface LogProps {
   readonly watched: WatchedJob;
 }
 
+export function shownSource(object: LockedCronJob, watched: WatchedJob): LogSource | undefined {
+  const sources = watched.sources.value;
+  const wanted = view.value.query.get("log");
+  return sources.find((one) => idOf(one) === wanted) ?? firstShown(sources, mainOf(object));
+}
+
 export function Log(props: LogProps) {
   const { object, job, watched } = props;
   const sources = watched.sources.value;
-  const wanted = view.value.query.get("log");
-  const source = sources.find((one) => idOf(one) === wanted) ?? firstShown(sources, mainOf(object));
+  const source = shownSource(object, watched);
   if (source === undefined) return <NoLog {...props} />;
   return (
     <>
@@ -57,12 +64,6 @@ function LogOf({ source, object, run, watched }: LogProps & { source: LogSource 
   const exit = exitCode === run.exitCode ? undefined : exitText(exitCode, reason);
   return (
     <>
-      {tail.isCut && (
-        <div>
-          <p>Only the last lines are here. To see all that the node still has:</p>
-          <Command text={logCommand(object.metadata.namespace, source)} />
-        </div>
-      )}
       {tail.blocks.length > 0 ? (
         <Lines tail={tail} label={`Log of container ${source.container}`} />
       ) : (
@@ -72,14 +73,48 @@ function LogOf({ source, object, run, watched }: LogProps & { source: LogSource 
       )}
       {state instanceof Error && <p class="broken">{unreadable(state)}</p>}
       {exit !== undefined && <p>{exit}</p>}
+      {tail.blocks.length > 0 && <Download namespace={object.metadata.namespace} source={source} />}
+      {tail.isCut && (
+        <details>
+          <summary>Only the last lines are shown</summary>
+          <Command
+            purpose="see all that the node still has"
+            text={logCommand(object.metadata.namespace, source)}
+          />
+        </details>
+      )}
     </>
   );
 }
 
-function unreadable(error: Error): string {
+function Download({ namespace, source }: { namespace: string; source: LogSource }) {
+  const { client } = useCluster();
+  const [state, setState] = useState<{ isReading?: true; error?: string }>({});
+  const start = (): void => {
+    setState({ isReading: true });
+    downloadLog(client, namespace, source).then(
+      () => setState({}),
+      (error: unknown) => setState({ error: unreadable(error) }),
+    );
+  };
+  return (
+    <div class="offers">
+      <button type="button" disabled={state.isReading === true} onClick={start}>
+        {state.isReading ? "Reading the log…" : "Download the whole log"}
+      </button>
+      {state.error !== undefined && (
+        <span class="broken" role="alert">
+          {state.error}
+        </span>
+      )}
+    </div>
+  );
+}
+
+function unreadable(error: unknown): string {
   if (hasReason(error, "Forbidden")) return `You may not read this log. ${LOG_RIGHTS}.`;
   if (hasReason(error, "NotFound")) return "The pod was deleted, and its log with it.";
-  return `The log cannot be read: ${error.message}.`;
+  return `The log cannot be read: ${messageOf(error)}.`;
 }
 
 /** No container has started, or its pod is gone. */

@@ -1,6 +1,6 @@
 /** One run: what happened to it, its log, and the events of its Job and pods. */
-import { useEffect, useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { foldTries } from "../../client/view/tries.ts";
 import { RunActions } from "../actions/actions.tsx";
 import { useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
@@ -10,22 +10,24 @@ import { useRuns } from "../runs/use-runs.ts";
 import { Why } from "../why/why.tsx";
 import { durationText } from "./duration.ts";
 import { Events } from "./events.tsx";
-import { Log } from "./log.tsx";
-import { watchJob } from "./watch-job.ts";
+import { LogSystemLink } from "./log-system.tsx";
+import { Log, shownSource } from "./log.tsx";
+import { isPending } from "./pods.ts";
+import { TryLinks } from "./try-links.tsx";
+import { useWatchedJob } from "./watch-job.ts";
 import { toJob } from "../address.ts";
 
 export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
-  const { client, now } = useCluster();
+  const { now } = useCluster();
   const runs = useRuns(object);
   const { namespace, name } = object.metadata;
   const job = jobWithLog(run);
-  const watched = useMemo(
-    () => (job === undefined ? undefined : watchJob(client, namespace, job)),
-    [client, namespace, job],
-  );
-  useEffect(() => watched?.close, [watched]);
+  const watched = useWatchedJob(namespace, job);
   const found = watched && { pods: watched.pods.value, warnings: watched.warnings.value };
-  const took = durationText(run, runs, now.value);
+  const waits = found !== undefined && isPending(found, job ?? "", now.value);
+  const took = waits ? undefined : durationText(run, runs, now.value);
+  const shown = watched && shownSource(object, watched);
+  const pod = found?.pods.find(({ metadata }) => metadata.name === shown?.pod);
   return (
     <article class="run">
       <Neighbours object={object} runs={runs} id={idOf(run)} />
@@ -33,9 +35,14 @@ export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
         <Mark state={run.state} /> <a href={toJob(object.metadata)}>{name}</a>,{" "}
         <Time at={run.tick} />
       </h1>
-      <Why object={object} run={run} found={found} />
-      {took !== undefined && <p>{took}</p>}
-      <RunActions object={object} run={run} />
+      <Why object={object} run={run} found={found} pod={pod}>
+        {took !== undefined && <p>{took}</p>}
+        <div class="offers">
+          <RunActions object={object} run={run} />
+          <LogSystemLink object={object} run={run} />
+        </div>
+        <TryLinks object={object} runs={runs} run={run} />
+      </Why>
       {job !== undefined && watched !== undefined && (
         <>
           <h2>Log</h2>
@@ -57,8 +64,8 @@ function Neighbours({
   runs: readonly Run[];
   id: string;
 }) {
-  const begun = runs.filter(({ state }) => state !== "Planned");
-  const at = begun.findLastIndex((one) => idOf(one) === id);
+  const begun = foldTries(runs, ({ state }) => state).filter(({ run }) => run.state !== "Planned");
+  const at = begun.findLastIndex(({ tries }) => tries.some((one) => idOf(one) === id));
   const link = (run: Run | undefined, text: string) =>
     run !== undefined && (
       <a href={toJob(object.metadata, idOf(run))}>
@@ -67,8 +74,8 @@ function Neighbours({
     );
   return (
     <nav class="neighbours" aria-label="Other runs">
-      {at > 0 && link(begun[at - 1], "Run before")}
-      {at >= 0 && link(begun[at + 1], "Run after")}
+      {at > 0 && link(begun[at - 1]?.run, "Run before")}
+      {at >= 0 && link(begun[at + 1]?.run, "Run after")}
     </nav>
   );
 }

@@ -1,7 +1,10 @@
-/** Which container's log a person wants to see. */
+/** Which container's log a person wants to see, and where the rest of it is. */
 import type { LockedCronJob } from "../../api/types.ts";
 import type { LogSource } from "../../domain/history/container-log.ts";
 import { kubectlIn } from "../../client/reader.ts";
+import { logLink } from "../../client/view/log-link.ts";
+import { endOf } from "../../domain/history/past-run.ts";
+import { jobWithLog, type Run } from "../runs/runs.ts";
 
 /** Stays the same when the container starts again. */
 export const idOf = ({ pod, container, restarts }: LogSource): string =>
@@ -38,3 +41,18 @@ export function nameOf({ pod, container, restarts, end }: LogSource, job: string
 /** Prints all of a log. */
 export const logCommand = (namespace: string, { pod, container, isPrevious }: LogSource): string =>
   kubectlIn(namespace, "logs", pod, "-c", container, ...(isPrevious ? ["--previous"] : []));
+
+/** undefined for a run that has had no Job. */
+export function addressInLogSystem(
+  template: string,
+  { metadata: { namespace, name } }: LockedCronJob,
+  run: Run,
+  now: number,
+): string | undefined {
+  const job = jobWithLog(run);
+  const { state, tick, startedAt, seconds } = run;
+  if (job === undefined || state === "Waiting") return undefined;
+  const from = startedAt ?? Math.min(tick, now);
+  const to = startedAt === undefined || seconds === undefined ? now : endOf(run);
+  return logLink(template, { namespace, name, job, from, to });
+}

@@ -1,10 +1,12 @@
 /** The pods of one Job, their logs, and the events about them. All of it is watched only while a view shows it. */
 import { computed, effect, signal, type ReadonlySignal } from "@preact/signals";
+import { useEffect, useMemo } from "preact/hooks";
 import type { Event, Pod } from "../../api/types.ts";
 import { sourcesIn, type LogSource } from "../../domain/history/container-log.ts";
 import { JOB_LABEL } from "../../domain/job/pods.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
+import { useCluster } from "../cluster/cluster.ts";
 import { isForbidden, mirror, type Mirror } from "../cluster/mirror.ts";
 import { readLog, type ContainerLog } from "./read-log.ts";
 import { idOf } from "./sources.ts";
@@ -25,6 +27,16 @@ export interface WatchedJob {
   /** Begins to read it when it is first asked for. */
   logOf(source: LogSource): ContainerLog;
   close(): void;
+}
+
+export function useWatchedJob(namespace: string, job: string | undefined): WatchedJob | undefined {
+  const { client } = useCluster();
+  const watched = useMemo(
+    () => (job === undefined ? undefined : watchJob(client, namespace, job)),
+    [client, namespace, job],
+  );
+  useEffect(() => watched?.close, [watched]);
+  return watched;
 }
 
 /** The events of older pods are seldom of use. */

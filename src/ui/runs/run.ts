@@ -1,6 +1,7 @@
 import type { WaitingStatus } from "../../api/status.ts";
 import type { Manual } from "../../domain/manual/manual.ts";
 import { OUTCOMES, type PastRun } from "../../domain/history/past-run.ts";
+import type { Try } from "../../domain/history/tries.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 
 export const STATES = [...OUTCOMES, "Running", "Waiting", "Planned"] as const;
@@ -12,7 +13,9 @@ export interface Run extends Omit<PastRun, "outcome"> {
   message?: string;
   /** What it waits for. */
   on?: WaitingStatus["on"];
-  /** A person asked for it. */
+  /** Its place in a run with several tries. */
+  try?: Try;
+  /** A person asked for it, or for its first try. "retry": a further try of a scheduled run. */
   manual?: Manual["kind"];
   /** When it gives up waiting for its mutexes, ms. */
   waitsUntil?: number;

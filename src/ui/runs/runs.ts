@@ -9,6 +9,7 @@ import { addRuns, type History } from "../../domain/history/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
 import { manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
 import { runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
+import { triesOf } from "../../domain/history/tries.ts";
 import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { present } from "../../base/present.ts";
 import { requestedOf } from "../../domain/manual/requested.ts";
@@ -58,7 +59,19 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
   const coming = comingRuns(object, ledger, now);
   const here = [...known, ...active];
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
-  return runs.toSorted((a, b) => a.tick - b.tick);
+  return withTries(object, runs).toSorted((a, b) => a.tick - b.tick);
+}
+
+/** Each try has the request of the first one. */
+function withTries({ metadata: { name } }: LockedCronJob, runs: readonly Run[]): Run[] {
+  const tries = triesOf(name, runs);
+  return runs.map((run) => {
+    const its = tries.get(run.job ?? "");
+    if (its === undefined) return run;
+    const manual = manualKindOf(name, its.first);
+    const requested = manual && runs.find(({ job }) => job === its.first)?.requested;
+    return { ...run, try: its, ...present({ manual, requested }) };
+  });
 }
 
 /** The newest run of the fleet, if another cluster has it. Nothing here knows the older ones. */

@@ -4,13 +4,25 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { Kept } from "../../domain/history/object.ts";
 import { EMPTY } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { ledgerOf, useCluster } from "../cluster/cluster.ts";
+import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { isForbidden } from "../cluster/mirror.ts";
 import { runsOf, type Run } from "./runs.ts";
 
 /** What the operator has recorded of a LockedCronJob. The component is drawn again when it changes. */
-export function useRecords(object: LockedCronJob): { ledger?: Ledger; history?: Kept } {
-  const { ledgers, historyOf } = useCluster();
+export const useRecords = (object: LockedCronJob): Records => recordsIn(useCluster(), object);
+
+interface Records {
+  ledger?: Ledger;
+  history?: Kept;
+}
+
+/** As useRuns, for jobs that a component finds while it is drawn. */
+export function runsIn(cluster: Cluster, object: LockedCronJob): Run[] {
+  const { ledger, history = EMPTY } = recordsIn(cluster, object);
+  return runsOf({ object, ledger, history }, cluster.now.peek());
+}
+
+function recordsIn({ ledgers, historyOf }: Cluster, object: LockedCronJob): Records {
   const ledger = ledgerOf(object, ledgers.found.value.objects);
   // The ledger tells which runs the history must have.
   const isRead = ledgers.found.value.isComplete || isForbidden(ledgers);

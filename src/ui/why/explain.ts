@@ -5,6 +5,7 @@ import { duration } from "../../base/text.ts";
 import { backlogText } from "../../client/view/backlog.ts";
 import { goesOnElsewhere, isInFleet, standsBack, withoutUs } from "../../client/view/fleet.ts";
 import { problemsOf, type Facts, type Problem } from "../../client/view/problem.ts";
+import { tryText } from "../../client/view/tries.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
@@ -19,6 +20,8 @@ export interface Asked extends Facts {
   readonly run: Run;
   /** Why the pods of an active run do not run. */
   readonly trouble?: string | undefined;
+  /** None of its containers has started. */
+  readonly isPending?: boolean;
   /** Its pods are being deleted. */
   readonly isEnding?: boolean;
   /** Default: that of the reader. */
@@ -59,6 +62,8 @@ export function sentenceOf(asked: Asked): string {
     case "Running":
       if (message !== undefined) return `${who} is being stopped: ${message}.`;
       if (isEnding === true) return `${who} is being stopped.`;
+      if (asked.isPending === true)
+        return `${who} waits for its pod to start${trouble === undefined ? "." : `: ${trouble}`}`;
       if (trouble !== undefined)
         return `${who} has started, but its pod has a problem: ${trouble}.`;
       return startedAt === undefined
@@ -92,13 +97,18 @@ export const unknownText = (object: LockedCronJob): string =>
     ? "This cluster does not have this run. Another cluster of the fleet may have started it."
     : "The history does not have this run, or not yet.";
 
-function subjectOf({ run, timeZone }: Asked): string {
+export function subjectOf({
+  object,
+  run,
+  timeZone,
+}: Pick<Asked, "object" | "run" | "timeZone">): string {
   const { tick, manual, count = 1 } = run;
   const time = timeText(tick, timeZone);
   if (count > 1) return `${count} runs up to ${time}`;
-  if (manual === "trigger") return `The run requested on ${time}`;
-  if (manual === "retry") return `A further try of ${time}`;
-  return manual === "backfill" ? `The backfill of ${time}` : `The run of ${time}`;
+  const which = run.try === undefined ? "" : ` (${tryText(object, run.try)})`;
+  if (manual === "trigger") return `The run requested on ${time}${which}`;
+  if (manual === "retry" && which === "") return `A further try of ${time}`;
+  return `The ${manual === "backfill" ? "backfill" : "run"} of ${time}${which}`;
 }
 
 /** Of Jobs that Kubernetes has ended. */

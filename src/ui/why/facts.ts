@@ -16,7 +16,11 @@ export interface Fact {
   readonly isCode?: boolean;
 }
 
-export function factsOf({ object, run, now, timeZone }: Asked): Fact[] {
+/** Nothing without a value. */
+export const codeFact = (name: string, value: string | number | undefined): Fact[] =>
+  value === undefined || value === "" ? [] : [{ name, value: String(value), isCode: true }];
+
+export function factsOf({ object, run, now, timeZone, isPending = false }: Asked): Fact[] {
   const { tick, startedAt, seconds, state, manual } = run;
   const { attempt, token, replica, job, reason, requested } = run;
   const dueAt = manual === undefined ? dueAtOf(object, tick) : tick;
@@ -24,8 +28,6 @@ export function factsOf({ object, run, now, timeZone }: Asked): Fact[] {
     at === undefined
       ? []
       : [{ name, value: `${timeText(at, timeZone)}${more}`, title: rfc3339(at) }];
-  const code = (name: string, value: string | number | undefined): Fact[] =>
-    value === undefined || value === "" ? [] : [{ name, value: String(value), isCode: true }];
   const text = (name: string, value: string | undefined): Fact[] =>
     value === undefined ? [] : [{ name, value }];
 
@@ -43,15 +45,22 @@ export function factsOf({ object, run, now, timeZone }: Asked): Fact[] {
     ...(dueAt === tick
       ? []
       : time("Due", dueAt, `, moved by ${isMoved(object) ? "businessDays" : "jitterSeconds"}`)),
-    ...time("Started", startedAt, late < LATE_MS ? "" : `, ${duration(late)} late`),
+    ...time(
+      isPending ? "Job created" : "Started",
+      startedAt,
+      late < LATE_MS ? "" : `, ${duration(late)} late`,
+    ),
     ...text("Starts in", state === "Planned" && reason === "" ? duration(dueAt - now) : undefined),
-    ...text("Running for", lasts === undefined ? undefined : duration(lasts)),
+    ...text(
+      isPending ? "Pending for" : "Running for",
+      lasts === undefined ? undefined : duration(lasts),
+    ),
     ...text("Took", seconds === undefined ? undefined : duration(seconds * 1000)),
-    ...code("Reason", state === "Running" ? undefined : reason),
-    ...code("Operator replica", replica),
+    ...codeFact("Reason", state === "Running" ? undefined : reason),
+    ...codeFact("Operator replica", replica),
     ...text("Attempt", attempt === undefined || attempt === 1 ? undefined : `${attempt}`),
-    ...code("Token", token),
-    ...code("Job", job),
+    ...codeFact("Token", token),
+    ...codeFact("Job", job),
   ];
 }
 

@@ -9,6 +9,7 @@ import { setQuery, view, toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useMirror } from "../cluster/use-mirror.ts";
 import { Mark } from "../parts/mark.tsx";
+import { LogSystemLink } from "../run/log-system.tsx";
 import { idOf, jobWithLog, runIn, type Run } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { sentenceOf, unknownText } from "./explain.ts";
@@ -64,6 +65,7 @@ function Panel({ object, id }: { object: LockedCronJob; id: string }) {
             <a href={toJob(object.metadata, idOf(run))}>
               {jobWithLog(run) === undefined ? "Details" : "Log and details"}
             </a>
+            <LogSystemLink object={object} run={run} />
             <RunActions object={object} run={run} />
           </>
         )}

@@ -1,10 +1,13 @@
 /** What happened to a run, why, and what to do. */
-import type { LockedCronJob } from "../../api/types.ts";
+import type { ComponentChildren } from "preact";
+import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { isEnding, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { isPending, podFacts } from "../run/pods.ts";
 import type { Run } from "../runs/runs.ts";
 import { adviceFor } from "./advice.ts";
 import { sentenceOf } from "./explain.ts";
+import { FactList } from "./fact-list.tsx";
 import { factsOf } from "./facts.ts";
 import { Offers } from "../actions/offers.tsx";
 import { FlagsNote } from "../parts/flags-note.tsx";
@@ -12,11 +15,14 @@ import { FlagsNote } from "../parts/flags-note.tsx";
 interface WhyProps {
   object: LockedCronJob;
   run: Run;
-  /** Of an active run. */
   found?: Pick<Found, "pods" | "warnings"> | undefined;
+  /** The one whose node and image are shown. Default: the last of `found`. */
+  pod?: Pod | undefined;
+  /** Below the advice. */
+  children?: ComponentChildren;
 }
 
-export function Why({ object, run, found }: WhyProps) {
+export function Why({ object, run, found, pod = found?.pods.at(-1), children }: WhyProps) {
   const { now, presenceOf } = useCluster();
   const facts = { object, run, now: now.value, presence: presenceOf(object, now.value) };
   const asked =
@@ -25,6 +31,7 @@ export function Why({ object, run, found }: WhyProps) {
       : {
           ...facts,
           trouble: podTrouble(found, run.job, facts.now),
+          isPending: run.state === "Running" && isPending(found, run.job, facts.now),
           isEnding: isEnding(found, run.job, facts.now),
         };
   const { text, actions } = adviceFor(asked);
@@ -35,15 +42,9 @@ export function Why({ object, run, found }: WhyProps) {
         {text !== undefined && <p>{text}</p>}
         <Offers object={object} actions={actions} />
         <FlagsNote texts={[run.message]} />
+        {children}
       </div>
-      <dl>
-        {factsOf(asked).map(({ name, value, title, isCode }) => (
-          <div key={name}>
-            <dt>{name}</dt>
-            <dd title={title}>{isCode === true ? <code>{value}</code> : value}</dd>
-          </div>
-        ))}
-      </dl>
+      <FactList facts={[...factsOf(asked), ...(pod === undefined ? [] : podFacts(pod))]} />
     </div>
   );
 }

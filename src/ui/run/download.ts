@@ -1,0 +1,24 @@
+/** Saves all that the node has of a container's log. The view has only its last lines. */
+import type { LogSource } from "../../domain/history/container-log.ts";
+import type { KubeClient } from "../../kube/verbs.ts";
+
+/** Safari reads the address only after the person has agreed to the download, ms. */
+const KEEP_ADDRESS_MS = 60_000;
+
+/** Rejects, and saves nothing, if the log breaks off. */
+export async function downloadLog(
+  client: Pick<KubeClient, "log">,
+  namespace: string,
+  { pod, container, restarts, isPrevious: previous }: LogSource,
+): Promise<void> {
+  // A browser can move a Blob out of its memory.
+  const parts: Blob[] = [];
+  const onLines = (lines: readonly string[]): void =>
+    void parts.push(new Blob([lines.join("\n"), "\n"]));
+  await client.log({ namespace, name: pod }, { container, previous, follow: false, onLines });
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob(parts, { type: "text/plain;charset=utf-8" }));
+  link.download = `${pod}-${container}${restarts === 0 ? "" : `-restart-${restarts}`}.log`;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), KEEP_ADDRESS_MS);
+}

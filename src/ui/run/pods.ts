@@ -1,0 +1,28 @@
+/** Where the pods of a run are, and whether they have started. Pure. */
+import type { DetailedPod } from "../../api/pod.ts";
+import { sourcesIn } from "../../domain/history/container-log.ts";
+import { podsOfJob, podTrouble, type Found } from "../../domain/job/pods.ts";
+import { codeFact, type Fact } from "../why/facts.ts";
+
+/** No container of the Job has started. Without pods, only a warning proves that, because the user may not see them. */
+export function isPending(
+  found: Pick<Found, "pods" | "warnings">,
+  job: string,
+  now: number,
+): boolean {
+  const pods = podsOfJob(found, job);
+  return pods.length === 0
+    ? podTrouble(found, job, now) !== undefined
+    : pods.every((pod) => pod.status?.phase === "Pending" && sourcesIn(pod).length === 0);
+}
+
+export function podFacts({ metadata, spec }: DetailedPod): Fact[] {
+  const images = new Set(spec?.containers?.flatMap(({ image }) => image ?? []));
+  return [
+    ...codeFact("Pod", metadata.name),
+    ...(spec?.nodeName === undefined
+      ? [{ name: "Node", value: "none" }]
+      : codeFact("Node", spec.nodeName)),
+    ...codeFact(images.size > 1 ? "Images" : "Image", [...images].join("\n")),
+  ];
+}
