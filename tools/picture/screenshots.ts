@@ -73,5 +73,5 @@ await take("ui-why", "#/?namespace=data", manyRuns(4), async (page) => {
   await page.click(".cell.Missed");
   await page.waitForSelector(".why-panel .sentence");
 });
-await take("ui-job", "#/jobs/billing/invoices", ".run-table + button");
+await take("ui-job", "#/jobs/billing/invoices", ".failed-run .lines");
 await take("ui-next", "#/next", ".plan .bars");

@@ -32,6 +32,8 @@ export interface Sample {
   readonly failing?: number;
   /** How the container of a failed run ended. */
   readonly exit?: Pick<PastRun, "exitCode" | "exitReason">;
+  /** The lines that the operator has kept of the newest run. */
+  readonly log?: readonly string[];
   /** The newest run was missed for this reason. */
   readonly missed?: Reason;
   readonly spec?: Partial<LockedCronJobSpec>;
@@ -42,7 +44,19 @@ export interface Sample {
 const BERLIN = "Europe/Berlin";
 
 export const SAMPLES: readonly Sample[] = [
-  { key: "billing/invoices", schedule: "0 2 * * *", timeZone: BERLIN, minutes: 42, failing: 2 },
+  {
+    key: "billing/invoices",
+    schedule: "0 2 * * *",
+    timeZone: BERLIN,
+    minutes: 42,
+    failing: 2,
+    command: "invoices --send",
+    log: [
+      "18,204 of 19,377 invoices sent",
+      "mail.billing.svc:587: connection refused",
+      "giving up",
+    ],
+  },
   { key: "billing/payment-reminders", schedule: "30 8 * * 1-5", timeZone: BERLIN, minutes: 6 },
   { key: "billing/currency-rates", schedule: "*/15 * * * *", minutes: 0.4, failsEach: 40 },
   { key: "billing/month-end", schedule: "0 4 L * *", timeZone: BERLIN, minutes: 95 },
@@ -186,11 +200,13 @@ function unlessThere(error: unknown): void {
 /** As the operator would. It has created the ledger. */
 export async function writePast(
   client: KubeClient,
-  { key }: Pick<Sample, "key">,
+  { key, log }: Pick<Sample, "key" | "log">,
   runs: readonly PastRun[],
 ): Promise<void> {
   const [namespace = "", name = ""] = key.split("/");
   const lines = runs.map(lineOf);
+  const job = runs.at(-1)?.job ?? "";
+  const logs = log === undefined ? [] : [{ job, container: "main", text: log.join("\n") }];
   const consecutive = runs.length - 1 - runs.findLastIndex(({ outcome }) => outcome !== "Failed");
   await until(`the ledger of ${key} has its past`, async () => {
     try {
@@ -206,7 +222,7 @@ export async function writePast(
         decisions: [...ledger.decisions, ...saidOf(runs.at(-1))],
       });
       await client.update(resources.ledgers, { ...record, spec: { ...record.spec, contents } });
-      const kept = { ...addRuns(EMPTY, lines), logs: [] };
+      const kept = { ...addRuns(EMPTY, lines), logs };
       const object = await objectWith(kept, keyOf(namespace, name), ledger.owner, undefined);
       await client.create(resources.histories, object).catch(unlessThere);
       return true;
