@@ -62,6 +62,12 @@ describe("the top of a job's page has", () => {
     ],
     ["the repetition that is active", [failed, run("Running", { job: "b" })], "a", "b"],
     ["the repetition that failed", [failed, run("Failed", { job: "b" })], "b", undefined],
+    [
+      "nothing after a run in another cluster",
+      [failed, run("Skipped", { ...later, reason: "OtherCluster" })],
+      undefined,
+      undefined,
+    ],
     ["nothing after a repair", [failed, run("Succeeded")], undefined, undefined],
     ["nothing after a later success", [failed, run("Succeeded", later)], undefined, undefined],
     [

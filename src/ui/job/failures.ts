@@ -41,12 +41,7 @@ export function failuresOf(
   );
   // A failure that spec.retry may still repair is no problem yet, and nor is a stop.
   const newest = runs
-    .filter(
-      (run) =>
-        ["Succeeded", "Failed", "Stopped"].includes(run.state) ||
-        (run.state === "Missed" && lacksUpstream(run)),
-    )
-    .filter(({ reason }) => reason !== Reason.Replaced)
+    .filter(isResult)
     .toSorted((a, b) => endOf(a) - endOf(b))
     .slice(-1);
   const waiting = runs.filter((run) => run.state === "Waiting" && lacksUpstream(run));
@@ -61,6 +56,14 @@ export function failuresOf(
 
 const lacksUpstream = ({ reason }: Run): boolean =>
   reason === Reason.UpstreamFailed || reason === Reason.UpstreamPending;
+
+/** Such a run supersedes an earlier failure. In a fleet, the cluster of the newest run shows its result. */
+function isResult(run: Run): boolean {
+  const { state, reason } = run;
+  if (reason === Reason.OtherCluster) return true;
+  if (state === "Missed") return lacksUpstream(run);
+  return ["Succeeded", "Failed", "Stopped"].includes(state) && reason !== Reason.Replaced;
+}
 
 const isOpen = ({ state }: Run): boolean => state === "Running" || state === "Waiting";
 
