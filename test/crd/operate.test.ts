@@ -1,21 +1,17 @@
 /** The role lockedcron-operate, and the names that the API server checks. */
 import { writeFile } from "node:fs/promises";
+import { KubeConfig } from "@kubernetes/client-node";
 import { beforeAll, describe, expect, inject, test } from "vitest";
 import { BACKFILL_ANNOTATION, BACKFILL_BY_ANNOTATION, NAME_LABEL } from "../../src/api/names.ts";
 import type { Requested } from "../../src/domain/history/past-run.ts";
 import { boundBackfill, boundSuffix } from "../../src/domain/manual/bound-request.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
 import { call } from "../../tools/lab/call.ts";
-import {
-  clientOf,
-  lockedCronJobs,
-  manifest,
-  objectOf,
-  type Manifest,
-} from "../../tools/lab/fixture.ts";
+import { lockedCronJobs, manifest, objectOf, type Manifest } from "../../tools/lab/fixture.ts";
 import { applyRoles } from "../../tools/lab/team.ts";
-import { until } from "../../tools/until.ts";
+import { until, PATIENCE_MS } from "../../tools/until.ts";
 import { operatorIn } from "./operated.ts";
+import { createKubeTransport } from "../../src/kube/index.ts";
 
 const SPACE = "support";
 const DAY = "2026-01-01T00:00:00Z";
@@ -45,10 +41,12 @@ async function alice(...argv: string[]): Promise<string> {
 
 /** What the API server says to a dry run; empty if it accepts. */
 async function refusal(body: object, user = ALICE, type: "merge" | "json" | "apply" = "merge") {
-  await using client = clientOf(kubeconfigOf(user));
+  const config = new KubeConfig();
+  config.loadFromString(kubeconfigOf(user));
+  await using transport = createKubeTransport({ config: () => config, timeoutMs: PATIENCE_MS });
   const path = `/apis/lockedcron.io/v1alpha1/namespaces/${SPACE}/lockedcronjobs/fixed?dryRun=All&fieldManager=by-hand`;
   const contentType = `application/${type}-patch+${type === "apply" ? "yaml" : "json"}`;
-  return await client.raw({ method: "PATCH", path, contentType, body }).then(() => "", String);
+  return await transport.call({ method: "PATCH", path, contentType, body }).then(() => "", String);
 }
 const annotate = (annotations: object) => ({ metadata: { annotations } });
 const boundTrigger = (uid = "", text = '{"id":"t","user":"bob"}') => ({

@@ -40,7 +40,7 @@ export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
   details: `Shows how the last 500 runs ended, also when their Jobs are deleted. The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one. A run with several tries is one line too, which shows the last try that has ended.
 
-For a manual run, it shows who asked for it, and what it changed. The name of the user is not verified.
+For a manual run, it shows who asked for it, whether the API server has verified that name, and what it changed.
 
 With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
 

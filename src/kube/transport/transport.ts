@@ -150,7 +150,7 @@ export function createTransport(options: TransportOptions): Transport {
 
 /** Over HTTP/2, undici joins the values with commas, and the API server takes several impersonated groups for one. */
 const repeatsHeader = ({ headers }: ExchangeRequest): boolean =>
-  Object.values(headers).some((value) => Array.isArray(value) && value.length > 1);
+  Object.values(headers ?? {}).some((value) => Array.isArray(value) && value.length > 1);
 
 async function send(
   calls: Dispatcher,

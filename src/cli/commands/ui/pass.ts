@@ -6,9 +6,12 @@ import { hasReason, type Transport } from "../../../kube/index.ts";
 import { NO_LIMIT_MS } from "../../../kube/log.ts";
 import { strangeFieldIn } from "./allowed.ts";
 import { HEADERS, refusal, statusOf } from "./answers.ts";
+import type { StreamReader } from "../../../kube/transport/stream-reader.ts";
 
 /** A change that the page sends has a few fields. */
 const MAX_BODY = 100_000;
+const BATCH_BYTES = 65_536;
+const BATCH_MS = 5;
 const PING_MS = 25_000;
 
 /** A long list goes through as it comes, and as fast as the browser reads it. */
@@ -51,16 +54,37 @@ export async function passStream(
     signal: ended.signal,
     ...(isLog && { accept: "*/*", timeoutMs: NO_LIMIT_MS }),
   };
-  try {
-    await transport.stream(request, isLog ? "logs" : "watches", {
-      open: () => socket.send(""),
-      // A log can be longer than our memory.
-      data: (chunk) => new Promise((resolve) => socket.send(chunk, () => resolve())),
-    });
-  } catch (error) {
-    socket.send(JSON.stringify(statusOf(error)));
-  }
+  const { data, flush } = batchesFor(socket);
+  const failure = await transport
+    .stream(request, isLog ? "logs" : "watches", { open: () => socket.send(""), data })
+    .then(() => undefined, statusOf);
+  void flush();
+  if (failure !== undefined) socket.send(JSON.stringify(failure));
   socket.close();
+}
+
+/** A watch begins with thousands of small chunks. Each message costs the browser a task, and each proxy a write. */
+function batchesFor(socket: WebSocket): { data: StreamReader["data"]; flush: () => Promise<void> } {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  let timer: NodeJS.Timeout | undefined;
+  function flush(): Promise<void> {
+    clearTimeout(timer);
+    [timer, bytes] = [undefined, 0];
+    if (chunks.length === 0) return Promise.resolve();
+    return new Promise((resolve) => socket.send(Buffer.concat(chunks.splice(0)), () => resolve()));
+  }
+  return {
+    flush,
+    data(chunk) {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      // A log can be longer than our memory, so the next chunk waits for the reader.
+      if (bytes + socket.bufferedAmount >= BATCH_BYTES) return flush();
+      timer ??= setTimeout(() => void flush(), BATCH_MS);
+      return undefined;
+    },
+  };
 }
 
 /** Proxies close a silent socket, often after a minute. A phone that has lost its network closes nothing. */
