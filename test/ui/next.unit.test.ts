@@ -4,6 +4,7 @@ import { lineOf } from "../../src/domain/history/past-run.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
 import { changesOf, hoursOf, rangeOf } from "../../src/ui/next/clock.ts";
 import { loadOf, quietest } from "../../src/ui/next/load.ts";
+import { inOrder } from "../../src/ui/next/pipelines.ts";
 import { planOf, type Plan } from "../../src/ui/next/plan.ts";
 import { inSteps } from "../../src/ui/next/steps.ts";
 import { barsText, loadText, nextText, notesOf } from "../../src/ui/next/words.ts";
@@ -169,4 +170,61 @@ test("long work lets the browser do other things, and ends when it is not wanted
   expect(rests).toBe(2);
   stop.abort();
   expect(await inSteps([5], work, stop.signal, pace)).toBeUndefined();
+});
+
+describe("a pipeline in the next 24 hours", () => {
+  type Step = [after: string[], minutes?: number, status?: LockedCronJobStatus];
+  function plansOf(schedule: string, steps: Record<string, Step>): Plan[] {
+    const objects = Object.entries(steps).map(([name, [after, , status = {}]]) => {
+      const spec = after.length === 0 ? {} : { after: after.map((one) => ({ name: one })) };
+      return { ...aLockedCronJob({ schedule, ...spec }, { name }), status };
+    });
+    const plan = inOrder(objects, (object, upstreams) => {
+      const minutes = steps[object.metadata.name]?.[1];
+      return planOf(rowOf(object, NOON), minutes && minutes * 60, NOON, DAY, upstreams);
+    });
+    return objects.map(plan);
+  }
+  const mostOf = (plans: Plan[]): number =>
+    Math.max(
+      ...loadOf(
+        plans.flatMap(({ bars }) => bars),
+        DAY,
+      ).most,
+    );
+
+  test("starts each step when its slowest upstream has ended, and names them all", () => {
+    const plans = plansOf("0 15 * * *", {
+      sum: [["a", "b", "c"], 5],
+      a: [[], 10],
+      b: [["a"], 30],
+      c: [["a"], 20],
+    });
+    expect(plans.map(textOf)).toEqual([
+      "15:40 to 15:45",
+      "15:00 to 15:10",
+      "15:10 to 15:40",
+      "15:10 to 15:30",
+    ]);
+    expect(nextText(plans[0]!, utc, DAY)).toBe("15:40, takes 5 min, after a, b, c");
+    expect(mostOf(plans)).toBe(2);
+  });
+
+  test("has one run at once in a chain that runs often, or whose lengths are unknown", () => {
+    expect(mostOf(plansOf("*/5 * * * *", { a: [[], 1], b: [["a"], 1], c: [["b"], 1] }))).toBe(1);
+    expect(mostOf(plansOf("0 15 * * *", { a: [[]], b: [["a"]], c: [["b"]] }))).toBe(1);
+  });
+
+  test("has the steps that wait for an active run", () => {
+    const waiting = [{ source: "Schedule", reason: "UpstreamPending" }];
+    const plans = plansOf("0 11 1 6 *", {
+      a: [[], 90, { activeCount: 1, lastScheduleTime: at(NOON - HOUR) }],
+      b: [["a"], 10, { waiting } as LockedCronJobStatus],
+    });
+    expect(plans.map(textOf)).toEqual(["12:00 to 12:30", "12:30 to 12:40"]);
+  });
+
+  test("is planned despite a cycle and a missing job", () => {
+    expect(plansOf("0 15 * * *", { a: [["b", "gone"]], b: [["a"]] })).toHaveLength(2);
+  });
 });

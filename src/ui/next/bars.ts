@@ -9,25 +9,28 @@ export interface Period {
 }
 
 /** A run, or many short ones that follow each other closely. */
-export interface Bar extends Period {
-  readonly runs: number;
+export interface Bar extends Due {
   /** Number of them that run at the same time. */
   readonly atOnce: number;
 }
 
 /** Scheduled times, jitter included. */
-interface Due extends Period {
+export interface Due extends Period {
+  /** The first of them without jitter and waiting. It tells which runs of a pipeline belong together. */
+  readonly time: number;
   readonly runs: number;
 }
 
 const FEW_MINUTES = 15 * 60_000;
 /** A job that runs so often in a few minutes may have thousands of runs a day. Then they are not listed, but counted. */
 const OFTEN = 3;
+/** The steps of a pipeline follow each other only if they are listed, so that is done up to one run a minute. */
+const OFTEN_IN_PIPELINE = 16;
 /** To count more of them takes long. The rest of the day is then taken to be the same. */
 const MANY = 10_000;
 
 /** @param after where the chain of scheduled times continues; see Schedule */
-export function duesOf(schedule: Schedule, after: number, to: number): Due[] {
+export function duesOf(schedule: Schedule, after: number, to: number, isInPipeline = false): Due[] {
   const end = schedule.unmovedAt(to - 1) + 1;
   const dues: Due[] = [];
   let tick = schedule.next(after);
@@ -36,7 +39,7 @@ export function duesOf(schedule: Schedule, after: number, to: number): Due[] {
     while (last < end) {
       const until = last + FEW_MINUTES;
       const more = schedule.countFires(last, until);
-      if (more < OFTEN) break;
+      if (more < (isInPipeline ? OFTEN_IN_PIPELINE : OFTEN)) break;
       runs += more;
       last = schedule.lastFire(last, until) ?? until;
       if (runs < MANY) continue;
@@ -45,7 +48,12 @@ export function duesOf(schedule: Schedule, after: number, to: number): Due[] {
       last = final;
       break;
     }
-    dues.push({ from: schedule.dueAt(tick), to: schedule.dueAt(last), runs });
+    dues.push({
+      time: schedule.movedAt(tick),
+      from: schedule.dueAt(tick),
+      to: schedule.dueAt(last),
+      runs,
+    });
     tick = schedule.next(last);
   }
   return dues;
@@ -69,7 +77,7 @@ export function barsOf(
   const isFull = (at: number): boolean =>
     limit < Infinity && bars.filter((bar) => at < bar.to).length + Number(at < free) >= limit;
   let end = free;
-  for (const [i, { from, to, runs }] of dues.entries()) {
+  for (const [i, { time, from, to, runs }] of dues.entries()) {
     let begin = from;
     if (from < end && runs === 1 && isFull(from)) {
       if (policy === "Skip" || catchUp === "None") continue;
@@ -85,7 +93,7 @@ export function barsOf(
     end = Math.max(begin, to) + length;
     const gap = (to - from) / Math.max(1, runs - 1);
     const atOnce = runs > 1 ? Math.min(limit, Math.max(1, Math.ceil(length / gap))) : 1;
-    bars.push({ from: begin, to: end, runs, atOnce });
+    bars.push({ time, from: begin, to: end, runs, atOnce });
   }
   return bars;
 }

@@ -11,7 +11,7 @@ export interface Load {
   readonly mean: readonly number[];
 }
 
-export function loadOf(bars: Iterable<Bar>, { from, to }: Period): Load {
+export function loadOf(bars: Iterable<Omit<Bar, "time">>, { from, to }: Period): Load {
   const length = (to - from) / 1000;
   const changes = new Int32Array(length + 1);
   const secondOf = (ms: number): number =>

@@ -1,11 +1,15 @@
 /** What one LockedCronJob does in the next 24 hours. */
+import { decisionsOf } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
 import type { ClockChange, Schedule } from "../../domain/schedule/index.ts";
 import type { Row } from "../grid/rows.ts";
 import { chainStart, readSchedules } from "../runs/schedule.ts";
-import { barsOf, duesOf, type Bar, type Period } from "./bars.ts";
+import { barsOf, duesOf, type Bar, type Due, type Period } from "./bars.ts";
+import { behind, type Upstreams } from "./pipelines.ts";
+import { waitOf } from "../../client/view/waiting.ts";
 import { hasHiddenMoves, lastDueTime } from "../../client/view/moved.ts";
 import { parseTime } from "../../base/text.ts";
 
@@ -36,6 +40,7 @@ export function planOf(
   usual: number | undefined,
   now: number,
   { from, to }: Period,
+  upstreams?: Upstreams,
 ): Plan {
   const { object } = row;
   const read = readSchedules(object);
@@ -56,18 +61,30 @@ export function planOf(
       ? begin
       : (schedule.lastFire(start, schedule.unmovedAt(Math.max(begin, now))) ?? start);
   const isHidden = hasHiddenMoves(object);
+  const isInPipeline = upstreams !== undefined;
   const coming = isHidden
-    ? told.map((time) => ({ from: time, to: time, runs: 1 }))
-    : duesOf(schedule, after, to);
-  const dues = [...lateDue(object, schedule, stopped), ...coming];
+    ? told.map((time) => ({ time, from: time, to: time, runs: 1 }))
+    : duesOf(schedule, after, to, isInPipeline);
+  const dues = behind(
+    [...waitingDue(object, now), ...lateDue(object, schedule, stopped), ...coming],
+    upstreams,
+  );
   const running = runningNow(object, length, now, from);
   const free = running?.to ?? 0;
   // A run that has to wait may begin later than that.
   const bars = barsOf(spec, dues, length, free).filter((bar) => bar.from < to);
   const isLess = !isHidden && (all !== schedule || begin > now);
-  const wanted = isLess ? barsOf(spec, duesOf(all, start, to), length, free) : [];
+  const wanted = isLess
+    ? barsOf(
+        spec,
+        behind([...waitingDue(object, now), ...duesOf(all, start, to, isInPipeline)], upstreams),
+        length,
+        free,
+      )
+    : [];
   const tick = schedule.next(after);
-  const next = isHidden ? (told[0] ?? null) : tick && schedule.dueAt(tick);
+  const due = isHidden ? (told[0] ?? null) : tick && schedule.dueAt(tick);
+  const next = (spec.after && dues[0]?.from) ?? due;
   const clockChange = schedule.clockChanges(now).find(({ at }) => at < to);
   return {
     row,
@@ -82,6 +99,12 @@ export function planOf(
   };
 }
 
+/** The run of a pipeline that is under way. */
+function waitingDue(object: LockedCronJob, now: number): Due[] {
+  const isWaiting = waitOf(object)?.reason === Reason.UpstreamPending;
+  return isWaiting ? [{ time: now, from: now, to: now, runs: 1 }] : [];
+}
+
 /** When a suspension ends, the latest run that was missed starts. */
 function lateDue({ metadata, spec, status }: LockedCronJob, schedule: Schedule, stopped = 0) {
   if (stopped === 0 || stopped === Infinity) return [];
@@ -89,7 +112,7 @@ function lateDue({ metadata, spec, status }: LockedCronJob, schedule: Schedule, 
   const tick = schedule.lastFire(last, schedule.unmovedAt(stopped));
   const isWanted = spec.onResume !== "FromNow" && catchUpOf(spec) !== "None";
   const starts = tick === stopped || (tick !== null && isWanted);
-  return starts ? [{ from: stopped, to: stopped, runs: 1 }] : [];
+  return starts ? [{ time: stopped, from: stopped, to: stopped, runs: 1 }] : [];
 }
 
 const countOf = (bars: readonly Bar[]): number => bars.reduce((sum, { runs }) => sum + runs, 0);
@@ -102,6 +125,9 @@ function runningNow(
 ): Bar | undefined {
   const { activeCount = 0 } = object.status ?? {};
   if (activeCount === 0) return undefined;
-  const end = parseTime(lastDueTime(object)) + length;
-  return { from, to: Math.max(end, now), runs: activeCount, atOnce: activeCount };
+  const time = parseTime(lastDueTime(object)) || from;
+  // A step of a pipeline starts long after its scheduled time.
+  const launched = decisionsOf(object.status).findLast(({ decision }) => decision === "Launched");
+  const end = (parseTime(launched?.time) || time) + length;
+  return { time, from, to: Math.max(end, now), runs: activeCount, atOnce: activeCount };
 }

@@ -8,6 +8,7 @@ import { rowOf } from "../grid/rows.ts";
 import { usualSeconds } from "../runs/usual.ts";
 import type { Period } from "./bars.ts";
 import { DAY, MINUTE } from "./load.ts";
+import { inOrder } from "./pipelines.ts";
 import { planOf, type Plan } from "./plan.ts";
 import { inSteps } from "./steps.ts";
 
@@ -35,14 +36,12 @@ function keepPlans(cluster: Cluster, tell: (plans: Plans) => void): () => void {
     const period = { from, to: from + DAY };
     const unread: Unread = new Set();
     const blocks = blocksOf({ pods: [...pending.found.peek().objects.values()], warnings: [] });
-    const plans = await inSteps(
-      [...jobs.found.peek().objects.values()],
-      (object) => {
-        const row = rowOf(object, now.peek(), blocks);
-        return planOf(row, usualOf(cluster, object, unread), now.peek(), period);
-      },
-      ended.signal,
-    );
+    const objects = [...jobs.found.peek().objects.values()];
+    const plan = inOrder(objects, (object, upstreams) => {
+      const row = rowOf(object, now.peek(), blocks);
+      return planOf(row, usualOf(cluster, object, unread), now.peek(), period, upstreams);
+    });
+    const plans = await inSteps(objects, plan, ended.signal);
     if (plans !== undefined) tell({ ...period, plans: plans.toSorted(byNext) });
     if (unread.size > 0) void Promise.all(Array.from(unread, untilRead)).then(work);
   }

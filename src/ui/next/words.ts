@@ -1,4 +1,5 @@
 /** What the timeline shows, for people who read or hear it. */
+import { namesAfter } from "../../domain/after/graph.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { effectText } from "../../domain/schedule/index.ts";
 import { duration } from "../../base/text.ts";
@@ -52,11 +53,12 @@ const whenText = (at: number, clock: OffsetAt, { to }: Period): string =>
   at < to ? timeOf(clock, at) : dateOf(clock, at);
 
 /** When the next run is, and how long it takes if it is within these 24 hours. */
-export function nextText({ next, usual }: Plan, clock: OffsetAt, period: Period): string {
+export function nextText({ row, next, usual }: Plan, clock: OffsetAt, period: Period): string {
   if (next === undefined) return "No next run";
   const takes =
     usual === undefined || next >= period.to ? "" : `, takes ${duration(1_000 * usual)}`;
-  return `${whenText(next, clock, period)}${takes}`;
+  const names = namesAfter(row.object.spec).join(", ");
+  return `${whenText(next, clock, period)}${takes}${names && `, after ${names}`}`;
 }
 
 export function barsText(bars: readonly Bar[], clock: OffsetAt): string {
