@@ -1,9 +1,18 @@
 /** A pipeline on the page. This cluster has no nodes: a Job stays active, unless it needs no pod. */
+import type { Locator, Page } from "playwright-core";
 import { beforeAll, expect, inject, it } from "vitest";
+import { BACKFILL_ANNOTATION, NAME_LABEL } from "../../src/api/names.ts";
 import { rfc3339 } from "../../src/base/text.ts";
 import { itInAll } from "../harness/long.ts";
-import { manifest, NEVER_FINISHES, type SpecChange } from "../../tools/lab/lab.ts";
+import {
+  FINISHES_AT_ONCE,
+  manifest,
+  NEVER_FINISHES,
+  type SpecChange,
+} from "../../tools/lab/lab.ts";
 import { resources } from "../../src/kube/kinds.ts";
+import { planRerun } from "../../src/ui/pipeline/rerun.ts";
+import { readRecords } from "../../src/ui/pipeline/records.ts";
 import { until } from "../../tools/until.ts";
 import { operatorIn } from "../crd/operated.ts";
 import { barriersOf, excessOf, pagesWith, PHONE } from "./pages.ts";
@@ -12,12 +21,13 @@ const SPACE = "ui-pipeline";
 const REPORTS = ["sales", "stock", "taxes", "fees"];
 const site = operatorIn(SPACE);
 
+const create = (name: string, spec: SpecChange) => {
+  const object = manifest(SPACE, name, spec);
+  if (spec.after !== undefined) delete object.spec.schedule;
+  return site.admin.create(resources.lockedCronJobs, object);
+};
+
 beforeAll(async () => {
-  const create = (name: string, spec: SpecChange) => {
-    const object = manifest(SPACE, name, spec);
-    if (spec.after !== undefined) delete object.spec.schedule;
-    return site.admin.create(resources.lockedCronJobs, object);
-  };
   const lock = { semaphores: [{ name: "db", slots: 2 }] };
   await create("import", { schedule: "@manual" });
   for (const name of REPORTS) {
@@ -113,4 +123,125 @@ itInAll("a request that has missed its slot has no log", async () => {
   await using page = await pages.open(`/jobs/${SPACE}/late/runs/${/late-\w+/.exec(out)?.[0]}`);
   await page.getByText("did not start").waitFor();
   expect(await page.getByRole("heading", { name: "Log" }).count()).toBe(0);
+});
+
+/** PREFIX-load has failed and is corrected. PREFIX-sum has missed that time, and PREFIX-wait still waits. */
+async function failedPipeline(prefix: string): Promise<Page> {
+  // The operator may write a status between the page's read and its request.
+  pages.allow(/status of 409/);
+  const [start, load] = [`${prefix}-start`, `${prefix}-load`];
+  const specs: Record<string, SpecChange> = {
+    start: { schedule: "@manual" },
+    load: { after: [{ name: start }], job: { activeDeadlineSeconds: 1 } },
+    wait: { after: [{ name: load, waitSeconds: 3_600 }] },
+    sum: { after: [{ name: load, waitSeconds: 0 }, { name: `${prefix}-wait` }] },
+  };
+  for (const [name, spec] of Object.entries(specs)) await create(`${prefix}-${name}`, spec);
+  await site.command("trigger", start, "-n", SPACE);
+  const page = await pages.open(`/jobs/${SPACE}/${prefix}-sum`, { viewport: PHONE });
+  await cellOf(page, "sum", "Missed").waitFor();
+  await cellOf(page, "load", "Failed").waitFor();
+  const body = {
+    spec: { jobTemplate: { spec: { ...FINISHES_AT_ONCE, activeDeadlineSeconds: null } } },
+  };
+  await site.admin.patch(
+    resources.lockedCronJobs,
+    { namespace: SPACE, name: load },
+    { type: "merge", body },
+  );
+  return page;
+}
+
+const cellOf = (page: Page, job: string, state: string): Locator =>
+  page.getByRole("gridcell", { name: new RegExp(`-${job}, .*: ${state}`) });
+
+async function askFromHere(page: Page): Promise<Locator> {
+  await page.locator(".pipeline-run").getByRole("button", { name: "Run again from here" }).click();
+  expect(await page.locator(".stages, dialog [role=alert]").innerText()).toContain("-sum: ");
+  return page.getByRole("dialog").getByRole("button", { name: "Run again" });
+}
+
+/** When nothing waits any more: how many Jobs the steps start, load, sum and wait have. */
+async function jobCounts(prefix: string): Promise<number[]> {
+  const names = ["start", "load", "sum", "wait"].map((name) => `${prefix}-${name}`);
+  for (const name of names.slice(1)) {
+    await until(
+      `${name} has succeeded`,
+      () => site.admin.get(resources.lockedCronJobs, { namespace: SPACE, name }),
+      ({ status }) =>
+        Boolean(status?.lastSuccessfulTime && !status.waiting?.length && !status.activeCount),
+    );
+  }
+  const { items } = await site.admin.list(resources.jobs, { namespace: SPACE });
+  return names.map(
+    (name) => items.filter(({ metadata }) => metadata.labels?.[NAME_LABEL] === name).length,
+  );
+}
+
+it("repairs a pipeline from the page of its last job, and runs each step once", async () => {
+  await using page = await failedPipeline("a");
+  const confirm = await askFromHere(page);
+  expect((await page.locator(".stages strong").allInnerTexts()).toSorted()).toEqual([
+    "a-load",
+    "a-sum",
+    "a-wait",
+  ]);
+  await confirm.click();
+  await page.getByText("The operator does the rest").waitFor();
+  expect(await jobCounts("a")).toEqual([1, 2, 1, 1]);
+  // A request that arrives late would repeat the run that has waited.
+  const { metadata } = await site.admin.get(resources.lockedCronJobs, {
+    namespace: SPACE,
+    name: "a-wait",
+  });
+  expect(metadata.annotations?.[BACKFILL_ANNOTATION]).toBeUndefined();
+});
+
+itInAll("adds the requests that a failure has left out, and repeats none", async () => {
+  await using page = await failedPipeline("b");
+  pages.allow(/status of 403/);
+  const confirm = await askFromHere(page);
+  await page.route("**/lockedcronjobs/b-sum?*", (route) => route.fulfill({ status: 403 }));
+  await confirm.click();
+  await page.getByText("Still to request: b-sum.").waitFor();
+  await page
+    .locator(".pipeline li")
+    .filter({ hasText: /b-wait\s*Succeeded/ })
+    .waitFor();
+  await page.unrouteAll();
+  await page.getByRole("button", { name: "Try again" }).click();
+  await page.getByText("The operator does the rest").waitFor();
+  expect(await jobCounts("b")).toEqual([1, 2, 1, 1]);
+});
+
+itInAll("refuses a plan that another person has carried out meanwhile", async () => {
+  await using page = await failedPipeline("c");
+  await using other = await pages.open(`/jobs/${SPACE}/c-load`);
+  for (const [round, refusal] of [/has succeeded/, /have changed since/].entries()) {
+    await cellOf(page, "load", round === 0 ? "Failed" : "Succeeded").click();
+    await cellOf(other, "load", round === 0 ? "Failed" : "Succeeded").click();
+    const [late, early] = [await askFromHere(page), await askFromHere(other)];
+    expect(await page.getByText("It succeeded before.").count()).toBe(3 * round);
+    await early.click();
+    const counts = [1, 2 + round, 1 + round, 1 + round];
+    await until(
+      "the runs",
+      () => jobCounts("c"),
+      (found) => found.join() === counts.join(),
+    );
+    await late.click();
+    expect(await page.locator(".said li").innerText()).toMatch(refusal);
+    for (const one of [page, other]) await one.getByRole("button", { name: "Close" }).click();
+  }
+});
+
+itInAll("names the failed job that a plan leaves out", async () => {
+  await using _page = await failedPipeline("d");
+  const object = await site.admin.get(resources.lockedCronJobs, {
+    namespace: SPACE,
+    name: "d-sum",
+  });
+  const { past } = await readRecords(site.admin, object);
+  const wanted = { object, tick: past[0]?.tick ?? NaN, isRetry: true, id: "one" };
+  expect((await planRerun(site.admin, wanted, Date.now())).obstacles).toEqual(["d-load"]);
 });

@@ -1,12 +1,15 @@
 /** What a person can do. Each action is offered only to those who may do it. */
+import type { VNode } from "preact";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
 import { openRuns } from "../../client/view/runs.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { FromHere } from "../pipeline/from-here.tsx";
 import type { Run } from "../runs/runs.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 import { useRecords } from "../runs/use-runs.ts";
@@ -54,9 +57,9 @@ function lastTime(object: LockedCronJob, now: number): number {
 const doesNotRun = (object: LockedCronJob, now: number): boolean =>
   suspensionOf(object, now) !== undefined || isPaused(object.spec, object.status);
 
-/** For one run: stop, retry, run again. */
+/** For one run: stop, retry, run again, alone or with the jobs after it. */
 export function RunActions({ object, run }: { object: LockedCronJob; run: Run }) {
-  const { client } = useCluster();
+  const { client, jobs } = useCluster();
   const { ledger } = useRecords(object);
   if (!mayChange(client, object.metadata.namespace)) return null;
   const open = openRuns({ object, ledger }).find(({ job }) => job === run.job);
@@ -66,9 +69,21 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
   }
   const isBroken = open !== undefined || ["Failed", "Stopped", "Missed"].includes(run.state);
   const isLost = isLostInRestore(run.reason);
+  const withLater = (verb: string, alone: VNode): VNode =>
+    hasFollowers(object, jobs.found.value.objects.values()) ? (
+      <span class="actions">
+        {askButton(
+          "Run again from here",
+          <FromHere object={object} tick={run.tick} isRetry={isBroken} />,
+        )}
+        {askButton(`${verb}, only this job`, alone)}
+      </span>
+    ) : (
+      askButton(verb, alone)
+    );
   // Without the ledger, the page cannot tell whether the time has succeeded since.
   if (isBroken && !isLost && run.manual !== "trigger" && ledger !== undefined) {
-    return askButton("Retry", <Retry object={object} tick={run.tick} />);
+    return withLater("Retry", <Retry object={object} tick={run.tick} />);
   }
   if (["Running", "Waiting", "Planned"].includes(run.state)) return null;
   const { tick, manual } = run;
@@ -80,8 +95,18 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
     ) : (
       <RunAgain object={object} from={tick} to={tick} />
     );
+  if (run.state === "Succeeded" && manual !== "trigger" && ledger !== undefined)
+    return withLater("Run again", question);
   return askButton(isLost ? "Run it anyway" : hasRun ? "Run again" : "Run it now", question);
 }
+
+const hasFollowers = (
+  { metadata: { namespace, name } }: LockedCronJob,
+  all: Iterable<LockedCronJob>,
+): boolean =>
+  [...all].some(
+    ({ metadata, spec }) => metadata.namespace === namespace && namesAfter(spec).includes(name),
+  );
 
 /** For all that the filter of the grid shows: suspend, resume. */
 export function ManyActions({ objects }: { objects: readonly LockedCronJob[] }) {
@@ -90,11 +115,16 @@ export function ManyActions({ objects }: { objects: readonly LockedCronJob[] }) 
   const allowed = objects.filter(({ metadata }) => mayChange(client, metadata.namespace));
   const idle = allowed.filter((object) => doesNotRun(object, now));
   const others = allowed.filter((object) => suspensionOf(object, now) === undefined);
+  if (allowed.length === 0) return null;
   return (
-    <div class="actions">
-      {others.length > 0 && askButton(`Suspend ${theseJobs(others)}`, <Suspend objects={others} />)}
-      {idle.length > 0 && askButton(`Resume ${theseJobs(idle)}`, <Resume objects={idle} />)}
-    </div>
+    <details class="bulk">
+      <summary>Bulk actions</summary>
+      <div class="actions">
+        {others.length > 0 &&
+          askButton(`Suspend ${theseJobs(others)}`, <Suspend objects={others} />)}
+        {idle.length > 0 && askButton(`Resume ${theseJobs(idle)}`, <Resume objects={idle} />)}
+      </div>
+    </details>
   );
 }
 

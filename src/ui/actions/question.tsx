@@ -44,10 +44,13 @@ interface QuestionProps {
   object?: LockedCronJob;
   /** The result leads to the run of this Job. */
   job?: string | undefined;
+  /** The steps do nothing twice, so the person may try them again after a failure. */
+  isRepeatable?: boolean;
   children: ComponentChildren;
 }
 
-export function Question({ title, verb, steps, refusal, object, job, children }: QuestionProps) {
+export function Question(props: QuestionProps) {
+  const { title, verb, steps, refusal, object, job, isRepeatable, children } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [progress, setProgress] = useState<Progress>();
   const id = useId();
@@ -59,7 +62,7 @@ export function Question({ title, verb, steps, refusal, object, job, children }:
     addEventListener("hashchange", close);
     return () => removeEventListener("hashchange", close);
   }, []);
-  const start = (event: SubmitEvent): void => {
+  const start = (event: Event): void => {
     event.preventDefault();
     void carryOut(steps, setProgress, () => dialog.current?.open === true);
   };
@@ -76,7 +79,11 @@ export function Question({ title, verb, steps, refusal, object, job, children }:
             </p>
           )}
           <p class="buttons">
-            <button type="submit" class="main" disabled={refusal !== undefined}>
+            <button
+              type="submit"
+              class="main"
+              disabled={refusal !== undefined || steps.length === 0}
+            >
               {verb}
             </button>
             <button type="button" onClick={close}>
@@ -85,7 +92,12 @@ export function Question({ title, verb, steps, refusal, object, job, children }:
           </p>
         </form>
       ) : (
-        <Result progress={progress} run={run} close={close} />
+        <Result
+          progress={progress}
+          run={run}
+          close={close}
+          repeat={isRepeatable ? start : undefined}
+        />
       )}
     </dialog>
   );
@@ -102,9 +114,10 @@ interface ResultProps {
   /** Its address. */
   run: string | undefined;
   close: () => void;
+  repeat: ((event: Event) => void) | undefined;
 }
 
-function Result({ progress, run, close }: ResultProps) {
+function Result({ progress, run, close, repeat }: ResultProps) {
   const { count, done, failed } = progress;
   const open = count - done.length - failed.length;
   return (
@@ -131,7 +144,18 @@ function Result({ progress, run, close }: ResultProps) {
         ))}
       </ul>
       <p class="buttons">
-        <button ref={focus} type="button" onClick={close}>
+        {repeat && failed.length > 0 && (
+          <button type="button" class="main" onClick={repeat}>
+            Try again
+          </button>
+        )}
+        {/* A repeatable step makes several requests, and only this dialog can say that one has failed. */}
+        <button
+          ref={focus}
+          type="button"
+          disabled={open > 0 && repeat !== undefined}
+          onClick={close}
+        >
           {open > 0 ? "Stop" : "Close"}
         </button>
       </p>

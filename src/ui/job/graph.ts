@@ -12,6 +12,8 @@ export interface Node {
   readonly row: number;
   /** Which of its runs belongs to a time of the job in the middle. */
   readonly match: "same" | "before" | "after";
+  /** By `require: All`, a time of the job in the middle needs each of its runs in that period. */
+  readonly isAllNeeded: boolean;
 }
 
 export interface Pipeline {
@@ -40,11 +42,17 @@ export function pipelineOf(own: string, all: ReadonlyMap<string, LockedCronJob>)
   const originIn = (name: string): string =>
     graphTrouble(name, specOf) ? name : originOf(name, specOf);
   const origin = originIn(own);
+  const allNeeded = new Set(
+    [...earlier]
+      .flatMap((name) => specOf(name)?.after ?? [])
+      .flatMap(({ name, require }) => (require === "All" ? originIn(name) : [])),
+  );
   const nodes = names.map((name): Node => {
     const column = columns.get(name) ?? 0;
     const beside = names.filter((other) => columns.get(other) === column);
     const match = originIn(name) === origin ? "same" : earlier.has(name) ? "before" : "after";
-    return { name, object: all.get(name), column, row: beside.indexOf(name), match };
+    const isAllNeeded = match === "before" && allNeeded.has(originIn(name));
+    return { name, object: all.get(name), column, row: beside.indexOf(name), match, isAllNeeded };
   });
   const edges = nodes.flatMap((node) =>
     nodes
@@ -80,19 +88,13 @@ function columnsOf(
   return columns;
 }
 
-/** The newest run of a job for this time of the job in the middle. @param runs oldest first */
-export function runFor(
-  { object, match }: Node,
-  runs: readonly Run[],
-  time: number,
-): Run | undefined {
-  const own = runs.filter(
-    ({ manual }) => object !== undefined && counts(object, manual === "trigger"),
-  );
-  const near = {
-    same: undefined,
-    before: own.findLast(({ tick }) => tick <= time),
-    after: own.find(({ tick }) => tick >= time),
-  }[match];
-  return own.findLast(({ tick }) => tick === (near?.tick ?? time));
+/** The runs that count for spec.after. */
+export const countedRuns = ({ object }: Node, runs: readonly Run[]): Run[] =>
+  runs.filter(({ manual }) => object !== undefined && counts(object, manual === "trigger"));
+
+/** The newest run of a job for this time of the job in the middle. @param runs see countedRuns; oldest first */
+export function runFor({ match }: Node, runs: readonly Run[], time: number): Run | undefined {
+  if (match === "before") return runs.findLast(({ tick }) => tick <= time);
+  const wanted = match === "same" ? time : runs.find(({ tick }) => tick >= time)?.tick;
+  return runs.findLast(({ tick }) => tick === wanted);
 }

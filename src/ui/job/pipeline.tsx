@@ -1,20 +1,21 @@
-/** The jobs before and after this one, with their state for one scheduled time. */
+/** The jobs before and after this one: a grid of their runs, and their graph for the chosen time. */
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { counts } from "../../domain/after/results.ts";
 import { toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { timeText } from "../parts/time.tsx";
-import { labelOf } from "../runs/run.ts";
+import { Chosen } from "../pipeline/chosen.tsx";
+import { causeOf, columnsOf, firstChoice, type Cell, type Column } from "../pipeline/columns.ts";
+import { PipelineGrid } from "../pipeline/grid.tsx";
+import { labelOf, type Run } from "../runs/run.ts";
 import { idOf } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
-import { pipelineOf, runFor, type Node, type Pipeline } from "./graph.ts";
+import { pipelineOf, type Node, type Pipeline } from "./graph.ts";
 
 /** In rem. */
 const BOX = { width: 13, height: 3.25 };
 const STEP = { x: BOX.width + 3, y: BOX.height + 0.6 };
-const MOST_TIMES = 60;
 
 export function Related({ object }: { object: LockedCronJob }) {
   const found = useCluster().jobs.found.value;
@@ -25,67 +26,75 @@ export function Related({ object }: { object: LockedCronJob }) {
     );
     return pipelineOf(name, new Map(beside.map((one) => [one.metadata.name, one])));
   }, [found, namespace, name]);
-  return pipeline.nodes.length < 2 ? null : <Graph object={object} pipeline={pipeline} />;
+  if (pipeline.nodes.length < 2) return null;
+  const members = pipeline.nodes.map((node) => node.object?.metadata.uid).join();
+  return <Runs key={members} own={name} pipeline={pipeline} />;
 }
 
-function Graph({ object, pipeline }: { object: LockedCronJob; pipeline: Pipeline }) {
-  const { nodes, edges, more } = pipeline;
-  const runs = useRuns(object).filter(({ manual }) => counts(object, manual === "trigger"));
-  const times = [...new Set(runs.map(({ tick }) => tick))].slice(-MOST_TIMES).toReversed();
-  const [chosen, choose] = useState<number>();
-  const time = chosen ?? runs.findLast(({ state }) => state !== "Planned")?.tick ?? times[0] ?? 0;
+interface Props {
+  /** The name of the job whose page this is. */
+  own: string;
+  pipeline: Pipeline;
+}
+
+const NO_RUNS: readonly Run[] = [];
+
+function Runs({ own, pipeline }: Props) {
+  const { nodes, more } = pipeline;
+  // The key of this component changes with the jobs, so the hooks keep their order.
+  const runs = nodes.map(({ object }) => (object === undefined ? NO_RUNS : useRuns(object)));
+  const columns = useMemo(() => columnsOf(nodes, runs), runs);
+  const [wanted, choose] = useState<Cell>();
+  const chosen = cellAt(columns, wanted?.time, wanted?.node.name) ?? firstChoice(columns, own);
+  const column = columns.find(({ time }) => time === chosen?.time);
+  // Any job of the cluster makes this component render again, and the grid may have thousands of cells.
+  const grid = useMemo(
+    () => chosen && <PipelineGrid {...{ columns, own, chosen, choose }} />,
+    [columns, chosen],
+  );
+  return (
+    <section>
+      <h2>Pipeline</h2>
+      {grid}
+      {chosen && column && <Chosen cell={chosen} cause={causeOf(chosen, column)} choose={choose} />}
+      <Graph own={own} pipeline={pipeline} cellOf={(name) => cellAt(columns, chosen?.time, name)} />
+      {more > 0 && <p class="quiet">{more} more jobs are left out.</p>}
+    </section>
+  );
+}
+
+const cellAt = (columns: readonly Column[], time?: number, name?: string): Cell | undefined =>
+  columns.find((column) => column.time === time)?.cells.find(({ node }) => node.name === name);
+
+function Graph({ own, pipeline, cellOf }: Props & { cellOf(name: string): Cell | undefined }) {
+  const { nodes, edges } = pipeline;
   const width = Math.max(...nodes.map(({ column }) => column)) * STEP.x + BOX.width;
   const height = Math.max(...nodes.map(({ row }) => row)) * STEP.y + BOX.height;
   return (
-    <section>
-      <h2>Jobs before and after</h2>
-      {times.length > 0 && (
-        <p>
-          <label>
-            Scheduled time{" "}
-            <select
-              value={time}
-              onChange={({ currentTarget }) => choose(Number(currentTarget.value))}
-            >
-              {times.map((tick) => (
-                <option key={tick} value={tick}>
-                  {timeText(tick)}
-                </option>
-              ))}
-            </select>
-          </label>
-        </p>
-      )}
-      <div class="pipeline">
-        <ol style={{ width: `${width}rem`, height: `${height}rem` }}>
-          {nodes
-            .toSorted((a, b) => a.column - b.column)
-            .map((node) => (
-              <li
-                key={node.name}
-                aria-current={node.name === object.metadata.name}
-                style={placeOf(node)}
-              >
-                {node.object === undefined ? (
-                  <Missing name={node.name} />
-                ) : (
-                  <Box node={node} object={node.object} time={time} />
-                )}
-              </li>
-            ))}
-        </ol>
-        <svg
-          viewBox={`0 0 ${width} ${height}`}
-          style={{ width: `${width}rem`, height: `${height}rem` }}
-          aria-hidden="true"
-        >
-          {edges.map((edge) => (
-            <path key={`${edge[0].name} ${edge[1].name}`} d={pathOf(...edge)} />
+    <div class="pipeline">
+      <ol style={{ width: `${width}rem`, height: `${height}rem` }}>
+        {nodes
+          .toSorted((a, b) => a.column - b.column)
+          .map((node) => (
+            <li key={node.name} aria-current={node.name === own} style={placeOf(node)}>
+              {node.object === undefined ? (
+                <Missing name={node.name} />
+              ) : (
+                <Box node={node} object={node.object} cell={cellOf(node.name)} />
+              )}
+            </li>
           ))}
-        </svg>
-      </div>
-      {more > 0 && <p class="quiet">{more} more jobs are left out.</p>}
-    </section>
+      </ol>
+      <svg
+        viewBox={`0 0 ${width} ${height}`}
+        style={{ width: `${width}rem`, height: `${height}rem` }}
+        aria-hidden="true"
+      >
+        {edges.map((edge) => (
+          <path key={`${edge[0].name} ${edge[1].name}`} d={pathOf(...edge)} />
+        ))}
+      </svg>
+    </div>
   );
 }
 
@@ -113,8 +122,16 @@ const Missing = ({ name }: { name: string }) => (
   </>
 );
 
-function Box({ node, object, time }: { node: Node; object: LockedCronJob; time: number }) {
-  const run = runFor(node, useRuns(object), time);
+function Box({
+  node,
+  object,
+  cell,
+}: {
+  node: Node;
+  object: LockedCronJob;
+  cell: Cell | undefined;
+}) {
+  const { run, time } = cell ?? {};
   return (
     <>
       <a href={toJob(object.metadata)} title={node.name}>

@@ -1,0 +1,93 @@
+/** The dialog of "Run again from here". It shows the plan before anything is requested. */
+import { useEffect, useState } from "preact/hooks";
+import { messageOf } from "../../base/text.ts";
+import type { Stage } from "../../client/requests/downstream.ts";
+import { hasHiddenMoves } from "../../client/view/moved.ts";
+import { hasCalendar, openRuns } from "../../client/view/runs.ts";
+import { isStopped } from "../../domain/suspend/pause.ts";
+import { objectKey } from "../../kube/resources.ts";
+import { Question } from "../actions/question.tsx";
+import { newId } from "../actions/steps.ts";
+import { useCluster } from "../cluster/cluster.ts";
+import { timeText } from "../parts/time.tsx";
+import { nameOf, planRerun, requestRerun, successesOf, type Rerun, type Wanted } from "./rerun.ts";
+
+export function FromHere(wanted: Omit<Wanted, "id">) {
+  const { client, now } = useCluster();
+  const [plan, setPlan] = useState<Rerun>();
+  const [refusal, setRefusal] = useState<string>();
+  useEffect(() => {
+    planRerun(client, { ...wanted, id: newId() }, now.peek()).then(setPlan, (error: unknown) =>
+      setRefusal(messageOf(error)),
+    );
+  }, []);
+  return (
+    <Question
+      title={`Run again from ${objectKey(wanted.object)}`}
+      verb="Run again"
+      object={wanted.object}
+      steps={plan === undefined ? [] : [() => requestRerun(client, plan, now.peek())]}
+      refusal={refusal}
+      isRepeatable
+    >
+      {plan === undefined ? (
+        refusal === undefined && <p class="quiet">Reading the runs of the pipeline…</p>
+      ) : (
+        <>
+          <p>
+            These runs start with the present Job templates. Each waits for the new results of the
+            jobs before it.
+          </p>
+          <ol class="stages">
+            {plan.stages.map((stage) => (
+              <li key={nameOf(stage)}>
+                <strong>{nameOf(stage)}</strong>: {timesText(stage)}
+                {stage.upstream.length > 0 && (
+                  <span class="quiet">
+                    , after {stage.upstream.map(({ name }) => name).join(", ")}
+                  </span>
+                )}
+                {plan.waiting.includes(nameOf(stage)) && (
+                  <div class="quiet">It still waits, and starts by itself.</div>
+                )}
+                <div class="warning">{warningsOf(stage, now.peek()).join(" ")}</div>
+              </li>
+            ))}
+          </ol>
+          {plan.obstacles.map((name) => (
+            <p key={name} class="wrong">
+              {name} has not succeeded for this time either. The jobs after it start only if it is
+              repaired, too.
+            </p>
+          ))}
+          <p>
+            An old run may have done its work, or a part of it. Check that repeating it does no
+            harm.
+          </p>
+        </>
+      )}
+    </Question>
+  );
+}
+
+function timesText({ times }: Stage): string {
+  const [first, last] = [timeText(Math.min(...times)), timeText(Math.max(...times))];
+  return times.length === 1 ? first : `${times.length} runs from ${first} to ${last}`;
+}
+
+function warningsOf(stage: Stage, now: number): string[] {
+  const { records, times, upstream } = stage;
+  const { object, ledger } = records;
+  const successes = successesOf(stage);
+  return [
+    successes > 0 && `${times.length === 1 ? "It" : `${successes} of them`} succeeded before.`,
+    openRuns(records).some(({ tick = NaN }) => times.includes(tick)) &&
+      "It is active now, and runs again afterwards.",
+    isStopped(object, ledger, now) && "It runs although the job is suspended.",
+    hasCalendar(object) && "A calendar may exclude it.",
+    upstream.length > 0 &&
+      object.spec.businessDays &&
+      hasHiddenMoves(object) &&
+      "The times are chosen without its calendar.",
+  ].filter((text) => typeof text === "string");
+}
