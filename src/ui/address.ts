@@ -49,7 +49,7 @@ export function setQuery(change: Record<string, string>): void {
   const address = to(path, { ...Object.fromEntries(query), ...change });
   if (PANELS.some((name) => Boolean(change[name]) && !query.has(name))) {
     history.pushState(null, "", address);
-  } else history.replaceState(null, "", address);
+  } else history.replaceState(history.state, "", address);
   readAddress();
 }
 

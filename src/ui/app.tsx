@@ -1,5 +1,6 @@
 /** The frame of the page, and which view it shows. */
 import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
 import { keyOf } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { messageOf } from "../base/text.ts";
@@ -12,6 +13,7 @@ import { Job } from "./job/job.tsx";
 import { Locks } from "./locks/locks.tsx";
 import { NextHours } from "./next/next.tsx";
 import { Boundary } from "./parts/boundary.tsx";
+import { useScrollMemory } from "./parts/scroll.ts";
 import { OneRun } from "./run/run.tsx";
 import { runIn } from "./runs/runs.ts";
 import { useRuns } from "./runs/use-runs.ts";
@@ -37,6 +39,8 @@ interface Props {
 
 export function App({ cluster, context, chooser, account }: Props) {
   const [first] = view.value.path;
+  const main = useRef<HTMLElement>(null);
+  useScrollMemory(main);
   return (
     <ClusterProvider value={cluster}>
       <header class="top">
@@ -56,13 +60,13 @@ export function App({ cluster, context, chooser, account }: Props) {
         </span>
         {account && <div class="account">{account}</div>}
       </header>
-      <main>
+      <main ref={main}>
         <Connection
           otherNamespace={chooser ? "Or choose another namespace above." : <ByCommand />}
         />
         <Absence />
         <Boundary>
-          <Current />
+          <Current otherNamespace={chooser ? "Choose its namespace above." : <ByCommand />} />
         </Boundary>
       </main>
       <OpenQuestion />
@@ -77,8 +81,8 @@ const ByCommand = () => (
   </>
 );
 
-function Current() {
-  const { jobs } = useCluster();
+function Current({ otherNamespace }: { otherNamespace: ComponentChildren }) {
+  const { jobs, namespace: shown } = useCluster();
   // Connection says why.
   if (!jobs.found.value.isComplete && jobs.health.value?.lastError !== undefined) return null;
   const [first, namespace = "", name = "", , id] = view.value.path;
@@ -91,6 +95,16 @@ function Current() {
     return id === undefined ? <Job object={object} /> : <RunOf object={object} id={id} />;
   if (!isComplete) return <p>Reading the LockedCronJobs…</p>;
   if (first !== "jobs") return <h1>There is nothing at this address</h1>;
+  if (shown !== undefined && shown !== namespace) {
+    return (
+      <div role="status">
+        <h1>This page shows only namespace {shown}</h1>
+        <p>
+          It has not looked for {namespace}/{name}. {otherNamespace}
+        </p>
+      </div>
+    );
+  }
   return (
     <div role="status">
       <h1>This LockedCronJob does not exist</h1>

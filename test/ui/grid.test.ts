@@ -196,3 +196,24 @@ it("runs the past times again that are chosen in a row", async () => {
   >;
   expect(Date.parse(to) - Date.parse(from)).toBe(2 * DAY);
 });
+
+it("counts the age of a failure from its end", async () => {
+  const sample = { ...NIGHTLY, key: `${SPACE}/slow`, spec: { suspend: true } };
+  await site.admin.create(resources.lockedCronJobs, objectOfSample(sample));
+  const tick = Math.floor(Date.now() / 1_000) * 1_000 - 20.5 * 3_600_000;
+  await writePast(site.admin, sample, [
+    { tick, startedAt: tick, seconds: 10 * 3_600, outcome: "Failed", reason: "", replica: "a" },
+  ]);
+  await using page = await pages.open(here);
+  expect(await rowOf(page, "slow").getByText(/ ago$/).innerText()).toBe("Failed 10h ago");
+});
+
+it("keeps the actions for many jobs apart from the filters", async () => {
+  await using page = await pages.open(`${here}&search=nightly`);
+  const [menu, suspend] = [page.getByText("Bulk actions"), page.getByText("Suspend this job")];
+  await menu.waitFor();
+  expect(await suspend.isVisible()).toBe(false);
+  await menu.click();
+  await suspend.click();
+  await page.getByRole("dialog", { name: `Suspend ${SPACE}/nightly` }).waitFor();
+});

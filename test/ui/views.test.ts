@@ -1,6 +1,7 @@
 /** What each view must keep. A new one needs a line in the table. */
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, inject, it } from "vitest";
+import { until } from "../../tools/until.ts";
 import { operatorIn } from "../crd/operated.ts";
 import { barriersOf, DESKTOP, excessOf, pagesWith, PHONE } from "./pages.ts";
 import { createSamples, pastRuns, samplesIn } from "../../tools/samples/jobs.ts";
@@ -19,6 +20,7 @@ const VIEWS: readonly [address: string, heading: RegExp][] = [
   [`/jobs/${SPACE}/invoices`, /invoices/],
   [`/jobs/${SPACE}/invoices/runs/${RUN?.job}`, /invoices/],
   [`/?search=invoices&run=${SPACE}/invoices/${RUN?.job}`, /1 job/],
+  ["/jobs/another-team/invoices", /only namespace ui-views/],
   ["/elsewhere", /nothing/],
 ];
 
@@ -49,4 +51,19 @@ describe.each(VIEWS)("%s", (address, heading) => {
     expect(await excessOf(page)).toBe(0);
     await page.setViewportSize(DESKTOP);
   });
+});
+
+it("opens a job at its top, and returns to the same place in the list", async () => {
+  await using phone = await pages.open("/", { viewport: PHONE });
+  const scrolled = (): Promise<number> => phone.evaluate(() => scrollY);
+  const job = phone.getByRole("link", { name: `${SPACE}/month-end` });
+  await phone.getByRole("gridcell").first().waitFor();
+  await phone.evaluate(() => scrollTo(0, 600));
+  expect(await scrolled()).toBeGreaterThan(300);
+  await job.dispatchEvent("click");
+  await phone.getByRole("heading", { name: "month-end" }).waitFor();
+  await until("the top of the job", scrolled, (y) => y === 0);
+  await phone.goBack();
+  // The operator may change the rows above it meanwhile.
+  await until("the old place", scrolled, (y) => y > 300);
 });

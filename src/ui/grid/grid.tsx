@@ -33,10 +33,12 @@ export function Grid() {
   const shown = rows.filter((row) => isShown(row, filter, now));
   return (
     <>
-      <Summary rows={rows.filter((row) => isShown(row, { ...filter, only: "" }, now))} />
+      <div class="title">
+        <Summary rows={rows.filter((row) => isShown(row, { ...filter, only: "" }, now))} />
+        <ManyActions objects={shown.map(({ object }) => object)} />
+      </div>
       <div class="tools">
         <Filters rows={rows} filter={filter} />
-        <ManyActions objects={shown.map(({ object }) => object)} />
       </div>
       {shown.length > 0 && <Table rows={shown} />}
       {rows.length > 0 && shown.length === 0 && <p>No LockedCronJob matches.</p>}
@@ -134,7 +136,7 @@ function Table({ rows }: { rows: readonly Row[] }) {
           Runs
         </span>
       </div>
-      <Window items={rows} keyOf={({ key }) => key}>
+      <Window name="runs" items={rows} keyOf={({ key }) => key}>
         {(row, i) => <JobRow key={row.object.metadata.uid} row={row} cells={cells} index={i + 1} />}
       </Window>
     </div>

@@ -2,6 +2,7 @@ import { useMemo } from "preact/hooks";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, span } from "../../base/text.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
 import { setQuery, view, toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { partsOf } from "../job/schedule.ts";
@@ -38,6 +39,7 @@ function Schedules({ object }: { object: LockedCronJob }) {
           <code>{expression}</code> <span class="zone quiet">{cityOf(timeZone)}</span>
         </div>
       ))}
+      {object.spec.after && <div class="quiet">after {namesAfter(object.spec).join(", ")}</div>}
     </span>
   );
 }
@@ -48,12 +50,14 @@ function LastRun({ runs }: { runs: readonly Run[] }) {
   const run = runs.findLast(({ state }) => state !== "Planned" && state !== "Waiting");
   if (run === undefined) return <span class="quiet">None yet</span>;
   const { tick, startedAt = tick, seconds, state } = run;
-  const ago = `${span(Math.max(0, now - startedAt))} ago`;
+  // A run that is over counts from its end.
+  const at = startedAt + 1_000 * (seconds ?? 0);
+  const ago = `${span(Math.max(0, now - at))} ago`;
   const what = state === "Running" ? "Started" : labelOf(run);
   // Most runs succeed. Without the word, the others stand out.
   const isWell = state === "Succeeded";
   return (
-    <span class={isWell ? "quiet" : undefined} title={timeText(startedAt)}>
+    <span class={isWell ? "quiet" : undefined} title={timeText(at)}>
       <span class={isWell ? "unseen" : undefined}>{what} </span>
       {ago}
       {isWell && seconds !== undefined && (

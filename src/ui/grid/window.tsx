@@ -7,17 +7,21 @@ const LINE_PX = 34;
 /** Beyond the edges of the screen, so that fast scrolling shows no gap. */
 const SPARE_ROWS = 8;
 
+/** The heights outlive a view, so that the Back button finds each row where it was. */
+const known = { runs: new Map<string, number>(), plans: new Map<string, number>() };
+
 interface WindowProps<T> {
+  readonly name: keyof typeof known;
   readonly items: readonly T[];
   readonly keyOf: (item: T) => string;
   /** One element for each item. */
   readonly children: (item: T, index: number) => ComponentChildren;
 }
 
-export function Window<T>({ items, keyOf, children }: WindowProps<T>) {
+export function Window<T>({ name, items, keyOf, children }: WindowProps<T>) {
   const above = useRef<HTMLDivElement>(null);
   const drawn = useRef<HTMLDivElement>(null);
-  const [heights] = useState(() => new Map<string, number>());
+  const heights = known[name];
   const [[first, last], setRange] = useState([0, Math.ceil(innerHeight / LINE_PX)]);
   const heightOf = (item: T): number => heights.get(keyOf(item)) ?? LINE_PX;
   const shown = items.slice(first, last);

@@ -99,8 +99,8 @@ function Holds({ party, now }: { party: Party; now: number }) {
   }
   return (
     <>
-      {run.state === "Running" ? "has run" : "has no Job yet"} for {forText(since, now)}, since{" "}
-      <Time at={since} />
+      {run.state === "Running" ? "has been active" : "has no Job yet"} for {forText(since, now)},
+      since <Time at={since} />
       {mutexes !== "" && <>, and holds{mutexes}</>}.{" "}
       {run.message !== undefined && <span class="quiet">{run.message}.</span>}
     </>

@@ -86,7 +86,7 @@ function Table({ plans, clock, period, range }: Axis & { plans: readonly Plan[] 
       aria-label="Runs of each LockedCronJob, the next ones first"
       aria-rowcount={plans.length}
     >
-      <Window items={plans} keyOf={({ row }) => row.key}>
+      <Window name="plans" items={plans} keyOf={({ row }) => row.key}>
         {(plan, index) => (
           <PlanRow key={plan.row.object.metadata.uid} {...{ plan, clock, period, lines, index }} />
         )}

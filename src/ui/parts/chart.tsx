@@ -1,5 +1,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import Plot from "uplot";
+import { STEPS, timeLabels } from "./axis.ts";
+import { here } from "./clock.ts";
 import { timeText } from "./time.tsx";
 
 export interface Line {
@@ -8,7 +10,7 @@ export interface Line {
   readonly colour: string;
   /** Points without a line between them. */
   readonly isPoints?: boolean;
-  /** How the legend and the axis show a value. */
+  /** How the legend and the axis show a value, which is then in seconds. */
   readonly text?: (value: number) => string;
 }
 
@@ -49,15 +51,6 @@ export function Chart({ label, data, lines }: ChartProps) {
   return <div ref={place} role="img" aria-label={label} />;
 }
 
-const DAY = 86_400;
-
-/** @param step between two marks of the axis. Both are seconds */
-function dateText(at: number, step: number): string {
-  const form: Intl.DateTimeFormatOptions =
-    step < DAY ? { hour: "2-digit", minute: "2-digit" } : { day: "numeric", month: "short" };
-  return new Date(1_000 * at).toLocaleString("en-GB", form);
-}
-
 function optionsOf(element: HTMLElement, lines: readonly Line[]): Plot.Options {
   /** A canvas does not know the variables of the page, nor light-dark(). */
   const probe = element.appendChild(document.createElement("i"));
@@ -73,8 +66,20 @@ function optionsOf(element: HTMLElement, lines: readonly Line[]): Plot.Options {
     // From zero, so that a chart shows by how much a value has grown.
     scales: { y: { range: (_, _min, max) => [0, max * 1.1 || 1] } },
     axes: [
-      { ...axis, values: (_, marks, _axis, _space, step) => marks.map((at) => dateText(at, step)) },
-      { ...axis, ...(text !== undefined && { size: 72, values: (_, marks) => marks.map(text) }) },
+      {
+        ...axis,
+        incrs: STEPS,
+        space: 70,
+        values: (_, marks, _axis, _space, step) => timeLabels(marks, step, here),
+      },
+      {
+        ...axis,
+        ...(text !== undefined && {
+          size: 80,
+          incrs: STEPS,
+          values: (_, marks) => marks.map(text),
+        }),
+      },
     ],
     series: [
       { label: "Time", value: (_, at) => (at === null ? "–" : timeText(1_000 * at)) },
