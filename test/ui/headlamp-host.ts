@@ -33,13 +33,15 @@ function useLocation(): object {
   return place;
 }
 
+const selected = (): string[] => (/^#\/c\/([^/]+)/.exec(location.hash)?.[1] ?? "main").split("+");
+
 const menu = document.querySelector("nav");
 const main = document.querySelector("main");
 
 Object.assign(window, {
   pluginLib: {
     ApiProxy,
-    K8s: { useCluster: () => "main" },
+    K8s: { useCluster: () => selected()[0], useSelectedClusters: selected },
     React: { createElement, useEffect, useRef },
     ReactRouter: { useLocation },
     registerSidebarEntry: ({ label }: { label: string }) => menu?.append(label),

@@ -14,12 +14,13 @@ import { makeHeadlampPackage } from "../../tools/package/headlamp.ts";
 import { openCluster } from "../../tools/cluster/cluster.ts";
 import { run } from "../../tools/cluster/run.ts";
 import { clientOf, lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
-import { blocksOf } from "../../tools/docs/blocks.ts";
+import { blocksOf, blockWith } from "../../tools/docs/blocks.ts";
 import { PATIENCE_MS, until } from "../../tools/until.ts";
 import { startBrowser } from "../../tools/lab/browser.ts";
 
 const TEAM = "headlamp";
-const HTML = `<!doctype html><nav></nav><main></main>
+const EMPTY = "headlamp-empty";
+const HTML = `<!doctype html><nav></nav><main style="height: 90vh; overflow: auto"></main>
 <script src="host.js"></script><script src="main.js"></script>`;
 
 const started = new AsyncDisposableStack();
@@ -49,15 +50,11 @@ beforeAll(async () => {
   await writeFile(path.join(dir, "index.html"), HTML);
   address = await serve(cluster, cluster.kubeconfigPath, dir);
   const viewer = await cluster.userKubeconfig({ user: TEAM });
-  await cluster.kubectl([
-    "create",
-    "rolebinding",
-    TEAM,
-    "--clusterrole=view",
-    `--user=${TEAM}`,
-    "-n",
-    TEAM,
-  ]);
+  await cluster.kubectl(["create", "namespace", EMPTY]);
+  for (const namespace of [EMPTY, TEAM]) {
+    const binding = ["rolebinding", TEAM, "--clusterrole=view", `--user=${TEAM}`];
+    await cluster.kubectl(["create", ...binding, "-n", namespace]);
+  }
   await using asViewer = clientOf(viewer.text);
   await until("the role is in force", () =>
     isAllowed(asViewer, {
@@ -189,4 +186,71 @@ it("follows a link into another namespace, and says that it is forbidden", async
   await page.getByRole("button", { name: "Show" }).click();
   await page.getByRole("link", { name: "first" }).first().waitFor();
   expect(await hashOf(page)).toBe("#/");
+});
+
+it("fits into the ConfigMap of the manual", async () => {
+  const cluster = await openCluster(inject("cluster").name);
+  const script = `kubectl() { "${cluster.kubectlPath}" "$@"; }\n${blockWith("docs/headlamp.md", "configmap")}`;
+  const env = { HOME: home, TMPDIR: home, KUBECONFIG: cluster.kubeconfigPath };
+  await run("sh", ["-euc", script], { cwd: home, env });
+  const stored = await admin.raw({
+    method: "GET",
+    path: "/api/v1/namespaces/headlamp/configmaps/lockedcron-headlamp",
+  });
+  expect(Object.keys((stored as { data: object }).data)).toEqual(
+    expect.arrayContaining(["main.js", "package.json"]),
+  );
+});
+
+it.each([
+  ["#/", ""],
+  ["#/c/main/lockedcronjobs", " --context main"],
+])("names a context only where it is from the person's kubeconfig: %s", async (hash, flag) => {
+  await using page = await open(hash, addressOfViewer);
+  await chooserOf(page).fill(EMPTY);
+  await page.getByRole("button", { name: "Show" }).click();
+  expect(await page.getByText("kubectl apply").innerText()).toBe(
+    `kubectl apply -f examples/every-minute.yaml${flag}`,
+  );
+});
+
+it("says that it leaves a second cluster out, and leads there", async () => {
+  await using page = await open("#/c/main+east/lockedcronjobs/next");
+  await page.getByText("shows only cluster main").waitFor();
+  await page.getByRole("button", { name: "Show east" }).click();
+  await page.getByText("shows only cluster east").waitFor();
+  expect(await hashOf(page)).toBe("#/c/east+main/lockedcronjobs/next");
+});
+
+it.each([
+  [401, "Unauthorized"],
+  [403, 'forbidden: User "system:anonymous" cannot get path "/api"'],
+])(
+  "asks for a new login when sockets are refused, and a request gets %i",
+  async (status, message) => {
+    await using page = await open("#/c/main+east/lockedcronjobs/next");
+    await page.addInitScript(() => {
+      window.WebSocket = new Proxy(WebSocket, {
+        construct: (Socket) => new Socket("/page/refused"),
+      });
+    });
+    await page.route("**/clusters/main/api", (route) =>
+      route.fulfill({ status, json: { message } }),
+    );
+    await page.reload();
+    await page.getByRole("heading", { name: "Your login has expired" }).waitFor();
+    await page.unrouteAll();
+    await page.getByRole("button", { name: "Sign in again" }).click();
+    await page.getByRole("heading", { name: "The next 24 hours" }).waitFor();
+    expect(await hashOf(page)).toBe("#/c/main/lockedcronjobs/next");
+  },
+);
+
+it("opens a job at the top of the part of Headlamp that scrolls", async () => {
+  await using page = await open(`#/?search=${TEAM}`);
+  await page.setViewportSize({ width: 390, height: 150 });
+  await page.getByRole("link", { name: `${TEAM}/first` }).click();
+  await page.getByRole("heading", { name: "first" }).waitFor();
+  const scrolled = () => page.evaluate(() => document.querySelector("main")?.scrollTop);
+  expect(await until("the top", scrolled, (y) => y === 0)).toBe(0);
 });

@@ -2,7 +2,11 @@
 declare global {
   const pluginLib: {
     readonly ApiProxy: ApiProxy;
-    readonly K8s: { useCluster(): string | null };
+    readonly K8s: {
+      useCluster(): string | null;
+      /** Older versions lack it. */
+      useSelectedClusters?(): string[];
+    };
     readonly React: React;
     /** Changes with each address that Headlamp shows. */
     readonly ReactRouter: { useLocation(): object };

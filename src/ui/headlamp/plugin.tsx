@@ -6,6 +6,7 @@ import { App } from "../app.tsx";
 import { openCluster, type Cluster } from "../cluster/cluster.ts";
 import { standIn } from "../tree.ts";
 import { firstNamespace, NamespaceChooser } from "../parts/namespace.tsx";
+import { Expired, OtherClusters } from "./notices.tsx";
 import { namespacesInSettings } from "./settings.ts";
 import { createHeadlampTransport } from "./transport.ts";
 import { timeText } from "../parts/time.tsx";
@@ -31,9 +32,10 @@ registerRoute({ path: PATH, sidebar: NAME, name: NAME, isFullWidth: true, compon
 function Views() {
   const place = React.useRef(null);
   const cluster = K8s.useCluster() ?? "";
+  const selected = K8s.useSelectedClusters?.() ?? [];
   React.useEffect(() => {
-    if (place.current !== null) return show(place.current, cluster);
-  }, [cluster]);
+    if (place.current !== null) return show(place.current, cluster, selected);
+  }, [cluster, selected.join()]);
   // A click in Headlamp changes the address without an event for the page.
   React.useEffect(readAddress, [ReactRouter.useLocation()]);
   // The hyphen: Headlamp's shortcuts ignore keys that are pressed in a text field, and look for it only in such elements.
@@ -41,19 +43,28 @@ function Views() {
 }
 
 /** @returns what ends it */
-function show(place: HTMLElement, cluster: string): () => void {
+function show(place: HTMLElement, cluster: string, selected: readonly string[]): () => void {
   const root = place.shadowRoot ?? place.attachShadow({ mode: "open" });
   root.adoptedStyleSheets = [styles];
   standIn(root);
-  followAddress(BEHIND_HASH.exec(location.hash)?.[1]);
-  setReader(() => ({ context: cluster, timeText }));
-  const transport = createHeadlampTransport(ApiProxy, cluster);
+  const inDesktopApp = BEHIND_HASH.exec(location.hash)?.[1];
+  followAddress(inDesktopApp);
+  // Only the desktop app has its names from the person's kubeconfig. A Headlamp in a cluster calls that one "main".
+  setReader(() => ({ context: inDesktopApp && cluster, timeText }));
+  const transport = createHeadlampTransport(ApiProxy, cluster, expire);
   const choices = { cluster, suggested: namespacesInSettings(cluster) };
   let [opened, isOver] = [undefined as Cluster | undefined, false];
 
   function close(): void {
     render(null, root);
     opened?.close();
+  }
+
+  function expire(): void {
+    if (isOver) return;
+    isOver = true;
+    close();
+    render(<Expired cluster={cluster} />, root);
   }
 
   /** @param namespace undefined: all */
@@ -64,7 +75,13 @@ function show(place: HTMLElement, cluster: string): () => void {
     const chooser = namespace !== undefined && (
       <NamespaceChooser {...choices} namespace={namespace} onChoose={open} />
     );
-    render(<App cluster={opened} context={cluster} chooser={chooser} />, root);
+    render(
+      <>
+        <OtherClusters cluster={cluster} selected={selected} />
+        <App cluster={opened} context={cluster} chooser={chooser} />
+      </>,
+      root,
+    );
   }
 
   // Without an answer, the views say what is wrong with the connection.

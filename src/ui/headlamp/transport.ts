@@ -1,6 +1,6 @@
 /** Requests to the API server through Headlamp. */
 import { errorOfStatus, noAnswer, type KubeError } from "../../kube/errors.ts";
-import type { Transport } from "../../kube/transport/transport.ts";
+import type { Transport, TransportRequest } from "../../kube/transport/transport.ts";
 import { bytesOf } from "../cluster/histories.ts";
 import { addressOf, fetchOptions } from "../cluster/transport.ts";
 import type { ApiProxy } from "./library.ts";
@@ -10,15 +10,22 @@ const LOOK_AGAIN_MS = 10;
 /** By then it has failed to make one. */
 const PATIENCE_MS = 30_000;
 
-export function createHeadlampTransport(proxy: ApiProxy, cluster: string): Transport {
+/** @param onExpired called when the cluster no longer accepts the login */
+export function createHeadlampTransport(
+  proxy: ApiProxy,
+  cluster: string,
+  onExpired: () => void,
+): Transport {
   const encoder = new TextEncoder();
+  async function call(request: TransportRequest): Promise<unknown> {
+    const options = { ...fetchOptions(request), cluster };
+    return proxy.clusterRequest(addressOf(request), options).catch((error: unknown) => {
+      if (isSignedOut(error as ApiError)) onExpired();
+      throw kubeErrorOf(error as ApiError);
+    });
+  }
   return {
-    async call(request) {
-      const options = { ...fetchOptions(request), cluster };
-      return proxy.clusterRequest(addressOf(request), options).catch((error: unknown) => {
-        throw kubeErrorOf(error as ApiError);
-      });
-    },
+    call,
     stream(request, lane, reader) {
       const { promise, resolve, reject } = Promise.withResolvers<void>();
       const { signal } = request;
@@ -41,8 +48,13 @@ export function createHeadlampTransport(proxy: ApiProxy, cluster: string): Trans
       };
       const onAbort = (): void => stop(noAnswer("Aborted", "the page cancelled it", "unknown"));
       signal?.addEventListener("abort", onAbort, { once: true });
-      const end = (isWell: boolean): void =>
-        isWell ? resolve() : reject(lost(isOpen ? BROKEN : REFUSED));
+      const end = (isWell: boolean): void => {
+        if (isWell) return resolve();
+        reject(lost(isOpen ? BROKEN : REFUSED));
+        // Only a request tells whether the login is the cause. Each login may read this path.
+        if (!isOpen && signal?.aborted !== true)
+          call({ method: "GET", path: "/api" }).catch(() => {});
+      };
       const until = performance.now() + PATIENCE_MS;
       const follow = (): void => {
         const socket = getSocket();
@@ -66,6 +78,10 @@ export function createHeadlampTransport(proxy: ApiProxy, cluster: string): Trans
 }
 
 type ApiError = Error & { status?: number };
+
+/** When its cookie has expired, Headlamp sends no token at all. */
+const isSignedOut = ({ message, status }: ApiError): boolean =>
+  status === 401 || (status === 403 && message.includes('User "system:anonymous"'));
 
 const kubeErrorOf = ({ message, status }: ApiError): KubeError =>
   errorOfStatus({ message }, status);
