@@ -73,9 +73,11 @@ test("a person signs in, reads the failed log, and repeats the run after a rollo
   const job = JSON.parse(workload("invoices", "0 0 1 1 *", { suspend: true }));
   job.metadata.namespace = "billing";
   job.spec.jobTemplate.spec.backoffLimit = 0;
-  const script =
-    '[ "$LOCKEDCRON_TOKEN" -gt 1 ] || { echo "port $((5000 + 432)) is closed"; exit 3; }';
-  job.spec.jobTemplate.spec.template.spec.containers[0].args = ["sh", "-c", script];
+  const script = '[ -n "$UP" ] || { echo "port $((5000 + 432)) is closed"; exit 3; }';
+  Object.assign(job.spec.jobTemplate.spec.template.spec.containers[0], {
+    args: ["sh", "-c", script],
+    envFrom: [{ configMapRef: { name: "database", optional: true } }],
+  });
   await cluster.kubectl(["apply", "--server-side", "-f-"], { stdin: JSON.stringify(job) });
   const { path: kubeconfig } = await cluster.userKubeconfig({ user: "day", groups: ["on-call"] });
   const command = (...argv: string[]) =>
@@ -87,7 +89,15 @@ test("a person signs in, reads the failed log, and repeats the run after a rollo
       ({ length }) => length === count,
     );
   expect(await command("backfill", `--from=${DAY}`, `--to=${DAY}`)).toMatchObject({ code: 0 });
-  await history(1);
+  expect(await history(1)).toMatchObject([{ exitCode: 3 }]);
+  await cluster.kubectl([
+    "-n",
+    "billing",
+    "create",
+    "configmap",
+    "database",
+    "--from-literal=UP=1",
+  ]);
   expect((await command("logs")).out).toContain("port 5432 is closed");
   await expect(
     cluster.kubectl(["-n", "billing", "label", "lcj/invoices", "a=b"], { kubeconfig }),

@@ -86,6 +86,7 @@ describe("a login", () => {
     ["nameless", 403, "no usable name in the claim email"],
     ["unconfirmed", 403, "has not verified the address new@example.com"],
     ["groupless", 403, "has no claim groups"],
+    ["unlisted", 403, "The provider has sent: &#34;system:masters&#34;"],
     ["unlisted", 403, "&#60;b&#62;x@example.com is in no group"],
     ...["audience", "issuer", "nonce", "expired", "signature"].map(
       (one) => [one, 502, "not valid"] as const,

@@ -23,7 +23,8 @@ export function noteSignedIn(): void {
 }
 
 export const SignIn = ({ why }: { why: string }): JSX.Element => (
-  <main class="failure">
+  <main class="login">
+    <p class="quiet">LockedCronJobs</p>
     <h1>{why}</h1>
     <p role="status">Sign in to return to this view.</p>
     <button type="button" onClick={leave}>

@@ -39,13 +39,7 @@ export function loginRoutes({
     new URL(request.url ?? "", url).searchParams;
 
   function fail(response: ServerResponse, error: unknown, view: string): void {
-    // The causes of the library's errors hold claims and answers of the provider.
-    const details = ["message", "cause.message", "error", "error_description", "status"].map((at) =>
-      valueAt(error, at),
-    );
-    const why = details
-      .filter((one) => typeof one === "string" || typeof one === "number")
-      .join(": ");
+    const why = isKubeError(error) ? error.message : detailsOf(error);
     log.warn("A login has failed", { event: "LoginFailed", why });
     const { status, message } = isKubeError(error) ? error : ofProvider(error);
     say(response, status, failurePage(message, view), "text/html; charset=utf-8");
@@ -103,6 +97,13 @@ export function loginRoutes({
   ]);
 }
 
+/** SECURITY: only these fields, because the causes of the library's errors hold claims and whole answers of the provider. */
+const detailsOf = (error: unknown): string =>
+  ["message", "cause.message", "error", "error_description", "status", "cause.status"]
+    .map((at) => valueAt(error, at))
+    .filter((one) => typeof one === "string" || typeof one === "number")
+    .join(": ");
+
 const ofProvider = (error: unknown): { status: number; message: string } =>
   valueAt(error, "error") === "access_denied"
     ? {
@@ -125,7 +126,8 @@ const failurePage = (message: string, view: string): string => `<!doctype html>
 <title>No access: LockedCronJobs</title>
 <link rel="icon" href="data:,">
 <link rel="stylesheet" href="page.css">
-<div id="page"><main class="failure">
+<div id="page"><main class="login">
+<p class="quiet">LockedCronJobs</p>
 <h1>No access</h1>
 <p>${escaped(message)}</p>
 <p><a href="login?anew&amp;view=${escaped(encodeURIComponent(view))}">Sign in again</a></p>

@@ -7,6 +7,7 @@ import { refusal } from "../ui/answers.ts";
 import type { Config } from "./config.ts";
 import type { Cookies } from "./cookies.ts";
 import type { Claims } from "./provider.ts";
+import { quote } from "../../framework/command.ts";
 
 export interface Session {
   readonly name: string;
@@ -35,6 +36,14 @@ const NAME = /^(?!\s)[^\p{Cc}\p{Cs}]{1,128}(?<!\s)$/u;
 
 const denied = (message: string): Error => refusal(403, "Forbidden", message);
 
+/** Enough to show how the provider writes groups, for example as paths or IDs. */
+const SHOWN_GROUPS = 10;
+const sampleOf = (groups: readonly unknown[]): string =>
+  [
+    ...groups.slice(0, SHOWN_GROUPS).map(quote),
+    ...(groups.length > SHOWN_GROUPS ? ["…"] : []),
+  ].join(", ") || "no group";
+
 function nameIn(claims: Claims, { nameClaim }: Config["oidc"]): string {
   const name = claims[nameClaim];
   if (typeof name !== "string" || !NAME.test(name)) {
@@ -56,19 +65,19 @@ export function openSessions(config: Config, cookies: Cookies, clock: Clock): Se
     const claimed = fieldAt(claims, [groupsClaim]);
     if (claimed === undefined) {
       throw denied(
-        `The login of ${name} has no claim ${groupsClaim}. Ask your administrator for a group, or to check ui.oidc.groupsClaim and ui.oidc.scopes.`,
+        `The login of ${name} has no claim ${groupsClaim}. Ask your administrator for a group, or to check that the provider sends this claim (ui.oidc.groupsClaim, ui.oidc.scopes).`,
       );
     }
     const own = new Set<unknown>([claimed].flat());
     const groups = [...listed.values()].filter((group) => own.has(group));
     if (groups.length === 0) {
       throw denied(
-        `${name} is in no group that may use this page. Ask your administrator to add one of your groups to ui.groups.`,
+        `The user ${name} is in no group that may use this page. Ask your administrator to add one to ui.groups. The provider has sent: ${sampleOf([...own])}`,
       );
     }
     if (groups.length > MAX_GROUPS) {
       throw denied(
-        `${name} is in ${groups.length} groups of ui.groups, and a login holds ${MAX_GROUPS}. Ask your administrator to list fewer.`,
+        `The user ${name} is in ${groups.length} groups of ui.groups, and a login holds ${MAX_GROUPS}. Ask your administrator to list fewer.`,
       );
     }
     return groups;
