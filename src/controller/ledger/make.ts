@@ -14,7 +14,7 @@ import type { JobView } from "../../domain/job/job.ts";
 import { withClaims, type Ledger } from "../../domain/ledger/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Mark } from "../../domain/restore/mark.ts";
-import { runOfLine } from "../../domain/history/past-run.ts";
+import { runsOfLines } from "../../domain/history/past-run.ts";
 import { asRestored, restoredText } from "../../domain/restore/restore.ts";
 import type { Basics, Needs, Schedules, Writes } from "../context.ts";
 import { warn } from "../events.ts";
@@ -155,7 +155,7 @@ function reportMissed(
   { decisions, past }: Ledger,
   now: number,
 ): void {
-  const runs = past?.lines.flatMap((line) => runOfLine(line) ?? []) ?? [];
+  const runs = runsOfLines(past?.lines);
   for (const { at, decision, tick, reason, message, job } of decisions) {
     if (at !== now || decision !== "Missed") continue;
     const { count = 1 } = runs.findLast((run) => run.tick === tick) ?? {};

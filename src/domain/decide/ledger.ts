@@ -53,7 +53,8 @@ export function initLedger(input: DecisionInput, owner: LockedCronJob): Decision
   const isSuccessor =
     input.mark !== undefined ||
     (input.ledger.state === "orphan" && input.ledger.why === "namesake");
-  const next = input.schedule?.ok === true ? dueAfter(input.schedule.schedule, createdAt) : null;
+  const schedule = input.schedule?.ok === true ? input.schedule.schedule : undefined;
+  const next = schedule && dueAfter(schedule, schedule.unmovedAt(createdAt));
   const first = isSuccessor ? createdAt : next;
   // The first run must not wait for a replica that is dead.
   const headStartMs = Math.min(

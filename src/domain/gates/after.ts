@@ -4,7 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { obstaclesOf } from "../after/upstream.ts";
 import { choicesText, mayHaveFinished } from "../history/doubt.ts";
-import { hasTime, type Due } from "../ledger/backlog.ts";
+import { dueAfter, hasTime, type Due } from "../ledger/backlog.ts";
 import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
@@ -112,8 +112,7 @@ function obstacleOf(
     if (is === "skipped") return due.schedule.dueAt(tick);
     const end = Math.max(endedAt, due.schedule.dueAt(tick)) + upstream.waitMs;
     const holdsLaterTimes = canBeRepaired(progress) && catchUpOf(owner.spec) === "All";
-    const next = holdsLaterTimes ? null : due.schedule.next(tick);
-    return next === null ? end : Math.min(end, due.schedule.dueAt(next));
+    return holdsLaterTimes ? end : Math.min(end, dueAfter(due.schedule, tick) ?? end);
   }
   return obstaclesOf(jobs, tick, now)
     .map((obstacle) => ({ ...obstacle, until: untilOf(obstacle) }))

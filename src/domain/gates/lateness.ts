@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { providerOf } from "../job/provider.ts";
 import type { Ledger, Run } from "../ledger/ledger.ts";
-import { backlogOf } from "../ledger/backlog.ts";
+import { backlogOf, dueAfter } from "../ledger/backlog.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
 
 interface Spec {
@@ -87,6 +87,5 @@ export function nextDue(s: WithLedger, tick: number): number {
   const current = currentOf(s);
   if (current === undefined || s.ledger === undefined) return Infinity;
   const { from, schedule } = backlogOf({ ...s.ledger, lastTick: tick }, current);
-  const next = schedule.next(from);
-  return next === null ? Infinity : schedule.dueAt(next);
+  return dueAfter(schedule, from) ?? Infinity;
 }

@@ -1,6 +1,6 @@
 /** The jobs after a `@manual` job know its runs by their times, which have whole seconds. So no two triggers share a second. */
 import { Reason } from "../../api/reasons.ts";
-import { runOfLine } from "../history/past-run.ts";
+import { runsOfLines } from "../history/past-run.ts";
 import { isManual } from "../schedule/index.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
@@ -12,8 +12,7 @@ export function ownSecond(
   { owner, ledger }: GateInput,
 ): Answer {
   if (source !== "Trigger" || claim !== undefined || !isManual(owner.spec)) return OPEN;
-  const past = (ledger.past?.lines ?? []).flatMap((line) => runOfLine(line) ?? []);
-  const taken = [...past, ...ledger.runs]
+  const taken = [...runsOfLines(ledger.past?.lines), ...ledger.runs]
     .map((run) => run.tick)
     .filter((time) => tick <= time && time <= tick + MOST_AHEAD_MS);
   if (taken.length === 0) return OPEN;

@@ -2,6 +2,7 @@
  * The scheduled times that are not decided yet. After an edit, the schedule counts from the anchor of the ledger. Earlier times
  * that had not started, and that both schedules have, are carried over in a list. Pure.
  */
+import { bisect } from "../../base/bisect.ts";
 import type { TimeRange } from "../history/past-run.ts";
 import { ticksFrom, type Ledger } from "./ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
@@ -36,10 +37,10 @@ export function dueIn(ledger: Ledger, schedule: Schedule, now: number): Due | un
   return latest === null ? undefined : { ...backlog, latest };
 }
 
-/** When the first run is due whose moved time is after an instant. */
-export function dueAfter(schedule: Schedule, instant: number): number | null {
-  const tick = schedule.next(schedule.unmovedAt(instant));
-  return tick === null ? null : schedule.dueAt(tick);
+/** When the first run after a scheduled time is due; undefined when there is none. */
+export function dueAfter(schedule: Schedule, tick: number): number | undefined {
+  const next = schedule.next(tick);
+  return next === null ? undefined : schedule.dueAt(next);
 }
 
 /** `@every` has no fixed times. It has each one that no limit or exclusion takes away. */
@@ -49,15 +50,8 @@ export function hasTime(schedule: Schedule, tick: number): boolean {
 }
 
 /** By bisection, because `require: All` asks about each of a thousand times. */
-function countUpTo(sorted: readonly number[], limit: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] as number) > limit) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}
+const countUpTo = (sorted: readonly number[], limit: number): number =>
+  bisect(sorted, (tick) => tick > limit);
 
 /** The times of the sorted list, and then those of the schedule after `anchor`. */
 export function withListed(list: readonly number[], anchor: number, schedule: Schedule): Schedule {

@@ -4,6 +4,7 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { rfc3339 } from "../../base/text.ts";
 import { withConfirmation } from "../history/doubt.ts";
 import {
   runsOfLines,
@@ -134,11 +135,14 @@ export function lastSuccessBefore(
   { owner, ledger }: PeriodFacts,
   { tick, previous }: Pick<Run, "tick" | "previous">,
 ): number | undefined {
-  const past = runsOfLines(ledger.past?.lines).map((run) => withConfirmation(owner, run));
+  const newest = newestSuccess(ledger) ?? Infinity;
+  // A line begins with its time, so a launch need not parse those before the newest success.
+  const since = newest < tick ? rfc3339(newest) : "";
+  const lines = ledger.past?.lines.filter((line) => line > since);
+  const past = runsOfLines(lines).map((run) => withConfirmation(owner, run));
   const successes = past.filter(
     (run) => run.outcome === "Succeeded" && run.tick < tick && isUsual(run.requested),
   );
-  const newest = newestSuccess(ledger) ?? Infinity;
   const time = Math.max(newest < tick ? newest : 0, ...successes.map((run) => run.tick));
   // The lines have all results since a scheduled run that is among them, unless some were lost or are in another cluster.
   const hasNewest = past.some(

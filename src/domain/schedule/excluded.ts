@@ -1,4 +1,5 @@
 /** Times at which a schedule has no ticks. */
+import { bisect } from "../../base/bisect.ts";
 import { chainStart } from "./combine.ts";
 import type { TickSource } from "./tick-source.ts";
 import { endOfSearch } from "./walk.ts";
@@ -44,15 +45,8 @@ function joined(periods: readonly Period[]): Period[] {
 }
 
 /** The first of the periods that is not over at `at`. */
-function periodAt(periods: readonly Period[], at: number): Period | undefined {
-  let [low, high] = [0, periods.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((periods[middle]?.to ?? Infinity) > at) high = middle;
-    else low = middle + 1;
-  }
-  return periods[low];
-}
+const periodAt = (periods: readonly Period[], at: number): Period | undefined =>
+  periods[bisect(periods, ({ to }) => to > at)];
 
 /** An excluded period around `at`, up to the next clock change; undefined if `at` is not excluded. */
 function periodAround(all: readonly ExcludedTimes[], zone: Zone, at: number): Period | undefined {

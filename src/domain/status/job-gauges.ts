@@ -15,6 +15,7 @@ import {
   usualRunSecondsOf,
 } from "./last-runs.ts";
 import type { PastRun } from "../history/past-run.ts";
+import { dueAfter } from "../ledger/backlog.ts";
 import { activeLimit, activeRuns, ticksFrom, type Run } from "../ledger/ledger.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { checkSuccess } from "./success.ts";
@@ -180,19 +181,15 @@ function nextRun({
   if (sharing?.left !== undefined) return schedule.schedule.dueAt(sharing.left.tick);
   const created = schedule.schedule.unmovedAt(Date.parse(owner.metadata.creationTimestamp));
   const { lastLaunched = 0, anchor } = ledger ?? { anchor: created };
-  const dueAfter = (from: number): number | undefined => {
-    const tick = schedule.schedule.next(from);
-    return tick === null ? undefined : schedule.schedule.dueAt(tick);
-  };
   const active = ledger === undefined ? [] : activeRuns(ledger);
   const isClaimed = active.some((run) => !run.jobUID && !run.manual && !run.waiting);
-  const next = dueAfter(ledger === undefined ? created : ticksFrom(ledger));
+  const next = dueAfter(schedule.schedule, ledger === undefined ? created : ticksFrom(ledger));
   if (!isClaimed && (next === undefined || next > now)) return next;
   // It starts when other jobs have succeeded. If it does not, the job is Degraded.
   if (owner.spec.after !== undefined) return undefined;
   if (sharing?.elsewhere?.ok === true) return undefined;
   const waits = !isClaimed && active.length >= activeLimit(owner.spec);
-  return waits ? undefined : dueAfter(Math.max(lastLaunched, anchor));
+  return waits ? undefined : dueAfter(schedule.schedule, Math.max(lastLaunched, anchor));
 }
 
 function neverSucceeded(job: JobFacts): number | undefined {
