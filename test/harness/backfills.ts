@@ -3,7 +3,7 @@ import { backfillOf } from "../../src/domain/manual/manual.ts";
 
 /**
  * Its status shows the end of its backfill, whose range must end at a scheduled time. The status lags behind the history, and until
- * then the commands refuse another backfill.
+ * then a job with the times of another one refuses `retry`.
  */
 export function showsNoBackfill(object: LockedCronJob): boolean {
   const { token, waiting, backfill: shown } = object.status ?? {};

@@ -4,12 +4,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Change } from "../../domain/manual/change.ts";
 import type { Annotations } from "../../client/requests/manual-runs.ts";
+import { withBackfillCursor } from "../../client/view/backfill-cursor.ts";
 import { openBackfill } from "../../client/view/runs.ts";
 import { waitingTriggers, waitOf, whyWaiting, waitText } from "../../client/view/waiting.ts";
-import { triggeredJob, type Manual } from "../../domain/manual/manual.ts";
+import { backfillOf, triggeredJob, type Manual } from "../../domain/manual/manual.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, isKubeError } from "../../kube/errors.ts";
-import { readCurrent, readSeen, withUser } from "../../client/cluster.ts";
+import { readCurrent, readLedger, readSeen, withUser } from "../../client/cluster.ts";
 import { change, lockedCronJobs, type Cluster } from "./cluster.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 import { warnIfUnheard } from "./presence.ts";
@@ -54,7 +55,10 @@ export async function request(
   const known = [object];
   const readNewest = async () => {
     const stored = known.pop() ?? (await read(cluster, call));
-    return { object: stored, current: await readCurrent(cluster.client, stored, io.now()) };
+    const current = await readCurrent(cluster.client, stored, io.now());
+    const replacesBackfill = asked.kind === "backfill" && backfillOf(stored) !== undefined;
+    const ledger = replacesBackfill ? await readLedger(cluster.client, stored) : undefined;
+    return { object: stored, current: withBackfillCursor({ object: current, ledger }) };
   };
   const done = await carryOut({ ...cluster, name }, io, readNewest, (one) => changeOf(one.current));
   await tellAnswer(cluster, done.object, asked, io);

@@ -14,6 +14,7 @@ import {
 import { ID, idOf, request, read } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { needsPlan, PLAN_FLAGS, requestWithPlan } from "./downstream.ts";
+import { withBackfillCursor } from "../../client/view/backfill-cursor.ts";
 import { dueUpTo } from "../../client/view/moved.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -83,8 +84,8 @@ async function requestBackfill(cluster: Cluster, call: Call, io: Io): Promise<Ex
   const changeOf = (object: LockedCronJob): Required<Change> =>
     backfillRequested(object, { ...wanted, to: Math.min(wanted.to, dueUpTo(object, now)) }, now);
   if (needsPlan(call)) {
-    await requestWithPlan({ ...cluster, name: call.operands[0] ?? "" }, call, io, ({ object }) =>
-      changeOf(object),
+    await requestWithPlan({ ...cluster, name: call.operands[0] ?? "" }, call, io, (records) =>
+      changeOf(withBackfillCursor(records)),
     );
     return 0;
   }

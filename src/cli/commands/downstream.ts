@@ -1,4 +1,4 @@
-/** `--downstream` and `--dry-run` of `backfill` and `retry`. All requests are written at once, and the operator keeps their order. */
+/** `--downstream` and `--dry-run` of `backfill` and `retry`. The command writes one request for each job, and the operator keeps their order. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf, rfc3339 } from "../../base/text.ts";
 import { commandFor } from "../../client/reader.ts";
@@ -49,18 +49,21 @@ export async function requestWithPlan(
     body: change.body ?? { annotations: first.object.metadata.annotations ?? {} },
   });
   if (backfill === undefined) throw new Error("--id is too long. Use at most 253 characters");
-  const { items } = await client.list(lockedCronJobs, { namespace });
+  const hasDownstream = switches.has("downstream");
+  const needsOthers = hasDownstream || first.object.spec.after !== undefined;
+  const items = needsOthers
+    ? (await client.list(lockedCronJobs, { namespace })).items
+    : [first.object];
   const objects = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  const pipeline = { objects, recordsOf: read, hasDownstream: switches.has("downstream") };
+  const pipeline = { objects, recordsOf: read, hasDownstream };
   const stages = await planDownstream(first, backfill, pipeline, io.now());
   const plan = planText(stages, io.now());
   if (switches.has("dry-run")) {
     await io.out(`${plan}\nThis was a dry run, so nothing is requested.\n`);
     return;
   }
-  // The output waits, so that a closed terminal cannot stop the command between two requests.
-  const lines: string[] = [];
-  const held = { ...io, out: (text: string) => Promise.resolve(lines.push(text) > 0) };
+  using held = holdOutput(io);
+  const { lines } = held;
   // ORDER: a job before those after it. They wait only for a backfill that they can see.
   await carryOut(
     named,
@@ -99,6 +102,25 @@ export async function requestWithPlan(
   await io.out(`${plan}\n${lines.join("")}The operator does the rest. To cancel it: ${cancel}\n`);
   await warnIfUnheard(named, [first.object], io);
 }
+
+/** Neither the signal of a closed terminal nor a write to it may end the command between two requests. */
+function holdOutput(io: Io): Io & Disposable & { lines: readonly string[] } {
+  const lines: string[] = [];
+  const warnings: string[] = [];
+  process.on("SIGHUP", ignore);
+  return {
+    ...io,
+    lines,
+    out: (text) => Promise.resolve(lines.push(text) > 0),
+    error: (text) => void warnings.push(text),
+    [Symbol.dispose]() {
+      process.off("SIGHUP", ignore);
+      for (const text of warnings) io.error(text);
+    },
+  };
+}
+
+const ignore = (): void => undefined;
 
 /** `retry` takes the newest failure, and another run may have failed since the plan was made. */
 function sameRequest(change: Change, { from }: { from: number }): Change {

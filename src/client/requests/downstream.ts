@@ -16,6 +16,7 @@ import {
 } from "../../domain/manual/manual.ts";
 import { isManual, type Schedule } from "../../domain/schedule/index.ts";
 import { commandFor, shownTime } from "../reader.ts";
+import { withBackfillCursor } from "../view/backfill-cursor.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { dueUpTo } from "../view/moved.ts";
 import { hasCalendar } from "../view/runs.ts";
@@ -42,7 +43,7 @@ export interface Stage {
 }
 
 export interface Pipeline {
-  /** All LockedCronJobs of the namespace. */
+  /** The LockedCronJobs of the namespace, or at least those of the pipeline. */
   objects: readonly LockedCronJob[];
   recordsOf(name: string): Promise<Records>;
   /** false: only the first job. */
@@ -64,12 +65,18 @@ export async function planDownstream(
   const specOf: SpecOf = (name) => specs.get(name);
   const planned = new Map<string, Stage & { origin: string; schedule: Schedule }>();
   const root = first.object.metadata.name;
+  const read = new Map([[root, first]]);
+  const readOnce = async (name: string): Promise<Records> => {
+    const records = read.get(name) ?? (await recordsOf(name));
+    read.set(name, records);
+    return records;
+  };
   for (const name of [root, ...(hasDownstream ? downstreamOf(root, specs) : [])]) {
     const trouble = graphTrouble(name, specOf);
     if (trouble !== undefined) throw new Refusal(`${name}: ${trouble.message}`);
-    const records = name === root ? first : await recordsOf(name);
+    const records = await readOnce(name);
     const origin = originOf(name, specOf);
-    const source = origin === name ? records : await recordsOf(origin);
+    const source = await readOnce(origin);
     const schedule = knownTimes(source);
     const before = (records.object.spec.after ?? []).flatMap((entry) => {
       const stage = planned.get(entry.name);
@@ -198,13 +205,13 @@ function refuseUnsafe({ records: { object, ledger }, times }: Stage): void {
 /** For a later stage that has times. @throws Refusal when it would not start, or would cancel another backfill */
 export function stageRequested(
   object: LockedCronJob,
-  { times, upstream, isRecorded }: Stage,
+  { records: { ledger }, times, upstream, isRecorded }: Stage,
   id: string,
   now: number,
 ): Change {
   if (hasBackfill(object, id)) return { text: "requested already" };
   refuseStuck(object);
-  refuseToCancel(object, id, now);
+  refuseToCancel(withBackfillCursor({ object, ledger }), id, now);
   const range = { from: fromFor(object, Math.min(...times)), to: Math.max(...times) };
   const body = {
     annotations: backfillAnnotations({
