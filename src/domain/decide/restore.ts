@@ -7,7 +7,7 @@ import { isClockWrong } from "./clock.ts";
 import { isGone, type DecisionInput, type Snapshot, type PolicyInput } from "./types.ts";
 import { isTime, lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
-import { lacksMoves, decidedBy } from "../restore/moved.ts";
+import { lacksMoves, reopenedAnchor, unmovedAnchor } from "../restore/moved.ts";
 import { timesFrom } from "../after/graph.ts";
 
 /** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */
@@ -53,13 +53,15 @@ export function decideInherit(input: DecisionInput, ledger: Ledger): Decision | 
 }
 
 export function decideMoves({ input, owner, ledger, schedule }: PolicyInput): Decision | undefined {
-  if (!lacksMoves(ledger, schedule)) return undefined;
   const [first] =
     timesFrom(owner.spec) !== undefined && input.upstream?.ok === true ? input.upstream.jobs : [];
   // Until its records are known, this job has no times.
   if (first !== undefined && first.ledger === undefined) return undefined;
-  const inherited = first && decidedBy(first, ledger.anchor);
+  const anchor = lacksMoves(ledger, schedule)
+    ? unmovedAnchor(ledger, schedule, first)
+    : first && reopenedAnchor(ledger, first, input.now);
+  if (anchor === undefined) return undefined;
   const message =
     "the ledger has to show which moved times were due at the creation or the restore";
-  return { do: "noteMoves", inherited, reason: Reason.LedgerVersion, message };
+  return { do: "noteMoves", anchor, reason: Reason.LedgerVersion, message };
 }

@@ -23,7 +23,7 @@ export type Action =
   /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
   | { do: "noteCoordinated" }
   /** Applies spec.businessDays to the creation of the job, or to a restore. */
-  | { do: "noteMoves"; inherited: number | undefined }
+  | { do: "noteMoves"; anchor: number }
   /** The next run of the backfill, or this try, never starts. Later ones may. `upstream`: as in `miss`. */
   | { do: "skipRun"; request: Manual; tick: number; upstream?: string | undefined }
   /** Deletes a Job that is no run of this ledger. */

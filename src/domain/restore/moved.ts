@@ -3,9 +3,10 @@
  * of them were due by then, and a calendar or the job in spec.after may come later. So this is a step of its own. Pure.
  */
 import { leastAnchor } from "../ledger/backlog.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { holdDue, type Scene } from "./restore.ts";
+import { restoredAt } from "./review.ts";
 import type { Results } from "../after/results.ts";
 
 export const lacksMoves = ({ moved, unknownUntil }: Ledger, schedule: Schedule): boolean =>
@@ -16,7 +17,7 @@ export const lacksMoves = ({ moved, unknownUntil }: Ledger, schedule: Schedule):
  * The newest time that the job in spec.after had decided by an instant. Its schedule cannot tell, because an edit may have moved
  * its times since.
  */
-export const decidedBy = ({ scheduled, times }: Results, instant: number): number =>
+const decidedBy = ({ scheduled, times }: Results, instant: number): number =>
   Math.max(
     0,
     ...[...scheduled.values()]
@@ -24,16 +25,37 @@ export const decidedBy = ({ scheduled, times }: Results, instant: number): numbe
       .map(({ tick }) => tick),
   );
 
-/** @param inherited see `decidedBy`; only for a job that has its times from another one */
-export function withMoves(
-  before: Ledger,
-  scene: Scene & { schedule: Schedule },
-  inherited = Infinity,
-): Ledger {
+/**
+ * The anchor as an unmoved time.
+ * @param source the job that this one has its times from
+ */
+export function unmovedAnchor(ledger: Ledger, schedule: Schedule, source?: Results): number {
+  const { anchor, moved } = ledger;
+  if (moved) return anchor;
+  const inherited = source === undefined ? Infinity : Math.max(anchor, decidedBy(source, anchor));
+  return Math.max(Math.min(schedule.unmovedAt(anchor), inherited), leastAnchor(ledger));
+}
+
+/**
+ * An edit of the source has moved a time from before this job's creation or resumption into the future. The anchor then goes back,
+ * as that of the source has in `carryOver`. After a restore it stays, because it may stand for runs that have lost their record.
+ * @returns undefined when there is no such time
+ */
+export function reopenedAnchor(ledger: Ledger, source: Results, now: number): number | undefined {
+  const { anchor, lastTick, moved } = ledger;
+  if (!moved || lastTick >= anchor || restoredAt(ledger) > 0 || !source.ledger) return undefined;
+  const { times } = source;
+  const least = Math.max(
+    lastTick,
+    leastAnchor(ledger),
+    ticksFrom(source.ledger),
+    times.unmovedAt(now),
+  );
+  return (times.next(least) ?? Infinity) <= anchor ? least : undefined;
+}
+
+export function withMoves(before: Ledger, scene: Scene, anchor: number): Ledger {
   const { unknownUntil, ...rest } = before;
-  const { unmovedAt } = scene.schedule;
-  const converted = Math.min(unmovedAt(rest.anchor), Math.max(rest.anchor, inherited));
-  const anchor = rest.moved ? rest.anchor : Math.max(converted, leastAnchor(rest));
   const ledger: Ledger = { ...rest, anchor, moved: true };
   return unknownUntil === undefined ? ledger : holdDue(ledger, unknownUntil, scene);
 }
