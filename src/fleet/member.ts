@@ -4,7 +4,7 @@ import type { Fleet, FleetHost } from "../domain/fleet/interfaces.ts";
 import { repeat } from "../base/repeat.ts";
 import { REQUEST_BOUND_MS } from "../domain/replicas/request-bound.ts";
 import type { Clusters } from "../domain/fleet/sight.ts";
-import { MUTEX_KEY, type Cluster, type FleetState } from "../domain/fleet/state.ts";
+import { MUTEX_KEY, nameOf, type Cluster, type FleetState } from "../domain/fleet/state.ts";
 import { messageOf } from "../base/text.ts";
 import { createRegisters, type Registers } from "./paxos/registers.ts";
 import { createRoster, SIGN_MS, TRUST_MS, type Roster } from "./membership/roster.ts";
@@ -68,7 +68,8 @@ export function createFleet(o: FleetOptions): Fleet & AsyncDisposable {
   const signs = createSigns({ cluster, process, watchNamespaces, votes, roster, clock, onVote });
   const voters = votes.map((server) => createVote(server, signs));
   const seen = createSeen<FleetState>(votes.length, (key) => isJob(key) && host?.changed(key));
-  const registers = createRegisters({ ...TERMS, clock, timers, random, votes: voters, seen });
+  const terms = { ...TERMS, ownVote: nameOf(cluster) };
+  const registers = createRegisters({ ...terms, clock, timers, random, votes: voters, seen });
   const isHere = async (other: string): Promise<boolean> => (await host?.isHere(other)) ?? true;
   const twins = createTwins({ clock, isHere });
   const clusters = { ...clustersOf(cluster, roster, signs), hasTwin: twins.exists };

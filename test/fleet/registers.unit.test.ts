@@ -40,7 +40,9 @@ describe("no change of a register is lost", () => {
   });
 
   it.each([3, 5])("with watches that are behind, over %i votes", async (votes) => {
-    expect(await firstWrong(votes, { watches: mulberry32(1) }, SOUND_WALKS)).toBeUndefined();
+    expect(
+      await firstWrong(votes, { watches: mulberry32(1), hasOwnVotes: true }, SOUND_WALKS),
+    ).toBeUndefined();
   });
 });
 
@@ -57,6 +59,20 @@ it("a change that has reached one vote of three is dropped, if that is better", 
   await world.settle();
   await takeAll(() => "deliver");
   expect(await added).toEqual(["b"]);
+});
+
+it.each([
+  ["no other vote, it leaves nothing at its own", 3, /writes [12] .*"a"/, 0, "NoMajority"],
+  ["one other vote, its own makes the majority", 3, /writes 1 .*"a"/, 2, ["a"]],
+  ["the only vote, it waits for no other", 1, /never/, 1, ["a"]],
+])("if a process reaches %s", async (_, votes, lost, copies, result) => {
+  const world = createWorld(votes, { watches: () => 1, hasOwnVotes: true });
+  const added = add(world.process("a"), "a").catch((error: unknown) => (error as Error).name);
+  await world.settle();
+  while (world.requests.length > 0)
+    await world.take(0, lost.test(world.requests[0]!.what) ? "lose" : "deliver");
+  expect(world.cells().match(/"a"/g) ?? []).toHaveLength(copies);
+  expect(await added).toEqual(result);
 });
 
 describe("a change is lost without", () => {

@@ -24,6 +24,8 @@ export interface Tamper {
   noPromise?: boolean;
   /** No safeguard: with this source of chance, watches tell each process of old and new versions. */
   watches?: () => number;
+  /** No safeguard: the first process is in the cluster of the first vote, and so on. */
+  hasOwnVotes?: boolean;
 }
 
 export type Value = readonly string[];
@@ -122,6 +124,7 @@ export function createWorld(votes: number, tamper: Tamper = {}): World {
       timers: quickTimers(timers),
       random: () => 0,
       timeoutMs: 10_000,
+      ...(tamper.hasOwnVotes && { ownVote: `${watchers.length}` }),
       ...(tamper.watches && { seen: known, isBetterDropped: () => true }),
     });
     watchers.push((vote, version) => {

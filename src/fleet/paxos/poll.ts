@@ -22,6 +22,7 @@ export const majorityOf = (votes: number): number => Math.floor(votes / 2) + 1;
 
 /**
  * @param o.needsMore the answers of the others are worth a short wait
+ * @param o.last this vote is asked only when enough others have answered to make a majority with it
  * @returns what a majority agreed to; undefined when enough votes refused
  * @throws NoMajority
  */
@@ -32,12 +33,13 @@ export function poll<A>(
     timers: Timers;
     timeoutMs: number;
     needsMore?: ((agreed: readonly A[]) => boolean) | undefined;
+    last?: string | undefined;
   },
 ): Promise<readonly A[] | undefined> {
   const { timers, timeoutMs } = o;
   const needed = majorityOf(votes.length);
   const agreed: A[] = [];
-  const silent = new Map(votes.map(({ name }) => [name, "no answer in time"]));
+  const silent = new Map<string, string>();
   let refused = 0;
   let isLastCall = false;
   let open = votes.length;
@@ -68,7 +70,10 @@ export function poll<A>(
   }
 
   let cancel = timers.after(timeoutMs, giveUp);
+  const othersAnswered = Promise.withResolvers<void>();
   const askOne = async ({ name }: { name: string }, i: number): Promise<void> => {
+    if (name === o.last && needed > 1) await othersAnswered.promise;
+    silent.set(name, "no answer in time");
     try {
       const outcome = await ask(i);
       silent.delete(name);
@@ -78,6 +83,7 @@ export function poll<A>(
       silent.set(name, error instanceof Error ? error.message : String(error));
     }
     open -= 1;
+    if (agreed.length + refused >= needed - 1) othersAnswered.resolve();
     judge();
   };
   votes.forEach((vote, i) => void askOne(vote, i));

@@ -5,7 +5,7 @@
 import type { Clock, Timers } from "../../base/clock.ts";
 import { accept, newest, promise, type AcceptorState } from "./acceptor.ts";
 import { createCopies, MOST_REMEMBERED, type Stored, type Vote } from "./copies.ts";
-import { majorityOf, poll, type Outcome } from "./poll.ts";
+import { majorityOf, poll } from "./poll.ts";
 import type { Committed } from "./seen.ts";
 import { createRecent } from "../../base/recent.ts";
 
@@ -33,6 +33,8 @@ interface Options<V> {
    * its process may be cut off.
    */
   isBetterDropped?(value: V | undefined): boolean;
+  /** The vote of this cluster. It gets such a value last, because a process that is cut off still reaches it. */
+  ownVote?: string;
   /** What is known of the values. It saves requests, and may be old. */
   seen?: {
     of(register: string): Committed<V> | undefined;
@@ -54,11 +56,10 @@ export function createRegisters<V>(o: Options<V>): Registers<V> {
   const needed = majorityOf(o.votes.length);
   const ready = createRecent<Prepared<V>>(MOST_REMEMBERED);
 
-  const ask = <A>(about: (vote: number) => Promise<Outcome<A>>) => poll(o.votes, about, o);
-
   /** The value, if a majority has the same one. Changes nothing. */
   async function look(register: string): Promise<{ value: V | undefined } | undefined> {
-    const [first, ...others] = (await ask((vote) => copies.read(vote, register))) ?? [];
+    const [first, ...others] =
+      (await poll(o.votes, (vote) => copies.read(vote, register), o)) ?? [];
     const isCommitted = others.every(({ accepted }) => accepted === first?.accepted);
     if (!isCommitted) return undefined;
     o.seen?.commit(register, { value: first?.value, version: first?.accepted ?? 0 });
@@ -88,8 +89,10 @@ export function createRegisters<V>(o: Options<V>): Registers<V> {
   async function commit(register: string, ballot: number, value: V | undefined): Promise<boolean> {
     const next = ballot + 1;
     copies.see(register, next);
-    const cells = await ask((vote) =>
-      copies.change(vote, register, (cell) => accept(cell, ballot, value)),
+    const cells = await poll(
+      o.votes,
+      (vote) => copies.change(vote, register, (cell) => accept(cell, ballot, value)),
+      { ...o, last: o.isBetterDropped?.(value) === true ? o.ownVote : undefined },
     );
     if (cells === undefined) return false;
     ready.set(register, { ballot: next, value });

@@ -20,7 +20,6 @@ function verdictsOn(
     faults: [],
     errors: [],
     orders: [],
-    unresponsive: [],
     builtAt: 0,
     goneAt: Infinity,
   };

@@ -18,7 +18,6 @@ const ignore = (): void => undefined;
 
 interface Site extends Server, ReturnType<typeof createCluster> {
   orders: SiteSeen["orders"];
-  unresponsive: SiteSeen["unresponsive"];
   builtAt: number;
   /** What had been seen when it was lost for good. */
   last?: SiteSeen;
@@ -68,8 +67,8 @@ export async function playFleet(plan: FleetPlan, tell?: Tell): Promise<FleetSeen
   return { ...seen(), ...(beforeRestore && { beforeRestore }) };
 }
 
-function seenOf({ name, seen, orders, unresponsive, builtAt }: Site, end: number): SiteSeen {
-  return { ...seen, name, orders, unresponsive, builtAt, goneAt: Infinity, end };
+function seenOf({ name, seen, orders, builtAt }: Site, end: number): SiteSeen {
+  return { ...seen, name, orders, builtAt, goneAt: Infinity, end };
 }
 
 export function createWorld(plan: FleetPlan, tell: Tell): World {
@@ -80,7 +79,7 @@ export function createWorld(plan: FleetPlan, tell: Tell): World {
     const stage = createStage(plan.seed, say, time, i);
     stage.onChange(changed);
     const cluster = createCluster(stage, plan.jobs, (process) => connect(world, i, process));
-    return { ...cluster, name, orders: [], unresponsive: [], builtAt: Infinity };
+    return { ...cluster, name, orders: [], builtAt: Infinity };
   });
   const first = sites.filter((_, i) => plan.sites[i]!.isLater !== true);
   const votes = createVotes(time, first, plan.distanceMs);
@@ -131,8 +130,6 @@ function take(world: World, step: FleetStep): void {
   const site = sites[step.site]!;
   const { say, fault } = site.stage;
   const again = (): void => void time.after(AGAIN_MS, () => take(world, step));
-  if (step.do === "lateRequests")
-    site.unresponsive.push({ from: time.now, to: time.now + step.forMs });
   if ("order" in step) {
     // A later order of the same person waits for this one.
     const earlier = world.plan.steps.filter((one) => "order" in one && one.at < step.at);
@@ -169,8 +166,6 @@ function lose({ time, changed }: World, site: Site, { part, forMs, hangs = false
   const away: Ongoing = { do: "apiAway", at: 0, forMs: forMs ?? Infinity, until, hangs };
   const ends: (() => void)[] = [];
   stage.say?.(`FAULT loss of ${part}`);
-  if (part === "all" || part === "api" || part === "vote")
-    site.unresponsive.push({ from: time.now, to: until });
   if (part === "all" || part === "operator") {
     replicas.killAll(true);
     ends.push(replicas.startAll);

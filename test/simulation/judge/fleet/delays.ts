@@ -151,28 +151,11 @@ function* withoutCluster({ sites }: FleetSeen, { phases }: Merged): Iterable<Fau
 function* forSilent(fleet: FleetSeen, merged: Merged, m: Model): Iterable<Fault> {
   for (const [i, site] of fleet.sites.entries()) {
     for (const { from, recoveredAt, mustEndAt } of silencesOf(fleet, site, merged.job)) {
-      const mayOwn =
-        (mayHaveTurn(site, i, merged.phases, m, from) && allows("silentOwner")) ||
-        (isCutWhileAcquiring(fleet, site, m, from) && allows("cutOffWhileAcquiring"));
+      const mayOwn = mayHaveTurn(site, i, merged.phases, m, from) && allows("silentOwner");
       if (!mayOwn) continue;
       yield { kind: "rollout", from, to: Math.min(recoveredAt, mustEndAt) };
     }
   }
-}
-
-/**
- * "A cluster is cut off just as it acquires ownership, so the others wait as for an active run." Only its own voter has stored that.
- * The next rank can rule out a majority only if the other voters answer.
- */
-function isCutWhileAcquiring({ sites }: FleetSeen, site: SiteSeen, m: Model, at: number): boolean {
-  const cutsOf = ({ faults }: SiteSeen): Fault[] => faults.filter(({ kind }) => kind === "cutOff");
-  // A fleet without a majority waits for its voters, and not for an owner.
-  if (sites.every((one) => covers(cutsOf(one), at))) return false;
-  const isCut = cutsOf(site).some(({ from }) => from === at);
-  const unresponsive = sites.flatMap((other) => (other === site ? [] : other.unresponsive));
-  const isInDoubt = (time: number): boolean =>
-    covers(unresponsive, time) || covers(unresponsive, time + RANK_MS);
-  return isCut && m.times.some(({ time }) => at <= time && time < at + STEP_MS && isInDoubt(time));
 }
 
 /** A Job that will not count keeps its time while it is active. clusters.ts checks that one without a pod is ended. */

@@ -22,11 +22,6 @@ export const FLEET_EXEMPTIONS = {
     page: "guarantees.md#fleets",
     limit: 0.004,
   },
-  cutOffWhileAcquiring: {
-    what: "the others wait for a cluster that was cut off as it acquired ownership",
-    page: "guarantees.md#fleets",
-    limit: 0.001,
-  },
   firstRun: {
     what: "the first run in a fleet waits for reports of a job without spec.fleet",
     page: "guarantees.md#fleets",

@@ -21,8 +21,6 @@ export interface SiteSeen extends Seen {
   name: string;
   /** `lockedcron fleet drain` and `undrain`. */
   orders: { at: number; order: "drained" | "lost" | null }[];
-  /** As a voter, it answers late or not at all. That is no fault for a cluster that has enough other votes. */
-  unresponsive: Span[];
   builtAt: number;
   /** When all of it was lost for good. */
   goneAt: number;
