@@ -10,7 +10,7 @@ import type { WorkOfRun } from "../domain/job/pod-end.ts";
 import type { JobView } from "../domain/job/job.ts";
 import type { Ledger } from "../domain/ledger/ledger.ts";
 import type { PastRun } from "../domain/history/past-run.ts";
-import type { Trace } from "../domain/restore/succession.ts";
+import type { Trace } from "../domain/restore/mark.ts";
 import type { Exit } from "./runs/pods.ts";
 
 /** One version of a ledger. A write needs the version that it is based on, so it never overwrites an unread change. */

@@ -195,6 +195,21 @@ describe.concurrent("billing by the calendar", () => {
 });
 
 describeInAll("with cancellations, edits, many runs and an older release", () => {
+  it("a run that is deleted with its job is recorded in the new job, and in the one after it", async () => {
+    const load = { "d-load": { ...QUEUE, ...LASTING, schedule: "@manual" } };
+    await create({ ...load, "d-bill": { ...QUEUE, ...after("d-load", { waitSeconds: 0 }) } });
+    await ask("trigger", "d-load");
+    await until("it runs", async () => (await site.get("d-load")).status?.active?.length);
+    await site.kubectl("delete lcj d-load");
+    await until(
+      "its Job and its ledger are gone",
+      async () => !(await site.kubectl("get jobs,ledgers -o name")).includes("/d-load"),
+    );
+    await create(load);
+    expect(await outcomes("d-load", 1)).toEqual(["Stopped"]);
+    expect(await outcomes("d-bill", 1)).toEqual(["Missed"]);
+  });
+
   it("a follower records each time of a backfill that is cancelled before it", async () => {
     await create({
       "c-load": { ...PAST, ...LASTING, schedule: "@hourly" },

@@ -4,6 +4,7 @@ import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hasUnsettled, withClaims, type Ledger } from "../../domain/ledger/ledger.ts";
 import {
+  activeTraces,
   descendsFrom,
   futureIn,
   isAhead,
@@ -59,6 +60,12 @@ const remembered = ({ ledger, generation }: Version): Mark => ({
   ...markOf(ledger, generation),
   past: ledger.past,
   isHere: true,
+});
+
+const ended = ({ ledger, generation }: Version, now: number): Mark => ({
+  ...remembered({ ledger, generation: generation + 1 }),
+  endedAt: Math.floor(now),
+  active: activeTraces(ledger),
 });
 
 /** The snapshot may have this very version, and lack a Job that an open attempt of it has created. So it counts as a later one. */
@@ -130,11 +137,7 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
       if (mark !== undefined && !isAhead(mark, ledger, generation)) memory.forget(key);
     },
     deleted(key, last, isFinal) {
-      const end = isFinal && {
-        generation: last.generation + 1,
-        endedAt: Math.floor(correctedClock.now()),
-      };
-      const mark = { ...remembered(last), ...end };
+      const mark = isFinal ? ended(last, correctedClock.now()) : remembered(last);
       ignored.delete(key);
       memory.keep(key, mark);
       if (isFinal) void renew(key, mark);

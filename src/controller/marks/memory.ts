@@ -42,7 +42,9 @@ export function createMemory(clock: Pick<Clock, "monotonic">): Memory {
     get: (key) => marks.get(key)?.mark,
     keep(key, mark) {
       const old = marks.get(key)?.mark;
-      if (old !== undefined && !isLater(mark, old)) return;
+      // Redis may tell of a deletion before the watch does, and its copy lacks the runs.
+      const isFuller = mark.active !== undefined && old?.active === undefined;
+      if (old !== undefined && (isFuller ? isLater(old, mark) : !isLater(mark, old))) return;
       forget(key);
       const isHere = old?.isHere === true && mark.owners.includes(old.owners.at(-1) ?? "");
       marks.set(key, { mark: isHere ? { ...mark, isHere } : mark, at: clock.monotonic() });

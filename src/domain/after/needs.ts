@@ -56,7 +56,7 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
   // A time has no record if it was missed with others, or is older than the job or its History.
   const claimed = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
   const own = [...scheduled.keys(), ...claimed, first ?? to + 1].toSorted((a, b) => a - b);
-  // A run that was deleted with a predecessor of the job has no record either.
+  // The last lines of a predecessor are lost if only its mark in Redis was left.
   const created = schedule.unmovedAt(Date.parse(job.owner.metadata.creationTimestamp));
   const recreated = Math.min(created, ledger.anchor);
   for (const [index, tick] of own.entries()) {

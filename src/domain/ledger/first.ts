@@ -7,7 +7,7 @@ import { cancelRetry, withoutFurtherTry } from "./retries.ts";
 import { recordLostRequests } from "./lost-requests.ts";
 import { rebuildLedger, type Remains } from "./rebuild.ts";
 import { leap, type Ledger } from "./ledger.ts";
-import { isAhead, shortUid, type Mark } from "../restore/mark.ts";
+import { isAhead, shortUid, type Mark, type Trace } from "../restore/mark.ts";
 import { digestOf, withDone } from "./requests-done.ts";
 import { asRestored, holdRequests, moveForward, type Scene } from "../restore/restore.ts";
 import {
@@ -17,7 +17,6 @@ import {
   inherit,
   withOwnTimes,
   withRestoredJobs,
-  type Trace,
 } from "../restore/succession.ts";
 
 export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
@@ -68,7 +67,9 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
     ledger = moveForward(ledger, { mark: lost, unknownUntil }, scene);
   }
   if (before !== undefined && !isRestored) ledger = afterGap(ledger, scene, mark?.endedAt);
-  ledger = withTraces(ledger, o.pods, scene);
+  // Only the last version of a predecessor shows that its runs have no line yet.
+  const isEndMark = before !== undefined && o.namesake === undefined && mark?.endedAt !== undefined;
+  ledger = withTraces(ledger, [...o.pods, ...(isEndMark ? (mark.active ?? []) : [])], scene);
   // After a restore, a run that waited in the backup may have started since.
   if (before === undefined && !isRestored && !isDeclared) {
     ledger = recordLostRequests(ledger, o.last, scene);
@@ -100,15 +101,15 @@ function predecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledger |
   return o.isCopy ? withRestoredJobs(ledger, scene, o.pods) : withOwnTimes(ledger, scene);
 }
 
-/** Pods whose Job is gone, and the triggers that Jobs of a predecessor tell of. */
-function withTraces(ledger: Ledger, pods: readonly Trace[], { jobs }: Scene): Ledger {
+/** Runs whose Job may be gone, and the triggers that Jobs of a predecessor tell of. */
+function withTraces(ledger: Ledger, runs: readonly Trace[], { jobs }: Scene): Ledger {
   const triggers = jobs.flatMap(({ manual, ownerUid, placeholder }) =>
     manual?.kind === "trigger" && ownerUid !== ledger.owner && placeholder === undefined
       ? [digestOf(manual)]
       : [],
   );
-  return pods.reduce(
-    (next, pod) => (next.runs.some(({ runId }) => runId === pod.runId) ? next : inherit(next, pod)),
+  return runs.reduce(
+    (next, run) => (next.runs.some(({ runId }) => runId === run.runId) ? next : inherit(next, run)),
     withDone(ledger, triggers),
   );
 }

@@ -130,6 +130,9 @@ export function withSuccess(ledger: Ledger, run: Run | undefined, endedAt: numbe
   };
 }
 
+const lacksResult = ({ reason }: PastRun): boolean =>
+  isLostInRestore(reason) || reason === Reason.JobGone;
+
 /** The scheduled time of the newest success before that of a run; undefined when there is none, or it is not known. */
 export function lastSuccessBefore(
   { owner, ledger }: PeriodFacts,
@@ -151,7 +154,7 @@ export function lastSuccessBefore(
   const hasAllSince = (run: PastRun): boolean =>
     hasNewest && isScheduled(owner, run) && endOf(run) > restoredAt(ledger);
   const hasGap =
-    past.some((run) => run.tick > time && isLostInRestore(run.reason)) ||
+    past.some((run) => run.tick > time && lacksResult(run)) ||
     (previous !== undefined && past.every((run) => run.tick !== previous));
   const isKnown = newest < tick || time === previous || (!hasGap && successes.some(hasAllSince));
   return time > 0 && isKnown ? time : undefined;

@@ -8,6 +8,7 @@ import { MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
 import { hash32 } from "../../base/hash.ts";
 import { isRecord } from "../../base/is-record.ts";
 import { hasUnsettled, ticksFrom, withClaims, type Ledger, type Run } from "../ledger/ledger.ts";
+import type { JobView } from "../job/job.ts";
 import type { Manual } from "../manual/manual.ts";
 import type { Past } from "../history/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
@@ -51,7 +52,17 @@ export interface Mark extends Position {
   past?: Past | undefined;
   /** Only there as well: this ledger is known to be of this cluster. */
   isHere?: boolean;
+  /** Only there as well, and with `endedAt`: the runs that had a Job and no result yet. */
+  active?: readonly Trace[];
 }
+
+/** What a Job or a pod says of its run. Users may write it, and so block only their own runs. */
+export type Trace = Pick<JobView, "name" | "uid" | "runId" | "tick" | "token" | "manual">;
+
+export const activeTraces = ({ runs }: Ledger): Trace[] =>
+  runs.flatMap(({ jobName: name, jobUID: uid, runId, tick, token, manual, ended }) =>
+    uid === undefined || ended === true ? [] : [{ name, uid, runId, tick, token, manual }],
+  );
 
 /** What is known of the lost versions. */
 export interface Loss {
@@ -144,14 +155,14 @@ export function futureIn(
 }
 
 export function markText(mark: Mark): string {
-  const { token, generation, past: _, isHere: __, ...rest } = mark;
+  const { token, generation, past: _, isHere: __, active: ___, ...rest } = mark;
   return `${token} ${generation} ${JSON.stringify(rest)}`;
 }
 
 /** From here a token can still go on counting exactly. Dates end before it. */
 const count = integer(0, 2 ** 52);
 
-const MARK = openObject<Omit<Mark, "past" | "isHere">>()({
+const MARK = openObject<Omit<Mark, "past" | "isHere" | "active">>()({
   token: count,
   generation: number,
   owners: texts,
@@ -175,7 +186,7 @@ export function parseMark(text: string): Mark | undefined {
   const [, token, generation, json = ""] = /^(\d+) (\d+) (.*)$/s.exec(text) ?? [];
   const rest = parseJson(json);
   if (!isRecord(rest)) return undefined;
-  const { past: _, isHere: __, ...stored } = rest;
+  const { past: _, isHere: __, active: ___, ...stored } = rest;
   const mark: unknown = { ...stored, token: Number(token), generation: Number(generation) };
   return fits(MARK, mark) ? mark : undefined;
 }

@@ -16,7 +16,7 @@ import {
   type Ledger,
   type Run,
 } from "../ledger/ledger.ts";
-import { shortSchedule, shortUid, type Mark } from "./mark.ts";
+import { shortSchedule, shortUid, type Mark, type Trace } from "./mark.ts";
 import { addPast } from "../history/past-run.ts";
 import { resumeOf } from "../suspend/pause.ts";
 import { present } from "../../base/present.ts";
@@ -111,9 +111,6 @@ export function afterGap(ledger: Ledger, scene: Scene, endedAt = 0): Ledger {
   const entry = { at, tick, reason: Reason.Deleted, message, replica };
   return miss(ledger, tick, count, { ...entry, decision: "Missed" });
 }
-
-/** What a Job or a pod says of its run. Users may write it, and so block only their own runs. */
-export type Trace = Pick<JobView, "name" | "uid" | "runId" | "tick" | "token" | "manual">;
 
 /**
  * In a restored ledger, each Job has a new uid, or was not restored: then its result is unknown. No POST for the cluster of the

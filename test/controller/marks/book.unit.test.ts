@@ -5,7 +5,7 @@ import { AWAIT_REDIS_MS, createMarkBook } from "../../../src/controller/marks/bo
 import { createMemory, MAX_ENDED } from "../../../src/controller/marks/memory.ts";
 import { MARK_TTL_MS, markOf, markText } from "../../../src/domain/restore/mark.ts";
 import { aRecord } from "../../builders/context.ts";
-import { aLedger, NOON } from "../../../tools/samples/objects.ts";
+import { aLedger, aStartedRun, NOON } from "../../../tools/samples/objects.ts";
 import { hour } from "../../builders/scene.ts";
 
 const KEY = "team/report";
@@ -45,6 +45,17 @@ describe("the book of marks", () => {
     expect(book.of(KEY)?.token).toBe(7);
     book.replaced(KEY, version(6), version(7));
     expect(book.of(KEY)).toBeUndefined();
+  });
+
+  it("keeps the runs of a deleted ledger only in memory, also if Redis tells of its end first", async () => {
+    const last = version(5, { runs: [aStartedRun()] });
+    const text = markText({ ...markOf(last.ledger, 3), endedAt: NOON });
+    const { book, raised } = aBook([text]);
+    await book.recall(KEY);
+    book.deleted(KEY, last, true);
+    await book.recall(KEY);
+    expect(book.of(KEY)?.active).toMatchObject([{ runId: aStartedRun().runId }]);
+    expect(raised[0]?.[1]).toBe(text);
   });
 
   it("ignores a mark in the future, reports it once, and replaces it", async () => {

@@ -139,6 +139,19 @@ describe("the last success", () => {
   ])("%s", (_, known, time) => {
     expect(lastSuccessBefore(known, { tick: NOON })).toBe(time);
   });
+
+  it.each([
+    ["is known across a failure", [run(ago(1), { outcome: "Failed" })], ago(2)],
+    [
+      "is unknown across a deleted Job",
+      [run(ago(1), { outcome: "Stopped", reason: "JobGone" })],
+      undefined,
+    ],
+    ["is unknown across a run of another cluster", [], undefined],
+  ])("of the lines %s", (_, between, time) => {
+    const known = facts([run(ago(2)), ...between, run(ago(-1))], { lastSuccess: ago(-1) });
+    expect(lastSuccessBefore(known, { tick: NOON, previous: ago(1) })).toBe(time);
+  });
 });
 
 it("a container gets the local date, and a period of 23 hours at a clock change", () => {

@@ -12,7 +12,7 @@ import { backlogOf } from "../../../src/domain/ledger/backlog.ts";
 import { firstLedger, type Origins } from "../../../src/domain/ledger/first.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { activeRuns, type Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { markOf, type Mark } from "../../../src/domain/restore/mark.ts";
+import { activeTraces, markOf, type Mark } from "../../../src/domain/restore/mark.ts";
 import { wasDoneBefore } from "../../../src/domain/ledger/requests-done.ts";
 import { asRestored, holdRequests, moveForward } from "../../../src/domain/restore/restore.ts";
 import { inherit, isToInherit } from "../../../src/domain/restore/succession.ts";
@@ -208,6 +208,16 @@ describe("a LockedCronJob with the name of a deleted one", () => {
   ])("records the times of a long gap as missed, by its %s", (_, origins) => {
     const ledger = first(origins);
     expect([nextOf(ledger), linesOf(ledger)]).toEqual([6, ["5 Missed Deleted 4"]]);
+  });
+
+  it("inherits a run whose Job is gone, if the last version of the ledger had no result of it", () => {
+    const run = aStartedRun({ tick: hour(4), jobName: "j4", runId: "j4.owner-1" });
+    const over = aStartedRun({ jobName: "j3", runId: "j3.owner-1", ended: true });
+    const mark = { ...markAt(4), active: activeTraces(ranAt(4, { runs: [over, run, aRun()] })) };
+    expect(first({ mark: ended(mark) }).runs).toMatchObject([
+      { tick: hour(4), jobUID: run.jobUID, formerOwner: "owner-1" },
+    ]);
+    expect(first({ mark }).runs).toEqual([]);
   });
 
   it("keeps the queue of a predecessor that was deleted a moment ago", () => {
