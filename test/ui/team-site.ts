@@ -94,6 +94,7 @@ export function askerOf(team: Team, { port }: Backend) {
 }
 
 export async function replicaHere({ dir }: Team, change = (config: Config): Config => config) {
+  const warnings: string[] = [];
   let aheadMs = 0;
   const clock = { now: () => Date.now() + aheadMs, monotonic: () => performance.now() };
   const planned = new Map<() => void, number>();
@@ -114,12 +115,13 @@ export async function replicaHere({ dir }: Team, change = (config: Config): Conf
     transport,
     clock,
     timers,
-    log: console,
+    log: { ...console, warn: (...said) => void warnings.push(JSON.stringify(said)) },
   });
   const server = startServer(new Map(), access);
   return {
     host: "127.0.0.1",
     port: await listen(server, 0, { orAnother: false }),
+    warnings,
     /** Each open stream has a timer. */
     streams: () => planned.size,
     advance(ms: number) {

@@ -111,6 +111,22 @@ describe("a login", () => {
     expect(said.match(/"lockedcron:a/g)).toHaveLength(199);
   });
 
+  it("fails with a wrong issuer or client secret, and the log names the setting", async () => {
+    await using wrong = await replicaHere(team, (config) => ({
+      ...config,
+      oidc: { ...config.oidc, issuer: `${config.oidc.issuer}/realm` },
+    }));
+    expect((await askerOf(team, wrong).ask("GET", "/login", {})).status).toBe(502);
+    expect(wrong.warnings.join()).toMatch(/ui.oidc.issuer \S+realm.*404/);
+    const file = `${team.dir}/secrets/client-secret`;
+    onTestFinished(() => writeFile(file, CLIENT.secret));
+    await writeFile(file, "wrong");
+    expect(await loginOf(browser, team, "onCall")).toMatchObject({ status: 502, cookie: "" });
+    await until("it is logged", () =>
+      replicas.some(({ lines }) => /invalid_client.*client-secret/.test(lines.join("\n"))),
+    );
+  });
+
   it("cannot be finished by another browser", async () => {
     const { status, said } = await ask("GET", "/callback?code=a&state=b", {});
     expect([status, said]).toEqual([400, expect.stringContaining("another browser")]);
@@ -360,7 +376,7 @@ describe("on a phone", () => {
     expect(await page.context().cookies(`${team.url}/`)).toEqual([]);
     await button(page, "Sign in").click();
     await logIn(page, "other");
-    await page.getByText(`cannot read the LockedCronJobs in namespace ${SPACE}`).waitFor();
+    await page.getByText(`may not see the LockedCronJobs in namespace ${SPACE}`).waitFor();
   });
 
   it("a tab shows the person's namespace, survives the end of all replicas, and asks to sign in when the login expires", async () => {

@@ -34,6 +34,8 @@ export interface Cluster {
   readonly now: ReadonlySignal<number>;
   /** The template of links to the company's log system: see client/view/log-link.ts. */
   readonly logsUrl?: string | undefined;
+  /** Who has signed in to the page in the cluster. */
+  readonly user?: string;
   close(): void;
 }
 

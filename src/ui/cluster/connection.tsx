@@ -5,6 +5,7 @@ import { NO_ANSWER } from "../../client/view/presence.ts";
 import { useCluster, useSlowNow } from "./cluster.ts";
 import { isForbidden } from "./mirror.ts";
 import { ENDED } from "./transport.ts";
+import { UI_USER } from "../../api/names.ts";
 
 /** Says how to look at another namespace. */
 interface Way {
@@ -53,15 +54,31 @@ export function Absence({ objects }: { objects?: readonly LockedCronJob[] | unde
 }
 
 function Unread({ error, otherNamespace }: Way & { error: { reason: string; message: string } }) {
-  const { namespace } = useCluster();
+  const { namespace, user } = useCluster();
   const where = namespace === undefined ? "" : ` in namespace ${namespace}`;
+  // The API server's message names the user that all logins share. A fault of the server's own account keeps its message.
+  if (
+    user !== undefined &&
+    error.reason === "Forbidden" &&
+    error.message.includes(`User "${UI_USER}"`)
+  ) {
+    return (
+      <div role="status">
+        <h1>You may not see the LockedCronJobs{where}</h1>
+        <p>
+          No group of {user} has a role there. Ask your administrator for one in{" "}
+          <code>ui.groups</code>, and sign in again. {otherNamespace}
+        </p>
+      </div>
+    );
+  }
   return (
     <div role="status">
       <h1>The page cannot read the LockedCronJobs{where}</h1>
       <p class="broken">{error.message}</p>
       {error.reason === "Forbidden" ? (
         <p>
-          Ask an administrator of the cluster for access, such as the role <code>view</code>
+          Ask an administrator of the cluster for the role <code>view</code>
           {where}. Then load this page again. {otherNamespace}
         </p>
       ) : (

@@ -57,7 +57,7 @@ export function showSignedIn(
     if (isOver) return;
     render(null, root);
     opened?.close();
-    opened = { ...openCluster(transport, namespace, skewMs), logsUrl };
+    opened = { ...openCluster(transport, namespace, skewMs), logsUrl, user };
     const chooser = namespace !== undefined && (
       <NamespaceChooser {...choices} namespace={namespace} onChoose={open} />
     );

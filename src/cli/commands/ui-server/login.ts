@@ -7,7 +7,7 @@ import type { Logger } from "../../../telemetry/logger.ts";
 import { redirect, refusal, say } from "../ui/answers.ts";
 import type { Route } from "../ui/server.ts";
 import type { Cookies } from "./cookies.ts";
-import type { Attempt, Provider } from "./provider.ts";
+import { detailsOf, type Attempt, type Provider } from "./provider.ts";
 import type { Sessions } from "./session.ts";
 
 interface Parts {
@@ -42,7 +42,12 @@ export function loginRoutes({
     const why = isKubeError(error) ? error.message : detailsOf(error);
     log.warn("A login has failed", { event: "LoginFailed", why });
     const { status, message } = isKubeError(error) ? error : ofProvider(error);
-    say(response, status, failurePage(message, view), "text/html; charset=utf-8");
+    say(
+      response,
+      status,
+      failurePage(status === 403 ? "No access" : "The login has failed", message, view),
+      "text/html; charset=utf-8",
+    );
   }
 
   const login: Route = async (request, response) => {
@@ -97,13 +102,6 @@ export function loginRoutes({
   ]);
 }
 
-/** SECURITY: only these fields, because the causes of the library's errors hold claims and whole answers of the provider. */
-const detailsOf = (error: unknown): string =>
-  ["message", "cause.message", "error", "error_description", "status", "cause.status"]
-    .map((at) => valueAt(error, at))
-    .filter((one) => typeof one === "string" || typeof one === "number")
-    .join(": ");
-
 const ofProvider = (error: unknown): { status: number; message: string } =>
   valueAt(error, "error") === "access_denied"
     ? {
@@ -119,16 +117,16 @@ const ofProvider = (error: unknown): { status: number; message: string } =>
 const escaped = (text: string): string =>
   text.replaceAll(/[&<>"']/g, (char) => `&#${char.charCodeAt(0)};`);
 
-const failurePage = (message: string, view: string): string => `<!doctype html>
+const failurePage = (title: string, message: string, view: string): string => `<!doctype html>
 <html lang="en">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<title>No access: LockedCronJobs</title>
+<title>${title}: LockedCronJobs</title>
 <link rel="icon" href="data:,">
 <link rel="stylesheet" href="page.css">
 <div id="page"><main class="login">
 <p class="quiet">LockedCronJobs</p>
-<h1>No access</h1>
+<h1>${title}</h1>
 <p>${escaped(message)}</p>
 <p><a href="login?anew&amp;view=${escaped(encodeURIComponent(view))}">Sign in again</a></p>
 </main></div>

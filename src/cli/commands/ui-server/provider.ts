@@ -1,6 +1,7 @@
 /** The authorization code flow with PKCE, by openid-client. */
 import * as client from "openid-client";
 import type { Config } from "./config.ts";
+import { valueAt } from "../../../base/is-record.ts";
 
 /** What the browser keeps between the two steps of a login. */
 export interface Attempt {
@@ -24,6 +25,27 @@ const TIMEOUT_SECONDS = 10;
 /** How long the provider's metadata is kept, ms. Anybody can begin a login. */
 const KEEP_MS = 60_000;
 
+/** SECURITY: only these fields of an error are logged, because its causes hold claims and whole answers of the provider. */
+const DETAILS = [
+  "message",
+  "cause.message",
+  "cause.body.issuer",
+  "error",
+  "error_description",
+  "status",
+  "cause.status",
+];
+
+export function detailsOf(error: unknown): string {
+  const details = DETAILS.map((at) => valueAt(error, at)).filter(
+    (one) => typeof one === "string" || typeof one === "number",
+  );
+  const advice = details.includes(401)
+    ? ". Check ui.oidc.clientId, and client-secret in ui.existingSecret"
+    : "";
+  return details.join(": ") + advice;
+}
+
 export function openProvider({ url, oidc }: Config, secret: () => string): Provider {
   const callback = `${url}callback`;
   const authenticate: client.ClientAuth = (server, ...rest) => {
@@ -43,7 +65,15 @@ export function openProvider({ url, oidc }: Config, secret: () => string): Provi
   function discover(): Promise<client.Configuration> {
     if (known !== undefined && performance.now() < known.until) return known.found;
     const options = { execute, timeout: TIMEOUT_SECONDS };
-    const found = client.discovery(new URL(oidc.issuer), oidc.clientId, {}, authenticate, options);
+    const found = client
+      .discovery(new URL(oidc.issuer), oidc.clientId, {}, authenticate, options)
+      .catch((error: unknown) => {
+        const advice =
+          "Write the issuer exactly as the provider states it, and a private authority into ui.oidc.caConfigMap";
+        throw new Error(
+          `ui.oidc.issuer ${oidc.issuer} cannot be used: ${detailsOf(error)}. ${advice}`,
+        );
+      });
     known = { until: performance.now() + KEEP_MS, found };
     found.catch(() => (known = undefined));
     return found;

@@ -14,6 +14,7 @@ import { startServer } from "../ui/server.ts";
 import { accessByLogin } from "./access.ts";
 import { openSecrets, parseConfig } from "./config.ts";
 import { MAX_OF_REPLICA } from "./impersonate.ts";
+import { detailsOf, openProvider } from "./provider.ts";
 
 /** Longer than load balancers keep an idle connection (Google's: 600 s), so that none is closed while they send on it. */
 const KEEP_ALIVE_MS = 620_000;
@@ -48,6 +49,12 @@ export async function serve({ values }: Call): Promise<ExitCode> {
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
   log.info("The page is served", { event: "Listening", port, url: config.url });
+  // A wrong setting shows at once. The server starts anyway, because people who are signed in need no provider.
+  openProvider(config, secrets.client)
+    .begin(false)
+    .catch((error: unknown) => {
+      log.warn("Nobody can sign in", { event: "ProviderFailed", why: detailsOf(error) });
+    });
   await stopped;
 
   server.close();
