@@ -10,6 +10,7 @@ import { describeInAll } from "../harness/long.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import { LASTING, locked, openSite, SUCCEEDING, type Site } from "../takeover/site.ts";
 import { showsNoBackfill } from "../harness/backfills.ts";
+import { readSeen } from "../../src/client/cluster.ts";
 
 let site: Site;
 beforeAll(async () => {
@@ -151,6 +152,73 @@ describe.concurrent("billing by the calendar", () => {
     expect(await outcomes("p-bill", 3)).toEqual(["Succeeded", "Missed", "Succeeded"]);
     expect(await outcomes("p-clean", 4)).toEqual(["Succeeded", "Succeeded", "Missed", "Succeeded"]);
   });
+
+  it.each([
+    ["w", "at once"],
+    ["x", "after that run"],
+    ["y", "from a repeated command"],
+  ])(
+    "%s: a follower that waits for a repair runs once if its request comes %s",
+    async (x, when) => {
+      const [load, bill, mail] = [`${x}-load`, `${x}-bill`, `${x}-mail`];
+      const off = { suspend: true, onResume: "FromNow", pauseAfterFailures: 1 };
+      await create({
+        [load]: { ...QUEUE, ...off, schedule: "* * * * * *" },
+        [bill]: { ...QUEUE, ...after(load) },
+        [mail]: { ...QUEUE, ...after(bill) },
+      });
+      const runsOf = async (
+        name: string,
+        ...flags: string[]
+      ): Promise<{ scheduled: string; outcome: string }[]> =>
+        JSON.parse((await site.command("history", name, "-o", "json", ...flags)).out);
+      await failing(load, true);
+      await patch(load, { suspend: false });
+      const [failed] = await until(
+        "a run has failed",
+        () => runsOf(load, "--outcome=Failed"),
+        ({ length }) => length > 0,
+      );
+      const time = failed!.scheduled;
+      const only = ["--from", time, "--to", time];
+      await patch(load, { suspend: true });
+      await failing(load, false);
+      const { token } = (await site.get(bill)).status!;
+
+      const repair = async (...flags: string[]) =>
+        expect(await site.command("backfill", load, ...only, "--id=a", ...flags)).toMatchObject({
+          code: 0,
+        });
+      await repair(...(when === "at once" ? ["--downstream"] : []));
+      await until("the last job has run", async () => (await runsOf(mail, ...only)).length);
+      if (when === "from a repeated command") await repair("--downstream");
+      if (when === "after that run") {
+        const request = {
+          id: "a",
+          from: time,
+          to: time,
+          token,
+          upstream: [{ name: load, token: 0 }],
+        };
+        await site.kubectl(
+          `annotate lcj ${bill} lockedcron.io/backfill=${JSON.stringify(request)}`,
+        );
+      }
+      for (const name of [bill, mail]) {
+        await until(`${name} is done with its request`, async () => {
+          const { object, ledger } = await readSeen(site.client, {
+            namespace: site.namespace,
+            name,
+          });
+          return (
+            ledger?.runs.length === 0 &&
+            (!object.metadata.annotations?.["lockedcron.io/backfill"] || ledger.backfill)
+          );
+        });
+        expect(await runsOf(name, ...only)).toMatchObject([{ outcome: "Succeeded" }]);
+      }
+    },
+  );
 
   it("a job that cannot do its part keeps --downstream from asking any", async () => {
     await create({

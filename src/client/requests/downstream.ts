@@ -3,8 +3,8 @@ import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { lastWithout, MAX_PERIOD_TIMES } from "../../domain/after/needs.ts";
-import { resultsOf, type Results } from "../../domain/after/results.ts";
-import { lineOf } from "../../domain/history/past-run.ts";
+import { resultsOf, scheduledStarts, type Results } from "../../domain/after/results.ts";
+import { lineOf, type PastRun } from "../../domain/history/past-run.ts";
 import { listTimes } from "../../domain/ledger/backlog.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
@@ -38,6 +38,8 @@ export interface Stage {
   times: readonly number[];
   /** Its only time is in the history of the job that it has its times from. */
   isRecorded: boolean;
+  /** Its runs with a higher token are new ones. */
+  token: number;
   /** The earlier stages that it waits for. */
   upstream: readonly Rerun[];
 }
@@ -65,6 +67,7 @@ export async function planDownstream(
   const specOf: SpecOf = (name) => specs.get(name);
   const planned = new Map<string, Stage & { origin: string; schedule: Schedule }>();
   const root = first.object.metadata.name;
+  const begunAt = first.past.find((run) => isOfBackfill(root, backfill.id, run))?.startedAt;
   const read = new Map([[root, first]]);
   const readOnce = async (name: string): Promise<Records> => {
     const records = read.get(name) ?? (await recordsOf(name));
@@ -95,11 +98,12 @@ export async function planDownstream(
       records,
       times,
       isRecorded,
-      upstream: before.map((one) => rerunOf(one, backfill.id)),
+      token: tokenBefore(records, times, backfill.id, name === root ? undefined : begunAt),
+      upstream: before.map(rerunOf),
     };
     if (name !== root && times.length > 0) {
-      const { body } = stageRequested(records.object, stage, backfill.id, now);
-      if (body === undefined && !hasBackfill(first.object, backfill.id))
+      stageRequested(records.object, stage, backfill.id, now);
+      if (hasBackfill(records.object, backfill.id) && !hasBackfill(first.object, backfill.id))
         throw new Refusal(
           `backfill ${backfill.id} was cancelled in ${root}, and ${name} has gone on without it. Use another --id`,
         );
@@ -171,19 +175,42 @@ function timesAfter(
     : timesIn(follower, lastWithout(pair, first), Math.min(end, latest));
 }
 
-/** If the command is repeated, the runs that it has started so far are new ones. */
-function rerunOf({ records: { object, ledger, past }, times }: Stage, id: string): Rerun {
+const isOfBackfill = (
+  name: string,
+  id: string,
+  { job, tick }: Pick<PastRun, "job" | "tick">,
+): boolean => job === manualJobName(name, { id, kind: "backfill" }, tick);
+
+/**
+ * If the command is repeated, the runs that it has started so far are new ones, and so are those that had waited for them.
+ * @param begunAt when the first job started the first run of this backfill, if that is over
+ */
+function tokenBefore(
+  { object, ledger, past }: Records,
+  times: readonly number[],
+  id: string,
+  begunAt: number | undefined,
+): number {
   const { name } = object.metadata;
-  const started = [...past, ...ledger.runs.map((run) => ({ ...run, job: run.jobName }))]
-    .filter(({ job, tick }) => job === manualJobName(name, { id, kind: "backfill" }, tick))
-    .map(({ token = Infinity }) => token - 1);
-  return {
-    name,
-    token: Math.min(ledger.token, ...started),
-    from: Math.min(...times),
-    to: Math.max(...times),
-  };
+  const requested = [...past, ...ledger.runs.map((run) => ({ ...run, job: run.jobName }))].filter(
+    (run) => isOfBackfill(name, id, run),
+  );
+  const released = scheduledStarts(name, ledger, past).filter(
+    ({ tick, startedAt = Infinity }) =>
+      begunAt !== undefined && startedAt >= begunAt && times.includes(tick),
+  );
+  return Math.min(
+    ledger.token,
+    ...[...requested, ...released].map(({ token = Infinity }) => token - 1),
+  );
 }
+
+const rerunOf = ({ records, times, token }: Stage): Rerun => ({
+  name: records.object.metadata.name,
+  token,
+  from: Math.min(...times),
+  to: Math.max(...times),
+});
 
 function refuseUnsafe({ records: { object, ledger }, times }: Stage): void {
   const { metadata } = object;
@@ -205,11 +232,20 @@ function refuseUnsafe({ records: { object, ledger }, times }: Stage): void {
 /** For a later stage that has times. @throws Refusal when it would not start, or would cancel another backfill */
 export function stageRequested(
   object: LockedCronJob,
-  { records: { ledger }, times, upstream, isRecorded }: Stage,
+  { records: { ledger, past }, times: all, upstream, token, isRecorded }: Stage,
   id: string,
   now: number,
 ): Change {
   if (hasBackfill(object, id)) return { text: "requested already" };
+  // The operator passes over these runs too, but its ledger has only the newest ones.
+  const own = scheduledStarts(object.metadata.name, ledger, past).filter(
+    (run) => (run.token ?? 0) > token && all.includes(run.tick),
+  );
+  const started = Math.min(...own.map(({ tick }) => tick));
+  const times = all.filter((tick) => tick < started);
+  const rest =
+    own.length === 0 ? "" : `. From ${shownTime(started)} on, it has continued by itself`;
+  if (times.length === 0) return { text: `nothing is requested${rest}` };
   refuseStuck(object);
   refuseToCancel(withBackfillCursor({ object, ledger }), id, now);
   const range = { from: fromFor(object, Math.min(...times)), to: Math.max(...times) };
@@ -219,6 +255,7 @@ export function stageRequested(
       ...range,
       policy: "Forbid",
       upstream,
+      token,
       ...(isRecorded && { recorded: true }),
     }),
     isExact: true,
@@ -229,7 +266,7 @@ export function stageRequested(
       `${object.metadata.name}: one request has no room for the times of ${names}. Run backfill for each job in turn`,
     );
   }
-  return { text: `backfill requested, after the new runs of ${names}`, body };
+  return { text: `backfill requested, after the new runs of ${names}${rest}`, body };
 }
 
 /** What a change asks for. */

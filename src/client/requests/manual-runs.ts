@@ -89,12 +89,19 @@ export function backfillAnnotations(backfill: Backfill): Annotations {
     from: new Date(from).toISOString(),
     to: new Date(to).toISOString(),
   });
-  const { id, policy, recorded } = backfill;
+  const { id, policy, token, recorded } = backfill;
   const upstream = backfill.upstream?.map(({ from, to, ...rest }) =>
     from === backfill.from && to === backfill.to ? rest : { ...rest, ...rangeOf({ from, to }) },
   );
   return {
-    [BACKFILL_ANNOTATION]: JSON.stringify({ id, ...rangeOf(backfill), policy, upstream, recorded }),
+    [BACKFILL_ANNOTATION]: JSON.stringify({
+      id,
+      ...rangeOf(backfill),
+      policy,
+      upstream,
+      token,
+      recorded,
+    }),
   };
 }
 

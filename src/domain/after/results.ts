@@ -111,3 +111,15 @@ function timesOfBackfill(owner: LockedCronJob, ledger: Ledger, schedule: Schedul
 /** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */
 export const hasStarted = ({ outcome }: PastRun): boolean =>
   outcome !== "Missed" && outcome !== "Skipped";
+
+/** The runs that have got a Job from the schedule. Those that are active have no `startedAt`. */
+export const scheduledStarts = (
+  name: string,
+  { runs }: Ledger,
+  past: readonly PastRun[],
+): Pick<PastRun, "tick" | "token" | "startedAt">[] => [
+  ...past
+    .filter((run) => hasStarted(run) && manualKindOf(name, run.job ?? "") === undefined)
+    .map((run) => ({ startedAt: run.tick, ...run })),
+  ...runs.filter(({ manual, jobUID, ended }) => !manual && jobUID !== undefined && !ended),
+];

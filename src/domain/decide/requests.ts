@@ -26,12 +26,13 @@ import { replacedIn, type Replaced } from "../manual/replaced.ts";
 import { warning, type PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";
+import { startedBySchedule } from "../gates/backfill.ts";
 
 export function decideRequests(known: PolicyInput): Decision | undefined {
   const { input, owner, ledger } = known;
   // ORDER: no time is recorded as missed while the cluster is paused.
   if (input.clusterPause !== undefined) return undefined;
-  const step = dropReplaced(known) ?? dropStopped(known) ?? passOver(known);
+  const step = dropReplaced(known) ?? dropStopped(known) ?? passOver(known) ?? passStarted(known);
   if (step !== undefined) return isOurTurn(input, `request ${step.message}`) ? step : undefined;
   const invalid = [askedTriggers(owner, ledger).find(({ ok }) => !ok), backfillOf(owner)]
     .flatMap((one) => (one?.ok === false ? [one.message] : []))
@@ -115,4 +116,18 @@ function passOver({ owner, ledger }: PolicyInput): Decision | undefined {
     return { do: "passRequest", request, cursor, reason: Reason.RequestDone, message };
   }
   return undefined;
+}
+
+function passStarted({ owner, ledger, schedule }: PolicyInput): Decision | undefined {
+  const backfill = startedBySchedule(owner, ledger, schedule);
+  if (backfill === undefined) return undefined;
+  const { id, next: cursor } = backfill;
+  const message = `run ${rfc3339(cursor)} has started since backfill ${id} was planned, and does not start again`;
+  return {
+    do: "passRequest",
+    request: { kind: "backfill", id },
+    cursor,
+    reason: Reason.RequestDone,
+    message,
+  };
 }

@@ -1,11 +1,15 @@
 /** A time that the schedule has still to decide when a backfill asks for it runs once. */
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf, type Backlog } from "../ledger/backlog.ts";
-import { activeRuns } from "../ledger/ledger.ts";
+import { activeRuns, type Ledger } from "../ledger/ledger.ts";
 import { nextBackfill } from "../ledger/requests-done.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import type { Schedule } from "../schedule/index.ts";
+import { runsOfLines } from "../history/past-run.ts";
+import { scheduledStarts } from "../after/results.ts";
 
 /** A backfill starts only times that the schedule has started or skipped. */
 export function backfillAfterSchedule(
@@ -17,7 +21,8 @@ export function backfillAfterSchedule(
   const isClaimed = activeRuns(ledger).some(
     (run) => run.tick === tick && (run.manual ?? run.jobUID) === undefined,
   );
-  if (!isClaimed && tick <= backlogOf(ledger, schedule.schedule).from) return OPEN;
+  const isDone = startedBySchedule(owner, ledger, schedule.schedule) !== undefined;
+  if (!isClaimed && !isDone && tick <= backlogOf(ledger, schedule.schedule).from) return OPEN;
   const on = itself(owner);
   const until = schedule.schedule.dueAt(tick);
   if (until > now) return waitOn(on, Reason.NotDue, "its time is still to come", until);
@@ -25,6 +30,22 @@ export function backfillAfterSchedule(
   if (stopped.is === "wait") return stopped;
   const message = "the schedule has still to start or to skip this time";
   return { is: "wait", reason: Reason.ScheduleGoesFirst, message, on, endsWhen: "JobEnds" };
+}
+
+/**
+ * `--downstream` asks the jobs one by one, so a repair may start a waiting run before the request for its job arrives.
+ * @returns the backfill, if its next time is that of such a run. Its cursor then only has to move
+ */
+export function startedBySchedule(
+  owner: LockedCronJob,
+  ledger: Ledger,
+  schedule: Schedule,
+): ReturnType<typeof nextBackfill> {
+  const backfill = nextBackfill(owner, ledger, schedule);
+  if (backfill?.token === undefined) return undefined;
+  const { next, token: before } = backfill;
+  const runs = scheduledStarts(owner.metadata.name, ledger, runsOfLines(ledger.past?.lines));
+  return runs.some(({ tick, token = 0 }) => tick === next && token > before) ? backfill : undefined;
 }
 
 /**

@@ -53,6 +53,8 @@ export interface Backfill {
   policy: "Forbid" | "Allow";
   /** Of `--downstream`: the jobs in spec.after whose times run again, too. An older release refuses a request with this field. */
   upstream?: readonly Rerun[];
+  /** With `upstream`: this job's own token before the first request. A scheduled run with a higher one is not repeated. */
+  token?: number;
   /** `from` is a time of the history, and runs although an edit has removed it. An older release refuses this, too. */
   recorded?: true;
 }
@@ -161,7 +163,16 @@ export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefine
   if (text === undefined || text === "") return undefined;
   const refuse = (): Parsed<Backfill> =>
     wrong(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);
-  const { id, from, to, policy = "Forbid", upstream, recorded, ...rest } = fieldsOf(text) ?? {};
+  const {
+    id,
+    from,
+    to,
+    policy = "Forbid",
+    upstream,
+    token,
+    recorded,
+    ...rest
+  } = fieldsOf(text) ?? {};
   const [first, last] = [instantOf(from), instantOf(to)];
   if (typeof id !== "string" || id === "" || id.length > MAX_ID) return refuse();
   if (first === undefined || last === undefined || first > last) return refuse();
@@ -169,6 +180,8 @@ export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefine
   if (Object.keys(rest).length > 0 || (recorded !== undefined && recorded !== true))
     return refuse();
   const value: Backfill = { id, from: first, to: last, policy, ...(recorded && { recorded }) };
+  if (typeof token === "number") value.token = token;
+  else if (token !== undefined) return refuse();
   if (upstream === undefined) return { ok: true, value };
   const reruns = Array.isArray(upstream)
     ? upstream.map((one) => rerunOf(one, { from, to }))
