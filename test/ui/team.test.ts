@@ -377,6 +377,9 @@ describe("on a phone", () => {
     await button(page, "Sign in").click();
     await logIn(page, "other");
     await page.getByText(`may not see the LockedCronJobs in namespace ${SPACE}`).waitFor();
+    await button(page, OTHER).click();
+    await page.getByText(`no LockedCronJob yet in namespace ${OTHER}`).waitFor();
+    expect(await page.getByText("All namespaces").count()).toBe(0);
   });
 
   it("a tab shows the person's namespace, survives the end of all replicas, and asks to sign in when the login expires", async () => {

@@ -13,6 +13,8 @@ import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { dueUpTo } from "../../client/view/moved.ts";
+import { withBackfillCursor } from "../../client/view/backfill-cursor.ts";
+import { useRecords } from "../runs/use-runs.ts";
 
 interface Props {
   object: LockedCronJob;
@@ -23,6 +25,7 @@ interface Props {
 
 export function RunAgain({ object, ...given }: Props) {
   const { client, now } = useCluster();
+  const { ledger } = useRecords(object);
   const [id] = useState(newId);
   const [from, setFrom] = useState<number | undefined>(given.from);
   const [to, setTo] = useState<number | undefined>(given.to);
@@ -32,7 +35,11 @@ export function RunAgain({ object, ...given }: Props) {
   const policy = isAtOnce ? "Allow" : "Forbid";
   const changeOf = (newest: LockedCronJob) => {
     const range = { from: from ?? NaN, to: to ?? NaN };
-    const { body } = backfillRequested(newest, { id, ...range, policy }, now.peek());
+    const { body } = backfillRequested(
+      withBackfillCursor({ object: newest, ledger }),
+      { id, ...range, policy },
+      now.peek(),
+    );
     return { body, text: whichText(timesIn(newest, range.from, range.to), isAtOnce) };
   };
   const { text, refusal } = isComplete ? tryOut(() => changeOf(object)) : {};

@@ -64,7 +64,7 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
 export const bytesOf = (base64: string): Uint8Array<ArrayBuffer> =>
   Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
 
-async function unpack(packed: string): Promise<string> {
+export async function unpack(packed: string): Promise<string> {
   const unzipped = new Blob([bytesOf(packed)])
     .stream()
     .pipeThrough(new DecompressionStream("gzip"));

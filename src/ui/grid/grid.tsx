@@ -44,7 +44,8 @@ export function Grid() {
       {rows.length > 0 && shown.length === 0 && <p>No LockedCronJob matches.</p>}
       {rows.length === 0 && (
         <p>
-          There is no LockedCronJob yet. To create one, run{" "}
+          There is no LockedCronJob yet{cluster.namespace && ` in namespace ${cluster.namespace}`}.
+          To create one, run{" "}
           <code>{command("kubectl", "apply", "-f", "examples/every-minute.yaml")}</code> in your
           clone.
         </p>
@@ -75,6 +76,7 @@ function Summary({ rows }: { rows: readonly Row[] }) {
 
 export function Filters({ rows, filter }: { rows: readonly Row[]; filter: Filter }) {
   const now = useSlowNow();
+  const { namespace } = useCluster();
   const namespaces = useMemo(
     () => [...new Set(rows.map(({ object }) => object.metadata.namespace))].toSorted(),
     [rows],
@@ -88,16 +90,18 @@ export function Filters({ rows, filter }: { rows: readonly Row[]; filter: Filter
         value={filter.search}
         onInput={({ currentTarget }) => setQuery({ search: currentTarget.value })}
       />
-      <select
-        aria-label="Namespace"
-        value={filter.namespace}
-        onChange={({ currentTarget }) => setQuery({ namespace: currentTarget.value })}
-      >
-        <option value="">All namespaces</option>
-        {namespaces.map((name) => (
-          <option key={name}>{name}</option>
-        ))}
-      </select>
+      {(namespace === undefined || filter.namespace !== "") && (
+        <select
+          aria-label="Namespace"
+          value={filter.namespace}
+          onChange={({ currentTarget }) => setQuery({ namespace: currentTarget.value })}
+        >
+          <option value="">All namespaces</option>
+          {namespaces.map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      )}
       {ONLY.map((only) => (
         <button
           key={only}

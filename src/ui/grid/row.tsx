@@ -15,6 +15,7 @@ import { useRuns } from "../runs/use-runs.ts";
 import { beginRange, chosenRange, extendRange, isInRange, type Range } from "./range.ts";
 import type { Row } from "./rows.ts";
 import { State } from "./state.tsx";
+import { foldTries } from "../../client/view/tries.ts";
 
 export function JobRow({ row, cells, index }: { row: Row; cells: number; index: number }) {
   const { key, object } = row;
@@ -82,7 +83,9 @@ function Runs({ job, object, count }: { job: string; object: LockedCronJob; coun
           <LastRun runs={runs} />
         </span>
         <span class="cells">
-          {runs.slice(-count).map((run) => cellOf(run, job, chosen, range))}
+          {foldTries(runs, ({ state }) => state)
+            .slice(-count)
+            .map(({ run }) => cellOf(run, job, chosen, range))}
         </span>
       </>
     ),

@@ -24,7 +24,9 @@ export function State({ row: { object, problem } }: { row: Row }) {
   const isOnRequest = conditionOf(object, "ScheduleValid")?.reason === Reason.OnRequest;
   const planned = isOnRequest ? "On request" : `Next ${ago(nextScheduleTime, now)}`;
   const idle = other === undefined ? planned : `Running in ${other}`;
-  const next = activeCount > 0 ? "Running" : idle;
+  const upstream = object.status?.waiting?.find(({ reason }) => reason.startsWith("Upstream"));
+  const blocked = upstream && `Waits for ${upstream.on.name}`;
+  const next = activeCount > 0 ? "Running" : (blocked ?? idle);
   const off = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
   const times =
     problem === "Failed" && consecutiveFailures > 1 ? ` ${consecutiveFailures} times` : "";

@@ -2,7 +2,7 @@ import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { ago } from "../../base/text.ts";
 import { here, standsBack } from "../../client/view/fleet.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
+import { timesFrom, namesAfter } from "../../domain/after/graph.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
 import { partsOf, timeInWords, type Part } from "./schedule.ts";
@@ -15,7 +15,12 @@ export function When({ object }: { object: LockedCronJob }) {
   return (
     <section>
       <h2>When it runs</h2>
-      {first !== undefined && <p>After {first}, with its scheduled times:</p>}
+      {object.spec.after && (
+        <p>
+          After {namesAfter(object.spec).join(", ")},{" "}
+          {first === undefined ? "at these times" : `with the scheduled times of ${first}`}:
+        </p>
+      )}
       {parts.length === 0 && <p class="quiet">It has no schedule.</p>}
       <ul class="schedules">
         {parts.map(({ name, expression, words, timeZone }, i) => (

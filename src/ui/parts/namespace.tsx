@@ -11,6 +11,9 @@ export interface Choices {
 
 const keyOf = (cluster: string): string => `lockedcron-namespace.${cluster}`;
 
+/** A person must not take one namespace for all of theirs. The field suggests the rest. */
+const MOST_BUTTONS = 4;
+
 const NAME = "[a-z0-9\\-]{1,63}";
 
 /** The namespace in the address of a job. */
@@ -33,9 +36,7 @@ export function NamespaceChooser({ cluster, suggested, namespace, onChoose }: Pr
     // onChoose may render the page anew, which must not happen within this rendering.
     if (linked !== undefined && linked !== namespace) queueMicrotask(() => onChoose(linked));
   }, [linked, namespace, onChoose]);
-  const choose = (event: SubmitEvent): void => {
-    event.preventDefault();
-    const name = new FormData(event.target as HTMLFormElement).get("namespace") as string;
+  const choose = (name: string): void => {
     localStorage.setItem(keyOf(cluster), name);
     if (linked !== undefined && linked !== name) {
       location.hash = to([]);
@@ -43,8 +44,13 @@ export function NamespaceChooser({ cluster, suggested, namespace, onChoose }: Pr
     }
     onChoose(name);
   };
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    choose(new FormData(event.target as HTMLFormElement).get("namespace") as string);
+  };
+  const others = [...new Set(suggested)].filter((name) => name !== namespace);
   return (
-    <form class="chooser" key={namespace} onSubmit={choose}>
+    <form class="chooser" key={namespace} onSubmit={submit}>
       <label>
         Namespace
         <input
@@ -62,6 +68,15 @@ export function NamespaceChooser({ cluster, suggested, namespace, onChoose }: Pr
         ))}
       </datalist>
       <button type="submit">Show</button>
+      {others.length > 0 && <span class="quiet">You also have</span>}
+      {others.slice(0, MOST_BUTTONS).map((name) => (
+        <button key={name} type="button" onClick={() => choose(name)}>
+          {name}
+        </button>
+      ))}
+      {others.length > MOST_BUTTONS && (
+        <span class="quiet">and {others.length - MOST_BUTTONS} more</span>
+      )}
     </form>
   );
 }

@@ -7,7 +7,7 @@ import { runsOfLines } from "../../domain/history/past-run.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
-import { bytesOf } from "../cluster/histories.ts";
+import { unpack } from "../cluster/histories.ts";
 
 /** The ledger and the history of a job, from the API server and not from the page's watches. */
 export async function readRecords(client: KubeClient, object: LockedCronJob): Promise<Records> {
@@ -20,8 +20,3 @@ export async function readRecords(client: KubeClient, object: LockedCronJob): Pr
   const { runs } = addRuns(await readHistory(items[0], unpack), ledger.past?.lines ?? []);
   return { object, ledger, past: runsOfLines(runs) };
 }
-
-const unpack = (packed: string): Promise<string> =>
-  new Response(
-    new Blob([bytesOf(packed)]).stream().pipeThrough(new DecompressionStream("gzip")),
-  ).text();

@@ -25,6 +25,7 @@ import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { changing } from "../actions/steps.ts";
 import { readRecords } from "./records.ts";
+import { withBackfillCursor } from "../../client/view/backfill-cursor.ts";
 
 export interface Wanted {
   readonly object: LockedCronJob;
@@ -61,7 +62,7 @@ function firstChange(records: Records, { id, tick, isRetry }: Wanted, now: numbe
   if (backfillAt(object)?.id === id) return { text: "requested already" };
   if (isRetry) return retryRequested(records, { id, run: rfc3339(tick), hasDownstream: true }, now);
   refuseStuck(object);
-  refuseToCancel(object, id, now);
+  refuseToCancel(withBackfillCursor(records), id, now);
   // The plan checks the time. backfillRequested would refuse one that is inherited from a trigger.
   const annotations = backfillAnnotations({
     id,
@@ -106,10 +107,7 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
   return { ...wanted, id: backfill.id, stages, waiting, obstacles };
 }
 
-/**
- * Its scheduled run still waits, and no old success could start it. A request that arrived after the jobs before it have
- * succeeded would run that time a second time.
- */
+/** Its scheduled run still waits, and no old success could start it. It may then start before the last request, and the plan still holds. */
 function startsByItself(
   { records: { object, ledger }, times, upstream }: Stage,
   all: readonly Stage[],
