@@ -138,6 +138,9 @@ export const LIVE_PODS = "status.phase!=Succeeded,status.phase!=Failed";
 /** 63 (the name of a Job is a label of its pods) less the 11 characters of `-<minutes since epoch>`. */
 export const MAX_NAME_LENGTH = 52;
 
+/** Of spec.retry.limit. A run has at most so many further names of Jobs. */
+export const MAX_RETRY_LIMIT = 100;
+
 /**
  * The name of a run's Job: `<name>-<minutes since epoch>`, as CronJob has it. Schedules finer than a minute use seconds,
  * because two of their runs share a minute.

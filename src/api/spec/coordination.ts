@@ -5,6 +5,7 @@ import type { FLEET_FIELDS } from "./fleet.ts";
 import type { LOCK_FIELDS } from "./lock.ts";
 import type { ScheduleSpec } from "./schedule.ts";
 import { choice, integer, list, object, required, text, uniqueNames, type Rule } from "./schema.ts";
+import { MAX_RETRY_LIMIT } from "../names.ts";
 
 const SECONDS_PER_WEEK = 604_800;
 
@@ -36,8 +37,6 @@ const AFTER = object({
     }),
   },
 });
-
-export const MAX_RETRY_LIMIT = 100;
 
 const RETRY = object({
   description:

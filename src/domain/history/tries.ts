@@ -1,6 +1,5 @@
 /** Which Jobs are tries of one run (spec.retry), and which of them are kept. Pure. */
-import { jobName } from "../../api/names.ts";
-import { MAX_RETRY_LIMIT } from "../../api/spec/coordination.ts";
+import { jobName, MAX_RETRY_LIMIT } from "../../api/names.ts";
 import { requestOf } from "../ledger/retries.ts";
 import { manualJobName, manualKindOf } from "../manual/manual.ts";
 
