@@ -86,5 +86,7 @@ it("the command line and the page neither parse nor rewrite a message", () => {
     // JSON.parse and the YAML library have these facts only in their messages.
     "src/cli/manifests/documents.ts",
     "src/cli/manifests/yaml.ts",
+    // The API server says only in its message that it took a request for anonymous.
+    "src/ui/headlamp/transport.ts",
   ]);
 });

@@ -216,6 +216,7 @@ export const COMMANDS: Record<string, Generator | Reason> = {
   resume: { playedBy: "suspend and pauseAfterFailures" },
   migrate: { playedBy: "--takeover" },
   ui: { playedBy: "the commands, whose request code it uses" },
+  "ui-server": { playedBy: "the commands, whose request code it uses" },
   "fleet join": { playedBy: "--fleet" },
   "fleet status": READS,
   "fleet drain": { playedBy: "--fleet" },

@@ -195,6 +195,16 @@ it("repairs a pipeline from the page of its last job, and runs each step once", 
     name: "a-wait",
   });
   expect(metadata.annotations?.[BACKFILL_ANNOTATION]).toBeUndefined();
+
+  const [failed] = JSON.parse(
+    (await site.command("history", "a-load", "-n", SPACE, "-o", "json")).out,
+  );
+  await using old = await pages.open(`/jobs/${SPACE}/a-load/runs/${failed.job}`);
+  await old.getByText("Repeated since: Succeeded").waitFor();
+  expect(await old.getByRole("button", { name: /^Retry/ }).count()).toBe(0);
+  await old.getByRole("link", { name: "a-load", exact: true }).click();
+  await old.getByRole("button", { name: "Suspend" }).click();
+  await old.getByText(/wait meanwhile.*a-wait/).waitFor();
 });
 
 itInAll("adds the requests that a failure has left out, and repeats none", async () => {
@@ -233,6 +243,7 @@ itInAll("refuses a plan that another person has carried out meanwhile", async ()
     expect(await page.locator(".said li").innerText()).toMatch(refusal);
     for (const one of [page, other]) await one.getByRole("button", { name: "Close" }).click();
   }
+  await cellOf(page, "load", "Succeeded, 2 successes").waitFor();
 });
 
 itInAll("names the failed job that a plan leaves out", async () => {

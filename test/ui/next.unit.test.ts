@@ -120,6 +120,8 @@ describe("how many run at once", () => {
     expect(loadText(load, utc, DAY)).toBe(
       "Busiest: 13:30, 3 runs at once. Longest quiet time: 15:00 to 12:00, few runs.",
     );
+    const late = { ...DAY, from: DAY.from + 600_000, to: DAY.to + 600_000 };
+    expect(loadText(loadOf([run(15, 1)], late), utc, late)).toBe("Busiest: 12:15, 1 run at once.");
     expect(quietest(loadOf([run(0, 24 * 60)], DAY), 0)).toBeUndefined();
   });
 });

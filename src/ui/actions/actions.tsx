@@ -2,7 +2,6 @@
 import type { VNode } from "preact";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
@@ -21,6 +20,7 @@ import { RunNow } from "./run-now.tsx";
 import { Stop } from "./stop.tsx";
 import { Resume, Suspend } from "./suspend.tsx";
 import { dueUpTo } from "../../client/view/moved.ts";
+import { followersOf } from "../pipeline/followers.ts";
 
 /** For one LockedCronJob: run now, suspend, resume, run past times again. */
 export function JobActions({ object }: { object: LockedCronJob }) {
@@ -70,13 +70,13 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
   const isBroken = open !== undefined || ["Failed", "Stopped", "Missed"].includes(run.state);
   const isLost = isLostInRestore(run.reason);
   const withLater = (verb: string, alone: VNode): VNode =>
-    hasFollowers(object, jobs.found.value.objects.values()) ? (
+    followersOf([object], jobs.found.value.objects.values()).length > 0 ? (
       <span class="actions">
         {askButton(
           "Run again from here",
           <FromHere object={object} tick={run.tick} isRetry={isBroken} />,
         )}
-        {askButton(`${verb}, only this job`, alone)}
+        {askButton(`${verb}, only ${object.metadata.name}`, alone)}
       </span>
     ) : (
       askButton(verb, alone)
@@ -99,14 +99,6 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
     return withLater("Run again", question);
   return askButton(isLost ? "Run it anyway" : hasRun ? "Run again" : "Run it now", question);
 }
-
-const hasFollowers = (
-  { metadata: { namespace, name } }: LockedCronJob,
-  all: Iterable<LockedCronJob>,
-): boolean =>
-  [...all].some(
-    ({ metadata, spec }) => metadata.namespace === namespace && namesAfter(spec).includes(name),
-  );
 
 /** For all that the filter of the grid shows: suspend, resume. */
 export function ManyActions({ objects }: { objects: readonly LockedCronJob[] }) {

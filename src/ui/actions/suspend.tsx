@@ -10,18 +10,20 @@ import { Preview, TimeField } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
+import { followersOf } from "../pipeline/followers.ts";
 
 interface Props {
   objects: readonly LockedCronJob[];
 }
 
 export function Suspend({ objects }: Props) {
-  const { client, now } = useCluster();
+  const { client, now, jobs } = useCluster();
   const [until, setUntil] = useState<number>();
   const [note, setNote] = useState("");
   const wanted = { until: until ?? Infinity, ...(note !== "" && { note }) };
   const changeOf = (object: LockedCronJob) => suspended(object, wanted, now.peek());
   const end = until === undefined ? "you resume them" : timeText(until);
+  const followers = followersOf(objects, jobs.found.value.objects.values());
   const elsewhere = stillRunning(objects);
   return (
     <Question
@@ -31,6 +33,12 @@ export function Suspend({ objects }: Props) {
       refusal={isNote(note) ? undefined : `Note: ${NOTE_FORM}.`}
     >
       <p>Scheduled runs do not start until {end}. Active runs continue.</p>
+      {followers.length > 0 && (
+        <p>
+          <strong>These jobs wait meanwhile, and so do those after them:</strong>{" "}
+          {followers.map(objectKey).join(", ")}.
+        </p>
+      )}
       {elsewhere !== undefined && (
         <p>
           <strong>{elsewhere}</strong> To stop all runs, suspend in each cluster, or set{" "}
@@ -67,7 +75,7 @@ export function Resume({ objects }: Props) {
         }),
       )}
     >
-      <p>Scheduled runs start again.</p>
+      <p>Scheduled runs start again. No run is repeated.</p>
       {notes.size > 1 && (
         <label>
           Only those with the note

@@ -5,7 +5,6 @@ import { NO_ANSWER } from "../../client/view/presence.ts";
 import { useCluster, useSlowNow } from "./cluster.ts";
 import { isForbidden } from "./mirror.ts";
 import { ENDED } from "./transport.ts";
-import { UI_USER } from "../../api/names.ts";
 
 /** Says how to look at another namespace. */
 interface Way {
@@ -56,12 +55,8 @@ export function Absence({ objects }: { objects?: readonly LockedCronJob[] | unde
 function Unread({ error, otherNamespace }: Way & { error: { reason: string; message: string } }) {
   const { namespace, user } = useCluster();
   const where = namespace === undefined ? "" : ` in namespace ${namespace}`;
-  // The API server's message names the user that all logins share. A fault of the server's own account keeps its message.
-  if (
-    user !== undefined &&
-    error.reason === "Forbidden" &&
-    error.message.includes(`User "${UI_USER}"`)
-  ) {
+  // The API server's message names the user that all logins share.
+  if (user !== undefined && error.reason === "Forbidden") {
     return (
       <div role="status">
         <h1>You may not see the LockedCronJobs{where}</h1>

@@ -27,7 +27,7 @@ export function FailedRuns({ own, upstream }: Failures) {
       <p>
         <a href={toJob(object.metadata, idOf(run))}>{subjectOf({ object, run })}</a>{" "}
         {run.state === "Waiting"
-          ? "waits until that job has succeeded."
+          ? "waits, and continues by itself when that job has succeeded."
           : "did not start. “Run again from here” repeats that job, and then this one."}
         {others.map((other) => (
           <> It also needs a repair of {link(other)}.</>

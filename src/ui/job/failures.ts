@@ -7,6 +7,7 @@ import { counts } from "../../domain/after/results.ts";
 import { endOf } from "../../domain/history/past-run.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import type { Run } from "../runs/run.ts";
+import { isBroken } from "../pipeline/columns.ts";
 
 export interface JobRuns {
   readonly object: LockedCronJob;
@@ -71,6 +72,15 @@ const isOpen = ({ state }: Run): boolean => state === "Running" || state === "Wa
 const workOf = (run: Run): string | number | undefined =>
   run.manual === "trigger" ? (run.try?.first ?? run.job) : run.tick;
 
+/** The run that has done the work of a broken one since, or is about to. */
+export function repairOf(runs: readonly Run[], run: Run): Run | undefined {
+  if (!isBroken(run)) return undefined;
+  const last = runs.findLast((one) => workOf(one) === workOf(run) && one.state !== "Skipped");
+  // A retry may take the place of a try that waits.
+  const isWaitingTry = last?.state === "Waiting" && last.try !== undefined;
+  return last && (last.state === "Succeeded" || (isOpen(last) && !isWaitingTry)) ? last : undefined;
+}
+
 /** The newest result of this run's work, or its wait for another job; undefined if nothing is wrong with it. */
 function failureOf(job: JobRuns, given: Run): Failure | undefined {
   const same = job.runs.filter((one) => workOf(one) === workOf(given));
@@ -79,7 +89,7 @@ function failureOf(job: JobRuns, given: Run): Failure | undefined {
   const ended = same.filter((one) => !isOpen(one) && one.state !== "Skipped");
   const run = foldTries(ended, ({ state }) => state).at(-1)?.run;
   if (run === undefined || isLostInRestore(run.reason)) return undefined;
-  return ["Failed", "Stopped", "Missed"].includes(run.state) ? { ...job, run, next } : undefined;
+  return isBroken(run) ? { ...job, run, next } : undefined;
 }
 
 /** @param seen what was found for each job. Several paths may lead to one, or a cycle. */

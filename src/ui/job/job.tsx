@@ -78,17 +78,20 @@ function StateNow({ object, pods }: { object: LockedCronJob; pods: readonly Pod[
     return other && { object: other, runs: runsIn(cluster, other) };
   };
   const failures = failuresOf({ object, runs: useRuns(object) }, problems, jobNamed);
+  // The state names only the job right before this one, so the cause goes first.
+  const hasOtherCause = failures !== undefined && failures.upstream.length > 0;
   // JobActions has the button that resumes.
   const actions = problems
     .flatMap((one) => one.actions)
     .filter((action) => action.verb !== "resume" && !(failures && isCovered(failures, action)));
   return (
     <>
+      {hasOtherCause && <FailedRuns {...failures} />}
       <p class="state">
         <Mark state={problems.length > 0 || failures ? "Failed" : signOf(object, now)} />{" "}
         {clauses.join("; ")} {failures === undefined && <LastTrouble object={object} />}
       </p>
-      {failures && <FailedRuns {...failures} />}
+      {failures && !hasOtherCause && <FailedRuns {...failures} />}
       <Offers object={object} actions={offered(actions, state)} />
       <FlagsNote texts={clauses} />
       <ul class="troubles">

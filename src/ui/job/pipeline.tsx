@@ -12,6 +12,7 @@ import { labelOf, type Run } from "../runs/run.ts";
 import { idOf } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { pipelineOf, type Node, type Pipeline } from "./graph.ts";
+import { tryText } from "../../client/view/tries.ts";
 
 /** In rem. */
 const BOX = { width: 13, height: 3.25 };
@@ -142,7 +143,7 @@ function Box({
       ) : (
         <a href={toJob(object.metadata, idOf(run))} title={run.message}>
           <Mark state={run.state} /> {labelOf(run)}
-          {run.manual === "retry" && ", further try"}
+          {run.try && `, ${tryText(object, run.try)}`}
           {run.tick !== time && `, ${timeText(run.tick)}`}
         </a>
       )}

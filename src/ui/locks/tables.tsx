@@ -71,8 +71,8 @@ export function OperatorParts({ installations, backend, now }: PartsProps) {
   if (installations === undefined) {
     return (
       <p class="quiet">
-        {backend} To see each replica and each Redis node here, you need the right to list Leases in
-        all namespaces.
+        {backend && `Locks: ${backend}.`} To see each replica here, you need the right to list
+        Leases in all namespaces.
       </p>
     );
   }

@@ -21,7 +21,10 @@ export function loadText(load: Load, clock: OffsetAt, { from }: Period): string 
   const time = (minute: number): string => timeOf(clock, from + minute * MINUTE);
   const busy = `Busiest: ${time(top.minute)}, ${counted(top.runs, "run")} at once.`;
   const quiet = quietest(load, (HALF_HOUR - ((from / MINUTE) % HALF_HOUR)) % HALF_HOUR);
-  if (quiet === undefined) return `${busy} The rest of the day is as busy.`;
+  // The first and the last minutes are in no whole half hour.
+  if (quiet === undefined && load.mean.slice(HALF_HOUR, -HALF_HOUR).every((runs) => runs === 0))
+    return busy;
+  if (quiet === undefined) return `${busy} The rest of the day has an even load.`;
   return `${busy} Longest quiet time: ${time(quiet.from)} to ${time(quiet.to)}, ${manyText(quiet.runs)}.`;
 }
 

@@ -9,6 +9,8 @@ export interface Cell {
   /** Of its column. A job with another schedule has a run of another time there. */
   readonly time: number;
   readonly run: Run | undefined;
+  /** How often the time of that run has succeeded. */
+  readonly successes: number;
 }
 
 export interface Column {
@@ -42,7 +44,11 @@ export function columnsOf(nodes: readonly Node[], runs: readonly (readonly Run[]
       time;
     const cells = rows.map(({ node, runs: own }): Cell => {
       const broken = node.isAllNeeded ? firstBroken(own, previous, time) : undefined;
-      return { node, time, run: broken ?? runFor(node, own, time) };
+      const run = broken ?? runFor(node, own, time);
+      const { length } = own.filter(
+        ({ tick, state }) => tick === run?.tick && state === "Succeeded",
+      );
+      return { node, time, run, successes: length };
     });
     return { time, cells };
   });

@@ -54,7 +54,9 @@ export function PipelineGrid({ columns, own, chosen, choose }: Props) {
                 title={cellText(cell)}
                 aria-selected={cell === chosen}
                 onClick={() => choose(cell)}
-              />
+              >
+                {cell.successes > 1 && <small aria-hidden="true">{cell.successes}×</small>}
+              </button>
             ))}
           </div>
         ))}
@@ -63,5 +65,5 @@ export function PipelineGrid({ columns, own, chosen, choose }: Props) {
   );
 }
 
-export const cellText = ({ node, time, run }: Cell): string =>
-  `${node.name}, ${timeText(run?.tick ?? time)}: ${run === undefined ? "No run" : labelOf(run)}`;
+export const cellText = ({ node, time, run, successes }: Cell): string =>
+  `${node.name}, ${timeText(run?.tick ?? time)}: ${run === undefined ? "No run" : labelOf(run)}${successes > 1 ? `, ${successes} successes` : ""}`;

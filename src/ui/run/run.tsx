@@ -16,6 +16,8 @@ import { isPending } from "./pods.ts";
 import { TryLinks } from "./try-links.tsx";
 import { useWatchedJob } from "./watch-job.ts";
 import { toJob } from "../address.ts";
+import { repairOf } from "../job/failures.ts";
+import { labelOf } from "../runs/run.ts";
 
 export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
   const { now } = useCluster();
@@ -27,6 +29,7 @@ export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
   const waits = found !== undefined && isPending(found, job ?? "", now.value);
   const took = waits ? undefined : durationText(run, runs, now.value);
   const shown = watched && shownSource(object, watched);
+  const repair = repairOf(runs, run);
   const pod = found?.pods.find(({ metadata }) => metadata.name === shown?.pod);
   return (
     <article class="run">
@@ -35,10 +38,18 @@ export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
         <Mark state={run.state} /> <a href={toJob(object.metadata)}>{name}</a>,{" "}
         <Time at={run.tick} />
       </h1>
+      {repair !== undefined && (
+        <p role="status">
+          <Mark state={repair.state} />{" "}
+          <a href={toJob(object.metadata, idOf(repair))}>
+            <strong>Repeated since: {labelOf(repair)}</strong>
+          </a>
+        </p>
+      )}
       <Why object={object} run={run} found={found} pod={pod}>
         {took !== undefined && <p>{took}</p>}
         <div class="offers">
-          <RunActions object={object} run={run} />
+          {repair === undefined && <RunActions object={object} run={run} />}
           <LogSystemLink object={object} run={run} />
         </div>
         <TryLinks object={object} runs={runs} run={run} />
