@@ -18,7 +18,7 @@ import { createStandBy } from "./runs/standby.ts";
 import type { ScheduleCache } from "./caches/schedules.ts";
 import { createSetbacks, type Setbacks } from "./health/setbacks.ts";
 import { withExtensions } from "./extensions.ts";
-import { withVerifiedUser } from "./runs/requester.ts";
+import { createUserCheck } from "./runs/requester.ts";
 
 /** How soon to look again at a key whose namespace has not been read yet, ms. */
 const UNKNOWN_MS = 1_000;
@@ -154,7 +154,7 @@ function contextOf(
     relations: caches.relations,
     marks: caches.marks,
     withTemplate: (owner) => withTemplate(options.client, owner),
-    withVerifiedUser: (owner, manual) => withVerifiedUser(options.client, owner, manual),
+    withVerifiedUser: createUserCheck(options.client),
     clusterPause: caches.clusterPause,
     declaredAt: caches.declaredAt,
     members,

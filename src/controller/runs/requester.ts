@@ -4,28 +4,43 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { boundBackfill, boundUser } from "../../domain/manual/bound-request.ts";
 import type { Manual } from "../../domain/manual/manual.ts";
 import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
+import { createRecent } from "../../base/recent.ts";
 
 /** From the message of the chart's policy. */
 const REFUSED = "names another user";
 /** Without an answer, the run starts with an unverified name. */
 const PROBE = { dryRun: true, metadataOnly: true, timeoutMs: 5_000 };
 
-/** The policy is in force if it refuses a dry run with a false name. */
-export async function withVerifiedUser(
-  client: Pick<KubeClient, "patch">,
-  owner: LockedCronJob,
-  manual: Manual,
-): Promise<Manual> {
-  const verifiedUser = boundUser(owner, manual);
-  if (verifiedUser === undefined || verifiedUser !== manual.requested?.unverifiedUser)
-    return manual;
-  const annotations = { [BACKFILL_BY_ANNOTATION]: boundBackfill(owner.metadata.uid, "", "", "") };
+/** Of so many requests the answer is kept, so that a backfill costs one dry run and not one for each of its runs. */
+const MOST_REMEMBERED = 1_000;
+
+type Client = Pick<KubeClient, "patch">;
+
+export function createUserCheck(
+  client: Client,
+): (owner: LockedCronJob, manual: Manual) => Promise<Manual> {
+  const answers = createRecent<boolean>(MOST_REMEMBERED);
+  return async (owner, manual) => {
+    const { kind, id, requested } = manual;
+    const verifiedUser = boundUser(owner, manual);
+    if (verifiedUser === undefined || verifiedUser !== requested?.unverifiedUser) return manual;
+    const request = JSON.stringify([owner.metadata.uid, kind, id, verifiedUser]);
+    const isChecked = answers.get(request) ?? (await isPolicyInForce(client, owner));
+    if (isChecked !== undefined) answers.set(request, isChecked);
+    return isChecked === true ? { ...manual, requested: { ...requested, verifiedUser } } : manual;
+  };
+}
+
+/** It is if it refuses a dry run with a false name; undefined after any other error. */
+function isPolicyInForce(
+  client: Client,
+  { metadata }: LockedCronJob,
+): Promise<boolean | undefined> {
+  const annotations = { [BACKFILL_BY_ANNOTATION]: boundBackfill(metadata.uid, "", "", "") };
   const patch = { type: "merge", body: { metadata: { annotations } } } as const;
-  const isEnforced = await client
-    .patch(resources.lockedCronJobs, owner.metadata, patch, PROBE)
-    .then(
-      () => false,
-      (error: unknown) => hasReason(error, "Forbidden") && error.message.includes(REFUSED),
-    );
-  return isEnforced ? { ...manual, requested: { ...manual.requested, verifiedUser } } : manual;
+  return client.patch(resources.lockedCronJobs, metadata, patch, PROBE).then(
+    () => false,
+    (error: unknown) =>
+      (hasReason(error, "Forbidden") && error.message.includes(REFUSED)) || undefined,
+  );
 }
