@@ -51,7 +51,7 @@ export const EXEMPTIONS = {
   resultOfPredecessor: {
     what: "the result of a run is deleted with its LockedCronJob",
     page: "backup-and-restore.md#delete-and-create",
-    limit: 0.02,
+    limit: 0.002,
   },
   lateJobOfPredecessor: {
     what: "a POST of a deleted LockedCronJob arrives after a run of its successor",
