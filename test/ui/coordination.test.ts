@@ -56,6 +56,14 @@ it("draws the jobs before and after a job, with their state for one time", async
     () => page.locator(".pipeline li").count(),
     (count) => count === 6,
   );
+  await page.getByText(`After ${REPORTS.join(", ")}`).waitFor();
+  await until("its status names each of them", async () => {
+    const { status } = await site.admin.get(resources.lockedCronJobs, {
+      namespace: SPACE,
+      name: "summary",
+    });
+    return status?.conditions?.some(({ message }) => message.includes(REPORTS.join(" and ")));
+  });
   expect(await page.locator(".pipeline path").count()).toBe(8);
   expect(await barriersOf(page)).toEqual([]);
   await page.setViewportSize(PHONE);
