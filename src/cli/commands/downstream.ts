@@ -10,7 +10,6 @@ import {
 } from "../../client/requests/downstream.ts";
 import { MANY_TIMES, cancelBackfill } from "../../client/requests/manual-runs.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
-import { hasHiddenMoves } from "../../client/view/moved.ts";
 import { hasCalendar } from "../../client/view/runs.ts";
 import type { Change } from "../../domain/manual/change.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
@@ -20,6 +19,7 @@ import { warnIfUnheard } from "../cluster/presence.ts";
 import { carryOut } from "../cluster/write.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 import { recordsOf } from "./history.ts";
+import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/stage.ts";
 
 export const PLAN_FLAGS: readonly Flag[] = [
   {
@@ -128,31 +128,23 @@ function sameRequest(change: Change, { from }: { from: number }): Change {
   throw new Error("another run has just failed, so nothing is requested. Name the run with --run");
 }
 
-const nameOf = ({ records }: Stage): string => records.object.metadata.name;
-
 const rangeOf = (times: readonly number[]): [string, string] =>
   times.length === 0 ? ["-", "-"] : [rfc3339(Math.min(...times)), rfc3339(Math.max(...times))];
 
 function planText(stages: readonly Stage[], now: number): string {
   const rows = stages.map((stage) => {
     const {
-      records: { object, ledger, past },
+      records: { object, ledger },
       times,
       upstream,
     } = stage;
-    const successes = new Set(
-      past.filter(({ outcome }) => outcome === "Succeeded").map(({ tick }) => tick),
-    );
-    const repeated = times.filter((tick) => successes.has(tick)).length;
+    const repeated = successesOf(stage);
     const notes = [
       repeated > 0 && `${repeated} succeeded before`,
       times.length >= MANY_TIMES && "later ones are not counted",
       isStopped(object, ledger, now) && "runs although it is suspended",
       hasCalendar(object) && "a calendar may exclude some",
-      upstream.length > 0 &&
-        object.spec.businessDays &&
-        hasHiddenMoves(object) &&
-        "chosen without its calendar",
+      isChosenWithoutCalendar(stage) && "chosen without its calendar",
     ];
     const note =
       times.length === 0 ? "no past time depends on these" : notes.filter(Boolean).join("; ");

@@ -21,6 +21,7 @@ import { Stop } from "./stop.tsx";
 import { Resume, Suspend } from "./suspend.tsx";
 import { dueUpTo } from "../../client/view/moved.ts";
 import { followersOf } from "../pipeline/followers.ts";
+import { isBroken } from "../runs/run.ts";
 
 /** For one LockedCronJob: run now, suspend, resume, run past times again. */
 export function JobActions({ object }: { object: LockedCronJob }) {
@@ -67,14 +68,14 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
     const isRequested = jobsToStop(object).includes(open.job);
     return isRequested ? null : askButton("Stop", <Stop object={object} job={open.job} />);
   }
-  const isBroken = open !== undefined || ["Failed", "Stopped", "Missed"].includes(run.state);
+  const isRetry = open !== undefined || isBroken(run);
   const isLost = isLostInRestore(run.reason);
   const withLater = (verb: string, alone: VNode): VNode =>
     followersOf([object], jobs.found.value.objects.values()).length > 0 ? (
       <span class="actions">
         {askButton(
           "Run again from here",
-          <FromHere object={object} tick={run.tick} isRetry={isBroken} />,
+          <FromHere object={object} tick={run.tick} isRetry={isRetry} />,
         )}
         {askButton(`${verb}, only ${object.metadata.name}`, alone)}
       </span>
@@ -82,7 +83,7 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
       askButton(verb, alone)
     );
   // Without the ledger, the page cannot tell whether the time has succeeded since.
-  if (isBroken && !isLost && run.manual !== "trigger" && ledger !== undefined) {
+  if (isRetry && !isLost && run.manual !== "trigger" && ledger !== undefined) {
     return withLater("Retry", <Retry object={object} tick={run.tick} />);
   }
   if (["Running", "Waiting", "Planned"].includes(run.state)) return null;

@@ -6,8 +6,7 @@ import { foldTries } from "../../client/view/tries.ts";
 import { counts } from "../../domain/after/results.ts";
 import { endOf } from "../../domain/history/past-run.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
-import type { Run } from "../runs/run.ts";
-import { isBroken } from "../pipeline/columns.ts";
+import { isBroken, type Run } from "../runs/run.ts";
 
 export interface JobRuns {
   readonly object: LockedCronJob;

@@ -1,7 +1,7 @@
 /** The runs of a pipeline, by job and scheduled time. Pure. */
 import { namesAfter } from "../../domain/after/graph.ts";
 import { countedRuns, runFor, type Node } from "../job/graph.ts";
-import type { Run } from "../runs/run.ts";
+import { isBroken, type Run } from "../runs/run.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 
 export interface Cell {
@@ -20,9 +20,6 @@ export interface Column {
 }
 
 const MOST_TIMES = 60;
-
-export const isBroken = (run: Run | undefined): boolean =>
-  run?.state === "Failed" || run?.state === "Stopped" || run?.state === "Missed";
 
 /**
  * The oldest time comes first.

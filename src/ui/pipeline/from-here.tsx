@@ -2,7 +2,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../../base/text.ts";
 import type { Stage } from "../../client/requests/downstream.ts";
-import { hasHiddenMoves } from "../../client/view/moved.ts";
 import { hasCalendar, openRuns } from "../../client/view/runs.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -10,7 +9,8 @@ import { Question } from "../actions/question.tsx";
 import { newId } from "../actions/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { timeText } from "../parts/time.tsx";
-import { nameOf, planRerun, requestRerun, successesOf, type Rerun, type Wanted } from "./rerun.ts";
+import { planRerun, requestRerun, type Rerun, type Wanted } from "./rerun.ts";
+import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/stage.ts";
 
 export function FromHere(wanted: Omit<Wanted, "id">) {
   const { client, now } = useCluster();
@@ -76,7 +76,7 @@ function timesText({ times }: Stage): string {
 }
 
 function warningsOf(stage: Stage, now: number): string[] {
-  const { records, times, upstream } = stage;
+  const { records, times } = stage;
   const { object, ledger } = records;
   const successes = successesOf(stage);
   return [
@@ -85,9 +85,6 @@ function warningsOf(stage: Stage, now: number): string[] {
       "It is active now, and runs again afterwards.",
     isStopped(object, ledger, now) && "It runs although the job is suspended.",
     hasCalendar(object) && "A calendar may exclude it.",
-    upstream.length > 0 &&
-      object.spec.businessDays &&
-      hasHiddenMoves(object) &&
-      "The times are chosen without its calendar.",
+    isChosenWithoutCalendar(stage) && "The times are chosen without its calendar.",
   ].filter((text) => typeof text === "string");
 }

@@ -26,6 +26,7 @@ import type { KubeClient } from "../../kube/verbs.ts";
 import { changing } from "../actions/steps.ts";
 import { readRecords } from "./records.ts";
 import { withBackfillCursor } from "../../client/view/backfill-cursor.ts";
+import { nameOf, successesOf } from "../../client/view/stage.ts";
 
 export interface Wanted {
   readonly object: LockedCronJob;
@@ -43,14 +44,6 @@ export interface Rerun extends Wanted {
   /** Jobs outside the plan that a stage waits for, and whose run of this time has not succeeded. */
   readonly obstacles: readonly string[];
 }
-
-export const nameOf = ({ records }: Stage): string => records.object.metadata.name;
-
-/** How many of its times have a success that the new runs repeat. */
-export const successesOf = ({ records, times }: Stage): number =>
-  times.filter((time) =>
-    records.past.some(({ tick, outcome }) => tick === time && outcome === "Succeeded"),
-  ).length;
 
 function backfillAt(object: LockedCronJob): Backfill | undefined {
   const parsed = backfillOf(object);

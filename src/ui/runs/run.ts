@@ -24,3 +24,6 @@ export interface Run extends Omit<PastRun, "outcome"> {
 /** Its state for people. */
 export const labelOf = ({ state, reason }: Run): string =>
   isLostInRestore(reason) ? "Result unknown" : state;
+
+export const isBroken = (run: Run | undefined): boolean =>
+  run?.state === "Failed" || run?.state === "Stopped" || run?.state === "Missed";
