@@ -11,6 +11,7 @@ import type { JobState } from "./job-state.ts";
 import type { SharedOptions } from "./options.ts";
 import { createReports } from "./queue/reports.ts";
 import { done, type Outcome } from "./queue/workqueue.ts";
+import { largeSizeOf } from "./caches/size.ts";
 
 /** How long a replica waits for each rank before it, ms. */
 const STAND_BY_MS = 2_000;
@@ -29,7 +30,7 @@ export function createDeploys(
   o: Pick<SharedOptions, "client" | "correctedClock" | "timers" | "random" | "hooks">,
   c: Pick<Context, "owners" | "members" | "events" | "replica">,
   jobState: JobState,
-  busy: () => boolean,
+  busy: (namespace: string) => boolean,
 ): Deploys {
   /** The LockedCronJobs that a person has suspended. */
   const suspended = jobState.whileJobExists<true>();
@@ -50,6 +51,7 @@ export function createDeploys(
 
   const queue = createReports(o, {
     busy,
+    largeSizeOf: (key) => largeSizeOf(c.owners.cached(key)),
     reconcile: release,
     failed: (key, error) => o.hooks.statusFailed(key, error),
   });

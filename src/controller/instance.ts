@@ -69,7 +69,7 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
   const status = createStatusReports(options, context, {
     jobState,
     schedules,
-    busy: () => scheduler.busy() || sweeper.isCatchingUp(),
+    busy: (namespace) => scheduler.busy(namespace) || sweeper.isCatchingUp(),
     burstMs: scheduler.burstMs,
     setbacks: scheduler.setbacks,
     extensions,

@@ -30,7 +30,7 @@ export interface ReconcilerOptions {
   /** How many replicas go before this one for a key. */
   rank(key: Key): number;
   /** See Sweeper. */
-  dueAtOnce(): number;
+  dueAtOnce(key: Key): number;
   /** When the next run of a key is due, if that is further away than the next pulse. */
   agenda: Pick<Agenda, "set" | "delete">;
   /** When there is something else to do for it before. */
@@ -152,7 +152,8 @@ function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): Re
   const owner = context.owners.cached(key);
   const record = context.ledgers.cached(key);
   const rank = options.rank(key);
-  const standBy = standByMs(rank, options.dueAtOnce(), options.rankDelayMs);
+  const dueAtOnce = options.dueAtOnce(key);
+  const standBy = standByMs(rank, dueAtOnce, options.rankDelayMs);
   const jobs = context.jobs.cached(key);
   const ledger = ledgerFor(owner, record, jobs);
   const present = ledgerOf({ ledger });
@@ -173,7 +174,7 @@ function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): Re
     isUnseen: (uid: string) => !context.jobs.sawDeleted(uid),
     rank,
     standByMs: standBy,
-    burstMs: standByMs(1, options.dueAtOnce(), 0),
+    burstMs: standByMs(1, dueAtOnce, 0),
     fateOf: context.attempts.fateOf,
     oursAt: (run: Run, pauseMs?: number) => options.standBy.oursAt(key, run, standBy, pauseMs),
     askedForMs: (request: string) => options.standBy.askedForMs(key, request),

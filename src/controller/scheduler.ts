@@ -19,6 +19,7 @@ import type { ScheduleCache } from "./caches/schedules.ts";
 import { createSetbacks, type Setbacks } from "./health/setbacks.ts";
 import { withExtensions } from "./extensions.ts";
 import { createUserCheck } from "./runs/requester.ts";
+import { largeSizeOf } from "./caches/size.ts";
 
 /** How soon to look again at a key whose namespace has not been read yet, ms. */
 const UNKNOWN_MS = 1_000;
@@ -30,10 +31,10 @@ export interface Scheduler {
   queue: WorkQueue;
   reconciler: Reconciler;
   setbacks: Setbacks;
-  /** Runs are due and have to start first. */
-  busy(): boolean;
+  /** Runs of this namespace are due and have to start first. */
+  busy(namespace: string): boolean;
   /** How much longer everything takes, because many runs were due at once, ms. */
-  burstMs(): number;
+  burstMs(key: Key): number;
   /** A watch has news. The replica that ranks first for the key looks at once. The others look later, and once for all news until then. */
   changed(key: Key): void;
 }
@@ -70,13 +71,14 @@ export function createScheduler(
   }
   function changed(key: Key): void {
     const place = rank(key);
-    const waitMs = newsStandByMs(place, sweeper.dueAtOnce(), rankDelayMs);
+    const waitMs = newsStandByMs(place, sweeper.dueAtOnce(key), rankDelayMs);
     add(key, ownFirst(place, PRIORITY.watch), waitMs);
   }
-  const burstNowMs = (): number => burstMs(sweeper.dueAtOnce());
+  const burstNowMs = (key: Key): number => burstMs(sweeper.dueAtOnce(key));
   const earlyMarks = createEarlyMarks({ localClock, correctedClock, timers, marks, agenda, rank });
   const elections = createElections(options, earlyMarks);
-  const busy = (): boolean => on.phase() === "starting" || queue.waiting(PRIORITY.dueLater) > 0;
+  const busy = (namespace: string): boolean =>
+    on.phase() === "starting" || queue.hasWaiting(namespace, PRIORITY.dueLater);
   const context = contextOf(options, caches, { process, elections, busy });
   const setbacks = createSetbacks(correctedClock, jobState);
   const standBy = createStandBy({
@@ -86,7 +88,7 @@ export function createScheduler(
     members,
     takeOverAfterMs: options.takeOverAfterMs,
     // A POST follows its claim at once, also in a burst.
-    burstMs: (key, { runId }) => (jobOf(caches.jobs.cached(key), runId) ? burstNowMs() : 0),
+    burstMs: (key, { runId }) => (jobOf(caches.jobs.cached(key), runId) ? burstNowMs(key) : 0),
   });
   const reconciler = createReconciler({
     context,
@@ -110,13 +112,14 @@ export function createScheduler(
 
 function queueOf(
   options: SharedOptions,
-  watches: Pick<Caches["watches"], "knows">,
+  watches: Pick<Caches["watches"], "knows" | "owners">,
   reconciler: Reconciler,
   phase: SchedulerHooks["phase"],
 ): WorkQueue {
   return createWorkQueue(options, {
     hooks: options.hooks.queue,
     concurrency: options.workers,
+    largeSizeOf: (key) => largeSizeOf(watches.owners.cached(key)),
     // Before the caches are complete, and after the operator was told to stop, nothing starts.
     isPaused: () => phase() !== "running",
     async reconcile(key) {

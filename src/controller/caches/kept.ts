@@ -32,6 +32,7 @@ import { withReplaced } from "../../domain/manual/replaced.ts";
 import { requestManagers } from "../../domain/manual/requested.ts";
 import { clipped, cut } from "../../base/text.ts";
 import { packed } from "./templates.ts";
+import { sizeFacts } from "./size.ts";
 
 /** Of a text that a user has written. Each reader refuses a longer one, and so also its kept beginning. */
 const MAX_KEPT_TEXT = MAX_TEXT + 1;
@@ -61,7 +62,8 @@ export function keptOfLockedCronJob(
   const annotations = { ...own.annotations, ...keptQueue(rest.metadata, maxQueue) };
   const metadata = { ...own, annotations, ...requestManagers({ ...rest.metadata, annotations }) };
   const kept = { ...rest, ...deployFacts({ ...rest, spec }), metadata };
-  return withReplaced({ ...kept, spec: isSame ? known.spec : packed(spec) }, known);
+  const keptSpec = isSame ? known.spec : packed(spec);
+  return withReplaced({ ...kept, spec: keptSpec, ...sizeFacts(rest.metadata, keptSpec) }, known);
 }
 
 /** Whose it is, which run it belongs to, and how it ended. */

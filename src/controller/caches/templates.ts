@@ -50,6 +50,9 @@ export function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, .
   return holding(spec as S, { length: text.length, hash: hashOf(spec, text), facts });
 }
 
+/** Characters of JSON, also of a template that is not kept. */
+export const templateLength = (spec: object): number => templateIn(spec)?.length ?? 0;
+
 /** Also of a template that is not kept. undefined: the spec has none. */
 export function keptTemplateFacts(spec: LockedCronJob["spec"]): TemplateFacts | undefined {
   const kept = templateIn(spec);

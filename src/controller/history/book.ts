@@ -50,7 +50,7 @@ function keptOf({ lines, source }: Batch, ledger: PastOf | undefined): readonly 
 export function createHistoryBook(
   o: HistoryOptions,
   owners: Owners,
-  busy: () => boolean,
+  busy: (namespace: string) => boolean,
   runsToKeep: (key: Key) => number = () => MAX_PAST_RUNS,
 ): HistoryBook {
   const batches = new Map<Key, Batch>();

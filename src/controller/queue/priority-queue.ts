@@ -1,79 +1,91 @@
 import { splitKey, type Key } from "../../api/names.ts";
 
-/** Waiting keys by priority. Within a priority the namespaces take turns, and each has its keys in order of arrival. */
+/** The keys that take their turns as one: the large jobs of a namespace, or its others. */
+export interface Flow {
+  namespace: string;
+  isLarge: boolean;
+}
+
+/** Waiting keys by priority. Within a priority the flows take turns, and each has its keys in order of arrival. */
 export interface PriorityQueue {
   /** A key that waits already keeps the higher of its two priorities. */
   push(key: Key, priority: number): void;
-  /** The next key of the highest priority; undefined when none waits, or only in these namespaces. */
-  shift(except?: ReadonlySet<string>): { key: Key; priority: number } | undefined;
+  /** The next key of the highest priority; undefined when none waits whose flow may start. */
+  shift(mayStart: (flow: Flow) => boolean): { key: Key; priority: number } | undefined;
   clear(): void;
-  /** How many keys of at least this priority wait. */
-  size(atLeast?: number): number;
+  size(): number;
+  /** Whether a key of this flow waits, with at least this priority. */
+  has(flow: Flow, atLeast?: number): boolean;
 }
 
 /** The keys of one priority. */
 interface Line {
   priority: number;
-  size: number;
-  /** In the order of their turns. */
-  namespaces: Map<string, Set<Key>>;
+  /** By idOf, in the order of their turns. */
+  flows: Map<string, QueuedFlow>;
 }
 
+interface QueuedFlow extends Flow {
+  line: Line;
+  keys: Set<Key>;
+}
+
+const idOf = ({ namespace, isLarge }: Flow): string => (isLarge ? `${namespace}/` : namespace);
+
 /** One line per priority. Maps and Sets keep the order of arrival, and remove from the middle at no cost. */
-export function createPriorityQueue(): PriorityQueue {
+export function createPriorityQueue(isLarge: (key: Key) => boolean): PriorityQueue {
   /** The highest priority first. There are few, and a line stays when it is empty. */
   const lines: Line[] = [];
-  const lineOf = new Map<Key, Line>();
+  const flowOf = new Map<Key, QueuedFlow>();
 
   function lineFor(priority: number): Line {
     const known = lines.find((line) => line.priority === priority);
     if (known !== undefined) return known;
-    const line: Line = { priority, size: 0, namespaces: new Map() };
+    const line: Line = { priority, flows: new Map() };
     lines.push(line);
     lines.sort((a, b) => b.priority - a.priority);
     return line;
   }
 
-  function remove(key: Key, namespace: string, line: Line): void {
-    const keys = line.namespaces.get(namespace);
-    keys?.delete(key);
-    if (keys?.size === 0) line.namespaces.delete(namespace);
-    line.size--;
-    lineOf.delete(key);
+  function remove(key: Key, flow: QueuedFlow): void {
+    flow.keys.delete(key);
+    if (flow.keys.size === 0) flow.line.flows.delete(idOf(flow));
+    flowOf.delete(key);
   }
 
   return {
     push(key, priority) {
-      const old = lineOf.get(key);
-      if (priority <= (old?.priority ?? -Infinity)) return;
-      const { namespace } = splitKey(key);
-      // A raised key goes to the end of its new line.
-      if (old !== undefined) remove(key, namespace, old);
-      const line = lineFor(priority);
-      line.namespaces.set(namespace, (line.namespaces.get(namespace) ?? new Set()).add(key));
-      line.size++;
-      lineOf.set(key, line);
+      const old = flowOf.get(key);
+      const own = { namespace: splitKey(key).namespace, isLarge: isLarge(key) };
+      const line = lineFor(Math.max(priority, old?.line.priority ?? -Infinity));
+      const flow = line.flows.get(idOf(own)) ?? { ...own, line, keys: new Set() };
+      if (flow === old) return;
+      // A key that is raised, or whose size has changed, goes to the end of its new flow.
+      if (old !== undefined) remove(key, old);
+      flow.keys.add(key);
+      line.flows.set(idOf(own), flow);
+      flowOf.set(key, flow);
     },
-    shift(except) {
-      for (const line of lines) {
-        for (const [namespace, keys] of line.namespaces) {
-          if (except?.has(namespace) === true) continue;
-          const [key = ""] = keys;
-          remove(key, namespace, line);
-          // The other namespaces have their turns first.
-          if (line.namespaces.size > 1 && line.namespaces.delete(namespace))
-            line.namespaces.set(namespace, keys);
-          return { key, priority: line.priority };
+    shift(mayStart) {
+      for (const { priority, flows } of lines) {
+        for (const [id, flow] of flows) {
+          if (!mayStart(flow)) continue;
+          const [key = ""] = flow.keys;
+          remove(key, flow);
+          // The other flows have their turns first.
+          if (flows.size > 1 && flows.delete(id)) flows.set(id, flow);
+          return { key, priority };
         }
       }
       return undefined;
     },
     clear() {
       lines.length = 0;
-      lineOf.clear();
+      flowOf.clear();
     },
-    size: (atLeast = -Infinity) =>
-      lines.reduce((sum, { priority, size }) => (priority >= atLeast ? sum + size : sum), 0),
+    size: () => flowOf.size,
+    has: (flow, atLeast = -Infinity) =>
+      lines.some(({ priority, flows }) => priority >= atLeast && flows.has(idOf(flow))),
   };
 }
 

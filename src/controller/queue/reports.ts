@@ -5,12 +5,13 @@ const WORKERS = 4;
 /** How often to check whether runs are still due. */
 const BUSY_CHECK_MS = 1_000;
 
-/** A queue for reports, which wait while runs are due. */
+/** A queue for reports, which wait while runs of their namespace are due. */
 export function createReports(
   o: QueueTime,
   on: {
     /** Runs are due and have to start first. */
-    busy(): boolean;
+    busy(namespace: string): boolean;
+    largeSizeOf?(key: Key): number;
     reconcile(key: Key): Promise<Outcome>;
     failed(key: Key, error: unknown): void;
   },
@@ -18,8 +19,8 @@ export function createReports(
   let cancelCheck: (() => void) | undefined;
 
   /** One check for all keys. Ten thousand that each came back to check would need all the time of this process. */
-  function isPaused(): boolean {
-    if (!on.busy()) return false;
+  function isPaused(namespace: string): boolean {
+    if (!on.busy(namespace)) return false;
     cancelCheck ??= o.timers.after(BUSY_CHECK_MS, () => {
       cancelCheck = undefined;
       queue.resume();
@@ -31,6 +32,7 @@ export function createReports(
     reconcile: on.reconcile,
     concurrency: WORKERS,
     isPaused,
+    largeSizeOf: on.largeSizeOf,
     hooks: {
       onOutcome(key, outcome) {
         if (outcome.kind === "retry") on.failed(key, outcome.error);

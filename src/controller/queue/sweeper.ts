@@ -7,6 +7,7 @@ import { burstMs, standByMs } from "../../domain/replicas/election.ts";
 import type { CorrectedClock, LocalClock } from "../clocks.ts";
 import type { Agenda } from "./agenda.ts";
 import { fairly } from "./priority-queue.ts";
+import { burstOf, type Burst } from "./burst.ts";
 
 /** Runs that are due first, then the rest of each launch, then what watches report, and last the work of other replicas. */
 export const PRIORITY = { due: 100, dueLater: 90, followUp: 20, watch: 10, standBy: 0 };
@@ -28,8 +29,8 @@ export interface Sweeper {
   beat(): void;
   /** The whole cluster is paused. The pause may end before the next pulse. */
   pauseSeen(): void;
-  /** How many runs were due at once, as long as their work lasts. At least 1. */
-  dueAtOnce(): number;
+  /** How many runs were due at once, as long as their work lasts. At least 1. With a key: see Burst. */
+  dueAtOnce(key?: Key): number;
   /** Time of the last pulse, local clock, ms. */
   beatAt(): number;
   /** The process was paused, so its caches are old. That ends with the second pulse after it, when the watches have caught up. */
@@ -99,7 +100,7 @@ interface SweeperParts {
 
 export function createSweeper(options: SweeperOptions, parts: SweeperParts): Sweeper {
   /** `at`: monotonic, ms. */
-  let burst = { size: 1, at: -Infinity };
+  let burst: Burst & { at: number } = { size: 1, sizeFor: () => 1, at: -Infinity };
   const isWithin = (times: number): boolean =>
     options.localClock.monotonic() - burst.at < times * burstMs(burst.size);
   let beatAt = options.localClock.now();
@@ -110,20 +111,21 @@ export function createSweeper(options: SweeperOptions, parts: SweeperParts): Swe
   /** Another replica ranks first for most keys, and starts their runs. This one looks at them when that should be over. */
   function sweep(keys: readonly string[]): void {
     if (keys.length === 0) return;
+    const due = burstOf(keys);
     // A few runs that become due during a burst do not end it.
     if (keys.length >= burst.size || !isWithin(1))
-      burst = { size: keys.length, at: options.localClock.monotonic() };
-    addDue([...fairly(keys)]);
+      burst = { ...due, at: options.localClock.monotonic() };
+    addDue([...fairly(keys)], due);
   }
 
   /** The first keys start while the others are still added. */
-  function addDue(keys: readonly Key[], from = 0): void {
+  function addDue(keys: readonly Key[], due: Burst, from = 0): void {
     const end = from + KEYS_AT_ONCE;
     for (const key of keys.slice(from, end)) {
       const rank = parts.rank(key);
-      parts.add(key, duePriority(rank), standByMs(rank, keys.length, options.rankDelayMs));
+      parts.add(key, duePriority(rank), standByMs(rank, due.sizeFor(key), options.rankDelayMs));
     }
-    if (end < keys.length) options.timers.after(0, () => addDue(keys, end));
+    if (end < keys.length) options.timers.after(0, () => addDue(keys, due, end));
   }
 
   return {
@@ -151,7 +153,10 @@ export function createSweeper(options: SweeperOptions, parts: SweeperParts): Swe
       }
     },
     pauseSeen: () => void (wasPaused = true),
-    dueAtOnce: () => (isWithin(WHOLE_LIFE) ? burst.size : 1),
+    dueAtOnce(key) {
+      if (!isWithin(WHOLE_LIFE)) return 1;
+      return key === undefined ? burst.size : burst.sizeFor(key);
+    },
     beatAt: () => beatAt,
     isCatchingUp: () => Math.max(gapMs, options.localClock.now() - beatAt) > PAUSED_MS,
   };

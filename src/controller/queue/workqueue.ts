@@ -1,10 +1,10 @@
-import { splitKey } from "../../api/names.ts";
 import type { Timers } from "../../base/clock.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { notify } from "../../base/notify.ts";
 import type { CorrectedClock } from "../clocks.ts";
-import { createPriorityQueue, type PriorityQueue } from "./priority-queue.ts";
+import { createPriorityQueue } from "./priority-queue.ts";
 import { createWakeups } from "./wakeups.ts";
+import { createShares, type ShareOptions } from "./shares.ts";
 
 /**
  * The work queue between watches and reconcile. It holds keys, never objects: however many events arrive for a key, one
@@ -16,8 +16,10 @@ export interface WorkQueue {
   add(key: string, priority?: number): void;
   /** Of several such calls for a key the earliest is kept, and a later one if it is more urgent. */
   addAfter(key: string, ms: number, priority?: number): void;
-  /** How many keys of at least this priority wait for their turn; costs nothing. */
-  waiting(atLeast?: number): number;
+  /** How many keys wait for their turn. */
+  waiting(): number;
+  /** Whether a key of this namespace waits, with at least this priority. */
+  hasWaiting(namespace: string, atLeast: number): boolean;
   /** For how long the oldest reconcile has run, or keys have waited while none began, ms. */
   stalledMs(): number;
   /** `isPaused` may have changed. */
@@ -45,12 +47,8 @@ export interface QueueTime {
   random: () => number;
 }
 
-export interface WorkQueueOptions {
+export interface WorkQueueOptions extends ShareOptions {
   reconcile(key: string): Promise<Outcome>;
-  /** How many keys are reconciled at the same time, at least 1. */
-  concurrency: number;
-  /** While this returns true, no key starts. */
-  isPaused?: () => boolean;
   hooks?: {
     /** A key is added, even if it waits already. */
     onAdd?(): void;
@@ -60,11 +58,6 @@ export interface WorkQueueOptions {
   };
 }
 
-/**
- * The largest share of the workers that one namespace may have, of those that the others leave. Its reconciles may all be slow. What
- * is left is for the others, whatever their priority.
- */
-const MOST_WORKERS = 0.75;
 /**
  * So many keys start in one turn of the event loop. Keys that need no answer of a server end at once, and thousands of them would
  * keep all answers waiting.
@@ -76,13 +69,14 @@ const STUCK_AFTER_MS = 60_000;
 export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue {
   const { correctedClock: clock, timers } = time;
   const { hooks = {} } = o;
-  const waiting = createPriorityQueue();
+  const waiting = createPriorityQueue((key) => (o.largeSizeOf?.(key) ?? 0) > 0);
   /** With the highest priority that was added for the key while it runs. */
   const running = new Map<string, number | undefined>();
   const retryMs = createBackoff(time);
   const stalls = createStalls(time, o, () => waiting.size() > 0);
   const wakeups = createWakeups({ clock, timers, wake: add });
   const startMore = createSoon(start);
+  const shares = createShares(time, o, waiting, startMore);
   let draining = false;
   let whenIdle: (() => void) | undefined;
 
@@ -102,7 +96,7 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
   function start(): number {
     for (let started = 0; ; started++) {
       const hasRoom = running.size < o.concurrency && !draining && waiting.size() > 0;
-      const next = hasRoom ? takeNext(o, waiting, running) : undefined;
+      const next = hasRoom ? waiting.shift(shares.mayStart) : undefined;
       if (next === undefined) return started;
       void run(next.key, next.priority);
     }
@@ -110,12 +104,13 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
 
   async function run(key: string, priority: number): Promise<void> {
     running.set(key, undefined);
-    const ended = stalls.began(key);
+    const [ended, leave] = [stalls.began(key), shares.began(key)];
     // In an async function, so that an error before the first await counts as well.
     const outcome = await (async () => o.reconcile(key))().catch(retry);
     const runMs = ended();
     const added = running.get(key);
     running.delete(key);
+    leave();
     const backoff = retryMs(key, outcome);
     const next = outcome.kind === "again" ? outcome : undefined;
     const againMs = next === undefined ? backoff : next.at - clock.now();
@@ -132,11 +127,14 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
     add,
     addAfter: (key, ms, priority = 0) => void (draining || wakeups.after(key, ms, priority)),
     waiting: waiting.size,
+    hasWaiting: (namespace, atLeast) =>
+      [false, true].some((isLarge) => waiting.has({ namespace, isLarge }, atLeast)),
     stalledMs: stalls.longestMs,
     resume: startMore,
     async drain(timeoutMs) {
       draining = true;
       wakeups.stop();
+      shares.stop();
       waiting.clear();
       if (running.size === 0) return [];
       const { promise, resolve } = Promise.withResolvers<void>();
@@ -164,25 +162,6 @@ function createSoon(start: () => number): () => void {
     startedInTurn = 0;
     setImmediate(run);
   };
-}
-
-function takeNext(
-  { isPaused, concurrency }: WorkQueueOptions,
-  waiting: PriorityQueue,
-  running: ReadonlyMap<string, unknown>,
-): { key: string; priority: number } | undefined {
-  if (isPaused?.() === true) return undefined;
-  if (running.size < MOST_WORKERS * concurrency) return waiting.shift();
-  return waiting.shift(greedyNamespaces([...running.keys()], concurrency));
-}
-
-/** The namespaces that have their share of the workers. */
-function greedyNamespaces(running: readonly string[], workers: number): Set<string> {
-  const byNamespace = Map.groupBy(running, (key) => splitKey(key).namespace);
-  const greedy = [...byNamespace].filter(
-    ([, { length }]) => length >= MOST_WORKERS * (workers - running.length + length),
-  );
-  return new Set(greedy.map(([namespace]) => namespace));
 }
 
 /** How long a key waits after a failure; undefined after a success. Exponential, with a random half. */

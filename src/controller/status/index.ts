@@ -1,4 +1,4 @@
-/** Reports on each LockedCronJob, in its status. They wait while runs are due. */
+/** Reports on each LockedCronJob, in its status. They wait while runs of its namespace are due. */
 import type { Key } from "../../api/names.ts";
 import type { Context } from "../context.ts";
 import type { JobState } from "../job-state.ts";
@@ -11,6 +11,7 @@ import { createLingeringPods } from "./lingering.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { RUN_MS } from "./timing.ts";
 import { createStatusWriter, type StatusExtensions, type WriterContext } from "./writer.ts";
+import { largeSizeOf } from "../caches/size.ts";
 
 /** An edit is answered soon, ms. */
 const EDIT_MS = 300;
@@ -41,8 +42,8 @@ export function createStatusReports(
     setbacks: Pick<Setbacks, "of" | "electionWait">;
     extensions?: StatusExtensions;
     /** Runs are due and have to start first, or a status would be made from old caches. */
-    busy(): boolean;
-    burstMs?(): number;
+    busy(namespace: string): boolean;
+    burstMs?(key: Key): number;
     keys(): Iterable<Key>;
   },
 ): StatusReports {
@@ -65,6 +66,7 @@ export function createStatusReports(
   });
   const queue = createReports(o, {
     busy: more.busy,
+    largeSizeOf: (key) => largeSizeOf(context.owners.cached(key)),
     reconcile,
     failed: (key, error) => o.hooks.statusFailed(key, error),
   });

@@ -75,11 +75,13 @@ export interface StatusWriterOptions {
   /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
   alarms: Pick<Agenda, "set" | "delete">;
   /** How much longer everything takes, because many runs are due at once, ms. */
-  burstMs?: (() => number) | undefined;
+  burstMs?: ((key: Key) => number) | undefined;
 }
 
 /** How long a replica waits for each rank before it, ms. */
 const STAND_BY_MS = 5_000;
+/** The priority of such a look. A replica that is behind with its own statuses would only repeat the writes of others. */
+const OF_OTHERS = -1;
 
 /** How long a status waits for the ledger to have the Job of a new run, ms. */
 const STARTING_MS = 2_000;
@@ -119,10 +121,11 @@ export function createStatusWriter(
       return again(now + STAND_BY_MS);
     }
     const rank = rankOf(context.replica, context.members.live(splitKey(key).namespace), key);
+    const standByMs = rank * (STAND_BY_MS + (options.burstMs?.(key) ?? 0));
     if (rank > 0) {
-      const at = lookAt.get(key) ?? now + lookAfterMs(options, rank);
+      const at = lookAt.get(key) ?? now + standByMs;
       lookAt.set(key, at);
-      if (now < at) return again(at);
+      if (now < at) return again(at, OF_OTHERS);
     }
     lookAt.delete(key);
     if (isLoading?.(key)) return again(now + STARTING_MS);
@@ -154,10 +157,10 @@ export function createStatusWriter(
     const patch = difference(owner.status ?? {}, status);
     let { metadata } = owner;
     if (patch !== undefined) {
-      const writeAt = turnAt(options, patch, facts, rank);
+      const writeAt = turnAt(patch, facts, standByMs);
       if (now < writeAt) {
         // Until the next look, more urgent news may come.
-        if (rank > 0) lookAt.set(key, Math.min(writeAt, now + lookAfterMs(options, rank)));
+        if (rank > 0) lookAt.set(key, Math.min(writeAt, now + standByMs));
         return again(Math.min(lookAt.get(key) ?? writeAt, reportAt));
       }
       // Our watch may be behind, and the run has started.
@@ -174,18 +177,10 @@ export function createStatusWriter(
   return { reconcile, standsBy: (key) => lookAt.has(key) };
 }
 
-const lookAfterMs = (options: StatusWriterOptions, rank: number): number =>
-  rank * (STAND_BY_MS + (options.burstMs?.() ?? 0));
-
 /** From when this rank writes the patch. The first replica has its time from when the news is due, however often the others look. */
-function turnAt(
-  options: StatusWriterOptions,
-  patch: object,
-  { owner, ledger, now }: StatusFacts,
-  rank: number,
-): number {
+function turnAt(patch: object, { owner, ledger, now }: StatusFacts, standByMs: number): number {
   const dueAt = newsDueAt(patch, owner.status ?? {}, ledger, now) ?? -Infinity;
-  return rank === 0 ? dueAt : dueAt + RUN_MS + lookAfterMs(options, rank);
+  return standByMs === 0 ? dueAt : dueAt + RUN_MS + standByMs;
 }
 
 const againAt = (at: number): Outcome => (at === Infinity ? done() : again(at));

@@ -89,7 +89,7 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
     return again(correctedClock.now() + pauseMs);
   }
 
-  const queue = createCronJobQueue(o, reconcile);
+  const queue = createCronJobQueue(o, parts.references, reconcile);
   return {
     changed: queue.add,
     async writeStatus(key) {

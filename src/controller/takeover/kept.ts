@@ -9,6 +9,7 @@ import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../../domain/ta
 import { imagesOf } from "../../domain/takeover/reference.ts";
 import { identityOf, keptMetadata } from "../caches/kept.ts";
 import { packed } from "../caches/templates.ts";
+import { sizeFacts } from "../caches/size.ts";
 
 /** The parser refuses a longer schedule, and so also its kept beginning. */
 const MAX_KEPT_SCHEDULE = MAX_EXPRESSION + 1;
@@ -39,7 +40,7 @@ export function keptOfCronJob(
   };
   const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);
   const lostHold = before && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
-  return lostHold ? { ...kept, lostHold } : kept;
+  return { ...kept, ...sizeFacts(metadata, kept.spec), ...(lostHold && { lostHold }) };
 }
 
 /** Whether it is to be taken over, and whether it has a hold. */

@@ -76,7 +76,7 @@ export function createLabelTakeovers(
     return again(now + AGAIN_MS);
   }
 
-  const queue = createCronJobQueue(o, reconcile);
+  const queue = createCronJobQueue(o, references, reconcile);
   return {
     changed: queue.add,
     start() {

@@ -117,14 +117,31 @@ function parseEvent<T extends KubeObject>(line: string): RawEvent<T> {
   throw badAnswer(`not a watch event: ${line.slice(0, 100)}`);
 }
 
-/** Returns the lines that a chunk completes. */
+const NEWLINE = 10;
+
+/** Returns the lines that a chunk completes. A decoder's stream mode would be slower. */
 function createLineReader(): (chunk: Uint8Array) => string[] {
   const decoder = new TextDecoder();
-  let rest = "";
+  const rest: Uint8Array[] = [];
   return (chunk) => {
-    const [first = "", ...others] = decoder.decode(chunk, { stream: true }).split("\n");
-    const lines = [rest + first, ...others];
-    rest = lines.pop() ?? "";
+    const lines: string[] = [];
+    let from = 0;
+    for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, from)) {
+      const last = chunk.subarray(from, end);
+      lines.push(decoder.decode(rest.length === 0 ? last : joined([...rest.splice(0), last])));
+      from = end + 1;
+    }
+    if (from < chunk.length) rest.push(chunk.subarray(from));
     return lines.filter((line) => line.trim() !== "");
   };
+}
+
+function joined(parts: readonly Uint8Array[]): Uint8Array {
+  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const part of parts) {
+    whole.set(part, at);
+    at += part.length;
+  }
+  return whole;
 }

@@ -1,0 +1,64 @@
+/** Which namespace may have one more worker of a work queue. */
+import { splitKey, type Key } from "../../api/names.ts";
+import type { Clock, Timers } from "../../base/clock.ts";
+import { createPacing } from "./pacing.ts";
+import type { Flow, PriorityQueue } from "./priority-queue.ts";
+
+export interface Shares {
+  mayStart(flow: Flow): boolean;
+  /** @returns what to call at the end of the reconcile */
+  began(key: Key): () => void;
+  stop(): void;
+}
+
+export interface ShareOptions {
+  /** How many keys are reconciled at the same time, at least 1. */
+  concurrency: number;
+  /** While this returns true, no key of the namespace starts. */
+  isPaused?: (namespace: string) => boolean;
+  /** The size of the key's objects if they are large, and else 0. */
+  largeSizeOf?: ((key: Key) => number) | undefined;
+}
+
+/**
+ * The largest share of the workers that one namespace may have, of those that the others leave. Its reconciles may all be slow. What
+ * is left is for the others, whatever their priority.
+ */
+const MOST_WORKERS = 0.75;
+
+/** @param onFree a flow may start that could not before */
+export function createShares(
+  time: { correctedClock: Pick<Clock, "monotonic">; timers: Timers },
+  { concurrency, isPaused, largeSizeOf }: ShareOptions,
+  waiting: Pick<PriorityQueue, "has">,
+  onFree: () => void,
+): Shares {
+  const pacing = createPacing(time.correctedClock, time.timers, onFree);
+  const workers = new Map<string, number>();
+  let free = concurrency;
+
+  function count(namespace: string, change: number): void {
+    const own = (workers.get(namespace) ?? 0) + change;
+    if (own === 0) workers.delete(namespace);
+    else workers.set(namespace, own);
+    free -= change;
+  }
+
+  return {
+    mayStart({ namespace, isLarge }) {
+      const own = workers.get(namespace) ?? 0;
+      if (own >= MOST_WORKERS * (free + own)) return false;
+      return !(isLarge && pacing.isWaiting(namespace)) && isPaused?.(namespace) !== true;
+    },
+    began(key) {
+      const [{ namespace }, size = 0] = [splitKey(key), largeSizeOf?.(key)];
+      const ended = size > 0 ? pacing.began(namespace, size) : undefined;
+      count(namespace, 1);
+      return () => {
+        count(namespace, -1);
+        ended?.(waiting.has({ namespace, isLarge: true }));
+      };
+    },
+    stop: pacing.stop,
+  };
+}
