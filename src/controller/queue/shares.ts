@@ -25,6 +25,13 @@ export interface ShareOptions {
  * is left is for the others, whatever their priority.
  */
 const MOST_WORKERS = 0.75;
+/**
+ * Its share of all workers while other namespaces have work, and the least that this comes to. Free workers alone do not help
+ * those: their requests would wait behind its own in the API server.
+ */
+const SHARED = { share: 0.25, least: 4 };
+/** A namespace counts as having work for so long after the start of a reconcile, ms. */
+const RECENT_MS = 2_000;
 
 /** @param onFree a flow may start that could not before */
 export function createShares(
@@ -35,7 +42,13 @@ export function createShares(
 ): Shares {
   const pacing = createPacing(time.correctedClock, time.timers, onFree);
   const workers = new Map<string, number>();
+  const shared = Math.max(SHARED.least, SHARED.share * concurrency);
   let free = concurrency;
+  /** The last two namespaces that have started a key; monotonic, ms. */
+  let latest: { namespace: string; at: number }[] = [];
+
+  const othersWork = (own: string): boolean =>
+    latest.some(({ namespace, at }) => namespace !== own && time.correctedClock.monotonic() - at < RECENT_MS);
 
   function count(namespace: string, change: number): void {
     const own = (workers.get(namespace) ?? 0) + change;
@@ -48,12 +61,15 @@ export function createShares(
     mayStart({ namespace, isLarge }) {
       const own = workers.get(namespace) ?? 0;
       if (own >= MOST_WORKERS * (free + own)) return false;
+      if (own >= shared && othersWork(namespace)) return false;
       return !(isLarge && pacing.isWaiting(namespace)) && isPaused?.(namespace) !== true;
     },
     began(key) {
       const [{ namespace }, size = 0] = [splitKey(key), largeSizeOf?.(key)];
       const ended = size > 0 ? pacing.began(namespace, size) : undefined;
       count(namespace, 1);
+      const other = latest.filter((one) => one.namespace !== namespace).slice(0, 1);
+      latest = [{ namespace, at: time.correctedClock.monotonic() }, ...other];
       return () => {
         count(namespace, -1);
         ended?.(waiting.has({ namespace, isLarge: true }));

@@ -46,6 +46,18 @@ describe("a pulse", () => {
     expect(sweeper.beatAt()).toBe(time.clock.now());
   });
 
+  it("replaces a dead replica as fast beside the burst of another namespace", async () => {
+    const { time, agenda, beat, sweeper, later } = aSweeper();
+    for (let i = 0; i < 1_000; i++) agenda.set(`crowd/${i}`, time.clock.now() + 1_000);
+    agenda.set("team/billing", time.clock.now() + 1_000);
+    await beat(1_000);
+    expect(later.slice(0, 2)).toEqual([
+      ["crowd/0", 5_050, PRIORITY.dueLater],
+      ["team/billing", 55, PRIORITY.dueLater],
+    ]);
+    expect(["crowd/0", "team/billing"].map(sweeper.dueAtOnce)).toEqual([1_001, 2]);
+  });
+
   it("finds it at its time, also when a wrong clock is set right before", async () => {
     const { time, agenda, beat, state } = aSweeper();
     state.skewMs = 20_000;

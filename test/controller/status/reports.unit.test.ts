@@ -32,6 +32,9 @@ it("looks at no LockedCronJob while runs are due, however many wait for their re
   });
   const keys = Array.from({ length: 100 }, (_, i) => `team/${i}`);
   for (const key of keys) reports.ran(key);
+  await time.pass(2_000);
+  // The queue has asked for their sizes.
+  expect(looks.splice(0)).toEqual(keys);
   await time.pass(10_000);
   expect([looks, time.pendingTimers()]).toEqual([[], 1]);
   busy = false;
