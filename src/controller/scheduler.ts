@@ -87,6 +87,7 @@ export function createScheduler(
     correctedClock,
     members,
     takeOverAfterMs: options.takeOverAfterMs,
+    wroteAt: caches.ledgers.wroteAt,
     // A POST follows its claim at once, also in a burst.
     burstMs: (key, { runId }) => (jobOf(caches.jobs.cached(key), runId) ? burstNowMs(key) : 0),
   });

@@ -12,9 +12,10 @@ import type { LedgerRecord, Ledgers } from "../interfaces.ts";
 import type { MarkBook, Version } from "../marks/book.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
 import { contentsOf, emptyObject, isCopy, isCorrupt, withLedger, withOriginal } from "./object.ts";
+import { createWriters, type Writers } from "./writers.ts";
 
-/** We wrote all of it: the server need not decode it again to find unknown fields. */
-const LEAN_PUT = { priority: "high", fieldValidation: "Ignore" } as const;
+/** We wrote all of it: the server need not decode it again to find unknown fields, or send it back. */
+const LEAN_PUT = { priority: "high", fieldValidation: "Ignore", metadataOnly: true } as const;
 
 interface CachedLedger extends LedgerRecord {
   /** Without its contents, if they could be read: to keep them twice would need much memory. */
@@ -24,6 +25,7 @@ interface CachedLedger extends LedgerRecord {
 export interface LedgerStore
   extends
     Ledgers,
+ Pick<Writers, "wroteAt">,
     Pick<RecordStore<LedgerRecord>, "all" | "version" | "observe" | "observeDeleted"> {
   last(key: Key): (Version & { uid: string }) | undefined;
 }
@@ -40,6 +42,7 @@ export function createLedgerStore(o: {
   const lasts = new Map<Key, Version & { uid: string }>();
   /** The uid of the newest object that the watch has told of. */
   const watched = new Map<Key, string>();
+  const writers = createWriters(o.correctedClock);
   const type = resources.ledgers;
   const store = createRecordStore<CachedLedger>({
     client: o.client,
@@ -55,6 +58,7 @@ export function createLedgerStore(o: {
       const next = { uid, generation, ledger: contents.ledger };
       o.marks?.replaced(key, last, next);
       lasts.set(key, next);
+ writers.note(contents.ledger);
     },
     onDeleted(key, object) {
       const last = lasts.get(key);
@@ -70,7 +74,8 @@ export function createLedgerStore(o: {
 
   function put(object: StoredRecord): Promise<CachedLedger> {
     const body = { ...object, metadata: { ...object.metadata, ...UNTRACKED } };
-    return store.written(o.client.update(type, body, LEAN_PUT));
+    const answer = o.client.update(type, body, LEAN_PUT);
+    return store.written(answer.then((written) => ({ ...object, ...written })));
   }
 
   return {
@@ -80,6 +85,7 @@ export function createLedgerStore(o: {
       watched.set(keyOf(namespace, name), uid);
       store.observe(object);
     },
+    wroteAt: writers.wroteAt,
     isWatched: (key, uid) => watched.get(key) === uid,
     last: (key) => lasts.get(key),
     forget(key) {

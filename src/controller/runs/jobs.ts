@@ -26,6 +26,7 @@ export interface JobStore extends Omit<Jobs, "podEnds"> {
 
 /** Saves the API server work on each launch: no second decoding to find unknown fields, no spec in the answer. */
 const LEAN_POST = { priority: "high", fieldValidation: "Ignore", metadataOnly: true } as const;
+const LEAN_PATCH = { fieldValidation: "Ignore" } as const;
 
 const wouldCreate = (client: KubeClient, job: Job): Promise<boolean> =>
   client.create(resources.jobs, job, { ...LEAN_POST, dryRun: true }).then(
@@ -62,7 +63,7 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
   ): Promise<void> {
     const body = { ...change, metadata: { uid, ...change.metadata } };
     try {
-      const patched = await o.client.patch(jobs, { namespace, name }, { type, body });
+      const patched = await o.client.patch(jobs, { namespace, name }, { type, body }, LEAN_PATCH);
       cache.learn(patched);
       // ORDER: forget it at once. The watch may have reported its end before this answer came, and reports nothing more. The
       // Job would count as running for ever.

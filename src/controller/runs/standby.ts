@@ -7,6 +7,7 @@ import type { Attempt, Run } from "../../domain/ledger/ledger.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { Members } from "../interfaces.ts";
 import type { JobState } from "../job-state.ts";
+import { backlogMs } from "../../domain/replicas/election.ts";
 
 export interface StandBy {
   /**
@@ -48,6 +49,8 @@ export function createStandBy(o: {
   takeOverAfterMs: number;
   /** More patience for this run, ms: a replica that has to start a thousand runs records them late. */
   burstMs?: (key: string, run: Run) => number;
+  /** See Writers. */
+  wroteAt?: (process: string) => number | undefined;
 }): StandBy {
   const runs = o.jobState.whileWorkRemains<Map<string, SeenRun>>();
   const requests = o.jobState.whileWorkRemains<Map<string, Seen>>();
@@ -71,7 +74,10 @@ export function createStandBy(o: {
       // Its Job may have been recorded by this replica, so that is no sign of life.
       if (seen.overdue === attemptOf(run) && pauseMs === 0) return 0;
       const dead = ["dead", "past"].includes(o.members.stateOf(by));
-      const patienceMs = standByMs + (dead ? 0 : o.takeOverAfterMs + (o.burstMs?.(key, run) ?? 0));
+      const burstMs = o.burstMs?.(key, run) ?? 0;
+      // In a burst, its time counts from its last write to any ledger: a replica that steps in would meet its writes.
+      const busyMs = Math.min(Math.max(0, (o.wroteAt?.(by) ?? seen.at) - seen.at), backlogMs(burstMs));
+      const patienceMs = standByMs + (dead ? 0 : o.takeOverAfterMs + burstMs + busyMs);
       const now = o.correctedClock.now();
       const leftMs = seen.at + pauseMs + (isOwn ? 0 : patienceMs) - o.correctedClock.monotonic();
       if (leftMs <= 0) seen.overdue = attemptOf(run);

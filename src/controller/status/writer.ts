@@ -7,7 +7,7 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { rankOf } from "../../domain/replicas/election.ts";
+import { rankOf, backlogMs } from "../../domain/replicas/election.ts";
 import { calendarHealth } from "../../domain/status/calendar-health.ts";
 import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
 import {
@@ -87,6 +87,7 @@ const OF_OTHERS = -1;
 const STARTING_MS = 2_000;
 /** After this time the status is written all the same, ms. */
 const STARTING_MOST_MS = 30_000;
+const ENDING_MOST_MS = 10_000;
 
 /** While a LockedCronJob stands still, its last error may change, ms. */
 const STILL_MS = 15_000;
@@ -121,14 +122,15 @@ export function createStatusWriter(
       return again(now + STAND_BY_MS);
     }
     const rank = rankOf(context.replica, context.members.live(splitKey(key).namespace), key);
-    const standByMs = rank * (STAND_BY_MS + (options.burstMs?.(key) ?? 0));
+    const burstMs = options.burstMs?.(key) ?? 0;
+    const standByMs = rank * (STAND_BY_MS + backlogMs(burstMs));
     if (rank > 0) {
       const at = lookAt.get(key) ?? now + standByMs;
       lookAt.set(key, at);
       if (now < at) return again(at, OF_OTHERS);
     }
     lookAt.delete(key);
-    if (isLoading?.(key)) return again(now + STARTING_MS);
+    if (isLoading?.(key) || isEnding(context, key, now, burstMs)) return again(now + STARTING_MS);
     const told = rank > 0 ? verdictInStatus(asked) : undefined;
     const template = told ?? (await options.templates.verdict(key, asked));
     await options.pods.look(key);
@@ -246,6 +248,16 @@ function isStarting(ledger: Ledger | undefined, jobs: readonly JobView[], now: n
     ({ runId, jobUID }) =>
       jobUID === undefined && now - (jobOf(jobs, runId)?.createdAt ?? -Infinity) < STARTING_MOST_MS,
   );
+}
+
+/** In a burst, a Job has just ended, and the ledger will have that in a moment. A look before then would list its pods in vain. */
+function isEnding({ ledgers, jobs }: WriterContext, key: Key, now: number, burstMs: number): boolean {
+  const { contents } = ledgers.cached(key) ?? {};
+  if (contents?.state !== "present") return false;
+  return contents.ledger.runs.some(({ runId }) => {
+    const ageMs = now - (jobOf(jobs.cached(key), runId)?.finishedAt ?? Infinity);
+    return ageMs >= 0 && ageMs < Math.min(4 * burstMs, ENDING_MOST_MS);
+  });
 }
 
 /** @returns the metadata of the new version; undefined when the object is gone */

@@ -29,6 +29,9 @@ export function burstMs(dueAtOnce: number): number {
   return Math.min((dueAtOnce - 1) * BURST_MS_PER_RUN, BURST_MAX_MS);
 }
 
+/** Until the starts and ends of short runs are recorded, after launches that may take so long, ms. */
+export const backlogMs = (launchesMs: number): number => Math.min(8 * launchesMs, BURST_MAX_MS);
+
 /** However many runs are due. Some have a deadline of seconds. */
 const STAND_BY_MAX_MS = 5_000;
 

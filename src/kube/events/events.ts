@@ -34,7 +34,7 @@ export interface EventRecorderOptions {
 const REPEAT_INTERVAL_MS = 1000;
 const MAX_TRIES = 3;
 const RETRY_MS = 1000;
-const LOW = { priority: "low" } as const;
+const LOW = { priority: "low", fieldValidation: "Ignore", metadataOnly: true } as const;
 
 export function createEventRecorder(options: EventRecorderOptions): EventRecorder {
   const { client, component, instance, onDropped } = options;
