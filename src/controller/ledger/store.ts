@@ -25,7 +25,7 @@ interface CachedLedger extends LedgerRecord {
 export interface LedgerStore
   extends
     Ledgers,
- Pick<Writers, "wroteAt">,
+    Pick<Writers, "wroteAt">,
     Pick<RecordStore<LedgerRecord>, "all" | "version" | "observe" | "observeDeleted"> {
   last(key: Key): (Version & { uid: string }) | undefined;
 }
@@ -58,7 +58,7 @@ export function createLedgerStore(o: {
       const next = { uid, generation, ledger: contents.ledger };
       o.marks?.replaced(key, last, next);
       lasts.set(key, next);
- writers.note(contents.ledger);
+      writers.note(contents.ledger);
     },
     onDeleted(key, object) {
       const last = lasts.get(key);

@@ -48,7 +48,9 @@ export function createShares(
   let latest: { namespace: string; at: number }[] = [];
 
   const othersWork = (own: string): boolean =>
-    latest.some(({ namespace, at }) => namespace !== own && time.correctedClock.monotonic() - at < RECENT_MS);
+    latest.some(
+      ({ namespace, at }) => namespace !== own && time.correctedClock.monotonic() - at < RECENT_MS,
+    );
 
   function count(namespace: string, change: number): void {
     const own = (workers.get(namespace) ?? 0) + change;

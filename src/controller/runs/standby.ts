@@ -76,7 +76,10 @@ export function createStandBy(o: {
       const dead = ["dead", "past"].includes(o.members.stateOf(by));
       const burstMs = o.burstMs?.(key, run) ?? 0;
       // In a burst, its time counts from its last write to any ledger: a replica that steps in would meet its writes.
-      const busyMs = Math.min(Math.max(0, (o.wroteAt?.(by) ?? seen.at) - seen.at), backlogMs(burstMs));
+      const busyMs = Math.min(
+        Math.max(0, (o.wroteAt?.(by) ?? seen.at) - seen.at),
+        backlogMs(burstMs),
+      );
       const patienceMs = standByMs + (dead ? 0 : o.takeOverAfterMs + burstMs + busyMs);
       const now = o.correctedClock.now();
       const leftMs = seen.at + pauseMs + (isOwn ? 0 : patienceMs) - o.correctedClock.monotonic();

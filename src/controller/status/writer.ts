@@ -251,7 +251,12 @@ function isStarting(ledger: Ledger | undefined, jobs: readonly JobView[], now: n
 }
 
 /** In a burst, a Job has just ended, and the ledger will have that in a moment. A look before then would list its pods in vain. */
-function isEnding({ ledgers, jobs }: WriterContext, key: Key, now: number, burstMs: number): boolean {
+function isEnding(
+  { ledgers, jobs }: WriterContext,
+  key: Key,
+  now: number,
+  burstMs: number,
+): boolean {
   const { contents } = ledgers.cached(key) ?? {};
   if (contents?.state !== "present") return false;
   return contents.ledger.runs.some(({ runId }) => {

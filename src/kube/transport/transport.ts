@@ -92,7 +92,9 @@ export function createTransport(options: TransportOptions): Transport {
   }
 
   async function login(request: TransportRequest, deadline: number): Promise<Credentials> {
-    const found = await before(credentials.current(), "credentials", request, deadline);
+    const found =
+      credentials.fresh() ??
+      (await before(credentials.current(), "credentials", request, deadline));
     if (disposed) throw noAnswer("Aborted", "this client is closed", "rejected");
     return found;
   }

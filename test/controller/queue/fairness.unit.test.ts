@@ -62,7 +62,10 @@ describe("large jobs", () => {
 
   it("are known as such when they grow while they wait", async () => {
     let size = 0;
-    const { queue, started } = setUp(held().reconcile, { concurrency: 16, largeSizeOf: () => size });
+    const { queue, started } = setUp(held().reconcile, {
+      concurrency: 16,
+      largeSizeOf: () => size,
+    });
     for (size of [0, 262_144]) for (const key of ["a/1", "a/2"]) queue.add(key);
     await settle();
     expect([started, queue.waiting()]).toEqual([["a/1"], 1]);
@@ -91,8 +94,8 @@ it("reports wait only for the due runs of their own namespace", async () => {
 });
 
 it("a burst lasts for a namespace until the turn of its last run", () => {
-  const keys = Object.entries({ many: 1_000, some: 10, same: 10, one: 1 }).flatMap(([name, length]) =>
-    Array.from({ length }, (_, i) => `${name}/${i}`),
+  const keys = Object.entries({ many: 1_000, some: 10, same: 10, one: 1 }).flatMap(
+    ([name, length]) => Array.from({ length }, (_, i) => `${name}/${i}`),
   );
   const names = ["many", "some", "same", "one", "absent"];
   expect(names.map((name) => burstOf(keys).sizeFor(`${name}/0`))).toEqual([1_021, 31, 31, 4, 4]);

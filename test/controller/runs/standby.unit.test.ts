@@ -4,8 +4,9 @@ import { createJobState } from "../../../src/controller/job-state.ts";
 import type { Members } from "../../../src/controller/interfaces.ts";
 import { burstMs } from "../../../src/domain/replicas/election.ts";
 import { createStandBy } from "../../../src/controller/runs/standby.ts";
-import { anAttempt, aRun } from "../../../tools/samples/objects.ts";
+import { anAttempt, aRun, aDecision, aLedger } from "../../../tools/samples/objects.ts";
 import { manualTime } from "../manual-time.ts";
+import { createWriters } from "../../../src/controller/ledger/writers.ts";
 
 const KEY = "team/report";
 const TAKE_OVER_MS = 2_000;
@@ -13,7 +14,9 @@ const TAKE_OVER_MS = 2_000;
 function setUp(state: ReturnType<Members["stateOf"]> = "alive", burst?: () => number) {
   const time = manualTime(0);
   const jobState = createJobState();
+  const writers = createWriters(time.clock);
   const standBy = createStandBy({
+    wroteAt: writers.wroteAt,
     jobState,
     process: "me/1",
     correctedClock: time.correctedClock,
@@ -21,10 +24,35 @@ function setUp(state: ReturnType<Members["stateOf"]> = "alive", burst?: () => nu
     takeOverAfterMs: TAKE_OVER_MS,
     ...(burst === undefined ? {} : { burstMs: burst }),
   });
-  return { time, standBy, jobState };
+  return { time, standBy, jobState, writers };
 }
 
 const theirs = aRun({ attempts: [anAttempt({ by: "other/1" })] });
+
+describe("a replica that has not recorded its Job", () => {
+  const claim = aLedger({ runs: [theirs] });
+  const decided = (fields: object) => aLedger({ decisions: [aDecision(fields)] });
+
+  it.each([
+    ["gets more time in a burst while it claims other runs", 1_000, claim, 2_500, 5_500],
+    ["or records them", 1_000, decided({ replica: "other" }), 2_500, 5_500],
+    [
+      "but not for what a standby records",
+      1_000,
+      decided({ replica: "other", recordedBy: "me" }),
+      2_500,
+      3_000,
+    ],
+    ["and not without an end", 1_000, claim, 60_000, 11_000],
+    ["gets no more time outside a burst", 0, claim, 1_500, 2_000],
+  ])("%s", async (_, burst, ledger, afterMs, oursAt) => {
+    const { time, standBy, writers } = setUp("alive", () => burst);
+    standBy.oursAt(KEY, theirs, 0);
+    await time.pass(afterMs);
+    writers.note(ledger);
+    expect(standBy.oursAt(KEY, theirs, 0)).toBe(oursAt);
+  });
+});
 
 describe("what is asked for", () => {
   it("is known from when it was first looked at; something newer of its kind counts anew", async () => {

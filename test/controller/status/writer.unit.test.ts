@@ -21,6 +21,7 @@ import {
   aRun,
   at,
   NOON,
+  aStartedRun,
 } from "../../../tools/samples/objects.ts";
 import { manualTime } from "../manual-time.ts";
 
@@ -46,6 +47,7 @@ function setUp(
     jobs?: JobView[];
     /** Of each calendar. */
     days?: string;
+    burstMs?: number;
     fails?: () => Promise<never>;
   } = {},
 ) {
@@ -84,6 +86,7 @@ function setUp(
       },
       {
         jobState: createJobState(),
+        burstMs: () => o.burstMs ?? 0,
         client: aClient({
           async patch(_: unknown, key: unknown, { body }: { body: object }, options: unknown) {
             const { metadata, status } = body as Pick<LockedCronJob, "metadata"> & {
@@ -113,6 +116,21 @@ function setUp(
 }
 
 describe("the first in line", () => {
+  it.each([
+    ["waits in a burst for the ledger to have the end of a Job", 2_000, 7_000, 0],
+    ["does not wait for that end for ever", 20_000, 10_000, 1],
+    ["does not wait for it outside a burst", 0, 0, 1],
+  ])("%s", async (_, burstMs, ageMs, count) => {
+    const jobs = [aJobView({ outcome: "Complete", finishedAt: NOON - ageMs })];
+    const { writes, writerOf } = setUp({
+      ledger: aLedger({ runs: [aStartedRun()] }),
+      jobs,
+      burstMs,
+    });
+    await writerOf(first).reconcile(KEY);
+    expect(writes).toHaveLength(count);
+  });
+
   it("writes the status at once, of this very object, after everything that is urgent", async () => {
     const { writes, steps, writerOf } = setUp({
       ledger: aLedger({ token: 4, lastLaunched: NOON }),
@@ -289,7 +307,7 @@ describe("the second", () => {
   it("steps in when the first does not write", async () => {
     const { time, writes, writerOf } = setUp();
     const writer = writerOf(second);
-    expect(await writer.reconcile(KEY)).toEqual({ kind: "again", at: NOON + 5_000 });
+    expect(await writer.reconcile(KEY)).toEqual({ kind: "again", at: NOON + 5_000, priority: -1 });
     await time.pass(5_000);
     expect(await writer.reconcile(KEY)).toEqual({ kind: "done" });
     expect(writes.map((w) => w.by)).toEqual([second]);
@@ -311,7 +329,7 @@ describe("the second", () => {
     await writer.reconcile(KEY);
     await time.pass(5_000);
     await writer.reconcile(KEY);
-    expect(await writer.reconcile(KEY)).toEqual({ kind: "again", at: NOON + 10_000 });
+    expect(await writer.reconcile(KEY)).toEqual({ kind: "again", at: NOON + 10_000, priority: -1 });
   });
 
   it("does not write over the first when it has another tz database, as in a rolling update", async () => {
