@@ -76,7 +76,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-ui bench-lock ## all of them, one after the other (about two hours; results in bench/out)
+bench: bench-schedule bench-calendars bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-full-hour bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-ui bench-lock ## all but bench-compare, one after the other (about two hours; results in bench/out)
 
 .PHONY: bench-whole-life
 bench-whole-life: setup ## the main benchmark: what a run costs over its whole life, beside CronJob (bench/out/whole-life.json)
@@ -85,6 +85,14 @@ bench-whole-life: setup ## the main benchmark: what a run costs over its whole l
 .PHONY: bench-burst
 bench-burst: setup ## the last of 1,000 runs that are due at once, beside CronJob (bench/out/burst.json)
 	@node bench/burst.ts $(BENCH)
+
+.PHONY: bench-full-hour
+bench-full-hour: setup ## until 300 hourly jobs have their pods, beside CronJob, with the controller manager's defaults (bench/out/full-hour.json)
+	@node bench/full-hour.ts $(BENCH)
+
+.PHONY: bench-compare
+bench-compare: setup ## what a run costs with the working tree and with HEAD, to a few percent: [BENCH="--builds COMMIT,."]
+	@node bench/compare.ts $(BENCH)
 
 .PHONY: bench-tick
 bench-tick: setup ## from the scheduled time to the Job of one run, also when a replica dies (bench/out/tick.json)
@@ -103,7 +111,7 @@ bench-ui: setup ## the first view of the web UI, local and in the cluster, and t
 	@node bench/ui.ts $(BENCH)
 
 .PHONY: bench-fair
-bench-fair: setup ## how late a run is while another namespace has 10,000 due runs or broken objects (bench/out/fair.json)
+bench-fair: setup ## how late a run is while another namespace has huge, due or broken jobs (bench/out/fair.json)
 	@node bench/fair.ts $(BENCH)
 
 .PHONY: bench-migrate

@@ -1,7 +1,7 @@
 /**
  * Many runs that are due at once: how late the last Job is. The Jobs are suspended, so that no pods disturb.
  *
- *   node bench/burst.ts [--n 1000] [--order native,ours,…] [--heap MB] [--profile]
+ *   node bench/burst.ts [--n 1000] [--order native,ours,…] [--heap MB] [--build COMMIT] [--profile]
  *
  * Prints the figures and writes bench/out/burst.json. docs/performance.md has the method.
  */
@@ -11,11 +11,11 @@ import { UNTRACKED } from "../src/controller/caches/untracked.ts";
 import { resources } from "../src/kube/kinds.ts";
 import { memoryMb } from "../tools/lab/limits.ts";
 import { measureCpu } from "./lib/cpu.ts";
-import { createPlainJob, cron, KINDS, type Kind } from "./lib/cron.ts";
-import { inParallel, nextMinute, until, watchJobs } from "./lib/jobs.ts";
+import { createPlainJob, cron } from "./lib/cron.ts";
+import { inParallel, until, watchJobs } from "./lib/jobs.ts";
 import { say, writeResult } from "./lib/out.ts";
 import { countRequests, type Requests } from "./lib/requests.ts";
-import { meanOf, orderOf, settled, textOf } from "./lib/round.ts";
+import { meanOf, orderOf, textOf } from "./lib/round.ts";
 import {
   processesOf,
   scaleReplicas,
@@ -24,6 +24,7 @@ import {
   withoutRateLimit,
 } from "./lib/setup.ts";
 import { quantile, round } from "./lib/stats.ts";
+import { dueTogether } from "./lib/due.ts";
 
 /**
  * CronJob without its rate limit and with its defaults. Three new replicas, and the same with ten times the runs. One client that
@@ -47,7 +48,7 @@ interface Round {
 /** Everything is ready for so many runs. */
 interface Due {
   at: number;
-  begin?(): Promise<void>;
+  begin(): Promise<void>;
 }
 
 const { values: flags } = parseArgs({
@@ -55,37 +56,23 @@ const { values: flags } = parseArgs({
     n: { type: "string", default: "1000" },
     order: {
       type: "string",
-      default: "native,ours,client,ours,native,native,ours,client,defaults",
+      default: "native,ours,ours,native,native,ours,ours,native,native,ours,client",
     },
+    build: { type: "string" },
     heap: { type: "string" },
     profile: { type: "boolean", default: false },
   },
 });
 const order = orderOf(flags.order, CONTENDERS);
-/** To create an object, and for the operator to write its ledger and its first status, ms. */
-const SET_UP_MS = { native: 12, ours: 45 };
 /** A contender that needs longer for each run has failed, ms. */
 const MOST_MS = 300;
 
 await using s = await setUp({
+  replicas: 0,
+  build: flags.build,
   profile: flags.profile,
   ...(flags.heap !== undefined && { heapMb: Number(flags.heap) }),
 });
-
-async function schedule(kind: Kind, namespace: string, n: number): Promise<Due> {
-  const leadMs = 5_000 + n * SET_UP_MS[kind];
-  // A CronJob knows no seconds.
-  const at = kind === "ours" ? Math.ceil((Date.now() + leadMs) / 1000) * 1000 : nextMinute(leadMs);
-  const date = new Date(at);
-  const second = kind === "ours" ? `${date.getUTCSeconds()} ` : "";
-  const hourly = `${second}${date.getUTCMinutes()} * * * *`;
-  await inParallel(n, 16, (i) =>
-    s.client.create(KINDS[kind], cron(kind, `job-${i}`, namespace, hourly)),
-  );
-  if (kind === "ours") await settled(s, namespace);
-  if (Date.now() > at - 2_000) throw new Error("the set-up was too slow: raise SET_UP_MS");
-  return { at };
-}
 
 async function plainClient(namespace: string, n: number): Promise<Due> {
   // As long as a ledger with some past runs.
@@ -112,9 +99,10 @@ async function play(contender: Contender, namespace: string): Promise<Round> {
   await scaleReplicas(s, kind === "ours" ? 3 : 0);
   await s.cluster.kubectl(["create", "namespace", namespace]);
   const jobs = await watchJobs(s.client, namespace);
-  const { at, begin } = await (contender === "client"
-    ? plainClient(namespace, runs)
-    : schedule(kind, namespace, runs));
+  const { at, begin } =
+    contender === "client"
+      ? await plainClient(namespace, runs)
+      : { at: await dueTogether(s, kind, namespace, runs, cron), begin: undefined };
   await until(at - 2_000);
   const requests = await countRequests(s.cluster);
   await until(at - 500);

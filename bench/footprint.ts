@@ -118,7 +118,7 @@ await inParallel(n, 16, async (i) => {
   await create(object);
 });
 if (flags.history) await addHistory(s);
-await Promise.all([...s.replicas.keys()].map(s.start));
+await Promise.all([...s.replicas.keys()].map((name) => s.start(name)));
 await settled(s);
 
 const begun = performance.now();

@@ -41,7 +41,7 @@ export function running(
   namespace: string,
   schedule: string,
   runFor: string,
-): KubeObject {
+): KubeObject & { spec: object } {
   const { template } = JOB_TEMPLATE.spec;
   const metadata = { ...template.metadata, annotations: { [RUN_FOR]: runFor } };
   const jobTemplate = {
@@ -50,7 +50,7 @@ export function running(
   };
   const object = cron(kind, name, namespace, schedule);
   const policies = { concurrencyPolicy: "Forbid", successfulJobsHistoryLimit: 1 };
-  return { ...object, spec: { ...object.spec, ...policies, jobTemplate } } as KubeObject;
+  return { ...object, spec: { ...object.spec, ...policies, jobTemplate } };
 }
 
 /** @returns creates a LockedCronJob with the ledger that the operator would write, so that ten thousand are there soon */

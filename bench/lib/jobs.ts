@@ -15,6 +15,7 @@ export interface Seen {
 export async function watchJobs(
   client: KubeClient,
   namespace?: string,
+  onSeen?: (job: Seen) => void,
 ): Promise<{ seen: Seen[]; stop(): Promise<void> }> {
   const seen: Seen[] = [];
   const known = new Set<string>();
@@ -29,7 +30,14 @@ export async function watchJobs(
       const number = Number(metadata.name.slice(dash + 1));
       // Names count minutes (8 digits until 2160) or seconds (10 digits).
       const tick = number * (number < 1e9 ? 60_000 : 1_000);
-      seen.push({ name: metadata.name, owner: metadata.name.slice(0, dash), tick, at: Date.now() });
+      const job = {
+        name: metadata.name,
+        owner: metadata.name.slice(0, dash),
+        tick,
+        at: Date.now(),
+      };
+      seen.push(job);
+      onSeen?.(job);
     },
   });
   reflector.start();

@@ -1,4 +1,5 @@
 import type { ControlPlaneCluster } from "../../tools/cluster/types.ts";
+import { sum } from "./stats.ts";
 
 /** By verb, resource and code, such as "POST jobs 409" or "PATCH cronjobs/status 200". Dry runs have "dry" in front. */
 export type Requests = Record<string, number>;
@@ -29,4 +30,28 @@ export async function countRequests(
         .map(([kind, count]) => [kind, count - (before[kind] ?? 0)] as const)
         .filter(([, count]) => count > 0),
     );
+}
+
+/** The sum of the series whose lines begin so. */
+async function sumOf(cluster: ControlPlaneCluster, start: RegExp): Promise<number> {
+  const lines = (await cluster.kubectl(["get", "--raw", "/metrics"])).split("\n");
+  const values = lines.filter((line) => start.test(line)).map((line) => line.split(" ").at(-1));
+  if (values.length === 0) throw new Error(`the API server has no metric ${start.source}`);
+  return sum(values.map(Number));
+}
+
+/** By the API server since its start. Unlike its CPU time, this does not depend on the load of the machine. */
+export const allocatedBytes = (cluster: ControlPlaneCluster): Promise<number> =>
+  sumOf(cluster, /^go_memstats_alloc_bytes_total /);
+
+/** The mean time that a request of a service account has spent in the queues of API Priority and Fairness, ms. */
+export async function meanQueueMs(cluster: ControlPlaneCluster): Promise<number> {
+  const of = (part: string): Promise<number> =>
+    sumOf(
+      cluster,
+      new RegExp(
+        `^apiserver_flowcontrol_request_wait_duration_seconds_${part}.*"service-accounts"`,
+      ),
+    );
+  return (1000 * (await of("sum"))) / (await of("count"));
 }

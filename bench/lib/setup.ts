@@ -10,10 +10,11 @@ import { writeKubeconfig } from "../../tools/cluster/kubeconfig.ts";
 import useBundle from "../../tools/lab/bundle.ts";
 import type { Faults } from "../../tools/lab/faults.ts";
 import { heapFlags } from "../../tools/lab/limits.ts";
-import { startReplica, type Replica } from "../../tools/lab/replica.ts";
+import { startReplica, type Replica, type ReplicaOptions } from "../../tools/lab/replica.ts";
 import { startRedis, type RedisServer } from "../../tools/redis/server.ts";
 import { clientFor } from "./jobs.ts";
 import { OUT } from "./out.ts";
+import { programOf } from "./builds.ts";
 
 export interface Setup extends AsyncDisposable {
   cluster: ControlPlaneCluster;
@@ -24,12 +25,12 @@ export interface Setup extends AsyncDisposable {
   nodeOptions: string;
   redis: RedisServer[];
   replicas: Map<string, Replica>;
-  start(name: string): Promise<Replica>;
+  start(name: string, how?: Partial<ReplicaOptions>): Promise<Replica>;
   /** With `profile`, writes bench/out/NAME.pprof for `go tool pprof`, from now on for so long. */
   profileApiServer(name: string, ms: number): void;
 }
 
-const NAMES = ["replica-a", "replica-b", "replica-c"];
+export const REPLICA_NAMES = ["replica-a", "replica-b", "replica-c"];
 
 export interface SetupOptions {
   /** "simulated": Jobs run and end, on nodes that kwok plays. */
@@ -38,6 +39,10 @@ export interface SetupOptions {
   heapMb?: number;
   /** Each replica writes a CPU profile into bench/out when it ends. Chrome and VS Code open these files. */
   profile?: boolean;
+  /** So many are started. Default: all three. */
+  replicas?: number;
+  /** See programOf. Default: the working tree. */
+  build?: string | undefined;
   faults?: Faults;
   /** Of each replica. */
   flags?: readonly string[];
@@ -54,6 +59,7 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
   mkdirSync(OUT, { recursive: true });
   const nodeOptions = [
     heapFlags(heapMb),
+    process.env["NODE_OPTIONS"] ?? "",
     ...(profile ? [`--cpu-prof --cpu-prof-dir=${fileURLToPath(OUT)}`] : []),
   ].join(" ");
   const cluster: ControlPlaneCluster = await startCluster({
@@ -68,6 +74,8 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
   await cluster.kubectl(["apply", "-f", new URL("../../crds/", import.meta.url).pathname]);
   const kubeconfig = await kubeconfigOfOperator(cluster);
   const redis = await Promise.all(Array.from({ length: 5 }, () => startRedis()));
+  const program =
+    options.build === undefined ? undefined : await programOf(options.build, cluster.dir);
   const replicas = new Map<string, Replica>();
   const config = (): KubeConfig => {
     const loaded = new KubeConfig();
@@ -75,7 +83,7 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
     return loaded;
   };
   const client = clientFor(config);
-  const start = async (name: string): Promise<Replica> => {
+  const start: Setup["start"] = async (name, how) => {
     const replica = await startReplica({
       name,
       kubeconfig,
@@ -83,12 +91,14 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
       flags,
       env: { NODE_OPTIONS: nodeOptions },
       ...(faults && { faults }),
+      ...(program !== undefined && { program }),
+      ...how,
     });
     replicas.set(name, replica);
     await replica.ready();
     return replica;
   };
-  await Promise.all(NAMES.map(start));
+  await Promise.all(REPLICA_NAMES.slice(0, options.replicas).map((name) => start(name)));
   return {
     cluster,
     client,
@@ -118,7 +128,7 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
 /** Starts or stops replicas, until so many run. */
 export async function scaleReplicas({ replicas, start }: Setup, count: number): Promise<void> {
   await Promise.all(
-    NAMES.map(async (name, i) => {
+    REPLICA_NAMES.map(async (name, i) => {
       if (i >= count) await replicas.get(name)?.stop();
       else if (replicas.get(name)?.alive() !== true) await start(name);
     }),

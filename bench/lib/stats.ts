@@ -7,3 +7,5 @@ export function quantile(values: readonly number[], p: number): number {
 export function round(value: number, decimals = 1): number {
   return Math.round(value * 10 ** decimals) / 10 ** decimals;
 }
+
+export const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);

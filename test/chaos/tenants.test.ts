@@ -39,6 +39,7 @@ import {
   openWorld,
   useWorld,
 } from "./world.ts";
+import { createHugeObjects } from "../../tools/lab/huge.ts";
 
 const world = useWorld();
 const ROLES = ["view", "edit", "admin"];
@@ -168,13 +169,8 @@ it("an editor who forges Jobs and a Lease does not hold up the runs of another n
   expect(await victim.violationsAtEnd()).toEqual([]);
 });
 
-function withVariable(
-  namespace: string,
-  name: string,
-  value: string,
-  schedule?: string,
-): LockedCronJob {
-  const object = manifest(namespace, name, schedule === undefined ? {} : { schedule });
+function withVariable(namespace: string, name: string, value: string): LockedCronJob {
+  const object = manifest(namespace, name);
   const [container] = object.spec.jobTemplate!.spec.template.spec.containers;
   container!.env = [{ name: "DATA", value }];
   return object;
@@ -208,36 +204,7 @@ itInAll(
     await using editor = await tenant("edit", evil.namespace, separate);
     const { namespace } = evil;
     const names: string[] = [];
-    // One such character makes the whole text take two bytes for each.
-    const text = (length: number, n: number): string => `€${n}`.padEnd(length, "x");
-    for (let n = 0; n < 300; n++) {
-      const annotations = {
-        [LOCK_TERMS_ANNOTATION]: text(120_000, n),
-        "lockedcron.io/x": text(120_000, n),
-      };
-      const own = withVariable(namespace, `own-${n}`, text(255_000, n), NEVER);
-      own.metadata.annotations = annotations;
-      const words = Array.from({ length: 32 }, (_, i) => `${n} ${i}`.padEnd(128, "x"));
-      own.spec.excludes = Array.from({ length: 8 }, () => ({
-        calendar: "none",
-        only: words,
-        except: words,
-      }));
-      await editor.create(resources.lockedCronJobs, own);
-      const { jobTemplate } = withVariable(namespace, "x", text(700_000, n)).spec;
-      const metadata = { namespace, name: `native-${n}`, annotations };
-      const spec = { schedule: "0 0 29 2 *", suspend: true, jobTemplate };
-      await editor.create(resources.cronJobs, { metadata, spec } as never);
-      const reference = {
-        metadata: { namespace, name: metadata.name },
-        spec: { cronJobRef: { name: metadata.name } },
-      };
-      await editor.create(resources.lockedCronJobs, reference as never);
-      const job = { ...manifest(namespace, "x").spec.jobTemplate!.spec, suspend: true };
-      const labelled = { ...metadata, labels: { [NAME_LABEL]: `own-${n}` } };
-      await editor.create(resources.jobs, { metadata: labelled, spec: job } as never);
-      names.push(own.metadata.name, metadata.name);
-    }
+    for (let n = 0; n < 300; n++) names.push(...(await createHugeObjects(editor, namespace, n)));
     const env = { NODE_OPTIONS: heapFlags() };
     const replica = await victim.replica("a", { watch: [victim.namespace, namespace], env });
     await victim.create("billing");

@@ -1,0 +1,53 @@
+/** The namespaces that bench/fair.ts puts beside a small job. Their Jobs are suspended, so that no pods disturb. */
+import type { LockedCronJob } from "../../src/api/types.ts";
+import { emptyObject } from "../../src/controller/ledger/object.ts";
+import type { KubeClient, KubeObject } from "../../src/kube/index.ts";
+import { resources } from "../../src/kube/kinds.ts";
+import { createHugeObjects, wideText } from "../../tools/lab/huge.ts";
+import { creatorFor, cron, KINDS } from "./cron.ts";
+
+export const NEIGHBOUR = "neighbour";
+
+export interface Neighbour {
+  count: number;
+  /** To create one of them, and for the replicas to read it, ms. Without it, none has a run, and the load begins with the replicas. */
+  leadMs?: number;
+  create(client: KubeClient, i: number, schedule: string): Promise<unknown>;
+}
+
+/** Of a newer release. */
+const UNREADABLE = { token: 0, contents: '{"version":99}' };
+
+function withContainer(i: number, schedule: string, fields: object): KubeObject {
+  const object = cron("ours", `job-${i}`, NEIGHBOUR, schedule);
+  Object.assign(object.spec.jobTemplate.spec.template.spec.containers[0] ?? {}, fields);
+  return object;
+}
+
+/** In turn: a schedule that is not valid, a template that the API server refuses, a ledger that no replica can read. */
+async function createBroken(client: KubeClient, i: number, schedule: string): Promise<void> {
+  const volumeMounts = [{ name: "missing", mountPath: "/missing" }];
+  if (i % 3 === 0) return creatorFor(client)(withContainer(i, "@every 9999999h", {}));
+  if (i % 3 === 1) return creatorFor(client)(withContainer(i, schedule, { volumeMounts }));
+  const owner = (await client.create(KINDS.ours, withContainer(i, schedule, {}))) as LockedCronJob;
+  await client.create(resources.ledgers, { ...emptyObject(owner), spec: UNREADABLE });
+}
+
+export const NEIGHBOURS = {
+  none: { count: 0, leadMs: 0, create: () => Promise.resolve() },
+  huge: { count: 300, create: (client, i) => createHugeObjects(client, NEIGHBOUR, i) },
+  "huge-due": {
+    count: 300,
+    leadMs: 100,
+    create: (client, i, schedule) =>
+      creatorFor(client)(
+        withContainer(i, schedule, { env: [{ name: "DATA", value: wideText(255_000, i) }] }),
+      ),
+  },
+  due: {
+    count: 10_000,
+    leadMs: 14,
+    create: (client, i, schedule) => creatorFor(client)(withContainer(i, schedule, {})),
+  },
+  broken: { count: 10_000, leadMs: 14, create: createBroken },
+} satisfies Record<string, Neighbour>;
