@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
 import type { Kept } from "../../domain/history/object.ts";
-import { addRuns, DAY_COLUMNS } from "../../domain/history/history.ts";
+import { DAY_COLUMNS } from "../../domain/history/history.ts";
 import {
   COLUMNS,
   OUTCOMES,
@@ -20,21 +20,12 @@ import { here, otherRuns } from "../../client/view/fleet.ts";
 import { changesText, requesterText } from "../../client/view/requested.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { historyIn } from "../../kube/history.ts";
-import { resources } from "../../kube/kinds.ts";
-import {
-  withCluster,
-  find,
-  ledgers,
-  lockedCronJobs,
-  table,
-  type Named,
-} from "../cluster/cluster.ts";
+import { withCluster, lockedCronJobs, table, type Named } from "../cluster/cluster.ts";
 import { quote, type Mistake, type Call, type CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
-import { flagsNote, commandFor } from "../../client/reader.ts";
-import { ownLedger } from "../../client/cluster.ts";
+import { flagsNote } from "../../client/reader.ts";
+import { readKept, requireRecords } from "../../client/records.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
-import { hasReason } from "../../kube/errors.ts";
 
 export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
@@ -99,31 +90,17 @@ In a fleet, each cluster has only its own runs.`,
   }),
 };
 
-/** The newest runs are in the ledger. The History object gets them later. */
-export async function historyOf(named: Named): Promise<Kept & Seen> {
-  const { client, namespace, name } = named;
-  // ORDER: each is at least as new as the one before. So no request and no run is between two of them.
+export async function historyOf({ client, namespace, name }: Named): Promise<Kept & Seen> {
   const object = withReference(await client.get(lockedCronJobs, { namespace, name }));
-  const ledger = ownLedger(object, await find(named, ledgers));
-  const kept = await historyIn(await find(named, resources.histories));
-  return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
+  return readKept(client, object, historyIn);
 }
 
 /** @param why for people who may not read the history */
-export async function recordsOf(
+export function recordsOf(
   named: Named,
   why = "retry needs the history, to see whether the run has succeeded",
 ): Promise<Records> {
-  const { object, ledger, runs } = await historyOf(named).catch((error: unknown) => {
-    if (!hasReason(error, "Forbidden")) throw error;
-    throw new Error(`${error.message}. ${why}. Ask for the role view`, { cause: error });
-  });
-  if (ledger === undefined) {
-    throw new Error(
-      `the operator has no record of its runs. See ${commandFor(object.metadata, "status")}`,
-    );
-  }
-  return { object, ledger, past: runsOfLines(runs) };
+  return requireRecords(historyOf(named), why);
 }
 
 /** A time, or the start of a day in UTC; NaN for another text. */

@@ -3,7 +3,7 @@
  * happens later is in the ledger, which the page watches.
  */
 import { signal, type ReadonlySignal, type Signal } from "@preact/signals";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
 import { readHistory, type Kept } from "../../domain/history/object.ts";
 import { BATCH, type Past } from "../../domain/history/past-run.ts";
 import { systemTimers } from "../../base/clock.ts";
@@ -31,7 +31,7 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
     await new Promise((resolve) => setTimeout(resolve));
     const list = client.list(resources.histories, { namespace, fieldSelector });
     // A person without this right sees what the ledger and the status have.
-    return readHistory((await undefinedIfForbidden(list))?.items[0], unpack);
+    return historyIn((await undefinedIfForbidden(list))?.items[0]);
   }
 
   /** Until it succeeds, because no view asks again after a failure. */
@@ -64,7 +64,10 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
 export const bytesOf = (base64: string): Uint8Array<ArrayBuffer> =>
   Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
 
-export async function unpack(packed: string): Promise<string> {
+export const historyIn = (object: HistoryObject | undefined): Promise<Kept> =>
+  readHistory(object, unpack);
+
+async function unpack(packed: string): Promise<string> {
   const unzipped = new Blob([bytesOf(packed)])
     .stream()
     .pipeThrough(new DecompressionStream("gzip"));

@@ -1,0 +1,43 @@
+/** Reads the ledger and the history of a job from the API server. */
+import type { HistoryObject, LockedCronJob } from "../api/types.ts";
+import { addRuns } from "../domain/history/history.ts";
+import type { Kept } from "../domain/history/object.ts";
+import { runsOfLines } from "../domain/history/past-run.ts";
+import { hasReason } from "../kube/errors.ts";
+import { resources } from "../kube/kinds.ts";
+import type { KubeClient } from "../kube/verbs.ts";
+import { ownLedger } from "./cluster.ts";
+import { commandFor } from "./reader.ts";
+import type { Records } from "./view/may-have-run.ts";
+import type { Seen } from "./view/runs.ts";
+
+/**
+ * The newest runs are in the ledger. The History object gets them later.
+ * @param historyIn Node and browsers unpack that object in different ways
+ */
+export async function readKept(
+  client: KubeClient,
+  object: LockedCronJob,
+  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
+): Promise<Kept & Seen> {
+  const { namespace, name } = object.metadata;
+  const selection = { namespace, fieldSelector: `metadata.name=${name}` };
+  // ORDER: object, ledger, history. Each is at least as new as the one before, so no request and no run is between two of them.
+  const ledger = ownLedger(object, (await client.list(resources.ledgers, selection)).items[0]);
+  const kept = await historyIn((await client.list(resources.histories, selection)).items[0]);
+  return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
+}
+
+/** For a request that cannot be checked without them. @param why for people who may not read them */
+export async function requireRecords(reading: Promise<Kept & Seen>, why: string): Promise<Records> {
+  const { object, ledger, runs } = await reading.catch((error: unknown) => {
+    if (!hasReason(error, "Forbidden")) throw error;
+    throw new Error(`${error.message}. ${why}. Ask for the role view`, { cause: error });
+  });
+  if (ledger === undefined) {
+    throw new Error(
+      `the operator has no record of the runs of ${object.metadata.name}. See ${commandFor(object.metadata, "status")}`,
+    );
+  }
+  return { object, ledger, past: runsOfLines(runs) };
+}
