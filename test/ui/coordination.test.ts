@@ -11,7 +11,7 @@ import {
   type SpecChange,
 } from "../../tools/lab/lab.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { planRerun } from "../../src/ui/pipeline/rerun.ts";
+import { planRerun, requestRerun } from "../../src/ui/pipeline/rerun.ts";
 import { readRecords } from "../../src/ui/pipeline/records.ts";
 import { until } from "../../tools/until.ts";
 import { operatorIn } from "../crd/operated.ts";
@@ -263,4 +263,32 @@ itInAll("names the failed job that a plan leaves out", async () => {
   const { past } = await readRecords(site.admin, object);
   const wanted = { object, tick: past[0]?.tick ?? NaN, isRetry: true, id: "one" };
   expect((await planRerun(site.admin, wanted, Date.now())).obstacles).toEqual(["d-load"]);
+});
+
+itInAll("a repair that has failed too can be repeated while a later job still waits", async () => {
+  const object = await create("e-load", {
+    schedule: `@at ${rfc3339(Date.now() + 5_000)}`,
+    job: { activeDeadlineSeconds: 1 },
+  });
+  const follower = await create("e-wait", { after: [{ name: "e-load", waitSeconds: 3_600 }] });
+  for (const failures of [1, 2]) {
+    const { status } = await until(
+      "the run has failed",
+      () => site.admin.get(resources.lockedCronJobs, object.metadata),
+      (load) => load.status?.consecutiveFailures === failures,
+    );
+    await until(
+      "the later job waits for a repair",
+      () => site.admin.get(resources.lockedCronJobs, follower.metadata),
+      (later) => later.status?.waiting?.[0]?.reason === "UpstreamFailed",
+    );
+    const wanted = {
+      object,
+      tick: Date.parse(status?.lastScheduleTime ?? ""),
+      isRetry: true,
+      id: `e${failures}`,
+    };
+    const plan = await planRerun(site.admin, wanted, Date.now());
+    expect(await requestRerun(site.admin, plan, Date.now())).toContain("are requested");
+  }
 });

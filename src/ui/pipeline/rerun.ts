@@ -71,13 +71,10 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
   const { namespace, name } = wanted.object.metadata;
   const { items } = await client.list(resources.lockedCronJobs, { namespace });
   const objects = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  const known = new Map<string, Records>();
   async function recordsOf(job: string): Promise<Records> {
     const object = objects.find(({ metadata }) => metadata.name === job);
     if (object === undefined) throw new Refusal(`${job} was deleted`);
-    const records = known.get(job) ?? (await readRecords(client, withReference(object)));
-    known.set(job, records);
-    return records;
+    return readRecords(client, withReference(object));
   }
   const first = await recordsOf(name);
   // Without a change, the first job has its request already.
@@ -100,7 +97,10 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
   return { ...wanted, id: backfill.id, stages, waiting, obstacles };
 }
 
-/** Its scheduled run still waits, and no old success could start it. It may then start before the last request, and the plan still holds. */
+/**
+ * Its scheduled run still waits, and no old success could start it. It may then start before the last request, and the plan still holds.
+ * The operator would not repeat that run for a request. But if the repair fails too, the request stays open, and the next plan is refused.
+ */
 function startsByItself(
   { records: { object, ledger }, times, upstream }: Stage,
   all: readonly Stage[],
