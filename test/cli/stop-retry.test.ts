@@ -50,6 +50,26 @@ describe("retry", () => {
   const failed = over(1, "Failed");
   const triggered = over(2, "Failed", { job: triggeredJob("report", "x") });
 
+  it("takes from the ledger how far the backfill of a job with inherited times is", () => {
+    const retryAt = (cursor: number) => {
+      const records = seen({
+        spec: { after: [{ name: "load" }] },
+        annotations: backfillOf(1, 2),
+        ledger: { backfill: { id: "old", cursor: hour(cursor) } },
+        past: [failed],
+      });
+      delete records.object.spec.schedule;
+      Object.assign(records.object.status, {
+        resolvedSchedules: [{ schedule: "0 * * * *" }],
+        waiting: [{ source: "Backfill", request: "old", job: "j1", scheduledTime: at(hour(1)) }],
+      });
+      return retryRequested(records, { id: "a" }, NOW).text;
+    };
+    expect(retryAt(0)).toContain("is requested already");
+    expect(() => retryAt(1)).toThrow(`has still to start the run of ${at(hour(2))}`);
+    expect(retryAt(2)).toContain(`retry requested for the run of ${at(hour(1))}`);
+  });
+
   it("does not replace a backfill that waits for the end of a suspension", () => {
     const scene = { spec: { suspend: true }, ledger: { lastTick: hour(1) }, past: [failed] };
     expect(() => retry({ ...scene, annotations: backfillOf(2, 4) })).toThrow(

@@ -49,13 +49,8 @@ export function openBackfill({ object, ledger }: Seen, now = 0): OpenBackfill | 
   const backfill = backfillOf(object);
   if (backfill?.ok !== true) return undefined;
   const { id, from, to } = backfill.value;
-  if (timesFrom(object.spec) !== undefined) {
-    const { scheduledTime, job } =
-      object.status?.waiting?.findLast(({ request }) => request === id) ?? {};
-    return job === undefined
-      ? undefined
-      : { ...backfill.value, next: parseTime(scheduledTime), job };
-  }
+  if (timesFrom(object.spec) !== undefined)
+    return openInFollower({ object, ledger }, backfill.value);
   const { backfill: told, lastScheduleTime } = object.status ?? {};
   const ofStatus = told?.id === id ? parseTime(told.cursor) : undefined;
   const cursor = ledger === undefined ? ofStatus : cursorOf(ledger, id);
@@ -69,6 +64,18 @@ export function openBackfill({ object, ledger }: Seen, now = 0): OpenBackfill | 
   if (next > Math.min(to, Math.max(decided, now))) return undefined;
   const job = manualJobName(object.metadata.name, { id, kind: "backfill" }, next);
   return { ...backfill.value, next, job };
+}
+
+/** Only the status tells whether a range has inherited times left. The ledger may have passed the one that it names. */
+function openInFollower({ object, ledger }: Seen, backfill: Backfill): OpenBackfill | undefined {
+  const { id, to } = backfill;
+  const wait = object.status?.waiting?.findLast(({ request }) => request === id);
+  const cursor = (ledger && cursorOf(ledger, id)) ?? -Infinity;
+  if (wait?.job === undefined || cursor >= to) return undefined;
+  const told = parseTime(wait.scheduledTime);
+  const next = told > cursor ? told : (writtenTimes(object)?.next(cursor) ?? told);
+  const job = manualJobName(object.metadata.name, { id, kind: "backfill" }, next);
+  return next > to ? undefined : { ...backfill, next, job };
 }
 
 /** The fields that give its times. Of a job that has them from spec.after, only the status tells, and only the expressions. */
