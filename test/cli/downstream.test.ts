@@ -2,14 +2,16 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempDisposable, writeFile } from "node:fs/promises";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, it } from "vitest";
 import { BACKFILL_ANNOTATION } from "../../src/api/names.ts";
+import { addPast } from "../../src/domain/history/past-run.ts";
 import { serializeLedger } from "../../src/domain/ledger/json.ts";
+import { manualJobName } from "../../src/domain/manual/manual.ts";
 import { aLedger, aLockedCronJob, at } from "../../tools/samples/objects.ts";
 
 const MAIN = join(import.meta.dirname, "../../src/cli/main.ts");
@@ -27,21 +29,35 @@ const JOBS = [
 ];
 
 /** Runs `backfill load`. The ledgers have the old backfill at `cursor`. */
-async function backfill(flags: string[], { cursor = hour(2), hangsUp = false } = {}) {
+function backfill(flags: string[], { cursor = hour(2), hangsUp = false } = {}) {
   const contents = serializeLedger(aLedger({ backfill: { id: "old", cursor } }));
   const ledger = { metadata: { name: "load" }, spec: { contents } };
+  const words = ["backfill", "load", "--from", at(hour(5)), "--to", at(hour(5)), ...flags];
+  return run(
+    words,
+    (plural) => (plural === "lockedcronjobs" ? JOBS : plural === "ledgers" ? [ledger] : []),
+    hangsUp,
+  );
+}
+
+/** @param patch the body of a PATCH */
+type ItemsOf = (plural?: string, patch?: string) => { metadata: { name: string } }[];
+
+async function run(words: string[], itemsOf: ItemsOf, hangsUp = false) {
   const requests: string[] = [];
-  await using server = createServer(({ method, url = "" }, response) => {
+  await using server = createServer((request, response) => void answer(request, response));
+  async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { method, url = "" } = request;
     const path = /\/namespaces\/team\/([^?]*)/.exec(url)?.[1] ?? "";
     const [plural, name] = path.split("/");
     requests.push(`${method} ${path}`);
     if (hangsUp && method === "PATCH") child.kill("SIGHUP");
-    const items = plural === "lockedcronjobs" ? JOBS : plural === "ledgers" ? [ledger] : [];
+    const items = itemsOf(plural, method === "PATCH" ? await text(request) : undefined);
     const one = items.find(({ metadata }) => metadata.name === name) ?? items[0];
     const body = name === undefined ? { metadata: { resourceVersion: "1" }, items } : one;
     response.writeHead(body ? 200 : 404, { "content-type": "application/json" });
     response.end(JSON.stringify(body ?? { kind: "Status", code: 404, reason: "NotFound" }));
-  });
+  }
   await once(server.listen(0, "127.0.0.1"), "listening");
   const cluster = { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
   await using folder = await mkdtempDisposable(join(tmpdir(), "downstream-"));
@@ -55,8 +71,7 @@ async function backfill(flags: string[], { cursor = hour(2), hangsUp = false } =
       contexts: [{ name: "a", context: { cluster: "a", user: "a", namespace: "team" } }],
     }),
   );
-  const argv = [MAIN, "backfill", "load", "--from", at(hour(5)), "--to", at(hour(5)), ...flags];
-  const child = spawn(process.execPath, argv, { env: { KUBECONFIG } });
+  const child = spawn(process.execPath, [MAIN, ...words], { env: { KUBECONFIG } });
   const [error, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
   const patched = requests.filter((one) => one.startsWith("PATCH")).map((one) => one.split("/")[1]);
   return { code, error, requests, patched };
@@ -84,4 +99,27 @@ it.each([
   const { code, requests } = await backfill(["--dry-run", ...flags]);
   const reads = requests.flatMap((one) => /^GET lockedcronjobs(.*)/.exec(one)?.[1] ?? []);
   expect({ code, reads }).toEqual({ code: 0, reads: paths });
+});
+
+it("retry --wait follows a job with inherited times whose status does not show the request", async () => {
+  const object = { ...aLockedCronJob({}, { name: "mail" }), spec: timeless };
+  const ended = { tick: hour(1), reason: "", replica: "a" };
+  let past = addPast(undefined, { ...ended, outcome: "Failed", job: "mail-1" });
+  let looks = 0;
+  const result = await run(["retry", "mail", "--wait"], (plural, patch) => {
+    if (patch !== undefined) Object.assign(object.metadata, JSON.parse(patch).metadata);
+    const asked = object.metadata.annotations?.[BACKFILL_ANNOTATION];
+    // The History is the last thing that a look reads.
+    if (plural === "histories" && asked !== undefined && looks++ === 0) {
+      const job = manualJobName("mail", { kind: "backfill", id: JSON.parse(asked).id }, hour(1));
+      past = addPast(past, { ...ended, outcome: "Succeeded", job });
+    }
+    const ledger = {
+      metadata: { name: "mail" },
+      spec: { contents: serializeLedger(aLedger({ past })) },
+    };
+    return plural === "lockedcronjobs" ? [object] : plural === "ledgers" ? [ledger] : [];
+  });
+  expect(result.error).not.toContain("cancelled");
+  expect({ code: result.code, looks }).toEqual({ code: 0, looks: 2 });
 });

@@ -9,6 +9,8 @@ import { awaitsStop } from "../../client/view/presence.ts";
 import { whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { openBackfill, openRuns } from "../../client/view/runs.ts";
 import { readSeen } from "../../client/cluster.ts";
+import { isTaken, singleRequests } from "../../domain/ledger/requests-done.ts";
+import { manualJobName } from "../../domain/manual/manual.ts";
 import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
@@ -70,11 +72,13 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
 
 /** How often to look whether the run has ended, ms. */
 const LOOK_MS = 1_000;
+/** Of a job with inherited times, only the status shows that a request waits. It gets so many looks for that. */
+const STATUS_LOOKS = 30;
 
 /** @returns 0 when it succeeded */
 async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<ExitCode> {
   let told: string | undefined;
-  for (;;) {
+  for (let looks = 1; ; looks++) {
     const records = await recordsOf(named);
     const { object, past } = records;
     const run = past.findLast((one) => one.job === job);
@@ -87,7 +91,15 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
       return 1;
     }
     const isActive = openRuns(records).some((one) => one.job === job);
-    if (!isActive && openBackfill(records)?.job !== job) {
+    const isOpen = isActive || openBackfill(records)?.job === job;
+    if (!isOpen && isUntaken(records, job, tick)) {
+      if (looks >= STATUS_LOOKS) {
+        io.error(
+          `Job ${job} has not started: the operator has not taken the request. See ${commandFor(object.metadata, "status")}\n`,
+        );
+        return 1;
+      }
+    } else if (!isOpen) {
       const { reason } = run ?? past.findLast((one) => one.tick === tick) ?? {};
       const isCancelled =
         run === undefined ? !hasBegun(records, tick) : reason === Reason.BackfillCancelled;
@@ -100,6 +112,15 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
     told = why;
     await sleep(LOOK_MS);
   }
+}
+
+/** The annotation asks for this Job, and the ledger knows nothing of it. */
+function isUntaken({ object, ledger }: Records, job: string, tick: number): boolean {
+  return singleRequests(object).some(
+    (request) =>
+      manualJobName(object.metadata.name, request, tick) === job &&
+      !isTaken(object, ledger, request),
+  );
 }
 
 function failureOf({ object, ledger }: Records, job: string, reason: string): string {
