@@ -1,8 +1,9 @@
 /** From the link of an alert to the repeated run, on a phone. The test ends each pod as its kubelet would. */
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, inject, it } from "vitest";
-import { NAME_LABEL } from "../../src/api/names.ts";
+import { keyOf, NAME_LABEL } from "../../src/api/names.ts";
 import { rfc3339 } from "../../src/base/text.ts";
+import { historyIn, objectWith } from "../../src/kube/history.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { openCluster } from "../../tools/cluster/cluster.ts";
 import { manifest } from "../../tools/lab/lab.ts";
@@ -170,4 +171,25 @@ it("a run that may have finished is repeated only after a check, and without a n
   const said = await page.locator(".why").innerText();
   expect(said).toContain("waits for its pod to start");
   expect(said).not.toContain("has run for");
+});
+
+it("an open page shows the lines that are kept after it has read the history", async () => {
+  const job = {
+    key: keyOf(SPACE, "late"),
+    schedule: "0 0 * * *",
+    minutes: 1,
+    spec: { suspend: true },
+  };
+  const { metadata } = await site.admin.create(resources.lockedCronJobs, objectOfSample(job));
+  await writePast(site.admin, job, [
+    { tick: Date.parse("2026-01-01"), outcome: "Failed", job: "late-1", reason: "", replica: "a" },
+  ]);
+  await using page = await pages.open(`/jobs/${SPACE}/late`);
+  await page.getByText("The log is gone").waitFor();
+  const before = await site.admin.get(resources.histories, metadata);
+  const logs = [{ job: "late-1", container: "main", text: "disk is full" }];
+  const kept = { ...(await historyIn(before)), logs };
+  await site.admin.update(resources.histories, await objectWith(kept, job.key, undefined, before));
+  const lines = page.getByRole("region", { name: "Last lines of container main" });
+  expect(await lines.textContent()).toContain("disk is full");
 });

@@ -10,11 +10,11 @@ import { useCluster } from "../cluster/cluster.ts";
 import { Command } from "../parts/command.tsx";
 import { exitText } from "../parts/exit.ts";
 import type { Run, State } from "../runs/runs.ts";
-import { useRecords } from "../runs/use-runs.ts";
 import { downloadLog } from "./download.ts";
 import { Lines } from "./lines.tsx";
 import { logCommand, firstShown, idOf, mainOf, nameOf } from "./sources.ts";
 import { addLines, EMPTY } from "./tail.ts";
+import { useKeptLogs } from "./use-kept-logs.ts";
 import type { WatchedJob } from "./watch-job.ts";
 
 interface LogProps {
@@ -140,7 +140,7 @@ function NoLog({ object, job, run: { state }, watched }: LogProps) {
 }
 
 function KeptLog({ object, job, state }: { object: LockedCronJob; job: string; state: State }) {
-  const logs = useRecords(object).history?.logs ?? [];
+  const logs = useKeptLogs(object);
   const kept = logs.find((log) => log.job === job && log.container !== "");
   const tail = useMemo(() => addLines(EMPTY, kept?.text.split("\n") ?? []), [kept?.text]);
   if (kept === undefined) {
