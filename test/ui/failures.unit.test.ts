@@ -121,8 +121,11 @@ describe("a run that lacks another job leads", () => {
     expect(causes(job([B], missed), all)).toEqual(["Missed"]);
   });
 
-  it("to an earlier time of the period only with require: All", () => {
-    const all = { a: job([], run("Failed", { job: "a-1", tick: NOON - HOUR }), run("Succeeded")) };
+  it("to the first failure of its period only with require: All", () => {
+    const failed = [1, 0.5, 0.25].map((hours, i) =>
+      run("Failed", { job: `a-${i}`, tick: NOON - hours * HOUR }),
+    );
+    const all = { a: job([], ...failed, run("Succeeded")) };
     expect(causes(job([{ ...A, require: "All" }], waits), all)).toEqual(["a-1"]);
     expect(causes(job([A], waits), all)).toBeUndefined();
   });

@@ -7,6 +7,7 @@ import { counts } from "../../domain/after/results.ts";
 import { endOf } from "../../domain/history/past-run.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import { isBroken, type Run } from "../runs/run.ts";
+import { writtenSchedule } from "../runs/schedule.ts";
 
 export interface JobRuns {
   readonly object: LockedCronJob;
@@ -98,13 +99,15 @@ function upstreamFailures(
   seen: Map<string, Failure[]>,
 ): Failure[] {
   if (!lacksUpstream(run)) return [];
-  const previous = runs.findLast(({ tick, manual }) => tick < run.tick && manual !== "trigger");
+  const previous =
+    runs.findLast(({ tick, manual }) => tick < run.tick && manual !== "trigger")?.tick ??
+    writtenSchedule(object)?.previous(run.tick);
   const all = (object.spec.after ?? []).flatMap(({ name, require }) => {
     const known = seen.get(name);
     if (known !== undefined) return known;
     seen.set(name, []);
     const job = jobNamed(name);
-    const after = require === "All" ? (previous?.tick ?? -Infinity) : undefined;
+    const after = require === "All" ? (previous ?? -Infinity) : undefined;
     const failure = job && neededFailure(job, run.tick, after);
     if (failure === undefined) return [];
     const earlier = upstreamFailures(failure, jobNamed, seen);
@@ -115,7 +118,7 @@ function upstreamFailures(
   return [...new Set(all)];
 }
 
-/** Of the job's latest time up to `last`. With `after`, each time since then counts. */
+/** Of the job's latest time up to `last`. With `after`, the first failure since then, as in the status and the grid. */
 function neededFailure(job: JobRuns, last: number, after: number | undefined): Failure | undefined {
   const runs = job.runs.filter(
     ({ tick, manual }) => tick <= last && counts(job.object, manual === "trigger"),
@@ -124,7 +127,7 @@ function neededFailure(job: JobRuns, last: number, after: number | undefined): F
   return needed
     .filter(({ state }) => state !== "Succeeded")
     .map((run) => failureOf(job, run))
-    .findLast((failure) => failure !== undefined);
+    .find((failure) => failure !== undefined);
 }
 
 /** The view of these failures has this link or button, or a better one. */

@@ -57,7 +57,10 @@ function firstBroken(runs: readonly Run[], after: number, to: number): Run | und
   return [...new Map(within.map((run) => [run.tick, run])).values()].find(isBroken);
 }
 
-/** Where a repair has to begin: the first broken run that keeps this one from starting. */
+/**
+ * Where a repair has to begin: the first broken run that keeps this one from starting. job/failures.ts follows the reasons that runs
+ * have recorded. A cell may have no run or another reason, and still cannot be repeated before its cause.
+ */
 export function causeOf({ node, run }: Cell, column: Column): Cell | undefined {
   if (run !== undefined && run.state !== "Missed" && run.state !== "Waiting") return undefined;
   const names = new Set(namesAfter(node.object?.spec));
