@@ -16,11 +16,22 @@ interface Records {
   history?: Kept;
 }
 
+const lastRuns = new WeakMap<LockedCronJob, { inputs: readonly unknown[]; runs: Run[] }>();
+
 /** As useRuns, for jobs that a component finds while it is drawn. */
 export function runsIn(cluster: Cluster, object: LockedCronJob): Run[] {
   const { ledger, history = EMPTY } = recordsIn(cluster, object);
-  return runsOf({ object, ledger, history }, cluster.now.peek());
+  const now = cluster.now.peek();
+  const inputs = [ledger, history, nextTimeOf(object) <= now];
+  const last = lastRuns.get(object);
+  if (last?.inputs.every((input, i) => input === inputs[i])) return last.runs;
+  const runs = runsOf({ object, ledger, history }, now);
+  lastRuns.set(object, { inputs, runs });
+  return runs;
 }
+
+const nextTimeOf = ({ status }: LockedCronJob): number =>
+  Date.parse(status?.nextScheduleTime ?? "");
 
 function recordsIn({ ledgers, historyOf }: Cluster, object: LockedCronJob): Records {
   const ledger = ledgerOf(object, ledgers.found.value.objects);
@@ -34,7 +45,7 @@ function recordsIn({ ledgers, historyOf }: Cluster, object: LockedCronJob): Reco
 export function useRuns(object: LockedCronJob, atMost = Infinity): Run[] {
   const { now } = useCluster();
   const { ledger, history } = useRecords(object);
-  const next = Date.parse(object.status?.nextScheduleTime ?? "");
+  const next = nextTimeOf(object);
   const isDue = useMemo(() => computed(() => next <= now.value), [next]).value;
   return useMemo(() => {
     const { runs, days } = history ?? EMPTY;
