@@ -7,6 +7,7 @@ import type { Browser, BrowserContext } from "playwright-core";
 import { WebSocket } from "ws";
 import { accessByLogin } from "../../src/cli/commands/ui-server/access.ts";
 import { openSecrets, parseConfig, type Config } from "../../src/cli/commands/ui-server/config.ts";
+import { openProvider } from "../../src/cli/commands/ui-server/provider.ts";
 import { listen, startServer } from "../../src/cli/commands/ui/server.ts";
 import { createKubeTransport, loadKubeConfig } from "../../src/kube/index.ts";
 import type { Backend } from "../../tools/lab/load-balancer.ts";
@@ -109,9 +110,11 @@ export async function replicaHere({ dir }: Team, change = (config: Config): Conf
     timeoutMs: PATIENCE_MS,
   });
   const config = change(parseConfig(readFileSync(`${dir}/config/ui.json`, "utf8")));
+  const secrets = openSecrets(`${dir}/secrets`);
   const access = accessByLogin({
     config,
-    secrets: openSecrets(`${dir}/secrets`),
+    secrets,
+    provider: openProvider(config, secrets.client),
     transport,
     clock,
     timers,

@@ -10,12 +10,13 @@ import type { Config, Secrets } from "./config.ts";
 import { openCookies } from "./cookies.ts";
 import { createImpersonation, loginRequired } from "./impersonate.ts";
 import { loginRoutes } from "./login.ts";
-import { openProvider } from "./provider.ts";
+import type { Provider } from "./provider.ts";
 import { openSessions, type Session } from "./session.ts";
 
 export interface Parts {
   readonly config: Config;
   readonly secrets: Secrets;
+  readonly provider: Provider;
   /** With the server's own account. */
   readonly transport: Transport;
   readonly clock: Clock;
@@ -24,11 +25,10 @@ export interface Parts {
 }
 
 export function accessByLogin(parts: Parts): Access & { close(): void } {
-  const { config, secrets, transport, clock, timers, log } = parts;
+  const { config, secrets, provider, transport, clock, timers, log } = parts;
   const url = new URL(config.url);
   const cookies = openCookies(config, secrets.cookie, clock);
   const sessions = openSessions(config, cookies, clock);
-  const provider = openProvider(config, secrets.client);
   const people = createImpersonation({ transport, clock, timers, log });
 
   async function aboutOf(session: Session): Promise<AboutLogin> {

@@ -32,9 +32,11 @@ export async function serve({ values }: Call): Promise<ExitCode> {
     userAgent: "lockedcron-ui",
     timeoutMs: TIMEOUT_MS,
   });
+  const provider = openProvider(config, secrets.client);
   const access = accessByLogin({
     config,
     secrets,
+    provider,
     transport,
     clock: systemClock,
     timers: systemTimers,
@@ -50,11 +52,9 @@ export async function serve({ values }: Call): Promise<ExitCode> {
   const { port } = server.address() as AddressInfo;
   log.info("The page is served", { event: "Listening", port, url: config.url });
   // A wrong setting shows at once. The server starts anyway, because people who are signed in need no provider.
-  openProvider(config, secrets.client)
-    .begin(false)
-    .catch((error: unknown) => {
-      log.warn("Nobody can sign in", { event: "ProviderFailed", why: detailsOf(error) });
-    });
+  provider.begin(false).catch((error: unknown) => {
+    log.warn("Nobody can sign in", { event: "ProviderFailed", why: detailsOf(error) });
+  });
   await stopped;
 
   server.close();
