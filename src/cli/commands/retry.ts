@@ -72,7 +72,7 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
 
 /** How often to look whether the run has ended, ms. */
 const LOOK_MS = 1_000;
-/** Of a job with inherited times, only the status shows that a request waits. It gets so many looks for that. */
+/** Of a job with inherited times, only the status shows that a request waits. The command waits this many looks for it. */
 const STATUS_LOOKS = 30;
 
 /** @returns 0 when it succeeded */
