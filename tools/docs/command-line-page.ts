@@ -4,13 +4,19 @@ import { CLUSTER } from "../../src/cli/framework/flags.ts";
 import { usageOf } from "../../src/cli/framework/help.ts";
 import { headOf, meaningOf } from "../../src/config/command-line.ts";
 
+/** For the entry of a flag, the anchor of the section that has it. Later commands link there. */
+type Explained = Map<string, string>;
+
 /** docs/reference/command-line.md: every command, with the texts that --help shows. */
 export async function commandLinePage(): Promise<string> {
-  const groups = Object.entries(GROUPS).map(async ([title, entries]) => [
-    `## ${title}`,
-    "",
-    ...(await Promise.all(entries.map(section))).flat(),
-  ]);
+  const explained: Explained = new Map(
+    CLUSTER.map((flag) => [entryOf(flag), "flags-for-a-cluster"]),
+  );
+  const groups: string[] = [];
+  for (const [title, entries] of Object.entries(GROUPS)) {
+    groups.push(`## ${title}`, "");
+    for (const entry of entries) groups.push(...(await section(entry, explained)));
+  }
   return [
     "# Command line",
     "",
@@ -21,44 +27,47 @@ export async function commandLinePage(): Promise<string> {
     "",
     "The exit code is 0 when a command is done, 1 when it failed, and 2 when the call is wrong.",
     "",
-    ...(await Promise.all(groups)).flat(),
+    ...groups,
     "## Flags for a cluster",
     "",
     "Commands find the cluster as kubectl does.",
     "",
-    ...flagList(CLUSTER),
+    ...CLUSTER.map(entryOf),
     "",
   ].join("\n");
 }
 
-async function section({ name, load }: CommandEntry): Promise<string[]> {
+async function section({ name, load }: CommandEntry, explained: Explained): Promise<string[]> {
   const spec = await load();
+  const usage = usageOf(spec);
   return [
     `### ${name}`,
     "",
-    `\`lockedcron ${name} ${usageOf(spec)}\``,
-    "",
-    "```sh",
-    spec.example,
-    "```",
-    "",
+    ...(usage === "[flags]" ? [] : [`\`lockedcron ${name} ${usage}\``, ""]),
+    ...(spec.example === `lockedcron ${name}` ? [] : ["```sh", spec.example, "```", ""]),
     withCode(spec.details),
     "",
-    ...(spec.flags === "settings" ? [SETTINGS, ""] : ownFlags(spec.flags)),
+    ...(spec.flags === "settings" ? [SETTINGS] : flagList(name, spec.flags, explained)),
+    "",
   ];
 }
 
 const SETTINGS = "The flags are the [settings of the operator](settings.md).";
 
-function ownFlags(flags: readonly Flag[]): string[] {
-  const own = flags.filter((flag) => !CLUSTER.includes(flag));
-  const shared = flags.filter((flag) => CLUSTER.includes(flag)).map(({ name }) => `\`--${name}\``);
-  const more = shared.length > 0 ? [`- [${shared.join(", ")}](#flags-for-a-cluster)`] : [];
-  return flags.length > 0 ? [...flagList(own), ...more, ""] : [];
+function flagList(command: string, flags: readonly Flag[], explained: Explained): string[] {
+  const own = flags.filter((flag) => !explained.has(entryOf(flag)));
+  const shared = Map.groupBy(
+    flags.filter((flag) => !own.includes(flag)),
+    (flag) => explained.get(entryOf(flag)),
+  );
+  for (const flag of own) explained.set(entryOf(flag), command.replaceAll(" ", "-"));
+  const links = [...shared].map(
+    ([anchor, same]) => `- [${same.map(({ name }) => `\`--${name}\``).join(", ")}](#${anchor})`,
+  );
+  return [...own.map(entryOf), ...links];
 }
 
-const flagList = (flags: readonly Flag[]): string[] =>
-  flags.map((flag) => `- \`${headOf(flag)}\`: ${withCode(meaningOf(flag))}`);
+const entryOf = (flag: Flag): string => `- \`${headOf(flag)}\`: ${withCode(meaningOf(flag))}`;
 
 /** Flags and fields of the spec as code. */
 const withCode = (text: string): string =>

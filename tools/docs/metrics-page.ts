@@ -31,7 +31,7 @@ export function metricsPage(): string {
     "",
     "`lockedcron_lock_hold_seconds` and `lockedcron_lock_hold_lease_ratio` get one value for a run's lock and mutexes together.",
     "The time counts from the creation of the Job, which Kubernetes notes in whole seconds. With `lock.atLeastSeconds`, it counts from the lock.",
-    "The lease is `lock.leaseSeconds`. A ratio above 1 is normal, because the operator renews the locks.",
+    "The lease is `lock.leaseSeconds`.",
     "",
     "| label | meaning |",
     "| --- | --- |",

@@ -9,12 +9,6 @@ export function reasonsPage(): string {
     "",
     "Look up a word here that you see in an event, in a condition, in `status.decisions` or in a log.",
     "",
-    "- [Something needs your help](#something-needs-your-help)",
-    "- [A run is late or missed](#a-run-is-late-or-missed)",
-    "- [All is well](#all-is-well)",
-    "- [Conditions](#conditions)",
-    "- [Deprecated](#deprecated)",
-    "",
     "Where CronJob has a reason for the same thing, the word is the same. So your alerts keep working.",
     "",
     "## Something needs your help",
@@ -35,6 +29,10 @@ export function reasonsPage(): string {
     "",
     ...table(["condition", "`True` means", "`False` means"], CONDITIONS),
     "",
+    "These conditions are absent unless they are `True`:",
+    "",
+    ...table(["condition", "meaning"], ONLY_TRUE),
+    "",
     "## Deprecated",
     "",
     "The operator does not give these reasons. A rule that names one stays valid.",
@@ -49,7 +47,6 @@ const CONDITIONS = {
     "A deploy may pass. The reason says what the job does, or why it is `Degraded`.",
     "The manifest has a mistake. `Stalled` or `Reconciling` names it.",
   ],
-  Degraded: ["Runs do not start as they should, whatever the cause. Otherwise, it is absent.", ""],
   ScheduleValid: ["The schedule and the time zone are valid.", "They are not."],
   TemplateAccepted: ["The API server accepts the Job.", "It would refuse the Job."],
   ClockChangeSafe: [
@@ -85,16 +82,14 @@ const CONDITIONS = {
     "Scheduled times pass and no run succeeds, or `successDeadlineSeconds` are over. `Ready` does not depend on it.",
     "No success is overdue. It is `Unknown` while the job is suspended or the cluster is paused.",
   ],
-  FieldsConflict: [
-    "One field defeats another. `Ready` does not depend on it. Otherwise, it is absent.",
-    "",
-  ],
-  Restored: ["A restore from a backup has left something to review. Otherwise, it is absent.", ""],
-  Stalled: ["The job needs an edit. Otherwise, this condition is absent.", ""],
-  Reconciling: [
-    "The job names something that is missing or does not fit. Otherwise, it is absent.",
-    "",
-  ],
+};
+
+const ONLY_TRUE = {
+  Degraded: ["Runs do not start as they should, whatever the cause."],
+  FieldsConflict: ["One field defeats another. `Ready` does not depend on it."],
+  Restored: ["A restore from a backup has left something to review."],
+  Stalled: ["The job needs an edit."],
+  Reconciling: ["The job names something that is missing or does not fit."],
 };
 
 function table(

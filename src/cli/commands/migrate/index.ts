@@ -20,7 +20,7 @@ export const migrate: CommandSpec = {
   example: "lockedcron migrate --all --namespace team --dry-run",
   details: `Creates a LockedCronJob with the name of the CronJob, which continues after the last run of the CronJob. No scheduled time runs twice. If the API server refuses a dry run of the Job, the command fails and the CronJob continues. If you stop the command, repeat it with the same flags.
 
-By reference, the LockedCronJob only names the CronJob. Helm and other tools keep changing the CronJob. While the operator is down, the CronJob controller starts the runs without a lock, unless the LockedCronJob has a rule that this would break, such as a mutex, after, Queue or a pause. The condition CronJobTaken names that rule. By copy, the LockedCronJob gets the schedule and the Job template, and the CronJob stays, suspended. No run starts while the command is copying.
+By reference, the LockedCronJob only names the CronJob. Helm and other tools keep changing the CronJob. While the operator is down, the CronJob controller may start the runs without a lock; see docs/migrate.md. By copy, the LockedCronJob gets the schedule and the Job template, and the CronJob stays, suspended. No run starts while the command is copying.
 
 With --back, the CronJob continues after the last run of the LockedCronJob. A reference is deleted. A copy stays, suspended, and you need the right to patch cronjobs/status.
 
