@@ -11,7 +11,7 @@ import { UNTRACKED } from "../src/controller/caches/untracked.ts";
 import { resources } from "../src/kube/kinds.ts";
 import { memoryMb } from "../tools/lab/limits.ts";
 import { measureCpu } from "./lib/cpu.ts";
-import { createPlainJob, cron } from "./lib/cron.ts";
+import { createPlainJob, cron, createPlainJobs, type Kind } from "./lib/cron.ts";
 import { inParallel, until, watchJobs } from "./lib/jobs.ts";
 import { say, writeResult } from "./lib/out.ts";
 import { countRequests, type Requests } from "./lib/requests.ts";
@@ -28,9 +28,9 @@ import { dueTogether } from "./lib/due.ts";
 
 /**
  * CronJob without its rate limit and with its defaults. Three new replicas, and the same with ten times the runs. One client that
- * only writes a ledger and then the Job.
+ * only writes a ledger and then the Job, and one that only writes the Job.
  */
-const CONTENDERS = ["native", "defaults", "ours", "tenfold", "client"] as const;
+const CONTENDERS = ["native", "defaults", "ours", "tenfold", "client", "post"] as const;
 type Contender = (typeof CONTENDERS)[number];
 
 interface Round {
@@ -48,7 +48,7 @@ interface Round {
 /** Everything is ready for so many runs. */
 interface Due {
   at: number;
-  begin(): Promise<void>;
+  begin?(): Promise<void>;
 }
 
 const { values: flags } = parseArgs({
@@ -92,6 +92,17 @@ async function plainClient(namespace: string, n: number): Promise<Due> {
   return { at: Date.now() + 5_000, begin: () => inParallel(n, 48, launch) };
 }
 
+async function prepare(
+  contender: Contender,
+  kind: Kind,
+  namespace: string,
+  n: number,
+): Promise<Due> {
+  if (contender === "client") return plainClient(namespace, n);
+  if (contender !== "post") return { at: await dueTogether(s, kind, namespace, n, cron) };
+  return { at: Date.now() + 5_000, begin: () => createPlainJobs(s.client, namespace, n) };
+}
+
 async function play(contender: Contender, namespace: string): Promise<Round> {
   const runs = Number(flags.n) * (contender === "tenfold" ? 10 : 1);
   const kind = contender === "ours" || contender === "tenfold" ? "ours" : "native";
@@ -99,10 +110,7 @@ async function play(contender: Contender, namespace: string): Promise<Round> {
   await scaleReplicas(s, kind === "ours" ? 3 : 0);
   await s.cluster.kubectl(["create", "namespace", namespace]);
   const jobs = await watchJobs(s.client, namespace);
-  const { at, begin } =
-    contender === "client"
-      ? await plainClient(namespace, runs)
-      : { at: await dueTogether(s, kind, namespace, runs, cron), begin: undefined };
+  const { at, begin } = await prepare(contender, kind, namespace, runs);
   await until(at - 2_000);
   const requests = await countRequests(s.cluster);
   await until(at - 500);

@@ -70,6 +70,15 @@ async function prepare(s: Setup, { count, leadMs, create }: Neighbour): Promise<
   return at.getTime();
 }
 
+/** What fairness costs the neighbour: how many Jobs it has got since then, and when the last one. */
+async function progressSince(client: KubeClient, from: number): Promise<object> {
+  const { items } = await client.list(resources.jobs, { namespace: NEIGHBOUR, metadataOnly: true });
+  const delays = items
+    .map(({ metadata }) => Date.parse(metadata.creationTimestamp) - from)
+    .filter((ms) => ms >= 0);
+  return { neighbour_jobs: delays.length, neighbour_last_s: quantile(delays, 1) / 1_000 };
+}
+
 async function play(name: (typeof NAMES)[number]): Promise<{ row: object; details: object }> {
   await using s = await setUp({ replicas: 0, build: flags.build });
   for (const one of [QUIET, NEIGHBOUR]) await s.cluster.kubectl(["create", "namespace", one]);
@@ -112,7 +121,7 @@ async function play(name: (typeof NAMES)[number]): Promise<{ row: object; detail
     bare,
   };
   say(JSON.stringify(details));
-  return { row, details };
+  return { row: { ...row, ...(await progressSince(s.client, from)) }, details };
 }
 
 const results: object[] = [];

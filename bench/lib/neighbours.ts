@@ -46,8 +46,8 @@ export const NEIGHBOURS = {
   },
   due: {
     count: 10_000,
-    leadMs: 14,
+    leadMs: 12,
     create: (client, i, schedule) => creatorFor(client)(withContainer(i, schedule, {})),
   },
-  broken: { count: 10_000, leadMs: 14, create: createBroken },
+  broken: { count: 10_000, leadMs: 12, create: createBroken },
 } satisfies Record<string, Neighbour>;

@@ -10,22 +10,24 @@ import { manualTime, settle } from "./manual-time.ts";
 
 type Type = { plural: string };
 
-/** An API server with one LockedCronJob. It sends the Jobs that it has only when it is told to. */
-function aServer() {
+/** An API server with these LockedCronJobs. It sends the Jobs that it has only when it is told to. */
+function aServer({ objects = [aLockedCronJob()], read = notFound }) {
   const { promise: toldToSend, resolve: sendJobs } = Promise.withResolvers<void>();
   const looks: string[] = [];
   const client = aClient({
     async watch({ plural }: Type, { signal, onEvent }: WatchRequest<KubeObject>) {
       if (plural === "jobs") await toldToSend;
-      if (plural === "lockedcronjobs") onEvent({ type: "ADDED", object: aLockedCronJob() });
+      if (plural === "lockedcronjobs")
+        for (const object of objects) onEvent({ type: "ADDED", object });
       onEvent(ALL_SENT);
       await new Promise((_resolve, reject) => {
         signal?.addEventListener("abort", () => reject(new Error("aborted")));
       });
     },
     get({ plural }: Type, { name }: { name: string }) {
-      if (plural === "lockedcronjobs") looks.push(name);
-      return notFound();
+      if (plural !== "lockedcronjobs") return notFound();
+      looks.push(name);
+      return read();
     },
     create: async (_: Type, { metadata, ...rest }: KubeObject) => ({
       ...rest,
@@ -36,8 +38,8 @@ function aServer() {
   return { client, looks, sendJobs };
 }
 
-function aController() {
-  const { client, looks, sendJobs } = aServer();
+function aController(server = {}) {
+  const { client, looks, sendJobs } = aServer(server);
   const ignore = (): void => undefined;
   const { localClock, correctedClock, timers, pass } = manualTime(NOON);
   const metrics = createMetrics({ processMetrics: false });
@@ -52,7 +54,7 @@ function aController() {
     podName: undefined,
     namespace: "system",
     watchNamespaces: [],
-    workers: 1,
+    workers: 16,
     rankDelayMs: 75,
     electionLeaseMs: 3_000,
     takeOverAfterMs: 2_000,
@@ -98,5 +100,26 @@ it("looks at a LockedCronJob when every cache is complete, and not before", asyn
   expect(looks).toEqual(["report"]);
   controller.setGauges();
   expect(await metrics.text()).toContain("\nlockedcron_lockedcronjobs 1\n");
+  await controller.stop(0);
+});
+
+it("reads the large jobs of a namespace one by one, and its small ones at once", async () => {
+  const plain = aLockedCronJob();
+  const objects = ["large-1", "large-2", "small-1", "small-2"].map((name) => {
+    const annotations = { note: name.startsWith("large") ? "x".repeat(250_000) : "" };
+    return { ...plain, metadata: { ...plain.metadata, name, uid: name, annotations } };
+  });
+  const answer = Promise.withResolvers<void>();
+  const { controller, looks, sendJobs, pass } = aController({
+    objects,
+    read: () => answer.promise.then(notFound),
+  });
+  sendJobs();
+  await controller.start(new AbortController().signal);
+  await pass(75);
+  expect(looks.toSorted()).toEqual(["large-1", "small-1", "small-2"]);
+  answer.resolve();
+  await pass(500);
+  expect(looks).toContain("large-2");
   await controller.stop(0);
 });

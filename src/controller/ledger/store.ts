@@ -72,11 +72,8 @@ export function createLedgerStore(o: {
     },
   });
 
-  function put(object: StoredRecord): Promise<CachedLedger> {
-    const body = { ...object, metadata: { ...object.metadata, ...UNTRACKED } };
-    const answer = o.client.update(type, body, LEAN_PUT);
-    return store.written(answer.then((written) => ({ ...object, ...written })));
-  }
+  const put = (object: StoredRecord): Promise<CachedLedger> =>
+    store.written(update(o.client, object));
 
   return {
     ...store,
@@ -111,6 +108,12 @@ export function createLedgerStore(o: {
       await put({ ...object, metadata: { ...object.metadata, finalizers }, spec });
     },
   };
+}
+
+/** @returns the object with its new metadata */
+async function update(client: KubeClient, object: StoredRecord): Promise<StoredRecord> {
+  const body = { ...object, metadata: { ...object.metadata, ...UNTRACKED } };
+  return { ...object, ...(await client.update(resources.ledgers, body, LEAN_PUT)) };
 }
 
 function* inUse(all: Iterable<[Key, LedgerRecord]>): Iterable<[Key, Ledger]> {
