@@ -14,8 +14,8 @@ export interface Shares {
 export interface ShareOptions {
   /** How many keys are reconciled at the same time, at least 1. */
   concurrency: number;
-  /** While this returns true, no key of the namespace starts. */
-  isPaused?: (namespace: string) => boolean;
+  /** While this returns true, no key of the namespace starts. Without one: no key at all. */
+  isPaused?: (namespace?: string) => boolean;
   /** The size of the key's objects if they are large, and else 0. */
   largeSizeOf?: ((key: Key) => number) | undefined;
 }

@@ -96,7 +96,7 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
   function start(): number {
     for (let started = 0; ; started++) {
       const hasRoom = running.size < o.concurrency && !draining && waiting.size() > 0;
-      const next = hasRoom ? waiting.shift(shares.mayStart) : undefined;
+      const next = hasRoom && o.isPaused?.() !== true ? waiting.shift(shares.mayStart) : undefined;
       if (next === undefined) return started;
       void run(next.key, next.priority);
     }

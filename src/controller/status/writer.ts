@@ -87,6 +87,7 @@ const OF_OTHERS = -1;
 const STARTING_MS = 2_000;
 /** After this time the status is written all the same, ms. */
 const STARTING_MOST_MS = 30_000;
+/** The longest wait for the ledger to have the end of a Job, ms. */
 const ENDING_MOST_MS = 10_000;
 
 /** While a LockedCronJob stands still, its last error may change, ms. */
@@ -258,11 +259,11 @@ function isEnding(
   burstMs: number,
 ): boolean {
   const { contents } = ledgers.cached(key) ?? {};
-  if (contents?.state !== "present") return false;
-  return contents.ledger.runs.some(({ runId }) => {
-    const ageMs = now - (jobOf(jobs.cached(key), runId)?.finishedAt ?? Infinity);
-    return ageMs >= 0 && ageMs < Math.min(4 * burstMs, ENDING_MOST_MS);
-  });
+  const [run, another] = contents?.state === "present" ? contents.ledger.runs : [];
+  // Of runs that overlap, one might always be at its end.
+  if (run === undefined || another !== undefined) return false;
+  const ageMs = now - (jobOf(jobs.cached(key), run.runId)?.finishedAt ?? Infinity);
+  return ageMs >= 0 && ageMs < Math.min(backlogMs(burstMs), ENDING_MOST_MS);
 }
 
 /** @returns the metadata of the new version; undefined when the object is gone */

@@ -1,7 +1,7 @@
 import { type Clock, systemClock, systemTimers, type Timers } from "../../base/clock.ts";
 import { messageOf } from "../../base/text.ts";
 import { hasReason, isKubeError, undefinedIf } from "../errors.ts";
-import { createEventQueue, MAX_QUEUED } from "./queue.ts";
+import { createEventQueue } from "./queue.ts";
 import { createEventSeries, type EventType, type Series } from "./series.ts";
 import { notify } from "../../base/notify.ts";
 import { resources } from "../kinds.ts";
@@ -40,7 +40,11 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   const { client, component, instance, onDropped } = options;
   const { clock = systemClock, timers = systemTimers } = options;
   const seriesOf = createEventSeries({ component, instance, clock });
-  const queue = createEventQueue<Series>({ write, timers });
+  const queue = createEventQueue<Series>({
+    write,
+    timers,
+    namespaceOf: ({ event }) => event.metadata.namespace ?? "",
+  });
   let closed = false;
 
   function schedule(entry: Series, waitMs: number): void {
@@ -77,7 +81,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
         const entry = seriesOf({ regarding, type, reason, message });
         entry.dirty = true;
         if (entry.queued) return;
-        if (queue.size() >= MAX_QUEUED) notify(onDropped, reason, "too many events are waiting");
+        if (!queue.hasRoomFor(entry)) notify(onDropped, reason, "too many events are waiting");
         else schedule(entry, entry.lastWritten + REPEAT_INTERVAL_MS - clock.monotonic());
       } catch (error) {
         notify(onDropped, reason, String(error));

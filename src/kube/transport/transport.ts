@@ -84,10 +84,7 @@ export function createTransport(options: TransportOptions): Transport {
   /** Waits for something that must happen before the request is sent. */
   function before<R>(work: Promise<R>, what: string, request: TransportRequest, deadline: number) {
     const ms = Math.max(0, deadline - clock.monotonic());
-    const failure = (why: "late" | "aborted"): KubeError =>
-      why === "aborted"
-        ? noAnswer("Aborted", "the caller cancelled the request", "rejected")
-        : noAnswer("DeadlineExceeded", `time ran out while waiting for ${what}`, "rejected");
+    const failure = (why: "late" | "aborted"): KubeError => unsent(why, what);
     return within(work, { ms, timers: options.timers, signal: request.signal, failure });
   }
 
@@ -149,6 +146,12 @@ export function createTransport(options: TransportOptions): Transport {
     },
   };
 }
+
+/** @param what the request has waited for */
+const unsent = (why: "late" | "aborted", what: string): KubeError =>
+  why === "aborted"
+    ? noAnswer("Aborted", "the caller cancelled the request", "rejected")
+    : noAnswer("DeadlineExceeded", `time ran out while waiting for ${what}`, "rejected");
 
 /** Over HTTP/2, undici joins the values with commas, and the API server takes several impersonated groups for one. */
 const repeatsHeader = ({ headers }: ExchangeRequest): boolean =>

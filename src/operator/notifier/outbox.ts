@@ -1,6 +1,7 @@
 import type { Clock, Timers } from "../../base/clock.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { createEventQueue } from "../../kube/events/queue.ts";
+import { splitKey } from "../../api/names.ts";
 
 /** `later`: the receiver is away, so the message is tried again. */
 export type Result = "sent" | { failed: string } | { later: unknown };
@@ -41,7 +42,11 @@ export function createOutbox<M>(o: OutboxOptions<M>): Outbox<M> {
   const all = new Set<Item<M>>();
   /** The same by key. Each line is in the queue once, and so it never sends two messages at a time. */
   const lines = new Map<string, Item<M>[]>();
-  const queue = createEventQueue<string>({ write: sendNext, timers: o.timers });
+  const queue = createEventQueue<string>({
+    write: sendNext,
+    timers: o.timers,
+    namespaceOf: (key) => splitKey(key).namespace,
+  });
   let stopped = false;
 
   function remove(item: Item<M> | undefined, outcome: "sent" | "failed" | "dropped"): void {
