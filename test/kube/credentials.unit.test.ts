@@ -79,9 +79,7 @@ describe("credentials", () => {
     expect(old.headers).toEqual({ authorization: "Bearer old" });
     await writeFile(tokenFile, "new\n");
     expect(await source.current()).toBe(old);
-    expect(source.fresh()).toBe(old);
     source.refused(old);
-    expect(source.fresh()).toBeUndefined();
     expect((await source.current()).headers).toEqual({ authorization: "Bearer new" });
     expect((await source.current()).identity).toBe(old.identity);
   });
@@ -164,25 +162,10 @@ describe("credentials", () => {
     const tokens = [];
     for (const token of ["a", "b", "c"]) {
       await offer(token);
-      tokens.push((source.fresh() ?? (await source.current())).headers["authorization"]);
+      tokens.push((await source.current()).headers["authorization"]);
       await time.pass(tokens.length === 1 ? 599_000 : 1_000);
     }
     expect(tokens).toEqual(["Bearer a", "Bearer a", "Bearer c"]);
-  });
-
-  it.each([
-    ["expire", 5_000, 5_000],
-    ["have to be read again", 600_000, 30_001],
-  ])("credentials are fresh until they %s", async (_, validMs, freshMs) => {
-    const time = manualTime();
-    const status = { token: "a", expirationTimestamp: new Date(time.clock.now() + validMs) };
-    const exec = { command: "echo", args: [JSON.stringify({ status })] };
-    const { source } = sourceOf(() => configOf({ exec }), time);
-    const credentials = await source.current();
-    await time.pass(freshMs - 1);
-    expect(source.fresh()).toBe(credentials);
-    await time.pass(1);
-    expect(source.fresh()).toBeUndefined();
   });
 
   it("after a long pause, the first call has the new token of a file", async () => {

@@ -26,8 +26,6 @@ export interface Credentials extends Identity {
 
 export interface CredentialSource {
   current(): Promise<Credentials>;
-  /** What `current` would return without any work, so that most calls need no time limit for it. */
-  fresh(): Credentials | undefined;
   /** The server refused these with 401. The next `current` starts again from the files. */
   refused(credentials: Credentials): void;
 }
@@ -82,10 +80,6 @@ export function createCredentialSource(
   }
 
   return {
-    fresh() {
-      if (cached === undefined || clock.monotonic() - cached.at > REFRESH_MS) return undefined;
-      return cached.credentials.expiresAt > clock.now() ? cached.credentials : undefined;
-    },
     async current() {
       if (cached === undefined || cached.credentials.expiresAt <= clock.now()) return await load();
       const { credentials, at } = cached;

@@ -83,9 +83,7 @@ export function createSkewMeter(clock: Clock): SkewMeter {
       );
       servers = [{ ...limits, second }, ...others];
     },
-    // Each look at the corrected clock comes here.
-    skewMs: () =>
-      servers.length === 0 ? 0 : skews().reduce((a, b) => (Math.abs(b) < Math.abs(a) ? b : a)),
+    skewMs: () => skews().toSorted((a, b) => Math.abs(a) - Math.abs(b))[0] ?? 0,
     spreadMs: () => proven(Math.max(0, ...servers.flatMap((a) => servers.map((b) => gapOf(a, b))))),
     isDisputed: () => skews().some((skew) => skew !== 0),
   };

@@ -84,14 +84,15 @@ export function createTransport(options: TransportOptions): Transport {
   /** Waits for something that must happen before the request is sent. */
   function before<R>(work: Promise<R>, what: string, request: TransportRequest, deadline: number) {
     const ms = Math.max(0, deadline - clock.monotonic());
-    const failure = (why: "late" | "aborted"): KubeError => unsent(why, what);
+    const failure = (why: "late" | "aborted"): KubeError =>
+      why === "aborted"
+        ? noAnswer("Aborted", "the caller cancelled the request", "rejected")
+        : noAnswer("DeadlineExceeded", `time ran out while waiting for ${what}`, "rejected");
     return within(work, { ms, timers: options.timers, signal: request.signal, failure });
   }
 
   async function login(request: TransportRequest, deadline: number): Promise<Credentials> {
-    const found =
-      credentials.fresh() ??
-      (await before(credentials.current(), "credentials", request, deadline));
+    const found = await before(credentials.current(), "credentials", request, deadline);
     if (disposed) throw noAnswer("Aborted", "this client is closed", "rejected");
     return found;
   }
@@ -146,12 +147,6 @@ export function createTransport(options: TransportOptions): Transport {
     },
   };
 }
-
-/** @param what the request has waited for */
-const unsent = (why: "late" | "aborted", what: string): KubeError =>
-  why === "aborted"
-    ? noAnswer("Aborted", "the caller cancelled the request", "rejected")
-    : noAnswer("DeadlineExceeded", `time ran out while waiting for ${what}`, "rejected");
 
 /** Over HTTP/2, undici joins the values with commas, and the API server takes several impersonated groups for one. */
 const repeatsHeader = ({ headers }: ExchangeRequest): boolean =>
