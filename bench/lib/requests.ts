@@ -4,9 +4,12 @@ import { sum } from "./stats.ts";
 /** By verb, resource and code, such as "POST jobs 409" or "PATCH cronjobs/status 200". Dry runs have "dry" in front. */
 export type Requests = Record<string, number>;
 
+const metricsOf = async (cluster: ControlPlaneCluster): Promise<string[]> =>
+  (await cluster.kubectl(["get", "--raw", "/metrics"])).split("\n");
+
 async function served(cluster: ControlPlaneCluster): Promise<Requests> {
   const counts: Requests = {};
-  for (const line of (await cluster.kubectl(["get", "--raw", "/metrics"])).split("\n")) {
+  for (const line of await metricsOf(cluster)) {
     if (!line.startsWith("apiserver_request_total{")) continue;
     const label = (name: string): string =>
       new RegExp(`[{,]${name}="([^"]*)"`).exec(line)?.[1] ?? "";
@@ -33,25 +36,25 @@ export async function countRequests(
 }
 
 /** The sum of the series whose lines begin so. */
-async function sumOf(cluster: ControlPlaneCluster, start: RegExp): Promise<number> {
-  const lines = (await cluster.kubectl(["get", "--raw", "/metrics"])).split("\n");
+function sumOf(lines: readonly string[], start: RegExp): number {
   const values = lines.filter((line) => start.test(line)).map((line) => line.split(" ").at(-1));
   if (values.length === 0) throw new Error(`the API server has no metric ${start.source}`);
   return sum(values.map(Number));
 }
 
 /** By the API server since its start. Unlike its CPU time, this does not depend on the load of the machine. */
-export const allocatedBytes = (cluster: ControlPlaneCluster): Promise<number> =>
-  sumOf(cluster, /^go_memstats_alloc_bytes_total /);
+export const allocatedBytes = async (cluster: ControlPlaneCluster): Promise<number> =>
+  sumOf(await metricsOf(cluster), /^go_memstats_alloc_bytes_total /);
 
 /** The mean time that a request of a service account has spent in the queues of API Priority and Fairness, ms. */
 export async function meanQueueMs(cluster: ControlPlaneCluster): Promise<number> {
-  const of = (part: string): Promise<number> =>
+  const lines = await metricsOf(cluster);
+  const of = (part: string): number =>
     sumOf(
-      cluster,
+      lines,
       new RegExp(
         `^apiserver_flowcontrol_request_wait_duration_seconds_${part}.*"service-accounts"`,
       ),
     );
-  return (1000 * (await of("sum"))) / (await of("count"));
+  return (1000 * of("sum")) / of("count");
 }
