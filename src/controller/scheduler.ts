@@ -31,8 +31,8 @@ export interface Scheduler {
   queue: WorkQueue;
   reconciler: Reconciler;
   setbacks: Setbacks;
-  /** Runs of this namespace are due and have to start first. */
-  busy(namespace: string): boolean;
+  /** Runs of this namespace are due and have to start first. Without one: the replica still starts. */
+  busy(namespace?: string): boolean;
   /** How much longer everything takes, because many runs were due at once, ms. */
   burstMs(key: Key): number;
   /** A watch has news. The replica that ranks first for the key looks at once. The others look later, and once for all news until then. */
@@ -77,8 +77,9 @@ export function createScheduler(
   const burstNowMs = (key: Key): number => burstMs(sweeper.dueAtOnce(key));
   const earlyMarks = createEarlyMarks({ localClock, correctedClock, timers, marks, agenda, rank });
   const elections = createElections(options, earlyMarks);
-  const busy = (namespace: string): boolean =>
-    on.phase() === "starting" || queue.hasWaiting(namespace, PRIORITY.dueLater);
+  const busy = (namespace?: string): boolean =>
+    on.phase() === "starting" ||
+    (namespace !== undefined && queue.hasWaiting(namespace, PRIORITY.dueLater));
   const context = contextOf(options, caches, { process, elections, busy });
   const setbacks = createSetbacks(correctedClock, jobState);
   const standBy = createStandBy({

@@ -1,4 +1,5 @@
 import { splitKey, type Key } from "../../api/names.ts";
+import { createTurns, type Turns } from "../../base/turns.ts";
 
 /** The keys that take their turns as one: the large jobs of a namespace, or its others. */
 export interface Flow {
@@ -21,89 +22,65 @@ export interface PriorityQueue {
 /** The keys of one priority. */
 interface Line {
   priority: number;
-  /** By idOf, in the order of their turns. */
-  flows: Map<string, QueuedFlow>;
+  /** By idOf. */
+  flows: Turns<Waiting>;
 }
 
-interface QueuedFlow extends Flow {
+interface Waiting extends Flow {
+  key: Key;
   line: Line;
-  keys: Set<Key>;
 }
 
 const idOf = ({ namespace, isLarge }: Flow): string => (isLarge ? `${namespace}/` : namespace);
 
-/** One line per priority. Maps and Sets keep the order of arrival, and remove from the middle at no cost. */
+/** One line per priority. */
 export function createPriorityQueue(isLarge: (key: Key) => boolean): PriorityQueue {
   /** The highest priority first. There are few, and a line stays when it is empty. */
   const lines: Line[] = [];
-  const flowOf = new Map<Key, QueuedFlow>();
+  const waiting = new Map<Key, Waiting>();
 
   function lineFor(priority: number): Line {
     const known = lines.find((line) => line.priority === priority);
     if (known !== undefined) return known;
-    const line: Line = { priority, flows: new Map() };
+    const line: Line = { priority, flows: createTurns() };
     lines.push(line);
     lines.sort((a, b) => b.priority - a.priority);
     return line;
   }
 
-  function remove(key: Key, flow: QueuedFlow): void {
-    flow.keys.delete(key);
-    if (flow.keys.size === 0) flow.line.flows.delete(idOf(flow));
-    flowOf.delete(key);
-  }
-
   return {
     push(key, priority) {
-      const old = flowOf.get(key);
-      const own = { namespace: splitKey(key).namespace, isLarge: isLarge(key) };
+      const old = waiting.get(key);
       const line = lineFor(Math.max(priority, old?.line.priority ?? -Infinity));
-      const flow = line.flows.get(idOf(own)) ?? { ...own, line, keys: new Set() };
-      if (flow === old) return;
+      const own = { key, line, namespace: splitKey(key).namespace, isLarge: isLarge(key) };
+      if (old?.line === line && old.isLarge === own.isLarge) return;
       // A key that is raised, or whose size has changed, goes to the end of its new flow.
-      if (old !== undefined) remove(key, old);
-      flow.keys.add(key);
-      line.flows.set(idOf(own), flow);
-      flowOf.set(key, flow);
+      old?.line.flows.delete(idOf(old), old);
+      line.flows.add(idOf(own), own);
+      waiting.set(key, own);
     },
     shift(mayStart) {
       for (const { priority, flows } of lines) {
-        for (const [id, flow] of flows) {
-          if (!mayStart(flow)) continue;
-          const [key = ""] = flow.keys;
-          remove(key, flow);
-          // The other flows have their turns first.
-          if (flows.size > 1 && flows.delete(id)) flows.set(id, flow);
-          return { key, priority };
-        }
+        const next = flows.shift(mayStart);
+        if (next === undefined) continue;
+        waiting.delete(next.key);
+        return { key: next.key, priority };
       }
       return undefined;
     },
     clear() {
       lines.length = 0;
-      flowOf.clear();
+      waiting.clear();
     },
-    size: () => flowOf.size,
+    size: () => waiting.size,
     has: (flow, atLeast = -Infinity) =>
       lines.some(({ priority, flows }) => priority >= atLeast && flows.has(idOf(flow))),
   };
 }
 
 /** The same keys, with the namespaces in turns, so that one with many keys does not keep the others waiting. */
-export const fairly = (keys: Iterable<Key>): Iterable<Key> =>
-  inTurns(Map.groupBy(keys, (key) => splitKey(key).namespace).values());
-
-/** The first key of each namespace, then the second of each, and so on. */
-function* inTurns(namespaces: Iterable<Iterable<Key>>): Generator<Key> {
-  let round = Array.from(namespaces, (keys) => keys[Symbol.iterator]());
-  while (round.length > 0) {
-    const left: typeof round = [];
-    for (const keys of round) {
-      const { done, value } = keys.next();
-      if (done === true) continue;
-      yield value;
-      left.push(keys);
-    }
-    round = left;
-  }
+export function* fairly(keys: Iterable<Key>): Generator<Key> {
+  const turns = createTurns<Key>();
+  for (const key of keys) turns.add(splitKey(key).namespace, key);
+  for (let key = turns.shift(); key !== undefined; key = turns.shift()) yield key;
 }

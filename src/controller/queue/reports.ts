@@ -9,8 +9,8 @@ const BUSY_CHECK_MS = 1_000;
 export function createReports(
   o: QueueTime,
   on: {
-    /** Runs are due and have to start first. With "": in all namespaces. */
-    busy(namespace: string): boolean;
+    /** Runs are due and have to start first. Without a namespace: all of them have to wait. */
+    busy(namespace?: string): boolean;
     largeSizeOf?(key: Key): number;
     reconcile(key: Key): Promise<Outcome>;
     failed(key: Key, error: unknown): void;
@@ -19,7 +19,7 @@ export function createReports(
   let cancelCheck: (() => void) | undefined;
 
   /** One check for all keys. Ten thousand that each came back to check would need all the time of this process. */
-  function isPaused(namespace = ""): boolean {
+  function isPaused(namespace?: string): boolean {
     if (!on.busy(namespace)) return false;
     cancelCheck ??= o.timers.after(BUSY_CHECK_MS, () => {
       cancelCheck = undefined;

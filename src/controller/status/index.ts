@@ -42,7 +42,7 @@ export function createStatusReports(
     setbacks: Pick<Setbacks, "of" | "electionWait">;
     extensions?: StatusExtensions;
     /** Runs are due and have to start first, or a status would be made from old caches. */
-    busy(namespace: string): boolean;
+    busy(namespace?: string): boolean;
     burstMs?(key: Key): number;
     keys(): Iterable<Key>;
   },

@@ -1,4 +1,5 @@
 import type { Timers } from "../../base/clock.ts";
+import { createTurns } from "../../base/turns.ts";
 
 /** The recorder drops new events when this many wait, unless their namespace has fewer than RESERVED. */
 export const MAX_QUEUED = 1000;
@@ -15,13 +16,22 @@ export function createEventQueue<E>({
   namespaceOf(entry: E): string;
   timers: Timers;
 }) {
-  const ready = createTurns(namespaceOf);
+  const ready = createTurns<E>();
   const delayed = new Set<() => void>();
   const whenEmpty = new Set<() => void>();
   let writing = 0;
 
-  /** Entries that wait or are being written. */
-  const size = (): number => ready.size() + delayed.size + writing;
+  /** Entries that are delayed, ready or being written. */
+  let size = 0;
+  const sizes = new Map<string, number>();
+  const sizeBeside = (entry: E): number => sizes.get(namespaceOf(entry)) ?? 0;
+
+  function count(entry: E, change: 1 | -1): void {
+    const own = sizeBeside(entry) + change;
+    if (own === 0) sizes.delete(namespaceOf(entry));
+    else sizes.set(namespaceOf(entry), own);
+    size += change;
+  }
 
   function next(): void {
     while (writing < CONCURRENCY) {
@@ -30,31 +40,33 @@ export function createEventQueue<E>({
       writing++;
       void write(entry).finally(() => {
         writing--;
+        count(entry, -1);
         next();
       });
     }
-    if (size() === 0) for (const resolve of whenEmpty) resolve();
+    if (size === 0) for (const resolve of whenEmpty) resolve();
   }
 
   return {
-    hasRoomFor: (entry: E): boolean => size() < MAX_QUEUED || ready.sizeBeside(entry) < RESERVED,
+    hasRoomFor: (entry: E): boolean => size < MAX_QUEUED || sizeBeside(entry) < RESERVED,
     add(entry: E, waitMs: number): void {
+      count(entry, 1);
       if (waitMs <= 0) {
-        ready.push(entry);
+        ready.add(namespaceOf(entry), entry);
         // Later, because the caller is in the middle of something more urgent.
         queueMicrotask(next);
         return;
       }
       const cancel = timers.after(waitMs, () => {
         delayed.delete(cancel);
-        ready.push(entry);
+        ready.add(namespaceOf(entry), entry);
         next();
       });
       delayed.add(cancel);
     },
     /** Resolves when nothing is left, or after `timeoutMs`. */
     async flush(timeoutMs: number): Promise<void> {
-      if (size() === 0) return;
+      if (size === 0) return;
       const { promise, resolve } = Promise.withResolvers<void>();
       whenEmpty.add(resolve);
       const cancel = timers.after(timeoutMs, resolve);
@@ -66,40 +78,7 @@ export function createEventQueue<E>({
       for (const cancel of delayed) cancel();
       delayed.clear();
       ready.clear();
-    },
-  };
-}
-
-function createTurns<E>(namespaceOf: (entry: E) => string) {
-  /** By namespace, in the order of their turns. */
-  const ready = new Map<string, E[]>();
-  let waiting = 0;
-
-  function push(entry: E): void {
-    const namespace = namespaceOf(entry);
-    const own = ready.get(namespace) ?? [];
-    own.push(entry);
-    ready.set(namespace, own);
-    waiting++;
-  }
-
-  function shift(): E | undefined {
-    const [namespace = "", own] = ready.entries().next().value ?? [];
-    if (own === undefined) return undefined;
-    ready.delete(namespace);
-    if (own.length > 1) ready.set(namespace, own);
-    waiting--;
-    return own.shift();
-  }
-
-  return {
-    push,
-    shift,
-    size: (): number => waiting,
-    sizeBeside: (entry: E): number => ready.get(namespaceOf(entry))?.length ?? 0,
-    clear(): void {
-      ready.clear();
-      waiting = 0;
+      size = writing;
     },
   };
 }

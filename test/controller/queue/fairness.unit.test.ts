@@ -85,7 +85,11 @@ it("reports wait only for the due runs of their own namespace", async () => {
   const reports = held();
   const queue = createReports(
     { ...time, random: () => 0 },
-    { ...reports, busy: (namespace) => runs.hasWaiting(namespace, 0), failed: () => undefined },
+    {
+      ...reports,
+      busy: (namespace = "") => runs.hasWaiting(namespace, 0),
+      failed: () => undefined,
+    },
   );
   for (const key of ["a/1", "b/1"]) queue.addAfter(key, 0);
   await time.pass(5_000);
