@@ -13,6 +13,7 @@ import { addPast } from "../../src/domain/history/past-run.ts";
 import { serializeLedger } from "../../src/domain/ledger/json.ts";
 import { manualJobName } from "../../src/domain/manual/manual.ts";
 import { aLedger, aLockedCronJob, at } from "../../tools/samples/objects.ts";
+import { servingRequest } from "../../src/client/requests/repeated.ts";
 
 const MAIN = join(import.meta.dirname, "../../src/cli/main.ts");
 const hour = (n: number): number => Date.UTC(2024, 0, 1, n);
@@ -36,14 +37,18 @@ function backfill(flags: string[], { cursor = hour(2), hangsUp = false } = {}) {
   return run(
     words,
     (plural) => (plural === "lockedcronjobs" ? JOBS : plural === "ledgers" ? [ledger] : []),
-    hangsUp,
+    { hangsUp },
   );
 }
 
 /** @param patch the body of a PATCH */
 type ItemsOf = (plural?: string, patch?: string) => { metadata: { name: string } }[];
 
-async function run(words: string[], itemsOf: ItemsOf, hangsUp = false) {
+async function run(
+  words: string[],
+  itemsOf: ItemsOf,
+  { hangsUp = false, nodeFlags = [] as string[] } = {},
+) {
   const requests: string[] = [];
   await using server = createServer((request, response) => void answer(request, response));
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -71,7 +76,7 @@ async function run(words: string[], itemsOf: ItemsOf, hangsUp = false) {
       contexts: [{ name: "a", context: { cluster: "a", user: "a", namespace: "team" } }],
     }),
   );
-  const child = spawn(process.execPath, [MAIN, ...words], { env: { KUBECONFIG } });
+  const child = spawn(process.execPath, [...nodeFlags, MAIN, ...words], { env: { KUBECONFIG } });
   const [error, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
   const patched = requests.filter((one) => one.startsWith("PATCH")).map((one) => one.split("/")[1]);
   return { code, error, requests, patched };
@@ -122,4 +127,59 @@ it("retry --wait follows a job with inherited times whose status does not show t
   });
   expect(result.error).not.toContain("cancelled");
   expect({ code: result.code, looks }).toEqual({ code: 0, looks: 2 });
+});
+
+it("retry --wait ends if the operator never takes the request", async () => {
+  const object = { ...aLockedCronJob({}, { name: "mail" }), spec: timeless };
+  const failed = {
+    tick: hour(1),
+    reason: "",
+    replica: "a",
+    outcome: "Failed",
+    job: "mail-1",
+  } as const;
+  const contents = serializeLedger(aLedger({ past: addPast(undefined, failed) }));
+  const ledger = { metadata: { name: "mail" }, spec: { contents } };
+  const fastClock = "const start = Date.now(); Date.now = () => start + 40 * performance.now()";
+  const result = await run(
+    ["retry", "mail", "--wait"],
+    (plural, patch) => {
+      if (patch !== undefined) Object.assign(object.metadata, JSON.parse(patch).metadata);
+      return plural === "lockedcronjobs" ? [object] : plural === "ledgers" ? [ledger] : [];
+    },
+    { nodeFlags: [`--import=data:text/javascript,${fastClock}`] },
+  );
+  expect(result).toMatchObject({
+    code: 1,
+    error: expect.stringContaining("the operator has not taken the request"),
+  });
+});
+
+it.each([
+  ["serves the next repair", "Failed", undefined, "old"],
+  ["does not if a success since then would count", "Succeeded", undefined, undefined],
+  ["does not if it has passed the time", "Failed", { id: "old", cursor: hour(1) }, undefined],
+] as const)("a follower's request %s", (_name, outcome, progress, expected) => {
+  const request = {
+    id: "old",
+    from: at(hour(1)),
+    to: at(hour(1)),
+    upstream: [{ name: "load", token: 1 }],
+  };
+  const metadata = {
+    name: "bill",
+    annotations: { [BACKFILL_ANNOTATION]: JSON.stringify(request) },
+  };
+  const bill = {
+    object: aLockedCronJob({ after }, metadata),
+    ledger: aLedger(progress && { backfill: progress }),
+    past: [],
+  };
+  const past = [{ tick: hour(1), token: 2, outcome, reason: "", replica: "a" }];
+  const load = {
+    records: { object: JOBS[0]!, ledger: aLedger(), past },
+    times: [hour(1)],
+    token: 2,
+  };
+  expect(servingRequest(bill, [hour(1)], [load], false)).toBe(expected);
 });

@@ -157,6 +157,7 @@ describe.concurrent("billing by the calendar", () => {
     ["w", "at once"],
     ["x", "after that run"],
     ["y", "from a repeated command"],
+    ["z", "from a repair that has failed"],
   ])(
     "%s: a follower that waits for a repair runs once if its request comes %s",
     async (x, when) => {
@@ -182,6 +183,14 @@ describe.concurrent("billing by the calendar", () => {
       const time = failed!.scheduled;
       const only = ["--from", time, "--to", time];
       await patch(load, { suspend: true });
+      if (x === "z") {
+        const first = await site.command("retry", load, "--run", time, "--downstream");
+        expect(first).toMatchObject({ code: 0 });
+        await until("the repair has failed, and its request waits", async () => {
+          const waits = (await site.get(bill)).status?.waiting?.some(({ request }) => request);
+          return waits && (await runsOf(load, "--outcome=Failed", ...only)).length === 2;
+        });
+      }
       await failing(load, false);
       const { token } = (await site.get(bill)).status!;
 
@@ -189,9 +198,9 @@ describe.concurrent("billing by the calendar", () => {
         expect(await site.command("backfill", load, ...only, "--id=a", ...flags)).toMatchObject({
           code: 0,
         });
-      await repair(...(when === "at once" ? ["--downstream"] : []));
+      await repair(...(when === "at once" || x === "z" ? ["--downstream"] : []));
       await until("the last job has run", async () => (await runsOf(mail, ...only)).length);
-      if (when === "from a repeated command") await repair("--downstream");
+      if (when === "from a repeated command" || x === "z") await repair("--downstream");
       if (when === "after that run") {
         const request = {
           id: "a",

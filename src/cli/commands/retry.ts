@@ -72,13 +72,14 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
 
 /** How often to look whether the run has ended, ms. */
 const LOOK_MS = 1_000;
-/** Of a job with inherited times, only the status shows that a request waits. The command waits this many looks for it. */
-const STATUS_LOOKS = 30;
+/** Of a job with inherited times, only the status shows that a request waits. The command waits this long for it, ms. */
+const STATUS_MS = 30_000;
 
 /** @returns 0 when it succeeded */
 async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<ExitCode> {
   let told: string | undefined;
-  for (let looks = 1; ; looks++) {
+  const givesUpAt = io.now() + STATUS_MS;
+  for (;;) {
     const records = await recordsOf(named);
     const { object, past } = records;
     const run = past.findLast((one) => one.job === job);
@@ -93,7 +94,7 @@ async function endOf(named: Named, { job, tick }: Retried, io: Io): Promise<Exit
     const isActive = openRuns(records).some((one) => one.job === job);
     const isOpen = isActive || openBackfill(records)?.job === job;
     if (!isOpen && isUntaken(records, job, tick)) {
-      if (looks >= STATUS_LOOKS) {
+      if (io.now() >= givesUpAt) {
         io.error(
           `Job ${job} has not started: the operator has not taken the request. See ${commandFor(object.metadata, "status")}\n`,
         );

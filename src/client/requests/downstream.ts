@@ -4,16 +4,11 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { lastWithout, MAX_PERIOD_TIMES } from "../../domain/after/needs.ts";
 import { resultsOf, scheduledStarts, type Results } from "../../domain/after/results.ts";
-import { lineOf, type PastRun } from "../../domain/history/past-run.ts";
+import { lineOf } from "../../domain/history/past-run.ts";
 import { listTimes } from "../../domain/ledger/backlog.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
-import {
-  backfillOf,
-  manualJobName,
-  type Backfill,
-  type Rerun,
-} from "../../domain/manual/manual.ts";
+import { backfillOf, type Backfill, type Rerun } from "../../domain/manual/manual.ts";
 import { isManual, type Schedule } from "../../domain/schedule/index.ts";
 import { commandFor, shownTime } from "../reader.ts";
 import { withBackfillCursor } from "../view/backfill-cursor.ts";
@@ -30,6 +25,7 @@ import {
 } from "./manual-runs.ts";
 import { scheduleFor } from "../../domain/ledger/requests-done.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { isOfBackfill, servingRequest, tokenBefore } from "./repeated.ts";
 
 /** What one job of the pipeline runs again. */
 export interface Stage {
@@ -42,6 +38,8 @@ export interface Stage {
   token: number;
   /** The earlier stages that it waits for. */
   upstream: readonly Rerun[];
+  /** The id of its present request, if that does this part. */
+  servedBy?: string | undefined;
 }
 
 export interface Pipeline {
@@ -94,11 +92,18 @@ export async function planDownstream(
       name === root ? firstTimes(records, source, backfill) : withTimesBetween(dependent, schedule);
     const isRecorded =
       origin !== name && times.length === 1 && source.past.some(({ tick }) => tick === times[0]);
+    const servedBy = servingRequest(records, times, before, begunAt !== undefined);
     const stage = {
+      servedBy,
       records,
       times,
       isRecorded,
-      token: tokenBefore(records, times, backfill.id, name === root ? undefined : begunAt),
+      token: tokenBefore(
+        records,
+        times,
+        servedBy ?? backfill.id,
+        name === root ? undefined : begunAt,
+      ),
       upstream: before.map(rerunOf),
     };
     if (name !== root && times.length > 0) {
@@ -175,36 +180,6 @@ function timesAfter(
     : timesIn(follower, lastWithout(pair, first), Math.min(end, latest));
 }
 
-const isOfBackfill = (
-  name: string,
-  id: string,
-  { job, tick }: Pick<PastRun, "job" | "tick">,
-): boolean => job === manualJobName(name, { id, kind: "backfill" }, tick);
-
-/**
- * If the command is repeated, the runs that it has started so far are new ones, and so are those that had waited for them.
- * @param begunAt when the first job started the first run of this backfill, if that is over
- */
-function tokenBefore(
-  { object, ledger, past }: Records,
-  times: readonly number[],
-  id: string,
-  begunAt: number | undefined,
-): number {
-  const { name } = object.metadata;
-  const requested = [...past, ...ledger.runs.map((run) => ({ ...run, job: run.jobName }))].filter(
-    (run) => isOfBackfill(name, id, run),
-  );
-  const released = scheduledStarts(name, ledger, past).filter(
-    ({ tick, startedAt = Infinity }) =>
-      begunAt !== undefined && startedAt >= begunAt && times.includes(tick),
-  );
-  return Math.min(
-    ledger.token,
-    ...[...requested, ...released].map(({ token = Infinity }) => token - 1),
-  );
-}
-
 const rerunOf = ({ records, times, token }: Stage): Rerun => ({
   name: records.object.metadata.name,
   token,
@@ -232,11 +207,12 @@ function refuseUnsafe({ records: { object, ledger }, times }: Stage): void {
 /** For a later stage that has times. @throws Refusal when it would not start, or would cancel another backfill */
 export function stageRequested(
   object: LockedCronJob,
-  { records: { ledger, past }, times: all, upstream, token, isRecorded }: Stage,
+  { records: { ledger, past }, times: all, upstream, token, isRecorded, servedBy }: Stage,
   id: string,
   now: number,
 ): Change {
-  if (hasBackfill(object, id)) return { text: "requested already" };
+  if (hasBackfill(object, id) || hasBackfill(object, servedBy ?? id))
+    return { text: "requested already" };
   // The operator passes over these runs too, but its ledger has only the newest ones.
   const own = scheduledStarts(object.metadata.name, ledger, past).filter(
     (run) => (run.token ?? 0) > token && all.includes(run.tick),

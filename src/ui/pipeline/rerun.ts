@@ -97,10 +97,7 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
   return { ...wanted, id: backfill.id, stages, waiting, obstacles };
 }
 
-/**
- * Its scheduled run still waits, and no old success could start it. It may then start before the last request, and the plan still holds.
- * The operator would not repeat that run for a request. But if the repair fails too, the request stays open, and the next plan is refused.
- */
+/** Its scheduled run still waits, and no old success could start it. It may then start before the last request, and the plan still holds. */
 function startsByItself(
   { records: { object, ledger }, times, upstream }: Stage,
   all: readonly Stage[],
@@ -135,7 +132,8 @@ export async function requestRerun(client: KubeClient, shown: Rerun, now: number
   const agreed = new Set(shown.stages.map(termsOf));
   const missing = stages.filter((stage) => {
     const { object, ledger } = stage.records;
-    if (backfillAt(object)?.id === id || waiting.includes(nameOf(stage))) return false;
+    if (backfillAt(object)?.id === (stage.servedBy ?? id) || waiting.includes(nameOf(stage)))
+      return false;
     // A run that was shown as waiting needs a request only if it has given up since.
     const hasGivenUp = Math.max(...stage.times) <= ticksFrom(ledger) && agreed.has(termsOf(stage));
     return hasGivenUp || !shown.waiting.includes(nameOf(stage));
