@@ -19,6 +19,7 @@ import { isAllowed, userOf } from "../kube/auth/rights.ts";
 import { createClient } from "../kube/client.ts";
 import type { Transport } from "../kube/transport/transport.ts";
 import type { KubeClient } from "../kube/verbs.ts";
+import { find } from "./find.ts";
 
 /** @returns the new version */
 export async function writeChange(
@@ -63,10 +64,8 @@ export async function readLedger(
   client: KubeClient,
   object: LockedCronJob,
 ): Promise<Ledger | undefined> {
-  const { namespace, name } = object.metadata;
-  const selection = { namespace, fieldSelector: `metadata.name=${name}` };
-  const found = await undefinedIfForbidden(client.list(resources.ledgers, selection));
-  return ownLedger(object, found?.items[0]);
+  const named = { client, ...object.metadata };
+  return ownLedger(object, await undefinedIfForbidden(find(named, resources.ledgers)));
 }
 
 /** undefined when the record is not valid, or is that of an older LockedCronJob with the same name. */

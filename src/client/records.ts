@@ -10,6 +10,7 @@ import { ownLedger } from "./cluster.ts";
 import { commandFor } from "./reader.ts";
 import type { Records } from "./view/may-have-run.ts";
 import type { Seen } from "./view/runs.ts";
+import { find } from "./find.ts";
 
 /**
  * The newest runs are in the ledger. The History object gets them later.
@@ -20,11 +21,10 @@ export async function readKept(
   object: LockedCronJob,
   historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
 ): Promise<Kept & Seen> {
-  const { namespace, name } = object.metadata;
-  const selection = { namespace, fieldSelector: `metadata.name=${name}` };
+  const named = { client, ...object.metadata };
   // ORDER: object, ledger, history. Each is at least as new as the one before, so no request and no run is between two of them.
-  const ledger = ownLedger(object, (await client.list(resources.ledgers, selection)).items[0]);
-  const kept = await historyIn((await client.list(resources.histories, selection)).items[0]);
+  const ledger = ownLedger(object, await find(named, resources.ledgers));
+  const kept = await historyIn(await find(named, resources.histories));
   return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
 }
 

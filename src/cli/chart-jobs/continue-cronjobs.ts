@@ -6,7 +6,8 @@ import { viewOf } from "../../domain/job/job.ts";
 import { holdIn, lastTimeOf, openAfter, timeUpTo } from "../../domain/takeover/hold.ts";
 import { statusNews, statusPatch } from "../../domain/takeover/true-status.ts";
 import type { KubeClient } from "../../kube/index.ts";
-import { cronJobs, jobs, find } from "../cluster/cluster.ts";
+import { cronJobs, jobs } from "../cluster/cluster.ts";
+import { find } from "../../client/find.ts";
 
 export const isTakenOver = (cronJob: CronJob): boolean => holdIn(cronJob) !== undefined;
 

@@ -31,12 +31,12 @@ import {
   ledgers,
   listIn,
   mutexes,
-  find,
   type Cluster,
 } from "../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CREDENTIALS, ofOperator } from "../framework/flags.ts";
 import { continueCronJob, isTakenOver } from "./continue-cronjobs.ts";
+import { find } from "../../client/find.ts";
 
 /** How often to look whether the last replica has ended, ms. */
 const LOOK_MS = 1_000;

@@ -97,15 +97,6 @@ export interface Named extends Pick<Cluster, "client" | "namespace"> {
   name: string;
 }
 
-/** An object that may be absent. Unlike with a get, it is an error when the cluster does not know the type. */
-export async function find<T extends KubeObject>(
-  { client, namespace, name }: Named,
-  type: ResourceType<T>,
-): Promise<T | undefined> {
-  const fieldSelector = `metadata.name=${name}`;
-  return (await client.list(type, { namespace, fieldSelector })).items[0];
-}
-
 /** Merges `body` into an object. */
 export function change<T extends KubeObject>(
   { client, namespace, name }: Named,

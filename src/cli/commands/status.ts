@@ -33,7 +33,6 @@ import {
   scheduleText,
   table,
   type Cluster,
-  find,
 } from "../cluster/cluster.ts";
 import { onClocks } from "./next/index.ts";
 import { readSlotRows, SLOTS_HEAD } from "../cluster/slots.ts";
@@ -48,6 +47,7 @@ import { Reason } from "../../api/reasons.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { runInDoubt } from "../../domain/status/last-runs.ts";
 import { lastDueTime } from "../../client/view/moved.ts";
+import { find } from "../../client/find.ts";
 
 const LAST_RUNS = 10;
 

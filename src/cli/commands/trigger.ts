@@ -13,7 +13,7 @@ import { ANSWER_MS } from "../../client/view/presence.ts";
 import { waitingTriggers, whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { isRun } from "../../client/view/runs.ts";
 import { isInFleet, noFleet, passedTo } from "../../client/view/fleet.ts";
-import { withCluster, find, jobs, type Cluster } from "../cluster/cluster.ts";
+import { withCluster, jobs, type Cluster } from "../cluster/cluster.ts";
 import {
   quote,
   type Call,
@@ -25,6 +25,7 @@ import { newsOfPods } from "../cluster/pods.ts";
 import { ID, idOf, read, request } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { commandFor } from "../../client/reader.ts";
+import { find } from "../../client/find.ts";
 
 async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const id = idOf(call);

@@ -8,9 +8,10 @@ import { JOB_LABEL, podTrouble } from "../../../domain/job/pods.ts";
 import { messageOf } from "../../../base/text.ts";
 import { hasReason } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/kinds.ts";
-import { find, jobs, type Cluster } from "../../cluster/cluster.ts";
+import { jobs, type Cluster } from "../../cluster/cluster.ts";
 import type { Io } from "../../framework/command.ts";
 import { warningsIn } from "../../cluster/pods.ts";
+import { find } from "../../../client/find.ts";
 
 /** How often to look for new pods, ms. */
 const LOOK_MS = 1_000;

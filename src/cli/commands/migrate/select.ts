@@ -5,9 +5,10 @@ import type { LockedCronJob, ObjectMeta } from "../../../api/types.ts";
 import { markIn } from "../../../domain/takeover/move.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeClient, Selection } from "../../../kube/index.ts";
-import { cronJobs, find, lockedCronJobs } from "../../cluster/cluster.ts";
+import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
 import { hasTaken, referenceIn } from "./reference.ts";
 import type { Pair } from "./state.ts";
+import { find } from "../../../client/find.ts";
 
 /** One job to move. */
 export interface Subject extends Pair {
