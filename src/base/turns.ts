@@ -9,25 +9,44 @@ export interface Turns<E> {
   clear(): void;
 }
 
+interface Group<E> {
+  entries: Set<E>;
+  first: E;
+  /** Stands behind `first`. A new iterator would pass each deleted entry again, which makes a burst quadratic. */
+  rest: Iterator<E>;
+}
+
 /** Maps and Sets keep the order of arrival, and remove from the middle at no cost. */
 export function createTurns<E>(): Turns<E> {
   /** In the order of their turns. None is empty. */
-  const groups = new Map<string, Set<E>>();
+  const groups = new Map<string, Group<E>>();
+
+  function remove(name: string, entry: E): void {
+    const group = groups.get(name);
+    if (group?.entries.delete(entry) !== true || entry !== group.first) return;
+    const next = group.rest.next();
+    if (next.done === true) groups.delete(name);
+    else group.first = next.value;
+  }
+
   return {
-    add: (group, entry) => void groups.set(group, (groups.get(group) ?? new Set<E>()).add(entry)),
-    delete(group, entry) {
-      const entries = groups.get(group);
-      if (entries?.delete(entry) === true && entries.size === 0) groups.delete(group);
+    add(name, entry) {
+      const entries = groups.get(name)?.entries ?? new Set<E>();
+      entries.add(entry);
+      if (groups.has(name)) return;
+      const rest = entries.values();
+      rest.next();
+      groups.set(name, { entries, first: entry, rest });
     },
-    has: (group) => groups.has(group),
+    delete: remove,
+    has: (name) => groups.has(name),
     shift(mayStart) {
-      for (const [group, entries] of groups) {
-        const [entry] = entries;
-        if (entry === undefined || mayStart?.(entry) === false) continue;
-        entries.delete(entry);
-        groups.delete(group);
-        if (entries.size > 0) groups.set(group, entries);
-        return entry;
+      for (const [name, group] of groups) {
+        const { first } = group;
+        if (mayStart?.(first) === false) continue;
+        remove(name, first);
+        if (groups.size > 1 && groups.delete(name)) groups.set(name, group);
+        return first;
       }
       return undefined;
     },
