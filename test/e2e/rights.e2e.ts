@@ -5,19 +5,18 @@
  */
 import { Writable } from "node:stream";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { parseAllDocuments } from "yaml";
 import { resources } from "../../src/kube/kinds.ts";
 import { loadConfig } from "../../src/config.ts";
 import { createOperator } from "../../src/operator.ts";
 import { namespaces, type KubeClient } from "../../src/kube/index.ts";
 import { createHealth, createLogger, createMetrics } from "../../src/telemetry/index.ts";
 import { call } from "../../tools/lab/call.ts";
-import { openHelm, render } from "../../tools/chart/helm.ts";
 import { startCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
 import { until } from "../../tools/until.ts";
 import { clientOf, installCrd } from "../../tools/lab/fixture.ts";
 import { openAudit, type Audit, type Rule, type Use } from "./audit.ts";
 import { makeHeld, makeWorld, nameOf, rightsOf, rulesFrom, type Right } from "./rights.ts";
+import { HELPERS, rolesOfChart } from "./roles.ts";
 
 let audit: Audit;
 let cluster: ControlPlaneCluster;
@@ -48,24 +47,6 @@ afterAll(async () => {
   await cluster?.stop();
   await audit?.[Symbol.asyncDispose]();
 });
-
-interface Rendered {
-  readonly kind: string;
-  readonly metadata: { readonly name: string };
-  readonly rules?: Rule[];
-}
-
-async function rolesOfChart(): Promise<ReadonlyMap<string, Rule[]>> {
-  // The rights of the migration: test/upgrade.
-  const values = { keepFailedLogs: 1, rbac: { leaseMigration: false } };
-  const text = await render(await openHelm(), values);
-  const all = parseAllDocuments(text).map((document) => document.toJS() as Rendered | null);
-  return new Map(
-    all.flatMap((each) =>
-      each?.rules === undefined ? [] : [[`${each.kind} ${each.metadata.name}`, each.rules]],
-    ),
-  );
-}
 
 function rightsIn(where: Right["where"], role: string): Right[] {
   const rules = roles.get(role);
@@ -266,40 +247,6 @@ test("a replica without one of its rights is refused that one alone and says so;
   const trials = [undefined, ...needed].map((missing, number) => ({ missing, number }));
   expect(rights.length).toBeGreaterThan(20);
   expect(await each(trials, ({ missing, number }) => judge(missing, number))).toEqual([]);
-});
-
-interface Helper {
-  readonly what: string;
-  readonly roles: readonly (readonly [Right["where"], role: string])[];
-  argv(place: { readonly served: string; readonly own: string }): string[];
-}
-
-/** The chart's Jobs that have a role of their own. */
-const HELPERS: readonly Helper[] = [
-  {
-    what: "uninstall",
-    roles: [
-      ["served", "ClusterRole lockedcron-uninstall"],
-      ["own", "Role lockedcron-uninstall"],
-    ],
-    argv: ({ served, own }) => [
-      "release-finalizers",
-      `--namespace=${served}`,
-      `--operator-namespace=${own}`,
-    ],
-  },
-  {
-    what: "credentials",
-    roles: [["own", "Role lockedcron-credentials"]],
-    argv: ({ own }) => ["redis-password", `--namespace=${own}`, "--secret=lockedcron-redis"],
-  },
-];
-
-test("no role of the chart is left out of this", () => {
-  const people = ["ClusterRole lockedcron-edit", "ClusterRole lockedcron-view"];
-  const judged = ["ClusterRole lockedcron-operator", "Role lockedcron", ...people];
-  const helpers = HELPERS.flatMap((helper) => helper.roles.map(([, role]) => role));
-  expect([...roles.keys()].toSorted()).toEqual([...judged, ...helpers].toSorted());
 });
 
 test.each(HELPERS)(
