@@ -129,17 +129,24 @@ it("retry --wait follows a job with inherited times whose status does not show t
   expect({ code: result.code, looks }).toEqual({ code: 0, looks: 2 });
 });
 
-it("retry --wait ends if the operator never takes the request", async () => {
-  const object = { ...aLockedCronJob({}, { name: "mail" }), spec: timeless };
-  const failed = {
+/** A ledger with one failed run. */
+function failedMail(more = {}) {
+  const past = addPast(undefined, {
     tick: hour(1),
     reason: "",
     replica: "a",
     outcome: "Failed",
     job: "mail-1",
-  } as const;
-  const contents = serializeLedger(aLedger({ past: addPast(undefined, failed) }));
-  const ledger = { metadata: { name: "mail" }, spec: { contents } };
+  });
+  return {
+    metadata: { name: "mail" },
+    spec: { contents: serializeLedger(aLedger({ past, ...more })) },
+  };
+}
+
+it("retry --wait ends if the operator never takes the request", async () => {
+  const object = { ...aLockedCronJob({}, { name: "mail" }), spec: timeless };
+  const ledger = failedMail();
   const fastClock = "const start = Date.now(); Date.now = () => start + 40 * performance.now()";
   const result = await run(
     ["retry", "mail", "--wait"],
@@ -183,3 +190,32 @@ it.each([
   };
   expect(servingRequest(bill, [hour(1)], [load], false)).toBe(expected);
 });
+
+it.each([[["retry", "mail"]], [["backfill", "mail", "--from", at(hour(1)), "--to", at(hour(1))]]])(
+  "%j does not overwrite a request of --downstream that no status shows yet",
+  async (words) => {
+    const request = {
+      id: "old",
+      from: at(hour(2)),
+      to: at(hour(2)),
+      upstream: [{ name: "load", token: 1 }],
+    };
+    const metadata = {
+      name: "mail",
+      annotations: { [BACKFILL_ANNOTATION]: JSON.stringify(request) },
+    };
+    const status = { resolvedSchedules: [{ schedule: "@hourly" }] };
+    const object = { ...aLockedCronJob({}, metadata), spec: timeless, status };
+    const runWith = (progress: object) =>
+      run(words, (plural) =>
+        plural === "lockedcronjobs" ? [object] : plural === "ledgers" ? [failedMail(progress)] : [],
+      );
+    expect(await runWith({})).toMatchObject({
+      error: expect.stringContaining("backfill old has not begun"),
+      patched: [],
+    });
+    expect(await runWith({ backfill: { id: "old", cursor: hour(2) } })).toMatchObject({
+      patched: ["mail"],
+    });
+  },
+);

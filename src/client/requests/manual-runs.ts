@@ -205,7 +205,10 @@ export function refuseToCancel(object: LockedCronJob, id: string, now: number): 
   if (earlier?.ok !== true || earlier.value.id === id) return;
   // Only the operator knows which times a calendar excludes.
   const isWaiting = object.status?.waiting?.some(({ request }) => request === earlier.value.id);
-  if (hasHiddenTimes(object) && isWaiting !== true) return;
+  if (hasHiddenTimes(object) && isWaiting !== true) {
+    refuseToOverwrite(object);
+    return;
+  }
   const { from, to, id: other } = earlier.value;
   const { id: newest, cursor = "" } = object.status?.backfill ?? {};
   const next = scheduleFor(earlier.value, scheduleOf(object)).next(
@@ -215,6 +218,17 @@ export function refuseToCancel(object: LockedCronJob, id: string, now: number): 
   throw new Refusal(
     `backfill ${other} has still to start the runs ${onwards(object, next)}. Wait for them, or cancel them: ` +
       cancelBackfill(object),
+  );
+}
+
+/** `--downstream` asks a job only for times that it has. So such a request is open before any status shows it. */
+export function refuseToOverwrite(object: LockedCronJob): void {
+  const earlier = backfillOf(object);
+  if (earlier?.ok !== true || timesFrom(object.spec) === undefined || hasCalendar(object)) return;
+  const { id, upstream } = earlier.value;
+  if (upstream === undefined || object.status?.backfill?.id === id) return;
+  throw new Refusal(
+    `backfill ${id} has not begun. Wait for it, or cancel it: ${cancelBackfill(object)}`,
   );
 }
 

@@ -22,11 +22,13 @@ import {
   fromFor,
   refuseStuck,
   timesIn,
+  refuseToOverwrite,
 } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
 import { actionsText, choicesFor } from "../view/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
+import { withBackfillCursor } from "../view/backfill-cursor.ts";
 
 export interface Retry {
   id: string;
@@ -95,6 +97,7 @@ export function retryRequested(
       `a backfill or retry has still to start the run of ${shownTime(earlier.next)}. Wait for it, or cancel it: ${cancelBackfill(object)}`,
     );
   }
+  refuseToOverwrite(withBackfillCursor(records));
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
   const isBeside =
     object.spec.concurrencyPolicy === "Allow" && !same.some(({ outcome }) => outcome === "Ending");
