@@ -1,7 +1,7 @@
 /**
  * What a run costs over its whole life: Job, pod, end, status, and the deletion of an old Job. Pods run on simulated nodes.
  *
- *   node bench/whole-life.ts [--n 200] [--minutes 2] [--order native,ours,ours,native,native,ours] [--run-for 500ms] [--profile]
+ *   node bench/whole-life.ts [--n 200] [--minutes 1] [--order native,ours,ours,native] [--run-for 500ms] [--profile]
  *
  * In --order, "single" is the operator with one replica. Prints the ratios and writes bench/out/whole-life.json. docs/performance.md has the method.
  */
@@ -24,8 +24,11 @@ import { round } from "./lib/stats.ts";
 const { values: flags } = parseArgs({
   options: {
     n: { type: "string", default: "200" },
-    minutes: { type: "string", default: "2" },
-    order: { type: "string", default: "native,ours,ours,native,native,ours" },
+    minutes: { type: "string", default: "1" },
+    order: {
+      type: "string",
+      default: "native,ours,ours,native,native,ours,ours,native,native,ours",
+    },
     "run-for": { type: "string", default: "500ms" },
     profile: { type: "boolean", default: false },
   },
