@@ -162,23 +162,24 @@ it("retry --wait ends if the operator never takes the request", async () => {
   });
 });
 
+/** The metadata of a job that `--downstream` has asked for one time. */
+function requestedAfterLoad(name: string, tick: number) {
+  const request = {
+    id: "old",
+    from: at(tick),
+    to: at(tick),
+    upstream: [{ name: "load", token: 1 }],
+  };
+  return { name, annotations: { [BACKFILL_ANNOTATION]: JSON.stringify(request) } };
+}
+
 it.each([
   ["serves the next repair", "Failed", undefined, "old"],
   ["does not if a success since then would count", "Succeeded", undefined, undefined],
   ["does not if it has passed the time", "Failed", { id: "old", cursor: hour(1) }, undefined],
 ] as const)("a follower's request %s", (_name, outcome, progress, expected) => {
-  const request = {
-    id: "old",
-    from: at(hour(1)),
-    to: at(hour(1)),
-    upstream: [{ name: "load", token: 1 }],
-  };
-  const metadata = {
-    name: "bill",
-    annotations: { [BACKFILL_ANNOTATION]: JSON.stringify(request) },
-  };
   const bill = {
-    object: aLockedCronJob({ after }, metadata),
+    object: aLockedCronJob({ after }, requestedAfterLoad("bill", hour(1))),
     ledger: aLedger(progress && { backfill: progress }),
     past: [],
   };
@@ -194,18 +195,12 @@ it.each([
 it.each([[["retry", "mail"]], [["backfill", "mail", "--from", at(hour(1)), "--to", at(hour(1))]]])(
   "%j does not overwrite a request of --downstream that no status shows yet",
   async (words) => {
-    const request = {
-      id: "old",
-      from: at(hour(2)),
-      to: at(hour(2)),
-      upstream: [{ name: "load", token: 1 }],
-    };
-    const metadata = {
-      name: "mail",
-      annotations: { [BACKFILL_ANNOTATION]: JSON.stringify(request) },
-    };
     const status = { resolvedSchedules: [{ schedule: "@hourly" }] };
-    const object = { ...aLockedCronJob({}, metadata), spec: timeless, status };
+    const object = {
+      ...aLockedCronJob({}, requestedAfterLoad("mail", hour(2))),
+      spec: timeless,
+      status,
+    };
     const runWith = (progress: object) =>
       run(words, (plural) =>
         plural === "lockedcronjobs" ? [object] : plural === "ledgers" ? [failedMail(progress)] : [],
