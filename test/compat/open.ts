@@ -45,7 +45,8 @@ export function open(stored: Recording, name: string): Opened {
     .all("Job")
     .map(viewOf)
     .filter(({ ownerUid }) => ownerUid === owner.metadata.uid);
-  const now = Math.max(ledger.anchor, ...ledger.decisions.map(({ at }) => at));
+  // The anchor of moved times may be in the future.
+  const now = Math.max(ledger.moved ? 0 : ledger.anchor, ...ledger.decisions.map(({ at }) => at));
   return {
     owner,
     schedule: parseSpec(owner.spec, keyOf(NAMESPACE, name)),

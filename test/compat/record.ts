@@ -11,6 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { format } from "oxfmt";
 import style from "../../.oxfmtrc.json" with { type: "json" };
 import type { CronJob } from "../../src/api/cron-job.ts";
+import type { Pod } from "../../src/api/types.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { startCluster } from "../../tools/cluster/cluster.ts";
@@ -100,9 +101,13 @@ async function ledgerOf(name: string): Promise<string> {
   return (await undefinedIfGone(text)) ?? "";
 }
 
-async function failPod(name: string): Promise<void> {
+function podOf(name: string): Promise<Pod> {
   const own = { namespace: NAMESPACE, labelSelector: `lockedcron.io/name=${name}` };
-  const pod = await until("a pod", async () => (await client.list(resources.pods, own)).items[0]);
+  return until("a pod", async () => (await client.list(resources.pods, own)).items[0]);
+}
+
+async function failPod(name: string): Promise<void> {
+  const pod = await podOf(name);
   const state = { terminated: { exitCode: 137, reason: "OOMKilled" } };
   const body = { status: { phase: "Failed", containerStatuses: [{ name: "main", state }] } };
   await client.patch(
@@ -162,6 +167,9 @@ function stageOf(name: string): Stage {
       );
     },
     failPod: () => failPod(name),
+    async losePod() {
+      await kubectl(`-n ${NAMESPACE} delete pod --force ${(await podOf(name)).metadata.name}`);
+    },
   };
 }
 

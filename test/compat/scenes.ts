@@ -1,5 +1,6 @@
 /** The LockedCronJobs that record.ts gives to a release. Each one leaves other fields in the stored objects. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { triggeredJob } from "../../src/domain/manual/manual.ts";
 import { manifest, type Manifest } from "../../tools/lab/fixture.ts";
 
 export const NAMESPACE = "stored";
@@ -27,6 +28,8 @@ export interface Stage {
   /** Waits until the JSON of its ledger, or that of another scene, has this text. */
   ledgerHas(text: string, scene?: string): Promise<void>;
   failPod(): Promise<void>;
+  /** Deletes its pod by force, so that no node reports the end. */
+  losePod(): Promise<void>;
 }
 
 export interface Scene {
@@ -324,6 +327,37 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"succeeded"');
       await s.edit({ jobTemplate: { spec: { completions: 1, parallelism: 1 } } });
       await s.ledgerHas('"previous"');
+    },
+  },
+  // Pod ends, confirmations and --downstream came with the same release as businessDays.
+  confirmed: {
+    needs: "businessDays",
+    async play(s) {
+      await s.create({ retry: { limit: 1 } }, { backoffLimit: 0 });
+      await trigger(s, "a", STARTED);
+      await s.losePod();
+      await s.ledgerHas("MayHaveFinished");
+      await s.command("confirm", `--run=${triggeredJob("confirmed", "a")}`);
+    },
+  },
+  upstream: {
+    needs: "businessDays",
+    async play(s) {
+      await s.create({}, SHORT);
+      await s.ledgerHas('"coordinated"', "downstream");
+      await sleep(TWO_TIMES_MS);
+      const range = ["--from=2020-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z"];
+      await s.command("backfill", ...range, "--downstream", "--id=a");
+      await backfilled(s, "2024-02-29T02:00:00Z");
+    },
+  },
+  // The first of its two runs stays active.
+  downstream: {
+    needs: "businessDays",
+    async play(s) {
+      await s.ledgerHas('"anchor"', "upstream");
+      await s.create({ after: [{ name: "upstream", waitSeconds: DAY }] });
+      await s.ledgerHas(STARTED);
     },
   },
   restored: {

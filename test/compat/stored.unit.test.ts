@@ -53,7 +53,7 @@ it("the recordings have the ledger in each released version", () => {
   const versions = recordings().flatMap((stored) =>
     namesIn(stored).map((name) => open(stored, name).ledger.version),
   );
-  expect(versions).toEqual(expect.arrayContaining([1, 2, 3, 4, 5]));
+  expect(versions).toEqual(expect.arrayContaining([1, 2, 3, 4, 5, 6]));
   expect(Math.max(...versions)).toBeLessThanOrEqual(LEDGER_VERSION);
 });
 
@@ -86,6 +86,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
         tzdata: _t,
         nextScheduleTime: _n,
         nextScheduleTimes: _ns,
+        movedTimes: _m,
         ...facts
       } = status;
       const { validUntil: _v, renewedBy: _r, ...held } = { validUntil: "", ...facts.lock };

@@ -54,6 +54,8 @@ test.each([
   { release: "3fed74e7", tool: "kubectl", by: byKubectl, rollbackStops: false },
   { release: "bd616cb6", tool: "helm", by: byHelm, rollbackStops: false },
   { release: "bd616cb6", tool: "kubectl", by: byKubectl, rollbackStops: false },
+  { release: "e8655f6c", tool: "helm", by: byHelm, rollbackStops: false },
+  { release: "e8655f6c", tool: "kubectl", by: byKubectl, rollbackStops: false },
 ])("from $release by $tool, no run is repeated or lost", async ({ release, by, rollbackStops }) => {
   await using old = await otherRelease(log, release);
   await using site = await openSite({ images: [old.image] });
