@@ -3018,7 +3018,7 @@ spec:
           type: object
           properties:
            id: {description: The id in the annotation., type: string}
-           cursor: {description: The latest scheduled time that was run again., type: string, format: date-time}
+           cursor: {description: "The latest scheduled time that was run again. If only a checkpoint or another cluster knows that the backfill has ended, the end of its range.", type: string, format: date-time}
          lock:
           description: The lock of the newest active run.
           type: object

@@ -143,7 +143,7 @@ export const WELL: Rows = {
   QuorumReachable: ["Most Redis nodes answer."],
   Replaced: ["A newer run replaced it, because `concurrencyPolicy` is `Replace`."],
   RequestDone: [
-    "This trigger or backfill was carried out before. Its annotation is a copy, so no run starts.",
+    "This trigger or backfill starts no further run. It was carried out before, or the schedule has no time left in its range.",
   ],
   Resumed: ["The job is not paused any more."],
   Retry: ["The run has failed before, and `retry` starts another try."],

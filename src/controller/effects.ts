@@ -28,7 +28,7 @@ import {
   resume,
 } from "./ledger/change.ts";
 import { initLedger } from "./ledger/make.ts";
-import { dropRequest, skipRun } from "./ledger/requests.ts";
+import { dropRequest, endBackfill, skipRun } from "./ledger/requests.ts";
 import { inheritJob, mayBeRestored, passRequest, restore, noteMoves } from "./restore/index.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import { discard, prune, replaceJob, stop } from "./runs/delete.ts";
@@ -119,6 +119,7 @@ const EFFECTS: {
   skipRun,
   dropRequest,
   passRequest,
+  endBackfill,
   rebase,
   noteSuspend,
   resume,

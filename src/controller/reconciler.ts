@@ -12,6 +12,8 @@ import { recordEvent } from "./events.ts";
 import type { ReconcileInput, StepResult } from "./step.ts";
 import { carryOut } from "./effects.ts";
 import type { JobState } from "./job-state.ts";
+import { specOfText } from "../domain/schedule/index.ts";
+import { timesOfSpec } from "./ledger/change.ts";
 import { ledgerFor } from "./ledger/make.ts";
 import type { Agenda } from "./queue/agenda.ts";
 import { duePriority } from "./queue/sweeper.ts";
@@ -166,6 +168,7 @@ function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): Re
     clusterPause: context.clusterPause(),
     owner,
     schedule: owner === undefined ? undefined : options.schedules.of(key, owner),
+    scheduleOf: (text: string) => timesOfSpec(context, key, specOfText(text)),
     ...context.extensions.snapshotOf(key, owner, ledger),
     generation: record?.generation,
     mark: context.marks.of(key),

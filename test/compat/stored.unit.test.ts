@@ -14,7 +14,9 @@ import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
 import { viewOf } from "../../src/domain/job/job.ts";
 import { backlogOf } from "../../src/domain/ledger/backlog.ts";
-import { digestOf } from "../../src/domain/ledger/requests-done.ts";
+import { withEnd } from "../../src/domain/ledger/backfill-end.ts";
+import { parseSpec, specOfText, specText } from "../../src/domain/schedule/index.ts";
+import { digestOf, nextBackfill } from "../../src/domain/ledger/requests-done.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
 import {
   activeRuns,
@@ -106,8 +108,31 @@ describe.each(recordings())("what $release has stored", (stored) => {
 
   it.each(names)("%s: no run starts again, and none is given up", (name) => {
     const { ledger, ...opened } = open(stored, name);
-    const decision = decide(aSnapshot({ ...opened, ledger: present(ledger) }));
+    const stepOn = (version: Ledger) => decide(aSnapshot({ ...opened, ledger: present(version) }));
+    const first = stepOn(ledger);
+    const hasFinishedBackfill = ["backfill", "fleet-free", "overdue", "upstream"].includes(name);
+    expect(first.do === "endBackfill").toBe(hasFinishedBackfill);
+    const decision = first.do === "endBackfill" ? stepOn(withEnd(ledger, first)) : first;
     expect(decision.do).toBe(ledger.runs[0]?.waiting === undefined ? "nothing" : "lockMutexes");
+  });
+
+  it("a finished backfill ends before an edit during the upgrade counts", () => {
+    const { ledger, owner: before, ...opened } = open(stored, "backfill");
+    const owner = { ...before, spec: { ...before.spec, timeZone: "America/New_York" } };
+    const timesOf = (text: string) => {
+      const parsed = parseSpec(specOfText(text)!, "");
+      if (!parsed.ok) throw new Error(parsed.message);
+      return parsed.schedule;
+    };
+    const edited = timesOf(specText(owner.spec));
+    const schedule = { ok: true, schedule: edited } as const;
+    const step = decide({
+      ...aSnapshot({ ...opened, owner, schedule, ledger: present(ledger) }),
+      scheduleOf: timesOf,
+    });
+    if (step.do !== "endBackfill") throw new Error(`the step is ${step.do}`);
+    expect(nextBackfill(owner, ledger, edited)).toBeDefined();
+    expect(nextBackfill(owner, withEnd(ledger, step), edited)).toBeUndefined();
   });
 
   it.each(["active", "holder", "kept", "replaced", "in-doubt"])(

@@ -55,7 +55,9 @@ export function statusFields(document: OpenApiDocument): Fields {
     lastTrigger: text("The id of the last trigger that started a run."),
     backfill: object("Progress of the annotation lockedcron.io/backfill.", {
       id: text("The id in the annotation."),
-      cursor: time("The latest scheduled time that was run again."),
+      cursor: time(
+        "The latest scheduled time that was run again. If only a checkpoint or another cluster knows that the backfill has ended, the end of its range.",
+      ),
     }),
     lock: object("The lock of the newest active run.", {
       key: text("Its key in Redis."),

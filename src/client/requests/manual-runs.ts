@@ -30,7 +30,7 @@ import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from ".
 import { commandFor, kubectlIn } from "../reader.ts";
 import { underWay } from "../view/move.ts";
 import { dueUpTo, isMoved } from "../view/moved.ts";
-import { scheduleFor } from "../../domain/ledger/requests-done.ts";
+import { hasEnded, scheduleFor } from "../../domain/ledger/requests-done.ts";
 
 export interface RunNow {
   id: string;
@@ -56,11 +56,13 @@ export function runRequested(object: LockedCronJob, wanted: RunNow, now: number)
   const isOccupied = waitingTriggers({ object }).some((one) => !queued.includes(one.id));
   const annotations = isOccupied ? queuedAnnotation(wanted, now) : triggerAnnotations(wanted, now);
   const job = triggeredJob(metadata.name, id);
-  const again = `This id was used before, so no further run starts. For its result: ${commandFor(object.metadata, "history")}`;
-  const notes = wasTaken(object, id) ? [again] : triggerWarnings(object, wanted);
+  const notes = wasTaken(object, id) ? [usedIdText(object)] : triggerWarnings(object, wanted);
   const text = [`run requested. Its Job is ${job} (id ${id})`, ...notes];
   return { text: text.join("\n"), body: { annotations } };
 }
+
+const usedIdText = ({ metadata }: LockedCronJob): string =>
+  `This id was used before, so no further run starts. For its result: ${commandFor(metadata, "history")}`;
 
 export type Annotations = Record<string, string | null>;
 
@@ -154,6 +156,8 @@ export function backfillRequested(
   const annotations = backfillAnnotations({ ...wanted, from: fromFor(object, from) });
   const text = `backfill requested for the runs ${onwards(object, first)} (id ${id})`;
   const body = { annotations, isExact: true } as const;
+  if (hasEnded(object, undefined, wanted))
+    return { text: `backfill ${id} has ended\n${usedIdText(object)}`, body };
   const { count = 0 } = timesIn(object, from, to) ?? {};
   const size = `That is ${count}${count < MANY_TIMES ? "" : " or more"} runs. To cancel them: ${cancelBackfill(object)}`;
   const names = namesAfter(object.spec).join(", ");
@@ -203,6 +207,7 @@ function firstIn(object: LockedCronJob, from: number, to: number, now: number): 
 export function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
   const earlier = backfillOf(object);
   if (earlier?.ok !== true || earlier.value.id === id) return;
+  if (hasEnded(object, undefined, earlier.value)) return;
   // Only the operator knows which times a calendar excludes.
   const isWaiting = object.status?.waiting?.some(({ request }) => request === earlier.value.id);
   if (hasHiddenTimes(object) && isWaiting !== true) {

@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { MAX_COUNTED } from "../../domain/ledger/backlog.ts";
-import { MAX_REQUESTS, type Ledger } from "../../domain/ledger/ledger.ts";
+import { lastTimeOf, MAX_REQUESTS, type Ledger } from "../../domain/ledger/ledger.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import type { MayHaveRun, PastRun } from "../../domain/history/past-run.ts";
 import { beginFor, MANY_TIMES } from "../requests/manual-runs.ts";
@@ -155,5 +155,5 @@ function unknownUntil({ ledger, past }: Records, { at, last }: MayHaveRun): numb
   if (reachesBack) return -Infinity;
   const backfills = backfillsOf(ledger);
   if (backfills.length > MAX_REQUESTS) return Infinity;
-  return Math.max(...backfills.filter(({ id }) => !ID.test(id)).map(({ cursor }) => cursor));
+  return Math.max(...backfills.filter(({ id }) => !ID.test(id)).map(lastTimeOf));
 }

@@ -3,7 +3,7 @@ import { keyOf, PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
 import type { Job, LockedCronJob, ScheduleSpec } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { requestOf } from "../../domain/ledger/retries.ts";
-import { cursorOf, scheduleFor } from "../../domain/ledger/requests-done.ts";
+import { cursorOf, hasEnded, scheduleFor } from "../../domain/ledger/requests-done.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import { backfillOf, manualJobName, type Backfill } from "../../domain/manual/manual.ts";
 import { parseSpec, type ParseScheduleResult, type Schedule } from "../../domain/schedule/index.ts";
@@ -47,7 +47,7 @@ export interface OpenBackfill extends Backfill {
  */
 export function openBackfill({ object, ledger }: Seen, now = 0): OpenBackfill | undefined {
   const backfill = backfillOf(object);
-  if (backfill?.ok !== true) return undefined;
+  if (backfill?.ok !== true || hasEnded(object, ledger, backfill.value)) return undefined;
   const { id, from, to } = backfill.value;
   if (timesFrom(object.spec) !== undefined)
     return openInFollower({ object, ledger }, backfill.value);
@@ -71,7 +71,7 @@ function openInFollower({ object, ledger }: Seen, backfill: Backfill): OpenBackf
   const { id, to } = backfill;
   const wait = object.status?.waiting?.findLast(({ request }) => request === id);
   const cursor = (ledger && cursorOf(ledger, id)) ?? -Infinity;
-  if (wait?.job === undefined || cursor >= to) return undefined;
+  if (wait?.job === undefined) return undefined;
   const told = parseTime(wait.scheduledTime);
   const next = told > cursor ? told : (writtenTimes(object)?.next(cursor) ?? told);
   const job = manualJobName(object.metadata.name, { id, kind: "backfill" }, next);

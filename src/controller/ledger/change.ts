@@ -4,13 +4,22 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom, type TimesSpec } from "../../domain/after/graph.ts";
 import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
+import { withEndIfExhausted, withOpenState } from "../../domain/ledger/backfill-end.ts";
+import { present } from "../../base/present.ts";
 import { remember } from "../../domain/ledger/claim.ts";
 import { withCoordinated } from "../../domain/ledger/coordinated.ts";
 import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/index.ts";
 import { missedText } from "../../domain/decide/missed.ts";
 import { apartFromBackfill } from "../../domain/gates/backfill.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { leap, miss, skipTo, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
+import {
+  lastTimeOf,
+  leap,
+  miss,
+  skipTo,
+  ticksFrom,
+  type Ledger,
+} from "../../domain/ledger/ledger.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   allTimes,
@@ -48,7 +57,8 @@ export async function rebase(
   }
   const { ledger: fromNow, dropped } = await editOf(context, input, owner, calendar.schedule);
   const catchesUp = owner.spec.onScheduleChange === "CatchUp";
-  const next = catchesUp ? edited : fromNow;
+  const { backfill, backfills } = fromNow;
+  const next = catchesUp ? { ...edited, ...present({ backfill, backfills }) } : fromNow;
   const outcome = catchesUp ? "rebased" : "runs count from now on";
   if (dropped === undefined) return commit(context, input, next, outcome);
   const { last: tick, count } = dropped;
@@ -71,9 +81,10 @@ export async function rebase(
 async function editOf(
   context: Needs<Schedules>,
   { key, ledger }: StepInput,
-  { spec }: LockedCronJob,
+  owner: LockedCronJob,
   edited: Schedule,
 ): Promise<Edit> {
+  const { spec } = owner;
   const before = specOfText(ledger.schedule) ?? {};
   const [followed, follows] = await Promise.all(
     [before, spec].map((one) => readFollowed(context, key, one)),
@@ -81,7 +92,9 @@ async function editOf(
   // Often a missing calendar is why the schedule was edited.
   const { parsed: old, isKnown } = withoutMissingCalendars(context, key, before, followed);
   const now = context.correctedClock.now();
-  const next = { ...ledger, schedule: specText(spec) };
+  // The decision could not read the times of a job that this one no longer follows.
+  const judged = withOpenState(owner, withEndIfExhausted(owner, ledger, followed));
+  const next = { ...judged, schedule: specText(spec) };
   if (!old.ok && !edited.isMoved)
     return { ledger: { ...next, anchor: Math.max(now, ledger.anchor) }, dropped: undefined };
   // With businessDays, a holiday takes no time away.
@@ -102,8 +115,18 @@ async function readFollowed(
     : context.relations?.readTimes(keyOf(splitKey(key).namespace, name));
 }
 
+/** A missing calendar excludes no time. @returns undefined when the spec is not valid */
+export function timesOfSpec(
+  context: Needs<Schedules>,
+  key: Key,
+  spec: Parameters<typeof parseSpec>[0] = {},
+): Schedule | undefined {
+  const { parsed } = withoutMissingCalendars(context, key, spec);
+  return parsed.ok ? parsed.schedule : undefined;
+}
+
 /** @returns `isKnown` is false if a calendar is missing. Then any time of the schedule may have been a holiday */
-export function withoutMissingCalendars(
+function withoutMissingCalendars(
   context: Needs<Schedules>,
   key: Key,
   spec: Parameters<typeof parseSpec>[0],
@@ -328,6 +351,6 @@ function statusKnows({ status }: LockedCronJob, ledger: Ledger): boolean {
       ? triggers === undefined
       : triggers?.includes(status.lastTrigger) === true) &&
     status?.backfill?.id === backfill?.id &&
-    parseTime(status?.backfill?.cursor) === (backfill?.cursor ?? 0)
+    status?.backfill?.cursor === (backfill && rfc3339(lastTimeOf(backfill)))
   );
 }

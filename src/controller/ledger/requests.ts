@@ -2,15 +2,27 @@
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { addPast, missedRun } from "../../domain/history/past-run.ts";
+import { withEnd, withEndIfExhausted } from "../../domain/ledger/backfill-end.ts";
 import { withEntry, type Entry, type Ledger } from "../../domain/ledger/ledger.ts";
 import { withCancelled, withDropped, withRequest } from "../../domain/ledger/requests-done.ts";
 import { cancelRetry } from "../../domain/ledger/retries.ts";
-import { manualJobName } from "../../domain/manual/manual.ts";
+import { manualJobName, type Manual } from "../../domain/manual/manual.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { decideAgain, type StepInput, type StepResult } from "../step.ts";
 import { entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
+
+/** The request is carried out up to `cursor`. If that was the last time of a backfill, the same version has its end. */
+export function advanced(
+  { owner, ledger, calendar }: StepInput,
+  request: Manual,
+  cursor: number,
+): Ledger {
+  const next = withRequest(ledger, request, cursor);
+  if (owner === undefined || calendar?.ok !== true || request.kind !== "backfill") return next;
+  return withEndIfExhausted(owner, next, calendar.schedule);
+}
 
 /** Records the runs of a request as missed. They belong to no scheduled time. */
 export const dropRequest: Step<"dropRequest", Writes> = async (
@@ -37,8 +49,15 @@ export const skipRun: Step<"skipRun", Writes> = async (
   const ledger =
     request.kind === "retry"
       ? cancelRetry(input.ledger, name, { ...request, tick }, entry)
-      : withMissed(withRequest(input.ledger, request, tick), entry, 1);
+      : withMissed(advanced(input, request, tick), entry, 1);
   return write(context, input, ledger, entry);
+};
+
+export const endBackfill: Step<"endBackfill", Writes> = async (context, input, step) => {
+  const { lost } = await writeLedger(context, input, withEnd(input.ledger, step));
+  if (lost !== undefined) return lost;
+  if (step.warns === true) warn(context, input, EventReason.RequestDone, step.message);
+  return decideAgain("it has ended");
 };
 
 type EntryOfJob = Entry & { job: string };

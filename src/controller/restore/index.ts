@@ -6,7 +6,6 @@ import { lossOf } from "../../domain/decide/restore.ts";
 import { mayArrive } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { leap, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
-import { withRequest } from "../../domain/ledger/requests-done.ts";
 import {
   asRestored,
   holdRequests,
@@ -17,7 +16,7 @@ import {
   withoutRun,
   type Scene,
 } from "../../domain/restore/restore.ts";
-import { type parseSpec, specOfText, type Schedule } from "../../domain/schedule/index.ts";
+import { specOfText } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
 import { isUnknown } from "../../kube/errors.ts";
 import { localAgeMs } from "../clocks.ts";
@@ -26,7 +25,8 @@ import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { takeName } from "../runs/take-name.ts";
 import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
-import { liveOwner, withoutMissingCalendars } from "../ledger/change.ts";
+import { advanced } from "../ledger/requests.ts";
+import { liveOwner, timesOfSpec } from "../ledger/change.ts";
 import { withMoves } from "../../domain/restore/moved.ts";
 
 export function sceneOf(
@@ -35,15 +35,11 @@ export function sceneOf(
   owner: LockedCronJob,
   jobs: readonly JobView[],
 ): Scene {
-  function read(spec: Parameters<typeof parseSpec>[0]): Schedule | undefined {
-    // A backup may lack a calendar. Then any time may have been a working day.
-    const { parsed } = withoutMissingCalendars(context, key, spec);
-    return parsed.ok ? parsed.schedule : undefined;
-  }
   return {
     owner,
-    schedule: read(owner.spec),
-    scheduleOf: (text) => read(specOfText(text) ?? {}),
+    // A backup may lack a calendar. Then any time may have been a working day.
+    schedule: timesOfSpec(context, key, owner.spec),
+    scheduleOf: (text) => timesOfSpec(context, key, specOfText(text)),
     jobs,
     now: Math.floor(context.correctedClock.now()),
     replica: context.replica,
@@ -179,7 +175,7 @@ export const passRequest: Step<"passRequest", Writes> = async (
   input,
   { request, cursor, message },
 ) => {
-  const { lost } = await writeLedger(context, input, withRequest(input.ledger, request, cursor));
+  const { lost } = await writeLedger(context, input, advanced(input, request, cursor));
   if (lost !== undefined) return lost;
   recordEvent(context, input, "Normal", EventReason.RequestDone, message);
   return decideAgain("it does not run again");

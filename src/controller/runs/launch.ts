@@ -4,6 +4,7 @@
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { buildJob, occasionWithPeriod, type NewJob } from "../../domain/job/build.ts";
+import { withEndIfExhausted } from "../../domain/ledger/backfill-end.ts";
 import { claim, type Claim } from "../../domain/ledger/claim.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
@@ -74,7 +75,11 @@ export const launch: Step<
   const wanted = claimOf(context, input, due, candidate, election, mutexes.mutexes);
   const previous = periodStart({ ...input, past }, due);
   const claimed = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
-  const { written, lost } = await writeLedger(context, input, claimed);
+  const next =
+    due.manual?.kind === "backfill"
+      ? withEndIfExhausted(input.owner, claimed, input.schedule)
+      : claimed;
+  const { written, lost } = await writeLedger(context, input, next);
   if (written === undefined) {
     giveUp();
     return lost;

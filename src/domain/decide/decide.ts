@@ -5,6 +5,7 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { decideAhead } from "./ahead.ts";
+import { decideBackfillEnd } from "./backfill-end.ts";
 import { clockSkewMessage, isClockWrong } from "./clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { decidePastTime } from "./past-time.ts";
@@ -96,7 +97,11 @@ function prepare(
   if (owner === undefined || schedule === undefined) return DELETED;
   const trouble = ledgerTroubleOf(input.ledger);
   if (trouble) return warning(input, trouble.reason, EventReason.LedgerBlocked, trouble.message);
-  const first = decideCoordinated(owner, ledger) ?? decideInherit(input, ledger);
+  const first =
+    decideCoordinated(owner, ledger) ??
+    decideInherit(input, ledger) ??
+    // ORDER: before an edit or the fleet replaces the schedule of the ledger.
+    decideBackfillEnd(input, owner, ledger);
   if (first !== undefined) return first;
   if (schedule.ok) return { input, owner, ledger, schedule: schedule.schedule };
   const { reason, message } = schedule;

@@ -8,6 +8,7 @@ import { rangeOf } from "../ledger/backlog.ts";
 import {
   askedTriggers,
   cursorOf,
+  hasEnded,
   hasRequest,
   isDropped,
   openTriggers,
@@ -80,6 +81,7 @@ function lostRuns(
   if (!hasBegun && wasDoneBefore(owner, ledger, request)) return undefined;
   if (range === undefined)
     return hasBegun ? undefined : { first: input.now, last: input.now, count: 1 };
+  if (hasEnded(owner, ledger, { ...request, ...range })) return undefined;
   return rangeOf(
     scheduleFor(range, schedule),
     cursor ?? range.from - 1,

@@ -19,6 +19,8 @@ export type Action =
   | { do: "passRequest"; request: Manual; cursor: number }
   /** `count` runs of the request, up to `tick`, never start. `jobName`: the name that the next one would have had. */
   | { do: "dropRequest"; request: Manual; jobName: string; tick: number; count: number }
+  /** Stores the end of this backfill. `warns`: a person may expect further runs of it. */
+  | { do: "endBackfill"; id: string; to: number; warns?: true }
   | { do: "rebase"; schedule: string }
   /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
   | { do: "noteCoordinated" }
@@ -145,6 +147,7 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   restore: [],
   inherit: [],
   passRequest: [],
+  endBackfill: [],
   dropRequest: ["isEdit"],
   rebase: ["misses", "isEdit"],
   noteCoordinated: [],

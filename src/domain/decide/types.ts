@@ -51,6 +51,8 @@ export interface Snapshot extends OutsideFacts {
   /** undefined when the LockedCronJob is gone. */
   owner: LockedCronJob | undefined;
   schedule: ParseScheduleResult | undefined;
+  /** Reads the schedule that a ledger has from before an edit. */
+  scheduleOf?(text: string): Schedule | undefined;
   ledger: LedgerState;
   /** Of the Ledger object. */
   generation?: number | undefined;

@@ -1,7 +1,7 @@
 /** The triggers, backfills and resumes that two sides have carried out, as one memory. Pure. */
-import { MAX_REQUESTS, type Ledger } from "../ledger/ledger.ts";
+import { MAX_REQUESTS, type BackfillProgress, type Ledger } from "../ledger/ledger.ts";
 import { orNone, present } from "../../base/present.ts";
-import { digestOf, fewDone } from "../ledger/requests-done.ts";
+import { digestOf, fewDone, isFinal, progressOf } from "../ledger/requests-done.ts";
 import type { Shared } from "./state.ts";
 
 type Requests = Pick<Ledger, "triggers" | "backfill" | "backfills" | "resumes" | "done">;
@@ -35,7 +35,12 @@ export function mergeRequests(older: Requests, newer: Requests): Merged {
 
 /** The ledger with the requests of the fleet. */
 export function withRequests(ledger: Ledger, shared: Shared): Ledger {
-  const { triggers, backfills, ...rest } = mergeRequests(ledger, shared);
+  const { triggers, backfills: cursors, ...rest } = mergeRequests(ledger, shared);
+  // A register has no states. Its cursor is at the end of the range once a backfill has ended.
+  const backfills = cursors.map(({ id, cursor }): BackfillProgress => {
+    const own = progressOf(ledger, id);
+    return own && (isFinal(own) || own.cursor === cursor) ? own : { id, cursor, state: "Open" };
+  });
   const [backfill, earlier] = [backfills.at(-1), orNone(backfills.slice(0, -1))];
   return {
     ...ledger,

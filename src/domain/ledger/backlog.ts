@@ -4,7 +4,7 @@
  */
 import { bisect } from "../../base/bisect.ts";
 import type { TimeRange } from "../history/past-run.ts";
-import { ticksFrom, type Ledger } from "./ledger.ts";
+import { lastTimeOf, ticksFrom, type Ledger } from "./ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 
 /** As many as queueLimit and catchUp.limit can keep waiting. */
@@ -154,7 +154,7 @@ export function leastAnchor(ledger: Ledger): number {
   const held = mayHaveRun.map(({ last }) => last);
   return Math.min(
     anchor,
-    Math.max(lastLaunched, backfill?.cursor ?? 0, ...claimed, ...carried, ...held),
+    Math.max(lastLaunched, backfill ? lastTimeOf(backfill) : 0, ...claimed, ...carried, ...held),
   );
 }
 

@@ -2,6 +2,7 @@
 import { GROUP, VELERO_LABEL } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
+import { withEndIfExhausted } from "./backfill-end.ts";
 import { withCoordinated } from "./coordinated.ts";
 import { cancelRetry, withoutFurtherTry } from "./retries.ts";
 import { recordLostRequests } from "./lost-requests.ts";
@@ -97,7 +98,8 @@ function predecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledger |
   if (o.namesake === undefined) {
     return mark && withOwnTimes(fromMark(mark, scene), scene);
   }
-  const ledger = fromLedger(o.namesake, scene);
+  const old = withEndIfExhausted(scene.owner, o.namesake, scene.scheduleOf(o.namesake.schedule));
+  const ledger = fromLedger(old, scene);
   return o.isCopy ? withRestoredJobs(ledger, scene, o.pods) : withOwnTimes(ledger, scene);
 }
 

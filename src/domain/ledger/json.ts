@@ -22,6 +22,7 @@ import {
 import {
   LEDGER_VERSION,
   type Attempt,
+  type BackfillProgress,
   type Entry,
   type Ledger,
   type Retry,
@@ -207,7 +208,12 @@ const TURN = openObject<Turn>()({
   endedAt: v.optional(number),
 });
 
-const BACKFILL = openObject<Ledger["backfill"]>()({ id: text, cursor: number });
+const BACKFILL = openObject<BackfillProgress>()({
+  id: text,
+  cursor: number,
+  state: v.optional(anyName<NonNullable<BackfillProgress["state"]>>()),
+  last: v.optional(number),
+});
 
 const LEDGER = openObject<Ledger>()({
   version: number,

@@ -104,6 +104,20 @@ export interface Retry extends Pick<Run, "previous"> {
   at: number;
 }
 
+/** How far a backfill is. */
+export interface BackfillProgress {
+  id: string;
+  /** No time up to this one starts for it any more, ms. */
+  cursor: number;
+  /** Only `Open` can change. Absent: an older release has written the cursor, or the ledger was rebuilt. */
+  state?: "Open" | "Done";
+  /** Its last time, if its end has moved the cursor beyond that, ms. */
+  last?: number;
+}
+
+/** The newest time that a backfill has started or skipped. */
+export const lastTimeOf = ({ cursor, last }: BackfillProgress): number => last ?? cursor;
+
 /** One entry of status.decisions. */
 export interface Entry extends Pick<DecisionRecord, "job" | "outcome"> {
   /** Wall clock of the replica that decided, ms. */
@@ -160,10 +174,10 @@ export interface Ledger extends FleetPart {
   resumes?: string[];
   /** The newest triggers that started a run, oldest first. */
   triggers?: string[];
-  /** The newest backfill: every run of its range up to `cursor` (ms) was started again. */
-  backfill?: { id: string; cursor: number };
+  /** The newest backfill. */
+  backfill?: BackfillProgress;
   /** The ones before it, oldest first. */
-  backfills?: { id: string; cursor: number }[];
+  backfills?: BackfillProgress[];
   /** The kinds of request that waited when the newest scheduled run was claimed: see request-order.ts. */
   passed?: string[];
   /** Digests of older requests, and of those that a predecessor or a lost version carried out: see requests-done.ts. */

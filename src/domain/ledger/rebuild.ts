@@ -113,9 +113,10 @@ function manualRunsIn(
     status?.backfill?.id === id ? parseTime(status?.backfill?.cursor) : 0,
     ...jobs.map((j) => (j.manual?.kind === "backfill" && j.manual.id === id ? (j.tick ?? 0) : 0)),
   );
+  const isKnown = last?.backfill?.id === id && last?.backfill?.cursor === cursor;
   return present({
     triggers: triggers.size === 0 ? undefined : [...triggers].slice(-MAX_REQUESTS),
-    backfill: id === undefined ? undefined : { id, cursor },
+    backfill: id === undefined ? undefined : isKnown ? last?.backfill : { id, cursor },
   });
 }
 

@@ -9,7 +9,7 @@ import {
 } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
-import { MAX_REQUESTS, type Ledger } from "./ledger.ts";
+import { MAX_REQUESTS, type BackfillProgress, type Ledger } from "./ledger.ts";
 import {
   backfillOf,
   fieldsOf,
@@ -51,27 +51,62 @@ export function fewDone(digests: readonly string[]): string[] {
   return done;
 }
 
+export const progressOf = (
+  { backfill, backfills = [] }: Ledger,
+  id: string,
+): BackfillProgress | undefined => [backfill, ...backfills].find((b) => b?.id === id);
+
 /** Up to where the runs of this backfill were started again, ms; undefined when none was. */
-export const cursorOf = ({ backfill, backfills = [] }: Ledger, id: string): number | undefined =>
-  [backfill, ...backfills].find((b) => b?.id === id)?.cursor;
+export const cursorOf = (ledger: Ledger, id: string): number | undefined =>
+  progressOf(ledger, id)?.cursor;
+
+/** A state that a newer release has written is an end, too. */
+export const isFinal = ({ state = "Open" }: Partial<BackfillProgress> = {}): boolean =>
+  state !== "Open";
+
+const digestOfEnd = (id: string): string => digestOf({ kind: "backfill", id: `ended ${id}` });
+
+/**
+ * The backfill starts nothing any more, whatever the schedule is.
+ * @param ledger undefined for people who may not read it
+ */
+export function hasEnded(
+  owner: LockedCronJob,
+  ledger: Ledger | undefined,
+  { id, to }: Pick<Backfill, "id" | "to">,
+): boolean {
+  const progress = ledger && progressOf(ledger, id);
+  return (
+    isFinal(progress) ||
+    (progress?.cursor ?? -Infinity) >= to ||
+    takenIn(owner).includes(digestOfEnd(id))
+  );
+}
 
 export const hasRequest = (ledger: Ledger, { kind, id }: Manual): boolean =>
   kind === "trigger" ? ledger.triggers?.includes(id) === true : cursorOf(ledger, id) !== undefined;
 
 /** The trigger is carried out, or the backfill is up to `cursor`. */
 export function withRequest(ledger: Ledger, { kind, id }: Manual, cursor: number): Ledger {
-  const { triggers = [], backfill, backfills = [] } = ledger;
-  const leaving = (ids: readonly string[]): string[] =>
-    ids.slice(0, -MAX_REQUESTS).map((old) => digestOf({ kind, id: old }));
-  if (kind === "trigger") {
-    const all = [...triggers, id];
-    return withDone({ ...ledger, triggers: all.slice(-MAX_REQUESTS) }, leaving(all));
-  }
-  const next = { ...ledger, backfill: { id, cursor } };
+  if (kind !== "trigger") return withProgress(ledger, { id, cursor, state: "Open" });
+  const all = [...(ledger.triggers ?? []), id];
+  return withDone({ ...ledger, triggers: all.slice(-MAX_REQUESTS) }, leaving(kind, all));
+}
+
+/** The backfill becomes the newest one, unless it has ended before. */
+export function withProgress(ledger: Ledger, progress: BackfillProgress): Ledger {
+  const [{ backfill, backfills = [] }, { id }] = [ledger, progress];
+  if (isFinal(progressOf(ledger, id))) return ledger;
+  const next = { ...ledger, backfill: progress };
   if (backfill === undefined || backfill.id === id) return next;
   const all = [...backfills.filter((b) => b.id !== id), backfill];
-  return withDone({ ...next, backfills: all.slice(-MAX_REQUESTS) }, leaving(all.map((b) => b.id)));
+  const ids = all.map((b) => b.id);
+  return withDone({ ...next, backfills: all.slice(-MAX_REQUESTS) }, leaving("backfill", ids));
 }
+
+/** The digests of the ids that the ledger has no room for. */
+const leaving = (kind: Manual["kind"], ids: readonly string[]): string[] =>
+  ids.slice(0, -MAX_REQUESTS).map((id) => digestOf({ kind, id }));
 
 /** What the annotations `trigger` and `backfill` ask for. */
 export function singleRequests(owner: Annotated): Manual[] {
@@ -152,7 +187,7 @@ export function nextBackfill(
   schedule: Schedule,
 ): (Backfill & { next: number }) | undefined {
   const backfill = backfillOf(owner);
-  if (backfill?.ok !== true) return undefined;
+  if (backfill?.ok !== true || hasEnded(owner, ledger, backfill.value)) return undefined;
   const { id, from, to } = backfill.value;
   const cursor = cursorOf(ledger, id);
   if (cursor === undefined && wasDoneBefore(owner, ledger, { kind: "backfill", id }))
@@ -175,14 +210,19 @@ export function waitingRequest(
 }
 
 /**
- * The changes of the annotations after the ledger has taken requests. `taken` names each present request that stays. A queued
- * trigger is removed, and so is the option of a trigger, which must not apply to the next one.
+ * The changes of the annotations after the ledger has taken requests. `taken` names each present request that stays, and the
+ * end of the backfill. A queued trigger is removed, and so is the option of a trigger, which must not apply to the next one.
  */
 export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string, string | null> {
   const taken = singleRequests(owner).filter((request) => isTaken(owner, ledger, request));
   const news = taken.filter((request) => !takenIn(owner).includes(digestOf(request)));
   const changes: Record<string, string | null> = {};
-  if (news.length > 0) changes[TAKEN_ANNOTATION] = taken.map(digestOf).join();
+  const ended = taken.filter(
+    ({ kind, id }) => kind === "backfill" && isFinal(progressOf(ledger, id)),
+  );
+  const digests = [...taken.map(digestOf), ...ended.map(({ id }) => digestOfEnd(id))];
+  if (digests.some((digest) => !takenIn(owner).includes(digest)))
+    changes[TAKEN_ANNOTATION] = digests.join();
   for (const { annotation, trigger } of queuedTriggers(owner)) {
     if (trigger.ok && isTaken(owner, ledger, { kind: "trigger", id: trigger.value.id }))
       changes[annotation] = null;

@@ -7,7 +7,14 @@ import { parseJson } from "../../base/json.ts";
 import { MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
 import { hash32 } from "../../base/hash.ts";
 import { isRecord } from "../../base/is-record.ts";
-import { hasUnsettled, ticksFrom, withClaims, type Ledger, type Run } from "../ledger/ledger.ts";
+import {
+  hasUnsettled,
+  lastTimeOf,
+  ticksFrom,
+  withClaims,
+  type Ledger,
+  type Run,
+} from "../ledger/ledger.ts";
 import type { JobView } from "../job/job.ts";
 import type { Manual } from "../manual/manual.ts";
 import type { Past } from "../history/past-run.ts";
@@ -124,9 +131,10 @@ const retriesIn = ({ retries = [] }: Ledger, unsent: Run[]): string[] => [
   ...unsent.flatMap(({ manual }) => (manual?.kind === "retry" ? [manual.id] : [])),
 ];
 
-function progressOf({ id, cursor }: NonNullable<Ledger["backfill"]>, unsent: Run[]) {
-  const isUnsent = unsent.some(({ manual, tick }) => manual?.id === id && tick === cursor);
-  return { digest: digestOf({ kind: "backfill", id }), cursor: isUnsent ? cursor - 1 : cursor };
+function progressOf(backfill: NonNullable<Ledger["backfill"]>, unsent: Run[]) {
+  const [{ id, cursor }, last] = [backfill, lastTimeOf(backfill)];
+  const isUnsent = unsent.some(({ manual, tick }) => manual?.id === id && tick === last);
+  return { digest: digestOf({ kind: "backfill", id }), cursor: isUnsent ? last - 1 : cursor };
 }
 
 export const isLater = (a: Position, b: Position): boolean =>

@@ -4,6 +4,7 @@ import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { adopt } from "../ledger/ahead.ts";
+import { withEndIfExhausted } from "../ledger/backfill-end.ts";
 import { nameTaken } from "../ledger/end.ts";
 import { backlogOf, rangeOf, withOpenTimes } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
@@ -30,6 +31,7 @@ import { addPast, missedRun, type TimeRange } from "../history/past-run.ts";
 import {
   cursorOf,
   digestOf,
+  hasEnded,
   hasRequest,
   requestsOf,
   wasDoneBefore,
@@ -106,6 +108,9 @@ function upToMark(before: Ledger, mark: Mark, scene: Scene): Ledger {
     ledger = record(ledger, entry, { first: tried, count: 1 }, scene);
   }
   ledger = withFacts(ledger, mark, scene.owner);
+  // The mark of an older release has no end of its backfill.
+  if (mark.backfill !== undefined)
+    ledger = withEndIfExhausted(scene.owner, ledger, scene.scheduleOf(mark.schedule));
   return withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
 }
 
@@ -296,6 +301,7 @@ export function holdRequests(before: Ledger, scene: Scene): Ledger {
       ledger = asRestored(withRequest(ledger, request, 0), scene, triggerHeld(request, owner));
       continue;
     }
+    if (hasEnded(owner, ledger, backfill.value)) continue;
     const { from, to } = backfill.value;
     const cursor = cursorOf(ledger, request.id) ?? from - 1;
     const held =

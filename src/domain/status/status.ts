@@ -7,7 +7,7 @@ import { lastResultOf, lastSuccessOf, usualRunSecondsOf } from "./last-runs.ts";
 import { checkSuccess } from "./success.ts";
 import { activeReference } from "../job/job.ts";
 import { listTimes } from "../ledger/backlog.ts";
-import { activeRuns, ticksFrom, type Ledger, type Run } from "../ledger/ledger.ts";
+import { lastTimeOf, activeRuns, ticksFrom, type Ledger, type Run } from "../ledger/ledger.ts";
 import { triggerOf } from "../manual/manual.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
@@ -119,7 +119,7 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
     token: ledger.token,
     lastTrigger:
       triggers?.find((id) => asked?.ok === true && id === asked.value.id) ?? triggers?.at(-1),
-    backfill: backfill && { id: backfill.id, cursor: rfc3339(backfill.cursor) },
+    backfill: backfill && { id: backfill.id, cursor: rfc3339(lastTimeOf(backfill)) },
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),
     consecutiveFailures: ledger.consecutiveFailures,

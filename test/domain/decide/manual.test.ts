@@ -243,7 +243,7 @@ describe("a backfill", () => {
     [
       "ends with its range",
       { ...idle, owner: asked(range()), ...done(NOON - 3 * HOUR) },
-      { do: "nothing", reason: "NotDue" },
+      { do: "endBackfill", id: "b1" },
     ],
     [
       "with another id begins anew",

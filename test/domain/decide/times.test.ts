@@ -347,7 +347,11 @@ describe("a manual run", () => {
     ["of a backfill starts for a range of one time", backfill(), again(false)],
     ["of a backfill starts beside 249 others", among(249, backfill("Allow")), again(true)],
     ["of a backfill waits beside 250", among(250, backfill("Allow")), idle()],
-    ["of a backfill ends with its range", { ...backfill(), ...upTo(hours(-2)) }, idle()],
+    [
+      "of a backfill ends with its range",
+      { ...backfill(), ...upTo(hours(-2)) },
+      { do: "endBackfill", id: "b1", to: hours(-2), reason: "RequestDone" },
+    ],
     [
       "of a backfill repeats the last decided time",
       { ...backfill("Forbid", ONE_PM), ...upTo(hours(-1)) },

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { STOP_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { Decision } from "../../../src/domain/decide/index.ts";
+import { withEndIfExhausted } from "../../../src/domain/ledger/backfill-end.ts";
 import { claim } from "../../../src/domain/ledger/claim.ts";
 import { endRun } from "../../../src/domain/ledger/end.ts";
 import type { Entry, Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
@@ -250,7 +251,8 @@ describe("under a schedule that leaves no room", () => {
     let { ledger } = factsOf(merged());
     const order = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((hours) => {
       const step = stepIn(merged({ annotations, ledger, now: NOON + hours * HOUR }));
-      ledger = { ...afterLaunch(ledger, step), runs: [] };
+      const { owner } = factsOf(merged({ annotations }));
+      ledger = { ...withEndIfExhausted(owner, afterLaunch(ledger, step), undefined), runs: [] };
       return step.reason;
     });
     expect(order.join(" ")).toBe("Due Triggered Backfill Due Triggered Backfill Due Backfill Due");

@@ -117,7 +117,10 @@ describe("a claim", () => {
 
   it("of a backfill moves its cursor, and only forward", () => {
     const after = claimed(aLedger({ backfill: b1 }), backfill("b1"));
-    expect([after.backfill, after.backfills]).toEqual([{ id: "b1", cursor: NOON }, undefined]);
+    expect([after.backfill, after.backfills]).toEqual([
+      { id: "b1", cursor: NOON, state: "Open" },
+      undefined,
+    ]);
     expect(() => claimed(after, backfill("b1"))).toThrow("started already");
     expect(cursorOf(claimed(aLedger(), backfill("b1"), 0), "b1")).toBe(0);
   });
@@ -125,7 +128,10 @@ describe("a claim", () => {
   it("of an earlier backfill makes it the newest one again", () => {
     const b0 = { id: "b0", cursor: 0 };
     const after = claimed(aLedger({ backfill: b2, backfills: [b0, b1] }), backfill("b1"));
-    expect([after.backfill, after.backfills]).toEqual([{ id: "b1", cursor: NOON }, [b0, b2]]);
+    expect([after.backfill, after.backfills]).toEqual([
+      { id: "b1", cursor: NOON, state: "Open" },
+      [b0, b2],
+    ]);
   });
 });
 

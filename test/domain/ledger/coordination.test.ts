@@ -62,6 +62,7 @@ describe("a claim", () => {
     expect(claim(aLedger({ triggers: ["a"] }), asking("backfill")).backfill).toEqual({
       id: "a",
       cursor: NOON,
+      state: "Open",
     });
     expect(
       claim(aLedger({ backfill: { id: "a", cursor: NOON } }), asking("trigger")).triggers,

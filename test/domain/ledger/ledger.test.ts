@@ -69,10 +69,10 @@ describe("a claim", () => {
       (old, id, i) => claim(old, aClaim({ tick: NOON + i, manual: { id, kind: "backfill" } })),
       aLedger(),
     );
-    expect(ledger.backfill).toEqual({ id: "b3", cursor: NOON + 3 });
+    expect(ledger.backfill).toEqual({ id: "b3", cursor: NOON + 3, state: "Open" });
     expect(ledger.backfills).toEqual([
-      { id: "b2", cursor: NOON + 1 },
-      { id: "b1", cursor: NOON + 2 },
+      { id: "b2", cursor: NOON + 1, state: "Open" },
+      { id: "b1", cursor: NOON + 2, state: "Open" },
     ]);
   });
 

@@ -112,10 +112,14 @@ describe("a ledger that is behind its mark", () => {
     const begun = ranAt(0, { backfill: { id: "b1", cursor: hour(-9) } });
     const mark = markAt(0, { triggers: ["t1"], backfill: { id: "b1", cursor: hour(-7) } });
     const ledger = moved(begun, mark, aScene(owner));
-    expect(ledger.backfill).toEqual({ id: "b1", cursor: hour(-7) });
+    expect(ledger.backfill).toEqual({ id: "b1", cursor: hour(-7), state: "Open" });
     expect(wasDoneBefore(owner, ledger, { kind: "trigger", id: "t1" })).toBe(true);
     const replaced = markAt(0, { backfills: [begun.backfill!], backfill: { id: "b2", cursor: 0 } });
-    expect(moved(begun, replaced, aScene(owner)).backfill).toEqual({ id: "b1", cursor: hour(-5) });
+    expect(moved(begun, replaced, aScene(owner)).backfill).toEqual({
+      id: "b1",
+      cursor: hour(-5),
+      state: "Done",
+    });
   });
 
   it("starts nothing again even if its schedule is not valid now", () => {
