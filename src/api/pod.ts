@@ -8,6 +8,7 @@ export interface DetailedPod extends Pod {
   };
   spec?: NonNullable<Pod["spec"]> & {
     restartPolicy?: string;
+    volumes?: { emptyDir?: { sizeLimit?: string } }[];
     containers?: { name: string; image?: string; env?: { name: string }[] }[];
   };
   status?: NonNullable<Pod["status"]> & { reason?: string; message?: string };

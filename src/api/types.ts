@@ -195,7 +195,7 @@ export interface Lease extends KubeObject {
 
 export interface Event {
   metadata: Partial<ObjectMeta>;
-  involvedObject: { kind?: string; name?: string };
+  involvedObject: { kind?: string; name?: string; uid?: string };
   type?: string;
   reason?: string;
   message?: string;

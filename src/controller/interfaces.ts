@@ -99,8 +99,8 @@ export type JobRef = Pick<JobView, "namespace" | "name" | "uid">;
 export interface PodEnds {
   /** Notes the pods that a Job has now, because a deleted Job no longer counts them. */
   expect(job: JobRef): Promise<void>;
-  /** Of a failed Job without live pods; undefined while the end of a pod is being looked for. */
-  of(job: JobRef): Promise<Evidence | undefined>;
+  /** Of a Job without live pods; undefined while the end of a pod is being looked for. A success has no `work`. */
+  of(job: JobRef & Partial<Pick<JobView, "outcome">>): Promise<Evidence | undefined>;
 }
 
 export interface Evidence {

@@ -9,6 +9,9 @@ import { manifest, type Scene } from "./scene.ts";
 /** Only the first pod waits. */
 const SCRIPT = "trap '' TERM; echo >> /gate/began; until test -e /gate/open; do sleep 0.3; done";
 
+/** Other tests cut off the other nodes. */
+const ON_NODE_1 = { nodeSelector: { "kubernetes.io/hostname": "node-1" } };
+
 export function doubts(scene: () => Scene): void {
   const read = (name: string) =>
     scene().client.get(resources.lockedCronJobs, { namespace: scene().namespace, name });
@@ -16,13 +19,13 @@ export function doubts(scene: () => Scene): void {
 
   async function drainFirstRun(name: string, isManual: boolean): Promise<void> {
     const { client, cluster, namespace } = scene();
-    const follower = manifest(`after-${name}`, { script: "true" });
+    const follower = manifest(`after-${name}`, { script: "true", pod: ON_NODE_1 });
     Object.assign(follower.spec, { schedule: undefined, after: [{ name }] });
     await client.create(resources.lockedCronJobs, follower);
     const first = manifest(name, {
       script: SCRIPT,
       job: { backoffLimit: 0 },
-      pod: { terminationGracePeriodSeconds: 3_600 },
+      pod: { ...ON_NODE_1, terminationGracePeriodSeconds: 3_600 },
     });
     const schedule = isManual
       ? "@manual"

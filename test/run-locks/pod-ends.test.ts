@@ -26,6 +26,7 @@ let shared: Scene;
 beforeAll(async () => {
   shared = await openScene({ nodes: 3 });
   await shared.cluster.kubectl(["create", "priorityclass", "urgent", "--value=1000"]);
+  await shared.cluster.kubectl(["label", "node", "node-1", "pool=batch"]);
 });
 afterAll(() => shared?.[Symbol.asyncDispose]());
 
@@ -39,6 +40,8 @@ const SCRIPTS: Record<Program, string> = {
   finishesLate: `${waits("", "test -e /gate/open")}; ${FINISH}`,
   diesOnTerm: waits("exit 143"),
   quits: waits("exit 0"),
+  quitsLate: waits("until test -e /gate/open; do sleep 0.3; done; exit 0"),
+  exits255: "exit 255",
   hangs: waits(""),
 };
 
@@ -66,11 +69,18 @@ function manifestOf(name: string, ending: Ending) {
     container: {
       resources: { limits: { memory: "64Mi" } },
       ...(pending === "image" && { image: "busybox:missing" }),
+      ...(disruption === "diskLimit" && {
+        volumeMounts: [{ name: "scratch", mountPath: "/scratch" }],
+      }),
       ...(disruption === "preemption" && portOf(name)),
     },
     job: { ...jobSpecOf(ending) },
     pod: {
       ...on(pending === "node" ? "missing" : disruption && NODES[disruption]),
+      ...(disruption === "rejected" && { nodeSelector: { pool: "batch" } }),
+      ...(disruption === "diskLimit" && {
+        volumes: [{ name: "scratch", emptyDir: { sizeLimit: "1Mi" } }],
+      }),
       restartPolicy,
       terminationGracePeriodSeconds: pods.includes("hangs") ? 1 : 3_600,
       initContainers: [
@@ -114,11 +124,24 @@ const create = ({ scene }: Run, path: string, object: object) =>
     { stdin: JSON.stringify(object) },
   );
 
-async function finishUnseen(run: Run): Promise<void> {
-  const { scene, name } = run;
-  await scene.nodeOf(await scene.running(name)).cutOff();
-  await scene.release(name);
+const nodeOf = async ({ scene, name }: Run) => scene.nodeOf(await scene.running(name));
+
+async function finish(run: Run): Promise<void> {
+  await run.scene.release(run.name);
   await until("the work is done", async () => (await run.count("finished")) > 0);
+}
+
+async function finishUnseen(run: Run): Promise<void> {
+  await (await nodeOf(run)).cutOff();
+  await finish(run);
+}
+
+async function finishAndReturn(run: Run, lost: "tasks" | "containers", label = "pool=batch") {
+  const node = await nodeOf(run);
+  await node.kubelet.stop();
+  await node.losePod(run.pods()[0]!.metadata.uid, lost, () => finish(run));
+  await run.kubectl("label", "--overwrite", "node", node.name, label);
+  await node.kubelet.start();
 }
 
 const DISRUPT: Record<Disruption, (run: Run) => Promise<unknown>> = {
@@ -131,6 +154,21 @@ const DISRUPT: Record<Disruption, (run: Run) => Promise<unknown>> = {
       metadata: { name },
     });
   },
+  async quickDrain(run) {
+    const { controllerManager } = run.scene.cluster;
+    await controllerManager.kill();
+    await DISRUPT.drain(run);
+    await until("the pod has ended", () => run.pods()[0]!.status?.phase === "Succeeded");
+    await controllerManager.start();
+  },
+  async diskLimit(run) {
+    const fill = ["dd", "if=/dev/zero", "of=/scratch/full", "bs=1M", "count=3"];
+    await run.kubectl("exec", run.pods()[0]!.metadata.name, "--", ...fill);
+    await (await nodeOf(run)).enforceDiskLimits();
+  },
+  reboot: (run) => finishAndReturn(run, "tasks"),
+  emptied: (run) => finishAndReturn(run, "containers"),
+  rejected: (run) => finishAndReturn(run, "containers", "pool=other"),
   // lock.atMostSeconds sets this field. An edit makes sure that the pod has started before.
   timeLimit: (run) => run.editJob({ activeDeadlineSeconds: 2 }),
   async pendingTimeout(run) {
@@ -189,7 +227,7 @@ async function disrupt(run: Run, ending: Ending, disruption: Disruption): Promis
   await run.edit({ jobTemplate: { spec: { template: { spec: mended } } } });
   if (outage) await Promise.all(scene.replicas.splice(0).map((replica) => replica.kill()));
   await DISRUPT[disruption](run);
-  if (pods.includes("finishesLate")) {
+  if (pods.includes("finishesLate") || pods.includes("quitsLate")) {
     await until("the Job controller has seen the deletion", async () => {
       const { failed = 0, terminating = 0 } = (await run.job())?.status ?? {};
       return failed === pods.length || (ending.job !== undefined && terminating > 0);
@@ -222,23 +260,34 @@ async function play(scene: Scene, name: string, ending: Ending): Promise<Shown> 
     ({ status }) => Boolean(status?.lastSuccessfulTime ?? status?.consecutiveFailures),
   );
   await until("each end is seen", () => scene.pods(name).every(({ goneAt }) => goneAt));
+  const isInDoubt = problemOf(object, Date.now()) === "MayHaveFinished";
+  if (isInDoubt) expect(object.status?.lastSuccessfulTime).toBeUndefined();
   return {
     kubernetes: reportOf(await run.job(), run.pods()),
     finished: await run.count("finished"),
     jobs: new Set(scene.pods(name).map(({ job }) => job)).size,
-    isInDoubt: problemOf(object, Date.now()) === "MayHaveFinished",
+    isInDoubt,
   };
 }
 
 const ROWS = Object.entries(ENDINGS);
+/** These restart a part of the cluster that other rows need. */
+const restarts = ({ disruption }: Ending) =>
+  ["quickDrain", "diskLimit", "reboot", "emptied", "rejected"].includes(disruption ?? "");
 
 describe.concurrent("work is done once, or a person is told", () => {
-  it.each(ROWS.filter(([, { outage }]) => !outage))("%s", async (name, ending) => {
+  it.each(ROWS.filter(([, row]) => !row.outage && !restarts(row)))("%s", async (name, ending) => {
     expect(await play(shared, name, ending)).toEqual(ending.shows);
   });
 });
 
 doubts(() => shared);
+
+describe("the same holds when a node or the Job controller restarts", () => {
+  it.each(ROWS.filter(([, row]) => !row.outage && restarts(row)))("%s", async (name, ending) => {
+    expect(await play(shared, name, ending)).toEqual(ending.shows);
+  });
+});
 
 describe("the same holds when the only replica dies at that moment", () => {
   it.each(ROWS.filter(([, { outage }]) => outage))("%s", async (name, ending) => {

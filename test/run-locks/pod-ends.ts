@@ -4,7 +4,8 @@ import { containersOf } from "../../src/domain/job/pods.ts";
 
 /**
  * What a container does in the first try. In the second one, it finishes at once.
- * `finishesLate` ignores SIGTERM, and finishes after the disruption. `quits` exits with 0 on SIGTERM, without its work.
+ * `finishesLate` ignores SIGTERM, and finishes after the disruption. `quits` exits with 0 on SIGTERM, without its work, and
+ * `quitsLate` does so after the Job controller has seen the deletion.
  */
 export type Program =
   | "finishes"
@@ -13,16 +14,27 @@ export type Program =
   | "finishesLate"
   | "diesOnTerm"
   | "quits"
+  | "quitsLate"
+  | "exits255"
   | "hangs";
 
-/** With the last two, the node is cut off first. */
+/**
+ * With `quickDrain`, the pod ends before the Job controller sees its deletion. With `diskLimit`, the kubelet stops it. With
+ * `nodeDeleted` and `forceDeleted`, the node is cut off first. With the last three, the program finishes while the kubelet is away:
+ * the node then returns from a reboot, or empty, or empty and without the label that the pod needs.
+ */
 export type Disruption =
   | "drain"
+  | "quickDrain"
+  | "diskLimit"
   | "timeLimit"
   | "pendingTimeout"
   | "preemption"
   | "nodeDeleted"
-  | "forceDeleted";
+  | "forceDeleted"
+  | "reboot"
+  | "emptied"
+  | "rejected";
 
 export interface Ending {
   /** The main container of each pod. */
@@ -97,9 +109,25 @@ export const ENDINGS: Record<string, Ending> = {
     shows: doubted(`${FAILED}: deleted Succeeded main=0`),
   },
   "drain-quits": {
-    pods: ["quits"],
+    pods: ["quitsLate"],
     disruption: "drain",
     shows: doubted(`${FAILED}: deleted Succeeded main=0`, 0),
+  },
+  "drain-quits-at-once": {
+    pods: ["quits"],
+    disruption: "quickDrain",
+    shows: doubted("Complete, 0 failed: deleted Succeeded main=0", 0),
+  },
+  "drain-quits-with-rules": {
+    pods: ["quitsLate"],
+    disruption: "drain",
+    job: failJobOn(42),
+    shows: doubted("Complete, 0 failed: deleted Succeeded main=0", 0),
+  },
+  "disk-quits": {
+    pods: ["quits"],
+    disruption: "diskLimit",
+    shows: doubted("Complete, 0 failed: Succeeded main=0", 0),
   },
   "drain-terminates": {
     pods: ["diesOnTerm"],
@@ -171,6 +199,22 @@ export const ENDINGS: Record<string, Ending> = {
     disruption: "forceDeleted",
     shows: doubted(`${FAILED}: deleted Running main=running`),
   },
+  "node-reboots": {
+    pods: ["finishesLate"],
+    disruption: "reboot",
+    shows: doubted(`${FAILED}: Failed main=255`),
+  },
+  "node-returns-empty": {
+    pods: ["finishesLate"],
+    disruption: "emptied",
+    shows: doubted(`${FAILED}: Failed main=unknown`),
+  },
+  "node-rejects": {
+    pods: ["finishesLate"],
+    disruption: "rejected",
+    shows: doubted(`${FAILED}: Failed`),
+  },
+  "exits-with-255": { pods: ["exits255"], shows: doubted(`${FAILED}: Failed main=255`, 0) },
   "init-fails": {
     init: "fails",
     pods: ["finishes"],
@@ -231,6 +275,18 @@ export const ENDINGS: Record<string, Ending> = {
     disruption: "drain",
     outage: "replicas",
     shows: tried(`${FAILED}: deleted Failed main=143`),
+  },
+  "unwatched-quits": {
+    pods: ["quits"],
+    disruption: "quickDrain",
+    outage: "replicas",
+    shows: doubted("Complete, 0 failed: deleted Succeeded main=0", 0),
+  },
+  "forgotten-quits": {
+    pods: ["quits"],
+    disruption: "quickDrain",
+    outage: "apiServer",
+    shows: doubted("Complete, 0 failed: deleted Succeeded main=0", 0),
   },
   "forgotten-finishes": {
     pods: ["finishesLate"],

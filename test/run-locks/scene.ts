@@ -132,9 +132,15 @@ export async function openScene(o: SceneOptions = {}): Promise<Scene> {
       spec.suspend ??= true;
       const pod = spec.jobTemplate!.spec.template.spec;
       await mkdir(join(gates, name));
-      pod["volumes"] = [{ name: "gate", hostPath: { path: join(gates, name) } }];
+      pod["volumes"] = [
+        { name: "gate", hostPath: { path: join(gates, name) } },
+        ...((pod["volumes"] ?? []) as object[]),
+      ];
       for (const container of [...(pod.initContainers ?? []), ...pod.containers])
-        container["volumeMounts"] = [{ name: "gate", mountPath: "/gate" }];
+        container["volumeMounts"] = [
+          { name: "gate", mountPath: "/gate" },
+          ...((container["volumeMounts"] ?? []) as object[]),
+        ];
       await client.create(resources.lockedCronJobs, object, { timeoutMs: 60_000 });
       return until(`a run of ${name}`, () =>
         scene.runs(name).find(({ run }) => run.jobUID !== undefined),

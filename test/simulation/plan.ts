@@ -49,10 +49,20 @@ export interface Program {
   exceedsMemory?: boolean;
   /** It exits with 0, with or without its work, or has to be killed. Default: it exits with 143. */
   onTerm?: "finishes" | "quits" | "hangs";
+  /** With which it fails. Default: 1. */
+  exitCode?: number;
 }
 
-/** With the last two, the node is cut off first, and the program goes on. */
-export type Disruption = "drain" | "preemption" | "nodeDeleted" | "forceDeleted";
+/** From `nodeDeleted` on, the node is cut off first, and the program goes on. */
+export type Disruption =
+  | "drain"
+  | "preemption"
+  | "diskLimit"
+  | "nodeDeleted"
+  | "forceDeleted"
+  | "reboot"
+  | "emptied"
+  | "rejected";
 
 export interface Work extends Program {
   init?: Program;

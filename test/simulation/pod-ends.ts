@@ -27,7 +27,9 @@ const PROGRAMS: Record<Ending["pods"][number], Program> = {
   exceedsMemory: { ...QUICK, exceedsMemory: true },
   finishesLate: { ...SLOW, onTerm: "finishes" },
   diesOnTerm: SLOW,
-  quits: { ...SLOW, onTerm: "quits" },
+  quits: { ...SLOW, onTerm: "quits", stopsMs: 1 },
+  quitsLate: { ...SLOW, onTerm: "quits" },
+  exits255: { ...QUICK, fails: true, exitCode: 255 },
   hangs: { ...SLOW, onTerm: "hangs" },
 };
 
@@ -40,11 +42,14 @@ function jobOf(ending: Ending): JobPlan {
     ...(sidecar && { sidecar: PROGRAMS[sidecar] }),
     ...(how &&
       how !== "timeLimit" &&
-      how !== "pendingTimeout" && { disruption: { how, afterMs: 10_000 } }),
+      how !== "pendingTimeout" && {
+        disruption: { how: how === "quickDrain" ? "drain" : how, afterMs: 10_000 },
+      }),
   }));
   const spec = {
     ...podSpecWith(pending === "image" ? MISSING_IMAGE : "report:1"),
     restartPolicy,
+    ...(how === "diskLimit" && { volumes: [{ name: "scratch", emptyDir: { sizeLimit: "1Mi" } }] }),
     ...(pending === "node" && { nodeSelector: { pool: "missing" } }),
   };
   return {

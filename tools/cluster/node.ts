@@ -1,5 +1,5 @@
 import { createConnection } from "node:net";
-import { mkdir, statfs, writeFile } from "node:fs/promises";
+import { mkdir, rename, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stringify } from "yaml";
 import { defineComponent, openComponent } from "./component.ts";
@@ -261,12 +261,31 @@ export function openNode(place: NodePlace, plane: ControlPlane): ClusterNode {
     (await answersOk(`https://${address}:10250/healthz`, tls)) &&
     hasCondition(plane, `/api/v1/nodes/${name}`, "Ready");
   const isProxyReady = (): Promise<boolean> => answersPlainly(`http://${address}:10256/livez`);
+  const kubelet = openComponent(dir, `${name}-kubelet`, isKubeletReady, [...api, containerd]);
   return {
     name,
     address,
     netns,
     containerd,
-    kubelet: openComponent(dir, `${name}-kubelet`, isKubeletReady, [...api, containerd]),
+    kubelet,
+    async losePod(uid, lost, meanwhile) {
+      const filter = `labels."io.kubernetes.pod.uid"==${uid}`;
+      const ids = (await ctr(place, "containers", "list", "--quiet", filter)).trim().split("\n");
+      const tasks = join(nodeDir(place), "run", "io.containerd.runtime.v2.task", "k8s.io");
+      await containerd.stop();
+      await meanwhile();
+      // A task's folder has a mount, so it cannot be removed.
+      for (const id of ids)
+        await rename(join(tasks, id), join(nodeDir(place), "run", `lost-${id}`));
+      await containerd.start();
+      if (lost === "tasks") return;
+      await ctr(place, "containers", "delete", ...ids);
+      await containerd.restart();
+    },
+    enforceDiskLimits: () =>
+      kubelet.restart({
+        flags: { "local-storage-capacity-isolation": "true", "volume-stats-agg-period": "5s" },
+      }),
     kubeProxy: openComponent(dir, `${name}-kube-proxy`, isProxyReady, api),
     cutOff: () => setCable(place.subnet, place.number, "down"),
     heal: () => setCable(place.subnet, place.number, "up"),

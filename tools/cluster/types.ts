@@ -100,6 +100,13 @@ export interface ClusterNode {
   tagImage(image: string, name: string): Promise<void>;
   /** SIGKILL to the first process of a container, as its status names it (`containerd://...`). Gone already is fine. */
   killContainer(id: string): Promise<void>;
+  /**
+   * Restarts containerd without the tasks of a pod, as after a reboot, or also without its containers, as on a new disk. Stop the
+   * kubelet first. `meanwhile` runs while containerd is away.
+   */
+  losePod(uid: string, lost: "tasks" | "containers", meanwhile: () => Promise<void>): Promise<void>;
+  /** Restarts the kubelet, which then evicts a pod whose emptyDir exceeds its sizeLimit. */
+  enforceDiskLimits(): Promise<void>;
 }
 
 /** A cluster whose pods really run. */

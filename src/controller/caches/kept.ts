@@ -132,10 +132,10 @@ export function keptOfListedPod(pod: DetailedPod): DetailedPod {
   });
 }
 
-export const keptOfEvent = ({ involvedObject: { name }, reason, message }: Event): Event =>
+export const keptOfEvent = ({ involvedObject: { name, uid }, reason, message }: Event): Event =>
   withShortTexts({
     metadata: {},
-    involvedObject: present({ name }),
+    involvedObject: present({ name, uid }),
     ...present({ reason, message }),
   });
 

@@ -4,7 +4,12 @@ import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { isAlive } from "../../domain/decide/index.ts";
 import { afterFailure } from "../../domain/gates/retries.ts";
-import { finishedText, reasonOfPlaceholder, type JobView } from "../../domain/job/job.ts";
+import {
+  finishedText,
+  provesSuccess,
+  reasonOfPlaceholder,
+  type JobView,
+} from "../../domain/job/job.ts";
 import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger/end.ts";
 import { activeRuns, stopRun, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
@@ -97,7 +102,7 @@ function whatFollows(
 
 function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun): string {
   const exit = exitCode === undefined ? "" : `exit code ${exitCode}`;
-  const causes = [reason, exit, exitReason].filter(Boolean).join(", ");
+  const causes = [...new Set([reason, exit, exitReason])].filter(Boolean).join(", ");
   return causes === "" ? `Job ${jobName} failed` : `Job ${jobName} failed: ${causes}`;
 }
 
@@ -236,6 +241,28 @@ const needsPodEnds = ({ mayRetry }: Run, outcome: How["outcome"]): boolean =>
 const awaitPodEnds = (context: Basics): StepResult =>
   againIn(context, POD_ENDS_POLL_MS, "the end of a deleted pod is not known yet");
 
+/** How the run of a finished Job has ended, and what its pods say; undefined while the end of a pod is being looked for. */
+async function judge(
+  { jobs }: Needs<"jobs">,
+  run: Run,
+  job: JobView,
+  at: number,
+): Promise<[How, Evidence] | undefined> {
+  const how = howItEnded(run, job, at);
+  if (provesSuccess(job)) return [how, {}];
+  if (job.outcome === "Failed" && !needsPodEnds(run, how.outcome))
+    return [how, { exit: await jobs.exitOf(job.namespace, job.uid) }];
+  const evidence = await jobs.podEnds.of(job);
+  if (job.outcome === "Failed" || !isInDoubt(evidence?.work)) return evidence && [how, evidence];
+  // The same end as if the Job controller had counted the pod as failed.
+  const failed = howItEnded(
+    run,
+    { ...job, outcome: "Failed", failure: Reason.MayHaveFinished },
+    at,
+  );
+  return [failed, failed.outcome === "Failed" ? evidence : {}];
+}
+
 export async function finish(
   context: Needs<Ends>,
   input: StepInput,
@@ -245,14 +272,9 @@ export async function finish(
     return againIn(context, podsPollMs(input), "pods of the finished Job are still running");
   }
   const at = job.finishedAt ?? context.correctedClock.now();
-  const { outcome, why, ...told } = howItEnded(run, job, at);
-  const evidence = needsPodEnds(run, outcome)
-    ? await context.jobs.podEnds.of(job)
-    : {
-        exit:
-          job.outcome === "Failed" ? await context.jobs.exitOf(job.namespace, job.uid) : undefined,
-      };
-  if (evidence === undefined) return awaitPodEnds(context);
+  const ended = await judge(context, run, job, at);
+  if (ended === undefined) return awaitPodEnds(context);
+  const [{ outcome, why, ...told }, evidence] = ended;
   const past = pastOf(run, { outcome, why }, evidence, { startedAt: job.startedAt, endedAt: at });
   const isDeleted = job.deleting && run.stop === undefined;
   const lost = await runEnded(context, input, run, { ...told, ...evidence, past, isDeleted });

@@ -8,7 +8,9 @@ import type { Job, KubeObject } from "../../api/types.ts";
 import { createRecent } from "../../base/recent.ts";
 import { messageOf } from "../../base/text.ts";
 import {
+  doubtOfSuccess,
   endOfPod,
+  MOST_STORED,
   reportOf,
   storedEnds,
   workOfRun,
@@ -21,8 +23,9 @@ import {
   type KubeClient,
   type Reflector,
 } from "../../kube/index.ts";
+import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
-import { keptOfListedPod, keptOfPod } from "../caches/kept.ts";
+import { keptOfEvent, keptOfListedPod, keptOfPod } from "../caches/kept.ts";
 import { isNewer } from "../caches/latest.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
 import type { JobRef, Jobs, PodEnds } from "../interfaces.ts";
@@ -47,8 +50,6 @@ interface SeenPod extends KubeObject {
 
 /** Of all namespaces together. A forgotten pod still exists, or its Job has its end. */
 const MOST_PODS = 5_000;
-/** Of one Job. These take a quarter of the size that its annotations may have. */
-const MOST_STORED = 1_000;
 /** The end of a run waits for so many replays, and so also for a late watch and for the other replicas. */
 const REPLAYS = 3;
 const REPLAY_PAUSE_MS = 1_000;
@@ -118,8 +119,11 @@ export function createPodEnds(
     async of(ref) {
       const [seen, job] = await Promise.all([read(ref), readJob(client, ref)]);
       const reports = seen.map(({ report }) => report);
-      const work = workOfRun(job, reports, jobs.sawDeleted(ref.uid) ? 0 : 1);
-      const exit = newestExit(seen.map((pod) => pod.exit));
+      const isComplete = ref.outcome === "Complete";
+      const work = isComplete
+        ? doubtOfSuccess(job, reports, await readEvicted(client, ref, reports))
+        : workOfRun(job, reports, jobs.sawDeleted(ref.uid) ? 0 : 1);
+      const exit = isComplete ? undefined : newestExit(seen.map((pod) => pod.exit));
       if (work !== "Unseen") return { work, exit };
       const { isOver, error } = searches(ref);
       return isOver ? { work, exit, error } : undefined;
@@ -139,7 +143,28 @@ async function readJob(
   return job?.metadata.uid === uid ? job : undefined;
 }
 
-/** The newest version of each pod, from watches, lists and replays. */
+/** The API server reads all events of the namespace for this list, so only pods with a disk limit get it. */
+async function readEvicted(
+  client: KubeClient,
+  { namespace }: JobRef,
+  reports: readonly PodReport[],
+): Promise<string[]> {
+  if (!reports.some(({ hasDiskLimit }) => hasDiskLimit)) return [];
+  const selection = {
+    namespace,
+    fieldSelector: "reason=Evicted",
+    atMost: MOST_PODS,
+    map: keptOfEvent,
+  };
+  const { items = [] } =
+    (await undefinedIfForbidden(client.list(resources.events, selection))) ?? {};
+  return items.flatMap(({ involvedObject }) => involvedObject.uid ?? []);
+}
+
+/**
+ * The newest version of each pod, from watches, lists and replays. Of a pod that has succeeded, it is the first such version, which
+ * shows whether a deletion came before its end.
+ */
 function createSeenPods(): { add(pod: SeenPod): void; of(job: JobRef): SeenPod[] } {
   const pods = createRecent<SeenPod>(MOST_PODS);
   return {
@@ -148,7 +173,8 @@ function createSeenPods(): { add(pod: SeenPod): void; of(job: JobRef): SeenPod[]
       const known = pods.get(uid);
       const isOld =
         known !== undefined && !isNewer(resourceVersion, known.metadata.resourceVersion);
-      pods.set(uid, isOld ? known : pod);
+      const [older, newer] = isOld ? [pod, known] : [known, pod];
+      pods.set(uid, older?.report.hasSucceeded === true ? older : newer);
     },
     of: ({ namespace, uid }) =>
       [...pods.values()].filter(

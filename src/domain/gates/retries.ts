@@ -27,7 +27,9 @@ function replacedAt(facts: Facts, retry: Retry): number {
 
 const DOUBTS = {
   Finished: "a container exited with 0",
-  Unknown: "the node of a pod did not report how it ended",
+  Interrupted: "a container exited with 0 after Kubernetes told its pod to stop",
+  Unknown:
+    "the node of a pod did not report how it ended, or gave a status that proves nothing, such as exit code 255",
   Unseen: "a pod was removed, and its end is not known",
 };
 
@@ -41,20 +43,20 @@ interface Failure {
   isDeleted?: boolean | undefined;
 }
 
-/** What follows a failure. `note` tells people of it, and is empty without spec.retry. */
+/** What follows a failure. `note` tells people of it, and is empty for a run without spec.retry. */
 export function afterFailure(
   facts: Facts,
   run: Run,
   { at, work, error, isDeleted }: Failure,
 ): { retry?: Retry; note: string } {
   const { owner, ledger } = facts;
-  if (owner.spec.retry === undefined) return { note: "" };
   const none = (why: string): { note: string } => ({ note: `. No try follows, because ${why}` });
   if (isInDoubt(work)) {
     const choices = choicesText(owner, run.jobName, isOfTrigger(run.manual));
     const why = DOUBTS[work] + (error === undefined ? "" : ` (${clipped(error, 200)})`);
     return none(`${why}, so the work may be done. ${choices}`);
   }
+  if (owner.spec.retry === undefined) return { note: "" };
   if (work === "Fatal") return none("podFailurePolicy calls this failure final");
   const retry = nextTry(owner, run, at);
   if (retry === undefined) return none(`retry.limit is ${owner.spec.retry.limit}`);

@@ -2,6 +2,7 @@
 import {
   API_VERSION,
   ATTEMPT_ANNOTATION,
+  CHECK_PODS_ANNOTATION,
   INSTANTIATE_ANNOTATION,
   KIND,
   LAUNCH_FINALIZER,
@@ -112,6 +113,9 @@ export function buildJob(
           ? backfillAnnotation(owner, run)
           : { [INSTANTIATE_ANNOTATION]: "manual" }),
         ...runAnnotations(run, names),
+        // The Job itself also gets this policy from a podFailurePolicy, without the author's choice.
+        ...(run.mayRetry &&
+          spec["podReplacementPolicy"] !== "Failed" && { [CHECK_PODS_ANNOTATION]: "true" }),
         [ATTEMPT_ANNOTATION]: String(attempt),
         [LOCK_VALUE_ANNOTATION]: run.lockValue,
         ...(run.lock === undefined ? {} : { [LOCK_TERMS_ANNOTATION]: JSON.stringify(run.lock) }),

@@ -2,6 +2,7 @@
 import { isHeld } from "../../api/finalizer.ts";
 import {
   ATTEMPT_ANNOTATION,
+  CHECK_PODS_ANNOTATION,
   KIND,
   LOCK_KEY_ANNOTATION,
   LOCK_TERMS_ANNOTATION,
@@ -69,6 +70,8 @@ export interface JobView {
   placeholder?: string;
   /** The id of a backfill that had asked for its scheduled time before it was created. */
   pendingBackfill?: string;
+  /** Its run has succeeded only if the ends of its pods agree with `Complete`. */
+  checksPods?: true;
   outcome: "Complete" | "Failed" | undefined;
   /** Why it failed, as the Job controller says. */
   failure?: string;
@@ -127,6 +130,10 @@ export function viewOf(job: Job): JobView {
   };
 }
 
+/** The Job alone shows that its run has succeeded. */
+export const provesSuccess = ({ outcome, checksPods }: JobView): boolean =>
+  outcome === "Complete" && checksPods !== true;
+
 /** Kubernetes puts one of these on a Job while it deletes its pods, or lets them go. */
 export const CASCADE_FINALIZERS: readonly string[] = ["foregroundDeletion", "orphan"];
 
@@ -173,6 +180,7 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
     podless: flag(isPodless(job)),
     expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
+    checksPods: flag(metadata.annotations?.[CHECK_PODS_ANNOTATION] === "true"),
     placeholder: short(metadata.annotations?.[PLACEHOLDER_ANNOTATION]),
     pendingBackfill: short(metadata.annotations?.[PENDING_BACKFILL_ANNOTATION]),
   });

@@ -1,12 +1,17 @@
-/** Whether the pods of a failed Job may have done their work (docs/design/launch.md#retries). Pure. */
+/** Whether the pods of a Job have done their work (docs/design/launch.md#retries). Pure. */
 import { POD_END_PREFIX, RUN_ID_ENV } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
-import type { ContainerStatus, Job } from "../../api/types.ts";
-import { managersOf, owns } from "../manual/managers.ts";
+import type { Job } from "../../api/types.ts";
+import { valueAt } from "../../base/is-record.ts";
+import { parseTime } from "../../base/text.ts";
+import { isStoppedByKubelet, workOfContainer } from "./container-end.ts";
 import { containersOf } from "./pods.ts";
 
-/** `Ignored` and `Fatal` pods are unfinished, and match a rule of podFailurePolicy. Jobs store these words. */
-const ENDS = ["Finished", "Unknown", "Fatal", "Ignored", "Unfinished"] as const;
+/**
+ * An `Interrupted` pod has succeeded after it was told to stop. `Ignored` and `Fatal` pods are unfinished, and match a rule of
+ * podFailurePolicy. Jobs store these words.
+ */
+const ENDS = ["Finished", "Interrupted", "Unknown", "Fatal", "Ignored", "Unfinished"] as const;
 export type PodEnd = (typeof ENDS)[number];
 
 /** What one version of a pod says. */
@@ -14,7 +19,10 @@ export interface PodReport {
   uid: string;
   /** The pod has ended, or is removed without waiting for its node. */
   isFinal: boolean;
-  work: Extract<PodEnd, "Finished" | "Unknown" | "Unfinished">;
+  hasSucceeded: boolean;
+  /** If the kubelet evicts it for that limit and it exits with 0, only an event tells of the eviction. */
+  hasDiskLimit: boolean;
+  work: Exclude<PodEnd, "Fatal" | "Ignored">;
   /** The exit codes above 0, by container. */
   codes: readonly (readonly [container: string, code: number])[];
   /** As `type=status`. */
@@ -23,8 +31,10 @@ export interface PodReport {
 
 /** A pod has as many containers and conditions as its author likes. */
 const MOST_DETAILS = 16;
-/** The kubelet's reason for a container that it cannot find. Its exit code is made up. */
-const NOT_FOUND = "ContainerStatusUnknown";
+/** More than the clock of a node may be wrong, ms. */
+const CLEAN_UP_MS = 60_000;
+/** The most ends that a Job stores. These take a quarter of the size that its annotations may have. */
+export const MOST_STORED = 1_000;
 
 export function reportOf(pod: DetailedPod): PodReport {
   const { metadata, spec, status = {} } = pod;
@@ -40,47 +50,54 @@ export function reportOf(pod: DetailedPod): PodReport {
   return {
     uid: metadata.uid,
     isFinal: isTerminal || isUnbound || metadata.deletionGracePeriodSeconds === 0,
+    hasSucceeded: status.phase === "Succeeded",
+    hasDiskLimit: hasDiskLimit(pod),
     work: isUnbound && work === "Unknown" ? "Unfinished" : work,
     codes: codes.slice(0, MOST_DETAILS),
     conditions: conditions.slice(0, MOST_DETAILS),
   };
 }
 
+function hasDiskLimit({ spec = {} }: DetailedPod): boolean {
+  const { containers = [], initContainers = [], volumes = [] } = spec;
+  return (
+    volumes.some(({ emptyDir }) => emptyDir?.sizeLimit !== undefined) ||
+    [...containers, ...initContainers].some(
+      (one) => valueAt(one, "resources.limits.ephemeral-storage") !== undefined,
+    )
+  );
+}
+
 /** The containers of the template do the work. Those that a webhook has injected lack the run's variables. */
 function workOf(pod: DetailedPod): PodReport["work"] {
   const { spec: { containers = [] } = {}, status = {} } = pod;
-  if (status.phase === "Succeeded") return "Finished";
+  if (status.phase === "Succeeded") return isInterrupted(pod) ? "Interrupted" : "Finished";
   const own = containers.filter(({ env }) => env?.some(({ name }) => name === RUN_ID_ENV));
   const works = (own.length > 0 ? own : containers).map(({ name }) =>
-    workOfContainer(pod, status.containerStatuses?.find((one) => one.name === name) ?? { name }),
+    workOfContainer(
+      pod,
+      status.containerStatuses?.find((one) => one.name === name),
+    ),
   );
   if (works.includes("Finished")) return "Finished";
   return works.includes("Unknown") || works.length === 0 ? "Unknown" : "Unfinished";
 }
 
-function workOfContainer(
-  pod: DetailedPod,
-  { state = {}, lastState = {}, containerID }: ContainerStatus,
-): PodReport["work"] {
-  const { exitCode, reason } = state.terminated ?? {};
-  if (exitCode === 0 || lastState.terminated?.exitCode === 0) return "Finished";
-  if (state.running !== undefined || lastState.terminated?.reason === NOT_FOUND) return "Unknown";
-  if (reason === NOT_FOUND) {
-    // When the kubelet ends a pod, it also cannot find the containers that it has never created.
-    return containerID === undefined && pod.status?.phase === "Failed" ? "Unfinished" : "Unknown";
-  }
-  const isLast = exitCode !== undefined && pod.spec?.restartPolicy === "Never";
-  return isLast || isFailedByKubelet(pod) ? "Unfinished" : "Unknown";
-}
-
-/**
- * The control plane fails the pods of a lost node, too, and leaves the states of their containers as they were. A kubelet that is
- * built into another program has another field manager, and mostly writes the reason PodFailed.
- */
-function isFailedByKubelet({ metadata, status = {} }: DetailedPod): boolean {
-  const writer = managersOf({ metadata }).find((entry) => owns(entry, ["status", "phase"]));
-  const hasReason = status.conditions?.some(({ reason }) => reason === "PodFailed") === true;
-  return status.phase === "Failed" && (writer?.manager === "kubelet" || hasReason);
+/** Kubernetes has told the pod to stop, and many programs then exit with 0 before their work is done. */
+function isInterrupted(pod: DetailedPod): boolean {
+  const { metadata, status = {} } = pod;
+  if (isStoppedByKubelet(pod) || status.reason !== undefined) return true;
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
+  if (deletionTimestamp === undefined) return false;
+  const deletedAt = Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000;
+  // A pod that was deleted long after its end has only been cleaned up.
+  const endedAt = Math.max(
+    0,
+    ...containersOf(status).map(({ state }) =>
+      parseTime(state?.terminated?.finishedAt ?? undefined),
+    ),
+  );
+  return endedAt === 0 || deletedAt <= endedAt + CLEAN_UP_MS;
 }
 
 export interface FailureRule {
@@ -126,8 +143,10 @@ export function storedEnds(job: Job | undefined): Map<string, PodEnd> {
 /** Only after `Unfinished` may a try follow. `Unseen`: the end of a pod is not known, but may still turn up. */
 export type WorkOfRun = Exclude<PodEnd, "Ignored"> | "Unseen";
 
-export const isInDoubt = (work: WorkOfRun | undefined): work is "Finished" | "Unknown" | "Unseen" =>
-  work === "Finished" || work === "Unknown" || work === "Unseen";
+type Doubt = Exclude<WorkOfRun, "Unfinished" | "Fatal">;
+
+export const isInDoubt = (work: WorkOfRun | undefined): work is Doubt =>
+  work !== undefined && work !== "Unfinished" && work !== "Fatal";
 
 /**
  * Kubernetes counts a pod as failed from its deletion on, however it ends. So each failed pod needs a report.
@@ -150,6 +169,7 @@ export function workOfRun(
     failed = 0,
     conditions = [],
   } = job === undefined ? { failed: leastPods } : (job.status ?? {});
+  if (ends.includes("Interrupted")) return "Interrupted";
   if (succeeded > 0 || ends.includes("Finished")) return "Finished";
   if (ends.includes("Unknown")) return "Unknown";
   // An ignored pod is not in the count, so it must not stand in for one that is.
@@ -158,4 +178,34 @@ export function workOfRun(
   const isFatal =
     ends.includes("Fatal") || conditions.some(({ reason }) => reason === "PodFailurePolicy");
   return isFatal ? "Fatal" : "Unfinished";
+}
+
+/**
+ * Kubernetes counts an interrupted pod as succeeded, if it ends before the Job controller sees its deletion, or is not deleted at
+ * all. So each success of a complete Job needs a pod that has finished by itself.
+ * @param job undefined: it is gone
+ * @param evicted the uids of pods that an event calls evicted
+ * @returns undefined when the run has succeeded
+ */
+export function doubtOfSuccess(
+  job: Job | undefined,
+  reports: readonly PodReport[],
+  evicted: readonly string[] = [],
+): Doubt | undefined {
+  const known = storedEnds(job);
+  for (const { uid, hasSucceeded, isFinal, work } of reports) {
+    // The replica that has stored an end may have seen an earlier version of the pod.
+    if (hasSucceeded && (work === "Finished" || !known.has(uid))) known.set(uid, work);
+    else if (isFinal && !hasSucceeded) known.delete(uid);
+  }
+  const ends = Array.from(known, ([uid, end]) => (evicted.includes(uid) ? "Interrupted" : end));
+  const finished = ends.filter((end) => end === "Finished").length;
+  const { succeeded = 0, conditions = [] } = job?.status ?? { succeeded: 1 };
+  // With a successPolicy, the Job controller itself stops the pods that it does not need.
+  const needed = conditions.some(({ reason }) => reason === "SuccessPolicy") ? 1 : succeeded;
+  if (finished >= needed) return undefined;
+  if (ends.includes("Interrupted")) return "Interrupted";
+  // The pods of a deleted Job are gone for that reason.
+  const isDeleted = job === undefined || job.metadata.deletionTimestamp !== undefined;
+  return isDeleted || finished >= MOST_STORED ? undefined : "Unseen";
 }

@@ -6,6 +6,7 @@ import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { confirmedJobs, isConfirmed } from "../history/doubt.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
 import { endOf, runsOfLines, type PastRun } from "../history/past-run.ts";
+import { provesSuccess } from "../job/job.ts";
 import { lastResult, type Ledger, type Run } from "../ledger/ledger.ts";
 import { triggeredJob } from "../manual/manual.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
@@ -16,9 +17,7 @@ type Facts = Pick<RunFacts, "owner" | "ledger" | "jobs">;
 
 /** As a CronJob, it counts Jobs that a person created. When they are gone, only the old status knows of them. 0: never. */
 export function lastSuccessOf({ owner, ledger, jobs }: Facts): number {
-  const its = jobs.filter(
-    ({ ownerUid, outcome }) => ownerUid === owner.metadata.uid && outcome === "Complete",
-  );
+  const its = jobs.filter((job) => job.ownerUid === owner.metadata.uid && provesSuccess(job));
   const told = parseTime(owner.status?.lastSuccessfulTime);
   const lines = confirmedJobs(owner).length === 0 ? [] : pastRunsOf(ledger);
   const confirmed = lines.filter((run) => isConfirmed(owner, run)).map(endOf);

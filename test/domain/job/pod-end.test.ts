@@ -1,14 +1,24 @@
 /** The states of pods that test/run-locks/pod-ends.ts does not have. */
 import { expect, it } from "vitest";
-import { reportOf, workOfRun } from "../../../src/domain/job/pod-end.ts";
+import { doubtOfSuccess, reportOf, workOfRun } from "../../../src/domain/job/pod-end.ts";
 
 const exited = (exitCode: number, reason = "Error") => ({ terminated: { exitCode, reason } });
 const LOST = exited(137, "ContainerStatusUnknown");
 
 function podOf(containers: Record<string, object>, more: Record<string, unknown> = {}) {
-  const { uid = "a", manager = "kubelet", restartPolicy = "Never", ...status } = more;
+  const {
+    uid = "a",
+    manager = "kubelet",
+    restartPolicy = "Never",
+    deletionTimestamp,
+    ...status
+  } = more;
   return reportOf({
-    metadata: { uid, managedFields: [{ manager, fieldsV1: { "f:status": { "f:phase": {} } } }] },
+    metadata: {
+      uid,
+      deletionTimestamp,
+      managedFields: [{ manager, fieldsV1: { "f:status": { "f:phase": {} } } }],
+    },
     spec: {
       nodeName: "node",
       restartPolicy,
@@ -33,6 +43,9 @@ const jobOf = (failed: number, rules: object[] = [], annotations = {}) =>
   }) as never;
 const FAILED = { main: { state: exited(1) } };
 const WAITING = { main: { state: { waiting: {} } } };
+const disrupted = (reason: string) => ({
+  conditions: [{ type: "DisruptionTarget", status: "True", reason }],
+});
 const manager = "kube-controller-manager";
 
 it.each([
@@ -46,7 +59,42 @@ it.each([
     podOf({ ...FAILED, injected: { state: exited(0) } }),
     "Unfinished",
   ],
-  ["the kubelet has refused the pod", podOf({ main: {} }, { reason: "OutOfcpu" }), "Unfinished"],
+  ["the kubelet has refused the pod", podOf({ main: {} }, { reason: "OutOfcpu" }), "Unknown"],
+  [
+    "the kubelet has refused the pod, and then ended it",
+    podOf({ main: { state: LOST } }, { reason: "NodeAffinity" }),
+    "Unknown",
+  ],
+  [
+    "the kubelet has evicted the pod before its start",
+    podOf({ main: { state: LOST } }, { reason: "Evicted", ...disrupted("TerminationByKubelet") }),
+    "Unfinished",
+  ],
+  [
+    "an unreachable node returns without the container",
+    podOf({ main: { state: LOST } }, disrupted("DeletionByTaintManager")),
+    "Unknown",
+  ],
+  [
+    "the kubelet has lost a restarted container",
+    podOf({ main: { state: LOST, lastState: exited(1) } }),
+    "Unknown",
+  ],
+  [
+    "the kubelet waits to create a lost container again",
+    podOf({ main: { ...WAITING.main, lastState: exited(1) } }),
+    "Unknown",
+  ],
+  [
+    "a failed container waits for its restart",
+    podOf({ main: { ...WAITING.main, lastState: exited(1), containerID: "c" } }),
+    "Unfinished",
+  ],
+  [
+    "a container has failed after a reboot had ended it",
+    podOf({ main: { state: exited(1), lastState: exited(255, "Unknown") } }),
+    "Unknown",
+  ],
   [
     "the kubelet has lost the container",
     podOf({ main: { state: LOST, containerID: "c" } }),
@@ -94,4 +142,87 @@ it.each([
 ])("with the rule %j, the work is %s", (rule, work) => {
   const pod = podOf(FAILED, { conditions: [{ type: "DisruptionTarget", status: "True" }] });
   expect(workOfRun(jobOf(1, [rule]), [pod])).toBe(work);
+});
+
+it.each([
+  [1, "Error", "Unfinished"],
+  [254, "Error", "Unfinished"],
+  [137, "OOMKilled", "Unfinished"],
+  [128, "StartError", "Unfinished"],
+  [159, "seccomp killed", "Unfinished"],
+  [255, "Unknown", "Unknown"],
+  [255, "Error", "Unknown"],
+  [255, "OOMKilled", "Unknown"],
+  [-1, "Error", "Unknown"],
+  [137, "RestartingAllContainers", "Unknown"],
+  [1, "OfAnotherRuntime", "Unknown"],
+  [1, "", "Unknown"],
+])("after exit code %i with the reason %j, the work is %s", (code, reason, work) => {
+  expect(podOf({ main: { state: exited(code, reason) } }).work).toBe(work);
+});
+
+const succeeded = (more = {}) =>
+  podOf(
+    { main: { state: { terminated: { exitCode: 0, finishedAt: "2026-01-01T12:00:00Z" } } } },
+    { phase: "Succeeded", ...more },
+  );
+const DRAINED = succeeded({ uid: "b", deletionTimestamp: "2026-01-01T12:00:01Z" });
+const complete = (count: number, metadata = {}, reason = "CompletionsReached") =>
+  ({ metadata, status: { succeeded: count, conditions: [{ reason }] } }) as never;
+const storing = (end: string) => complete(1, { annotations: { "lockedcron.io/pod.b": end } });
+
+it.each([
+  ["its pod has finished", complete(1), [succeeded()], undefined],
+  [
+    "its pod was cleaned up later",
+    complete(1),
+    [succeeded({ deletionTimestamp: "2026-01-01T12:05:00Z" })],
+    undefined,
+  ],
+  ["another pod has replaced a drained one", complete(1), [DRAINED, succeeded()], undefined],
+  [
+    "its successPolicy has stopped a pod",
+    complete(2, {}, "SuccessPolicy"),
+    [DRAINED, succeeded()],
+    undefined,
+  ],
+  ["a replica saw the pod finish before its deletion", storing("Finished"), [DRAINED], undefined],
+  ["it is deleted with its pods", complete(1, { deletionTimestamp: "now" }), [], undefined],
+  ["it is gone", undefined, [], undefined],
+  [
+    "it has more pods than are kept",
+    complete(9_000),
+    Array.from({ length: 1_000 }, (_, uid) => succeeded({ uid })),
+    undefined,
+  ],
+  ["one of two pods was drained", complete(2), [DRAINED, succeeded()], "Interrupted"],
+  [
+    "its node was shut down",
+    complete(1),
+    [succeeded(disrupted("TerminationByKubelet"))],
+    "Interrupted",
+  ],
+  ["only the Job knows of the drain", storing("Interrupted"), [], "Interrupted"],
+  [
+    "the pod that it counts is gone",
+    complete(1),
+    [podOf({ ...FAILED, bill: { state: exited(0) } })],
+    "Unseen",
+  ],
+])("the doubt about a complete Job when %s", (_, job, pods, doubt) => {
+  expect(doubtOfSuccess(job, pods)).toBe(doubt);
+});
+
+it("a limit of ephemeral storage is a disk limit, and one of memory is not", () => {
+  const limited = (name: string) =>
+    reportOf({
+      metadata: {},
+      spec: { containers: [{ resources: { limits: { [name]: "1Gi" } } }] },
+    } as never).hasDiskLimit;
+  expect(["ephemeral-storage", "memory"].map(limited)).toEqual([true, false]);
+});
+
+it("the eviction of another pod leaves a success alone", () => {
+  const after = (uid: string) => doubtOfSuccess(complete(1), [succeeded()], [uid]);
+  expect(["a", "other"].map(after)).toEqual(["Interrupted", undefined]);
 });

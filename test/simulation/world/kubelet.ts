@@ -1,5 +1,6 @@
 /** The kubelet, the programs in its containers, and what disrupts them. test/run-locks/pod-ends.ts holds it to a real kubelet. */
 import type { DetailedPod as Pod } from "../../../src/api/pod.ts";
+import { resources } from "../../../src/kube/kinds.ts";
 import type { Disruption, Program, Work } from "../plan.ts";
 import type { Stage } from "./stage.ts";
 import { stamp } from "./time.ts";
@@ -11,6 +12,22 @@ const IDLE_STOP_MS = 40;
 /** From the loss of a node until the control plane or a person removes its pod. */
 const REMOVAL_MS = { nodeDeleted: 60_000, forceDeleted: 5_000 };
 const NOT_FOUND = { terminated: { exitCode: 137, reason: "ContainerStatusUnknown" } };
+/** Until a node returns. */
+const RETURN_MS = 30_000;
+/** What its kubelet then reports of a pod that was running. */
+const ON_RETURN = {
+  reboot: {
+    containerStatuses: [
+      {
+        name: "main",
+        containerID: "lost",
+        state: { terminated: { exitCode: 255, reason: "Unknown" } },
+      },
+    ],
+  },
+  emptied: { containerStatuses: [{ name: "main", state: NOT_FOUND, lastState: NOT_FOUND }] },
+  rejected: { reason: "NodeAffinity", containerStatuses: [], initContainerStatuses: [] },
+};
 const ON_TERM = { finishes: 0, quits: 0, hangs: 137 };
 
 type Name = "init" | "sidecar" | "main";
@@ -89,7 +106,7 @@ export function startKubelet(stage: Stage) {
 
   function run(sandbox: Sandbox, name: "init" | "main"): void {
     const { pod, states, work } = sandbox;
-    const { lastsMs, fails, exceedsMemory } = programOf(sandbox, name);
+    const { lastsMs, fails, exceedsMemory, exitCode = 1 } = programOf(sandbox, name);
     sandbox.active = name;
     states[name] = { running: {} };
     if (name === "main" && work.sidecar) states.sidecar = { running: {} };
@@ -102,7 +119,7 @@ export function startKubelet(stage: Stage) {
         states[name] = exited(1);
         return report(sandbox, "Running", 1);
       }
-      if (fails) return end(sandbox, name, 1);
+      if (fails) return end(sandbox, name, exitCode);
       states[name] = exited(0);
       if (name === "init") return run(sandbox, "main");
       note(sandbox, "finished");
@@ -137,8 +154,20 @@ export function startKubelet(stage: Stage) {
       write(pod, { conditions });
       return api.delete("pods", pod.metadata);
     }
+    if (how === "diskLimit") {
+      const { name, namespace, uid } = pod.metadata;
+      const event = {
+        type: "Warning",
+        reason: "Evicted",
+        involvedObject: { kind: "Pod", name, uid },
+      };
+      api.create(resources.events, { metadata: { name, namespace }, ...event } as never);
+      return terminate(pod);
+    }
     sandbox.isCutOff = true;
     note(sandbox, "lost");
+    if (how === "reboot" || how === "emptied" || how === "rejected")
+      return void time.after(RETURN_MS, () => write(pod, { phase: "Failed", ...ON_RETURN[how] }));
     time.after(REMOVAL_MS[how], () => {
       if (how === "nodeDeleted")
         write(pod, { phase: "Failed", conditions }, "kube-controller-manager");

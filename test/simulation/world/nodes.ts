@@ -43,6 +43,8 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
   const kubelet = startKubelet(stage);
   /** The uids of the pods that the status of their Job has. */
   const counted = new Set<string>();
+  /** The Job controller sees a pod that ends within SYNC_MS only as ended. By its uid. */
+  const ended = new Map<string, Pod>();
   /** Why each Job is going to fail, by its uid. */
   const failures = new Map<string, string>();
 
@@ -201,15 +203,17 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
     const { phase, containerStatuses } = after.status ?? {};
     if (phase === "Running" && before?.status?.phase !== phase)
       setStatus("jobs", ownerOf(after), { ready: 1 });
+    if (isTerminal(after)) ended.set(after.metadata.uid, after);
     const isRestarted = (containerStatuses?.[0]?.restartCount ?? 0) > 0;
     if (isTerminal(after) || isRestarted || after.metadata.deletionTimestamp !== undefined)
-      time.after(SYNC_MS, () => sync(after));
+      time.after(SYNC_MS, () => sync(ended.get(after.metadata.uid) ?? after));
   });
 
   return {
     /** The kubelets do not have the containers of the restored pods, and their Jobs fail. */
     restored(): void {
       counted.clear();
+      ended.clear();
       failures.clear();
       const [jobs, pods] = ["jobs", "pods"].map((plural) => [
         ...api.table(plural).objects.values(),
