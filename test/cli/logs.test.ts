@@ -3,11 +3,28 @@ import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { TICK_ANNOTATION, TOKEN_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
+import {
+  BACKFILL_ANNOTATION,
+  jobName,
+  TICK_ANNOTATION,
+  TOKEN_ANNOTATION,
+  TRIGGER_ANNOTATION,
+} from "../../src/api/names.ts";
 import type { Job, KubeObject, LockedCronJob, Pod } from "../../src/api/types.ts";
 import { JOB_LABEL } from "../../src/domain/job/pods.ts";
+import { serializeLedger } from "../../src/domain/ledger/json.ts";
+import { requestOf } from "../../src/domain/ledger/retries.ts";
+import { manualJobName, triggeredJob } from "../../src/domain/manual/manual.ts";
 import { objectWith } from "../../src/kube/history.ts";
-import { aJob, aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
+import {
+  aJob,
+  aLedger,
+  aLockedCronJob,
+  at,
+  HOUR,
+  MINUTE,
+  NOON,
+} from "../../tools/samples/objects.ts";
 import { refuse, startFakeApi } from "../kube/fake-api.ts";
 import { until } from "../../tools/until.ts";
 import { call } from "../../tools/lab/call.ts";
@@ -187,6 +204,45 @@ test("--follow says why the requested run does not start", async () => {
   };
   const { code, error } = await logs(world, "--follow");
   expect([code, error]).toEqual([0, "Waiting for the next run to start: all paused\n"]);
+});
+
+const BACKFILL = JSON.stringify({ id: "b", from: at(NOON - 2 * HOUR), to: at(NOON - HOUR) });
+const RETRY = { id: "1-2", tick: NOON + MINUTE, at: NOON + 2 * HOUR };
+
+test.each([
+  ["trigger", triggeredJob("report", "now"), undefined],
+  [
+    "later time of a backfill",
+    manualJobName("report", { kind: "backfill", id: "b" }, NOON - HOUR),
+    NOON - HOUR,
+  ],
+  [
+    "try of a time that has an older log",
+    manualJobName("report", requestOf(RETRY), RETRY.tick),
+    RETRY.tick,
+  ],
+  ["scheduled time", jobName("report", NOON + HOUR, false), NOON + HOUR],
+])("--follow --run waits for a queued %s", async (_, name, tick) => {
+  const annotations = { [TRIGGER_ANNOTATION]: "now", [BACKFILL_ANNOTATION]: BACKFILL };
+  const object = aLockedCronJob({}, { annotations });
+  const contents = serializeLedger(aLedger({ lastTick: NOON, retries: [RETRY] }));
+  const job = run(9);
+  Object.assign(job.metadata, { name });
+  Object.assign(job.metadata.annotations!, { [TICK_ANNOTATION]: at(tick ?? NOON) });
+  let looks = 0;
+  const world = {
+    object,
+    ledgers: [{ metadata: object.metadata, spec: { contents } }],
+    pods: [aPod("report-1", ["main"]), aPod(name, ["main"])],
+    get jobs() {
+      return looks++ === 0 ? [run(1)] : [run(1), job];
+    },
+  };
+  expect(await logs(world, "--follow", "--run", tick === undefined ? name : at(tick))).toEqual({
+    code: 0,
+    out: `of ${name}-x/main\n`,
+    error: `Waiting for Job ${name} to start.\n`,
+  });
 });
 
 test("--run and --previous exclude each other", async () => {

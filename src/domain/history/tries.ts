@@ -18,6 +18,10 @@ export interface JobAndTime {
   readonly tick?: number | undefined;
 }
 
+/** The Job of the second try, or of a later one. @param name of the LockedCronJob */
+export const jobOfTry = (name: string, { first, number }: Try, tick: number): string =>
+  manualJobName(name, requestOf({ id: `${first.slice(name.length + 1)}-${number}` }), tick);
+
 /**
  * The history has only the names of Jobs. That of a try is a hash of its number and of the first Job, which has the same time.
  * @param name of the LockedCronJob
@@ -34,8 +38,7 @@ export function triesOf(name: string, runs: readonly JobAndTime[]): Tries {
     const firsts = new Set([...jobs.filter((job) => !open.has(job)), ...scheduled]);
     for (let number = 2; open.size > 0 && number <= MAX_RETRY_LIMIT + 1; number++) {
       for (const first of firsts) {
-        const id = `${first.slice(name.length + 1)}-${number}`;
-        const job = manualJobName(name, requestOf({ id }), tick);
+        const job = jobOfTry(name, { first, number }, tick);
         if (open.delete(job)) tries.set(job, { first, number }).set(first, { first, number: 1 });
       }
     }

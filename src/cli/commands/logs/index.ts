@@ -9,7 +9,8 @@ import { viewOf } from "../../../domain/job/job.ts";
 import { triggeredJob } from "../../../domain/manual/manual.ts";
 import { runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
 import { waitingTriggers, whyWaiting, waitText } from "../../../client/view/waiting.ts";
-import { isRun } from "../../../client/view/runs.ts";
+import { isRun, type Seen } from "../../../client/view/runs.ts";
+import { pendingRuns } from "../../../client/view/awaited.ts";
 import { formatInstant, parseInstant } from "../../../domain/schedule/index.ts";
 import { ago, parseTime } from "../../../base/text.ts";
 import {
@@ -49,8 +50,7 @@ interface Run {
   hasJob: boolean;
 }
 
-interface Known {
-  object: LockedCronJob;
+interface Known extends Seen {
   /** The newest comes last. */
   runs: readonly Run[];
   past: readonly PastRun[];
@@ -67,7 +67,11 @@ Unlike in kubectl, --previous means the run before, and not the container before
   flags: [
     { ...RUN, fallback: "the newest run" },
     { name: "previous", help: "Print the log of the run before the newest one." },
-    { name: "follow", short: "f", help: "Continue until the run has ended." },
+    {
+      name: "follow",
+      short: "f",
+      help: "Wait for a run that is queued, and continue until its Job has ended.",
+    },
     ...CLUSTER,
   ],
   problems: ({ values, switches }) =>
@@ -113,17 +117,21 @@ function warnOfNewer({ object, runs }: Known, { job }: Run, io: Io): void {
 const hasLaterToken = (object: LockedCronJob, runs: readonly Run[]): boolean =>
   isInFleet(object) && (object.status?.token ?? 0) > (runs.at(-1)?.token ?? 0);
 
-/** With --follow, waits for a run that was requested a moment ago and has no Job yet. */
+/** With --follow, waits for a run that is queued and has no Job yet. */
 async function look(cluster: Cluster, call: Call, io: Io): Promise<Known> {
   const { values, switches } = call;
-  const waits = switches.has("follow") && values.run === undefined && !switches.has("previous");
+  const waits = switches.has("follow") && !switches.has("previous");
   let told = "";
   for (;;) {
     const known = await read(cluster, call);
-    if (!waits || startingJob(known) === undefined) return known;
-    refuseToWait(known.object);
-    const why = waitText(known.object, whyWaiting(known.object, startingJob(known)));
-    const text = `Waiting for the next run to start${why === undefined ? "." : `: ${why}`}\n`;
+    if (!waits) return known;
+    const job =
+      values.run === undefined ? startingJob(known) : queuedJob(known, values.run, io.now());
+    if (job === undefined) return known;
+    refuseToWait(known.object, job);
+    const why = waitText(known.object, whyWaiting(known.object, job));
+    const what = values.run === undefined ? "the next run" : `Job ${job}`;
+    const text = `Waiting for ${what} to start${why === undefined ? "." : `: ${why}`}\n`;
     if (text !== told) io.error(text);
     told = text;
     await sleep(LOOK_MS);
@@ -131,8 +139,11 @@ async function look(cluster: Cluster, call: Call, io: Io): Promise<Known> {
 }
 
 /** @throws when the requested run never gets a Job in this cluster */
-function refuseToWait(object: LockedCronJob): void {
-  const there = passedTo(object, waitingTriggers({ object })[0]?.id);
+function refuseToWait(object: LockedCronJob, job: string): void {
+  const asked = waitingTriggers({ object }).find(
+    ({ id }) => triggeredJob(object.metadata.name, id) === job,
+  );
+  const there = asked && passedTo(object, asked.id);
   const why = there && `the requested run starts in cluster ${there}. ${askThere(there)}`;
   const never = why ?? noFleet(object);
   if (never !== undefined) throw new Error(never);
@@ -140,7 +151,7 @@ function refuseToWait(object: LockedCronJob): void {
 
 async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<Known> {
   const { client, namespace } = cluster;
-  const [{ object, logs, runs: lines }, { items }] = await Promise.all([
+  const [{ object, ledger, logs, runs: lines }, { items }] = await Promise.all([
     historyOf({ ...cluster, name }),
     client.list(jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }),
   ]);
@@ -164,7 +175,7 @@ async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<
     native.has(job)
       ? Math.max(0, ...all.map((one) => ((one.tick ?? 0) < tick ? one.token : 0))) + 0.5
       : token;
-  return { object, past, logs, runs: all.toSorted((a, b) => orderOf(a) - orderOf(b)) };
+  return { object, ledger, past, logs, runs: all.toSorted((a, b) => orderOf(a) - orderOf(b)) };
 }
 
 /** If no run is active: the Job of one that has been requested or claimed. */
@@ -175,6 +186,13 @@ function startingJob({ object, runs }: Known): string | undefined {
   const awaited = claimed.map(({ name }) => name);
   if (asked !== undefined) awaited.push(triggeredJob(object.metadata.name, asked));
   return awaited.find((name) => !runs.some(({ job }) => job === name));
+}
+
+/** The Job that the run of --run still waits for. */
+function queuedJob(known: Known, wanted: string, now: number): string | undefined {
+  const time = parseInstant(wanted);
+  const run = pendingRuns(known, now).find(({ job, tick }) => job === wanted || tick === time);
+  return known.runs.some(({ job }) => job === run?.job) ? undefined : run?.job;
 }
 
 function choose({ object, runs, past }: Known, { values, switches }: Call): Run {
