@@ -48,8 +48,11 @@ export function connectSentinel(
     try {
       return await within(question(line.client), limit);
     } catch (error) {
-      discard(line.client);
-      if (open === line) open = undefined;
+      // All questions to a silent sentinel fail together, and only the first closes the connection.
+      if (open === line) {
+        disconnect();
+        open = undefined;
+      }
       const { reason, message } = line.explain(error);
       throw new NodeError(reason, message);
     }
