@@ -22,6 +22,10 @@ export interface SentinelGroup {
   deafen(sentinel: RedisServer): Promise<() => Promise<void>>;
   /** A sentinel with a new id and a new address takes the place of one that is killed before, or after it has joined. */
   replace(i: number, kill?: "before" | "after"): Promise<void>;
+  /** Starts a further sentinel for the first master. It sends no hello before `introduce`. */
+  add(): Promise<RedisServer>;
+  /** Lets these sentinels send hellos until they know each other. */
+  introduce(sentinels: readonly RedisServer[]): Promise<void>;
   /** From now on the sentinels replace a master by themselves, after so long without an answer. */
   automate(downAfterMs: number): Promise<void>;
   stop(): Promise<void>;
@@ -33,6 +37,8 @@ export interface SentinelGroupOptions {
   readonly sentinels?: number;
   /** After so long without an answer the sentinels replace the master by themselves. Default: only when they are told to. */
   readonly downAfterMs?: number;
+  /** A name of 127.0.0.1, which the sentinels announce for themselves and the first master. */
+  readonly hostName?: string;
   /** As for `startRedis`. */
   readonly within?: string;
 }
@@ -55,23 +61,39 @@ export async function startSentinelGroup(
 /** Several masters with replicas of their own. The same sentinels watch all; they end with the last group. */
 export async function startSentinelGroups(
   masterNames: readonly string[],
-  { replicas = 2, sentinels: count = 3, downAfterMs, within = tmpdir() }: SentinelGroupOptions = {},
+  {
+    replicas = 2,
+    sentinels: count = 3,
+    downAfterMs,
+    hostName,
+    within = tmpdir(),
+  }: SentinelGroupOptions = {},
 ): Promise<SentinelGroup[]> {
   const byThemselves = downAfterMs !== undefined;
   const dir = mkdtempSync(join(within, "lockedcron-sentinel-"));
   const data = await Promise.all(masterNames.map(() => startReplicated(replicas, within)));
   const sentinels: RedisServer[] = [];
 
+  const host = hostName ?? "127.0.0.1";
+  const names =
+    hostName === undefined
+      ? []
+      : ["resolve-hostnames yes", "announce-hostnames yes", `announce-ip ${hostName}`];
+
   async function startSentinel(masterPorts: readonly (number | string)[]): Promise<RedisServer> {
     const port = await freePort();
     const configFile = join(dir, `sentinel-${port}.conf`);
-    const lines = masterNames.flatMap((name, g) => [
-      `sentinel monitor ${name} 127.0.0.1 ${masterPorts[g]} 2`,
-      `sentinel down-after-milliseconds ${name} ${downAfterMs ?? DAY_MS}`,
-      `sentinel failover-timeout ${name} ${byThemselves ? FAILOVER_TIMEOUT_MS : DAY_MS}`,
-    ]);
-    writeFileSync(configFile, [...lines, ""].join("\n"));
-    return startRedis({ program: "sentinel", configFile, port, within });
+    writeFileSync(configFile, names.map((line) => `sentinel ${line}\n`).join(""));
+    const sentinel = await startRedis({ program: "sentinel", configFile, port, within });
+    // ORDER: before it has a master, through which it would send its first hello.
+    await sentinel.command("SENTINEL", "DEBUG", "publish-period", DAY_MS);
+    const timeoutMs = byThemselves ? FAILOVER_TIMEOUT_MS : DAY_MS;
+    const times = ["down-after-milliseconds", downAfterMs ?? DAY_MS, "failover-timeout", timeoutMs];
+    for (const [g, name] of masterNames.entries()) {
+      await sentinel.command("SENTINEL", "MONITOR", name, host, masterPorts[g]!, 2);
+      await sentinel.command("SENTINEL", "SET", name, ...times);
+    }
+    return sentinel;
   }
 
   async function introduce(all: readonly RedisServer[]): Promise<void> {
@@ -104,8 +126,13 @@ export async function startSentinelGroups(
   }
 
   const firstPorts = data.map(([master]) => master!.port);
-  const starting = Array.from({ length: count }, () => startSentinel(firstPorts));
-  sentinels.push(...(await Promise.all(starting)));
+  async function add(): Promise<RedisServer> {
+    const sentinel = await startSentinel(firstPorts);
+    sentinels.push(sentinel);
+    return sentinel;
+  }
+
+  await Promise.all(Array.from({ length: count }, add));
   await introduce(sentinels);
 
   const running = new Set(masterNames);
@@ -114,6 +141,8 @@ export async function startSentinelGroups(
     return {
       ...watched(masterName, sentinels, servers),
       replace,
+      add,
+      introduce,
       async stop() {
         running.delete(masterName);
         const ending = running.size === 0 ? [...sentinels, ...servers] : servers;
@@ -148,19 +177,28 @@ async function describe(
   return fieldsOf((await sentinel.command("SENTINEL", "MASTER", masterName)) as string[]);
 }
 
+/** What this sentinel says of each other one that it knows. */
+export async function peersOf(
+  sentinel: RedisServer,
+  masterName: string,
+): Promise<Record<string, string>[]> {
+  return ((await sentinel.command("SENTINEL", "SENTINELS", masterName)) as string[][]).map(
+    fieldsOf,
+  );
+}
+
 /** @returns the ports of the other sentinels to which this one is connected */
 async function runningPeers(sentinel: RedisServer, masterName: string): Promise<number[]> {
-  const peers = (await sentinel.command("SENTINEL", "SENTINELS", masterName)) as string[][];
-  return peers
-    .map(fieldsOf)
-    .flatMap(({ flags, port }) => (flags === "sentinel" ? Number(port) : []));
+  return (await peersOf(sentinel, masterName)).flatMap(({ flags, port }) =>
+    flags === "sentinel" ? Number(port) : [],
+  );
 }
 
 function watched(
   masterName: string,
   sentinels: readonly RedisServer[],
   servers: readonly RedisServer[],
-): Omit<SentinelGroup, "replace" | "stop"> {
+): Omit<SentinelGroup, "replace" | "add" | "introduce" | "stop"> {
   const deaf = new Set<RedisServer>();
   const ask = (sentinel: RedisServer) => describe(sentinel, masterName);
 
