@@ -4,15 +4,21 @@ import { join } from "node:path";
 import { Redis } from "ioredis";
 import { afterEach, describe, expect, it } from "vitest";
 import type { QuorumLock, SentinelNodeOptions } from "../../src/lock/index.ts";
-import { TRUST_MS } from "../../src/lock/node/sentinel.ts";
+import { connectSentinels, type Master, TRUST_MS } from "../../src/lock/node/sentinel.ts";
+import { AWAY_MS } from "../../src/lock/node/sentinels/members.ts";
 import { testLock } from "../../src/operator/redis-check.ts";
 import { startProxy } from "../../tools/redis/proxy.ts";
-import { type SentinelGroup, startSentinelGroup } from "../../tools/redis/sentinel.ts";
+import {
+  peersOf,
+  type SentinelGroup,
+  type SentinelGroupOptions,
+  startSentinelGroup,
+} from "../../tools/redis/sentinel.ts";
 import { freePort, type RedisServer, startRedis } from "../../tools/redis/server.ts";
 import { makeCertificate } from "../../tools/redis/tls.ts";
 import { until } from "../../tools/until.ts";
 import { itInAll } from "../harness/long.ts";
-import { freshKey, LockTime, redisBed } from "./fixture.ts";
+import { freshKey, LockTime, PATIENT, redisBed } from "./fixture.ts";
 import { replaceResolver } from "./resolver.ts";
 
 const bed = redisBed(0);
@@ -26,8 +32,8 @@ afterEach(async () => {
   time = new LockTime();
 });
 
-async function start(sentinels = 3): Promise<SentinelGroup> {
-  const group = await startSentinelGroup("main", { replicas: 0, sentinels });
+async function start(sentinels = 3, more: SentinelGroupOptions = {}): Promise<SentinelGroup> {
+  const group = await startSentinelGroup("main", { replicas: 0, sentinels, ...more });
   stack.defer(() => group.stop());
   await bed.settle({ nodes: [nodeOf(group.sentinels)] });
   return group;
@@ -69,6 +75,31 @@ async function anew(lock: QuorumLock, expected: RegExp): Promise<void> {
 async function expectLock(lock: QuorumLock): Promise<void> {
   expect(health(lock)).toMatchObject({ state: "up" });
   expect(await lock.tryLock(freshKey())).not.toBeNull();
+}
+
+/** @returns one round of questions by a running process, which asks at no other time */
+function rounds(listed: readonly { readonly port: number }[]): () => Promise<Master> {
+  const sentinels = listed.map(({ port }) => ({ host: "127.0.0.1", port }));
+  const locator = connectSentinels({ masterName: "main", sentinels, access: {} }, time.clock);
+  const closing = new AbortController();
+  stack.defer(() => {
+    closing.abort();
+    locator.close();
+  });
+  return () => locator.locate({ timeoutMs: PATIENT.nodeTimeoutMs, signal: closing.signal });
+}
+
+/** Waits until these sentinels have missed the peer for long enough, if they know it. None may flag it as down. */
+async function untilAway(peer: RedisServer, sentinels: readonly RedisServer[]): Promise<void> {
+  for (const sentinel of sentinels) {
+    await until("the peer is away without a flag", async () =>
+      (await peersOf(sentinel, "main"))
+        .filter(({ port }) => Number(port) === peer.port)
+        .every(
+          (one) => one["flags"] === "sentinel" && Number(one["last-ok-ping-reply"]) >= AWAY_MS,
+        ),
+    );
+  }
 }
 
 describe("one address", () => {
@@ -192,9 +223,10 @@ describe("sentinels that were replaced at new addresses", () => {
     const group = await start();
     await group.replace(0);
     await group.replace(0);
-    const running = await open(group.sentinels, leading(group.sentinels, NOWHERE));
+    const running = rounds(group.sentinels);
+    await running();
     await group.sentinels[0]!.kill();
-    await anew(running, /^up/);
+    await expect(running()).resolves.toMatchObject({ port: group.servers[0]!.port });
     const later = await open(group.sentinels.slice(1));
     expect(health(later).message).toMatch(/^only 2 of 5 .* SENTINEL RESET main on each/);
     for (const sentinel of group.sentinels.slice(1)) await reset(sentinel);
@@ -202,7 +234,88 @@ describe("sentinels that were replaced at new addresses", () => {
   });
 });
 
+describe("sentinels that fall silent, as deleted pods do,", () => {
+  it("stop counting for a running process once their successors were reset", async () => {
+    const group = await start();
+    const old = [...group.sentinels];
+    const successors = await Promise.all(old.map(() => group.add()));
+    await group.introduce(group.sentinels);
+    const running = await open([await service(successors)]);
+    await expectLock(running);
+    for (const one of old) one.pause();
+    for (const one of successors) await reset(one);
+    await group.introduce(successors);
+    await anew(running, /^up/);
+    expect(await running.tryLock(freshKey())).not.toBeNull();
+  });
+
+  for (const order of ["before", "after"] as const) {
+    itInAll(
+      `leave a majority at each step of a rollout, each ending ${order} its successor starts`,
+      async () => {
+        const group = await start();
+        const ready = [...group.sentinels];
+        const running = rounds([await service(ready)]);
+        const expectMaster = () =>
+          expect(running()).resolves.toMatchObject({ port: group.servers[0]!.port });
+        const add = async (): Promise<void> => {
+          ready.push(await group.add());
+          await group.introduce(ready);
+        };
+        const remove = async (): Promise<void> => {
+          const old = ready.shift()!;
+          old.pause();
+          await expectMaster();
+          await untilAway(old, ready);
+        };
+        await expectMaster();
+        for (const change of ready.flatMap(() =>
+          order === "before" ? [remove, add] : [add, remove],
+        )) {
+          await change();
+          await expectMaster();
+        }
+      },
+    );
+  }
+});
+
+describe("sentinels that announce host names", () => {
+  it("are found by those, and count once if they are also listed by address", async () => {
+    const { sentinels } = await start(3, { hostName: "localhost" });
+    const [first, ...others] = sentinels;
+    expect(await rounds([first!])()).toMatchObject({ host: "localhost" });
+    const lock = await open([first!, { url: `redis://localhost:${first!.port}` }]);
+    await expectLock(lock);
+    for (const one of others) await one.kill();
+    await anew(lock, /only 1 of 3 .* localhost:\d+ ECONNREFUSED/);
+  });
+
+  itInAll("are followed through a rollout and a failover", async () => {
+    const group = await start(3, { hostName: "localhost", replicas: 1 });
+    const running = rounds(group.sentinels.slice(0, 1));
+    for (const i of [0, 1, 2]) {
+      await running();
+      await group.replace(i);
+    }
+    const { port } = await group.failover();
+    expect(await running()).toMatchObject({ port });
+  });
+});
+
 describe("sentinels on the side of a minority", () => {
+  it("are no majority with a new one, before or after its first hello", async () => {
+    const group = await start();
+    const [alone, ...far] = group.sentinels;
+    for (const one of far) await one.kill();
+    const near = [alone!, await group.add()];
+    const lock = await open([await service(near)]);
+    expect(await peersOf(alone!, "main")).toHaveLength(2);
+    await expect(lock.tryLock(freshKey())).rejects.toThrow(/only 2 of 4 sentinels/);
+    await group.introduce(near);
+    await expect(rounds(near)()).rejects.toThrow(/only 2 of 4 sentinels/);
+  });
+
   itInAll(
     "are no majority if one of them was reset, or for a running process if all were",
     async () => {

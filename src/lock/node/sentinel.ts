@@ -29,7 +29,7 @@ export function connectSentinels(target: SentinelTarget, clock: Clock): Locator 
       for (const [i, remote] of remotes.entries()) {
         if (remotes.indexOf(remote) !== remotes.lastIndexOf(remote)) listed[i]?.disconnect();
       }
-      return reachable(await askGroup(group, limit), target.natMap);
+      return reachable(await askGroup(group, limit, clock.monotonic()), target.natMap);
     },
     close: () => [...listed, ...found.keys()].forEach((sentinel) => sentinel.close()),
   };

@@ -2,7 +2,7 @@
 import { quorumOf } from "../../quorum.ts";
 import type { Endpoint } from "../dial.ts";
 import { NodeError } from "../reasons.ts";
-import { quorumIn } from "./members.ts";
+import { countKnown, quorumIn } from "./members.ts";
 import { SENTINEL_RIGHTS, type View } from "./view.ts";
 
 /** How one address has answered. */
@@ -23,7 +23,7 @@ function describe({ endpoint: { host, port }, view, error }: Reply): string {
 }
 
 function wayOut(views: readonly View[], size: number, masterName: string): string {
-  const known = Math.max(views.length, ...views.map(({ count }) => count));
+  const known = countKnown(views);
   const quorum = quorumIn(views);
   if (known < quorum) {
     return `They know fewer sentinels than their quorum of ${quorum}: start or reconnect the others, or lower the quorum`;

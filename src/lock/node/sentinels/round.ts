@@ -5,7 +5,7 @@ import type { Limit } from "../within.ts";
 import type { Sentinel } from "./connect.ts";
 import { noMaster, type Reply } from "./failure.ts";
 import type { Group } from "./group.ts";
-import { goneOf, masterOfMajority, peersOf, sizeOf } from "./members.ts";
+import { masterOfMajority, type Members, membersOf, peersOf } from "./members.ts";
 import type { Master, View } from "./view.ts";
 
 /** A sentinel that hangs delays the search for others by so long, ms. */
@@ -16,6 +16,7 @@ const MOST_REDIALS = 16;
 interface Round {
   readonly group: Group;
   readonly limit: Limit;
+  readonly askedAt: number;
   /** In the order of the questions. Without a view and an error while the answer is awaited. */
   readonly replies: Map<Sentinel, Reply>;
   /** The connection by which each sentinel counts, by its id. */
@@ -38,8 +39,10 @@ function listedOf({ group, replies }: Round): number {
   return new Set(group.listed.map((sentinel) => replies.get(sentinel)?.view?.id ?? sentinel)).size;
 }
 
-const sizeIn = (round: Round): number =>
-  sizeOf(round.group.members, viewsOf(round), listedOf(round));
+const membersIn = (round: Round): Members =>
+  membersOf(round.group.members, viewsOf(round), listedOf(round), round.askedAt);
+
+const sizeIn = (round: Round): number => membersIn(round).size;
 
 /** @throws NodeError if another group has got an announced address, whose master may have the same name */
 function checkMember({ announced }: Group, view: View, id: string | undefined): void {
@@ -71,7 +74,7 @@ async function ask(round: Round, sentinel: Sentinel): Promise<void> {
 /** Opens connections to the announced sentinels that have not answered: to those that run, or to those that are down. */
 function dialAnnounced(round: Round, areDown: boolean): Sentinel[] {
   const { group, counted, tried } = round;
-  const gone = goneOf(group.members, viewsOf(round));
+  const { gone } = membersIn(round);
   const isMissing = (id: string): boolean => !counted.has(id) && !tried.has(id) && !gone.has(id);
   // Redis 6.2 gives the port 0 to a sentinel whose address another one has announced since.
   return [...group.announced.values()]
@@ -97,17 +100,21 @@ function redial(round: Round): Sentinel[] {
 function remember(round: Round): void {
   const { group } = round;
   const views = viewsOf(round);
-  group.members = { size: sizeIn(round), gone: goneOf(group.members, views) };
+  group.members = membersIn(round);
   const known = new Set([...views, ...peersOf(views)].map(({ id }) => id));
   for (const id of group.announced.keys()) if (!known.has(id)) group.announced.delete(id);
 }
 
-/** @throws NodeError when all have answered or failed, and no majority names one master */
-export function askGroup(group: Group, limit: Limit): Promise<Master> {
+/**
+ * @param askedAt the monotonic time now
+ * @throws NodeError when all have answered or failed, and no majority names one master
+ */
+export function askGroup(group: Group, limit: Limit, askedAt: number): Promise<Master> {
   const { promise, resolve, reject } = deferred<Master>();
   const round: Round = {
     group,
     limit,
+    askedAt,
     replies: new Map(),
     counted: new Map(),
     tried: new Set(),

@@ -14,11 +14,15 @@ export interface Peer extends Endpoint {
   readonly id: string;
   /** A sentinel cannot tell a peer that has ended from one that is cut off, and forgets neither. */
   readonly isDown: boolean;
+  /** The time since its last reply to a ping. At an address that drops packets, it is down only after `down-after-milliseconds`. */
+  readonly silentMs: number;
 }
 
 export interface View {
   /** Its address, if our user may not ask for its id. */
   readonly id: string;
+  /** Its peers know it by `id`, which takes SENTINEL MYID. */
+  readonly hasPeerId: boolean;
   /** Undefined while this sentinel leads a failover. */
   readonly master: Master | undefined;
   /** The sentinels that it knows, itself included. It needs their majority for a failover. */
@@ -52,6 +56,7 @@ function peerOf(answer: unknown): Peer {
     host: fields.get("ip") ?? "",
     port: Number(fields.get("port")),
     isDown: /s_down|disconnected/.test(fields.get("flags") ?? ""),
+    silentMs: Number(fields.get("last-ok-ping-reply") ?? 0),
   };
 }
 
@@ -87,6 +92,7 @@ export async function readView(client: Redis, masterName: string): Promise<View>
   const known = typeof id === "string" ? id : await runIdOf(client);
   return {
     id: known ?? `${client.stream.remoteAddress}:${client.stream.remotePort}`,
+    hasPeerId: typeof id === "string",
     master: masterOf(fields),
     count: 1 + Math.max(Number(fields.get("num-other-sentinels") ?? 0), peers?.length ?? 0),
     quorum: Number(fields.get("quorum") ?? 1),
