@@ -11,6 +11,7 @@ import {
   TRIGGER_ANNOTATION,
 } from "../../src/api/names.ts";
 import type { Job, KubeObject, LockedCronJob, Pod } from "../../src/api/types.ts";
+import { addPast } from "../../src/domain/history/past-run.ts";
 import { JOB_LABEL } from "../../src/domain/job/pods.ts";
 import { serializeLedger } from "../../src/domain/ledger/json.ts";
 import { requestOf } from "../../src/domain/ledger/retries.ts";
@@ -36,6 +37,7 @@ interface World {
   jobs?: Job[];
   pods?: Pod[];
   histories?: KubeObject[];
+  ledgers?: object[];
   events?: object[];
   log?: (source: string, response: ServerResponse) => void;
 }
@@ -247,4 +249,19 @@ test.each([
 
 test("--run and --previous exclude each other", async () => {
   expect((await call(["logs", "report", "--run=a", "--previous"])).code).toBe(2);
+});
+
+test("a request that never started has no log, and says why", async () => {
+  const past = addPast(undefined, {
+    tick: NOON,
+    outcome: "Missed",
+    reason: "StopRequested",
+    replica: "a",
+    job: "report-x",
+  });
+  const ledgers = [{ metadata: {}, spec: { contents: serializeLedger(aLedger({ past })) } }];
+  expect(await logs({ ledgers }, "--follow", "--run=report-x")).toMatchObject({
+    code: 1,
+    error: expect.stringContaining("it did not start: StopRequested"),
+  });
 });

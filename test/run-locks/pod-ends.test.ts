@@ -6,6 +6,7 @@ import { containersOf } from "../../src/domain/job/pods.ts";
 import type { Ledger } from "../../src/domain/ledger/ledger.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
+import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
 import { doubts } from "./doubts.ts";
 import {
@@ -262,6 +263,12 @@ async function play(scene: Scene, name: string, ending: Ending): Promise<Shown> 
   await until("each end is seen", () => scene.pods(name).every(({ goneAt }) => goneAt));
   const isInDoubt = problemOf(object, Date.now()) === "MayHaveFinished";
   if (isInDoubt) expect(object.status?.lastSuccessfulTime).toBeUndefined();
+  if (isInDoubt && ending.shows.kubernetes.startsWith("Complete")) {
+    const where = [name, "-n", scene.namespace, "--kubeconfig", scene.cluster.kubeconfigPath];
+    const shown = async (verb: string) => (await call([verb, ...where], [], Date.now)).out;
+    expect(await shown("status")).toMatch(/Complete .* its run failed as MayHaveFinished/);
+    expect((await shown("history")).match(/MayHaveFinished/g)).toHaveLength(1);
+  }
   return {
     kubernetes: reportOf(await run.job(), run.pods()),
     finished: await run.count("finished"),

@@ -179,7 +179,8 @@ function rowOf(object: LockedCronJob, { run, cancelled }: Shown): string[] {
   const exit = run.exitCode === undefined ? "" : `exit code ${run.exitCode}`;
   // "Missed" would read as a call to run it again.
   const what = run.reason === Reason.MayHaveRun ? "May have run" : outcome;
-  const exitReason = run.exitReason === "Error" ? "" : run.exitReason;
+  const exitReason =
+    run.exitReason === "Error" || run.exitReason === run.reason ? "" : run.exitReason;
   const which = count > 1 ? `${count} runs up to this one` : run.try && tryText(object, run.try);
   const done = isConfirmed(object, run) && "confirmed as done";
   const next = cancelled && `next try cancelled: ${cancelled.reason}`;

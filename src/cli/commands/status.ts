@@ -4,6 +4,7 @@ import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
+import { confirmedJobs } from "../../domain/history/doubt.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
@@ -287,15 +288,24 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
     ...found.jobs
       .toSorted((a, b) => b.metadata.creationTimestamp.localeCompare(a.metadata.creationTimestamp))
       .slice(0, LAST_RUNS)
-      .map((job) => rowOf(job, found, now)),
+      .map((job) => rowOf(object, job, found, now)),
   ];
 }
 
-function rowOf(job: Job, found: Found, now: number): string[] {
+/** The run of a complete Job has failed if its pod was told to stop. */
+function doubtAbout(object: LockedCronJob, job: string): string {
+  if (confirmedJobs(object).includes(job)) return "confirmed as done";
+  const isInDoubt = decisionsOf(object.status).some(
+    (one) => one.job === job && one.reason === Reason.MayHaveFinished,
+  );
+  return isInDoubt ? `its run failed as ${Reason.MayHaveFinished}` : "";
+}
+
+function rowOf(object: LockedCronJob, job: Job, found: Found, now: number): string[] {
   const { name, namespace, creationTimestamp } = job.metadata;
   const { outcome, failure } = viewOf(job);
   const age = ago(creationTimestamp, now);
-  if (outcome === "Complete") return [name, outcome, age, ""];
+  if (outcome === "Complete") return [name, outcome, age, doubtAbout(object, name)];
   const trouble = podTrouble(found, name, now) ?? failure ?? "";
   if (outcome === "Failed") {
     const log =

@@ -27,9 +27,8 @@ function replacedAt(facts: Facts, retry: Retry): number {
 
 const DOUBTS = {
   Finished: "a container exited with 0",
-  Interrupted: "a container exited with 0 after Kubernetes told its pod to stop",
-  Unknown:
-    "the node of a pod did not report how it ended, or gave a status that proves nothing, such as exit code 255",
+  Interrupted: "Kubernetes was stopping a pod when it reported exit code 0",
+  Unknown: "a pod has no reliable exit code (runtimes also report 255 for a lost container)",
   Unseen: "a pod was removed, and its end is not known",
 };
 

@@ -92,6 +92,10 @@ async function logsOfRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode
   const known = await look(cluster, call, io);
   const run = choose(known, call);
   if (call.values.run === undefined) warnOfNewer(known, run, io);
+  if (run.outcome === "Missed") {
+    const { reason } = known.past.findLast(({ job }) => job === run.job) ?? {};
+    throw new Error(`Job ${run.job} has no log, because it did not start: ${reason}`);
+  }
   const isActive = run.outcome === undefined;
   const print = isActive && call.switches.has("follow") ? followLogs : printLogs;
   if (await print(cluster, run.job, io)) return 0;
