@@ -163,7 +163,9 @@ async function makeFailedJob(
     return (await client.list(resources.pods, { namespace, labelSelector })).items[0];
   });
   const container = { name: "x", image: "", imageID: "", ready: false, restartCount: 0 };
-  const containerStatuses = [{ ...container, state: { terminated: { exitCode: 1 } } }];
+  const containerStatuses = [
+    { ...container, state: { terminated: { exitCode: 1, reason: "Error" } } },
+  ];
   const body = { status: { phase: "Failed", containerStatuses } };
   const key = { namespace, name: pod.metadata.name };
   await client.patch(resources.pods, key, { type: "merge", body }, { subresource: "status" });

@@ -45,12 +45,13 @@ export async function startBilling(place: Place, name: string): Promise<void> {
   const { client, namespace, seen } = place;
   await client.create(resources.lockedCronJobs, billing(place, name));
   await seen.until(`the requests of ${name} are over, and a time has run`, () => {
+    // The trigger, the backfill, and the end of the backfill.
     const taken = seen.owner(name)?.metadata.annotations?.[TAKEN_ANNOTATION]?.split(",");
     const jobs = jobsOf(name, place);
     const requested = jobs.filter(({ manual }) => manual !== undefined);
     const isOver = seen.ledger(name)?.runs.every(({ manual }) => manual === undefined);
     return (
-      taken?.length === 2 && requested.length === REQUESTED && jobs.length > REQUESTED && isOver
+      taken?.length === 3 && requested.length === REQUESTED && jobs.length > REQUESTED && isOver
     );
   });
   await until(`${name} has a History that outlives it`, async () => {

@@ -17,7 +17,7 @@ const podOf = (uid: string, exitCode: number, namespace = "team") => ({
   spec: { nodeName: "node", restartPolicy: "Never", containers: [{ name: "main" }] },
   status: {
     phase: "Failed",
-    containerStatuses: [{ name: "main", state: { terminated: { exitCode } } }],
+    containerStatuses: [{ name: "main", state: { terminated: { exitCode, reason: "Error" } } }],
   },
 });
 const aJob = () => ({ metadata: { ...REF, annotations: {} }, status: { failed: 1 } });
@@ -58,6 +58,21 @@ it.each([
   await until("the Job has it", () => first.client.patch.mock.calls.length > 0);
   expect(job.metadata.annotations).toEqual({ "lockedcron.io/pod.a": work });
   expect(await replicaOf(job).ends.of(REF)).toEqual({ work });
+});
+
+it.each([
+  ["before", "4", undefined],
+  ["only with", undefined, "Interrupted"],
+])("a pod that has succeeded %s its deletion", async (_, resourceVersion, work) => {
+  const pod = { ...podOf("a", 0), status: { phase: "Succeeded" } };
+  const versionWith = (more: object) => ({ ...pod, metadata: { ...pod.metadata, ...more } });
+  const { ends, client } = replicaOf({ ...aJob(), status: { succeeded: 1 } as never }, [
+    ...(resourceVersion ? [versionWith({ resourceVersion })] : []),
+    versionWith({ deletionTimestamp: "2026-01-01T12:00:00Z" }),
+  ]);
+  ends.watch("team");
+  await until("the Job has it", () => client.patch.mock.calls.length > 0);
+  expect(await ends.of({ ...REF, outcome: "Complete" })).toEqual({ work });
 });
 
 it("a pod of another namespace proves nothing, and the search ends with its error", async () => {
