@@ -4,9 +4,9 @@ import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
-import { jobOfTry } from "../../domain/history/tries.ts";
 import { provesSuccess, type JobView } from "../../domain/job/job.ts";
-import { backlogOf, listTimes } from "../../domain/ledger/backlog.ts";
+import { dueIn, listTimes } from "../../domain/ledger/backlog.ts";
+import { jobOfTry } from "../../domain/ledger/retries.ts";
 import { manualJobName, triggeredJob } from "../../domain/manual/manual.ts";
 import {
   hasHiddenTimes,
@@ -56,10 +56,7 @@ export function lastTryOf(
     const { end, number } = last;
     if (isConfirmed(object, end)) return { ...last, end: { ...end, outcome: "Succeeded" } };
     if (mayHaveFinished(end)) return last;
-    const next = stateOf(
-      jobOfTry(object.metadata.name, { first, number: number + 1 }, end.tick),
-      number + 1,
-    );
+    const next = stateOf(jobOfTry(object.metadata.name, first, number + 1, end.tick), number + 1);
     if (next.isOpen || next.end !== undefined) last = next;
     else if (ledger !== undefined || number > (object.spec.retry?.limit ?? 0)) return last;
     // The status lists only the first of the tries that wait.
@@ -127,11 +124,11 @@ function laterInBackfill(seen: Seen, now: number): OpenRun[] {
 
 function dueRuns({ object, ledger }: Seen, now: number): OpenRun[] {
   const times = hasHiddenTimes(object) && !waitOf(object) ? undefined : writtenTimes(object);
-  if (ledger === undefined || times === undefined) return [];
-  const { from, schedule } = backlogOf(ledger, times);
-  const to = schedule.lastDue(from, now) ?? from;
+  const due = ledger && times && dueIn(ledger, times, now);
+  if (due === undefined) return [];
+  const { from, schedule, latest: to } = due;
   return listTimes(schedule, schedule.next(from), { to, most: MOST_TIMES }).map((tick) => ({
-    job: jobName(object.metadata.name, tick, times.subMinute),
+    job: jobName(object.metadata.name, tick, schedule.subMinute),
     tick,
   }));
 }

@@ -1,7 +1,7 @@
 /** Which Jobs are tries of one run (spec.retry), and which of them are kept. Pure. */
 import { jobName, MAX_RETRY_LIMIT } from "../../api/names.ts";
-import { requestOf } from "../ledger/retries.ts";
-import { manualJobName, manualKindOf } from "../manual/manual.ts";
+import { jobOfTry } from "../ledger/retries.ts";
+import { manualKindOf } from "../manual/manual.ts";
 
 export interface Try {
   /** The Job of try 1, which names the run. */
@@ -17,10 +17,6 @@ export interface JobAndTime {
   /** The scheduled time, ms. */
   readonly tick?: number | undefined;
 }
-
-/** The Job of the second try, or of a later one. @param name of the LockedCronJob */
-export const jobOfTry = (name: string, { first, number }: Try, tick: number): string =>
-  manualJobName(name, requestOf({ id: `${first.slice(name.length + 1)}-${number}` }), tick);
 
 /**
  * The history has only the names of Jobs. That of a try is a hash of its number and of the first Job, which has the same time.
@@ -38,7 +34,7 @@ export function triesOf(name: string, runs: readonly JobAndTime[]): Tries {
     const firsts = new Set([...jobs.filter((job) => !open.has(job)), ...scheduled]);
     for (let number = 2; open.size > 0 && number <= MAX_RETRY_LIMIT + 1; number++) {
       for (const first of firsts) {
-        const job = jobOfTry(name, { first, number }, tick);
+        const job = jobOfTry(name, first, number, tick);
         if (open.delete(job)) tries.set(job, { first, number }).set(first, { first, number: 1 });
       }
     }

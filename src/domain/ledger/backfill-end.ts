@@ -15,6 +15,7 @@ import {
   progressOf,
   scheduleFor,
   withProgress,
+  withRequest,
 } from "./requests-done.ts";
 
 /**
@@ -59,9 +60,7 @@ export function outdatedBackfill(
 /** Before an edit: a backfill that an older release has begun, and that has times left, goes on. */
 export function withOpenState(owner: LockedCronJob, ledger: Ledger): Ledger {
   const found = withoutState(owner, ledger);
-  return found
-    ? withProgress(ledger, { id: found.id, cursor: found.cursor, state: "Open" })
-    : ledger;
+  return found ? withRequest(ledger, { kind: "backfill", id: found.id }, found.cursor) : ledger;
 }
 
 function withoutState(

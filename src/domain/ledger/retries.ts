@@ -16,6 +16,14 @@ const DEFAULT_MAX_DELAY_SECONDS = 86_400;
 
 export const requestOf = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
 
+/**
+ * The Job of the second try, or of a later one.
+ * @param name of the LockedCronJob
+ * @param first the Job of try 1
+ */
+export const jobOfTry = (name: string, first: string, number: number, tick: number): string =>
+  manualJobName(name, requestOf({ id: `${first.slice(name.length + 1)}-${number}` }), tick);
+
 /** The first Job of a run is try 1. */
 export const tryOf = (request: Manual | undefined): number =>
   request?.kind === "retry" ? Number(request.id.slice(request.id.lastIndexOf("-") + 1)) : 1;
@@ -48,11 +56,10 @@ export function jobsOfTriggers(
 ): Set<string> {
   const tries = new Map<string, { first: string; number: number }>();
   for (const { job = "", tick = 0 } of runs) {
-    if (manualKindOf(name, job) === "trigger")
-      tries.set(job, { first: job.slice(name.length + 1), number: 1 });
+    if (manualKindOf(name, job) === "trigger") tries.set(job, { first: job, number: 1 });
     const { first, number = 0 } = tries.get(job) ?? {};
     if (first === undefined) continue;
-    const next = manualJobName(name, requestOf({ id: `${first}-${number + 1}` }), tick);
+    const next = jobOfTry(name, first, number + 1, tick);
     tries.set(next, { first, number: number + 1 });
   }
   return new Set(tries.keys());
