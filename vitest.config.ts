@@ -1,5 +1,5 @@
 import { defineConfig } from "vitest/config";
-import { CLUSTER_FOLDERS, IS_QUICK, LONG_FILES } from "./tools/ci/scope.ts";
+import { CLUSTER_FOLDERS, IS_QUICK, LONG_FILES, SIMULATED_VARIABLE } from "./tools/ci/scope.ts";
 import WaitingFirst from "./tools/ci/sequencer.ts";
 import { PATIENCE_VARIABLE, TEST_PATIENCE_MS } from "./tools/until.ts";
 
@@ -21,13 +21,14 @@ const BUNDLE = "tools/lab/bundle.ts";
 
 /**
  * Projects by what a test needs, so that each can run alone:
- *   unit     nothing but Node
- *   redis    redis-server / redis-sentinel processes
- *   cluster  a real control plane (no root)
- *   nodes    real pods (root), and the tools that set up and publish
- *   soak     what is random or needs load, many rounds of it (hours; not part of make test)
- *   fuzz     hostile texts, many of them (an hour; not part of make test)
- *   e2e      the chart on real nodes, whatever breaks (root; part of make test-all)
+ *   unit       nothing but Node
+ *   simulated  the same, but the simulation replaces parts of it
+ *   redis      redis-server / redis-sentinel processes
+ *   cluster    a real control plane (no root)
+ *   nodes      real pods (root), and the tools that set up and publish
+ *   soak       what is random or needs load, many rounds of it (hours; not part of make test)
+ *   fuzz       hostile texts, many of them (an hour; not part of make test)
+ *   e2e        the chart on real nodes, whatever breaks (root; part of make test-all)
  */
 export default defineConfig({
   test: {
@@ -49,6 +50,23 @@ export default defineConfig({
           // The model of the launch protocol makes millions of small objects: a tenth less time goes into clearing them away.
           execArgv: ["--max-semi-space-size=64"],
           maxWorkers: 2,
+        },
+      },
+      {
+        test: {
+          name: "simulated",
+          ...PATIENT,
+          // A command that opens a cluster by itself must not find that of the developer.
+          env: { ...PATIENT.env, [SIMULATED_VARIABLE]: "1", KUBECONFIG: "/nonexistent" },
+          setupFiles: ["test/simulation/vitest-setup.ts", ...LOGS],
+          include: ["test/**/*.sim.test.ts", "test/commands/*.test.ts"],
+          // Node loads the files by itself, as in `make simulate`.
+          experimental: { viteModuleRunner: false, nodeLoader: false },
+          isolate: false,
+          execArgv: ["--max-semi-space-size=64"],
+          // One process compiles the controller once, and has one virtual clock at a time.
+          maxWorkers: 1,
+          maxConcurrency: 1,
         },
       },
       {
@@ -122,6 +140,7 @@ export default defineConfig({
           maxWorkers: 2,
         },
       },
-    ],
+      // A run with files of several projects takes one project after the other.
+    ].map(({ test }, index) => ({ test: { ...test, sequence: { groupOrder: index + 1 } } })),
   },
 });

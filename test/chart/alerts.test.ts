@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, test } from "vitest";
 import { PLAIN_RULES } from "../telemetry/queries.ts";
-import { complaintOf, type Series } from "./promtool.ts";
+import { complaintOf, type Case, type Series } from "./promtool.ts";
 
 const STATE_RULES = readFileSync(
   path.resolve(import.meta.dirname, "../../deploy/kube-state-metrics/rules.yaml"),
@@ -42,7 +42,7 @@ const SLOW = {
 };
 const OVERDUE = JOB("success_overdue_timestamp_seconds");
 
-test.each<Row>([
+const ROWS: Row[] = [
   ["nothing is wrong", { ...FINE, [LOST]: "1x60" }, 30, []],
   ["the first lock was lost", { ...RUNNING, [LOST]: "_x9 1x50" }, 10, ["LockedCronLocksLost"]],
   [
@@ -374,11 +374,21 @@ test.each<Row>([
     20,
     ["LockedCronJobClockChange", "LockedCronJobFails", "LockedCronJobNotReady"],
   ],
-])("%s", async (_, series, minute, firing) => {
+];
+
+function caseOf([, series, minute, firing]: Row): Case {
   const exp_samples = firing.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 }));
   const expr = 'count by (alertname) (ALERTS{alertstate="firing"})';
-  const asked = { expr, eval_time: `${minute}m`, exp_samples };
-  expect(await evaluated(series, asked)).toBeUndefined();
+  return { series, asked: { expr, eval_time: `${minute}m`, exp_samples } };
+}
+
+/** One start of promtool judges all rows. Only after a complaint does each row get a start of its own. */
+let ofAllRows: Promise<string | undefined> | undefined;
+
+test.each(ROWS)("%s", async (...row) => {
+  ofAllRows ??= complaintOf([PLAIN_RULES, STATE_RULES], ROWS.map(caseOf));
+  const { series, asked } = caseOf(row);
+  expect((await ofAllRows) && (await evaluated(series, asked))).toBeUndefined();
 });
 
 test("labels of the LockedCronJob decide the severity and the receiver", async () => {

@@ -1,7 +1,7 @@
 /** The chart: what it refuses, what it renders, and that a real API server takes it. */
 import { readFileSync } from "node:fs";
 import { beforeAll, describe, expect, inject, it } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parse } from "yaml";
 import { variants } from "../../tools/ci/scope.ts";
 import { namespaces } from "../../src/kube/index.ts";
 import { flagOf, variableOf } from "../../src/config/option-kinds.ts";
@@ -83,10 +83,14 @@ const taken = new Set<string>();
 const untaken = (objects: readonly object[]): object[] =>
   objects.filter((object) => !taken.has(JSON.stringify(object)));
 
+/** By the text of each document: most are the same with all values, and the CRDs take longer to parse than to render. */
+const parsed = new Map<string, Manifest | null>();
+
 function manifests(text: string): Manifest[] {
-  return parseAllDocuments(text)
-    .map((document) => document.toJS() as Manifest | null)
-    .filter((manifest) => manifest !== null);
+  return text.split(/^---$/m).flatMap((document) => {
+    if (!parsed.has(document)) parsed.set(document, parse(document) as Manifest | null);
+    return parsed.get(document) ?? [];
+  });
 }
 
 describe.each(variants(HELMS, (name) => name === "helm"))("%s", (name) => {

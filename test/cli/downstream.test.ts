@@ -1,5 +1,5 @@
 /** The API server is a fake, because a real one neither keeps a status behind nor sends a signal between two requests. */
-import { spawn } from "node:child_process";
+import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
@@ -14,6 +14,7 @@ import { serializeLedger } from "../../src/domain/ledger/json.ts";
 import { manualJobName } from "../../src/domain/manual/manual.ts";
 import { aLedger, aLockedCronJob, at } from "../../tools/samples/objects.ts";
 import { servingRequest } from "../../src/client/requests/repeated.ts";
+import { call } from "../../tools/lab/call.ts";
 
 const MAIN = join(import.meta.dirname, "../../src/cli/main.ts");
 const hour = (n: number): number => Date.UTC(2024, 0, 1, n);
@@ -44,12 +45,9 @@ function backfill(flags: string[], { cursor = hour(2), hangsUp = false } = {}) {
 /** @param patch the body of a PATCH */
 type ItemsOf = (plural?: string, patch?: string) => { metadata: { name: string } }[];
 
-async function run(
-  words: string[],
-  itemsOf: ItemsOf,
-  { hangsUp = false, nodeFlags = [] as string[] } = {},
-) {
+async function run(words: string[], itemsOf: ItemsOf, { hangsUp = false, now = Date.now } = {}) {
   const requests: string[] = [];
+  let child: ChildProcess;
   await using server = createServer((request, response) => void answer(request, response));
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method, url = "" } = request;
@@ -76,8 +74,15 @@ async function run(
       contexts: [{ name: "a", context: { cluster: "a", user: "a", namespace: "team" } }],
     }),
   );
-  const child = spawn(process.execPath, [...nodeFlags, MAIN, ...words], { env: { KUBECONFIG } });
-  const [error, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
+  async function inProcessOfItsOwn() {
+    const env = { KUBECONFIG, NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] };
+    child = spawn(process.execPath, [MAIN, ...words], { env });
+    const [error, [code]] = await Promise.all([text(child.stderr!), once(child, "exit")]);
+    return { code, error };
+  }
+  const { code, error } = await (hangsUp
+    ? inProcessOfItsOwn()
+    : call([...words, "--kubeconfig", KUBECONFIG], "", now));
   const patched = requests.filter((one) => one.startsWith("PATCH")).map((one) => one.split("/")[1]);
   return { code, error, requests, patched };
 }
@@ -147,14 +152,14 @@ function failedMail(more = {}) {
 it("retry --wait ends if the operator never takes the request", async () => {
   const object = { ...aLockedCronJob({}, { name: "mail" }), spec: timeless };
   const ledger = failedMail();
-  const fastClock = "const start = Date.now(); Date.now = () => start + 40 * performance.now()";
+  let now = Date.now();
   const result = await run(
     ["retry", "mail", "--wait"],
     (plural, patch) => {
       if (patch !== undefined) Object.assign(object.metadata, JSON.parse(patch).metadata);
       return plural === "lockedcronjobs" ? [object] : plural === "ledgers" ? [ledger] : [];
     },
-    { nodeFlags: [`--import=data:text/javascript,${fastClock}`] },
+    { now: () => (now += 10_000) },
   );
   expect(result).toMatchObject({
     code: 1,

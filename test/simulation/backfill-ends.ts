@@ -1,4 +1,4 @@
-/** Lets a backfill finish on virtual time, changes something afterwards, and prints the times that have got a Job as JSON. */
+/** Lets a backfill finish on virtual time, changes something afterwards, and notes the times that have got a Job. */
 import { lendTime } from "./world/stand-ins.ts";
 import { BACKFILL_ANNOTATION, TAKEN_ANNOTATION } from "../../src/api/names.ts";
 import type { Job, LockedCronJob, StoredRecord } from "../../src/api/types.ts";
@@ -183,10 +183,12 @@ const STORIES = {
   },
 } satisfies Record<string, Story>;
 
-const books: Record<string, Books> = {};
-for (const [name, story] of Object.entries(STORIES)) {
-  const world = openWorld();
-  await story(world);
-  books[name] = await world.close();
+export async function playStories(): Promise<Record<string, Books>> {
+  const books: Record<string, Books> = {};
+  for (const [name, story] of Object.entries(STORIES)) {
+    const world = openWorld();
+    await story(world);
+    books[name] = await world.close();
+  }
+  return books;
 }
-console.log(JSON.stringify(books));

@@ -2,55 +2,12 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { parseArgs } from "node:util";
-import { COORDINATION_RARE, coordinationPlanOf } from "./coordination/plan.ts";
-import { COST_ROWS } from "./costs.ts";
-import { burstPlanOf, planOf } from "./draw.ts";
 import { shrink, timelineOf } from "./explain.ts";
-import { fleetPlanOf } from "./fleet/plan.ts";
-import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
-import type { Exemption } from "./judge/exemptions.ts";
-import { ALLOWANCES, LIMITS, usageOf, type Limits } from "./limits.ts";
-import { RARE, ROWS } from "./rows.ts";
-import { takeoverPlanOf } from "./takeover/plan.ts";
-import { TAKEOVER_ROWS } from "./takeover/rows.ts";
-import { tryPlan, type AnyPlan } from "./trial.ts";
-import { CALENDAR_RARE, calendarPlanOf } from "./calendar/plan.ts";
+import { ALL_ROWS, familyOf, playAll, type Tally } from "./families.ts";
+import { ALLOWANCES, usageOf } from "./limits.ts";
+import { tryPlan } from "./trial.ts";
 
-interface Family {
-  flags: string[];
-  draw(seed: number): AnyPlan;
-  fixed: Record<string, AnyPlan>;
-  limits: Limits;
-}
-
-const FAMILIES: Family[] = [
-  { flags: ["--takeover"], draw: takeoverPlanOf, fixed: TAKEOVER_ROWS, limits: LIMITS.takeover },
-  {
-    flags: ["--fleet"],
-    draw: fleetPlanOf,
-    fixed: { ...FLEET_ROWS, ...FLEET_RARE },
-    limits: LIMITS.fleet,
-  },
-  {
-    flags: ["--coordination"],
-    draw: coordinationPlanOf,
-    fixed: COORDINATION_RARE,
-    limits: LIMITS.coordination,
-  },
-  { flags: ["--calendar"], draw: calendarPlanOf, fixed: CALENDAR_RARE, limits: {} },
-  { flags: ["--burst"], draw: burstPlanOf, fixed: {}, limits: LIMITS.burst },
-  { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE }, limits: LIMITS.plain },
-];
-const { flags, draw, fixed, limits } = FAMILIES.find((one) =>
-  one.flags.every((flag) => process.argv.includes(flag)),
-)!;
-const ALL_ROWS: Record<string, AnyPlan> = {
-  ...ROWS,
-  ...COST_ROWS,
-  ...FLEET_ROWS,
-  ...TAKEOVER_ROWS,
-  ...COORDINATION_RARE,
-};
+const { flags, draw, fixed, limits } = familyOf(process.argv);
 
 const USAGE = `node test/simulation/main.ts [options]
   --fleet            plans of fleets, and not of one cluster
@@ -67,32 +24,6 @@ const USAGE = `node test/simulation/main.ts [options]
   --whole            with --seed: do not shrink
   --rare             play the fixed plans, with those of rare.json
   --row NAME         print the timeline of a fixed plan: ${Object.keys(ALL_ROWS).join(", ")}`;
-
-interface Tally {
-  /** By the kind of violation. */
-  seeds: Record<string, number[]>;
-  /** Each exemption, once for each history that needed it. */
-  exemptions: { name: Exemption; seed: number }[];
-  runs: number;
-  virtualMs: number;
-  cpuMs: number;
-}
-
-async function playAll(from: number, to: number): Promise<Tally> {
-  const tally: Tally = { seeds: {}, exemptions: [], runs: 0, virtualMs: 0, cpuMs: 0 };
-  const before = process.cpuUsage();
-  for (let seed = from; seed <= to; seed++) {
-    const { violations, exemptions, runs, virtualMs } = await tryPlan(draw(seed));
-    for (const kind of new Set(violations.map((one) => one.kind))) {
-      (tally.seeds[kind] ??= []).push(seed);
-    }
-    for (const name of exemptions) tally.exemptions.push({ name, seed });
-    tally.runs += runs;
-    tally.virtualMs += virtualMs;
-  }
-  const { user, system } = process.cpuUsage(before);
-  return { ...tally, cpuMs: (user + system) / 1000 };
-}
 
 /** Each history makes many small objects that die young. */
 const NODE_FLAGS = ["--max-semi-space-size=64", "--min-semi-space-size=64", "--single-threaded-gc"];
@@ -227,7 +158,7 @@ async function main(): Promise<boolean> {
   if (values.plan === true) return printPlan(from, values.kind);
   if (values.seed !== undefined) return explain(from, values.kind, values.whole);
   if (values.part !== true) return playMany(from, to, processes, values.brief === true);
-  const tally = await playAll(from, to);
+  const tally = await playAll(draw, from, to);
   process.send?.(tally, () => process.disconnect());
   return true;
 }

@@ -7,7 +7,7 @@ import {
 } from "../../src/api/names.ts";
 import type { Job, LockedCronJob } from "../../src/api/types.ts";
 import { conditionOf } from "../../src/domain/status/condition-of.ts";
-import { createReflector } from "../../src/kube/index.ts";
+import { createReflector, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { clientOf } from "../../tools/lab/lab.ts";
 import { openHelm, render } from "../../tools/chart/helm.ts";
@@ -85,7 +85,6 @@ export async function openSite(namespace: string, values: object = {}) {
   await witness.synced();
   const replicas: Replica[] = [];
   const jobsOf = (name: string) => [...seen.values()].filter(({ owner }) => owner === name);
-  const get = (name: string) => client.get(resources.lockedCronJobs, { namespace, name });
 
   return {
     namespace,
@@ -93,7 +92,7 @@ export async function openSite(namespace: string, values: object = {}) {
     cluster,
     client,
     kubectl,
-    get,
+    ...readersOf(client, namespace),
     jobsOf,
     create: (...items: object[]) =>
       kubectl("create -f -", { apiVersion: "v1", kind: "List", items }),
@@ -109,12 +108,6 @@ export async function openSite(namespace: string, values: object = {}) {
       await replica.ready();
       return replica;
     },
-    /** Waits until the condition has this reason. */
-    async says(name: string, type: string, reason: string): Promise<string> {
-      const isIt = (object: LockedCronJob) => conditionOf(object, type)?.reason === reason;
-      const object = await until(`${name}: ${type} is ${reason}`, () => get(name), isIt);
-      return conditionOf(object, type)?.message ?? "";
-    },
     /** The first Job of a scheduled time after this moment. */
     next: (name: string, after = Date.now()) =>
       until(`${name} runs again`, () => jobsOf(name).find(({ time }) => time > after)),
@@ -123,6 +116,19 @@ export async function openSite(namespace: string, values: object = {}) {
       await kubectl("delete cronjobs --all");
       await witness[Symbol.asyncDispose]();
       await client[Symbol.asyncDispose]();
+    },
+  };
+}
+
+export function readersOf(client: KubeClient, namespace: string) {
+  const get = (name: string) => client.get(resources.lockedCronJobs, { namespace, name });
+  return {
+    get,
+    /** Waits until the condition has this reason. */
+    async says(name: string, type: string, reason: string): Promise<string> {
+      const isIt = (object: LockedCronJob) => conditionOf(object, type)?.reason === reason;
+      const object = await until(`${name}: ${type} is ${reason}`, () => get(name), isIt);
+      return conditionOf(object, type)?.message ?? "";
     },
   };
 }
@@ -142,7 +148,7 @@ async function install(name: string, values: object, apply: (text: string) => Pr
   await apply(text.split(/^---$/m).filter(isWanted).join("---"));
 }
 
-function seenOf({ metadata, spec }: Job): SeenJob {
+export function seenOf({ metadata, spec }: Job): SeenJob {
   const { kind = "", name = "" } = metadata.ownerReferences?.[0] ?? {};
   const { template } = spec as { template: { spec: { containers: { image: string }[] } } };
   return {

@@ -8,11 +8,19 @@ export const SKIPPED_VARIABLE = "TEST_SKIPPED_FILES";
 
 export const IS_QUICK = process.env[QUICK_VARIABLE] === "1";
 
+/** Set in the vitest project `simulated`. */
+export const SIMULATED_VARIABLE = "TEST_SIMULATED";
+
+export const IS_SIMULATED = process.env[SIMULATED_VARIABLE] === "1";
+
+/** Whether variants are left out. On virtual time they cost little, so all run there. */
+export const HAS_FEW_VARIANTS = IS_QUICK && !IS_SIMULATED;
+
 /** The variants of one rule: in `make test` only those that `isQuick` picks. */
 export function variants<T>(all: readonly T[], isQuick: (one: T, index: number) => boolean): T[] {
   const quick = all.filter(isQuick);
   if (quick.length === 0) throw new Error("make test would run none of these variants: pick one");
-  return IS_QUICK ? quick : [...all];
+  return HAS_FEW_VARIANTS ? quick : [...all];
 }
 
 /** The folders in test/ that need a control plane. */
@@ -21,6 +29,7 @@ export const CLUSTER_FOLDERS = [
   "controller",
   "chaos",
   "crd",
+  "commands",
   "chart",
   "conformance",
   "ui",

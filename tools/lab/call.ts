@@ -1,3 +1,4 @@
+import type { Io } from "../../src/cli/framework/command.ts";
 import { runCli } from "../../src/cli/framework/run.ts";
 
 export const NOW = Date.parse("2026-11-30T12:00:00Z");
@@ -7,6 +8,7 @@ export async function call(
   argv: string[],
   stdin: string | readonly (string | Uint8Array)[] = [],
   now = () => NOW,
+  connect?: Io["connect"],
 ) {
   let out = "";
   let error = "";
@@ -23,6 +25,7 @@ export async function call(
     },
     now,
     env: {},
+    connect,
   });
   return { code, out, error };
 }

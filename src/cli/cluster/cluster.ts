@@ -11,6 +11,7 @@ import { resources } from "../../kube/kinds.ts";
 import {
   quote,
   type Call,
+  type Cluster,
   type CommandSpec,
   type ExitCode,
   type Io,
@@ -24,13 +25,7 @@ export const FIELD_MANAGER = PERSON_MANAGERS.commandLine;
 /** As long as the API server itself may take for an answer (its --request-timeout). */
 const TIMEOUT_MS = 60_000;
 
-export interface Cluster {
-  client: KubeClient;
-  /** Of --namespace, else of the kubeconfig's context. */
-  namespace: string;
-  /** The clock of the API server, ms. That of a laptop may be wrong. */
-  now: () => number;
-}
+export type { Cluster };
 
 /** The `run` of a command that needs a client for the cluster of its flags. */
 export function withCluster(
@@ -42,7 +37,7 @@ export function withCluster(
       const name = wrong.slice(wrong.lastIndexOf("/") + 1);
       throw new Error(`${quote(wrong)} is not a name. Write ${name}, and -n for its namespace`);
     }
-    await using cluster = await openCluster(call.values);
+    await using cluster = io.connect?.(call.values) ?? (await openCluster(call.values));
     try {
       return await work(cluster, call, io);
     } catch (error) {

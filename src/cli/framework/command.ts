@@ -2,8 +2,17 @@
 import { messageOf } from "../../base/text.ts";
 import type { Flag as PlainFlag, ParsedFlags } from "../../config/command-line.ts";
 import { hasReason } from "../../kube/errors.ts";
+import type { KubeClient } from "../../kube/verbs.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { command } from "../../client/reader.ts";
+
+export interface Cluster {
+  client: KubeClient;
+  /** Of --namespace, else of the kubeconfig's context. */
+  namespace: string;
+  /** The clock of the API server, ms. That of a laptop may be wrong. */
+  now: () => number;
+}
 
 export interface Io {
   stdin: AsyncIterable<string | Uint8Array>;
@@ -15,6 +24,8 @@ export interface Io {
   /** Wall clock, ms. */
   now(): number;
   env: Readonly<Record<string, string | undefined>>;
+  /** Gives the commands of `withCluster` another cluster than that of the kubeconfig, such as a simulated one. */
+  connect?: ((values: Call["values"]) => Cluster & AsyncDisposable) | undefined;
 }
 
 /** 0 done, 1 failed, 2 wrong call. */

@@ -16,6 +16,8 @@ const LAST_RETRY_MS = 60_000;
 interface JobSpec {
   suspend?: boolean;
   parallelism?: number;
+  /** Only 0 differs from `parallelism`. */
+  completions?: number;
   ttlSecondsAfterFinished?: number;
   activeDeadlineSeconds?: number;
   podReplacementPolicy?: string;
@@ -61,8 +63,10 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
   function createPod(created: Job, retryMs = FIRST_RETRY_MS): void {
     const job = current("jobs", created);
     if (job === undefined || job.metadata.deletionTimestamp !== undefined) return;
-    const { suspend, parallelism = 1, template } = job.spec as unknown as JobSpec;
-    if (suspend === true || parallelism === 0 || job.status?.conditions !== undefined) return;
+    const { suspend, parallelism = 1, completions, template } = job.spec as unknown as JobSpec;
+    if (suspend === true || job.status?.conditions !== undefined) return;
+    if (completions === 0) return finish(job, undefined, { startTime: stamp(time.now) });
+    if (parallelism === 0) return;
     const startTime = job.status?.startTime ?? stamp(time.now);
     if (fault("podQuota") !== undefined) {
       if (job.status?.startTime === undefined) {

@@ -1,5 +1,5 @@
 /**
- * Replaces the parts of Node that take real time, for this whole process. So the simulation never runs inside vitest. The
+ * Replaces the parts of Node that take real time, for this whole process. So the simulation has a vitest project of its own. The
  * controller binds some of them when it is loaded: import this file first.
  */
 import { syncBuiltinESMExports } from "node:module";
@@ -12,7 +12,7 @@ const asItIs = (data: string | Buffer, ...rest: unknown[]): void =>
   (rest.at(-1) as (error: null, result: Buffer) => void)(null, Buffer.from(data));
 Object.defineProperties(zlib, { gzip: { value: asItIs }, gunzip: { value: asItIs } });
 
-/** `lockedcron fleet join` waits with this. */
+/** Commands and `until` wait with this. */
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 Object.defineProperty(timers, "setTimeout", { value: sleep });
 syncBuiltinESMExports();

@@ -1,23 +1,19 @@
-/** Business days, periods and `--downstream`, with an API server and the rights of the chart. No Job has a pod. */
+/** Business days, periods and `--downstream`. No Job has a pod. */
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { CALENDAR_LABEL, NAME_LABEL } from "../../src/api/names.ts";
+import { describe, expect, it } from "vitest";
+import { BACKFILL_ANNOTATION, CALENDAR_LABEL, NAME_LABEL } from "../../src/api/names.ts";
 import type { JobTemplate } from "../../src/api/types.ts";
 import { rfc3339 } from "../../src/base/text.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
-import { describeInAll } from "../harness/long.ts";
+import { describeInAll, itInAll} from "../harness/long.ts";
 import { sourceOf } from "../lock/stored/source.ts";
-import { LASTING, locked, openSite, SUCCEEDING, type Site } from "../takeover/site.ts";
+import { LASTING, locked, openSite, SUCCEEDING } from "../takeover/site.ts";
 import { showsNoBackfill } from "../harness/backfills.ts";
 import { readSeen } from "../../src/client/cluster.ts";
+import { describeOnCluster, itOnCluster, siteIn, type AnySite } from "./site.ts";
 
-let site: Site;
-beforeAll(async () => {
-  site = await openSite("billing");
-  await site.replica("a");
-});
-afterAll(() => site?.close());
+const site = siteIn("billing");
 
 const DAY = 86_400_000;
 const QUEUE = { concurrencyPolicy: "Queue", ...SUCCEEDING };
@@ -32,19 +28,22 @@ const patch = (name: string, spec: object) =>
     { namespace: site.namespace, name },
     { type: "merge", body: { spec } },
   );
+const setBackfill = (name: string, value: string | null) =>
+  site.client.patch(resources.lockedCronJobs, { namespace: site.namespace, name },
+    { type: "merge", body: { metadata: { annotations: { [BACKFILL_ANNOTATION]: value } } } });
 const failing = (name: string, fails: boolean) =>
   patch(name, {
     jobTemplate: { spec: { activeDeadlineSeconds: fails ? 1 : null, completions: fails ? 1 : 0 } },
   });
 
-async function create(specs: Record<string, object>, on = site): Promise<void> {
+async function create(specs: Record<string, object>, on: AnySite = site): Promise<void> {
   await on.create(...Object.entries(specs).map(([name, spec]) => locked(name, spec)));
   for (const name of Object.keys(specs))
     await until(`${name} has a ledger`, async () => (await on.get(name)).status?.token);
 }
 
 /** Waits for so many runs that are over. */
-const outcomes = (name: string, count: number, on = site): Promise<string[]> =>
+const outcomes = (name: string, count: number, on: AnySite = site): Promise<string[]> =>
   until(
     `${name} has ${count} results`,
     async () =>
@@ -82,12 +81,13 @@ async function variablesOf(name: string): Promise<Record<string, string>[]> {
 
 // The jobs of one test share their first letter.
 describe.concurrent("billing by the calendar", () => {
-  it("a holiday moves a future time into the past, and it runs once", async () => {
+  itInAll("a holiday moves a future time into the past, and it runs once", async () => {
     const tick = new Date(Date.now() - (Date.now() % DAY) + 3 * DAY);
     const date = (days: number) => rfc3339(Number(tick) + days * DAY).slice(0, 10);
-    const metadata = { name: "closed", labels: { [CALENDAR_LABEL]: "true" } };
+    const metadata = { namespace: site.system, name: "closed", labels: { [CALENDAR_LABEL]: "true" } };
+await site.client.create(resources.configMaps, { metadata });
     const close = (days: string) =>
-      site.kubectl("apply -f -", { apiVersion: "v1", kind: "ConfigMap", metadata, data: { days } });
+      site.client.patch(resources.configMaps, metadata, { type: "merge", body: { data: { days } } });
     const nextIs = (days: number) =>
       until("it has moved", async () =>
         (await site.get("moved")).status?.nextScheduleTime?.startsWith(date(days)),
@@ -153,6 +153,9 @@ describe.concurrent("billing by the calendar", () => {
     expect(await outcomes("p-clean", 4)).toEqual(["Succeeded", "Succeeded", "Missed", "Succeeded"]);
   });
 
+});
+
+describeInAll("repairs of a pipeline, and times in a zone", () => {
   it.each([
     ["w", "at once"],
     ["x", "after that run"],
@@ -209,9 +212,7 @@ describe.concurrent("billing by the calendar", () => {
           token,
           upstream: [{ name: load, token: 0 }],
         };
-        await site.kubectl(
-          `annotate lcj ${bill} lockedcron.io/backfill=${JSON.stringify(request)}`,
-        );
+        await setBackfill(bill, JSON.stringify(request));
       }
       for (const name of [bill, mail]) {
         await until(`${name} is done with its request`, async () => {
@@ -251,6 +252,13 @@ describe.concurrent("billing by the calendar", () => {
     );
   });
 
+  it("@at without an offset is in the zone of the job", async () => {
+    await create({ local: { ...QUEUE, schedule: "@at 2099-01-04 06:00", timeZone: "Asia/Tokyo" } });
+    expect((await site.get("local")).status?.nextScheduleTime).toBe("2099-01-03T21:00:00Z");
+  });
+});
+
+describeOnCluster("admission", () => {
   it.each([
     [{ schedule: "@every 24h" }, "needs a schedule with cron fields"],
     [after("moved"), "needs a schedule with cron fields"],
@@ -265,22 +273,18 @@ describe.concurrent("billing by the calendar", () => {
     ).rejects.toThrow(`spec.businessDays: Forbidden: ${text}`);
   });
 
-  it("@at without an offset is in the zone of the job", async () => {
-    await create({ local: { ...QUEUE, schedule: "@at 2099-01-04 06:00", timeZone: "Asia/Tokyo" } });
-    expect((await site.get("local")).status?.nextScheduleTime).toBe("2099-01-03T21:00:00Z");
-  });
 });
 
 describeInAll("with cancellations, edits, many runs and an older release", () => {
-  it("a run that is deleted with its job is recorded in the new job, and in the one after it", async () => {
+  itOnCluster("a run that is deleted with its job is recorded in the new job, and in the one after it", async () => {
     const load = { "d-load": { ...QUEUE, ...LASTING, schedule: "@manual" } };
     await create({ ...load, "d-bill": { ...QUEUE, ...after("d-load", { waitSeconds: 0 }) } });
     await ask("trigger", "d-load");
     await until("it runs", async () => (await site.get("d-load")).status?.active?.length);
-    await site.kubectl("delete lcj d-load");
+    await site.real.kubectl("delete lcj d-load");
     await until(
       "its Job and its ledger are gone",
-      async () => !(await site.kubectl("get jobs,ledgers -o name")).includes("/d-load"),
+      async () => !(await site.real.kubectl("get jobs,ledgers -o name")).includes("/d-load"),
     );
     await create(load);
     expect(await outcomes("d-load", 1)).toEqual(["Stopped"]);
@@ -294,7 +298,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
     });
     await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once");
     await until("a run is active", async () => (await site.get("c-load")).status?.active?.[0]?.uid);
-    await site.kubectl("annotate lcj c-load lockedcron.io/backfill-");
+    await setBackfill("c-load", null);
     await site.command("stop", "c-load");
     expect(await outcomes("c-bill", 4)).toEqual(Array(4).fill("Missed"));
     expect(
@@ -349,7 +353,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
     ).toContain(`--from ${hour(3)}`);
   });
 
-  it("a month waits for each of its 744 hours, and a new replica finds them in the History", async () => {
+  itOnCluster("a month waits for each of its 744 hours, and a new replica finds them in the History", async () => {
     const own = await openSite("billing-month");
     const backfill = async (from: number, to: number) =>
       expect(
@@ -379,7 +383,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
     }
   });
 
-  it("a replica of bd616cb6 starts no job with the new fields", async () => {
+  itOnCluster("a replica of bd616cb6 starts no job with the new fields", async () => {
     const mixed = await openSite("billing-mixed");
     try {
       using source = sourceOf("bd616cb6");

@@ -1,31 +1,47 @@
 /** `make simulate` plays many more plans. */
-import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { IS_QUICK } from "../../tools/ci/scope.ts";
-import { itInAll } from "../harness/long.ts";
+import { run } from "../../tools/cluster/run.ts";
+import { timelineOf } from "./explain.ts";
+import { ALL_ROWS, familyOf, playAll } from "./families.ts";
+import { usageOf } from "./limits.ts";
+import { tryPlan } from "./trial.ts";
 
-/** In a process of its own, because the simulation replaces parts of Node. */
-const simulate = (...args: string[]): Promise<{ ok: boolean; output: string }> =>
-  new Promise((resolve) => {
-    const main = join(import.meta.dirname, "main.ts");
-    execFile(process.execPath, [main, ...args], { maxBuffer: 1e8 }, (error, stdout, stderr) =>
-      resolve({ ok: error === null, output: stdout + stderr }),
-    );
-  });
+/** In another process. @throws RunError if it finds a violation */
+const simulate = (...args: string[]): Promise<string> =>
+  run(process.execPath, [join(import.meta.dirname, "main.ts"), ...args]);
 
-/** @returns what it prints, unless all of these histories were played without a violation */
-async function faultsIn(histories: number, ...flags: string[]): Promise<string> {
-  const { ok, output } = await simulate(...flags, "--seeds", `1..${histories}`);
-  return ok && output.includes(`${histories} histories, 0 with a violation`)
-    ? ""
-    : `it printed: ${output}`;
+const timelineOfRow = (row: string): Promise<string> => timelineOf(ALL_ROWS[row]!);
+
+/** @returns the timelines of the fixed plans that have a violation */
+async function faultsInFixed(...flags: string[]): Promise<string> {
+  let text = "";
+  for (const [name, plan] of Object.entries(familyOf(flags).fixed)) {
+    if ((await tryPlan(plan)).violations.length > 0) text += `${name}:\n${await timelineOf(plan)}\n`;
+  }
+  return text;
 }
+
+/** @returns each kind of violation in so many histories, and each exemption that is beyond its limit */
+async function faultsIn(histories: number, ...flags: string[]): Promise<string> {
+  const { draw, limits } = familyOf(flags);
+  const { seeds, exemptions, runs } = await playAll(draw, 1, histories);
+  expect(runs).toBeGreaterThan(0);
+  const usage = usageOf(limits, exemptions.map(({ name }) => name), histories);
+  const again = ["node test/simulation/main.ts", ...flags, "--seed"].join(" ");
+  return [
+    ...Object.entries(seeds).map(([kind, [first]]) => `${kind}: ${again} ${first}`),
+    ...usage.flatMap(({ name, objection }) => (objection ? `${name}: ${objection}` : [])),
+  ].join("\n");
+}
+
+/** Too slow for `make test`, also on virtual time. */
+const itInAll: (name: string, body: () => Promise<void>) => void = IS_QUICK ? () => {} : it;
 
 describe("the controller on virtual time, with the constants of production", () => {
   it("does what the docs say in the fixed plans and in rare histories", async () => {
-    const { ok, output } = await simulate("--rare");
-    expect(ok ? "" : output).toBe("");
+    expect(await faultsInFixed()).toBe("");
   });
 
   it("does what the docs say in random histories", async () => {
@@ -33,16 +49,20 @@ describe("the controller on virtual time, with the constants of production", () 
   });
 
   it("plays the same history for the same seed", async () => {
-    const { output } = await simulate("--seed", "11", "--whole");
+    const output = await timelineOf(familyOf([]).draw(11));
     expect(output).toContain("is created");
-    expect((await simulate("--seed", "11", "--whole")).output).toBe(output);
+    expect(await simulate("--seed", "11", "--whole")).toContain(`\n${output}\n`);
+  });
+
+  itInAll("make simulate shares its seeds among processes", async () => {
+    expect(await simulate("--seeds=1..4", "--processes=2")).toContain("4 histories, 0 with a violation");
   });
 });
 
 describe("what runs cost with three replicas", () => {
   async function costsOf(row: string): Promise<Record<string, number>> {
-    const { ok, output } = await simulate("--row", row);
-    expect(ok ? "" : output).toBe("");
+    const output = await timelineOfRow(row);
+    expect(output).not.toContain(" VIOLATION ");
     const runs = output.match(/Job .* is created/g)?.length ?? 0;
     return { runs, ...JSON.parse(/REQUESTS (.*)/.exec(output)?.[1] ?? "") };
   }
@@ -85,8 +105,7 @@ describe("what runs cost with three replicas", () => {
 
 describe("a fleet on virtual time", () => {
   it("behaves like one cluster in the fixed plans", async () => {
-    const { ok, output } = await simulate("--fleet", "--rare");
-    expect(ok ? "" : output).toBe("");
+    expect(await faultsInFixed("--fleet")).toBe("");
   });
 
   it.each([
@@ -94,14 +113,14 @@ describe("a fleet on virtual time", () => {
     ["delete-holder-pod-stays", "ClusterStuck: cluster eu has deleted the job"],
     ["no-gap-two-active", "RunOverdue: trigger now is due, and cluster eu keeps the job"],
   ])("%s: the cluster that waits says so, until the runs go on", async (row, message) => {
-    const { output } = await simulate("--row", row);
+    const output = await timelineOfRow(row);
     const told = output.match(/(?<= us +STATUS of report: healthy=).*/g) ?? [];
     expect(told.join("\n")).toContain(`False ${message}`);
     expect(told.at(-1)).toMatch(/^True/);
   });
 
   it.each(["every-refused", "pod-quota"])("%s: the other cluster runs it", async (row) => {
-    expect((await simulate("--row", row)).output).toMatch(/ us +Job .* is Complete/);
+    expect(await timelineOfRow(row)).toMatch(/ us +Job .* is Complete/);
   });
 
   it("behaves like one cluster in random histories", async () => {
@@ -111,21 +130,20 @@ describe("a fleet on virtual time", () => {
   itInAll(
     "plays the same history for the same plan, also through `lockedcron fleet join`",
     async () => {
-      const { output } = await simulate("--row", "blue-green");
+      const output = await timelineOfRow("blue-green");
       expect(output).toMatch(/green +Job .* is created/);
-      expect((await simulate("--row", "blue-green")).output).toBe(output);
+      expect(await simulate("--row", "blue-green")).toBe(`${output}\n`);
     },
   );
 });
 
 describe("jobs that work together, on virtual time", () => {
   it("do what the docs say in rare histories", async () => {
-    const { ok, output } = await simulate("--coordination", "--rare");
-    expect(ok ? "" : output).toBe("");
+    expect(await faultsInFixed("--coordination")).toBe("");
   });
 
   it("ask for a review when only a placeholder tells of a restore", async () => {
-    const { output } = await simulate("--row", "placeholder-of-a-restore-and-no-mark");
+    const output = await timelineOfRow("placeholder-of-a-restore-and-no-mark");
     expect(output).toMatch(/warns Restored: .* may have.*\n.* abandon \(MayHaveRun\)/);
   });
 
@@ -136,8 +154,7 @@ describe("jobs that work together, on virtual time", () => {
 
 describe("a CronJob that is taken over, on virtual time", () => {
   it("does what the docs say in the fixed plans", async () => {
-    const { ok, output } = await simulate("--takeover", "--rare");
-    expect(ok ? "" : output).toBe("");
+    expect(await faultsInFixed("--takeover")).toBe("");
   });
 
   it("does what the docs say in random histories", async () => {
@@ -147,8 +164,7 @@ describe("a CronJob that is taken over, on virtual time", () => {
 
 describe("business days and periods, on virtual time", () => {
   it("have no duplicate and no gap in rare histories", async () => {
-    const { ok, output } = await simulate("--calendar", "--rare");
-    expect(ok ? "" : output).toBe("");
+    expect(await faultsInFixed("--calendar")).toBe("");
   });
 
   it("have none in random histories", async () => {

@@ -1,34 +1,37 @@
-/** `--wait` as a step of a CI system. This cluster has no nodes, so the Jobs end without a pod. */
-import { beforeAll, describe, expect, inject, test } from "vitest";
+/** `--wait` as a step of a CI system. The Jobs end without a pod. */
+import { beforeAll, describe, expect, test } from "vitest";
 import { NAME_LABEL } from "../../src/api/names.ts";
 import { triggeredJob } from "../../src/domain/manual/manual.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { variants } from "../../tools/ci/scope.ts";
-import { openCluster } from "../../tools/cluster/cluster.ts";
+import { IS_SIMULATED, variants } from "../../tools/ci/scope.ts";
 import { call } from "../../tools/lab/call.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { until } from "../../tools/until.ts";
-import { operatorIn } from "./operated.ts";
+import { siteIn } from "./site.ts";
+import { itInAll } from "../harness/long.ts";
 
 const namespace = "wait";
 const DAY = "2026-01-01T00:00:00Z";
-const site = operatorIn(namespace);
-const kubeconfigs = new Map([["admin", inject("cluster").kubeconfigPath]]);
+const site = siteIn(namespace);
+let kubeconfigOfCi: string;
+/** The simulation has no RBAC. */
+const USERS = IS_SIMULATED ? ["admin"] : ["ci", "admin"];
 
 // The user ci may read neither the ledger nor the history.
 beforeAll(async () => {
-  const cluster = await openCluster(inject("cluster").name);
-  const kubectl = (words: string) => cluster.kubectl([...words.split(" "), "-n", namespace]);
+  if (IS_SIMULATED) return;
+  const { cluster, kubectl } = site.real;
   await kubectl("create role ci --verb=get,list,patch --resource=lockedcronjobs,jobs");
   await kubectl("create rolebinding ci --role=ci --user=ci");
-  kubeconfigs.set("ci", (await cluster.userKubeconfig({ user: "ci" })).path);
+  kubeconfigOfCi = (await cluster.userKubeconfig({ user: "ci" })).path;
   await until("the role works", () => kubectl("auth can-i patch lcj --as=ci").catch(() => false));
 });
 
-/** Its clock stands still, so it waits for the operator for as long as it takes. */
 function command(words: string, user = "admin") {
+  if (user === "admin") return site.command(...words.split(" "));
+  // Its clock stands still, so it waits for the operator for as long as it takes.
   const now = Date.now();
-  const where = ["-n", namespace, "--kubeconfig", kubeconfigs.get(user)!];
+  const where = ["-n", namespace, "--kubeconfig", kubeconfigOfCi];
   return call([...words.split(" "), ...where], "", () => now);
 }
 
@@ -43,19 +46,19 @@ async function create(name: string, job = {}, more = {}) {
     Object.assign(spec, { schedule: "0 0 * * *", suspend: true, retry, ...more });
     Object.assign(spec.jobTemplate.spec, { completions: 1, parallelism: 0, ...job });
   });
-  await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, namespace));
+  await site.client.create(lockedCronJobs, objectOf(lockedCronJobs, object, namespace));
 }
 
 const jobsOf = async (name: string) =>
-  (await site.admin.list(resources.jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }))
+  (await site.client.list(resources.jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }))
     .items;
 
 /** Fails the one Job. The next one succeeds. */
 async function failOnce(name: string) {
   const job = await until("a Job", async () => (await jobsOf(name))[0]);
   const body = { spec: { jobTemplate: { spec: SUCCEEDS } } };
-  await site.admin.patch(lockedCronJobs, { namespace, name }, { type: "merge", body });
-  await site.admin.patch(resources.jobs, job.metadata, { type: "merge", body: { spec: FAILS } });
+  await site.client.patch(lockedCronJobs, { namespace, name }, { type: "merge", body });
+  await site.client.patch(resources.jobs, job.metadata, { type: "merge", body: { spec: FAILS } });
 }
 
 const RUNNING = { suspend: false, notBefore: "2099-01-01T00:00:00Z" };
@@ -65,7 +68,7 @@ const BY_SECOND_TRY = {
 };
 
 describe.concurrent("--wait has the result of the run", () => {
-  test.each(["admin", "ci"])(
+  test.each(variants(USERS, (_, index) => index === 0))(
     "for %s, if the second try succeeds, and again for the same id",
     async (user) => {
       await create(user, {}, RUNNING);
@@ -76,7 +79,7 @@ describe.concurrent("--wait has the result of the run", () => {
     },
   );
 
-  test.each(variants(["admin", "ci"], (user) => user === "admin"))(
+  test.each(variants(USERS, (user) => user === "admin"))(
     "for %s, if each try fails",
     async (user) => {
       await create(`bad-${user}`, FAILS, RUNNING);
@@ -87,7 +90,7 @@ describe.concurrent("--wait has the result of the run", () => {
     },
   );
 
-  test("of retry, if the second try succeeds", async () => {
+  itInAll("of retry, if the second try succeeds", async () => {
     await create("again", {}, { suspend: false, notAfter: "2026-02-01T00:00:00Z" });
     await command(`backfill again --from=${DAY} --to=${DAY}`);
     await until("a Job", async () => (await jobsOf("again"))[0]);
@@ -97,13 +100,13 @@ describe.concurrent("--wait has the result of the run", () => {
     expect(result).toMatchObject(BY_SECOND_TRY);
   });
 
-  test("after its Job is pruned, and the status has forgotten it", async () => {
+  itInAll("after its Job is pruned, and the status has forgotten it", async () => {
     await create("old", SUCCEEDS, { successfulJobsHistoryLimit: 0 });
     const [step, job] = ["trigger old --wait --id=build", triggeredJob("old", "build")];
     await command(step);
     await command(`backfill old --from=${DAY} --to=2026-01-12T00:00:00Z --policy=Allow`);
     await until("later runs have taken its place", async () => {
-      const { status } = await site.admin.get(lockedCronJobs, { namespace, name: "old" });
+      const { status } = await site.client.get(lockedCronJobs, { namespace, name: "old" });
       const isOver = status?.backfill?.cursor === "2026-01-12T00:00:00Z" && !status.active?.length;
       return isOver && (await jobsOf("old")).length === 0;
     });

@@ -1,5 +1,5 @@
-/** Runs that wait, with an operator at work. This cluster has no nodes: a Job stays active, unless it needs no pod. */
-import { describe, expect, inject, test } from "vitest";
+/** Runs that wait, with an operator at work. A Job stays active, unless it needs no pod. */
+import { describe, expect, test } from "vitest";
 import {
   MANUAL_ANNOTATION,
   NAME_LABEL,
@@ -8,43 +8,34 @@ import {
   TRIGGER_ANNOTATION,
 } from "../../src/api/names.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { call } from "../../tools/lab/call.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { until } from "../../tools/until.ts";
 import { describeInAll, itInAll } from "../harness/long.ts";
-import { operatorIn } from "./operated.ts";
+import { siteIn, itOnCluster} from "./site.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
 const namespace = "waiting";
-const site = operatorIn(namespace);
+const site = siteIn(namespace);
 const NO_POD = { completions: 0, parallelism: 0 };
-const NEVER = "0 0 29 2 *";
 
-/** Its clock stands still, so it waits for the operator for as long as it takes. */
-function command(...argv: string[]) {
-  const now = Date.now();
-  return call(
-    [...argv, "-n", namespace, "--kubeconfig", inject("cluster").kubeconfigPath],
-    "",
-    () => now,
-  );
-}
+const command = (...argv: string[]) => site.command(...argv);
 
 async function create(name: string, fields: object = {}, job: object = {}): Promise<void> {
   const object = manifest(({ metadata, spec }) => {
     metadata.name = name;
-    Object.assign(spec, { schedule: NEVER, successfulJobsHistoryLimit: 100, ...fields });
+    Object.assign(spec, { schedule: WAITING, successfulJobsHistoryLimit: 100, ...fields });
     Object.assign(spec.jobTemplate.spec, job);
   });
-  await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, namespace));
+  await site.client.create(lockedCronJobs, objectOf(lockedCronJobs, object, namespace));
 }
 
 const patch = (name: string, body: object) =>
-  site.admin.patch(lockedCronJobs, { namespace, name }, { type: "merge", body });
+  site.client.patch(lockedCronJobs, { namespace, name }, { type: "merge", body });
 const annotate = (name: string, id: string) =>
   patch(name, { metadata: { annotations: { [TRIGGER_ANNOTATION]: id } } });
-const read = (name: string) => site.admin.get(resources.lockedCronJobs, { namespace, name });
+const read = (name: string) => site.client.get(resources.lockedCronJobs, { namespace, name });
 const jobsOf = async (name: string) =>
-  (await site.admin.list(resources.jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }))
+  (await site.client.list(resources.jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }))
     .items;
 const hasJobs = (name: string, count: number) =>
   until(
@@ -148,7 +139,7 @@ describeInAll("where two features meet", () => {
       expect(all.filter((tick) => tick <= times[2]!).toSorted((a, b) => a - b)).toEqual(times);
     });
 
-  test("a manual Job whose name is too long for its pods does not block the schedule", async () => {
+  itOnCluster("a manual Job whose name is too long for its pods does not block the schedule", async () => {
     const name = "export".padEnd(52, "x");
     await create(name, {}, { completionMode: "Indexed", completions: 2, parallelism: 2 });
     await command("trigger", name);

@@ -1,42 +1,37 @@
-/** Jobs that work together, without Redis and with the rights of the chart. A Job stays active here, unless it needs no pod. */
+/** Jobs that work together. A Job stays active here, unless it needs no pod. */
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { resources } from "../../src/kube/kinds.ts";
 import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
-import { describeInAll } from "../harness/long.ts";
+import { describeInAll, itInAll} from "../harness/long.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import {
   cronJob,
   LASTING,
   locked,
-  NEVER,
   openSite,
   reference,
   SUCCEEDING,
   templateOf,
-  type Site,
 } from "../takeover/site.ts";
+import { describeOnCluster, itOnCluster, siteIn, type AnySite } from "./site.ts";
+import { NEVER } from "../../tools/lab/lab.ts";
 
-let site: Site;
-beforeAll(async () => {
-  site = await openSite("coordination");
-  await site.replica("a");
-});
-afterAll(() => site?.close());
+const site = siteIn("coordination");
 
 const FAILING = { jobTemplate: templateOf("app:1", { activeDeadlineSeconds: 1 }) };
 const MANUAL = { schedule: "@manual" };
 const after = (...names: string[]) => ({ after: names.map((name) => ({ name })) });
 const slots = (name: string, count: number) => ({ lock: { semaphores: [{ name, slots: count }] } });
 const at = (ms: number) => `@at ${new Date(Date.now() + ms).toISOString().replace(/\.\d+/, "")}`;
-const patch = (name: string, spec: object, on = site) =>
+const patch = (name: string, spec: object, on: AnySite = site) =>
   on.client.patch(
     resources.lockedCronJobs,
     { namespace: on.namespace, name },
     { type: "merge", body: { spec } },
   );
-const jobs = (name: string, count: number, on = site) =>
+const jobs = (name: string, count: number, on: AnySite = site) =>
   until(
     `${name} has ${count} Jobs`,
     () => on.jobsOf(name),
@@ -52,7 +47,7 @@ const outcomes = async (name: string): Promise<string[]> =>
   );
 
 describe.concurrent("jobs that work together", () => {
-  it("a follower names the job that has failed, and starts when a try has repaired it", async () => {
+  itInAll("a follower names the job that has failed, and starts when a try has repaired it", async () => {
     const retry = { limit: 100, delaySeconds: 1, maxDelaySeconds: 1 };
     await site.create(
       locked("import", { ...MANUAL, ...FAILING }),
@@ -72,7 +67,7 @@ describe.concurrent("jobs that work together", () => {
     expect(site.jobsOf("report")).toHaveLength(1);
   });
 
-  it("slots are given in the order of the claims, and the commands say who is next", async () => {
+  itOnCluster("slots are given in the order of the claims, and the commands say who is next", async () => {
     const names = ["one", "two", "three", "four"];
     await site.create(
       ...names.map((name) => locked(name, { ...MANUAL, ...slots("db", 2), ...LASTING })),
@@ -82,7 +77,7 @@ describe.concurrent("jobs that work together", () => {
       await (names.indexOf(name) < 2 ? jobs(name, 1) : waits(name, "MutexBusy"));
     }
     const { out } = await call(
-      ["locks", `--kubeconfig=${site.kubeconfig}`, `--watch-namespaces=${site.namespace}`],
+      ["locks", `--kubeconfig=${site.real.kubeconfig}`, `--watch-namespaces=${site.namespace}`],
       "",
       Date.now,
     );
@@ -93,7 +88,7 @@ describe.concurrent("jobs that work together", () => {
     expect(site.jobsOf("four")).toEqual([]);
   });
 
-  it("a cycle, an unknown name and a disagreement on slots show in conditions", async () => {
+  itInAll("a cycle, an unknown name and a disagreement on slots show in conditions", async () => {
     await site.create(
       locked("hen", { ...after("egg"), ...SUCCEEDING }),
       locked("egg", { ...after("hen"), ...SUCCEEDING }),
@@ -108,6 +103,9 @@ describe.concurrent("jobs that work together", () => {
     await site.says("orphan", "Ready", "OnRequest");
   });
 
+});
+
+describeOnCluster("admission", () => {
   it.each([
     ["after", after("import")],
     ["retry", { retry: { limit: 1 } }],
@@ -121,16 +119,16 @@ describe.concurrent("jobs that work together", () => {
 });
 
 describeInAll("with other features", () => {
-  it("@at runs once, also when it is applied or created again", async () => {
+  itOnCluster("@at runs once, also when it is applied or created again", async () => {
     const object = locked("once", { schedule: at(4_000), ...SUCCEEDING });
-    await site.kubectl("apply -f -", object);
+    await site.real.kubectl("apply -f -", object);
     await until("it has run", async () => (await outcomes("once")).includes("Succeeded"));
-    await site.kubectl("apply -f -", {
+    await site.real.kubectl("apply -f -", {
       ...object,
       spec: { ...object.spec, failedJobsHistoryLimit: 3 },
     });
-    await site.kubectl("delete lcj once --cascade=foreground");
-    await site.kubectl("apply -f -", object);
+    await site.real.kubectl("delete lcj once --cascade=foreground");
+    await site.real.kubectl("apply -f -", object);
     await site.says("once", "Ready", "RunsOnce");
     // A later run shows that the operator has passed the old time.
     await site.command("trigger", "once", "--wait");
@@ -174,7 +172,7 @@ describeInAll("with other features", () => {
     await until("it is recorded", async () => (await outcomes(name)).includes(end));
     const times = site.jobsOf(name).map(({ time }) => time);
     expect(times.includes(Date.parse(scheduledTime))).toBe(end === "Succeeded");
-    await site.kubectl(`delete lcj ${name} good-${name} bad-${name}`);
+    for (const one of [name, `good-${name}`, `bad-${name}`]) {await site.client.delete(resources.lockedCronJobs, { namespace: site.namespace, name: one });}
   });
 
   it("maxActiveRuns bounds a backfill", async () => {
@@ -185,13 +183,13 @@ describeInAll("with other features", () => {
     const [first] = await jobs("days", 3);
     await waits("days", "JobAlreadyActive");
     expect(site.jobsOf("days")).toHaveLength(3);
-    await site.kubectl(`delete job ${first!.name}`);
+    await site.client.delete(resources.jobs, { namespace: site.namespace, name: first!.name }, { propagationPolicy: "Background" });
     await jobs("days", 4);
   });
 
-  it("a CronJob that is taken over has tries and slots, and comes before and after others", async () => {
+  itOnCluster("a CronJob that is taken over has tries and slots, and comes before and after others", async () => {
     const own = { ...slots("shared", 1), retry: { limit: 1, delaySeconds: 1 } };
-    await site.create(
+    await site.real.create(
       cronJob("source", SUCCEEDING),
       reference("source", own),
       cronJob("sink", { ...FAILING, schedule: "@every 20s" }),
@@ -202,10 +200,10 @@ describeInAll("with other features", () => {
     const times = site.jobsOf("source").map(({ time }) => time);
     expect(times).toEqual(expect.arrayContaining(copies.map(({ time }) => time)));
     await until("a try of sink", () => site.jobsOf("sink").some(({ name }) => /-r/.test(name)));
-    await site.kubectl("delete lcj source sink copy");
+    await site.real.kubectl("delete lcj source sink copy");
   });
 
-  it("replicas of 3fed74e7 start no run of such a job, during a rollout and after a rollback", async () => {
+  itOnCluster("replicas of 3fed74e7 start no run of such a job, during a rollout and after a rollback", async () => {
     const mixed = await openSite("coordination-mixed");
     try {
       using source = sourceOf("3fed74e7");

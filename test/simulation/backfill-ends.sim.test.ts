@@ -1,12 +1,9 @@
-import { join } from "node:path";
 import { beforeAll, expect, it } from "vitest";
-import { run } from "../../tools/cluster/run.ts";
-import type { Books } from "./backfill-ends.ts";
+import { playStories, type Books } from "./backfill-ends.ts";
 
 let books: Record<string, Books>;
-// In a process of its own, because the simulation replaces parts of Node.
 beforeAll(async () => {
-  books = JSON.parse(await run(process.execPath, [join(import.meta.dirname, "backfill-ends.ts")]));
+  books = await playStories();
 });
 
 const times = ["2026-12-01T02:00:00Z", "2026-12-02T02:00:00Z"];

@@ -1,25 +1,21 @@
-/** `lockedcron stop` and `lockedcron retry`, with an operator at work. This cluster has no nodes, so no pod starts. */
-import { describe, expect, inject, test } from "vitest";
+/** `lockedcron stop` and `lockedcron retry`, with an operator at work. */
+import { describe, expect, test } from "vitest";
 import { NAME_LABEL, PLACEHOLDER_ANNOTATION } from "../../src/api/names.ts";
 import { stopRequested } from "../../src/client/requests/stop.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { readSeen, writeChange } from "../../src/client/cluster.ts";
-import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
-import { operatorIn } from "./operated.ts";
+import { siteIn } from "./site.ts";
+import { variants } from "../../tools/ci/scope.ts";
+import { itInAll } from "../harness/long.ts";
 
 const SPACE = "stop-retry";
 const [FIRST, SECOND] = ["2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z"];
 
-const site = operatorIn(SPACE);
+const site = siteIn(SPACE);
 
-/** Its clock stands still, so it waits for the operator for as long as it takes. */
-function command(...argv: string[]) {
-  const now = Date.now();
-  const where = ["-n", SPACE, "--kubeconfig", inject("cluster").kubeconfigPath];
-  return call([...argv, ...where], "", () => now);
-}
+const command = (...argv: string[]) => site.command(...argv);
 
 /** With an active run for each day up to `last`. @returns their Jobs */
 async function createActive(name: string, schedule: string, last = FIRST): Promise<string[]> {
@@ -27,12 +23,12 @@ async function createActive(name: string, schedule: string, last = FIRST): Promi
     metadata.name = name;
     Object.assign(spec, { schedule, suspend: true });
   });
-  await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, SPACE));
+  await site.client.create(lockedCronJobs, objectOf(lockedCronJobs, object, SPACE));
   await command("backfill", name, `--from=${FIRST}`, `--to=${last}`, "--policy=Allow");
   const labelSelector = `${NAME_LABEL}=${name}`;
   const { items } = await until(
     "the runs have their Jobs",
-    () => site.admin.list(resources.jobs, { namespace: SPACE, labelSelector }),
+    () => site.client.list(resources.jobs, { namespace: SPACE, labelSelector }),
     (found) => found.items.length === (last === FIRST ? 1 : 2),
   );
   return items.map(({ metadata }) => metadata.name);
@@ -41,14 +37,14 @@ async function createActive(name: string, schedule: string, last = FIRST): Promi
 /** These Jobs succeed at once, without a pod. */
 async function repair(name: string): Promise<void> {
   const body = { spec: { jobTemplate: { spec: { completions: 0, parallelism: 0 } } } };
-  await site.admin.patch(lockedCronJobs, { namespace: SPACE, name }, { type: "merge", body });
+  await site.client.patch(lockedCronJobs, { namespace: SPACE, name }, { type: "merge", body });
 }
 
 describe.concurrent("lockedcron", () => {
-  test.each([
+  test.each(variants([
     ["daily", "0 0 * * *"],
     ["every", "@every 24h"],
-  ])("stop, then retry runs the time of %s once more with the new template", async (name, when) => {
+  ] as const, ([name]) => name === "daily"))("stop, then retry runs the time of %s once more with the new template", async (name, when) => {
     const [job] = await createActive(name, when);
     await repair(name);
     expect(await command("retry", name)).toMatchObject({
@@ -78,15 +74,15 @@ describe.concurrent("lockedcron", () => {
     ]);
   });
 
-  test("stop lets the person choose among several runs, and loses no other request", async () => {
+  itInAll("stop lets the person choose among several runs, and loses no other request", async () => {
     const [one = "", other = ""] = await createActive("two", "0 0 * * *", SECOND);
     expect((await command("stop", "two")).error).toContain("has 2 active runs");
-    const old = await readSeen(site.admin, { namespace: SPACE, name: "two" });
+    const old = await readSeen(site.client, { namespace: SPACE, name: "two" });
     expect((await command("stop", "two", "--run", one, "--wait")).out).toContain(
       `Job ${one} has ended.`,
     );
     const { body = { annotations: {} } } = stopRequested(old, { run: other }, Date.now());
-    await expect(writeChange(site.admin, old.object, body, "test")).rejects.toMatchObject({
+    await expect(writeChange(site.client, old.object, body, "test")).rejects.toMatchObject({
       reason: "Conflict",
     });
     expect((await command("stop", "two", "--all", "--wait")).out).toContain(`for Job ${other}.`);
@@ -96,13 +92,13 @@ describe.concurrent("lockedcron", () => {
     });
   });
 
-  test("status and logs do not take a placeholder for a run", async () => {
+  itInAll("status and logs do not take a placeholder for a run", async () => {
     const name = "held";
     const object = manifest(({ metadata, spec }) => {
       metadata.name = name;
       spec.suspend = true;
     });
-    await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, SPACE));
+    await site.client.create(lockedCronJobs, objectOf(lockedCronJobs, object, SPACE));
     const metadata = {
       name: "held-1",
       labels: { [NAME_LABEL]: name },
@@ -112,7 +108,7 @@ describe.concurrent("lockedcron", () => {
     };
     const job = { metadata, spec: { ...object.spec.jobTemplate.spec, suspend: true } };
     const type = resources.jobs as unknown as typeof lockedCronJobs;
-    await site.admin.create(type, objectOf(type, job, SPACE));
+    await site.client.create(type, objectOf(type, job, SPACE));
     expect((await command("status", name)).out).toContain("Runs:\n  none\n");
     expect((await command("logs", name)).error).toContain("has not run yet");
   });

@@ -1,4 +1,5 @@
-/** Plays the table of test/run-locks/pod-ends.ts on simulated nodes, and prints what each row shows as JSON. */
+/** Plays the table of test/run-locks/pod-ends.ts on simulated nodes. */
+import { expect, it } from "vitest";
 import { lendTime } from "./world/stand-ins.ts";
 import type { Job, LockedCronJob, Pod } from "../../src/api/types.ts";
 import { problemOf } from "../../src/client/view/problem.ts";
@@ -109,6 +110,6 @@ async function play(ending: Ending): Promise<Shown> {
   };
 }
 
-const shown: Record<string, Shown> = {};
-for (const [name, ending] of Object.entries(ENDINGS)) shown[name] = await play(ending);
-console.log(JSON.stringify(shown));
+it.each(Object.entries(ENDINGS))("simulated nodes show what real ones show: %s", async (_, ending) => {
+ expect(await play(ending)).toEqual(ending.shows);
+});

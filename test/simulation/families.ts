@@ -1,0 +1,76 @@
+/** The families of plans, and a sweep over the seeds of one. */
+import { COORDINATION_RARE, coordinationPlanOf } from "./coordination/plan.ts";
+import { COST_ROWS } from "./costs.ts";
+import { burstPlanOf, planOf } from "./draw.ts";
+import { fleetPlanOf } from "./fleet/plan.ts";
+import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
+import type { Exemption } from "./judge/exemptions.ts";
+import { RARE, ROWS } from "./rows.ts";
+import { takeoverPlanOf } from "./takeover/plan.ts";
+import { TAKEOVER_ROWS } from "./takeover/rows.ts";
+import { CALENDAR_RARE, calendarPlanOf } from "./calendar/plan.ts";
+import { LIMITS, type Limits } from "./limits.ts";
+import { tryPlan, type AnyPlan } from "./trial.ts";
+
+interface Family {
+  flags: string[];
+  draw(seed: number): AnyPlan;
+  fixed: Record<string, AnyPlan>;
+  limits: Limits;
+}
+
+const FAMILIES: Family[] = [
+  { flags: ["--takeover"], draw: takeoverPlanOf, fixed: TAKEOVER_ROWS, limits: LIMITS.takeover },
+  {
+    flags: ["--fleet"],
+    draw: fleetPlanOf,
+    fixed: { ...FLEET_ROWS, ...FLEET_RARE },
+    limits: LIMITS.fleet,
+  },
+  {
+    flags: ["--coordination"],
+    draw: coordinationPlanOf,
+    fixed: COORDINATION_RARE,
+    limits: LIMITS.coordination,
+  },
+  { flags: ["--calendar"], draw: calendarPlanOf, fixed: CALENDAR_RARE, limits: {} },
+  { flags: ["--burst"], draw: burstPlanOf, fixed: {}, limits: LIMITS.burst },
+  { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE }, limits: LIMITS.plain },
+];
+
+export const familyOf = (words: readonly string[]): Family =>
+  FAMILIES.find(({ flags }) => flags.every((flag) => words.includes(flag)))!;
+
+export const ALL_ROWS: Record<string, AnyPlan> = {
+  ...ROWS,
+  ...COST_ROWS,
+  ...FLEET_ROWS,
+  ...TAKEOVER_ROWS,
+  ...COORDINATION_RARE,
+};
+
+export interface Tally {
+  /** By the kind of violation. */
+  seeds: Record<string, number[]>;
+  /** Each exemption, once for each history that needed it. */
+  exemptions: { name: Exemption; seed: number }[];
+  runs: number;
+  virtualMs: number;
+  cpuMs: number;
+}
+
+export async function playAll(draw: Family["draw"], from: number, to: number): Promise<Tally> {
+  const tally: Tally = { seeds: {}, exemptions: [], runs: 0, virtualMs: 0, cpuMs: 0 };
+  const before = process.cpuUsage();
+  for (let seed = from; seed <= to; seed++) {
+    const { violations, exemptions, runs, virtualMs } = await tryPlan(draw(seed));
+    for (const kind of new Set(violations.map((one) => one.kind))) {
+      (tally.seeds[kind] ??= []).push(seed);
+    }
+    for (const name of exemptions) tally.exemptions.push({ name, seed });
+    tally.runs += runs;
+    tally.virtualMs += virtualMs;
+  }
+  const { user, system } = process.cpuUsage(before);
+  return { ...tally, cpuMs: (user + system) / 1000 };
+}

@@ -1,0 +1,83 @@
+/** The real command line and the real controller, on the simulated API server and virtual time. */
+import { lendTime } from "./stand-ins.ts";
+import type { Job } from "../../../src/api/types.ts";
+import { COMMANDS } from "../../../src/cli/commands/index.ts";
+import { call } from "../../../tools/lab/call.ts";
+import type { Seen } from "../judge/seen.ts";
+import type { Work } from "../plan.ts";
+import { createClient } from "./client.ts";
+import { createHost } from "./host.ts";
+import { startNodes } from "./nodes.ts";
+import { createReplicas } from "./replicas.ts";
+import { createStage, type Tell } from "./stage.ts";
+
+export interface SimulatedOptions {
+  /** That of a command without `-n`. */
+  namespace: string;
+  /** What the next pod of a Job does. By default it runs until it is stopped. */
+  workOf?: (job: Job) => Work;
+  tell?: Tell;
+}
+
+export type Simulated = ReturnType<typeof createSimulated>;
+
+const ENDLESS: Work = { lastsMs: Infinity, stopsMs: 100, fails: false };
+/** No replica has this slot, so no fault of a replica hits a command. */
+const PERSON_SLOT = -1;
+const STEP_MS = 100;
+
+// Node takes real time to load a command, during which virtual time would pass by chance.
+for (const entry of COMMANDS) {
+  const loaded = await entry.load();
+  Object.assign(entry, { load: async () => loaded });
+}
+
+function createSimulated({ namespace, workOf = () => ENDLESS, tell }: SimulatedOptions) {
+  const stage = createStage(1, tell);
+  const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
+  const { client } = createClient(stage, createHost(stage.time, "person", PERSON_SLOT), () => {});
+  // Commands ask for the name and the rights of their user.
+  client.raw = async ({ path }) => {
+    if (!/\/selfsubject\w*reviews$/.test(path)) throw new Error(`the simulation has no ${path}`);
+    return { status: { allowed: true, userInfo: { username: "admin" } } };
+  };
+  const now = (): number => stage.time.now;
+  startNodes(stage, workOf);
+  return {
+    stage,
+    seen,
+    client,
+    replicas: createReplicas(stage, seen),
+    /** Runs `lockedcron`. Commands that read kubeconfigs or settings by themselves, such as `fleet` and `locks`, need a real cluster. */
+    command: (...argv: string[]) =>
+      call(argv, "", now, (values) => ({
+        client,
+        now,
+        namespace: values.namespace ?? namespace,
+        [Symbol.asyncDispose]: async () => {},
+      })),
+  };
+}
+
+/**
+ * Gives `play` a new cluster with one ready replica. Virtual time passes whenever `play` waits: for a request, a command, `until` or
+ * a timer. It must wait for nothing real, such as a file.
+ */
+export async function withSimulated(
+  options: SimulatedOptions,
+  play: (cluster: Simulated) => Promise<unknown>,
+): Promise<void> {
+  const cluster = createSimulated(options);
+  const { time, random } = cluster.stage;
+  using stack = new DisposableStack();
+  stack.defer(lendTime(time, random));
+  cluster.replicas.start(0);
+  await time.runUntil(time.now + 1_500);
+  const played = play(cluster);
+  const state = { isOver: false };
+  void Promise.allSettled([played]).then(() => (state.isOver = true));
+  while (!state.isOver) await time.runUntil(time.now + STEP_MS);
+  await played;
+  const { errors } = cluster.seen;
+  if (errors.length > 0) throw new Error(`the controller has thrown: ${errors.join("; ")}`);
+}
