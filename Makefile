@@ -41,9 +41,13 @@ demo-down: deps ## end what DEMO_FLAGS=--keep left running
 verify: deps ## generated files, format, lint, types, unit tests, clean tree (no services)
 	@node tools/verify.ts
 
+.PHONY: test-changed
+test-changed: prerequisites-test $(if $(filter 1,$(LIST)),deps,setup) ## all variants of the tests that your change touches: [BASE=origin/HEAD] [LIST=1] [STAGES="unit cluster"]
+	@node tools/test.ts --changed $(if $(filter 1,$(LIST)),--list) $(STAGES)
+
 .PHONY: test-unit
 test-unit: deps ## the tests that need nothing but Node
-	@vitest run --project unit
+	@vitest run --project unit --project simulated
 
 .PHONY: ui
 ui: deps ## the page of `lockedcron ui`, built from src/ui, for your current cluster: [UI=--help]
@@ -173,7 +177,9 @@ setup: prerequisites-demo deps ## install what is missing: packages, Redis, clus
 deps:
 	@node tools/installed.mjs 2>/dev/null || { \
 	  PATH="$(MACHINE_PATH)" && sh tools/prerequisites.sh deps && \
-	  echo "installing npm packages (once, about a minute)" && npm ci --include=dev --loglevel=error; }
+	  echo "installing npm packages (once, about a minute)" && \
+	  { node -e 'setInterval(console.log, 30_000, "… npm ci")' & trap "kill $$! 2>/dev/null || :" EXIT; } && \
+	  npm ci --include=dev --loglevel=error; }
 
 .PHONY: prerequisites-tools prerequisites-demo prerequisites-test
 prerequisites-tools prerequisites-demo prerequisites-test:

@@ -20,7 +20,7 @@ import {
   toolStatus,
 } from "./cluster/tools.ts";
 import type { Tool, ToolStatus } from "./cluster/tools.ts";
-import { inWords, showProgress, type Part } from "./ci/progress.ts";
+import { inWords, showProgress, showRunning, type Part } from "./ci/progress.ts";
 
 const hasPods = (await deniedPrivileges()).length === 0;
 const isForDemo = process.argv[2] === "demo";
@@ -81,6 +81,7 @@ async function buildAll(parts: readonly Part[]): Promise<void> {
 }
 
 async function setUp(): Promise<void> {
+  using _ = showRunning(() => "set-up");
   // ORDER: what a person must install is named before anything that takes minutes.
   await ensureCacheDir();
   const installers = await usableInstallers();

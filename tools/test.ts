@@ -2,14 +2,17 @@
  * `make test`, and with `--all` `make test-all`. It prints one line for each stage (tools/ci/stages.ts), then what failed, and
  * alone on the last line `N passed, N failed`. A failed stage does not keep the later ones from running.
  * `node tools/test.ts unit redis` runs only the named stages. With NO_SKIPS=1, a skipped test fails its stage.
+ * `--changed` is `make test-changed`, which with `--list` only prints its files.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { changedSince, createTestFinder, defaultBase } from "./ci/changed.ts";
 import { uncommitted } from "./ci/checks.ts";
 import { wasInterrupted } from "./ci/command.ts";
-import { leftOutHere } from "./ci/needs.ts";
-import { stagesAtOnce, stagesOf, type Stage } from "./ci/stages.ts";
+import { leftOutHere, NEEDS } from "./ci/needs.ts";
+import { showRunning } from "./ci/progress.ts";
+import { lanesOf, type Stage } from "./ci/stages.ts";
 import { countOne, HEADER, refuseSkips, rowOf, summarize, type Tally } from "./ci/tally.ts";
 
 const NO_SKIPS_TEXT = process.env["NO_SKIPS"] || "0";
@@ -20,19 +23,34 @@ function shown(tally: Tally): Tally {
   return tally;
 }
 
-/** Runs the stages in their order. Each begins as soon as fewer than `atOnce` are running. */
-async function runStages(stages: readonly Stage[], atOnce: number): Promise<Tally[]> {
+async function runLanes(lanes: readonly Stage[][]): Promise<Tally[]> {
   const tallies: Tally[] = [];
-  const queue = stages.values();
-  const work = async (): Promise<void> => {
-    for (const { run } of queue) {
+  const running = new Set<string>();
+  using _ = showRunning(() => [...running].join(", "));
+  const work = async (lane: readonly Stage[]): Promise<void> => {
+    for (const { name, run } of lane) {
       if (wasInterrupted()) return;
+      running.add(name);
       const tally = await run();
+      running.delete(name);
       tallies.push(shown(NO_SKIPS ? refuseSkips(tally) : tally));
     }
   };
-  await Promise.all(Array.from({ length: atOnce }, work));
+  await Promise.all(lanes.map(work));
   return tallies;
+}
+
+/** Prints the tests of the change since BASE, and returns them. */
+async function testsOfChange(): Promise<string[]> {
+  const base = process.env["BASE"] || (await defaultBase());
+  const changed = await changedSince(base);
+  const tests = [...new Set(changed.flatMap(createTestFinder()))].toSorted();
+  console.log(`changed files since ${base}: ${changed.length}; their test files: ${tests.length}`);
+  for (const [folder, files] of Map.groupBy(tests, path.dirname)) {
+    console.log(`  ${folder}/: ${files.map((file) => path.basename(file)).join(" ")}`);
+  }
+  if (changed.length === 0) console.log("To count commits, name the one before them: BASE=HEAD~3");
+  return tests;
 }
 
 async function main(words: readonly string[], scratch: string): Promise<number> {
@@ -40,12 +58,13 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
     console.error(`NO_SKIPS=${NO_SKIPS_TEXT}: write 1 to make a skipped test a failure, or 0`);
     return 2;
   }
-  const names = words.filter((word) => word !== "--all");
-  const isAll = words.includes("--all");
-  const leftOut = await leftOutHere(isAll);
-  const run = { isAll, scratch, skipped: leftOut.files };
-  const stages = stagesOf(run);
-  const known = stages.map((stage) => stage.name);
+  const names = words.filter((word) => !["--all", "--changed", "--list"].includes(word));
+  const only = words.includes("--changed") ? await testsOfChange() : undefined;
+  if (only && (only.length === 0 || words.includes("--list"))) return 0;
+  const isAll = words.includes("--all") || only !== undefined;
+  const leftOut = await leftOutHere(isAll, NEEDS, only);
+  const lanes = lanesOf({ isAll, scratch, skipped: leftOut.files, only });
+  const known = lanes.flat().map((stage) => stage.name);
   const unknown = names.filter((name) => !known.includes(name));
   if (unknown.length > 0) {
     console.error(`no such stage: ${unknown.join(", ")}; there is ${known.join(", ")}`);
@@ -58,7 +77,7 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
     console.log(`${leftOut.text} They ${result}.`);
   }
   console.log(HEADER);
-  const tallies = await runStages(stages.filter(isMeant), stagesAtOnce(run));
+  const tallies = await runLanes(lanes.map((lane) => lane.filter(isMeant)));
   if (wasInterrupted()) {
     console.log("\ninterrupted");
     return 130;
@@ -76,6 +95,9 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
 const scratch = mkdtempSync(path.join(tmpdir(), "lockedcron-test-"));
 try {
   process.exitCode = await main(process.argv.slice(2), scratch);
+} catch (error) {
+  console.error(error instanceof Error ? error.message : error);
+  process.exitCode = 2;
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }

@@ -23,7 +23,7 @@ async function verifyAll(): Promise<boolean> {
   const wasClean = (await uncommitted()) === "";
   let good = await verify([]);
   if (!wasInterrupted()) {
-    const unit = await runCommand(["vitest", "run", "--project", "unit"]);
+    const unit = await runCommand(["vitest", "run", "--project=unit", "--project=simulated"]);
     good = unit.code === 0 && good;
   }
   if (wasClean) good = reportTree(await uncommitted()) && good;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { showProgress } from "../../tools/ci/progress.ts";
+import { showProgress, showRunning } from "../../tools/ci/progress.ts";
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());
@@ -34,4 +34,20 @@ it("set-up says what it makes, what is left on a machine of this speed, and goes
     "[3/3] … after 60 s; slower than expected",
   ]);
   expect(failures).toEqual(["kubectl"]);
+});
+
+it("a long run says twice a minute what is running, and nothing after its end", () => {
+  const said: string[] = [];
+  const running = ["cluster", "nodes"];
+  {
+    using _ = showRunning(
+      () => running.join(),
+      (line) => said.push(line),
+    );
+    vi.advanceTimersByTime(45_000);
+    running.pop();
+    vi.advanceTimersByTime(30_000);
+  }
+  vi.advanceTimersByTime(60_000);
+  expect(said).toEqual(["… after 30 s: cluster,nodes", "… after 60 s: cluster"]);
 });

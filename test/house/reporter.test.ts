@@ -46,6 +46,10 @@ describe("the report of a run", () => {
       "test/sample.test.js > a group > that fails: $1 (it's odd)",
     ]);
     expect(failureOf("broken").message).toContain("no set-up");
+    expect(report.files).toContainEqual({
+      file: "test/sample.test.js",
+      seconds: expect.any(Number),
+    });
   });
 
   it("has the product's log of the test that failed and of what its file shares, and no other", () => {

@@ -3,8 +3,7 @@ import path from "node:path";
 import { expect, it } from "vitest";
 import { ROOT } from "../../tools/ci/command.ts";
 import { LONG_FILES, variants } from "../../tools/ci/scope.ts";
-import { createExclusion, stagesOf } from "../../tools/ci/stages.ts";
-import { countOne } from "../../tools/ci/tally.ts";
+import { lanesOf } from "../../tools/ci/stages.ts";
 
 it("each file that make test leaves out exists, and so does one that stays for its subject", () => {
   const named = Object.entries(LONG_FILES).flat();
@@ -22,24 +21,17 @@ it("a choice of variants that leaves none is refused", () => {
 });
 
 it("make test-all has each stage of make test, and more", () => {
-  const namesOf = (isAll: boolean) => stagesOf({ isAll, scratch: "" }).map(({ name }) => name);
+  const namesOf = (isAll: boolean) =>
+    lanesOf({ isAll, scratch: "" })
+      .flat()
+      .flatMap(({ name }) => name.split("+"));
   expect(namesOf(true)).toEqual(expect.arrayContaining([...namesOf(false), "e2e", "demo-fleet"]));
 });
 
-it("stages that exclude each other run one after the other", async () => {
-  const apart = createExclusion();
-  const steps: string[] = [];
-  const stages = ["ui", "nodes"].map((name) =>
-    apart({
-      name,
-      async run() {
-        steps.push(`${name} begins`);
-        await new Promise(setImmediate);
-        steps.push(`${name} ends`);
-        return countOne(name, true, 0, "");
-      },
-    }),
-  );
-  await Promise.all(stages.map(({ run }) => run()));
-  expect(steps).toEqual(["ui begins", "ui ends", "nodes begins", "nodes ends"]);
-});
+it.each([false, true])(
+  "the browser never runs beside real nodes; with all variants: %s",
+  (isAll) => {
+    const lanes = lanesOf({ isAll, scratch: "" }).map((lane) => lane.map(({ name }) => name));
+    expect(lanes.find((lane) => lane.includes("ui"))).toContain("nodes");
+  },
+);

@@ -86,3 +86,19 @@ describe("the summary", () => {
     },
   );
 });
+
+it("the summary has the five slowest files of all stages, and still ends with the count", () => {
+  const stage = (name: string, ...times: number[]) => {
+    const files = times.map((seconds) => ({ file: `f${seconds}`, seconds }));
+    return tallyVitest(name, report({ passed: 1, files }), good);
+  };
+  const { text } = summarize([stage("unit", 1, 30, 9), stage("ui", 100, 2, 20)]);
+  expect(text.match(/f\d+ .*/g)).toEqual([
+    "f100 (ui)",
+    "f30 (unit)",
+    "f20 (ui)",
+    "f9 (unit)",
+    "f2 (ui)",
+  ]);
+  expect(text).toMatch(/\n2 passed, 0 failed$/);
+});

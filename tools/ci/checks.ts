@@ -24,6 +24,8 @@ export function generators(): string[] {
   return [FIRST, ...rest.toSorted()];
 }
 
+const LINT = ["oxlint", "--type-aware", "--deny-warnings"];
+
 export const CHECKS: readonly Check[] = [
   {
     name: "generated",
@@ -32,13 +34,22 @@ export const CHECKS: readonly Check[] = [
   { name: "format", commands: () => [["oxfmt", "--check"]] },
   {
     name: "lint",
-    commands: () => [["oxlint", "--type-aware", "--deny-warnings", ...sourceFolders()]],
+    commands: () => [[...LINT, ...sourceFolders(), "vitest.config.ts"]],
   },
   {
     name: "types",
     // The page knows the browser, and the rest knows Node.
     commands: () =>
       [".", "test/ui"].map((dir) => ["tsc", "--noEmit", "--singleThreaded", "-p", dir]),
+  },
+];
+
+/** For `make test`. The linter has the compiler in it and needs all types anyway, so it reports their errors, too. */
+export const QUICK_CHECKS: readonly Check[] = [
+  ...CHECKS.filter(({ name }) => name !== "lint" && name !== "types"),
+  {
+    name: "lint+types",
+    commands: () => [[...LINT, "--type-check", ...sourceFolders(), "vitest.config.ts"]],
   },
 ];
 

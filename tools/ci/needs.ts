@@ -96,11 +96,17 @@ export const NEEDS: readonly Need[] = [
 const isLong = (file: string): boolean => file in LONG_FILES || file.endsWith(".e2e.ts");
 
 /** @param isAll `make test-all`. Without it, what only long files need is not asked for. */
-export async function leftOutHere(isAll: boolean, needs = NEEDS): Promise<LeftOut> {
+export async function leftOutHere(
+  isAll: boolean,
+  needs = NEEDS,
+  only?: readonly string[],
+): Promise<LeftOut> {
   const files: string[] = [];
   const reasons: string[] = [];
   for (const need of needs) {
-    const own = globSync(need.files, { cwd: ROOT }).filter((file) => isAll || !isLong(file));
+    const own = globSync(need.files, { cwd: ROOT }).filter(
+      (file) => only?.includes(file) ?? (isAll || !isLong(file)),
+    );
     const reason = own.length > 0 ? await need.whyNot() : undefined;
     if (reason === undefined) continue;
     files.push(...own);

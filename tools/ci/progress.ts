@@ -11,12 +11,25 @@ export interface Failure {
   readonly error: unknown;
 }
 
-/** A line this often while a part is being made, so that it does not look like a hang. */
+/** A line this often during long work, so that it does not look like a hang. */
 const BEAT_MS = 30_000;
 
 /** "40 s", "3 min": as exact as an estimate is. */
 export function inWords(seconds: number): string {
   return seconds < 90 ? `${Math.max(1, Math.round(seconds))} s` : `${Math.round(seconds / 60)} min`;
+}
+
+/** Says what is still running, until it is disposed. */
+export function showRunning(
+  what: () => string,
+  say: (line: string) => void = console.log,
+): Disposable {
+  const start = performance.now();
+  const beat = setInterval(
+    () => say(`… after ${Math.round((performance.now() - start) / 1_000)} s: ${what()}`),
+    BEAT_MS,
+  );
+  return { [Symbol.dispose]: () => clearInterval(beat) };
 }
 
 /** Makes the parts in turn, says what is left, and yields those that failed. */

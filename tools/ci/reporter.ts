@@ -22,10 +22,17 @@ export interface Failure {
   logs: string[];
 }
 
+export interface FileTime {
+  file: string;
+  /** From its first import to its last hook. */
+  seconds: number;
+}
+
 export interface Report {
   passed: number;
   skipped: number;
   failures: Failure[];
+  files?: FileTime[];
 }
 
 const LAST_LINES = 10;
@@ -73,6 +80,11 @@ function* failuresOf(module: TestModule): Generator<Failure> {
 
 function count(modules: readonly TestModule[], state: "passed" | "skipped"): number {
   return modules.reduce((sum, { children }) => sum + [...children.allTests(state)].length, 0);
+}
+
+function timeOf(module: TestModule): FileTime {
+  const { collectDuration, duration } = module.diagnostic();
+  return { file: module.relativeModuleId, seconds: (collectDuration + duration) / 1000 };
 }
 
 function removeLogs(module: TestModule): void {
@@ -133,6 +145,9 @@ export default class WhereToLook implements Reporter {
       return;
     }
     const counted = { passed: count(modules, "passed"), skipped: count(modules, "skipped") };
-    writeFileSync(file, JSON.stringify({ ...counted, failures } satisfies Report));
+    writeFileSync(
+      file,
+      JSON.stringify({ ...counted, failures, files: modules.map(timeOf) } satisfies Report),
+    );
   }
 }

@@ -1,13 +1,16 @@
 /** The stages of `make test` and `make test-all`, and which of them run side by side. */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import config from "../../vitest.config.ts";
 import { OTHER_KUBERNETES } from "../cluster/sources.ts";
 import { STAGE_VARIABLE } from "../lab/logs.ts";
+import { BUNDLE_VARIABLE } from "../lab/replica.ts";
 import { PATIENCE_VARIABLE, TEST_PATIENCE_MS } from "../until.ts";
-import { CHECKS, runCheck } from "./checks.ts";
+import { CHECKS, QUICK_CHECKS, runCheck, type Check } from "./checks.ts";
 import { ROOT, runCommand, type Ended } from "./command.ts";
 import { REPORT_VARIABLE, type Report } from "./reporter.ts";
-import { CLUSTER_FOLDERS, QUICK_VARIABLE, SKIPPED_VARIABLE } from "./scope.ts";
+import { QUICK_VARIABLE, SKIPPED_VARIABLE } from "./scope.ts";
+import { DEMO } from "./subjects.ts";
 import { countOne, tallyVitest, type Tally } from "./tally.ts";
 
 export interface Stage {
@@ -22,6 +25,8 @@ export interface Run {
   readonly scratch: string;
   /** The test files that this machine cannot run. */
   readonly skipped?: readonly string[];
+  /** `make test-changed`: only these test files. */
+  readonly only?: readonly string[] | undefined;
 }
 
 type Env = Record<string, string>;
@@ -53,17 +58,26 @@ function withOutput(tally: Tally, { output }: Ended): Tally {
   return { ...tally, note };
 }
 
-const checks = CHECKS.map((check): Stage => ({
+const stageOf = (check: Check): Stage => ({
   name: check.name,
   async run() {
     const { code, seconds, output } = await runCheck(check);
-    const command = `npx node tools/verify.ts ${check.name}`;
+    const command = `npx node tools/verify.ts ${check.name.replace("+", " ")}`;
     return countOne(check.name, code === 0, seconds, output.trimEnd(), command);
   },
-}));
+});
 
-/** The stages in the order in which they begin. */
-export function stagesOf({ isAll, scratch, skipped = [] }: Run): Stage[] {
+/** The test files of a vitest project. */
+function filesOf(project: string): string[] {
+  const projects = config.test?.projects as {
+    test: { name: string; include: string[]; exclude?: string[] };
+  }[];
+  const { include, exclude = [] } = projects.find(({ test }) => test.name === project)!.test;
+  return globSync(include, { cwd: ROOT, exclude });
+}
+
+/** The lanes run side by side, and the stages of each one after the other. */
+export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] {
   const start = (argv: readonly string[], env: Env): Promise<Ended> =>
     runCommand(argv, {
       quiet: true,
@@ -78,11 +92,24 @@ export function stagesOf({ isAll, scratch, skipped = [] }: Run): Stage[] {
       },
     });
 
-  const vitest = (name: string, args = ["--project", name], env: Env = {}): Stage => ({
+  /** One bundle serves all stages. If it cannot be built, each stage finds that out by itself, and reports it. */
+  let bundling: Promise<Env> | undefined;
+  const bundled = (dir = path.join(scratch, "bundle")): Promise<Env> =>
+    (bundling ??= start(["node", "tools/lab/bundle.ts", dir], {}).then(({ code }) =>
+      code === 0 ? { [BUNDLE_VARIABLE]: path.join(dir, "dist") } : {},
+    ));
+
+  const vitest = (
+    name: string,
+    project: string,
+    files: readonly string[],
+    env: Env = {},
+  ): Stage => ({
     name,
     async run() {
       const file = path.join(scratch, `${name}.json`);
-      const ended = await start(["vitest", "run", ...args], {
+      const ended = await start(["vitest", "run", `--project=${project}`, ...files], {
+        ...(["cluster", "nodes"].includes(project) && (await bundled())),
         ...env,
         [REPORT_VARIABLE]: file,
         [STAGE_VARIABLE]: name,
@@ -100,8 +127,11 @@ export function stagesOf({ isAll, scratch, skipped = [] }: Run): Stage[] {
   const demo = (name: string, ...flags: string[]): Stage => ({
     name,
     async run() {
-      const argv = ["node", "tools/demo/main.ts", "--plain", "--short", ...flags];
-      const ended = await start(argv, { [PATIENCE_VARIABLE]: String(TEST_PATIENCE_MS) });
+      const argv = ["node", DEMO, "--plain", "--short", ...flags];
+      const ended = await start(argv, {
+        ...(!isAll && (await bundled())),
+        [PATIENCE_VARIABLE]: String(TEST_PATIENCE_MS),
+      });
       const end = ended.output.trimEnd().split("\n").slice(-15).join("\n");
       return withOutput(countOne(name, ended.code === 0, ended.seconds, end), ended);
     },
@@ -109,31 +139,43 @@ export function stagesOf({ isAll, scratch, skipped = [] }: Run): Stage[] {
 
   const versions = OTHER_KUBERNETES.flatMap((version, index, { length }) => {
     const [name, env] = [`k8s-${version}`, { LOCKEDCRON_KUBERNETES: version }];
-    const core = vitest(name, ["--project=nodes", "test/e2e/core"], env);
-    // A stage of its own: vitest refuses two projects with different numbers of workers in one run.
-    const api = vitest(`api-${version}`, ["--project=cluster", ...OF_NEWEST], env);
+    const core = vitest(name, "nodes", ["test/e2e/core"], env);
+    const api = vitest(`api-${version}`, "cluster", OF_NEWEST, env);
     return index === length - 1 ? [core, api] : [core];
   });
 
-  // Real nodes add network interfaces, and Chromium fails its open requests when one appears.
-  const apart = createExclusion();
-  const cluster = vitest("cluster", [
-    "--project=cluster",
-    ...CLUSTER_FOLDERS.filter((name) => name !== "ui").map((name) => `test/${name}/`),
-  ]);
-  const ui = vitest("ui", ["--project=cluster", "test/ui/"]);
+  const isMeant = (file: string): boolean => only?.includes(file) ?? true;
+  /** No stage if none of its files is meant. */
+  const tests = (name: string, project = name, isOwn = (_: string) => true): Stage[] => {
+    const files = filesOf(project).filter(isOwn).filter(isMeant);
+    return files.length === 0 ? [] : [vitest(name, project, files)];
+  };
+  const ui = tests("ui", "cluster", (file) => file.startsWith("test/ui/"));
+  const cluster = tests("cluster", "cluster", (file) => !file.startsWith("test/ui/"));
 
-  // The stage cluster fills most of two cores, so the light stages run beside it. Unit comes last, so that no core is idle at the end.
-  const light = [apart(demo("demo")), apart(ui), vitest("redis"), ...checks];
-  const more = [demo("demo-fleet", "--fleet"), vitest("e2e"), ...versions];
-  return [cluster, ...light, apart(vitest("nodes")), vitest("unit"), ...(isAll ? more : [])];
+  if (isAll) {
+    // With all variants, one stage fills two cores.
+    const stages = [
+      only ? [] : CHECKS.map(stageOf),
+      tests("unit"),
+      tests("simulated"),
+      tests("redis"),
+      cluster,
+      ui,
+      isMeant(DEMO) ? [demo("demo")] : [],
+      tests("nodes"),
+      isMeant(DEMO) ? [demo("demo-fleet", "--fleet")] : [],
+      tests("e2e"),
+      only ? [] : versions,
+    ];
+    return [stages.flat()];
+  }
+  // The first three lanes often wait for the clock, and the last one uses the cores meanwhile.
+  return [
+    cluster,
+    // Real nodes add network interfaces, and Chromium fails its open requests when one appears. So the demo has no nodes here.
+    [...tests("nodes"), ...ui],
+    [demo("demo", "--control-plane"), ...tests("redis")],
+    [...tests("unit"), ...tests("simulated"), ...QUICK_CHECKS.map(stageOf)],
+  ];
 }
-
-/** The stages that pass through the returned function never run side by side. */
-export function createExclusion(): (stage: Stage) => Stage {
-  let last: Promise<Tally> | undefined;
-  return ({ name, run }) => ({ name, run: () => (last = Promise.resolve(last).then(run)) });
-}
-
-/** How many stages two cores carry at a time. With all variants, one stage fills them. */
-export const stagesAtOnce = ({ isAll }: Run): number => (isAll ? 1 : 2);

@@ -1,5 +1,5 @@
 import { whereToLook } from "./reporter.ts";
-import type { Failure, Report } from "./reporter.ts";
+import type { Failure, FileTime, Report } from "./reporter.ts";
 
 /** What a stage of `make test` came to. */
 export interface Tally {
@@ -10,6 +10,7 @@ export interface Tally {
   /** How it broke, in a few words. */
   note?: string;
   failures: Failure[];
+  files?: FileTime[];
 }
 
 /** `--all`, because it has every stage. */
@@ -27,6 +28,7 @@ export function tallyVitest(
 ): Tally {
   const { passed = 0, skipped = 0, failures = [] } = report ?? {};
   const tally: Tally = { stage, passed, skipped, seconds: ended.seconds, failures: [...failures] };
+  if (report?.files) tally.files = report.files;
   if (ended.timedOut) tally.note = "took too long and was stopped";
   else if (report === undefined) tally.note = `ended with exit code ${ended.code} and no report`;
   else if (ended.code !== 0 && failures.length === 0) tally.note = `exit code ${ended.code}`;
@@ -67,7 +69,16 @@ export function rowOf({ stage, passed, failures, skipped, seconds, note }: Tally
   return lineOf(stage, cells) + (note === undefined ? "" : `  ${note}`);
 }
 
-/** The failed tests and the closing line, which stands alone as the last one. */
+function slowestFiles(tallies: readonly Tally[]): string[] {
+  const rows = tallies
+    .flatMap(({ stage, files = [] }) => files.map((one) => ({ ...one, stage })))
+    .toSorted((a, b) => b.seconds - a.seconds)
+    .slice(0, 5)
+    .map(({ seconds, file, stage }) => `${seconds.toFixed(1).padStart(8)} s  ${file} (${stage})`);
+  return rows.length === 0 ? [] : ["", "slowest files:", ...rows];
+}
+
+/** The slowest files, the failed tests and the closing line, which stands alone as the last one. */
 export function summarize(tallies: readonly Tally[]): { text: string; good: boolean } {
   const sum = (pick: (tally: Tally) => number): number =>
     tallies.reduce((total, tally) => total + pick(tally), 0);
@@ -76,6 +87,7 @@ export function summarize(tallies: readonly Tally[]): { text: string; good: bool
   const skipped = sum((tally) => tally.skipped);
   const failures = tallies.flatMap((tally) => tally.failures);
   const lines = [
+    ...slowestFiles(tallies),
     ...(failures.length > 0 ? ["", "failed:"] : []),
     ...failures.flatMap((failure) => [whereToLook(failure), ""]),
     // Some CI services show only the end of a log.

@@ -11,9 +11,12 @@ export async function bundleReplicas(dir: string): Promise<void> {
   process.env[BUNDLE_VARIABLE] = join(dir, "dist");
 }
 
-/** Global set-up of the vitest projects that start replicas. */
+/** Global set-up of the vitest projects that start replicas. `make test` gives all of them one bundle. */
 export default async function setup(): Promise<() => Promise<void>> {
+  if (process.env[BUNDLE_VARIABLE] !== undefined) return async () => {};
   const dir = await mkdtemp(join(tmpdir(), "lockedcron-bundle-"));
   await bundleReplicas(dir);
   return () => rm(dir, { recursive: true });
 }
+
+if (import.meta.main) await bundleReplicas(process.argv[2]!);
