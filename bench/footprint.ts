@@ -26,6 +26,7 @@ import { say, writeResult } from "./lib/out.ts";
 import { servedBy } from "./lib/redis.ts";
 import { setUp, type Setup } from "./lib/setup.ts";
 import { round } from "./lib/stats.ts";
+import { WAITING } from "../tools/lab/minutes.ts";
 
 const { values: flags } = parseArgs({
   options: {
@@ -114,7 +115,7 @@ await Promise.all([...s.replicas.values()].map((replica) => replica.stop()));
 const create = creatorFor(s.client);
 await inParallel(n, 16, async (i) => {
   if (i % 5_000 === 0) say(`${i} of ${n} LockedCronJobs`);
-  const object = flags.runs ? common(i) : cron("ours", `idle-${i}`, "idle", "0 0 29 2 *");
+  const object = flags.runs ? common(i) : cron("ours", `idle-${i}`, "idle", WAITING);
   await create(object);
 });
 if (flags.history) await addHistory(s);

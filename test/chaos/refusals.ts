@@ -7,6 +7,7 @@ import { resources } from "../../src/kube/kinds.ts";
 import { hasReason, resourceType, type KubeObject } from "../../src/kube/index.ts";
 import { until } from "../../tools/until.ts";
 import { conditionOf, manifest, NEVER, useCommonLab, useWorld, type Lab } from "./world.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
 const quotas = resourceType<KubeObject & { spec: object }>("v1", "ResourceQuota", "resourcequotas");
 
@@ -176,7 +177,7 @@ describe.concurrent("a template that the API server will not take", () => {
   it("is named before its first tick, and all is well when it is mended", async () => {
     const lab = common();
     await lab.create("typo", {
-      schedule: "0 0 1 1 *",
+      schedule: WAITING,
       job: {
         completionMode: "Indexed",
         completions: 1,

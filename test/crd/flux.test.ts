@@ -60,7 +60,7 @@ test.concurrent("what the manual's kubectl lines add to a job survives a sync", 
 
 test.concurrent("a backfill that a sync removes leaves a record and an event", async () => {
   // The first run never ends, so the other four wait.
-  const git = inGit("fill", { schedule: "0 0 1 1 *" });
+  const git = inGit("fill", { schedule: "@yearly", notAfter: "2025-06-01T00:00:00Z" });
   jobOf(git).suspend = true;
   await sync(git);
   const request = { id: "years", from: "2021-01-01T00:00:00Z", to: "2025-01-01T00:00:00Z" };

@@ -8,7 +8,7 @@ import { UNTRACKED } from "../../src/controller/caches/untracked.ts";
 import { markOf } from "../../src/domain/takeover/move.ts";
 import { undefinedIfGone, type ResourceType } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { WAITING } from "../../tools/lab/minutes.ts";
+import { WAITING, FAR_MONTH } from "../../tools/lab/minutes.ts";
 import { until } from "../../tools/until.ts";
 import {
   cronJobs,
@@ -106,7 +106,7 @@ test.for([
   async ([, name, exists]) => {
     const object = manifest((m) => {
       m.metadata.name = name;
-      m.spec.schedule = "0 2 L 2 *";
+      m.spec.schedule = `0 2 L ${FAR_MONTH} *`;
     });
     await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, NAMESPACE));
     if (exists) await create(cronJobs, name, "0 9 * * *");

@@ -7,6 +7,7 @@ import { call } from "../../tools/lab/call.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { until } from "../../tools/until.ts";
 import { operatorIn } from "./operated.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
 const TEAM = "one-namespace";
 const site = operatorIn(TEAM, "one-namespace-system");
@@ -40,7 +41,7 @@ beforeAll(async () => {
     const object = manifest((m) => {
       m.metadata = { name, annotations: name === "holder" ? { "lockedcron.io/trigger": "a" } : {} };
       Object.assign(m.spec, {
-        schedule: "0 0 29 2 *",
+        schedule: WAITING,
         lock: { mutexes: ["database"], semaphores: [{ name: "pool", slots: 2 }] },
       });
       m.spec.jobTemplate.spec.suspend = true;

@@ -12,6 +12,7 @@ import { applyRoles } from "../../tools/lab/team.ts";
 import { until, PATIENCE_MS } from "../../tools/until.ts";
 import { operatorIn } from "./operated.ts";
 import { createKubeTransport } from "../../src/kube/index.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
 const SPACE = "support";
 const DAY = "2026-01-01T00:00:00Z";
@@ -62,7 +63,7 @@ async function deploy(name: string, completions = 0, annotations = {}): Promise<
       annotations: { note: "a", ...annotations },
     });
     Object.assign(spec, {
-      schedule: "0 0 1 1 *",
+      schedule: WAITING,
       suspend: true,
       onResume: "FromNow",
       timeZone: "Etc/UTC",

@@ -17,6 +17,7 @@ import {
   type Site,
 } from "./site.ts";
 import { startTicking, type Ticking } from "./ticking.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
 let site: Site;
 let ticking: Ticking;
@@ -51,7 +52,7 @@ test("after helm install the first LockedCronJobs run", async () => {
 test("lockedcron logs follows a failed run, and the end of its log outlives its pods", async () => {
   const kubectl = (...args: string[]) => site.cluster.kubectl(["--namespace", WORK, ...args]);
   const script = '"sh","-c","echo started; sleep 5; echo no disk; exit 3"';
-  const broken = workload("broken", "0 0 1 1 *")
+  const broken = workload("broken", WAITING)
     .replace(/"echo","[^"]+"/, script)
     .replace('"template"', '"backoffLimit":0,"template"');
   await site.cluster.kubectl(["apply", "--filename=-"], { stdin: broken });

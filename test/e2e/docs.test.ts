@@ -9,6 +9,7 @@ import { until } from "../../tools/until.ts";
 import { ON_KIND, openSite, type Site } from "./site.ts";
 import { NAME_LABEL } from "../../src/api/names.ts";
 import { resources } from "../../src/kube/kinds.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
 const commands = userPages()
   .flatMap((page) => blocksOf(page))
@@ -124,11 +125,11 @@ const GIVEN: readonly (readonly [string, string])[] = [
   ],
   [
     "lockedcron migrate",
-    "for name in old-a old-b; do kubectl create cronjob $name --image=busybox:1.36 --schedule=@yearly >&2; done",
+    `for name in old-a old-b; do kubectl create cronjob $name --image=busybox:1.36 --schedule='${WAITING}' >&2; done`,
   ],
   [
     "annotate lcj b",
-    `kubectl create cronjob b --image=busybox:1.36 --schedule=@yearly --dry-run=client -o yaml | lockedcron convert -f - | kubectl create -f -
+    `kubectl create cronjob b --image=busybox:1.36 --schedule='${WAITING}' --dry-run=client -o yaml | lockedcron convert -f - | kubectl create -f -
     LOCKEDCRON_RUN_ID=$(lockedcron logs every-minute --follow | cut -d ' ' -f 2)`,
   ],
 ];

@@ -14,6 +14,7 @@ import { newLedger, type Run } from "../../src/domain/ledger/ledger.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
 import { until } from "../../tools/until.ts";
 import type { Rule } from "./audit.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
 export interface Right {
   /** In the namespaces that it serves, in its own, or on objects of the cluster. */
@@ -44,7 +45,6 @@ export function rulesFrom(rights: readonly Right[]): Rule[] {
 export const nameOf = ({ where, group, resource, verb }: Right): string =>
   `${where}: ${verb} ${group}/${resource}`;
 
-const FAR = "0 0 1 1 *";
 const GHOST = {
   process: "ghost/1",
   podName: "ghost-pod",
@@ -83,7 +83,7 @@ export async function makeWorld(
   client: KubeClient,
   { served, own }: { readonly served: string; readonly own: string },
 ): Promise<void> {
-  await client.create(resources.lockedCronJobs, lockedCronJob("new", served, FAR));
+  await client.create(resources.lockedCronJobs, lockedCronJob("new", served, WAITING));
   await makeTakeover(client, served);
   // What a deleted namesake has left.
   const metadata = { name: "busy", namespace: served };
@@ -92,7 +92,7 @@ export async function makeWorld(
   await client.create(resources.lockedCronJobs, lockedCronJob("busy", served, "@every 5s"));
   const haunted = await client.create(
     resources.lockedCronJobs,
-    lockedCronJob("haunted", served, FAR),
+    lockedCronJob("haunted", served, WAITING),
   );
   const tick = Date.parse("2026-01-01T00:00:00Z");
   const run: Run = {
@@ -124,7 +124,7 @@ export async function makeWorld(
 /** A reference, and the Takeover of a LockedCronJob that is gone. */
 async function makeTakeover(client: KubeClient, namespace: string): Promise<void> {
   const metadata = { name: "taken", namespace };
-  const { jobTemplate } = lockedCronJob("taken", namespace, FAR).spec;
+  const { jobTemplate } = lockedCronJob("taken", namespace, WAITING).spec;
   await client.create(resources.cronJobs, {
     metadata,
     spec: { schedule: "@every 5s", jobTemplate },
@@ -176,10 +176,10 @@ export async function makeHeld(client: KubeClient, namespace: string): Promise<v
   const held = { namespace, finalizers: [LAUNCH_FINALIZER] };
   const labels = { [NAME_LABEL]: "held" };
   const annotations = { [HOLD_ANNOTATION]: JSON.stringify({ by: "held", uid: "gone" }) };
-  const { jobTemplate } = lockedCronJob("held", namespace, FAR).spec;
+  const { jobTemplate } = lockedCronJob("held", namespace, WAITING).spec;
   await client.create(resources.cronJobs, {
     metadata: { name: "held", namespace, annotations },
-    spec: { schedule: FAR, jobTemplate },
+    spec: { schedule: WAITING, jobTemplate },
   } as never);
   await makeJob(client, { ...held, name: "held-1", labels }, { suspend: true });
   await client.create(resources.mutexes, {

@@ -12,6 +12,7 @@ import {
   twice,
   type Site,
 } from "./site.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
 const MINUTELY = { schedule: "* * * * *" };
 
@@ -19,7 +20,7 @@ const isRefused = (site: Site, name: string) =>
   until("the policy is in force", () => answerToController(site, name), Boolean);
 
 export async function policyRefusesOnlyThese(site: Site, neighbour: Site): Promise<void> {
-  await site.create(cronJob("guarded", { schedule: "0 0 1 1 *" }), reference("guarded"));
+  await site.create(cronJob("guarded", { schedule: WAITING }), reference("guarded"));
   expect(await isRefused(site, "guarded")).toContain("LockedCronJob guarded starts the runs");
   expect(await answerToController(site, "another")).toBe("");
   expect(await answerToController(neighbour, "guarded")).toBe("");
@@ -51,7 +52,7 @@ export async function resumedAfterCopy(site: Site): Promise<void> {
 
 /** Someone has applied the converted manifest beside the CronJob. */
 export async function twinWithoutMove(site: Site): Promise<void> {
-  const spec = { schedule: "0 0 1 1 *", jobTemplate: templateOf("app:1") };
+  const spec = { schedule: WAITING, jobTemplate: templateOf("app:1") };
   await site.create(cronJob("twin", spec), locked("twin", spec));
   expect(await site.says("twin", "Ready", "CronJobActive")).toContain("a time can run twice");
   await site.kubectl('patch cronjob twin -p {"spec":{"suspend":true}}');

@@ -45,8 +45,7 @@ export const templateOf = (image: string, job: object = BRIEF) => ({
 export const LASTING = { jobTemplate: templateOf("app:1", {}) };
 /** Its Jobs succeed at once, and stay. */
 export const SUCCEEDING = { jobTemplate: templateOf("app:1", { completions: 0 }) };
-/** Once a year, in a month that is half a year away. */
-export const NEVER = `0 0 1 ${((new Date().getUTCMonth() + 6) % 12) + 1} *`;
+export { WAITING as NEVER } from "../../tools/lab/minutes.ts";
 
 export const cronJob = (name: string, spec: object = {}) => ({
   apiVersion: "batch/v1",

@@ -6,8 +6,8 @@ import { openStream } from "../../tools/lab/stream.ts";
 import { lockedCronJobs, type Manifest } from "../../tools/lab/fixture.ts";
 import { workload } from "../e2e/site.ts";
 import { until } from "../../tools/until.ts";
+import { WAITING } from "../../tools/lab/minutes.ts";
 
-const NEVER = "0 0 29 2 *";
 const PERIODS = { each: 10, strict: 10, queue: 20, later: 20 };
 /** A Job that is gone cannot keep a second one of its name out. */
 const NO_HISTORY = { successfulJobsHistoryLimit: 0, failedJobsHistoryLimit: 0 };
@@ -62,10 +62,10 @@ export async function openScene(client: KubeClient, namespace: string) {
   await create("each", every(PERIODS.each), ALL_RUN);
   await create("strict", every(PERIODS.strict), { ...ALL_RUN, lock: { onQuorumLoss: "Wait" } });
   await create("queue", every(PERIODS.queue), { concurrencyPolicy: "Queue" }, true);
-  await create("holder", NEVER, mutex("db"), true);
-  await create("waiter", NEVER, mutex("db"));
-  await create("often", NEVER, { ...mutex("pay"), ...NO_HISTORY });
-  await create("rare", NEVER, mutex("pay"));
+  await create("holder", WAITING, mutex("db"), true);
+  await create("waiter", WAITING, mutex("db"));
+  await create("often", WAITING, { ...mutex("pay"), ...NO_HISTORY });
+  await create("rare", WAITING, mutex("pay"));
   await trigger("holder", "a");
   await reaches("holder", 0);
   await trigger("waiter", "a");

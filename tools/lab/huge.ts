@@ -3,6 +3,7 @@ import { LOCK_TERMS_ANNOTATION, NAME_LABEL } from "../../src/api/names.ts";
 import type { JobTemplate } from "../../src/api/types.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
+import { WAITING } from "./minutes.ts";
 
 /** One such character makes the whole text take two bytes for each in memory. */
 export const wideText = (length: number, n: number): string => `€${n}`.padEnd(length, "x");
@@ -18,7 +19,7 @@ export async function createHugeObjects(
   namespace: string,
   n: number,
 ): Promise<string[]> {
-  const [own, native, schedule] = [`own-${n}`, `native-${n}`, "0 0 29 2 *"];
+  const [own, native, schedule] = [`own-${n}`, `native-${n}`, WAITING];
   const annotations = {
     [LOCK_TERMS_ANNOTATION]: wideText(120_000, n),
     "lockedcron.io/x": wideText(120_000, n),

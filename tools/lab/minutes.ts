@@ -8,8 +8,11 @@ import { until } from "../until.ts";
 
 export const MINUTE = 60_000;
 
+/** The number of the month that is half a year away. */
+export const FAR_MONTH = ((new Date().getUTCMonth() + 6) % 12) + 1;
+
 /** The schedule of an object that waits for its first tick: it comes half a year from now. */
-export const WAITING = `0 0 1 ${((new Date().getUTCMonth() + 6) % 12) + 1} *`;
+export const WAITING = `0 0 1 ${FAR_MONTH} *`;
 
 /** A schedule of this minute, ms, which comes once a day. */
 export function scheduleOf(tick: number, timeZone = "UTC"): string {
