@@ -6,7 +6,7 @@ import type { JobTemplate } from "../../src/api/types.ts";
 import { rfc3339 } from "../../src/base/text.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
-import { describeInAll, itInAll} from "../harness/long.ts";
+import { describeInAll, itInAll } from "../harness/long.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import { LASTING, locked, openSite, SUCCEEDING } from "../takeover/site.ts";
 import { showsNoBackfill } from "../harness/backfills.ts";
@@ -29,8 +29,11 @@ const patch = (name: string, spec: object) =>
     { type: "merge", body: { spec } },
   );
 const setBackfill = (name: string, value: string | null) =>
-  site.client.patch(resources.lockedCronJobs, { namespace: site.namespace, name },
-    { type: "merge", body: { metadata: { annotations: { [BACKFILL_ANNOTATION]: value } } } });
+  site.client.patch(
+    resources.lockedCronJobs,
+    { namespace: site.namespace, name },
+    { type: "merge", body: { metadata: { annotations: { [BACKFILL_ANNOTATION]: value } } } },
+  );
 const failing = (name: string, fails: boolean) =>
   patch(name, {
     jobTemplate: { spec: { activeDeadlineSeconds: fails ? 1 : null, completions: fails ? 1 : 0 } },
@@ -84,10 +87,17 @@ describe.concurrent("billing by the calendar", () => {
   itInAll("a holiday moves a future time into the past, and it runs once", async () => {
     const tick = new Date(Date.now() - (Date.now() % DAY) + 3 * DAY);
     const date = (days: number) => rfc3339(Number(tick) + days * DAY).slice(0, 10);
-    const metadata = { namespace: site.system, name: "closed", labels: { [CALENDAR_LABEL]: "true" } };
-await site.client.create(resources.configMaps, { metadata });
+    const metadata = {
+      namespace: site.system,
+      name: "closed",
+      labels: { [CALENDAR_LABEL]: "true" },
+    };
+    await site.client.create(resources.configMaps, { metadata } as never);
     const close = (days: string) =>
-      site.client.patch(resources.configMaps, metadata, { type: "merge", body: { data: { days } } });
+      site.client.patch(resources.configMaps, metadata, {
+        type: "merge",
+        body: { data: { days } },
+      });
     const nextIs = (days: number) =>
       until("it has moved", async () =>
         (await site.get("moved")).status?.nextScheduleTime?.startsWith(date(days)),
@@ -152,7 +162,6 @@ await site.client.create(resources.configMaps, { metadata });
     expect(await outcomes("p-bill", 3)).toEqual(["Succeeded", "Missed", "Succeeded"]);
     expect(await outcomes("p-clean", 4)).toEqual(["Succeeded", "Succeeded", "Missed", "Succeeded"]);
   });
-
 });
 
 describeInAll("repairs of a pipeline, and times in a zone", () => {
@@ -272,24 +281,26 @@ describeOnCluster("admission", () => {
       site.create(locked("wrong", { ...QUEUE, ...spec, businessDays: {} })),
     ).rejects.toThrow(`spec.businessDays: Forbidden: ${text}`);
   });
-
 });
 
 describeInAll("with cancellations, edits, many runs and an older release", () => {
-  itOnCluster("a run that is deleted with its job is recorded in the new job, and in the one after it", async () => {
-    const load = { "d-load": { ...QUEUE, ...LASTING, schedule: "@manual" } };
-    await create({ ...load, "d-bill": { ...QUEUE, ...after("d-load", { waitSeconds: 0 }) } });
-    await ask("trigger", "d-load");
-    await until("it runs", async () => (await site.get("d-load")).status?.active?.length);
-    await site.real.kubectl("delete lcj d-load");
-    await until(
-      "its Job and its ledger are gone",
-      async () => !(await site.real.kubectl("get jobs,ledgers -o name")).includes("/d-load"),
-    );
-    await create(load);
-    expect(await outcomes("d-load", 1)).toEqual(["Stopped"]);
-    expect(await outcomes("d-bill", 1)).toEqual(["Missed"]);
-  });
+  itOnCluster(
+    "a run that is deleted with its job is recorded in the new job, and in the one after it",
+    async () => {
+      const load = { "d-load": { ...QUEUE, ...LASTING, schedule: "@manual" } };
+      await create({ ...load, "d-bill": { ...QUEUE, ...after("d-load", { waitSeconds: 0 }) } });
+      await ask("trigger", "d-load");
+      await until("it runs", async () => (await site.get("d-load")).status?.active?.length);
+      await site.real.kubectl("delete lcj d-load");
+      await until(
+        "its Job and its ledger are gone",
+        async () => !(await site.real.kubectl("get jobs,ledgers -o name")).includes("/d-load"),
+      );
+      await create(load);
+      expect(await outcomes("d-load", 1)).toEqual(["Stopped"]);
+      expect(await outcomes("d-bill", 1)).toEqual(["Missed"]);
+    },
+  );
 
   it("a follower records each time of a backfill that is cancelled before it", async () => {
     await create({
@@ -353,35 +364,38 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
     ).toContain(`--from ${hour(3)}`);
   });
 
-  itOnCluster("a month waits for each of its 744 hours, and a new replica finds them in the History", async () => {
-    const own = await openSite("billing-month");
-    const backfill = async (from: number, to: number) =>
-      expect(
-        await own.command("backfill", "hours", ...range(from, to), "--downstream"),
-      ).toMatchObject({ code: 0 });
-    try {
-      const first = await own.replica("a");
-      await create(
-        {
-          hours: { ...PAST, schedule: "@hourly", maxActiveRuns: 8 },
-          month: { ...PAST, schedule: "@monthly", ...after("hours", { require: "All" }) },
-        },
-        own,
-      );
-      await backfill(1, 743);
-      for (const count of [250, 500, 743]) await outcomes("hours", count, own);
-      expect(await outcomes("month", 1, own)).toEqual(["Missed"]);
-      await until("the status has the end", async () =>
-        [await own.get("hours"), await own.get("month")].every(showsNoBackfill),
-      );
-      await first.stop();
-      await own.replica("b");
-      await backfill(744, 744);
-      expect(await outcomes("month", 2, own)).toEqual(["Missed", "Succeeded"]);
-    } finally {
-      await own.close();
-    }
-  });
+  itOnCluster(
+    "a month waits for each of its 744 hours, and a new replica finds them in the History",
+    async () => {
+      const own = await openSite("billing-month");
+      const backfill = async (from: number, to: number) =>
+        expect(
+          await own.command("backfill", "hours", ...range(from, to), "--downstream"),
+        ).toMatchObject({ code: 0 });
+      try {
+        const first = await own.replica("a");
+        await create(
+          {
+            hours: { ...PAST, schedule: "@hourly", maxActiveRuns: 8 },
+            month: { ...PAST, schedule: "@monthly", ...after("hours", { require: "All" }) },
+          },
+          own,
+        );
+        await backfill(1, 743);
+        for (const count of [250, 500, 743]) await outcomes("hours", count, own);
+        expect(await outcomes("month", 1, own)).toEqual(["Missed"]);
+        await until("the status has the end", async () =>
+          [await own.get("hours"), await own.get("month")].every(showsNoBackfill),
+        );
+        await first.stop();
+        await own.replica("b");
+        await backfill(744, 744);
+        expect(await outcomes("month", 2, own)).toEqual(["Missed", "Succeeded"]);
+      } finally {
+        await own.close();
+      }
+    },
+  );
 
   itOnCluster("a replica of bd616cb6 starts no job with the new fields", async () => {
     const mixed = await openSite("billing-mixed");

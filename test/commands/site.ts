@@ -80,6 +80,6 @@ function useSimulation(site: CommandSite): void {
       Object.assign(site, { client, command, system }, readersOf(client, namespace));
       site.jobsOf = (name) => jobs.filter(({ owner }) => owner === name);
       return runTest();
-    }).finally(() => new Promise((done) => openLog("timeline")!.end(lines.join("\n"), done)));
+    }).finally(() => void openLog("timeline")?.end(lines.join("\n")));
   });
 }

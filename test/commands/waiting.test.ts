@@ -11,7 +11,7 @@ import { resources } from "../../src/kube/kinds.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { until } from "../../tools/until.ts";
 import { describeInAll, itInAll } from "../harness/long.ts";
-import { siteIn, itOnCluster} from "./site.ts";
+import { siteIn, itOnCluster } from "./site.ts";
 import { WAITING } from "../../tools/lab/minutes.ts";
 
 const namespace = "waiting";
@@ -51,21 +51,24 @@ const historyOf = async (name: string): Promise<Record<string, string>[]> =>
   JSON.parse((await command("history", name, "-o", "json")).out);
 
 describe.concurrent("no request is lost", () => {
-  test("twenty triggers at once start twenty runs, and leave no annotation of their own", async () => {
-    await create("twenty", {}, NO_POD);
-    const ids = Array.from({ length: 20 }, (_, i) => `t${i}`);
-    const results = await Promise.all(ids.map((id) => command("trigger", "twenty", "--id", id)));
-    expect(results.map(({ code }) => code)).toEqual(ids.map(() => 0));
-    const started = (await hasJobs("twenty", 20)).map(
-      ({ metadata }) => metadata.annotations?.[MANUAL_ANNOTATION],
-    );
-    expect(new Set(started)).toEqual(new Set(ids.map((id) => `trigger/${id}`)));
-    await until(
-      "the annotations are removed",
-      () => read("twenty"),
-      (object) => !JSON.stringify(object.metadata.annotations).includes(QUEUED_TRIGGER_PREFIX),
-    );
-  });
+  itInAll(
+    "twenty triggers at once start twenty runs, and leave no annotation of their own",
+    async () => {
+      await create("twenty", {}, NO_POD);
+      const ids = Array.from({ length: 20 }, (_, i) => `t${i}`);
+      const results = await Promise.all(ids.map((id) => command("trigger", "twenty", "--id", id)));
+      expect(results.map(({ code }) => code)).toEqual(ids.map(() => 0));
+      const started = (await hasJobs("twenty", 20)).map(
+        ({ metadata }) => metadata.annotations?.[MANUAL_ANNOTATION],
+      );
+      expect(new Set(started)).toEqual(new Set(ids.map((id) => `trigger/${id}`)));
+      await until(
+        "the annotations are removed",
+        () => read("twenty"),
+        (object) => !JSON.stringify(object.metadata.annotations).includes(QUEUED_TRIGGER_PREFIX),
+      );
+    },
+  );
 
   test("after --override, a trigger of kubectl waits and says why. If it is replaced, the history has it", async () => {
     await create("busy");
@@ -139,17 +142,20 @@ describeInAll("where two features meet", () => {
       expect(all.filter((tick) => tick <= times[2]!).toSorted((a, b) => a - b)).toEqual(times);
     });
 
-  itOnCluster("a manual Job whose name is too long for its pods does not block the schedule", async () => {
-    const name = "export".padEnd(52, "x");
-    await create(name, {}, { completionMode: "Indexed", completions: 2, parallelism: 2 });
-    await command("trigger", name);
-    const { job } = await waitOf(name, "CreateRefused");
-    await patch(name, { spec: { schedule: "* * * * *" } });
-    expect((await hasJobs(name, 1))[0]?.metadata.name).toMatch(/-\d+$/);
-    expect(await historyOf(name)).toMatchObject([
-      { outcome: "Missed", reason: "CreateRefused", job },
-    ]);
-  });
+  itOnCluster(
+    "a manual Job whose name is too long for its pods does not block the schedule",
+    async () => {
+      const name = "export".padEnd(52, "x");
+      await create(name, {}, { completionMode: "Indexed", completions: 2, parallelism: 2 });
+      await command("trigger", name);
+      const { job } = await waitOf(name, "CreateRefused");
+      await patch(name, { spec: { schedule: "* * * * *" } });
+      expect((await hasJobs(name, 1))[0]?.metadata.name).toMatch(/-\d+$/);
+      expect(await historyOf(name)).toMatchObject([
+        { outcome: "Missed", reason: "CreateRefused", job },
+      ]);
+    },
+  );
 
   test("the oldest waiter gets its two mutexes before younger ones get one of them", async () => {
     const needs = { holder: ["b"], older: ["a", "b"], younger: ["a"] };

@@ -10,6 +10,7 @@ import { variants } from "../../tools/ci/scope.ts";
 import { until } from "../../tools/until.ts";
 import { byApply, byHelm, jobsIn, kubectl, testSuspensions } from "./deploy-tools.ts";
 import { operatorIn } from "./operated.ts";
+import { describeInAll } from "../harness/long.ts";
 
 const OPERATED = "deploys";
 /** No operator works here, so the command must do all by itself. */
@@ -66,7 +67,7 @@ describe("without an operator", () => {
   });
 });
 
-describe.concurrent("with an operator", () => {
+describeInAll("with an operator", () => {
   const { inGit, isSuspended, read, warning } = jobsIn(site, OPERATED);
   const released = (name: string) =>
     until(`no person owns a field of ${name}`, async () => !hasFieldsToRelease(await read(name)));

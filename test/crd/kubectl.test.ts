@@ -18,6 +18,7 @@ import {
   refusals,
   type Manifest,
 } from "../../tools/lab/fixture.ts";
+import { describeInAll } from "../harness/long.ts";
 
 const NAMESPACE = "kubectl";
 let cluster: ControlPlaneCluster;
@@ -121,7 +122,7 @@ describe("kubectl", () => {
   });
 });
 
-describe("the same command for a CronJob and for a LockedCronJob", () => {
+describeInAll("the same command for a CronJob and for a LockedCronJob", () => {
   const IN = "--namespace=both-kinds";
   const KINDS = [
     { apiVersion: "batch/v1", kind: "CronJob" },

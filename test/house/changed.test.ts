@@ -54,7 +54,7 @@ it("tools/ci/subjects.ts has each file of the product, each long test, and no st
 it.each([
   [["test/commands/wait.test.ts"], ["simulated", "cluster"]],
   [
-    ["test/ui/grid.test.ts", "test/ui/grid.unit.test.ts"],
+    ["test/ui/views.test.ts", "test/ui/grid.unit.test.ts"],
     ["unit", "ui"],
   ],
   [

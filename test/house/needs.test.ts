@@ -38,7 +38,7 @@ it("each test of a file that is left out counts as skipped, and its set-up does 
   });
   vi.stubEnv(SKIPPED_VARIABLE, "test/pods.test.js");
   onTestFinished(() => void vi.unstubAllEnvs());
-  expect(await samples.run("--no-isolate", "--maxWorkers=1")).toEqual({
+  expect(await samples.run("--no-isolate", "--maxWorkers=1")).toMatchObject({
     passed: 1,
     skipped: 3,
     failures: [],

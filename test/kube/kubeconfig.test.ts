@@ -209,14 +209,14 @@ const ACCEPTED: [string, () => Form, Visit][] = [
   ],
 ];
 
-it.each(variants(ACCEPTED, ([name]) => /intermediate CA|impersonation|SOCKS|a login/.test(name)))(
+it.each(variants(ACCEPTED, ([name]) => /impersonation|a login/.test(name)))(
   "%s",
   async (_, form, seen) => {
     expect(await visitsOf(form())).toEqual([seen, seen]);
   },
 );
 
-it.each<[string, () => Promise<Form> | Form, RegExp]>([
+const REFUSED: [string, () => Promise<Form> | Form, RegExp][] = [
   [
     "a name that the certificate lacks",
     () => ({ cluster: { "tls-server-name": "192.0.2.8" } }),
@@ -245,15 +245,20 @@ it.each<[string, () => Promise<Form> | Form, RegExp]>([
     () => ({ plugin: { status: "", more: { interactiveMode: "Always" } } }),
     /terminal/,
   ],
-])("both refuse %s", async (_, form, message) => {
-  const env = await environmentOf(await form());
-  for (const [file, ...args] of [
-    [kubectl, "get", "--raw", "/api"],
-    [process.execPath, MAIN, "list"],
-  ]) {
-    await expect(promisify(execFile)(file!, args, { env })).rejects.toMatchObject({
-      stderr: expect.stringMatching(message),
-    });
-  }
-  expect(servers.take()).toEqual({});
-});
+];
+
+it.each(variants(REFUSED, ([name]) => name === "another CA"))(
+  "both refuse %s",
+  async (_, form, message) => {
+    const env = await environmentOf(await form());
+    for (const [file, ...args] of [
+      [kubectl, "get", "--raw", "/api"],
+      [process.execPath, MAIN, "list"],
+    ]) {
+      await expect(promisify(execFile)(file!, args, { env })).rejects.toMatchObject({
+        stderr: expect.stringMatching(message),
+      });
+    }
+    expect(servers.take()).toEqual({});
+  },
+);

@@ -22,6 +22,7 @@ import {
   kubeConfigOf,
   newNamespace,
 } from "./support.ts";
+import { itInAll } from "../harness/long.ts";
 
 let cluster: ControlPlaneCluster;
 let client: KubeClient;
@@ -335,49 +336,52 @@ subjects: [{ kind: User, name: ${user} }]
     await rm(dir, { recursive: true });
   });
 
-  it("a kind that is not there: says so, shows it once it is, and survives its end", async () => {
-    const group = `${namespace}.example.com`;
-    const things = resourceType(`${group}/v1`, "Thing", "things");
-    const define = (): Promise<KubeObject> =>
-      client.create(customResourceDefinitions, {
-        metadata: { name: `things.${group}` },
-        spec: {
-          group,
-          scope: "Namespaced",
-          names: { kind: "Thing", plural: "things" },
-          versions: [
-            {
-              name: "v1",
-              served: true,
-              storage: true,
-              schema: { openAPIV3Schema: { type: "object" } },
-            },
-          ],
-        },
-      } as KubeObject);
-    const create = (name: string): Promise<KubeObject> =>
-      until("the kind", () =>
-        client.create(things, { metadata: { name, namespace } }).catch(() => undefined),
+  itInAll(
+    "a kind that is not there: says so, shows it once it is, and survives its end",
+    async () => {
+      const group = `${namespace}.example.com`;
+      const things = resourceType(`${group}/v1`, "Thing", "things");
+      const define = (): Promise<KubeObject> =>
+        client.create(customResourceDefinitions, {
+          metadata: { name: `things.${group}` },
+          spec: {
+            group,
+            scope: "Namespaced",
+            names: { kind: "Thing", plural: "things" },
+            versions: [
+              {
+                name: "v1",
+                served: true,
+                storage: true,
+                schema: { openAPIV3Schema: { type: "object" } },
+              },
+            ],
+          },
+        } as KubeObject);
+      const create = (name: string): Promise<KubeObject> =>
+        until("the kind", () =>
+          client.create(things, { metadata: { name, namespace } }).catch(() => undefined),
+        );
+      await using it = reflect({ client, type: things });
+      await it.trouble("NotFound");
+      expect(it.reflector.health()).toMatchObject({ lastContact: -Infinity });
+      await define();
+      await create("one");
+      await it.told("+one");
+      await client.delete(customResourceDefinitions, { name: `things.${group}` });
+      await it.trouble("NotFound");
+      await until("the end of the kind", () =>
+        client.get(customResourceDefinitions, { name: `things.${group}` }).then(
+          () => false,
+          (error: unknown) => (error as KubeError).status === 404,
+        ),
       );
-    await using it = reflect({ client, type: things });
-    await it.trouble("NotFound");
-    expect(it.reflector.health()).toMatchObject({ lastContact: -Infinity });
-    await define();
-    await create("one");
-    await it.told("+one");
-    await client.delete(customResourceDefinitions, { name: `things.${group}` });
-    await it.trouble("NotFound");
-    await until("the end of the kind", () =>
-      client.get(customResourceDefinitions, { name: `things.${group}` }).then(
-        () => false,
-        (error: unknown) => (error as KubeError).status === 404,
-      ),
-    );
-    await define();
-    await create("two");
-    await it.told("+two");
-    // The server may end the watch before it tells of this; then the next list does.
-    await it.told("-one");
-    await client.delete(customResourceDefinitions, { name: `things.${group}` });
-  });
+      await define();
+      await create("two");
+      await it.told("+two");
+      // The server may end the watch before it tells of this; then the next list does.
+      await it.told("-one");
+      await client.delete(customResourceDefinitions, { name: `things.${group}` });
+    },
+  );
 });

@@ -14,15 +14,18 @@ import {
   passUntil,
   TIMEOUT_MS,
 } from "./fixture.ts";
+import { variants } from "../../tools/ci/scope.ts";
 
 /**
  * All 2^5 subsets of nodes that are, in turn: taken by somebody else, dead, hung (asked, and nothing is executed), and
  * lossy (executed, and the answer is lost). What must come out is known from the number of good nodes alone.
  */
 const bed = redisBed(5);
-const SUBSETS = Array.from({ length: 32 }, (_, mask) =>
+const ALL_SUBSETS = Array.from({ length: 32 }, (_, mask) =>
   [0, 1, 2, 3, 4].filter((i) => (mask >> i) % 2 === 1),
 );
+/** `make test` has one of each size. */
+const SUBSETS = variants(ALL_SUBSETS, (_, mask) => [0, 4, 17, 14, 27, 31].includes(mask));
 const THIEF = "somebody else";
 
 /** A lock with proxies of its own, so that the cases of this file can run side by side. */
@@ -138,7 +141,7 @@ const result = <T>(nodes: readonly number[], bad: Bad, { time }: Way, call: Prom
 const ours = (values: readonly unknown[], value: string) =>
   values.filter((v) => v === value).length;
 
-describe.concurrent.each(KINDS)("for all 32 subsets of nodes that are $name", ({ harm, bad }) => {
+describe.concurrent.each(KINDS)("for the subsets of nodes that are $name", ({ harm, bad }) => {
   it("acquire", async () => {
     await using way = await openWay();
     for (const nodes of SUBSETS) {

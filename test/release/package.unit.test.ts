@@ -19,6 +19,7 @@ import about from "../../package.json" with { type: "json" };
 import { addressesOf } from "../../tools/package/addresses.ts";
 import { makeHeadlampPackage } from "../../tools/package/headlamp.ts";
 import { makePackage, type Package } from "../../tools/package/package.ts";
+import { itInAll } from "../harness/long.ts";
 
 const run = promisify(execFile);
 const NEXT = ["next", "--schedule=0 9 * * *", "--after=2026-11-30T00:00:00Z", "--count=1"];
@@ -104,7 +105,7 @@ describe("the archive", () => {
     expect(checked).toEqual({ stdout: "", stderr: "" });
   });
 
-  it("runs by npx", async () => {
+  itInAll("runs by npx", async () => {
     const npx = ["--offline", "--yes", "--package", made.archive, "lockedcron"];
     expect(await inEmptyFolder("npx", ...npx, ...NEXT)).toBe(ANSWER);
   });

@@ -30,6 +30,7 @@ import {
   type Place,
 } from "./scene.ts";
 import { backUp, restore, typeOf, VELERO_ORDER, type Backup, type Kind } from "./velero.ts";
+import { describeInAll } from "../harness/long.ts";
 
 const world = useWorld();
 const places: Place[] = [];
@@ -117,10 +118,15 @@ async function expectContinued({ client, namespace }: Place, name: string, backu
   expect(runs.slice(0, before.length)).toEqual(before);
 }
 
-test.concurrent.each([
-  ["that the replica has seen", "seen", () => home],
-  ["in a new cluster", "moved", () => elsewhere],
-])("a full restore %s keeps the pause, the history and the active run", async (_, name, target) => {
+test.concurrent.each(
+  variants(
+    [
+      ["that the replica has seen", "seen", () => home],
+      ["in a new cluster", "moved", () => elsewhere],
+    ] as const,
+    ([, name]) => name === "moved",
+  ),
+)("a full restore %s keeps the pause, the history and the active run", async (_, name, target) => {
   const [to, paused, long] = [target(), `${name}-paused`, `${name}-long`];
   await Promise.all([startBilling(home, name), startPaused(home, paused), startLong(home, long)]);
   const { backup, gap } = await lose(home, [name, paused, long]);
@@ -146,103 +152,107 @@ test.concurrent.each([
   await Promise.all([name, paused, long].map((one) => to.remove(one)));
 });
 
-test.concurrent("Redis alone remembers the runs after the backup, and a pause without its Ledger", async () => {
-  const place = await openPlace();
-  const replica = await place.replica("a");
-  await Promise.all([startBilling(place, "billing"), startPaused(place, "paused")]);
-  const { backup, gap } = await lose(place, ["billing", "paused"]);
-  const prefix = `${await lockPrefix(place.client)}:mark`;
-  await until("each node knows of both deletions", async () => {
-    const keys = ["billing", "paused"].map((name) => `${prefix}:${place.key(name)}`);
-    const marks = await Promise.all(world().redis.map((node) => node.command("MGET", ...keys)));
-    return marks.flat().every((mark) => String(mark).includes("endedAt"));
+describeInAll("with parts that are missing, late or corrupt", () => {
+  test.concurrent("Redis alone remembers the runs after the backup, and a pause without its Ledger", async () => {
+    const place = await openPlace();
+    const replica = await place.replica("a");
+    await Promise.all([startBilling(place, "billing"), startPaused(place, "paused")]);
+    const { backup, gap } = await lose(place, ["billing", "paused"]);
+    const prefix = `${await lockPrefix(place.client)}:mark`;
+    await until("each node knows of both deletions", async () => {
+      const keys = ["billing", "paused"].map((name) => `${prefix}:${place.key(name)}`);
+      const marks = await Promise.all(world().redis.map((node) => node.command("MGET", ...keys)));
+      return marks.flat().every((mark) => String(mark).includes("endedAt"));
+    });
+    await replica.stop();
+    const ledgers = backup.ledgers.filter(({ metadata }) => metadata.name === "billing");
+    await bringBack(place, { ...backup, ledgers });
+    await place.replica("b");
+
+    await conditionWith(place, "paused", ConditionType.Ready, Reason.PausedAfterFailures);
+    await expectOnce("billing", place);
+    expect(jobsOf("billing", place).map(({ tick }) => tick)).toContain(gap);
+    expect(jobsOf("paused", place)).toHaveLength(1);
+    await place.remove("billing");
   });
-  await replica.stop();
-  const ledgers = backup.ledgers.filter(({ metadata }) => metadata.name === "billing");
-  await bringBack(place, { ...backup, ledgers });
-  await place.replica("b");
 
-  await conditionWith(place, "paused", ConditionType.Ready, Reason.PausedAfterFailures);
-  await expectOnce("billing", place);
-  expect(jobsOf("billing", place).map(({ tick }) => tick)).toContain(gap);
-  expect(jobsOf("paused", place)).toHaveLength(1);
-  await place.remove("billing");
-});
+  const PARTS_FIRST = [
+    ["before its Jobs", "jobless", ["histories", "ledgers", "lockedCronJobs"], () => elsewhere],
+    ["before its Ledger", "early", ["histories", "lockedCronJobs"], () => home],
+    ["after all else", "late", ["mutexes", "ledgers", "jobs", "histories"], () => elsewhere],
+  ] as const;
 
-const PARTS_FIRST = [
-  ["before its Jobs", "jobless", ["histories", "ledgers", "lockedCronJobs"], () => elsewhere],
-  ["before its Ledger", "early", ["histories", "lockedCronJobs"], () => home],
-  ["after all else", "late", ["mutexes", "ledgers", "jobs", "histories"], () => elsewhere],
-] as const;
+  test.concurrent.each(PARTS_FIRST)(
+    "a LockedCronJob that comes long %s repeats nothing",
+    async (_, name, first, target) => {
+      const to = target();
+      await startBilling(home, name);
+      const { backup } = await lose(home, [name]);
+      await bringBack(to, backup, first);
+      await (name === "late" ? passTime() : nextRun(to, name));
+      const rest = VELERO_ORDER.filter((kind) => !first.some((one) => one === kind));
+      await bringBack(to, backup, rest);
+      await expectOnce(name, home, to);
+      await expectContinued(to, name, backup);
+      expect(to.seen.ledger(name)?.restore).toBeDefined();
+      await to.remove(name);
+    },
+  );
 
-test.concurrent.each(variants(PARTS_FIRST, ([, name]) => name === "late"))(
-  "a LockedCronJob that comes long %s repeats nothing",
-  async (_, name, first, target) => {
-    const to = target();
+  const WITHOUT_LEDGER = [
+    ["lacks the Ledger", "partial", "was not restored", undefined],
+    ["has a corrupt Ledger", "corrupt", "cannot be read", '{"version":'],
+  ] as const;
+
+  test.concurrent.each(WITHOUT_LEDGER)(
+    "a backup that %s repeats nothing, and a condition names it",
+    async (_, name, why, contents) => {
+      await startBilling(home, name);
+      const { backup } = await lose(home, [name]);
+      // A backup that is taken during a launch has the finalizer.
+      const damaged = backup.ledgers.map(({ metadata, spec }) => ({
+        metadata: { ...metadata, finalizers: [LAUNCH_FINALIZER] },
+        spec: { ...spec, contents },
+      }));
+      await bringBack(elsewhere, { ...backup, ledgers: contents === undefined ? [] : damaged });
+
+      const { Restored } = ConditionType;
+      const { message } = await conditionWith(elsewhere, name, Restored, Reason.BackupIncomplete);
+      expect(message).toContain(`Ledger ${elsewhere.namespace}/${name}`);
+      expect(message).toContain(why);
+      expect(message).toContain("lockedcron backfill");
+      await nextRun(elsewhere, name);
+      const [before, after] = [jobsOf(name, home), jobsOf(name, elsewhere)];
+      expect(after.filter(({ manual }) => manual !== undefined)).toEqual([]);
+      for (const field of ["tick", "token"] as const) {
+        const values = (jobs: typeof before): number[] => jobs.map((job) => job[field]);
+        expect(Math.min(...values(after))).toBeGreaterThan(Math.max(...values(before)));
+      }
+      const { client, namespace } = elsewhere;
+      const { metadata } = await client.get(resources.ledgers, { namespace, name });
+      expect(metadata.annotations?.[ORIGINAL_ANNOTATION]).toBe(contents);
+      await elsewhere.remove(name);
+    },
+  );
+
+  test.concurrent("a corrupt History is kept, and a condition names it", async () => {
+    const { client, namespace } = home;
+    const name = "unreadable";
     await startBilling(home, name);
     const { backup } = await lose(home, [name]);
-    await bringBack(to, backup, first);
-    await (name === "late" ? passTime() : nextRun(to, name));
-    const rest = VELERO_ORDER.filter((kind) => !first.some((one) => one === kind));
-    await bringBack(to, backup, rest);
-    await expectOnce(name, home, to);
-    await expectContinued(to, name, backup);
-    expect(to.seen.ledger(name)?.restore).toBeDefined();
-    await to.remove(name);
-  },
-);
-
-const WITHOUT_LEDGER = [
-  ["lacks the Ledger", "partial", "was not restored", undefined],
-  ["has a corrupt Ledger", "corrupt", "cannot be read", '{"version":'],
-] as const;
-
-test.concurrent.each(variants(WITHOUT_LEDGER, ([, name]) => name === "partial"))(
-  "a backup that %s repeats nothing, and a condition names it",
-  async (_, name, why, contents) => {
-    await startBilling(home, name);
-    const { backup } = await lose(home, [name]);
-    // A backup that is taken during a launch has the finalizer.
-    const damaged = backup.ledgers.map(({ metadata, spec }) => ({
-      metadata: { ...metadata, finalizers: [LAUNCH_FINALIZER] },
-      spec: { ...spec, contents },
-    }));
-    await bringBack(elsewhere, { ...backup, ledgers: contents === undefined ? [] : damaged });
+    const histories = backup.histories.map((one) => ({ ...one, spec: { runs: "%" } }));
+    await bringBack(home, { ...backup, histories });
 
     const { Restored } = ConditionType;
-    const { message } = await conditionWith(elsewhere, name, Restored, Reason.BackupIncomplete);
-    expect(message).toContain(`Ledger ${elsewhere.namespace}/${name}`);
-    expect(message).toContain(why);
-    expect(message).toContain("lockedcron backfill");
-    await nextRun(elsewhere, name);
-    const [before, after] = [jobsOf(name, home), jobsOf(name, elsewhere)];
-    expect(after.filter(({ manual }) => manual !== undefined)).toEqual([]);
-    for (const field of ["tick", "token"] as const) {
-      const values = (jobs: typeof before): number[] => jobs.map((job) => job[field]);
-      expect(Math.min(...values(after))).toBeGreaterThan(Math.max(...values(before)));
-    }
-    const { client, namespace } = elsewhere;
-    const { metadata } = await client.get(resources.ledgers, { namespace, name });
-    expect(metadata.annotations?.[ORIGINAL_ANNOTATION]).toBe(contents);
-    await elsewhere.remove(name);
-  },
-);
-
-test.concurrent("a corrupt History is kept, and a condition names it", async () => {
-  const { client, namespace } = home;
-  const name = "unreadable";
-  await startBilling(home, name);
-  const { backup } = await lose(home, [name]);
-  const histories = backup.histories.map((one) => ({ ...one, spec: { runs: "%" } }));
-  await bringBack(home, { ...backup, histories });
-
-  const { Restored } = ConditionType;
-  const { message } = await conditionWith(home, name, Restored, Reason.BackupIncomplete);
-  expect(message).toContain(`History ${namespace}/${name} cannot be read`);
-  expect(message).toContain(`delete histories.lockedcron.io ${name}`);
-  await expectOnce(name, home);
-  expect((await client.get(resources.histories, { namespace, name })).spec).toEqual({ runs: "%" });
-  await home.remove(name);
+    const { message } = await conditionWith(home, name, Restored, Reason.BackupIncomplete);
+    expect(message).toContain(`History ${namespace}/${name} cannot be read`);
+    expect(message).toContain(`delete histories.lockedcron.io ${name}`);
+    await expectOnce(name, home);
+    expect((await client.get(resources.histories, { namespace, name })).spec).toEqual({
+      runs: "%",
+    });
+    await home.remove(name);
+  });
 });
 
 test.concurrent("with the rights of release d0ec88d, a replica is ready, runs requests once, and does not complain", async () => {

@@ -81,7 +81,9 @@ export function monthEnd(scene: () => Scene): void {
         ["apply", "-f", "-"],
         example("bank-holidays.yaml").replace("lockedcron-system", NAMESPACE),
       );
-      await kubectl(["apply", "-f", "-"], example("billing.yaml"));
+      // No month comes due by itself, whichever day it is.
+      const past = "  notAfter: 2025-12-31T00:00:00Z\n$&";
+      await kubectl(["apply", "-f", "-"], example("billing.yaml").replace("  businessDays:", past));
 
       await backfill("2025-11-01");
       await outcomes("book", 1);

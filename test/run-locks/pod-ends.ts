@@ -1,4 +1,4 @@
-/** The ways in which a pod can end. pod-ends.test.ts plays them on real nodes, and test/simulation/pod-ends.unit.test.ts on simulated ones. */
+/** The ways in which a pod can end. pod-ends.test.ts plays them on real nodes, and test/simulation/pod-ends.sim.test.ts on simulated ones. */
 import type { Job, Pod } from "../../src/api/types.ts";
 import { containersOf } from "../../src/domain/job/pods.ts";
 

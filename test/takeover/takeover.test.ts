@@ -18,9 +18,10 @@ const VALUES = {
   outage: NO_POLICY,
   rightless: { rbac: { takeover: false } },
 };
-const QUICK_SITES = ["guarded", "labelled"];
-const ON_GUARDED = { ...EDITS, ...OWNERSHIP };
-const LABEL = "one label takes over a namespace, and gives it back";
+const QUICK_SITES = ["guarded"];
+const ON_GUARDED = variants(Object.entries({ ...EDITS, ...OWNERSHIP }), ([name]) =>
+  /^(kubectl set image|a deletion gives|a run belongs)/.test(name),
+);
 type Sites = Record<keyof typeof VALUES, Site>;
 const sites = {} as Sites;
 
@@ -35,11 +36,12 @@ const ALL_CASES: Record<string, (on: Sites) => Promise<unknown>> = {
     guards.policyRefusesOnlyThese(on.guarded, on.neighbour),
   "a CronJob that is resumed after a copy starts nothing": (on) =>
     guards.resumedAfterCopy(on.guarded),
+  "one label takes over a namespace, and gives it back": (on) => lifeOfLabel(on.labelled),
   "a twin shows without a move": (on) => guards.twinWithoutMove(on.neighbour),
   "an outage without the policy repeats no time": (on) => guards.outageWithoutPolicy(on.outage),
   "missing rights show, and stop only the reference": (on) => guards.withoutRights(on.rightless),
 };
-/** They wait for whole minutes, or need further sites. `make test` has the edits, and the policy in test/e2e/core.test.ts. */
+/** They wait for whole minutes, or need further sites. `make test` has the policy in test/e2e/core.test.ts. */
 const CASES = IS_QUICK ? [] : Object.entries(ALL_CASES);
 const results = new Map<string, Promise<unknown>>();
 
@@ -53,8 +55,7 @@ beforeAll(async () => {
   await Promise.all([guarded.replica("a"), guarded.replica("b")]);
   if (!IS_QUICK) await Promise.all([bare.replica("a"), neighbour.replica("a")]);
   for (const [name, play] of CASES) results.set(name, play(sites));
-  for (const [name, play] of Object.entries(ON_GUARDED)) results.set(name, play(guarded));
-  results.set(LABEL, lifeOfLabel(sites.labelled));
+  for (const [name, play] of ON_GUARDED) results.set(name, play(guarded));
   // Each test awaits its result. Until then, a failure must not end the process.
   void Promise.allSettled(results.values());
 });
@@ -63,9 +64,6 @@ afterAll(async () => {
   await Promise.all(Object.values(sites).map((site) => site.close()));
 });
 
-test.each([...Object.keys(ON_GUARDED), LABEL, ...CASES.map(([name]) => name)])(
-  "%s",
-  async (name) => {
-    await expect(results.get(name)).resolves.toBeUndefined();
-  },
-);
+test.each([...ON_GUARDED, ...CASES].map(([name]) => name))("%s", async (name) => {
+  await expect(results.get(name)).resolves.toBeUndefined();
+});

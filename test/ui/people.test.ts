@@ -13,6 +13,7 @@ import { copyOf } from "./kubeconfigs.ts";
 import { startKubelet } from "./kubelet.ts";
 import { excessOf, pagesWith, PHONE } from "./pages.ts";
 import { objectOfSample } from "../../tools/samples/jobs.ts";
+import { itInAll } from "../harness/long.ts";
 
 const SPACE = "ui-people";
 const KEY = { namespace: SPACE, name: "report" };
@@ -144,7 +145,7 @@ it("shows the namespace of the context to a person who may only view that, and o
   await page.getByText(`namespace ${SPACE}, you may not see the others`).waitFor();
 });
 
-it("shows what the status tells to a person who may read nothing else", async () => {
+itInAll("shows what the status tells to a person who may read nothing else", async () => {
   pages.allow(/status of 403/);
   const rights = ["--verb=get,list,watch", "--resource=lockedcronjobs.lockedcron.io"];
   await cluster.kubectl(["create", "role", "only-jobs", ...rights, `--namespace=${SPACE}`]);
@@ -156,7 +157,7 @@ it("shows what the status tells to a person who may read nothing else", async ()
   expect(await runs.count()).toBeGreaterThan(1);
 });
 
-it("says what to ask for to a person who may see nothing", async () => {
+itInAll("says what to ask for to a person who may see nothing", async () => {
   pages.allow(/status of 403/);
   await using ui = await startAs("ui-stranger", []);
   await using page = await pages.open("/", {}, ui);

@@ -5,6 +5,7 @@ import { until } from "../../tools/until.ts";
 import { operatorIn } from "../crd/operated.ts";
 import { barriersOf, DESKTOP, excessOf, pagesWith, PHONE } from "./pages.ts";
 import { createSamples, pastRuns, samplesIn } from "../../tools/samples/jobs.ts";
+import { variants } from "../../tools/ci/scope.ts";
 
 const SPACE = "ui-views";
 
@@ -37,7 +38,7 @@ beforeAll(async () => {
   page = await pages.open();
 });
 
-describe.each(VIEWS)("%s", (address, heading) => {
+describe.each(variants(VIEWS, (_, index) => index < 5))("%s", (address, heading) => {
   it("has one heading, a title, and nothing that keeps people out", async () => {
     await page.goto(`${new URL(pages.ui.address).origin}/#${address}`);
     await page.getByRole("heading", { level: 1, name: heading }).waitFor();

@@ -146,7 +146,11 @@ export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] 
 
   const isMeant = (file: string): boolean => only?.includes(file) ?? true;
   /** No stage if none of its files is meant. */
-  const tests = (name: string, project = name, isOwn = (_: string) => true): Stage[] => {
+  const tests = (
+    name: string,
+    project = name,
+    isOwn: (file: string) => boolean = () => true,
+  ): Stage[] => {
     const files = filesOf(project).filter(isOwn).filter(isMeant);
     return files.length === 0 ? [] : [vitest(name, project, files)];
   };

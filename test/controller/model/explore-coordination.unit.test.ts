@@ -5,7 +5,9 @@ import { ofCoordination } from "./scenarios.ts";
 testExplorations(ofCoordination, [
   "slots",
   "slotsAlone",
+  "oneSlotAlone",
   "retry",
+  "retryRestored",
   "retryNextTick",
   "retryLedgerDeleted",
   "retryDeclared",

@@ -3,6 +3,8 @@ import { testExplorations } from "./explorations.ts";
 import { ofOne } from "./scenarios.ts";
 
 testExplorations(ofOne, [
+  "nextTickAlone",
+  "mutexAlone",
   "nextTickAllowed",
   "overtakenAlone",
   "replacedAlone",
