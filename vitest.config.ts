@@ -93,7 +93,7 @@ export default defineConfig({
           exclude: NO_UNIT,
           isolate: false,
           // They wait for the next tick, mostly.
-          maxWorkers: 3,
+          maxWorkers: 4,
         },
       },
       {

@@ -48,7 +48,7 @@ describe.concurrent("concurrencyPolicy", () => {
     },
   );
 
-  it("Queue launches every tick that has waited, in order", async () => {
+  itInAll("Queue launches every tick that has waited, in order", async () => {
     const lab = common();
     await lab.create("queue", {
       concurrencyPolicy: "Queue",

@@ -1,6 +1,6 @@
 /** Runs that people ask for, with the real Job controller. */
 import { describe, expect, it } from "vitest";
-import { itInAll } from "../harness/long.ts";
+import { itInAll, describeInAll } from "../harness/long.ts";
 import {
   BACKFILL_ANNOTATION,
   INSTANTIATE_ANNOTATION,
@@ -117,7 +117,7 @@ describe.concurrent("a trigger", () => {
   });
 });
 
-describe.concurrent("pauseAfterFailures", () => {
+describeInAll("pauseAfterFailures", () => {
   it("stops the schedule, until a person resumes it or a manual run succeeds", async () => {
     const lab = common();
     await lab.create("failing", { pauseAfterFailures: 2, job: { activeDeadlineSeconds: 1 } });
@@ -158,7 +158,7 @@ describe.concurrent("pauseAfterFailures", () => {
   });
 });
 
-describe.concurrent("a backfill", () => {
+describeInAll("a backfill", () => {
   it("runs each tick of its range again, once, in order, one after the other", async () => {
     const lab = common();
     await lab.create("again", { schedule: "0 * * * *" });

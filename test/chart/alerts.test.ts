@@ -4,6 +4,7 @@ import path from "node:path";
 import { expect, test } from "vitest";
 import { PLAIN_RULES } from "../telemetry/queries.ts";
 import { complaintOf, type Case, type Series } from "./promtool.ts";
+import { variants } from "../../tools/ci/scope.ts";
 
 const STATE_RULES = readFileSync(
   path.resolve(import.meta.dirname, "../../deploy/kube-state-metrics/rules.yaml"),
@@ -42,7 +43,7 @@ const SLOW = {
 };
 const OVERDUE = JOB("success_overdue_timestamp_seconds");
 
-const ROWS: Row[] = [
+const ALL_ROWS: Row[] = [
   ["nothing is wrong", { ...FINE, [LOST]: "1x60" }, 30, []],
   ["the first lock was lost", { ...RUNNING, [LOST]: "_x9 1x50" }, 10, ["LockedCronLocksLost"]],
   [
@@ -375,6 +376,8 @@ const ROWS: Row[] = [
     ["LockedCronJobClockChange", "LockedCronJobFails", "LockedCronJobNotReady"],
   ],
 ];
+
+const ROWS = variants(ALL_ROWS, (_, index) => index % 6 === 0);
 
 function caseOf([, series, minute, firing]: Row): Case {
   const exp_samples = firing.map((name) => ({ labels: `{alertname="${name}"}`, value: 1 }));

@@ -18,6 +18,7 @@ import {
 } from "../../tools/chart/helm.ts";
 import { MATRIX, REFUSED } from "./matrix.ts";
 import { STATIC_MANIFEST, staticManifest } from "../../tools/chart/static.ts";
+import { itInAll } from "../harness/long.ts";
 
 interface Manifest {
   readonly kind: string;
@@ -99,7 +100,7 @@ describe.each(variants(HELMS, (name) => name === "helm"))("%s", (name) => {
     expect(said).toContain("1 chart(s) linted, 0 chart(s) failed");
   });
 
-  it.each(variants(REFUSED, (_, index) => index % 4 === 0))(
+  it.each(variants(REFUSED, (_, index) => index % 8 === 0))(
     "refuses %s and says what to write",
     async (_, values, says) => {
       await expect(render(helms[name], values)).rejects.toThrow(says);
@@ -112,7 +113,7 @@ describe.each(variants(HELMS, (name) => name === "helm"))("%s", (name) => {
   });
 });
 
-const SETS = variants(Object.keys(MATRIX), (what) => /^defaults|Sentinel,|^everything/.test(what));
+const SETS = variants(Object.keys(MATRIX), (what) => /Sentinel,|^everything/.test(what));
 
 describe.each(SETS)("with values for: %s", (what) => {
   // The CRD is by far the largest object, and the same with all values.
@@ -430,7 +431,7 @@ describe("deploy/install", () => {
     expect(readFileSync(STATIC_MANIFEST, "utf8") === want, "stale: run make manifests").toBe(true);
   });
 
-  it("is accepted by kubectl alone", async () => {
+  itInAll("is accepted by kubectl alone", async () => {
     const folder = `${STATIC_MANIFEST}/..`;
     const said = await cluster.kubectl(["apply", "--dry-run=server", "--kustomize", folder]);
     expect(said).toContain("deployment.apps/lockedcron created (server dry run)");

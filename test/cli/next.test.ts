@@ -316,8 +316,10 @@ describe("the start of lockedcron next", () => {
       if (seen.has(file)) return;
       seen.add(file);
       const source = readFileSync(file, "utf8");
-      // Static imports only: run.ts loads a command when it is called.
-      for (const [, name = ""] of source.matchAll(/^(?:import|export)\b[^;]*?from "([^"]+)";/gms)) {
+      // Static imports only: run.ts loads a command when it is called, and Node drops `import type`.
+      for (const [, name = ""] of source.matchAll(
+        /^(?:import|export)\b(?! type )[^;]*?from "([^"]+)";/gms,
+      )) {
         if (name.startsWith(".")) visit(resolve(dirname(file), name));
         else packages.add(name);
       }

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { resources } from "../../src/kube/kinds.ts";
 import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
-import { describeInAll, itInAll} from "../harness/long.ts";
+import { describeInAll, itInAll } from "../harness/long.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import {
   cronJob,
@@ -47,46 +47,54 @@ const outcomes = async (name: string): Promise<string[]> =>
   );
 
 describe.concurrent("jobs that work together", () => {
-  itInAll("a follower names the job that has failed, and starts when a try has repaired it", async () => {
-    const retry = { limit: 100, delaySeconds: 1, maxDelaySeconds: 1 };
-    await site.create(
-      locked("import", { ...MANUAL, ...FAILING }),
-      locked("report", { ...after("import"), ...SUCCEEDING }),
-    );
-    await site.says("report", "Ready", "OnRequest");
-    await site.command("trigger", "import");
-    expect(await waits("report", "UpstreamFailed")).toMatchObject({ on: { name: "import" } });
-    expect(site.jobsOf("report")).toEqual([]);
+  itInAll(
+    "a follower names the job that has failed, and starts when a try has repaired it",
+    async () => {
+      const retry = { limit: 100, delaySeconds: 1, maxDelaySeconds: 1 };
+      await site.create(
+        locked("import", { ...MANUAL, ...FAILING }),
+        locked("report", { ...after("import"), ...SUCCEEDING }),
+      );
+      await site.says("report", "Ready", "OnRequest");
+      await site.command("trigger", "import");
+      expect(await waits("report", "UpstreamFailed")).toMatchObject({ on: { name: "import" } });
+      expect(site.jobsOf("report")).toEqual([]);
 
-    await patch("import", { retry });
-    await site.command("trigger", "import");
-    await jobs("import", 3);
-    const jobTemplate = { spec: { activeDeadlineSeconds: null, completions: 0 } };
-    await patch("import", { jobTemplate });
-    await until("the report has run", async () => (await outcomes("report")).includes("Succeeded"));
-    expect(site.jobsOf("report")).toHaveLength(1);
-  });
+      await patch("import", { retry });
+      await site.command("trigger", "import");
+      await jobs("import", 3);
+      const jobTemplate = { spec: { activeDeadlineSeconds: null, completions: 0 } };
+      await patch("import", { jobTemplate });
+      await until("the report has run", async () =>
+        (await outcomes("report")).includes("Succeeded"),
+      );
+      expect(site.jobsOf("report")).toHaveLength(1);
+    },
+  );
 
-  itOnCluster("slots are given in the order of the claims, and the commands say who is next", async () => {
-    const names = ["one", "two", "three", "four"];
-    await site.create(
-      ...names.map((name) => locked(name, { ...MANUAL, ...slots("db", 2), ...LASTING })),
-    );
-    for (const name of names) {
-      await site.command("trigger", name);
-      await (names.indexOf(name) < 2 ? jobs(name, 1) : waits(name, "MutexBusy"));
-    }
-    const { out } = await call(
-      ["locks", `--kubeconfig=${site.real.kubeconfig}`, `--watch-namespaces=${site.namespace}`],
-      "",
-      Date.now,
-    );
-    expect(out).toMatch(/db +holds slot \d +(one|two)-[^]*next +three-[^]*place 2 +four-/);
-    expect((await site.command("status", "four")).out).toMatch(/Slots[^]*next .*three-/);
-    await site.command("stop", "one");
-    await jobs("three", 1);
-    expect(site.jobsOf("four")).toEqual([]);
-  });
+  itOnCluster(
+    "slots are given in the order of the claims, and the commands say who is next",
+    async () => {
+      const names = ["one", "two", "three", "four"];
+      await site.create(
+        ...names.map((name) => locked(name, { ...MANUAL, ...slots("db", 2), ...LASTING })),
+      );
+      for (const name of names) {
+        await site.command("trigger", name);
+        await (names.indexOf(name) < 2 ? jobs(name, 1) : waits(name, "MutexBusy"));
+      }
+      const { out } = await call(
+        ["locks", `--kubeconfig=${site.real.kubeconfig}`, `--watch-namespaces=${site.namespace}`],
+        "",
+        Date.now,
+      );
+      expect(out).toMatch(/db +holds slot \d +(one|two)-[^]*next +three-[^]*place 2 +four-/);
+      expect((await site.command("status", "four")).out).toMatch(/Slots[^]*next .*three-/);
+      await site.command("stop", "one");
+      await jobs("three", 1);
+      expect(site.jobsOf("four")).toEqual([]);
+    },
+  );
 
   itInAll("a cycle, an unknown name and a disagreement on slots show in conditions", async () => {
     await site.create(
@@ -102,7 +110,6 @@ describe.concurrent("jobs that work together", () => {
     await site.create(locked("nobody", { ...MANUAL, ...SUCCEEDING }));
     await site.says("orphan", "Ready", "OnRequest");
   });
-
 });
 
 describeOnCluster("admission", () => {
@@ -172,7 +179,9 @@ describeInAll("with other features", () => {
     await until("it is recorded", async () => (await outcomes(name)).includes(end));
     const times = site.jobsOf(name).map(({ time }) => time);
     expect(times.includes(Date.parse(scheduledTime))).toBe(end === "Succeeded");
-    for (const one of [name, `good-${name}`, `bad-${name}`]) {await site.client.delete(resources.lockedCronJobs, { namespace: site.namespace, name: one });}
+    for (const one of [name, `good-${name}`, `bad-${name}`]) {
+      await site.client.delete(resources.lockedCronJobs, { namespace: site.namespace, name: one });
+    }
   });
 
   it("maxActiveRuns bounds a backfill", async () => {
@@ -183,74 +192,84 @@ describeInAll("with other features", () => {
     const [first] = await jobs("days", 3);
     await waits("days", "JobAlreadyActive");
     expect(site.jobsOf("days")).toHaveLength(3);
-    await site.client.delete(resources.jobs, { namespace: site.namespace, name: first!.name }, { propagationPolicy: "Background" });
+    await site.client.delete(
+      resources.jobs,
+      { namespace: site.namespace, name: first!.name },
+      { propagationPolicy: "Background" },
+    );
     await jobs("days", 4);
   });
 
-  itOnCluster("a CronJob that is taken over has tries and slots, and comes before and after others", async () => {
-    const own = { ...slots("shared", 1), retry: { limit: 1, delaySeconds: 1 } };
-    await site.real.create(
-      cronJob("source", SUCCEEDING),
-      reference("source", own),
-      cronJob("sink", { ...FAILING, schedule: "@every 20s" }),
-      reference("sink", { ...own, ...after("source") }),
-      locked("copy", { ...after("source"), ...SUCCEEDING }),
-    );
-    const copies = await jobs("copy", 2);
-    const times = site.jobsOf("source").map(({ time }) => time);
-    expect(times).toEqual(expect.arrayContaining(copies.map(({ time }) => time)));
-    await until("a try of sink", () => site.jobsOf("sink").some(({ name }) => /-r/.test(name)));
-    await site.real.kubectl("delete lcj source sink copy");
-  });
-
-  itOnCluster("replicas of 3fed74e7 start no run of such a job, during a rollout and after a rollback", async () => {
-    const mixed = await openSite("coordination-mixed");
-    try {
-      using source = sourceOf("3fed74e7");
-      await mixed.replica("old", { program: join(source.dir, "src/main.ts") });
-      const current = await mixed.replica("new");
-      const often = { schedule: "@every 1s", suspend: true, concurrencyPolicy: "Allow" };
-      const fields = {
-        follows: after("never"),
-        shares: slots("db", 1),
-        bounded: { maxActiveRuns: 1 },
-        tries: { retry: { limit: 1 } },
-      };
-      const names = Object.keys(fields);
-      await mixed.create(
-        locked("never", { ...MANUAL, ...SUCCEEDING }),
-        locked("plain", { schedule: "@every 1s", ...SUCCEEDING }),
-        ...Object.entries(fields).map(([name, spec]) =>
-          locked(name, { ...often, ...spec, ...LASTING }),
-        ),
+  itOnCluster(
+    "a CronJob that is taken over has tries and slots, and comes before and after others",
+    async () => {
+      const own = { ...slots("shared", 1), retry: { limit: 1, delaySeconds: 1 } };
+      await site.real.create(
+        cronJob("source", SUCCEEDING),
+        reference("source", own),
+        cronJob("sink", { ...FAILING, schedule: "@every 20s" }),
+        reference("sink", { ...own, ...after("source") }),
+        locked("copy", { ...after("source"), ...SUCCEEDING }),
       );
-      for (const name of names) {
-        // The old replica may create the ledger, and starts runs until the new one has marked it.
-        await until(`the ledger of ${name} is marked`, async () => {
-          const { items } = await mixed.client.list(resources.ledgers, {
-            namespace: mixed.namespace,
+      const copies = await jobs("copy", 2);
+      const times = site.jobsOf("source").map(({ time }) => time);
+      expect(times).toEqual(expect.arrayContaining(copies.map(({ time }) => time)));
+      await until("a try of sink", () => site.jobsOf("sink").some(({ name }) => /-r/.test(name)));
+      await site.real.kubectl("delete lcj source sink copy");
+    },
+  );
+
+  itOnCluster(
+    "replicas of 3fed74e7 start no run of such a job, during a rollout and after a rollback",
+    async () => {
+      const mixed = await openSite("coordination-mixed");
+      try {
+        using source = sourceOf("3fed74e7");
+        await mixed.replica("old", { program: join(source.dir, "src/main.ts") });
+        const current = await mixed.replica("new");
+        const often = { schedule: "@every 1s", suspend: true, concurrencyPolicy: "Allow" };
+        const fields = {
+          follows: after("never"),
+          shares: slots("db", 1),
+          bounded: { maxActiveRuns: 1 },
+          tries: { retry: { limit: 1 } },
+        };
+        const names = Object.keys(fields);
+        await mixed.create(
+          locked("never", { ...MANUAL, ...SUCCEEDING }),
+          locked("plain", { schedule: "@every 1s", ...SUCCEEDING }),
+          ...Object.entries(fields).map(([name, spec]) =>
+            locked(name, { ...often, ...spec, ...LASTING }),
+          ),
+        );
+        for (const name of names) {
+          // The old replica may create the ledger, and starts runs until the new one has marked it.
+          await until(`the ledger of ${name} is marked`, async () => {
+            const { items } = await mixed.client.list(resources.ledgers, {
+              namespace: mixed.namespace,
+            });
+            const ledger = items.find(({ metadata }) => metadata.name === name);
+            return JSON.parse(ledger?.spec.contents ?? "{}").coordinated !== undefined;
           });
-          const ledger = items.find(({ metadata }) => metadata.name === name);
-          return JSON.parse(ledger?.spec.contents ?? "{}").coordinated !== undefined;
-        });
-        await patch(name, { suspend: false }, mixed);
+          await patch(name, { suspend: false }, mixed);
+        }
+        const counts = () => names.map((name) => mixed.jobsOf(name).length);
+        await Promise.all(["shares", "bounded", "tries"].map((name) => jobs(name, 1, mixed)));
+        await mixed.next("plain", Date.now() + 5_000);
+        expect(counts().slice(0, 3)).toEqual([0, 1, 1]);
+
+        await current.stop();
+        await mixed.next("plain");
+        const before = counts();
+        await mixed.next("plain", Date.now() + 8_000);
+        expect(counts()).toEqual(before);
+
+        await mixed.replica("again");
+        await mixed.next("tries");
+        expect(counts().slice(0, 3)).toEqual([0, 1, 1]);
+      } finally {
+        await mixed.close();
       }
-      const counts = () => names.map((name) => mixed.jobsOf(name).length);
-      await Promise.all(["shares", "bounded", "tries"].map((name) => jobs(name, 1, mixed)));
-      await mixed.next("plain", Date.now() + 5_000);
-      expect(counts().slice(0, 3)).toEqual([0, 1, 1]);
-
-      await current.stop();
-      await mixed.next("plain");
-      const before = counts();
-      await mixed.next("plain", Date.now() + 8_000);
-      expect(counts()).toEqual(before);
-
-      await mixed.replica("again");
-      await mixed.next("tries");
-      expect(counts().slice(0, 3)).toEqual([0, 1, 1]);
-    } finally {
-      await mixed.close();
-    }
-  });
+    },
+  );
 });

@@ -41,10 +41,15 @@ async function repair(name: string): Promise<void> {
 }
 
 describe.concurrent("lockedcron", () => {
-  test.each(variants([
-    ["daily", "0 0 * * *"],
-    ["every", "@every 24h"],
-  ] as const, ([name]) => name === "daily"))("stop, then retry runs the time of %s once more with the new template", async (name, when) => {
+  test.each(
+    variants(
+      [
+        ["daily", "0 0 * * *"],
+        ["every", "@every 24h"],
+      ] as const,
+      ([name]) => name === "daily",
+    ),
+  )("stop, then retry runs the time of %s once more with the new template", async (name, when) => {
     const [job] = await createActive(name, when);
     await repair(name);
     expect(await command("retry", name)).toMatchObject({
@@ -74,23 +79,26 @@ describe.concurrent("lockedcron", () => {
     ]);
   });
 
-  itInAll("stop lets the person choose among several runs, and loses no other request", async () => {
-    const [one = "", other = ""] = await createActive("two", "0 0 * * *", SECOND);
-    expect((await command("stop", "two")).error).toContain("has 2 active runs");
-    const old = await readSeen(site.client, { namespace: SPACE, name: "two" });
-    expect((await command("stop", "two", "--run", one, "--wait")).out).toContain(
-      `Job ${one} has ended.`,
-    );
-    const { body = { annotations: {} } } = stopRequested(old, { run: other }, Date.now());
-    await expect(writeChange(site.client, old.object, body, "test")).rejects.toMatchObject({
-      reason: "Conflict",
-    });
-    expect((await command("stop", "two", "--all", "--wait")).out).toContain(`for Job ${other}.`);
-    expect(await command("stop", "two")).toMatchObject({
-      code: 1,
-      error: "lockedcron stop: two has no active run\n",
-    });
-  });
+  itInAll(
+    "stop lets the person choose among several runs, and loses no other request",
+    async () => {
+      const [one = "", other = ""] = await createActive("two", "0 0 * * *", SECOND);
+      expect((await command("stop", "two")).error).toContain("has 2 active runs");
+      const old = await readSeen(site.client, { namespace: SPACE, name: "two" });
+      expect((await command("stop", "two", "--run", one, "--wait")).out).toContain(
+        `Job ${one} has ended.`,
+      );
+      const { body = { annotations: {} } } = stopRequested(old, { run: other }, Date.now());
+      await expect(writeChange(site.client, old.object, body, "test")).rejects.toMatchObject({
+        reason: "Conflict",
+      });
+      expect((await command("stop", "two", "--all", "--wait")).out).toContain(`for Job ${other}.`);
+      expect(await command("stop", "two")).toMatchObject({
+        code: 1,
+        error: "lockedcron stop: two has no active run\n",
+      });
+    },
+  );
 
   itInAll("status and logs do not take a placeholder for a run", async () => {
     const name = "held";

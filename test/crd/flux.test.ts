@@ -9,6 +9,7 @@ import { until } from "../../tools/until.ts";
 import { jobsIn, kubectl, testSuspensions } from "./deploy-tools.ts";
 import { operatorIn } from "./operated.ts";
 import { containerOf, jobOf } from "./suite.ts";
+import { PAST_YEARS } from "../../tools/lab/minutes.ts";
 
 const namespace = "flux";
 const site = operatorIn(namespace);
@@ -60,7 +61,7 @@ test.concurrent("what the manual's kubectl lines add to a job survives a sync", 
 
 test.concurrent("a backfill that a sync removes leaves a record and an event", async () => {
   // The first run never ends, so the other four wait.
-  const git = inGit("fill", { schedule: "@yearly", notAfter: "2025-06-01T00:00:00Z" });
+  const git = inGit("fill", PAST_YEARS);
   jobOf(git).suspend = true;
   await sync(git);
   const request = { id: "years", from: "2021-01-01T00:00:00Z", to: "2025-01-01T00:00:00Z" };

@@ -7,7 +7,7 @@ import { call } from "../../tools/lab/call.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { until } from "../../tools/until.ts";
 import { operatorIn } from "./operated.ts";
-import { WAITING } from "../../tools/lab/minutes.ts";
+import { PAST_YEARS } from "../../tools/lab/minutes.ts";
 
 const TEAM = "one-namespace";
 const site = operatorIn(TEAM, "one-namespace-system");
@@ -41,7 +41,7 @@ beforeAll(async () => {
     const object = manifest((m) => {
       m.metadata = { name, annotations: name === "holder" ? { "lockedcron.io/trigger": "a" } : {} };
       Object.assign(m.spec, {
-        schedule: WAITING,
+        ...PAST_YEARS,
         lock: { mutexes: ["database"], semaphores: [{ name: "pool", slots: 2 }] },
       });
       m.spec.jobTemplate.spec.suspend = true;
@@ -113,7 +113,7 @@ test("the role edit changes its jobs", async () => {
   const calls = [
     "suspend idle",
     "resume idle",
-    "backfill idle --from 2024-02-29T00:00:00Z --to 2024-02-29T00:00:00Z",
+    "backfill idle --from 2026-01-01T00:00:00Z --to 2026-01-01T00:00:00Z",
     "trigger idle",
     "stop holder",
   ];

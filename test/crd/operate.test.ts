@@ -12,7 +12,7 @@ import { applyRoles } from "../../tools/lab/team.ts";
 import { until, PATIENCE_MS } from "../../tools/until.ts";
 import { operatorIn } from "./operated.ts";
 import { createKubeTransport } from "../../src/kube/index.ts";
-import { WAITING } from "../../tools/lab/minutes.ts";
+import { PAST_YEARS } from "../../tools/lab/minutes.ts";
 
 const SPACE = "support";
 const DAY = "2026-01-01T00:00:00Z";
@@ -63,7 +63,7 @@ async function deploy(name: string, completions = 0, annotations = {}): Promise<
       annotations: { note: "a", ...annotations },
     });
     Object.assign(spec, {
-      schedule: WAITING,
+      ...PAST_YEARS,
       suspend: true,
       onResume: "FromNow",
       timeZone: "Etc/UTC",

@@ -11,7 +11,6 @@ import { startLoadBalancer } from "../../tools/lab/load-balancer.ts";
 import { CLIENT, logIn, startProvider } from "../../tools/lab/oidc.ts";
 import { PATIENCE_MS, until } from "../../tools/until.ts";
 import { isReady, openSite, SYSTEM, workload } from "./site.ts";
-import { WAITING } from "../../tools/lab/minutes.ts";
 
 const PAGE = "docs/team.md";
 const DAY = "2026-01-01T00:00:00Z";
@@ -71,7 +70,7 @@ test("a person signs in, reads the failed log, and repeats the run after a rollo
     ),
   );
 
-  const job = JSON.parse(workload("invoices", WAITING, { suspend: true }));
+  const job = JSON.parse(workload("invoices", "@yearly", { suspend: true }));
   job.metadata.namespace = "billing";
   job.spec.jobTemplate.spec.backoffLimit = 0;
   const script = '[ -n "$UP" ] || { echo "port $((5000 + 432)) is closed"; exit 3; }';

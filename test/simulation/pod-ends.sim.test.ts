@@ -110,6 +110,9 @@ async function play(ending: Ending): Promise<Shown> {
   };
 }
 
-it.each(Object.entries(ENDINGS))("simulated nodes show what real ones show: %s", async (_, ending) => {
- expect(await play(ending)).toEqual(ending.shows);
-});
+it.each(Object.entries(ENDINGS))(
+  "simulated nodes show what real ones show: %s",
+  async (_, ending) => {
+    expect(await play(ending)).toEqual(ending.shows);
+  },
+);

@@ -18,7 +18,8 @@ const timelineOfRow = (row: string): Promise<string> => timelineOf(ALL_ROWS[row]
 async function faultsInFixed(...flags: string[]): Promise<string> {
   let text = "";
   for (const [name, plan] of Object.entries(familyOf(flags).fixed)) {
-    if ((await tryPlan(plan)).violations.length > 0) text += `${name}:\n${await timelineOf(plan)}\n`;
+    if ((await tryPlan(plan)).violations.length > 0)
+      text += `${name}:\n${await timelineOf(plan)}\n`;
   }
   return text;
 }
@@ -28,7 +29,11 @@ async function faultsIn(histories: number, ...flags: string[]): Promise<string> 
   const { draw, limits } = familyOf(flags);
   const { seeds, exemptions, runs } = await playAll(draw, 1, histories);
   expect(runs).toBeGreaterThan(0);
-  const usage = usageOf(limits, exemptions.map(({ name }) => name), histories);
+  const usage = usageOf(
+    limits,
+    exemptions.map(({ name }) => name),
+    histories,
+  );
   const again = ["node test/simulation/main.ts", ...flags, "--seed"].join(" ");
   return [
     ...Object.entries(seeds).map(([kind, [first]]) => `${kind}: ${again} ${first}`),
@@ -45,7 +50,7 @@ describe("the controller on virtual time, with the constants of production", () 
   });
 
   it("does what the docs say in random histories", async () => {
-    expect(await faultsIn(IS_QUICK ? 50 : 1000)).toBe("");
+    expect(await faultsIn(IS_QUICK ? 25 : 1000)).toBe("");
   });
 
   it("plays the same history for the same seed", async () => {
@@ -55,7 +60,9 @@ describe("the controller on virtual time, with the constants of production", () 
   });
 
   itInAll("make simulate shares its seeds among processes", async () => {
-    expect(await simulate("--seeds=1..4", "--processes=2")).toContain("4 histories, 0 with a violation");
+    expect(await simulate("--seeds=1..4", "--processes=2")).toContain(
+      "4 histories, 0 with a violation",
+    );
   });
 });
 
@@ -124,7 +131,7 @@ describe("a fleet on virtual time", () => {
   });
 
   it("behaves like one cluster in random histories", async () => {
-    expect(await faultsIn(IS_QUICK ? 8 : 25, "--fleet")).toBe("");
+    expect(await faultsIn(IS_QUICK ? 3 : 25, "--fleet")).toBe("");
   });
 
   itInAll(
@@ -148,7 +155,7 @@ describe("jobs that work together, on virtual time", () => {
   });
 
   it("do what the docs say in random histories", async () => {
-    expect(await faultsIn(IS_QUICK ? 12 : 200, "--coordination")).toBe("");
+    expect(await faultsIn(IS_QUICK ? 5 : 200, "--coordination")).toBe("");
   });
 });
 
@@ -158,7 +165,7 @@ describe("a CronJob that is taken over, on virtual time", () => {
   });
 
   it("does what the docs say in random histories", async () => {
-    expect(await faultsIn(IS_QUICK ? 12 : 40, "--takeover")).toBe("");
+    expect(await faultsIn(IS_QUICK ? 5 : 40, "--takeover")).toBe("");
   });
 });
 
@@ -168,6 +175,6 @@ describe("business days and periods, on virtual time", () => {
   });
 
   it("have none in random histories", async () => {
-    expect(await faultsIn(IS_QUICK ? 12 : 300, "--calendar")).toBe("");
+    expect(await faultsIn(IS_QUICK ? 5 : 300, "--calendar")).toBe("");
   });
 });

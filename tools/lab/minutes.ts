@@ -42,3 +42,6 @@ export async function give(
   // A separate edit: after an edit of the schedule the native controller looks only for future ticks.
   await edit({ suspend });
 }
+
+/** Only a backfill starts the times of this schedule. The last one is 2026-01-01. */
+export const PAST_YEARS = { schedule: "@yearly", notAfter: "2026-06-01T00:00:00Z" };

@@ -2,4 +2,4 @@
 import { testExplorations } from "./explorations.ts";
 import { ofMarks } from "./scenarios.ts";
 
-testExplorations(ofMarks);
+testExplorations(ofMarks, ["namesakeMarked", "declaredWithoutLedger"]);

@@ -3,6 +3,7 @@ import { testExplorations } from "./explorations.ts";
 import { ofTwo } from "./scenarios.ts";
 
 testExplorations(ofTwo, [
+  "launch",
   "withoutLedger",
   "nextTick",
   "replaced",
