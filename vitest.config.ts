@@ -16,6 +16,9 @@ const NO_UNIT = ["**/*.unit.test.ts", ...LEFT_OUT];
 /** What the product writes is kept for each test. */
 const LOGS = ["test/harness/vitest-setup.ts"];
 
+/** Node loads the files by itself, with its compile cache. It cannot load JSX, or mock a module. */
+const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } };
+
 const RUNNER = "tools/ci/runner.ts";
 const BUNDLE = "tools/lab/bundle.ts";
 
@@ -60,8 +63,7 @@ export default defineConfig({
           env: { ...PATIENT.env, [SIMULATED_VARIABLE]: "1", KUBECONFIG: "/nonexistent" },
           setupFiles: ["test/simulation/vitest-setup.ts", ...LOGS],
           include: ["test/**/*.sim.test.ts", "test/commands/*.test.ts"],
-          // Node loads the files by itself, as in `make simulate`.
-          experimental: { viteModuleRunner: false, nodeLoader: false },
+          ...NATIVE,
           isolate: false,
           execArgv: ["--max-semi-space-size=64"],
           // One process compiles the controller once, and has one virtual clock at a time.
@@ -85,6 +87,7 @@ export default defineConfig({
       {
         test: {
           name: "cluster",
+          ...NATIVE,
           ...PATIENT,
           runner: RUNNER,
           setupFiles: LOGS,
@@ -93,7 +96,7 @@ export default defineConfig({
           exclude: NO_UNIT,
           isolate: false,
           // They wait for the next tick, mostly.
-          maxWorkers: 4,
+          maxWorkers: 3,
         },
       },
       {
@@ -129,6 +132,7 @@ export default defineConfig({
       {
         test: {
           name: "nodes",
+          ...NATIVE,
           ...PATIENT,
           runner: RUNNER,
           setupFiles: LOGS,

@@ -3,6 +3,7 @@ import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { rfc3339 } from "../../src/base/text.ts";
 import { call } from "../../tools/lab/call.ts";
+import { itInAll } from "../harness/long.ts";
 
 async function answers(...questions: object[]): Promise<unknown[]> {
   const { out } = await call(
@@ -15,7 +16,7 @@ async function answers(...questions: object[]): Promise<unknown[]> {
     .map((line) => JSON.parse(line));
 }
 
-test("10,000 seeded schedules start when numpy.busday_offset says", async () => {
+itInAll("10,000 seeded schedules start when numpy.busday_offset says", async () => {
   const packed = readFileSync(new URL("../vectors/business-days.tsv.gz", import.meta.url));
   const vectors = gunzipSync(packed)
     .toString()

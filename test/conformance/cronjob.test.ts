@@ -22,11 +22,10 @@ import type { Outcome, Seen, Side } from "./pair.ts";
 import { refuseJobs } from "./refusals.ts";
 import { isAbsent, jobsLeft, stageOf, type Stage } from "./stage.ts";
 import { MINUTE } from "../../tools/lab/minutes.ts";
-import { variants } from "../../tools/ci/scope.ts";
 
 const HOUR = 60 * MINUTE;
 const SYSTEM = "conformance-system";
-const CASES = variants([...BY_TIME, ...UNDER_WAY], (_, index) => index % 3 === 0);
+const CASES = [...BY_TIME, ...UNDER_WAY];
 
 /** The tests change nothing about these. They run when the clock says so. */
 const CLOCKED = [

@@ -15,6 +15,7 @@ import {
   type StructuralSchema,
 } from "../../tools/crd/openapi.ts";
 import { readExtract } from "../../tools/crd/source.ts";
+import { itInAll } from "../harness/long.ts";
 
 const CRD = path.resolve(import.meta.dirname, "../../crds/lockedcronjobs.yaml");
 const GENERATE = path.resolve(import.meta.dirname, "../../tools/crd/generate.ts");
@@ -36,7 +37,7 @@ describe("node tools/crd/generate.ts", () => {
     }
   };
 
-  test("--check passes for the file in the tree", async () => {
+  itInAll("--check passes for the file in the tree", async () => {
     expect(await generate("--check")).toMatchObject({ code: 0 });
   });
 
@@ -53,7 +54,7 @@ describe("node tools/crd/generate.ts", () => {
     expect(await readFile(file, "utf8")).toBe(stale);
   });
 
-  test("--check fails for a file cut short, and for one that is not there", async () => {
+  itInAll("--check fails for a file cut short, and for one that is not there", async () => {
     const file = path.join(dir, "short.yaml");
     const fresh = await readFile(CRD, "utf8");
     await writeFile(file, fresh.slice(0, fresh.lastIndexOf("\n", fresh.length - 2) + 1));

@@ -14,10 +14,12 @@ const simulate = (...args: string[]): Promise<string> =>
 
 const timelineOfRow = (row: string): Promise<string> => timelineOf(ALL_ROWS[row]!);
 
-/** @returns the timelines of the fixed plans that have a violation */
+/** `make test` plays a third of those of fleets. @returns the timelines of the fixed plans that have a violation */
 async function faultsInFixed(...flags: string[]): Promise<string> {
   let text = "";
-  for (const [name, plan] of Object.entries(familyOf(flags).fixed)) {
+  const all = Object.entries(familyOf(flags).fixed);
+  const step = IS_QUICK && flags.includes("--fleet") ? 3 : 1;
+  for (const [name, plan] of all.filter((_, index) => index % step === 0)) {
     if ((await tryPlan(plan)).violations.length > 0)
       text += `${name}:\n${await timelineOf(plan)}\n`;
   }

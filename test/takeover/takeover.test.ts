@@ -1,6 +1,5 @@
 /** spec.cronJobRef beside the real CronJob controller. All cases wait for the clock, so they run at the same time. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { IS_QUICK, variants } from "../../tools/ci/scope.ts";
 import { HELMS } from "../../tools/chart/helm.ts";
 import { EDITS } from "./edits.ts";
 import * as guards from "./guards.ts";
@@ -18,10 +17,7 @@ const VALUES = {
   outage: NO_POLICY,
   rightless: { rbac: { takeover: false } },
 };
-const QUICK_SITES = ["guarded"];
-const ON_GUARDED = variants(Object.entries({ ...EDITS, ...OWNERSHIP }), ([name]) =>
-  /^(kubectl set image|a deletion gives|a run belongs)/.test(name),
-);
+const ON_GUARDED = Object.entries({ ...EDITS, ...OWNERSHIP });
 type Sites = Record<keyof typeof VALUES, Site>;
 const sites = {} as Sites;
 
@@ -41,19 +37,16 @@ const ALL_CASES: Record<string, (on: Sites) => Promise<unknown>> = {
   "an outage without the policy repeats no time": (on) => guards.outageWithoutPolicy(on.outage),
   "missing rights show, and stop only the reference": (on) => guards.withoutRights(on.rightless),
 };
-/** They wait for whole minutes, or need further sites. `make test` has the policy in test/e2e/core.test.ts. */
-const CASES = IS_QUICK ? [] : Object.entries(ALL_CASES);
+const CASES = Object.entries(ALL_CASES);
 const results = new Map<string, Promise<unknown>>();
 
 beforeAll(async () => {
-  for (const [name, values] of variants(Object.entries(VALUES), ([one]) =>
-    QUICK_SITES.includes(one),
-  )) {
+  for (const [name, values] of Object.entries(VALUES)) {
     sites[name as keyof Sites] = await openSite(`takeover-${name}`, values);
   }
   const { guarded, bare, neighbour } = sites;
   await Promise.all([guarded.replica("a"), guarded.replica("b")]);
-  if (!IS_QUICK) await Promise.all([bare.replica("a"), neighbour.replica("a")]);
+  await Promise.all([bare.replica("a"), neighbour.replica("a")]);
   for (const [name, play] of CASES) results.set(name, play(sites));
   for (const [name, play] of ON_GUARDED) results.set(name, play(guarded));
   // Each test awaits its result. Until then, a failure must not end the process.

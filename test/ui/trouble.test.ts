@@ -41,7 +41,7 @@ const create = (name: string) =>
     objectOfSample({ key: `${space}/${name}`, schedule: "0 0 * * *", minutes: 1 }),
   );
 
-itInAll("the page follows the cluster through a forwarded port, as behind ssh -L", async () => {
+it("the page follows the cluster through a forwarded port, as behind ssh -L", async () => {
   const address = new URL(pages.ui.address);
   const port = Number(address.port);
   const tunnel = await startProxy(() => port);

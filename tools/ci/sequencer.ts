@@ -10,6 +10,9 @@ const FIRST = [
   "e2e/",
   "run-locks/",
   "kube/reflector",
+  "restore/",
+  "upgrade/",
+  "release/",
   "simulation/",
   "controller/model/",
 ];

@@ -174,12 +174,13 @@ export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] 
     ];
     return [stages.flat()];
   }
-  // The first three lanes often wait for the clock, and the last one uses the cores meanwhile.
+  // The first three lanes begin with stages that mostly wait for the clock. More busy processes at a time would be slower: ten of
+  // them need a fifth more CPU time for the same work than two.
   return [
     cluster,
     // Real nodes add network interfaces, and Chromium fails its open requests when one appears. So the demo has no nodes here.
     [...tests("nodes"), ...ui],
-    [demo("demo", "--control-plane"), ...tests("redis")],
-    [...tests("unit"), ...tests("simulated"), ...QUICK_CHECKS.map(stageOf)],
+    [demo("demo", "--control-plane"), ...tests("unit")],
+    [...QUICK_CHECKS.map(stageOf), ...tests("simulated"), ...tests("redis")],
   ];
 }

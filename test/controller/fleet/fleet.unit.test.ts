@@ -86,18 +86,21 @@ const idOf = ({ manual, tick }: FleetRun): string =>
 const isScheduled = ({ manual }: FleetRun): boolean => manual === undefined;
 
 describe("each scheduled time runs once in the fleet, or is missed once", () => {
-  it.each(variants(POLICIES, ([name]) => name === "Queue"))("%s", async (_, spec) => {
-    for (const seed of SEEDS) {
-      const { runs, missed, due, requests } = await walk(seed, spec);
-      expect(new Set(runs.map(idOf)).size, `seed ${seed}: none starts twice`).toBe(runs.length);
-      expect(runs.filter(isScheduled).length + missed, `seed ${seed}: none is lost`).toBe(due);
-      expect(runs.at(-1)?.from, `seed ${seed}: runs continue`).toBeGreaterThan(END - 3 * HOUR);
-      expect(requests, `seed ${seed}`).toBeLessThan(runs.length + 500);
-      if (spec.concurrencyPolicy === "Allow") continue;
-      const beside = runs.filter(({ from }, i) => from < (runs[i - 1]?.to ?? 0));
-      expect(beside, `seed ${seed}: none overlap`).toEqual([]);
-    }
-  });
+  it.each(variants(POLICIES, ([name]) => name === "Forbid" || name === "Queue"))(
+    "%s",
+    async (_, spec) => {
+      for (const seed of SEEDS) {
+        const { runs, missed, due, requests } = await walk(seed, spec);
+        expect(new Set(runs.map(idOf)).size, `seed ${seed}: none starts twice`).toBe(runs.length);
+        expect(runs.filter(isScheduled).length + missed, `seed ${seed}: none is lost`).toBe(due);
+        expect(runs.at(-1)?.from, `seed ${seed}: runs continue`).toBeGreaterThan(END - 3 * HOUR);
+        expect(requests, `seed ${seed}`).toBeLessThan(runs.length + 500);
+        if (spec.concurrencyPolicy === "Allow") continue;
+        const beside = runs.filter(({ from }, i) => from < (runs[i - 1]?.to ?? 0));
+        expect(beside, `seed ${seed}: none overlap`).toEqual([]);
+      }
+    },
+  );
 });
 
 describe("with takeOverAfterSeconds, a run that starts later has a higher token", () => {

@@ -5,6 +5,7 @@ import { ofOne } from "./scenarios.ts";
 testExplorations(ofOne, [
   "nextTickAlone",
   "mutexAlone",
+  "mutexNotWaitedForAlone",
   "nextTickAllowed",
   "overtakenAlone",
   "replacedAlone",

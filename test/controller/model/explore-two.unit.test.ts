@@ -4,6 +4,7 @@ import { ofTwo } from "./scenarios.ts";
 
 testExplorations(ofTwo, [
   "launch",
+  "edited",
   "withoutLedger",
   "nextTick",
   "replaced",
