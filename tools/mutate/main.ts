@@ -1,11 +1,11 @@
 /**
  * `make mutate`: puts random faults into the ledger and decision code, one at a time, and shows those that no test catches.
- * It works in a copy of the tree. With the same sources, a seed draws the same mutants in the same order, whatever the count.
+ * Each core has a copy of the tree. With the same sources, a seed draws the same mutants in the same order, whatever the count.
  *
  *   --seed N       default: a random one
  *   --count N      how many mutants are drawn; default 100
  *   --only 3,17    only these of them, by their number in the output
- *   --stages a,b   which tests run: see stages.ts; default domain,controller
+ *   --stages a,b   which tests run: see stages.ts; default domain,controller,commands
  *
  * A mutant that no test catches is a gap in the tests, or changes no behavior. The tool knows that only of those in no-effect.yaml,
  * so survivors do not make it fail. The listed mutants are drawn and tested like all others, and do not count as caught.
@@ -21,8 +21,11 @@ import { LIST, listedAmong } from "./no-effect.ts";
 import { allMutants, sourceOf } from "./sources.ts";
 import { filesOf, STAGES } from "./stages.ts";
 
-/** A mutant hangs when a stage takes ten times as long as without it, and two minutes more. */
-const hangMs = (seconds: number): number => Math.ceil(seconds * 10_000) + 120_000;
+/** A mutant hangs when a stage takes ten times as long as without it, and 20 seconds more. */
+const hangMs = (seconds: number): number => Math.ceil(seconds * 10_000) + 20_000;
+
+/** Each run of vitest needs some hundred megabytes. */
+const MOST_COPIES = 8;
 
 function wholeNumber(name: string, text: string): number {
   if (!/^\d+$/.test(text)) throw new Error(`--${name} is "${text}": write a whole number`);
@@ -32,7 +35,7 @@ function wholeNumber(name: string, text: string): number {
 function readOptions(): { seed: number; count: number; only?: number[]; stages: string[] } {
   const text = { type: "string" } as const;
   const { values } = parseArgs({ options: { seed: text, count: text, only: text, stages: text } });
-  const stages = (values.stages ?? "domain,controller").split(",");
+  const stages = (values.stages ?? "domain,controller,commands").split(",");
   const unknown = stages.find((stage) => !Object.hasOwn(STAGES, stage));
   if (unknown !== undefined) {
     throw new Error(`--stages has "${unknown}": write some of ${Object.keys(STAGES).join(",")}`);
@@ -71,12 +74,29 @@ function shuffled(mutants: readonly Mutant[], seed: number): Mutant[] {
 }
 
 function runStage(copy: string, stage: string, limit?: AbortSignal): Promise<Ended> {
-  const flags = ["--project=unit", "--bail=1", "--maxWorkers=1", "--no-cache", "--reporter=dot"];
-  return runCommand(["vitest", "run", `--root=${copy}`, ...flags, ...filesOf(stage, copy)], {
-    quiet: true,
-    env: { NO_COLOR: "1", NODE_COMPILE_CACHE: path.join(copy, "compiled") },
-    ...(limit && { limit }),
-  });
+  const flags = [
+    "--project=unit",
+    "--project=simulated",
+    "--bail=1",
+    "--maxWorkers=1",
+    "--no-cache",
+    "--reporter=dot",
+  ];
+  return runCommand(
+    [
+      "vitest",
+      "run",
+      `--root=${copy}`,
+      `--fsModuleCachePath=${copy}/transformed`,
+      ...flags,
+      ...filesOf(stage, copy),
+    ],
+    {
+      quiet: true,
+      env: { NO_COLOR: "1", NODE_COMPILE_CACHE: path.join(copy, "compiled") },
+      ...(limit && { limit }),
+    },
+  );
 }
 
 /** The time limit of each stage. Throws when a stage fails without a mutant, because it would then catch all of them. */
@@ -119,12 +139,16 @@ function describe({ file, line, before, after }: Mutant): string {
 }
 
 function printList(title: string, lines: readonly string[]): void {
-  if (lines.length > 0) console.log(`\n${title}:\n${lines.join("\n")}`);
+  const sorted = lines.toSorted((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  if (lines.length > 0) console.log(`\n${title}:\n${sorted.join("\n")}`);
 }
 
-async function measure(copy: string): Promise<void> {
+async function measure(scratch: string): Promise<void> {
   const { seed, count, only, stages } = readOptions();
-  copyTree(copy);
+  const cores = Math.min(os.availableParallelism(), MOST_COPIES);
+  const copies = Array.from({ length: cores }, (_, index) => path.join(scratch, String(index)));
+  for (const one of copies) copyTree(one);
+  const copy = copies[0]!;
   const all = shuffled(allMutants(copy), seed);
   const { reasons, stale } = listedAmong(all, (file) => sourceOf(copy, file));
   const drawn = all
@@ -132,22 +156,28 @@ async function measure(copy: string): Promise<void> {
     .map((mutant, i) => ({ mutant, n: i + 1 }))
     .filter(({ n }) => only?.includes(n) ?? true);
   console.log(`seed ${seed}: ${drawn.length} of ${all.length} mutants; ${stages.join(", ")}`);
-  const limits = await limitsOf(copy, stages);
+  const limits = await Promise.all(copies.map((one) => limitsOf(one, stages)));
   const survivors: string[] = [];
   const withoutEffect: string[] = [];
   const wronglyListed: string[] = [];
-  for (const { mutant, n } of drawn) {
-    const catcher = await catcherOf(copy, mutant, limits);
-    if (wasInterrupted()) return;
-    const [line, reason] = [`${n} ${describe(mutant)}`, reasons.get(mutant)];
-    if (catcher !== undefined && reason !== undefined) wronglyListed.push(line);
-    if (catcher === undefined && reason === undefined) survivors.push(line);
-    if (catcher === undefined && reason !== undefined) withoutEffect.push(`${line}\n   ${reason}`);
-    const uncaught = reason === undefined ? "SURVIVED" : "no effect";
-    console.log(
-      `${n} ${catcher === undefined ? uncaught : `caught by ${catcher}`}: ${describe(mutant)}`,
-    );
-  }
+  const queue = drawn.values();
+  const work = async (own: string, index: number): Promise<void> => {
+    for (const { mutant, n } of queue) {
+      const catcher = await catcherOf(own, mutant, limits[index]!);
+      if (wasInterrupted()) return;
+      const [line, reason] = [`${n} ${describe(mutant)}`, reasons.get(mutant)];
+      if (catcher !== undefined && reason !== undefined) wronglyListed.push(line);
+      if (catcher === undefined && reason === undefined) survivors.push(line);
+      if (catcher === undefined && reason !== undefined)
+        withoutEffect.push(`${line}\n   ${reason}`);
+      const uncaught = reason === undefined ? "SURVIVED" : "no effect";
+      console.log(
+        `${n} ${catcher === undefined ? uncaught : `caught by ${catcher}`}: ${describe(mutant)}`,
+      );
+    }
+  };
+  await Promise.all(copies.map(work));
+  if (wasInterrupted()) return;
   const caught = drawn.length - survivors.length - withoutEffect.length;
   console.log(
     `\nseed ${seed}: ${caught} of ${drawn.length} caught; ` +
@@ -159,13 +189,13 @@ async function measure(copy: string): Promise<void> {
   printList(`entries of ${LIST} that match no mutant`, stale);
 }
 
-const copy = fs.mkdtempSync(path.join(os.tmpdir(), "lockedcron-mutate-"));
+const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "lockedcron-mutate-"));
 try {
-  await measure(copy);
+  await measure(scratch);
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
   process.exitCode = 2;
 } finally {
-  fs.rmSync(copy, { recursive: true, force: true });
+  fs.rmSync(scratch, { recursive: true, force: true });
 }
 if (wasInterrupted()) process.exitCode = 130;

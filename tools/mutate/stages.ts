@@ -8,6 +8,8 @@ interface Files {
 
 const MODEL = "test/controller/model/**/*.unit.test.ts";
 const SLOW = [
+  "test/controller/kept.unit.test.ts",
+  "test/controller/leaks/*.unit.test.ts",
   "test/controller/fleet/fleet.unit.test.ts",
   "test/controller/outages/**/*.unit.test.ts",
 ];
@@ -16,8 +18,9 @@ const SLOW = [
 export const STAGES: Readonly<Record<string, Files>> = {
   domain: { include: ["test/domain/**/*.test.ts"], exclude: ["**/schedule/**"] },
   controller: { include: ["test/controller/**/*.unit.test.ts"], exclude: [MODEL, ...SLOW] },
+  commands: { include: ["test/commands/*.test.ts"] },
   slow: { include: SLOW },
-  simulation: { include: ["test/simulation/**/*.unit.test.ts"] },
+  simulation: { include: ["test/simulation/**/*.test.ts"] },
   model: { include: [MODEL] },
 };
 
