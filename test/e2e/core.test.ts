@@ -178,7 +178,7 @@ itInAll(
   },
 );
 
-test("a replica that is killed is not missed, and comes back", async () => {
+itInAll("a replica that is killed is not missed, and comes back", async () => {
   const [victim] = await site.pods("operator");
   if (victim === undefined) throw new Error("no replica");
   await site.kill(victim);

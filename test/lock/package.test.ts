@@ -12,7 +12,6 @@ import { machinePath } from "../../tools/cluster/paths.ts";
 import { blockWith } from "../../tools/docs/blocks.ts";
 import { type RedisServer, startRedisNodes } from "../../tools/redis/server.ts";
 import { PATIENT } from "./options.ts";
-import { itInAll } from "../harness/long.ts";
 
 /** TypeScript checks it, and Node runs it. */
 const PROGRAM = `
@@ -98,20 +97,17 @@ it("has complete types", async () => {
   expect(await run(tsc, ...how, ...types, "--module", "nodenext", "use.mts")).toBe("");
 });
 
-itInAll(
-  "compiles and works in a CommonJS project, also on a Node.js that cannot require a module",
-  async () => {
-    const [imports, ...lines] = PROGRAM.trim().split("\n");
-    writeFileSync(
-      path.join(dir, "old.cts"),
-      `${imports}\nvoid (async () => {\n${lines.join("\n")}\n})();`,
-    );
-    const modules = path.join(ROOT, "node_modules");
-    const types = ["--typeRoots", path.join(modules, "@types"), "--types", "node"];
-    const how = ["--strict", "--target", "es2022", "--module", "node16", "old.cts"];
-    expect(await run(path.join(modules, ".bin/tsc"), ...how, ...types)).toBe("");
-    for (const flag of ["--no-experimental-require-module", "--experimental-require-module"]) {
-      expect(await run(process.execPath, flag, "old.cjs", ...urls())).toBe("null released true\n");
-    }
-  },
-);
+it("compiles and works in a CommonJS project, also on a Node.js that cannot require a module", async () => {
+  const [imports, ...lines] = PROGRAM.trim().split("\n");
+  writeFileSync(
+    path.join(dir, "old.cts"),
+    `${imports}\nvoid (async () => {\n${lines.join("\n")}\n})();`,
+  );
+  const modules = path.join(ROOT, "node_modules");
+  const types = ["--typeRoots", path.join(modules, "@types"), "--types", "node"];
+  const how = ["--strict", "--target", "es2022", "--module", "node16", "old.cts"];
+  expect(await run(path.join(modules, ".bin/tsc"), ...how, ...types)).toBe("");
+  for (const flag of ["--no-experimental-require-module", "--experimental-require-module"]) {
+    expect(await run(process.execPath, flag, "old.cjs", ...urls())).toBe("null released true\n");
+  }
+});

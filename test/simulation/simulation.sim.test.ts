@@ -55,7 +55,7 @@ describe("the controller on virtual time, with the constants of production", () 
     expect(await faultsIn(IS_QUICK ? 25 : 1000)).toBe("");
   });
 
-  it("plays the same history for the same seed", async () => {
+  itInAll("plays the same history for the same seed", async () => {
     const output = await timelineOf(familyOf([]).draw(11));
     expect(output).toContain("is created");
     expect(await simulate("--seed", "11", "--whole")).toContain(`\n${output}\n`);

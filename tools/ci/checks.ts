@@ -54,10 +54,10 @@ export const QUICK_CHECKS: readonly Check[] = [
 ];
 
 /** Runs the commands of a check; the first that fails is its outcome. */
-export async function runCheck(check: Check): Promise<Ended> {
+export async function runCheck(check: Check, hasLowPriority = false): Promise<Ended> {
   const total: Ended = { code: 0, seconds: 0, output: "", timedOut: false };
   for (const command of check.commands()) {
-    const ended = await runCommand(command, { quiet: true });
+    const ended = await runCommand(command, { quiet: true, hasLowPriority });
     total.seconds += ended.seconds;
     if (ended.code === 0) continue;
     return { ...ended, seconds: total.seconds };

@@ -1,4 +1,6 @@
 import { spawn } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { constants, setPriority } from "node:os";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -18,6 +20,8 @@ export interface CommandOptions {
   /** Once aborted, the command is asked to stop, and killed GRACE_MS later. */
   limit?: AbortSignal;
   env?: Record<string, string>;
+  /** It gets only the CPU time that other processes leave. */
+  hasLowPriority?: boolean;
 }
 
 /** Tests tear down clusters when they are interrupted: that takes its time. */
@@ -59,6 +63,17 @@ function passOnSignals(): void {
 
 passOnSignals();
 
+function lowerPriority(pid: number): void {
+  const nice = constants.priority.PRIORITY_LOW;
+  try {
+    setPriority(pid, nice);
+    // With autogroups, Linux compares nice values only within a session, and each command has its own. See sched(7).
+    writeFileSync(`/proc/${pid}/autogroup`, String(nice));
+  } catch {
+    // The command has ended, or this kernel has no autogroups. Only speed depends on it.
+  }
+}
+
 /** Runs `argv` in the root of the project with Node and the tools of node_modules on PATH. */
 export async function runCommand(argv: readonly string[], o: CommandOptions = {}): Promise<Ended> {
   const [program = "", ...args] = argv;
@@ -81,6 +96,7 @@ export async function runCommand(argv: readonly string[], o: CommandOptions = {}
   }
   const { pid } = child;
   if (pid !== undefined) running.add(pid);
+  if (pid !== undefined && o.hasLowPriority === true) lowerPriority(pid);
 
   let kill: NodeJS.Timeout | undefined;
   const stop = (): void => {

@@ -38,6 +38,12 @@ const LONG_LIMIT_MS = 120 * 60_000;
 /** What runs on the newest Kubernetes beside the installation: it depends on the wording and the controllers of a version. */
 const OF_NEWEST = ["test/crd/admission", "test/crd/native-validation", "test/conformance/"];
 
+/**
+ * Like the checks, these stages give way to those with real servers. The longer those take, the more work they are: their jobs go on
+ * ticking, and their tests go on polling.
+ */
+const CPU_BOUND = ["unit", "simulated"];
+
 function readReport(file: string): Report | undefined {
   try {
     return JSON.parse(readFileSync(file, "utf8")) as Report;
@@ -61,7 +67,7 @@ function withOutput(tally: Tally, { output }: Ended): Tally {
 const stageOf = (check: Check): Stage => ({
   name: check.name,
   async run() {
-    const { code, seconds, output } = await runCheck(check);
+    const { code, seconds, output } = await runCheck(check, true);
     const command = `npx node tools/verify.ts ${check.name.replace("+", " ")}`;
     return countOne(check.name, code === 0, seconds, output.trimEnd(), command);
   },
@@ -81,6 +87,7 @@ export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] 
   const start = (argv: readonly string[], env: Env): Promise<Ended> =>
     runCommand(argv, {
       quiet: true,
+      hasLowPriority: !isAll && CPU_BOUND.includes(env[STAGE_VARIABLE] ?? ""),
       limit: AbortSignal.timeout(isAll ? LONG_LIMIT_MS : QUICK_LIMIT_MS),
       env: {
         [QUICK_VARIABLE]: isAll ? "" : "1",
@@ -177,10 +184,10 @@ export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] 
   // The first three lanes begin with stages that mostly wait for the clock. More busy processes at a time would be slower: ten of
   // them need a fifth more CPU time for the same work than two.
   return [
-    cluster,
+    [...cluster, ...tests("redis")],
     // Real nodes add network interfaces, and Chromium fails its open requests when one appears. So the demo has no nodes here.
     [...tests("nodes"), ...ui],
     [demo("demo", "--control-plane"), ...tests("unit")],
-    [...QUICK_CHECKS.map(stageOf), ...tests("simulated"), ...tests("redis")],
+    [...QUICK_CHECKS.map(stageOf), ...tests("simulated")],
   ];
 }
