@@ -4,12 +4,12 @@
  * `node tools/test.ts unit redis` runs only the named stages. With NO_SKIPS=1, a skipped test fails its stage.
  * `--changed` is `make test-changed`, which with `--list` only prints its files.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { changedSince, createTestFinder, defaultBase } from "./ci/changed.ts";
 import { uncommitted } from "./ci/checks.ts";
-import { wasInterrupted } from "./ci/command.ts";
+import { ROOT, wasInterrupted } from "./ci/command.ts";
 import { leftOutHere, NEEDS } from "./ci/needs.ts";
 import { showRunning } from "./ci/progress.ts";
 import { lanesOf, type Stage } from "./ci/stages.ts";
@@ -17,6 +17,16 @@ import { countOne, HEADER, refuseSkips, rowOf, summarize, type Tally } from "./c
 
 const NO_SKIPS_TEXT = process.env["NO_SKIPS"] || "0";
 const NO_SKIPS = NO_SKIPS_TEXT === "1";
+const CACHE_AGE_MS = 7 * 86_400_000;
+
+/** Tests start Node hundreds of times, and each start would strip and compile the same files. */
+function useCompileCache(): void {
+  const dir = path.join(ROOT, "node_modules/.cache/compiled");
+  // Node never removes an entry, and each run adds those of its temporary folders.
+  const createdAt = statSync(dir, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  if (Date.now() - createdAt > CACHE_AGE_MS) rmSync(dir, { recursive: true, force: true });
+  process.env["NODE_COMPILE_CACHE"] = dir;
+}
 
 function shown(tally: Tally): Tally {
   console.log(rowOf(tally));
@@ -76,6 +86,7 @@ async function main(words: readonly string[], scratch: string): Promise<number> 
     const result = NO_SKIPS ? "fail the run, unless you set NO_SKIPS=0" : "count as skipped";
     console.log(`${leftOut.text} They ${result}.`);
   }
+  useCompileCache();
   console.log(HEADER);
   const tallies = await runLanes(lanes.map((lane) => lane.filter(isMeant)));
   if (wasInterrupted()) {

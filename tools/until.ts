@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { HAS_FEW_VARIANTS } from "./ci/scope.ts";
 
 export const PATIENCE_VARIABLE = "TEST_PATIENCE_MS";
 /** What tests and their demos set it to. Soak runs, benchmarks and `make e2e` wait for longer things, and keep the default. */
@@ -21,12 +22,15 @@ export async function until<T>(
 ): Promise<Exclude<T, false | undefined>> {
   const deadline = performance.now() + PATIENCE_MS;
   for (let pause = 5; ; pause = Math.min(pause * 1.5, 250)) {
+    const start = performance.now();
     const seen = await look();
     if (holds(seen)) return seen as Exclude<T, false | undefined>;
     if (performance.now() > deadline) {
       const last = JSON.stringify(seen)?.slice(0, 2_000) ?? String(seen);
       throw new Error(`not within ${PATIENCE_MS / 1000} s: ${what}; last seen: ${last}`);
     }
-    await sleep(pause);
+    // In `make test`, looks that cost much, such as those by kubectl, would take the cores from what they wait for.
+    const rest = HAS_FEW_VARIANTS ? Math.min(4 * (performance.now() - start), 1_000) : 0;
+    await sleep(Math.max(pause, rest));
   }
 }

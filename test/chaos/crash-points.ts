@@ -37,7 +37,7 @@ const KILLS = variants(
       faults: { calls: [{ ...fault, name: "job", thenKill: true }] },
     })),
   ],
-  ({ title }) => ["claimed", "create jobs, loseAnswer"].includes(title),
+  ({ title }) => title === "create jobs, loseAnswer",
 );
 
 const stage = useStages(KILLS.length + 1);

@@ -73,29 +73,32 @@ describe.concurrent("a replica stands still after its claim", () => {
 });
 
 describe.concurrent("a replica stands still", () => {
-  it("after its election, and loses the lock: its claim meets a ledger that moved on", async () => {
-    await using own = stage();
-    const { lab } = own;
-    const name = own.name();
-    // It will still think that it holds the lock: only the compare-and-set is left to stop it.
-    const victim = await own.start(stops("elected"), { flags: ["--election-lease-ms=60000"] });
-    await lab.create(name, { job });
-    await standsStill(victim);
-    await Promise.all(
-      world().redis.map(async ({ command }) => {
-        const keys = (await command("KEYS", `*${lab.key(name)}*`)) as string[];
-        if (keys.length > 0) await command("DEL", ...(keys as [string]));
-      }),
-    );
-    await lab.more(name, 1);
-    victim.resume();
-    await victim.line("is too late", ({ outcome = "" }) =>
-      // By its own clock, if it stood still for a minute.
-      ["another replica was first", "the election expired before the claim"].includes(outcome),
-    );
-    await endsWithoutJobs(lab, name);
-    expect(await victim.stop()).toBe(0);
-  });
+  itInAll(
+    "after its election, and loses the lock: its claim meets a ledger that moved on",
+    async () => {
+      await using own = stage();
+      const { lab } = own;
+      const name = own.name();
+      // It will still think that it holds the lock: only the compare-and-set is left to stop it.
+      const victim = await own.start(stops("elected"), { flags: ["--election-lease-ms=60000"] });
+      await lab.create(name, { job });
+      await standsStill(victim);
+      await Promise.all(
+        world().redis.map(async ({ command }) => {
+          const keys = (await command("KEYS", `*${lab.key(name)}*`)) as string[];
+          if (keys.length > 0) await command("DEL", ...(keys as [string]));
+        }),
+      );
+      await lab.more(name, 1);
+      victim.resume();
+      await victim.line("is too late", ({ outcome = "" }) =>
+        // By its own clock, if it stood still for a minute.
+        ["another replica was first", "the election expired before the claim"].includes(outcome),
+      );
+      await endsWithoutJobs(lab, name);
+      expect(await victim.stop()).toBe(0);
+    },
+  );
 
   it.each(STEPS)("after %s, wakes up, and changes nothing", async (after) => {
     await using own = stage();

@@ -18,7 +18,7 @@ import {
 } from "../../tools/chart/helm.ts";
 import { MATRIX, REFUSED } from "./matrix.ts";
 import { STATIC_MANIFEST, staticManifest } from "../../tools/chart/static.ts";
-import { itInAll } from "../harness/long.ts";
+import { itInAll, describeInAll } from "../harness/long.ts";
 
 interface Manifest {
   readonly kind: string;
@@ -174,7 +174,67 @@ function podOf(
   return { apiVersion: "v1", kind: "Pod", metadata: { name, namespace: SYSTEM }, spec };
 }
 
-describe("what is rendered", () => {
+describe("secrets and rights", () => {
+  it("no secret, and a Job for each one that the chart has to create", async () => {
+    const made = async (values: object) => {
+      const all = manifests(await textOf("helm", values));
+      const secrets = all.filter(({ kind }) => kind === "Secret");
+      expect(secrets.filter((secret) => "data" in secret || "stringData" in secret)).toEqual([]);
+      const job = all.find(({ metadata }) => /-credentials-/.test(metadata.name));
+      return {
+        secrets: secrets.map(({ metadata }) => metadata.name),
+        jobs: job?.spec?.template?.spec.containers.map(({ args }) => args?.[1]) ?? [],
+        renewed: all.some(({ kind }) => kind === "CronJob"),
+        issued: all.flatMap(({ kind, spec }) => (kind === "Certificate" ? [spec] : [])),
+      };
+    };
+    const password = { secrets: ["lockedcron-redis"], jobs: ["redis-password"], renewed: false };
+    expect(await made({})).toEqual({
+      secrets: ["lockedcron-redis-tls", "lockedcron-redis"],
+      jobs: ["redis-certificate", "redis-password"],
+      renewed: true,
+      issued: [],
+    });
+    expect(await made({ redis: { tls: { enabled: false } } })).toEqual({ ...password, issued: [] });
+    const issuerRef = { kind: "ClusterIssuer", name: "internal" };
+    expect(await made({ redis: { tls: { issuerRef } } })).toEqual({
+      ...password,
+      issued: [
+        {
+          secretName: "lockedcron-redis-issued",
+          dnsNames: ["*.lockedcron-redis.lockedcron-system.svc"],
+          issuerRef,
+        },
+      ],
+    });
+    const own = MATRIX["password and certificate of one's own"] ?? {};
+    expect(await made(own)).toEqual({ secrets: [], jobs: [], renewed: false, issued: [] });
+  });
+
+  it("with a list of namespaces nothing grants rights beyond them", async () => {
+    const values = { watchNamespaces: ["team-a", "team-b"], rbac: { aggregate: false } };
+    const all = manifests(await render(helms.helm, values));
+    expect(all.filter(({ kind }) => kind.startsWith("ClusterRole"))).toEqual([]);
+    const places = all
+      .filter(({ kind }) => kind === "Role")
+      .map(({ metadata }) => metadata.namespace);
+    expect(new Set(places)).toEqual(new Set([SYSTEM, "team-a", "team-b"]));
+  });
+
+  it("the operator has the same rights as by deploy/rbac.yaml", async () => {
+    const rulesOf = (text: string, kind: string, name: string) =>
+      manifests(text).find((m) => m.kind === kind && m.metadata.name === name)?.rules;
+    const [chart, file] = [await textOf("helm"), readFileSync(RBAC, "utf8")];
+    const everywhere = rulesOf(chart, "ClusterRole", "lockedcron-operator");
+    expect(everywhere).toEqual(rulesOf(file, "ClusterRole", "lockedcron-operator"));
+    const own = rulesOf(chart, "Role", "lockedcron");
+    expect(own).toEqual(rulesOf(file, "Role", "lockedcron-operator"));
+    expect(everywhere).toBeDefined();
+    expect(own).toBeDefined();
+  });
+});
+
+describeInAll("what is rendered", () => {
   it.each(["defaults", "everything that can be added"])(
     "the same bytes come out twice, with values for: %s",
     async (what) => {
@@ -225,42 +285,6 @@ describe("what is rendered", () => {
       render(helms.helm, { monitoring: { prometheusRule: { ticksMissedSeverity } } }, MONITORING);
     expect(await rules("page")).toMatch(/alert: LockedCronTicksMissed\n.*severity: "page"/s);
     expect((await rules("")).match(/(?<=alert: )\w+/g)?.at(-1)).toBe("LockedCronJobsLeftOut");
-  });
-
-  it("no secret, and a Job for each one that the chart has to create", async () => {
-    const made = async (values: object) => {
-      const all = manifests(await textOf("helm", values));
-      const secrets = all.filter(({ kind }) => kind === "Secret");
-      expect(secrets.filter((secret) => "data" in secret || "stringData" in secret)).toEqual([]);
-      const job = all.find(({ metadata }) => /-credentials-/.test(metadata.name));
-      return {
-        secrets: secrets.map(({ metadata }) => metadata.name),
-        jobs: job?.spec?.template?.spec.containers.map(({ args }) => args?.[1]) ?? [],
-        renewed: all.some(({ kind }) => kind === "CronJob"),
-        issued: all.flatMap(({ kind, spec }) => (kind === "Certificate" ? [spec] : [])),
-      };
-    };
-    const password = { secrets: ["lockedcron-redis"], jobs: ["redis-password"], renewed: false };
-    expect(await made({})).toEqual({
-      secrets: ["lockedcron-redis-tls", "lockedcron-redis"],
-      jobs: ["redis-certificate", "redis-password"],
-      renewed: true,
-      issued: [],
-    });
-    expect(await made({ redis: { tls: { enabled: false } } })).toEqual({ ...password, issued: [] });
-    const issuerRef = { kind: "ClusterIssuer", name: "internal" };
-    expect(await made({ redis: { tls: { issuerRef } } })).toEqual({
-      ...password,
-      issued: [
-        {
-          secretName: "lockedcron-redis-issued",
-          dnsNames: ["*.lockedcron-redis.lockedcron-system.svc"],
-          issuerRef,
-        },
-      ],
-    });
-    const own = MATRIX["password and certificate of one's own"] ?? {};
-    expect(await made(own)).toEqual({ secrets: [], jobs: [], renewed: false, issued: [] });
   });
 
   it("only the operator and helm test reach Redis, and all may read the metrics", async () => {
@@ -367,16 +391,6 @@ describe("what is rendered", () => {
     expect(job?.spec?.activeDeadlineSeconds).toBeGreaterThan(waitSeconds);
   });
 
-  it("with a list of namespaces nothing grants rights beyond them", async () => {
-    const values = { watchNamespaces: ["team-a", "team-b"], rbac: { aggregate: false } };
-    const all = manifests(await render(helms.helm, values));
-    expect(all.filter(({ kind }) => kind.startsWith("ClusterRole"))).toEqual([]);
-    const places = all
-      .filter(({ kind }) => kind === "Role")
-      .map(({ metadata }) => metadata.namespace);
-    expect(new Set(places)).toEqual(new Set([SYSTEM, "team-a", "team-b"]));
-  });
-
   it("helm test reads the settings from the same places as the operator", async () => {
     const values = MATRIX["everything that can be added"] as Readonly<Record<string, object[]>>;
     const all = manifests(await textOf("helm", values));
@@ -401,18 +415,6 @@ describe("what is rendered", () => {
         `other.example.com/valkey/valkey@${digest}`,
       ]),
     );
-  });
-
-  it("the operator has the same rights as by deploy/rbac.yaml", async () => {
-    const rulesOf = (text: string, kind: string, name: string) =>
-      manifests(text).find((m) => m.kind === kind && m.metadata.name === name)?.rules;
-    const [chart, file] = [await textOf("helm"), readFileSync(RBAC, "utf8")];
-    const everywhere = rulesOf(chart, "ClusterRole", "lockedcron-operator");
-    expect(everywhere).toEqual(rulesOf(file, "ClusterRole", "lockedcron-operator"));
-    const own = rulesOf(chart, "Role", "lockedcron");
-    expect(own).toEqual(rulesOf(file, "Role", "lockedcron-operator"));
-    expect(everywhere).toBeDefined();
-    expect(own).toBeDefined();
   });
 
   it("the CRD stays when the chart goes, unless asked otherwise", async () => {

@@ -2,7 +2,6 @@
 import { describe, expect, test } from "vitest";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { CHART, openHelm } from "../../tools/chart/helm.ts";
-import { variants } from "../../tools/ci/scope.ts";
 import { alertsIn, PLAIN_RULES } from "../telemetry/queries.ts";
 import { complaintOf, type Case, type Series } from "./promtool.ts";
 
@@ -103,58 +102,54 @@ const PLACES: readonly [string, Installation][] = [
   ["in one namespace", { namespace: "a", operator: "lockedcron-b" }],
 ];
 
-describe.each(variants(PLACES, ([, { namespace }]) => namespace === FIRST.namespace))(
-  "%s",
-  (_, second) => {
-    const both = [FIRST, second];
-    const caseOf = (name: string, troubles: Series[], alerts: [string, Installation][]): Case => ({
-      name,
-      series: { ...seriesOf(FIRST, troubles[0]), ...seriesOf(second, troubles[1]) },
-      asked: firing(alerts),
-    });
-    const troubleOf = (alert: string): Series =>
-      TROUBLES.find(([name]) => name === alert)?.[1] ?? {};
-    const cases = [
-      caseOf("healthy", [], []),
-      ...variants(TROUBLES, (_trouble, index) => index === 0).flatMap(([alert, trouble]) => [
-        caseOf(`${alert} of the first`, [trouble], [[alert, FIRST]]),
-        caseOf(
-          `${alert} of both`,
-          [trouble, trouble],
-          both.map((one) => [alert, one]),
-        ),
-      ]),
+describe.each(PLACES)("%s", (_, second) => {
+  const both = [FIRST, second];
+  const caseOf = (name: string, troubles: Series[], alerts: [string, Installation][]): Case => ({
+    name,
+    series: { ...seriesOf(FIRST, troubles[0]), ...seriesOf(second, troubles[1]) },
+    asked: firing(alerts),
+  });
+  const troubleOf = (alert: string): Series => TROUBLES.find(([name]) => name === alert)?.[1] ?? {};
+  const cases = [
+    caseOf("healthy", [], []),
+    ...TROUBLES.flatMap(([alert, trouble]) => [
+      caseOf(`${alert} of the first`, [trouble], [[alert, FIRST]]),
       caseOf(
-        "one has lost most voters, and the other one voter",
-        [troubleOf("LockedCronFleetStopped"), troubleOf("LockedCronFleetVoteLost")],
-        [
-          ["LockedCronFleetStopped", FIRST],
-          ["LockedCronFleetVoteLost", second],
-        ],
+        `${alert} of both`,
+        [trouble, trouble],
+        both.map((one) => [alert, one]),
       ),
-      caseOf("the second is gone", [{}, GONE], [["LockedCronNoReplica", second]]),
+    ]),
+    caseOf(
+      "one has lost most voters, and the other one voter",
+      [troubleOf("LockedCronFleetStopped"), troubleOf("LockedCronFleetVoteLost")],
+      [
+        ["LockedCronFleetStopped", FIRST],
+        ["LockedCronFleetVoteLost", second],
+      ],
+    ),
+    caseOf("the second is gone", [{}, GONE], [["LockedCronNoReplica", second]]),
+  ];
+
+  test("the plain file raises each alert for the installation that has the trouble", async () => {
+    expect(await complaintOf([PLAIN_RULES], cases, "2m")).toBeUndefined();
+  });
+
+  test("so do the rules of two releases, also for one that never ran, but not for one that was uninstalled", async () => {
+    const rules = [
+      await rulesOfChart(FIRST),
+      await rulesOfChart(second, { podMonitor: { enabled: true } }),
     ];
-
-    test("the plain file raises each alert for the installation that has the trouble", async () => {
-      expect(await complaintOf([PLAIN_RULES], cases, "2m")).toBeUndefined();
-    });
-
-    test("so do the rules of two releases, also for one that never ran, but not for one that was uninstalled", async () => {
-      const rules = [
-        await rulesOfChart(FIRST),
-        await rulesOfChart(second, { podMonitor: { enabled: true } }),
-      ];
-      const neverRan = {
-        series: seriesOf(FIRST),
-        asked: firing([["LockedCronNoReplica", second]]),
-      };
-      expect(await complaintOf(rules, [...cases, neverRan], "2m")).toBeUndefined();
-      expect(
-        await complaintOf(rules.slice(0, 1), [caseOf("", [{}, GONE], [])], "2m"),
-      ).toBeUndefined();
-    });
-  },
-);
+    const neverRan = {
+      series: seriesOf(FIRST),
+      asked: firing([["LockedCronNoReplica", second]]),
+    };
+    expect(await complaintOf(rules, [...cases, neverRan], "2m")).toBeUndefined();
+    expect(
+      await complaintOf(rules.slice(0, 1), [caseOf("", [{}, GONE], [])], "2m"),
+    ).toBeUndefined();
+  });
+});
 
 test("the plain file forgets an installation after a day, unless no other is left", async () => {
   const second = { namespace: "b", operator: "lockedcron" };

@@ -18,7 +18,6 @@ import {
   refusals,
   type Manifest,
 } from "../../tools/lab/fixture.ts";
-import { describeInAll } from "../harness/long.ts";
 
 const NAMESPACE = "kubectl";
 let cluster: ControlPlaneCluster;
@@ -122,7 +121,7 @@ describe("kubectl", () => {
   });
 });
 
-describeInAll("the same command for a CronJob and for a LockedCronJob", () => {
+describe("the same command for a CronJob and for a LockedCronJob", () => {
   const IN = "--namespace=both-kinds";
   const KINDS = [
     { apiVersion: "batch/v1", kind: "CronJob" },

@@ -3,7 +3,6 @@ import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { yamlOf } from "../../src/client/yaml/write.ts";
 import { openCluster } from "../../tools/cluster/cluster.ts";
-import { variants } from "../../tools/ci/scope.ts";
 
 /** What has a meaning in some YAML. */
 const PIECES = [
@@ -20,33 +19,28 @@ const PIECES = [
 const textOf = (most: number) =>
   fc.array(fc.constantFrom(...PIECES), { maxLength: most }).map((pieces) => pieces.join(""));
 
-test.each(variants([1, 2, 3, 4, 5], (seed) => seed === 1))(
-  "as a value, an item and a key, seed %d",
-  async (seed) => {
-    const { kubectl } = await openCluster(inject("cluster").name);
-    const texts = fc.sample(fc.oneof(textOf(2), textOf(4), textOf(40)), { seed, numRuns: 5_000 });
-    const spec = [...PIECES, ...texts].map((text) => ({
-      value: text,
-      list: [text],
-      map: { [text]: 1 },
-    }));
-    const object = { apiVersion: "example.com/v1", kind: "Texts", metadata: { name: "a" }, spec };
-    for (const indentSeq of [true, false]) {
-      const stdin = yamlOf(object, { indentSeq });
-      const read = JSON.parse(
-        await kubectl("label --local -f - a=b -o json".split(" "), { stdin }),
-      );
-      expect(
-        spec.filter(
-          (one, i) =>
-            JSON.stringify(one) !==
-            JSON.stringify({
-              value: read.spec[i].value,
-              list: read.spec[i].list,
-              map: read.spec[i].map,
-            }),
-        ),
-      ).toEqual([]);
-    }
-  },
-);
+test.each([1, 2, 3, 4, 5])("as a value, an item and a key, seed %d", async (seed) => {
+  const { kubectl } = await openCluster(inject("cluster").name);
+  const texts = fc.sample(fc.oneof(textOf(2), textOf(4), textOf(40)), { seed, numRuns: 5_000 });
+  const spec = [...PIECES, ...texts].map((text) => ({
+    value: text,
+    list: [text],
+    map: { [text]: 1 },
+  }));
+  const object = { apiVersion: "example.com/v1", kind: "Texts", metadata: { name: "a" }, spec };
+  for (const indentSeq of [true, false]) {
+    const stdin = yamlOf(object, { indentSeq });
+    const read = JSON.parse(await kubectl("label --local -f - a=b -o json".split(" "), { stdin }));
+    expect(
+      spec.filter(
+        (one, i) =>
+          JSON.stringify(one) !==
+          JSON.stringify({
+            value: read.spec[i].value,
+            list: read.spec[i].list,
+            map: read.spec[i].map,
+          }),
+      ),
+    ).toEqual([]);
+  }
+});

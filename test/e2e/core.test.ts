@@ -268,49 +268,52 @@ test.skipIf(ON_KIND)(
   },
 );
 
-test("helm uninstall leaves the CRD and what is people's, and a new installation goes on", async () => {
-  // A replica that is stopped in the middle of a launch leaves it to the hook.
-  await ticking.witness.whileOthersWrite(() => site.uninstall());
-  await until("all pods are gone", async () => {
-    const found = await Promise.all([site.pods("operator"), site.pods("redis")]);
-    return found.flat().length === 0;
-  });
-  const left = async (kinds: string, namespace: string) =>
-    (await site.cluster.kubectl(["get", kinds, "--namespace", namespace, "--output=name"]))
-      .split("\n")
-      .filter(
-        (name) => name !== "" && !/configmap\/kube-root-ca|serviceaccount\/default/.test(name),
-      );
-  const kinds =
-    "deployments,statefulsets,jobs,services,configmaps,secrets,serviceaccounts,roles,rolebindings,leases,poddisruptionbudgets";
-  await until(
-    "nothing of it is left",
-    () => left(kinds, SYSTEM),
-    (names) => names.length === 0,
-  );
-  const cluster = await site.cluster.kubectl([
-    "get",
-    "clusterroles,clusterrolebindings,customresourcedefinitions,validatingadmissionpolicies,validatingadmissionpolicybindings",
-    "--output=name",
-  ]);
-  expect(cluster.split("\n").filter((name) => name.includes("lockedcron"))).toEqual([
-    "customresourcedefinition.apiextensions.k8s.io/histories.lockedcron.io",
-    "customresourcedefinition.apiextensions.k8s.io/ledgers.lockedcron.io",
-    "customresourcedefinition.apiextensions.k8s.io/lockedcronjobs.lockedcron.io",
-    "customresourcedefinition.apiextensions.k8s.io/mutexes.lockedcron.io",
-    "customresourcedefinition.apiextensions.k8s.io/takeovers.lockedcron.io",
-  ]);
-  expect(await left("lockedcronjobs", WORK)).toHaveLength(2);
-  const held = await site.cluster.kubectl([
-    "get",
-    "jobs,ledgers,mutexes",
-    "--namespace",
-    WORK,
-    "--output=jsonpath={.items[*].metadata.finalizers}",
-  ]);
-  expect(held).toBe("");
+itInAll(
+  "helm uninstall leaves the CRD and what is people's, and a new installation goes on",
+  async () => {
+    // A replica that is stopped in the middle of a launch leaves it to the hook.
+    await ticking.witness.whileOthersWrite(() => site.uninstall());
+    await until("all pods are gone", async () => {
+      const found = await Promise.all([site.pods("operator"), site.pods("redis")]);
+      return found.flat().length === 0;
+    });
+    const left = async (kinds: string, namespace: string) =>
+      (await site.cluster.kubectl(["get", kinds, "--namespace", namespace, "--output=name"]))
+        .split("\n")
+        .filter(
+          (name) => name !== "" && !/configmap\/kube-root-ca|serviceaccount\/default/.test(name),
+        );
+    const kinds =
+      "deployments,statefulsets,jobs,services,configmaps,secrets,serviceaccounts,roles,rolebindings,leases,poddisruptionbudgets";
+    await until(
+      "nothing of it is left",
+      () => left(kinds, SYSTEM),
+      (names) => names.length === 0,
+    );
+    const cluster = await site.cluster.kubectl([
+      "get",
+      "clusterroles,clusterrolebindings,customresourcedefinitions,validatingadmissionpolicies,validatingadmissionpolicybindings",
+      "--output=name",
+    ]);
+    expect(cluster.split("\n").filter((name) => name.includes("lockedcron"))).toEqual([
+      "customresourcedefinition.apiextensions.k8s.io/histories.lockedcron.io",
+      "customresourcedefinition.apiextensions.k8s.io/ledgers.lockedcron.io",
+      "customresourcedefinition.apiextensions.k8s.io/lockedcronjobs.lockedcron.io",
+      "customresourcedefinition.apiextensions.k8s.io/mutexes.lockedcron.io",
+      "customresourcedefinition.apiextensions.k8s.io/takeovers.lockedcron.io",
+    ]);
+    expect(await left("lockedcronjobs", WORK)).toHaveLength(2);
+    const held = await site.cluster.kubectl([
+      "get",
+      "jobs,ledgers,mutexes",
+      "--namespace",
+      WORK,
+      "--output=jsonpath={.items[*].metadata.finalizers}",
+    ]);
+    expect(held).toBe("");
 
-  await site.install();
-  await ticking.goesOn();
-  expect(await ticking.faults()).toEqual([]);
-});
+    await site.install();
+    await ticking.goesOn();
+    expect(await ticking.faults()).toEqual([]);
+  },
+);

@@ -56,7 +56,7 @@ describe("root in a container", () => {
         "nodes",
       );
       expect(output).toMatch(/^Left out: tests with real pods/m);
-      expect(output).toMatch(new RegExp(`passed, ${strict} failed, \\d\\d+ skipped\n$`));
+      expect(output).toMatch(new RegExp(`passed, ${strict} failed, \\d+ skipped\n$`));
       expect(code).toBe(strict);
     },
   );

@@ -3,7 +3,6 @@ import { request, type RequestOptions } from "node:https";
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
-import { itInAll } from "../harness/long.ts";
 import type { KubeError } from "../../src/kube/errors.ts";
 import { type KubeObject, resourceType } from "../../src/kube/resources.ts";
 import type { KubeClient } from "../../src/kube/verbs.ts";
@@ -261,29 +260,26 @@ async function unfinishedRequest(
 }
 
 // The last two: from here on the API server speaks HTTP/1.1 alone, and refuses watches that begin with all objects.
-itInAll(
-  "API server is stopped in good order and comes back: named, and in step again by itself",
-  async () => {
-    const { put, inStep } = await newPlace();
-    await put("before");
-    await using proxy = await startCutProxy(cluster.server);
-    await using through = clientOf(cluster.kubeconfigPath, { port: proxy.port });
-    await using it = await inStep(through);
-    // A watch that stays open would hold its shutdown up for a minute.
-    await proxy.refuse();
-    await cluster.apiServer.restart({
-      flags: { "disable-http2-serving": true, "feature-gates": "WatchList=false" },
-    });
-    await proxy.listen();
-    await put("after");
-    await it.told("+after");
-    expect(it.changes).toEqual(["+before", "+after"]);
-    expect(it.troubles.length).toBeGreaterThan(0);
-    await it.recovered();
-  },
-);
+it("API server is stopped in good order and comes back: named, and in step again by itself", async () => {
+  const { put, inStep } = await newPlace();
+  await put("before");
+  await using proxy = await startCutProxy(cluster.server);
+  await using through = clientOf(cluster.kubeconfigPath, { port: proxy.port });
+  await using it = await inStep(through);
+  // A watch that stays open would hold its shutdown up for a minute.
+  await proxy.refuse();
+  await cluster.apiServer.restart({
+    flags: { "disable-http2-serving": true, "feature-gates": "WatchList=false" },
+  });
+  await proxy.listen();
+  await put("after");
+  await it.told("+after");
+  expect(it.changes).toEqual(["+before", "+after"]);
+  expect(it.troubles.length).toBeGreaterThan(0);
+  await it.recovered();
+});
 
-itInAll("an old server: every watch gets its own connection, and follows a list", async () => {
+it("an old server: every watch gets its own connection, and follows a list", async () => {
   const { put, inStep } = await newPlace();
   const lists: string[] = [];
   await using plain = clientOf(cluster.kubeconfigPath, { onCall: ({ verb }) => lists.push(verb) });

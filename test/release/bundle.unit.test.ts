@@ -10,7 +10,6 @@ import { ROOT } from "../../tools/ci/command.ts";
 import { bundle, type Bundle } from "../../tools/image/bundle.ts";
 import { packagesOf } from "../../tools/image/third-party.ts";
 import { sbom } from "../../tools/release/sbom.ts";
-import { itInAll } from "../harness/long.ts";
 
 const run = promisify(execFile);
 /** Permissive, and none that asks for more than to be named. */
@@ -41,7 +40,7 @@ it("is below the 25 MB that it may have", () => {
   expect(size).toBeGreaterThan(1024 * 1024);
 });
 
-itInAll("comes out the same twice", async () => {
+it("comes out the same twice", async () => {
   await bundle(path.join(dir, "two"));
   const contents = (folder: string) =>
     filesIn(folder).map((file) => [path.relative(folder, file), readFileSync(file, "utf8")]);

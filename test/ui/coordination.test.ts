@@ -3,7 +3,6 @@ import type { Locator, Page } from "playwright-core";
 import { beforeAll, expect, inject, it } from "vitest";
 import { BACKFILL_ANNOTATION, NAME_LABEL } from "../../src/api/names.ts";
 import { rfc3339 } from "../../src/base/text.ts";
-import { itInAll } from "../harness/long.ts";
 import {
   FINISHES_AT_ONCE,
   manifest,
@@ -83,7 +82,7 @@ it("shows who holds a slot, and who is next", async () => {
   expect(await barriersOf(page)).toEqual([]);
 });
 
-itInAll("a run that waits for a failed one is repaired by a button, or by a command", async () => {
+it("a run that waits for a failed one is repaired by a button, or by a command", async () => {
   const time = rfc3339(Date.now() + 5_000);
   const load = manifest(SPACE, "load", {
     schedule: `@at ${time}`,
@@ -114,7 +113,7 @@ itInAll("a run that waits for a failed one is repaired by a button, or by a comm
   await page.getByText("The backfill of").waitFor();
 });
 
-itInAll("a request that has missed its slot has no log", async () => {
+it("a request that has missed its slot has no log", async () => {
   await until(
     "both slots are held",
     () => site.admin.list(resources.jobs, { namespace: SPACE }),
@@ -215,7 +214,7 @@ it("repairs a pipeline from the page of its last job, and runs each step once", 
   await old.getByText(/wait meanwhile.*a-wait/).waitFor();
 });
 
-itInAll("adds the requests that a failure has left out, and repeats none", async () => {
+it("adds the requests that a failure has left out, and repeats none", async () => {
   await using page = await failedPipeline("b");
   pages.allow(/status of 403/);
   const confirm = await askFromHere(page);
@@ -232,7 +231,7 @@ itInAll("adds the requests that a failure has left out, and repeats none", async
   expect(await jobCounts("b")).toEqual([1, 2, 1, 1]);
 });
 
-itInAll("refuses a plan that another person has carried out meanwhile", async () => {
+it("refuses a plan that another person has carried out meanwhile", async () => {
   await using page = await failedPipeline("c");
   await using other = await pages.open(`/jobs/${SPACE}/c-load`);
   for (const [round, refusal] of [/has succeeded/, /have changed since/].entries()) {
@@ -254,7 +253,7 @@ itInAll("refuses a plan that another person has carried out meanwhile", async ()
   await cellOf(page, "load", "Succeeded, 2 successes").waitFor();
 });
 
-itInAll("names the failed job that a plan leaves out", async () => {
+it("names the failed job that a plan leaves out", async () => {
   await using _page = await failedPipeline("d");
   const object = await site.admin.get(resources.lockedCronJobs, {
     namespace: SPACE,
@@ -265,7 +264,7 @@ itInAll("names the failed job that a plan leaves out", async () => {
   expect((await planRerun(site.admin, wanted, Date.now())).obstacles).toEqual(["d-load"]);
 });
 
-itInAll("a repair that has failed too can be repeated while a later job still waits", async () => {
+it("a repair that has failed too can be repeated while a later job still waits", async () => {
   const object = await create("e-load", {
     schedule: `@at ${rfc3339(Date.now() + 5_000)}`,
     job: { activeDeadlineSeconds: 1 },

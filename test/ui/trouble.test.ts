@@ -1,6 +1,5 @@
 /** What people read when `lockedcron ui` or its cluster does not answer. */
 import { afterAll, beforeAll, expect, inject, it, onTestFinished } from "vitest";
-import { itInAll } from "../harness/long.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
@@ -76,32 +75,29 @@ it("the page says that the cluster does not answer, and catches up later", async
   await trouble.waitFor({ state: "detached" });
 });
 
-itInAll(
-  "the page says that lockedcron ui has ended, and works again when its new address is open",
-  async () => {
-    // The command may end in the middle of an answer.
-    pages.allow(/net::ERR_|^WebSocket connection/);
-    const flags = [
-      `--kubeconfig=${kubeconfig}`,
-      `--namespace=${space}`,
-      `--port=${await freePort()}`,
-    ];
-    const first = await startUi(flags);
-    await using page = await pages.open("/next", {}, first);
-    // The heading comes before the cluster has answered.
-    await page.getByText("before").first().waitFor();
-    expect(await first.interrupt()).toBe("SIGINT");
-    const trouble = page.getByText("Not up to date: lockedcron ui does not answer. Start it again");
-    await trouble.waitFor();
+it("the page says that lockedcron ui has ended, and works again when its new address is open", async () => {
+  // The command may end in the middle of an answer.
+  pages.allow(/net::ERR_|^WebSocket connection/);
+  const flags = [
+    `--kubeconfig=${kubeconfig}`,
+    `--namespace=${space}`,
+    `--port=${await freePort()}`,
+  ];
+  const first = await startUi(flags);
+  await using page = await pages.open("/next", {}, first);
+  // The heading comes before the cluster has answered.
+  await page.getByText("before").first().waitFor();
+  expect(await first.interrupt()).toBe("SIGINT");
+  const trouble = page.getByText("Not up to date: lockedcron ui does not answer. Start it again");
+  await trouble.waitFor();
 
-    await using second = await startUi(flags);
-    await using other = await page.context().newPage();
-    await other.goto(second.address);
-    await other.getByRole("row").first().waitFor();
-    await trouble.waitFor({ state: "detached" });
-    await page.getByRole("heading", { name: "24 hours" }).waitFor();
-  },
-);
+  await using second = await startUi(flags);
+  await using other = await page.context().newPage();
+  await other.goto(second.address);
+  await other.getByRole("row").first().waitFor();
+  await trouble.waitFor({ state: "detached" });
+  await page.getByRole("heading", { name: "24 hours" }).waitFor();
+});
 
 it("the command says what is wrong, and starts nothing", async () => {
   await using gone = await startCutProxy(cluster.server);

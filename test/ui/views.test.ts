@@ -38,7 +38,9 @@ beforeAll(async () => {
   page = await pages.open();
 });
 
-describe.each(variants(VIEWS, (_, index) => index < 5))("%s", (address, heading) => {
+describe.each(
+  variants(VIEWS, ([address]) => address === "/" || address.startsWith(`/jobs/${SPACE}`)),
+)("%s", (address, heading) => {
   it("has one heading, a title, and nothing that keeps people out", async () => {
     await page.goto(`${new URL(pages.ui.address).origin}/#${address}`);
     await page.getByRole("heading", { level: 1, name: heading }).waitFor();

@@ -49,7 +49,18 @@ export const QUICK_CHECKS: readonly Check[] = [
   ...CHECKS.filter(({ name }) => name !== "lint" && name !== "types"),
   {
     name: "lint+types",
-    commands: () => [[...LINT, "--type-check", ...sourceFolders(), "vitest.config.ts"]],
+    // Each further thread would work out the same types again.
+    commands: () => [
+      [
+        "env",
+        "GOMAXPROCS=1",
+        "GOGC=400",
+        ...LINT,
+        "--type-check",
+        ...sourceFolders(),
+        "vitest.config.ts",
+      ],
+    ],
   },
 ];
 

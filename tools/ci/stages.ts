@@ -92,8 +92,6 @@ export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] 
       env: {
         [QUICK_VARIABLE]: isAll ? "" : "1",
         [SKIPPED_VARIABLE]: skipped.join(),
-        // Tests start Node hundreds of times, and each start would strip and compile the same files.
-        NODE_COMPILE_CACHE: path.join(scratch, "compiled"),
         NO_COLOR: "1",
         ...env,
       },

@@ -1,6 +1,5 @@
 /** Three clusters of a fleet, in which everything goes wrong at random. */
 import { describe, expect, it } from "vitest";
-import { variants } from "../../../tools/ci/scope.ts";
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { at, HOUR, MINUTE } from "../../../tools/samples/objects.ts";
@@ -86,25 +85,22 @@ const idOf = ({ manual, tick }: FleetRun): string =>
 const isScheduled = ({ manual }: FleetRun): boolean => manual === undefined;
 
 describe("each scheduled time runs once in the fleet, or is missed once", () => {
-  it.each(variants(POLICIES, ([name]) => name === "Forbid" || name === "Queue"))(
-    "%s",
-    async (_, spec) => {
-      for (const seed of SEEDS) {
-        const { runs, missed, due, requests } = await walk(seed, spec);
-        expect(new Set(runs.map(idOf)).size, `seed ${seed}: none starts twice`).toBe(runs.length);
-        expect(runs.filter(isScheduled).length + missed, `seed ${seed}: none is lost`).toBe(due);
-        expect(runs.at(-1)?.from, `seed ${seed}: runs continue`).toBeGreaterThan(END - 3 * HOUR);
-        expect(requests, `seed ${seed}`).toBeLessThan(runs.length + 500);
-        if (spec.concurrencyPolicy === "Allow") continue;
-        const beside = runs.filter(({ from }, i) => from < (runs[i - 1]?.to ?? 0));
-        expect(beside, `seed ${seed}: none overlap`).toEqual([]);
-      }
-    },
-  );
+  it.each(POLICIES)("%s", async (_, spec) => {
+    for (const seed of SEEDS) {
+      const { runs, missed, due, requests } = await walk(seed, spec);
+      expect(new Set(runs.map(idOf)).size, `seed ${seed}: none starts twice`).toBe(runs.length);
+      expect(runs.filter(isScheduled).length + missed, `seed ${seed}: none is lost`).toBe(due);
+      expect(runs.at(-1)?.from, `seed ${seed}: runs continue`).toBeGreaterThan(END - 3 * HOUR);
+      expect(requests, `seed ${seed}`).toBeLessThan(runs.length + 500);
+      if (spec.concurrencyPolicy === "Allow") continue;
+      const beside = runs.filter(({ from }, i) => from < (runs[i - 1]?.to ?? 0));
+      expect(beside, `seed ${seed}: none overlap`).toEqual([]);
+    }
+  });
 });
 
 describe("with takeOverAfterSeconds, a run that starts later has a higher token", () => {
-  it.each(variants(POLICIES.slice(2), ([name]) => name === "Forbid"))("%s", async (_, spec) => {
+  it.each(POLICIES.slice(2))("%s", async (_, spec) => {
     for (const seed of SEEDS) {
       const { runs } = await walk(seed, { ...spec, fleet: { takeOverAfterSeconds: 600 } });
       const tokens = runs.map(({ token }) => token);

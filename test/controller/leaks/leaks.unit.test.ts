@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { MAX_ENDED } from "../../../src/controller/marks/memory.ts";
-import { variants } from "../../../tools/ci/scope.ts";
 import type { Left } from "./main.ts";
 
 /** In a process of its own, because the simulation and the census replace parts of Node. */
@@ -25,7 +24,7 @@ function limitsOf({ lost, runs }: Left): Record<string, number> {
   };
 }
 
-it.each(variants([150, 10_000], (jobs) => jobs === 150))(
+it.each([150, 10_000])(
   "after %d jobs and five restores, no old instance and no unbounded entry is left",
   async (jobs) => {
     const left = await leftAfter(jobs);

@@ -2,4 +2,9 @@
 import { testExplorations } from "./explorations.ts";
 import { ofMarks } from "./scenarios.ts";
 
-testExplorations(ofMarks, ["namesakeMarked", "declaredWithoutLedger"]);
+testExplorations(ofMarks, [
+  "restoredWithoutLedger",
+  "restoredNextTick",
+  "namesakeMarked",
+  "declaredWithoutLedger",
+]);
