@@ -107,13 +107,13 @@ export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] 
   const vitest = (
     name: string,
     project: string,
-    files: readonly string[],
+    args: readonly string[],
     env: Env = {},
   ): Stage => ({
     name,
     async run() {
       const file = path.join(scratch, `${name}.json`);
-      const ended = await start(["vitest", "run", `--project=${project}`, ...files], {
+      const ended = await start(["vitest", "run", `--project=${project}`, ...args], {
         ...(["cluster", "nodes"].includes(project) && (await bundled())),
         ...env,
         [REPORT_VARIABLE]: file,
@@ -157,7 +157,9 @@ export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] 
     isOwn: (file: string) => boolean = () => true,
   ): Stage[] => {
     const files = filesOf(project).filter(isOwn).filter(isMeant);
-    return files.length === 0 ? [] : [vitest(name, project, files)];
+    // Each worker takes seconds to load Playwright.
+    const flags = name === "ui" && !isAll ? ["--maxWorkers=1"] : [];
+    return files.length === 0 ? [] : [vitest(name, project, [...flags, ...files])];
   };
   const ui = tests("ui", "cluster", (file) => file.startsWith("test/ui/"));
   const cluster = tests("cluster", "cluster", (file) => !file.startsWith("test/ui/"));
