@@ -1,7 +1,6 @@
 /** Mutexes on a real API server, real Redis nodes and real processes: what shares one never runs at the same time. */
 import { describe, expect, it } from "vitest";
-import { itInAll } from "../harness/long.ts";
-import { variants } from "../../tools/ci/scope.ts";
+import { itInAll, describeInAll } from "../harness/long.ts";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
 import type { StoredRecord } from "../../src/api/types.ts";
 import { runCli } from "../../src/cli/framework/run.ts";
@@ -15,8 +14,6 @@ import { conditionOf, NEVER_FINISHES, useCommonLab, useWorld, type Lab } from ".
 
 const world = useWorld();
 const common = useCommonLab();
-const STEPS = variants(["mutexesTaken", "granted", "ended"] as const, (step) => step === "granted");
-const stage = useStages(STEPS.length);
 
 async function fence(lab: Lab, name: string): Promise<StoredRecord | undefined> {
   try {
@@ -210,7 +207,10 @@ describe.concurrent("runs that share a mutex", () => {
   });
 });
 
-describe.concurrent("a replica is killed with a mutex in hand", () => {
+describeInAll("a replica is killed with a mutex in hand", () => {
+  const STEPS = ["mutexesTaken", "granted", "ended"] as const;
+  const stage = useStages(STEPS.length);
+
   it.each(STEPS)("after it is %s", async (after) => {
     await using own = stage();
     const { lab, victim } = own;

@@ -285,7 +285,7 @@ subjects: [{ kind: User, name: ${user} }]
     expect(it.changes).toEqual(["+a"]);
   });
 
-  it("401 until there is a good token; a rotated one is taken up", async () => {
+  itInAll("401 until there is a good token; a rotated one is taken up", async () => {
     const dir = await mkdtemp(join(tmpdir(), "lockedcron-token-"));
     const tokenFile = join(dir, "token");
     // As the kubelet does it: the file is replaced, never half written.

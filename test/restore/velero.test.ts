@@ -1,6 +1,5 @@
 /** LockedCronJobs are lost, and come back from a backup as Velero brings them: with new uids, and without status and owners. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { variants } from "../../tools/ci/scope.ts";
 import {
   LAUNCH_FINALIZER,
   NAME_LABEL,
@@ -118,41 +117,43 @@ async function expectContinued({ client, namespace }: Place, name: string, backu
   expect(runs.slice(0, before.length)).toEqual(before);
 }
 
-test.concurrent.each(
-  variants(
-    [
-      ["that the replica has seen", "seen", () => home],
-      ["in a new cluster", "moved", () => elsewhere],
-    ] as const,
-    ([, name]) => name === "moved",
-  ),
-)("a full restore %s keeps the pause, the history and the active run", async (_, name, target) => {
-  const [to, paused, long] = [target(), `${name}-paused`, `${name}-long`];
-  await Promise.all([startBilling(home, name), startPaused(home, paused), startLong(home, long)]);
-  const { backup, gap } = await lose(home, [name, paused, long]);
-  await bringBack(to, backup);
+describeInAll("after a loss", () => {
+  test.concurrent.each([
+    ["that the replica has seen", "seen", () => home],
+    ["in a new cluster", "moved", () => elsewhere],
+  ])(
+    "a full restore %s keeps the pause, the history and the active run",
+    async (_, name, target) => {
+      const [to, paused, long] = [target(), `${name}-paused`, `${name}-long`];
+      await Promise.all([
+        startBilling(home, name),
+        startPaused(home, paused),
+        startLong(home, long),
+      ]);
+      const { backup, gap } = await lose(home, [name, paused, long]);
+      await bringBack(to, backup);
 
-  await conditionWith(to, paused, ConditionType.Ready, Reason.PausedAfterFailures);
-  await expectOnce(name, home, to);
-  await expectContinued(to, name, backup);
-  const started = jobsOf(name, to).some(({ tick }) => tick === gap);
-  const line = (await pastOf(to, name)).find((run) => covers(run, gap));
-  expect([started, line?.reason === Reason.MayHaveRun]).toEqual([to === home, to !== home]);
-  if (to !== home) await conditionWith(to, name, ConditionType.Restored, Reason.MayHaveRun);
-  expect([paused, long].map((one) => jobsOf(one, home, to).length)).toEqual([1, 1]);
+      await conditionWith(to, paused, ConditionType.Ready, Reason.PausedAfterFailures);
+      await expectOnce(name, home, to);
+      await expectContinued(to, name, backup);
+      const started = jobsOf(name, to).some(({ tick }) => tick === gap);
+      const line = (await pastOf(to, name)).find((run) => covers(run, gap));
+      expect([started, line?.reason === Reason.MayHaveRun]).toEqual([to === home, to !== home]);
+      if (to !== home) await conditionWith(to, name, ConditionType.Restored, Reason.MayHaveRun);
+      expect([paused, long].map((one) => jobsOf(one, home, to).length)).toEqual([1, 1]);
 
-  const { client, namespace } = to;
-  const [first] = jobsOf(long, home);
-  const restoredJob = { namespace, name: first!.name };
-  await client.delete(resources.jobs, restoredJob, { propagationPolicy: "Background" });
-  await client.delete(resources.pods, { namespace, name: backup.pods[0]!.metadata.name! });
-  const next = await to.seen.until("the next run starts", () => jobsOf(long, home, to)[1]);
-  expect(next.tick).toBeGreaterThan(first!.tick);
-  expect(next.token).toBeGreaterThan(first!.token);
-  await Promise.all([name, paused, long].map((one) => to.remove(one)));
-});
+      const { client, namespace } = to;
+      const [first] = jobsOf(long, home);
+      const restoredJob = { namespace, name: first!.name };
+      await client.delete(resources.jobs, restoredJob, { propagationPolicy: "Background" });
+      await client.delete(resources.pods, { namespace, name: backup.pods[0]!.metadata.name! });
+      const next = await to.seen.until("the next run starts", () => jobsOf(long, home, to)[1]);
+      expect(next.tick).toBeGreaterThan(first!.tick);
+      expect(next.token).toBeGreaterThan(first!.token);
+      await Promise.all([name, paused, long].map((one) => to.remove(one)));
+    },
+  );
 
-describeInAll("with parts that are missing, late or corrupt", () => {
   test.concurrent("Redis alone remembers the runs after the backup, and a pause without its Ledger", async () => {
     const place = await openPlace();
     const replica = await place.replica("a");

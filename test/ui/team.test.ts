@@ -22,6 +22,7 @@ import {
 } from "./team-site.ts";
 import { copyOf } from "./kubeconfigs.ts";
 import { createKubeTransport, loadKubeConfig } from "../../src/kube/index.ts";
+import { itInAll } from "../harness/long.ts";
 
 const [SPACE, OTHER] = ["team-billing", "team-search"];
 const HOUR = 3_600_000;
@@ -111,7 +112,7 @@ describe("a login", () => {
     expect(said.match(/"lockedcron:a/g)).toHaveLength(199);
   });
 
-  it("fails with a wrong issuer or client secret, and the log names the setting", async () => {
+  itInAll("fails with a wrong issuer or client secret, and the log names the setting", async () => {
     await using wrong = await replicaHere(team, (config) => ({
       ...config,
       oidc: { ...config.oidc, issuer: `${config.oidc.issuer}/realm` },
@@ -382,25 +383,28 @@ describe("on a phone", () => {
     expect(await page.getByText("All namespaces").count()).toBe(0);
   });
 
-  it("a tab shows the person's namespace, survives the end of all replicas, and asks to sign in when the login expires", async () => {
-    const page = await open("onCall", "");
-    await page.getByRole("link", { name: "report" }).first().waitFor();
-    const fresh = await team.startReplica();
-    {
-      await using next = await replicaHere(team);
-      team.balancer.backends = [next];
-      expect(await Promise.all([replicas[0].stop("SIGTERM"), replicas[1].stop("SIGKILL")])).toEqual(
-        [0, null],
-      );
-      await create("after-rollout");
-      await page.getByRole("link", { name: "after-rollout" }).first().click();
-      await button(page, "Run now").waitFor();
-      next.advance(HOUR);
-      await page.getByRole("heading", { name: "Your login has expired" }).waitFor();
-      await until("its streams have ended", () => next.streams() === 0);
-      team.balancer.backends = replicas = [fresh, fresh];
-    }
-    await button(page, "Sign in").click();
-    await page.getByRole("heading", { name: "after-rollout" }).waitFor();
-  });
+  itInAll(
+    "a tab shows the person's namespace, survives the end of all replicas, and asks to sign in when the login expires",
+    async () => {
+      const page = await open("onCall", "");
+      await page.getByRole("link", { name: "report" }).first().waitFor();
+      const fresh = await team.startReplica();
+      {
+        await using next = await replicaHere(team);
+        team.balancer.backends = [next];
+        expect(
+          await Promise.all([replicas[0].stop("SIGTERM"), replicas[1].stop("SIGKILL")]),
+        ).toEqual([0, null]);
+        await create("after-rollout");
+        await page.getByRole("link", { name: "after-rollout" }).first().click();
+        await button(page, "Run now").waitFor();
+        next.advance(HOUR);
+        await page.getByRole("heading", { name: "Your login has expired" }).waitFor();
+        await until("its streams have ended", () => next.streams() === 0);
+        team.balancer.backends = replicas = [fresh, fresh];
+      }
+      await button(page, "Sign in").click();
+      await page.getByRole("heading", { name: "after-rollout" }).waitFor();
+    },
+  );
 });

@@ -75,6 +75,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/crd/migrate-many.test.ts": "test/crd/migrate.test.ts",
   "test/crd/one-namespace.test.ts": "test/crd/operate.test.ts",
   "test/crd/requested.test.ts": "test/crd/operate.test.ts",
+  "test/crd/watched-namespaces.test.ts": "test/chaos/tenants.test.ts",
   "test/crd/written-yaml.test.ts": "test/cli/convert.test.ts",
   "test/e2e/docs.test.ts": "test/docs/pages.unit.test.ts",
   "test/e2e/install.test.ts": "test/install/install.unit.test.ts",

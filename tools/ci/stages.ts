@@ -181,8 +181,8 @@ export function lanesOf({ isAll, scratch, skipped = [], only }: Run): Stage[][] 
     ];
     return [stages.flat()];
   }
-  // The first three lanes begin with stages that mostly wait for the clock. More busy processes at a time would be slower: ten of
-  // them need a fifth more CPU time for the same work than two.
+  // The first three lanes begin with stages that mostly wait for the clock. More lanes would be slower: processes that
+  // take turns on a core need more CPU time for the same work.
   return [
     [...cluster, ...tests("redis")],
     // Real nodes add network interfaces, and Chromium fails its open requests when one appears. So the demo has no nodes here.
