@@ -17,6 +17,7 @@ export function openSamples(files: Readonly<Record<string, string>>) {
     name: "sample",
     root: folder,
     exclude: [],
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     include: ["test/*.test.js"],
     setupFiles: [path.join(ROOT, "test/harness/vitest-setup.ts")],
     runner: path.join(ROOT, "tools/ci/runner.ts"),

@@ -1,4 +1,5 @@
 /** Skips the tests of the files that `make test` cannot run on this machine (needs.ts). They are counted, and no hook of theirs runs. */
+import path from "node:path";
 import { TestRunner, type RunnerTestFile } from "vitest";
 import { SKIPPED_VARIABLE } from "./scope.ts";
 
@@ -8,10 +9,12 @@ export default class SkippingRunner extends TestRunner {
   /** What `-t` has asked for. */
   readonly #pattern: RegExp | undefined = this.config.testNamePattern;
 
-  override onCollectStart(file: RunnerTestFile): void {
-    const isSkipped = process.env[SKIPPED_VARIABLE]?.split(",").includes(file.name);
+  /** Vitest does not wait for `onCollectStart`, so that would come too late for a file that loads quickly. */
+  override importFile(file: string, source: "collect" | "setup"): unknown {
+    const name = path.relative(this.config.root, file);
+    const isSkipped = process.env[SKIPPED_VARIABLE]?.split(",").includes(name);
     this.config.testNamePattern = isSkipped ? NO_NAME : this.#pattern;
-    super.onCollectStart(file);
+    return super.importFile(file, source);
   }
 
   /** The configuration outlives this runner where files share a worker. */
