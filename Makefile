@@ -15,7 +15,7 @@ help: ## this list
 	  /^[a-z][a-z0-9-]*:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: test
-test: prerequisites-test setup ## what CI runs: checks, tests, the short demo; ends with the count (five minutes): [NO_SKIPS=1]
+test: prerequisites-test setup ## what CI runs: checks, tests, the short demo; ends with the count (five to six minutes): [NO_SKIPS=1]
 	@node tools/test.ts
 
 .PHONY: test-all
