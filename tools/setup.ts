@@ -73,15 +73,23 @@ async function plannedBuilds(wanted: readonly Tool[]): Promise<Part[]> {
   }));
 }
 
+/** A build reports its own progress. */
+let isBuilding = false;
+
 async function buildAll(parts: readonly Part[]): Promise<void> {
   if (parts.length === 0) return;
   const total = parts.reduce((sum, { seconds }) => sum + seconds, 0);
   console.log(`building ${parts.length} programs; once, about ${inWords(total)}`);
+  isBuilding = true;
   for await (const { error } of showProgress(parts)) console.error(messageOf(error));
+  isBuilding = false;
 }
 
 async function setUp(): Promise<void> {
-  using _ = showRunning(() => "set-up");
+  using _ = showRunning(
+    () => "set-up",
+    (line) => isBuilding || console.log(line),
+  );
   // ORDER: what a person must install is named before anything that takes minutes.
   await ensureCacheDir();
   const installers = await usableInstallers();

@@ -9,6 +9,7 @@ import { IS_SIMULATED } from "../../tools/ci/scope.ts";
 import { call } from "../../tools/lab/call.ts";
 import { openLog } from "../../tools/lab/logs.ts";
 import { openSite, readersOf, seenOf, type SeenJob, type Site } from "../takeover/site.ts";
+import { leaveOut } from "../harness/long.ts";
 
 export interface CommandSite extends Pick<
   Site,
@@ -24,8 +25,6 @@ export interface CommandSite extends Pick<
 
 /** What a site of this file has in common with one that a test opens by itself. */
 export type AnySite = Omit<CommandSite, "system" | "real">;
-
-const leaveOut = (): void => {};
 
 /** A test that needs what the simulation lacks: admission, RBAC, kubectl, or the process of another release. */
 export const itOnCluster: (name: string, body: TestFunction) => void = IS_SIMULATED ? leaveOut : it;

@@ -2,7 +2,7 @@
 import { describe, it, type TestFunction } from "vitest";
 import { HAS_FEW_VARIANTS } from "../../tools/ci/scope.ts";
 
-const leaveOut = (): void => {};
+export const leaveOut = (): void => {};
 
 /** A further variant of a rule that a test beside it, or the simulation, proves in `make test`. */
 export const itInAll: (name: string, body: TestFunction, timeoutMs?: number) => void =

@@ -156,14 +156,14 @@ async function measure(scratch: string): Promise<void> {
     .map((mutant, i) => ({ mutant, n: i + 1 }))
     .filter(({ n }) => only?.includes(n) ?? true);
   console.log(`seed ${seed}: ${drawn.length} of ${all.length} mutants; ${stages.join(", ")}`);
-  const limits = await Promise.all(copies.map((one) => limitsOf(one, stages)));
+  const limits = await limitsOf(copy, stages);
   const survivors: string[] = [];
   const withoutEffect: string[] = [];
   const wronglyListed: string[] = [];
   const queue = drawn.values();
-  const work = async (own: string, index: number): Promise<void> => {
+  const work = async (own: string): Promise<void> => {
     for (const { mutant, n } of queue) {
-      const catcher = await catcherOf(own, mutant, limits[index]!);
+      const catcher = await catcherOf(own, mutant, limits);
       if (wasInterrupted()) return;
       const [line, reason] = [`${n} ${describe(mutant)}`, reasons.get(mutant)];
       if (catcher !== undefined && reason !== undefined) wronglyListed.push(line);
