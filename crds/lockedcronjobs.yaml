@@ -3013,11 +3013,35 @@ spec:
          tzdata: {description: "Release of the time zone data that the operator uses, such as 2026f.", type: string}
          token: {description: The newest fencing token. It rises with each run., type: integer, format: int64, minimum: 0}
          lastTrigger: {description: The id of the last trigger that started a run., type: string}
+         requests:
+          description: The ten backfills and retries that have ended last, then all open ones.
+          type: array
+          items:
+           description: One request.
+           type: object
+           required: [id, kind, remaining, state, total]
+           properties:
+            id: {description: "Its id, for lockedcron cancel.", type: string}
+            kind: {description: Backfill or Retry., type: string}
+            state: {description: "Open, Done, Cancelled or Refused. Done: each time has started or was skipped; the history has the results.", type: string}
+            acceptedTime: {description: When the operator accepted it., type: string, format: date-time}
+            from: {description: "The start of its range, in RFC 3339.", type: string}
+            to: {description: The end of its range., type: string}
+            total: {description: "How many times it has. At most 11,000 are counted ahead.", type: integer, format: int64, minimum: 0}
+            remaining: {description: How many of them it has not reached., type: integer, format: int64, minimum: 0}
+            skipped: {description: How many it has reached and not started., type: integer, format: int64, minimum: 0}
+            next: {description: The scheduled time that it starts next., type: string, format: date-time}
+            reason: {description: "Why it was cancelled or refused, or else why it has last skipped a time.", type: string}
+            message: {description: The same in a sentence., type: string}
+            user: {description: Who asked. The history says whether the name is verified., type: string}
+            origin: {description: "The job that was asked, if this one has adopted the request.", type: string}
+            downstream: {description: The jobs after this one adopt it., type: boolean}
+          x-kubernetes-list-type: atomic
          backfill:
-          description: Progress of the annotation lockedcron.io/backfill.
+          description: Progress of the backfill or retry that has last started or skipped a time.
           type: object
           properties:
-           id: {description: The id in the annotation., type: string}
+           id: {description: Its id., type: string}
            cursor: {description: "The latest scheduled time that was run again. If only a checkpoint or another cluster knows that the backfill has ended, the end of its range.", type: string, format: date-time}
          lock:
           description: The lock of the newest active run.

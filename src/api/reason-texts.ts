@@ -13,7 +13,7 @@ export const LATE: Rows = {
     "If the work is still to do: `lockedcron trigger NAME`. Otherwise delete the job.",
   ],
   BackfillCancelled: [
-    "A person or a deploy removed the annotation of a backfill before all its runs had started.",
+    "A person cancelled a backfill or a retry before all its runs had started, or a deploy removed its annotation.",
     "If the runs are still needed, the message has the command that starts them.",
   ],
   CatchUpLimit: [
@@ -142,8 +142,12 @@ export const WELL: Rows = {
   ],
   QuorumReachable: ["Most Redis nodes answer."],
   Replaced: ["A newer run replaced it, because `concurrencyPolicy` is `Replace`."],
+  RequestRefused: [
+    "The operator has refused a backfill or a retry, which starts no run. `status.requests` says why.",
+    "Remove the cause, and ask again with a new id.",
+  ],
   RequestDone: [
-    "This trigger or backfill starts no further run. It was carried out before, or the schedule has no time left in its range.",
+    "A request starts no run, or none for one time. It was carried out before, another run has taken its place, or the schedule has no time in its range.",
   ],
   Resumed: ["The job is not paused any more."],
   Retry: ["The run has failed before, and `retry` starts another try."],

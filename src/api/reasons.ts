@@ -52,6 +52,7 @@ export const EventReason = {
   Restored: "Restored",
   MarkIgnored: "MarkIgnored",
   RequestDone: "RequestDone",
+  RequestRefused: "RequestRefused",
   RunWaiting: "RunWaiting",
   CronJobHeld: "CronJobHeld",
   CronJobNotHeld: "CronJobNotHeld",
@@ -175,6 +176,7 @@ export const Reason = {
   MayHaveRun: "MayHaveRun",
   BackupIncomplete: "BackupIncomplete",
   RequestDone: "RequestDone",
+  RequestRefused: "RequestRefused",
   JobInherited: "JobInherited",
 
   // CronJobs that are taken over.

@@ -116,3 +116,27 @@ export interface WaitingStatus {
     | "BackendAnswers"
     | "UserActs";
 }
+
+/** A backfill or a retry that the operator has accepted. */
+export interface RequestStatus {
+  id: string;
+  kind: "Backfill" | "Retry";
+  /** `Done`: each of its times has started or was skipped. Only `Open` can change. */
+  state: "Open" | "Done" | "Cancelled" | "Refused";
+  acceptedTime: string;
+  from: string;
+  to: string;
+  /** Its times, those that it has not reached, and those that it has reached and not started. */
+  total: number;
+  remaining: number;
+  skipped?: number;
+  /** The scheduled time that it starts next. */
+  next?: string;
+  /** Why it was cancelled or refused, or else why it has last skipped a time. */
+  reason?: string;
+  message?: string;
+  user?: string;
+  /** The job that was asked, if that is another one. */
+  origin?: string;
+  downstream?: boolean;
+}

@@ -9,6 +9,7 @@ import type {
   FleetStatus,
   LockStatus,
   ReferenceStatus,
+  RequestStatus,
   RestoreStatus,
   WaitingStatus,
 } from "./status.ts";
@@ -97,6 +98,8 @@ export interface LockedCronJobStatus {
   lock?: LockStatus;
   /** The newest trigger that started a run. */
   lastTrigger?: string;
+  /** The backfills and retries that have ended last, then the open ones. Absent: the operator has no queue for them. */
+  requests?: RequestStatus[];
   /** How far the newest backfill is. */
   backfill?: { id?: string; cursor?: string };
   restore?: RestoreStatus;

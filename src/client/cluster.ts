@@ -4,6 +4,7 @@ import type { Job, Lease, LockedCronJob, StoredRecord } from "../api/types.ts";
 import { systemClock, systemTimers } from "../base/clock.ts";
 import { parseLedger } from "../domain/ledger/json.ts";
 import type { Ledger } from "../domain/ledger/ledger.ts";
+import { queuedRequests } from "../domain/manual/queued-request.ts";
 import { REPLICAS } from "../domain/replicas/replica.ts";
 import { userAnnotations } from "../domain/manual/requested.ts";
 import { requestsOf } from "../domain/ledger/requests-done.ts";
@@ -42,7 +43,7 @@ export async function withUser(
 ): Promise<Annotations> {
   const set = Object.entries(patch).filter((entry): entry is [string, string] => entry[1] !== null);
   const asked = { metadata: { annotations: Object.fromEntries(set) } };
-  if (requestsOf(asked).length === 0) return patch;
+  if (requestsOf(asked).length + queuedRequests(asked).length === 0) return patch;
   return { ...patch, ...userAnnotations(asked, await userOf(client), uid) };
 }
 

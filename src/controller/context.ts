@@ -104,6 +104,8 @@ export interface Relations {
   readTimes(key: Key): Promise<Schedule>;
   /** Its runs that are over, with those that only its History has. Oldest first. */
   readPast(key: Key, ledger: Ledger): Promise<PastRun[]>;
+  /** The names of the jobs that come after it, through all steps. */
+  followersOf(key: Key): string[];
   /** So many runs its History has to keep, for the jobs after it. */
   runsToKeep(key: Key): number;
   /** How other jobs disagree with it on the slots of a semaphore. */

@@ -10,6 +10,13 @@ import { withClaims, type Ledger } from "../domain/ledger/ledger.ts";
 import { localStamp } from "./clocks.ts";
 import type { Context } from "./context.ts";
 import {
+  acceptRequest,
+  adoptRequest,
+  cancelRequest,
+  endRequest,
+  extendRequest,
+} from "./ledger/queue.ts";
+import {
   againIn,
   decideAgain,
   type DecisionTo,
@@ -28,8 +35,8 @@ import {
   resume,
 } from "./ledger/change.ts";
 import { initLedger } from "./ledger/make.ts";
-import { dropRequest, endBackfill, skipRun } from "./ledger/requests.ts";
-import { inheritJob, mayBeRestored, passRequest, restore, noteMoves } from "./restore/index.ts";
+import { dropRequest, endBackfill, passRequest, skipRun } from "./ledger/requests.ts";
+import { inheritJob, mayBeRestored, restore, noteMoves } from "./restore/index.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import { discard, prune, replaceJob, stop } from "./runs/delete.ts";
 import { abandon } from "./runs/abandon.ts";
@@ -119,6 +126,11 @@ const EFFECTS: {
   skipRun,
   dropRequest,
   passRequest,
+  acceptRequest,
+  adoptRequest,
+  extendRequest,
+  cancelRequest,
+  endRequest,
   endBackfill,
   rebase,
   noteSuspend,

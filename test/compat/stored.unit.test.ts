@@ -14,9 +14,8 @@ import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
 import { viewOf } from "../../src/domain/job/job.ts";
 import { backlogOf } from "../../src/domain/ledger/backlog.ts";
-import { withEnd } from "../../src/domain/ledger/backfill-end.ts";
 import { parseSpec, specOfText, specText } from "../../src/domain/schedule/index.ts";
-import { digestOf, nextBackfill } from "../../src/domain/ledger/requests-done.ts";
+import { digestOf, withEnd } from "../../src/domain/ledger/requests-done.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
 import {
   activeRuns,

@@ -53,8 +53,9 @@ export function statusFields(document: OpenApiDocument): Fields {
     ...calendarFields(),
     token: count("The newest fencing token. It rises with each run.", "int64"),
     lastTrigger: text("The id of the last trigger that started a run."),
-    backfill: object("Progress of the annotation lockedcron.io/backfill.", {
-      id: text("The id in the annotation."),
+    requests: requestsField(),
+    backfill: object("Progress of the backfill or retry that has last started or skipped a time.", {
+      id: text("Its id."),
       cursor: time(
         "The latest scheduled time that was run again. If only a checkpoint or another cluster knows that the backfill has ended, the end of its range.",
       ),
@@ -133,6 +134,39 @@ function calendarFields(): Fields {
       "x-kubernetes-list-type": "atomic",
     },
     tzdata: text("Release of the time zone data that the operator uses, such as 2026f."),
+  };
+}
+
+function requestsField(): Field {
+  return {
+    description: "The ten backfills and retries that have ended last, then all open ones.",
+    type: "array",
+    items: object("One request.", {
+      id: { ...text("Its id, for lockedcron cancel."), mandatory: true },
+      kind: { ...text("Backfill or Retry."), mandatory: true },
+      state: {
+        ...text(
+          "Open, Done, Cancelled or Refused. Done: each time has started or was skipped; the history has the results.",
+        ),
+        mandatory: true,
+      },
+      acceptedTime: time("When the operator accepted it."),
+      from: text("The start of its range, in RFC 3339."),
+      to: text("The end of its range."),
+      total: {
+        ...count("How many times it has. At most 11,000 are counted ahead.", "int64"),
+        mandatory: true,
+      },
+      remaining: { ...count("How many of them it has not reached.", "int64"), mandatory: true },
+      skipped: count("How many it has reached and not started.", "int64"),
+      next: time("The scheduled time that it starts next."),
+      reason: text("Why it was cancelled or refused, or else why it has last skipped a time."),
+      message: text("The same in a sentence."),
+      user: text("Who asked. The history says whether the name is verified."),
+      origin: text("The job that was asked, if this one has adopted the request."),
+      downstream: { description: "The jobs after this one adopt it.", type: "boolean" },
+    }),
+    "x-kubernetes-list-type": "atomic",
   };
 }
 

@@ -50,6 +50,7 @@ const RUN: Required<Notice["run"]> = {
   replica: "a",
   job: "report-1",
   count: 2,
+  previous: NOON - 60_000,
   requested: { unverifiedUser: "alice", verifiedUser: "alice" },
 };
 

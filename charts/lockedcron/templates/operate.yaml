@@ -18,7 +18,7 @@ spec:
     - name: forged
       expression: >-
         variables.changed.filter(k, k in variables.now &&
-        (k.startsWith('lockedcron.io/trigger.') && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) ||
+        ((k.startsWith('lockedcron.io/trigger.') || k.startsWith('lockedcron.io/request.')) && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) ||
         k == 'lockedcron.io/backfill-by' && variables.now[k].startsWith('{"uid":"' + dyn(oldObject).metadata.uid + '"')) &&
         !variables.now[k].endsWith(',"user":' + strings.quote(variables.user) + '}'))
   validations:
@@ -44,7 +44,7 @@ spec:
       expression: authorizer.requestResource.check('operate').allowed() || !authorizer.requestResource.check('patch').allowed()
   variables:
     {{- include "lockedcron.changedAnnotations" . | nindent 4 }}
-    {{- $requests := "lockedcron[.]io/(trigger|trigger[.].+|trigger-policy|trigger-by|backfill|backfill-by|stop|resume|suspend-note|deployed)" }}
+    {{- $requests := "lockedcron[.]io/(trigger|trigger[.].+|trigger-policy|trigger-by|request[.].+|backfill|backfill-by|stop|resume|suspend-note|deployed)" }}
     - name: refused
       expression: >-
         variables.changed.filter(k, !k.matches('^{{ $requests }}$')).map(k, 'the annotation ' + k) +
@@ -62,7 +62,7 @@ spec:
   validations:
     - expression: size(variables.refused) == 0
       messageExpression: >-
-        'your role may trigger, stop, retry, backfill, suspend and resume, but not change ' + variables.refused[0] + '. Ask someone who may edit this LockedCronJob'
+        'your role may trigger, stop, retry, backfill, cancel, suspend and resume, but not change ' + variables.refused[0] + '. Ask someone who may edit this LockedCronJob'
       reason: Forbidden
     - expression: >-
         [0, 1].all(i, variables.applied[i].all(a, a[1].all(field, variables.applied[1 - i].exists(b, a[0] == b[0] && field in b[1]))))

@@ -44,6 +44,8 @@ export interface Absence {
   text: string;
   /** The status may still show it. */
   mayGoOn?: boolean;
+  /** Another run has done its work. */
+  isDone?: boolean;
 }
 
 /** @returns 0 when the run has succeeded */
@@ -70,7 +72,7 @@ export async function awaitResult(named: Named, awaited: Awaited, io: Io): Promi
       const absent = number === 1 && end === undefined ? awaited.whyAbsent?.(seen) : undefined;
       if ((absent ?? last).mayGoOn !== true || io.now() >= openAt + STATUS_MS) {
         io.error(`${end ? endText(seen, job, end) : (absent?.text ?? unknownText(seen, job))}\n`);
-        return 1;
+        return absent?.isDone === true ? 0 : 1;
       }
     }
     await io.out(await news(found));

@@ -17,11 +17,11 @@ export async function carryOut<Read extends Seen, Result extends Change>(
   { client, namespace, name }: Named,
   io: Io,
   read: () => Promise<Read>,
-  changeOf: (seen: Read) => Result,
+  changeOf: (seen: Read) => Result | Promise<Result>,
 ): Promise<Read & Result> {
   const done = await retryConflicts(async () => {
     const seen = await read();
-    const result = changeOf(seen);
+    const result = await changeOf(seen);
     if (result.body !== undefined) await writeAsked(client, seen.object, result.body, io);
     return { ...seen, ...result };
   });

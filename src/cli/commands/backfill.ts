@@ -1,8 +1,14 @@
 /** `lockedcron backfill`: writes an annotation, and the operator starts the runs of past times. */
+import { readSeen } from "../../client/cluster.ts";
+import { backfillRequested } from "../../client/requests/backfill.ts";
+import { backfillAnnotations } from "../../client/requests/queue.ts";
+import type { Records } from "../../client/view/may-have-run.ts";
+import type { Seen } from "../../client/view/runs.ts";
+import { runsOfLines } from "../../domain/history/past-run.ts";
 import type { Backfill } from "../../domain/manual/manual.ts";
-import { backfillAnnotations, backfillRequested } from "../../client/requests/manual-runs.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
-import { withCluster, type Cluster } from "../cluster/cluster.ts";
+import { withReference } from "../../domain/takeover/reference.ts";
+import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
 import {
   quote,
   type Mistake,
@@ -11,14 +17,12 @@ import {
   type ExitCode,
   type Io,
 } from "../framework/command.ts";
-import { ID, idOf, request, read } from "../cluster/request.ts";
+import { ID, idOf, read, readOrRequest } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
-import { needsPlan, PLAN_FLAGS, requestWithPlan } from "./downstream.ts";
-import { withBackfillCursor } from "../../client/view/backfill-cursor.ts";
 import { dueUpTo } from "../../client/view/moved.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
-import type { LockedCronJob } from "../../api/types.ts";
-import type { Change } from "../../domain/manual/change.ts";
+import { historyOf, recordsOf } from "./history.ts";
+import { FOR_PLAN, needsPlan, PLAN_FLAGS, requestRuns } from "./runs-again.ts";
 
 /** A time that is further ahead is a mistake, whatever the job is. */
 const YEAR_MS = 366 * 86_400_000;
@@ -27,7 +31,7 @@ export const backfill: CommandSpec = {
   example:
     "lockedcron backfill report --namespace team --from 2026-01-01T00:00:00Z --to 2026-01-31T23:59:59Z",
   details:
-    "Starts one run for each scheduled time from --from to --to, the oldest first. It does so whether or not these times ran before. A time that the schedule has still to start runs once. With businessDays, these are the unmoved times.",
+    "Starts one run for each scheduled time from --from to --to, the oldest first. It does so whether or not these times ran before, and says how many have succeeded. Up to 100 backfills and retries can wait; cancel ends one. A time that the schedule has still to start runs once. With businessDays, these are the unmoved times.",
   operand: NAME,
   flags: [
     {
@@ -81,17 +85,29 @@ async function requestBackfill(cluster: Cluster, call: Call, io: Io): Promise<Ex
   if (last > latest) io.error(`--to: ${quote(to)} is in the future. Only past times run again.\n`);
   const range = { from: first, to: Math.min(last, latest) };
   const wanted = { id: idOf(call), ...range, policy: policy as Backfill["policy"] };
-  const changeOf = (object: LockedCronJob): Required<Change> =>
-    backfillRequested(object, { ...wanted, to: Math.min(wanted.to, dueUpTo(object, now)) }, now);
-  if (needsPlan(call)) {
-    await requestWithPlan({ ...cluster, name: call.operands[0] ?? "" }, call, io, (records) =>
-      changeOf(withBackfillCursor(records)),
-    );
+  const unchecked = backfillAnnotations(wanted);
+  if (!needsPlan(call) && !(await readOrRequest(cluster, call, io, { id: wanted.id, unchecked })))
     return 0;
-  }
-  const asked = { kind: "backfill", id: wanted.id } as const;
-  await request(cluster, call, io, { asked, unchecked: backfillAnnotations(wanted) }, changeOf);
+  const named = { ...cluster, name: call.operands[0] ?? "" };
+  const downstream = call.switches.has("downstream") && ({ downstream: true } as const);
+  const readNewest = (): Promise<Seen> =>
+    needsPlan(call) ? recordsOf(named, FOR_PLAN) : readAllowed(named);
+  await requestRuns(named, call, io, readNewest, (seen) =>
+    backfillRequested(
+      seen,
+      { ...wanted, ...downstream, to: Math.min(wanted.to, dueUpTo(seen.object, now)) },
+      now,
+    ),
+  );
   return 0;
+}
+
+/** A backfill needs no right to read the records. */
+async function readAllowed(named: Named): Promise<Seen & Partial<Pick<Records, "past">>> {
+  const kept = await undefinedIfForbidden(historyOf(named));
+  if (kept !== undefined) return { ...kept, past: runsOfLines(kept.runs) };
+  const { object, ledger } = await readSeen(named.client, named);
+  return { object: withReference(object), ledger };
 }
 
 const inTheFuture = (from: string): string =>

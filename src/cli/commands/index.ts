@@ -19,6 +19,7 @@ export const GROUPS: Readonly<Record<string, readonly CommandEntry[]>> = {
     { name: "retry", summary: "repeat a run that failed, was stopped or was missed", load: async () => (await import("./retry.ts")).retry },
     { name: "confirm", summary: "count a run that may have finished as a success", load: async () => (await import("./confirm.ts")).confirm },
     { name: "backfill", summary: "run past scheduled times again", load: async () => (await import("./backfill.ts")).backfill },
+    { name: "cancel", summary: "end a backfill or a retry that has runs left", load: async () => (await import("./cancel.ts")).cancel },
     { name: "restored", summary: "list and start the times that may have run before a restore", load: async () => (await import("./restored/index.ts")).restored },
     { name: "suspend", summary: "start no new runs until you resume", load: async () => (await import("./suspend/index.ts")).suspend },
     { name: "resume", summary: "start runs again after suspend", load: async () => (await import("./suspend/index.ts")).resume },

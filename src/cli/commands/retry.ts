@@ -4,18 +4,17 @@ import { retryRequested, type Retried } from "../../client/requests/retry.ts";
 import type { Observed } from "../../client/view/awaited.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
 import { readSeen } from "../../client/cluster.ts";
-import { isTaken, singleRequests } from "../../domain/ledger/requests-done.ts";
-import { manualJobName } from "../../domain/manual/manual.ts";
+import { knownLedger, shownRequests } from "../../client/view/requests.ts";
+import { withConfirmation } from "../../domain/history/doubt.ts";
+import { findRequest, isOpenRequest } from "../../domain/requests/request.ts";
 import { withCluster, type Cluster } from "../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
-import { tellAnswer } from "../cluster/request.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { commandFor } from "../../client/reader.ts";
 import { awaitResult, WAIT, type Absence } from "../cluster/wait.ts";
-import { carryOut } from "../cluster/write.ts";
 import { recordsOf } from "./history.ts";
-import { needsPlan, PLAN_FLAGS, requestWithPlan } from "./downstream.ts";
+import { needsPlan, PLAN_FLAGS, requestRuns } from "./runs-again.ts";
 
 export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
@@ -53,15 +52,12 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     hasDownstream: call.switches.has("downstream"),
     isUnfinished: call.switches.has("unfinished"),
   };
-  if (needsPlan(call)) {
-    await requestWithPlan(named, call, io, (all) => retryRequested(all, wanted, io.now()));
-    return 0;
-  }
   const before = await readSeen(cluster.client, named);
   if (awaitsStop(before)) await warnIfUnheard(cluster, [before.object], io, awaitsStop);
   const read = () => recordsOf(named);
-  const retried = await carryOut(named, io, read, (all) => retryRequested(all, wanted, io.now()));
-  await tellAnswer(cluster, before.object, { kind: "backfill", id: wanted.id }, io);
+  const retried = await requestRuns(named, call, io, read, (all) =>
+    retryRequested(all, wanted, io.now()),
+  );
   if (!call.switches.has("wait")) return 0;
   return awaitResult(
     named,
@@ -70,20 +66,19 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   );
 }
 
-function whyAbsent({ object, ledger, past }: Observed, { job, tick }: Retried): Absence {
-  const isUntaken = singleRequests(object).some(
-    (request) =>
-      manualJobName(object.metadata.name, request, tick) === job &&
-      (ledger === undefined || !isTaken(object, ledger, request)),
-  );
-  // Of a job with inherited times, only the status shows that a request waits.
-  if (isUntaken) {
+function whyAbsent(seen: Observed, { id, job, tick }: Retried): Absence {
+  const { object, ledger, past } = seen;
+  const request = findRequest(knownLedger(seen), id);
+  if (shownRequests(seen).some((one) => one.id === id && isOpenRequest(one))) {
     const text = `Job ${job} has not started: the operator has not taken the request. See ${commandFor(object.metadata, "status")}`;
     return { text, mayGoOn: true };
   }
   const line = past.findLast((run) => run.tick === tick);
   const hasBegun = ledger?.backfill?.cursor === tick && line?.job === undefined;
-  return {
-    text: `Job ${job} did not start: ${hasBegun ? line?.reason : "the request was cancelled"}.`,
-  };
+  const why = request?.message ?? (hasBegun ? line?.reason : "the request was cancelled");
+  const isDone =
+    request?.state === "Done" &&
+    line !== undefined &&
+    withConfirmation(object, line).outcome === "Succeeded";
+  return { text: `Job ${job} did not start: ${why}.`, isDone };
 }

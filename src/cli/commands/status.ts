@@ -2,6 +2,14 @@
 import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
+import { cancelCommand } from "../../client/requests/queue.ts";
+import {
+  openBackfills,
+  progressText,
+  rangeText,
+  shownRequests,
+} from "../../client/view/requests.ts";
+import { isOpenRequest } from "../../domain/requests/request.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { confirmedJobs } from "../../domain/history/doubt.ts";
@@ -11,7 +19,7 @@ import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { isRun, openBackfill, parseWritten, waitingTries } from "../../client/view/runs.ts";
+import { isRun, parseWritten, waitingTries } from "../../client/view/runs.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords, movesInWords } from "../../client/view/schedule.ts";
@@ -131,6 +139,7 @@ export function describe(
       ? `  To stop a run: ${commandFor(object.metadata, "stop")}\n`
       : "",
     others === undefined ? "" : `  ${others}.\n`,
+    requestsSection(object),
     slots.length === 0 ? "" : section("Slots", slots, SLOTS_HEAD),
     section(
       "Decisions",
@@ -141,6 +150,22 @@ export function describe(
     ),
     flags && `\n${flags}`,
   ].join("");
+}
+
+/** The newest first. */
+function requestsSection(object: LockedCronJob): string {
+  const requests = shownRequests({ object }).toReversed();
+  if (requests.length === 0) return "";
+  const rows = requests.map((one) => [
+    one.id,
+    one.origin === undefined ? one.kind : `${one.kind} of ${one.origin}`,
+    one.state,
+    rangeText(one),
+    [progressText(one), one.message].filter(Boolean).join("; "),
+  ]);
+  const open = requests.find(isOpenRequest);
+  const cancel = open ? `  To cancel one: ${cancelCommand(object, open.id)}\n` : "";
+  return section("Requests", rows, ["ID", "KIND", "STATE", "TIMES", "PROGRESS"]) + cancel;
 }
 
 /** The choices for a run of an earlier job in spec.after that may have finished. A plain retry would be refused. */
@@ -263,12 +288,13 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
     [what, waits(job)].filter(Boolean).join("; "),
   ];
   const due = status?.waiting?.find(({ job }) => job === undefined);
-  const again = openBackfill({ object }, now);
   return [
     ...waitingTries({ object }).map(({ job, tick }) =>
       waiting(job, `tries ${rfc3339(tick)} again`),
     ),
-    ...(again === undefined ? [] : [waiting(again.job, `runs ${rfc3339(again.next)} again`)]),
+    ...openBackfills({ object }, now)
+      .toReversed()
+      .map(({ job, next }) => waiting(job, `runs ${rfc3339(next)} again`)),
     ...waitingTriggers({ object })
       .toReversed()
       .map(({ id }) => {

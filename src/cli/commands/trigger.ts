@@ -2,11 +2,16 @@
 import { commandFor as commandElsewhere, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { readCurrent } from "../../client/cluster.ts";
+import type { Seen } from "../../client/view/runs.ts";
+import { waitingTriggers } from "../../client/view/waiting.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { present } from "../../base/present.ts";
 import { runRequested, triggerAnnotations } from "../../client/requests/manual-runs.ts";
 import { noFleet, passedTo } from "../../client/view/fleet.ts";
 import { withCluster, type Cluster } from "../cluster/cluster.ts";
+import { warnIfUnheard } from "../cluster/presence.ts";
+import { carryOut } from "../cluster/write.ts";
 import {
   quote,
   type Call,
@@ -15,7 +20,7 @@ import {
   type Io,
 } from "../framework/command.ts";
 import { awaitResult, WAIT } from "../cluster/wait.ts";
-import { ID, idOf, request } from "../cluster/request.ts";
+import { ID, idOf, read, readOrRequest, tellWait } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 
 async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
@@ -30,12 +35,25 @@ async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   const needsObject = Object.keys(changes).length > 0 || call.switches.has("wait");
   const wanted = { id, override, changes };
   const unchecked = needsObject ? undefined : triggerAnnotations(wanted, io.now());
-  await request(cluster, call, io, { asked: { kind: "trigger", id }, unchecked }, (object) =>
-    runRequested(object, wanted, io.now()),
-  );
-  if (!call.switches.has("wait")) return 0;
+  const known = [await readOrRequest(cluster, call, io, { id, unchecked })];
+  if (known[0] === undefined) return 0;
   const [name = ""] = call.operands;
   const job = triggeredJob(name, id);
+  const readNewest = async (): Promise<Seen> => ({
+    object: known.pop() ?? (await read(cluster, call)),
+  });
+  const { object: before } = await carryOut(
+    { ...cluster, name },
+    io,
+    readNewest,
+    async ({ object }) =>
+      runRequested(await readCurrent(cluster.client, object, io.now()), wanted, io.now()),
+  );
+  if (!(await warnIfUnheard(cluster, [before], io)))
+    await tellWait(cluster, before, io, (seen) =>
+      waitingTriggers(seen).some((one) => one.id === id) ? job : undefined,
+    );
+  if (!call.switches.has("wait")) return 0;
   return awaitResult(
     { ...cluster, name },
     { job, check: ({ object }) => refuseToWait(object, job, id) },

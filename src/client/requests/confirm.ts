@@ -8,7 +8,8 @@ import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import type { Records } from "../view/may-have-run.ts";
-import { openBackfill, openRuns } from "../view/runs.ts";
+import { openBackfills } from "../view/requests.ts";
+import { openRuns } from "../view/runs.ts";
 import { waitingTriggers } from "../view/waiting.ts";
 import { commandFor } from "../reader.ts";
 
@@ -69,8 +70,9 @@ function repeatOf(records: Records, run: PastRun, now: number): string | undefin
     const isWaiting = waitingTriggers(records).some(({ id }) => id === job);
     return isWaiting || later.some((one) => one.job === repeat) ? repeat : undefined;
   }
-  const backfill = openBackfill(records, now);
-  return backfill?.next === tick
-    ? backfill.job
-    : later.findLast((one) => one.tick === tick && !triggered.has(one.job ?? ""))?.job;
+  const backfill = openBackfills(records, now).find(({ next }) => next === tick);
+  return (
+    backfill?.job ??
+    later.findLast((one) => one.tick === tick && !triggered.has(one.job ?? ""))?.job
+  );
 }

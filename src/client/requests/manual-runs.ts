@@ -1,7 +1,6 @@
-/** Asks for a run now, or for those of a past range again. The operator obeys the annotations. */
+/** Asks for a run now, and has the checks that backfills share with it. */
 import { shellWord } from "../../base/text.ts";
 import {
-  BACKFILL_ANNOTATION,
   QUEUED_TRIGGER_PREFIX,
   TRIGGER_ANNOTATION,
   TRIGGER_POLICY_ANNOTATION,
@@ -11,26 +10,22 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { refusalOf, type Changes } from "../../domain/job/container-changes.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import {
-  backfillOf,
   triggeredJob,
   MAX_QUEUED,
   parseTrigger,
   queuedTriggers,
-  type Backfill,
 } from "../../domain/manual/manual.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
-import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
-import { hasCalendar, hasHiddenTimes, parseWritten } from "../view/runs.ts";
-import { formatInstant, type Schedule } from "../../domain/schedule/index.ts";
+import { parseWritten } from "../view/runs.ts";
+import type { Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
 import { waitingTriggers, wasTaken } from "../view/waiting.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
-import { commandFor, kubectlIn } from "../reader.ts";
+import { commandFor } from "../reader.ts";
 import { underWay } from "../view/move.ts";
-import { dueUpTo, isMoved } from "../view/moved.ts";
-import { hasEnded, scheduleFor } from "../../domain/ledger/requests-done.ts";
 
 export interface RunNow {
   id: string;
@@ -61,7 +56,7 @@ export function runRequested(object: LockedCronJob, wanted: RunNow, now: number)
   return { text: text.join("\n"), body: { annotations } };
 }
 
-const usedIdText = ({ metadata }: LockedCronJob): string =>
+export const usedIdText = ({ metadata }: LockedCronJob): string =>
   `This id was used before, so no further run starts. For its result: ${commandFor(metadata, "history")}`;
 
 export type Annotations = Record<string, string | null>;
@@ -83,27 +78,6 @@ export function triggerAnnotations(wanted: RunNow, now: number): Annotations {
     [TRIGGER_ANNOTATION]:
       Object.keys(changes).length === 0 ? id : JSON.stringify({ id, ...changes }),
     [TRIGGER_POLICY_ANNOTATION]: null,
-  };
-}
-
-export function backfillAnnotations(backfill: Backfill): Annotations {
-  const rangeOf = ({ from, to }: Pick<Backfill, "from" | "to">): object => ({
-    from: new Date(from).toISOString(),
-    to: new Date(to).toISOString(),
-  });
-  const { id, policy, token, recorded } = backfill;
-  const upstream = backfill.upstream?.map(({ from, to, ...rest }) =>
-    from === backfill.from && to === backfill.to ? rest : { ...rest, ...rangeOf({ from, to }) },
-  );
-  return {
-    [BACKFILL_ANNOTATION]: JSON.stringify({
-      id,
-      ...rangeOf(backfill),
-      policy,
-      upstream,
-      token,
-      recorded,
-    }),
   };
 }
 
@@ -143,39 +117,6 @@ function inFleet(object: LockedCronJob, { id, override, changes }: RunNow): stri
   ];
 }
 
-/** @throws Refusal when it has no run to start, or would cancel another one */
-export function backfillRequested(
-  object: LockedCronJob,
-  wanted: Backfill,
-  now: number,
-): Required<Change> {
-  refuseStuck(object);
-  const { id, from, to } = wanted;
-  const first = firstIn(object, from, to, now);
-  refuseToCancel(object, id, now);
-  const annotations = backfillAnnotations({ ...wanted, from: fromFor(object, from) });
-  const text = `backfill requested for the runs ${onwards(object, first)} (id ${id})`;
-  const body = { annotations, isExact: true } as const;
-  if (hasEnded(object, undefined, wanted))
-    return { text: `backfill ${id} has ended\n${usedIdText(object)}`, body };
-  const { count = 0 } = timesIn(object, from, to) ?? {};
-  const size = `That is ${count}${count < MANY_TIMES ? "" : " or more"} runs. To cancel them: ${cancelBackfill(object)}`;
-  const names = namesAfter(object.spec).join(", ");
-  const needs = `A time starts only if ${names} has succeeded for it, or has a backfill of it under way.`;
-  const origin = timesFrom(object.spec);
-  const notes = [
-    count > LARGE_BACKFILL && size,
-    names !== "" && needs,
-    origin !== undefined &&
-      `A time that is not in the history of ${origin} is no time of this job, and gets no record.`,
-    waitsForTurn(object),
-  ];
-  return { text: [text, ...notes].filter(Boolean).join("\n"), body };
-}
-
-/** A backfill with more runs may have a mistyped date. */
-const LARGE_BACKFILL = 100;
-
 /** During a move, without its fleet, or when the schedule cannot be used, the request would wait until a person repairs it, maybe for days. */
 export function refuseStuck(object: LockedCronJob): void {
   const { name, generation } = object.metadata;
@@ -187,61 +128,6 @@ export function refuseStuck(object: LockedCronJob): void {
     throw new Refusal(`${name}: no run can start. ${schedule.message}`);
   }
 }
-
-/** The first scheduled time of the range. */
-function firstIn(object: LockedCronJob, from: number, to: number, now: number): number {
-  const schedule = scheduleOf(object);
-  const first = schedule.next(beginFor(schedule, from) - 1);
-  if (first !== null && first <= to) return first;
-  const more = first === null || first > now ? "" : `. There are runs ${onwards(object, first)}`;
-  const near = [schedule.previous(from) ?? [], first ?? []]
-    .flat()
-    .map((time) => formatInstant(time));
-  const moved = ` that has been due. With businessDays, name a run by its unmoved time. The nearest ones are ${near.join(" and ")}`;
-  throw new Refusal(
-    `no scheduled time from ${formatInstant(from)} to ${formatInstant(Math.max(from, to))}${isMoved(object) ? moved : more}`,
-  );
-}
-
-/** While an earlier backfill has runs to start, as far as we know. Another annotation would cancel them. */
-export function refuseToCancel(object: LockedCronJob, id: string, now: number): void {
-  const earlier = backfillOf(object);
-  if (earlier?.ok !== true || earlier.value.id === id) return;
-  if (hasEnded(object, undefined, earlier.value)) return;
-  // Only the operator knows which times a calendar excludes.
-  const isWaiting = object.status?.waiting?.some(({ request }) => request === earlier.value.id);
-  if (hasHiddenTimes(object) && isWaiting !== true) {
-    refuseToOverwrite(object);
-    return;
-  }
-  const { from, to, id: other } = earlier.value;
-  const { id: newest, cursor = "" } = object.status?.backfill ?? {};
-  const next = scheduleFor(earlier.value, scheduleOf(object)).next(
-    newest === other ? Date.parse(cursor) : from - 1,
-  );
-  if (next === null || next > Math.min(to, dueUpTo(object, now))) return;
-  throw new Refusal(
-    `backfill ${other} has still to start the runs ${onwards(object, next)}. Wait for them, or cancel them: ` +
-      cancelBackfill(object),
-  );
-}
-
-/** `--downstream` asks a job only for times that it has. So such a request is open before any status shows it. */
-export function refuseToOverwrite(object: LockedCronJob): void {
-  const earlier = backfillOf(object);
-  if (earlier?.ok !== true || timesFrom(object.spec) === undefined || hasCalendar(object)) return;
-  const { id, upstream } = earlier.value;
-  if (upstream === undefined || object.status?.backfill?.id === id) return;
-  throw new Refusal(
-    `backfill ${id} has not begun. Wait for it, or cancel it: ${cancelBackfill(object)}`,
-  );
-}
-
-/** @param later jobs after it, which come first so that they record no miss */
-export const cancelBackfill = (
-  { metadata: { namespace, name } }: LockedCronJob,
-  later: readonly string[] = [],
-): string => kubectlIn(namespace, "annotate", "lcj", ...later, name, `${BACKFILL_ANNOTATION}-`);
 
 /** More are not counted. */
 export const MANY_TIMES = 10_000;
@@ -275,10 +161,4 @@ export function scheduleOf(object: LockedCronJob): Schedule {
   const parsed = parseWritten(object);
   if (!parsed.ok) throw new Refusal(parsed.message);
   return parsed.schedule;
-}
-
-/** Stands behind "the runs". */
-function onwards(object: LockedCronJob, first: number): string {
-  const unless = hasCalendar(object) ? ", unless a calendar excludes them" : "";
-  return `from ${formatInstant(first)} on${unless}`;
 }

@@ -15,17 +15,13 @@ import {
   type TimeState,
 } from "../view/may-have-run.ts";
 import { needsReview, restoredAt, restoreStatus, timesText } from "../../domain/restore/review.ts";
-import { hasCalendar, openBackfill } from "../view/runs.ts";
+import { outcomeText } from "../view/requests.ts";
+import { hasCalendar } from "../view/runs.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
-import {
-  backfillAnnotations,
-  beginFor,
-  cancelBackfill,
-  refuseStuck,
-  scheduleOf,
-} from "./manual-runs.ts";
+import { beginFor, refuseStuck, scheduleOf } from "./manual-runs.ts";
 import { isInFleet } from "../view/fleet.ts";
 import { commandFor } from "../reader.ts";
+import { queueRequested } from "./queue.ts";
 
 export type Choice = Span & Pick<Backfill, "policy">;
 
@@ -47,22 +43,17 @@ export function startRequested(records: Records, choice: Choice, now: number): C
     .filter(({ state }) => state === "Open")
     .toSorted((a, b) => b.at - a.at);
   if (next === undefined) return nothingToStart(records, all, chosen);
-  const earlier = openBackfill(records, now);
-  if (earlier !== undefined) {
-    throw new Refusal(
-      `a backfill has still to start the run of ${rfc3339(earlier.next)}. Repeat this command when it has started its runs. Or cancel it: ${cancelBackfill(object)}`,
-    );
-  }
   const isLeft = ({ first, last }: Stretch): boolean => first < next.first || last > next.last;
   const isLast =
     !all.some((one) => AWAITS_PERSON.includes(one.state) && isLeft(one)) &&
     restoreStatus(object, ledger)?.problem === undefined;
   const { policy } = choice;
   const range = { from: beginFor(schedule, next.first), to: next.last };
-  const annotations = {
-    ...backfillAnnotations({ id: idFor(next), ...range, policy }),
-    ...(isLast && reviewed(ledger)),
-  };
+  let id = idFor(next);
+  // A request for these times was cancelled, and its id stays used.
+  while (outcomeText(records, id) !== undefined) id += "-again";
+  const { body } = queueRequested(records, { id, ...range, policy }, now);
+  const annotations = { ...body.annotations, ...(isLast && reviewed(ledger)) };
   const text = [
     `backfill requested for ${textOf(next)}`,
     ...(policy === "Forbid" ? ["Each run starts when no other run is active."] : []),
@@ -70,10 +61,7 @@ export function startRequested(records: Records, choice: Choice, now: number): C
     ...(isInFleet(object) ? ["Only the runs of this cluster were checked."] : []),
     ...rest
       .filter(isLeft)
-      .map(
-        (one) =>
-          `Not requested yet: ${textOf(one)}. Repeat this command when the runs above have started.`,
-      ),
+      .map((one) => `Not requested yet: ${textOf(one)}. To add them, repeat this command.`),
     ...chosen.flatMap((one) => whyNot(object, one) ?? []),
     isLast
       ? "Nothing is left to review, so the condition Restored and its alert end."

@@ -7,28 +7,24 @@ import { jobsToStop, manualJobName } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
+import { whyCancelled } from "../../domain/requests/cancel.ts";
+import { asManual } from "../../domain/requests/request.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
-import { hasCalendar, openBackfill, openRuns, waitingTries } from "../view/runs.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
-import {
-  AFTER_OTHERS,
-  backfillAnnotations,
-  cancelBackfill,
-  fromFor,
-  refuseStuck,
-  timesIn,
-  refuseToOverwrite,
-} from "./manual-runs.ts";
+import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
+import { hasCalendar, openRuns, waitingTries } from "../view/runs.ts";
+import { Refusal } from "../../domain/manual/change.ts";
+import { keepsTime } from "./backfill.ts";
+import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
 import { actionsText, choicesFor } from "../view/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
-import { withBackfillCursor } from "../view/backfill-cursor.ts";
+import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
 
 export interface Retry {
   id: string;
@@ -40,7 +36,8 @@ export interface Retry {
   hasDownstream?: boolean;
 }
 
-export interface Retried extends Change {
+export interface Retried extends RunsChange {
+  id: string;
   /** The new run. */
   job: string;
   tick: number;
@@ -81,30 +78,29 @@ export function retryRequested(
   refuseLost(records, same.at(-1) ?? run);
   const isRemoved =
     timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
-  if (isRemoved && !keepsPeriod(object, run)) {
+  // With `All`, each time has its own work, which no later run does.
+  if (isRemoved && !(catchUpOf(object.spec) === "All" && keepsTime(object, run))) {
     throw new Refusal(
       `${shownTime(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );
   }
-  const jobOf = (of: string) =>
-    manualJobName(object.metadata.name, { id: of, kind: "backfill" }, tick);
-  const earlier = openBackfill(records, now);
+  const earlier = openBackfills(records, now).find(
+    (one) =>
+      one.next === tick &&
+      (hasDownstream !== true || one.downstream) &&
+      !isBeingCancelled(object, one),
+  );
   if (earlier !== undefined) {
-    const job = jobOf(earlier.id);
-    const text = `the run of ${shownTime(tick)} is requested already. Its Job is ${job}`;
-    if (earlier.next === tick) return { job, tick, text };
-    throw new Refusal(
-      `a backfill or retry has still to start the run of ${shownTime(earlier.next)}. Wait for it, or cancel it: ${cancelBackfill(object)}`,
-    );
+    const text = `the run of ${shownTime(tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
+    return { id: earlier.id, job: earlier.job, tick, text };
   }
-  refuseToOverwrite(withBackfillCursor(records));
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
   const isBeside =
     object.spec.concurrencyPolicy === "Allow" && !same.some(({ outcome }) => outcome === "Ending");
   const from = fromFor(object, tick);
   const policy = isBeside ? "Allow" : "Forbid";
-  const job = jobOf(id);
-  const done = `retry requested for the run of ${shownTime(tick)}, which ${ENDS[run.outcome]}. Its Job is ${job}`;
+  const job = manualJobName(object.metadata.name, asManual({ id }), tick);
+  const done = `retry requested for the run of ${shownTime(tick)}, which ${ENDS[run.outcome]}. Its Job is ${job} (id ${id})`;
   const notes = [
     ...(isBeside || openRuns(records).length === 0 ? [] : [AFTER_OTHERS]),
     ...(waitingTries(records).some((one) => one.tick === tick)
@@ -113,22 +109,25 @@ export function retryRequested(
     ...notesOn(object, run, now),
   ];
   const text = [done, ...notes].join("\n");
-  const annotations = backfillAnnotations({
-    id,
-    from,
-    to: tick,
-    policy,
+  const options: Partial<WantedRuns> = {
     ...(isRemoved && { recorded: true }),
-  });
-  return { job, tick, text, notes, body: { annotations, isExact: true } };
+    ...(hasDownstream && { downstream: true }),
+  };
+  // A run that is being stopped may still succeed.
+  const ending = records.ledger.runs.filter((one) => one.tick === tick && one.ended !== true);
+  const token = Math.min(records.ledger.token, ...ending.map((one) => one.token - 1));
+  const change = queueRequested(
+    records,
+    { id, from, to: tick, policy, retry: true, ...options },
+    now,
+    token,
+  );
+  return { ...change, id, job, tick, text, notes };
 }
 
-/** Each time of such a job has its own work, and no later run does that of one which had ended before the edit. */
-function keepsPeriod(object: LockedCronJob, { tick, reason }: Run): boolean {
-  const { excludes: _, notBefore: __, notAfter: ___, ...spec } = object.spec;
-  const isExcluded = timesIn({ ...object, spec }, tick, tick) !== undefined;
-  return catchUpOf(spec) === "All" && reason !== Reason.ScheduleChanged && !isExcluded;
-}
+const isBeingCancelled = (object: LockedCronJob, { id, request }: OpenBackfill): boolean =>
+  whyCancelled(object, request ?? { id, source: "Command", state: "Open" }, undefined) !==
+  undefined;
 
 /** Oldest first. */
 function runsIn(records: Records): Run[] {
@@ -152,7 +151,7 @@ const ENDS: Readonly<Record<Run["outcome"], string>> = {
 
 const isBroken = ({ outcome }: Run): boolean => ["Failed", "Stopped", "Ending"].includes(outcome);
 
-/** No one wants these times any more. People also cancel a backfill to make way for a retry. */
+/** No one wants these times any more. */
 const UNWANTED: readonly unknown[] = [Reason.ScheduleChanged, Reason.BackfillCancelled];
 
 /** Never an older one in its place: the same command, typed twice, must not run another time. */
@@ -310,7 +309,9 @@ const backfillOfTime = (object: LockedCronJob, tick: number): string =>
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {
   return [
     count > 1 && `${count} runs up to this one were missed. For the others, use backfill.`,
-    hasCalendar(object) && "It does not start if a calendar excludes this time now.",
+    hasCalendar(object) &&
+      lacksQueue(object) &&
+      "It does not start if a calendar excludes this time now.",
     suspensionOf(object, now) && `The scheduled runs stay suspended${here(object)}.`,
     isPaused(object.spec, object.status) && "If it succeeds, the scheduled runs start again.",
     waitsForTurn(object),

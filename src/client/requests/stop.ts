@@ -2,24 +2,23 @@
 import { STOP_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
+import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { isUnlimited, ticksFrom } from "../../domain/ledger/ledger.ts";
-import { jobsToStop, manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
+import {
+  jobsToStop,
+  manualJobName,
+  manualKindOf,
+  triggeredJob,
+} from "../../domain/manual/manual.ts";
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
-import {
-  openBackfill,
-  openRuns,
-  waitingTries,
-  writtenTimes,
-  type OpenRun,
-  type Seen,
-} from "../view/runs.ts";
+import { openBackfills } from "../view/requests.ts";
+import { openRuns, waitingTries, writtenTimes, type OpenRun, type Seen } from "../view/runs.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { waitingTriggers, waitOf } from "../view/waiting.ts";
-import { cancelBackfill } from "./manual-runs.ts";
 import {
   activeIn,
   askThere,
@@ -31,6 +30,7 @@ import {
   withoutUs,
 } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
+import { cancelCommand } from "./queue.ts";
 
 export interface Stop {
   /** The name of a Job, or a scheduled time. */
@@ -64,12 +64,24 @@ export function stopRequested(seen: Seen, wanted: Stop, now: number): Stopped {
   const isNew = jobs.some((job) => !before.includes(job));
   const text = [`stop ${isNew ? "requested" : "already requested"} for ${which}.`, ...next];
   const [first = ""] = jobs;
-  if (jobs.length === 1 && manualKindOf(seen.object.metadata.name, first) !== "trigger") {
+  if (jobs.length === 1 && !isTriggered(seen, first)) {
     const retry = commandFor(seen.object.metadata, "retry", "--run", first);
     text.push(`A stopped run is not repeated. If its work is still to do: ${retry}`);
   }
   const body = { annotations: { [STOP_ANNOTATION]: names.join() }, isExact: true } as const;
   return { jobs, notes: next, text: text.join("\n"), ...(isNew && { body }) };
+}
+
+/** A trigger, or a try of one. */
+function isTriggered({ object: { metadata }, ledger }: Seen, job: string): boolean {
+  const { runs = [], retries = [] } = ledger ?? {};
+  return (
+    manualKindOf(metadata.name, job) === "trigger" ||
+    [...runs, ...retries.map(workOfTry)].some(
+      ({ manual, tick }) =>
+        manual && isOfTrigger(manual) && manualJobName(metadata.name, manual, tick) === job,
+    )
+  );
 }
 
 function choose(object: LockedCronJob, open: readonly OpenRun[], { run, all }: Stop): OpenRun[] {
@@ -129,9 +141,9 @@ function whatStartsNext(seen: Seen, stopped: readonly string[], now: number): st
     .find((job) => !stopped.includes(job));
   if (trigger !== undefined)
     return `Then Job ${trigger} starts at once. It was requested by trigger.`;
-  const backfill = openBackfill(seen);
+  const [backfill] = openBackfills(seen);
   if (backfill !== undefined) {
-    return `Then a backfill starts the run of ${shownTime(backfill.next)} at once. To cancel it: ${cancelBackfill(object)}`;
+    return `Then a backfill starts the run of ${shownTime(backfill.next)} at once. To cancel it: ${cancelCommand(object, backfill.id)}`;
   }
   const next = object.status?.nextScheduleTime;
   const isOff = suspensionOf(object, now) !== undefined && !isPaused(object.spec, ledger);

@@ -8,9 +8,11 @@ import { provesSuccess, type JobView } from "../../domain/job/job.ts";
 import { dueIn, listTimes } from "../../domain/ledger/backlog.ts";
 import { jobOfTry } from "../../domain/ledger/retries.ts";
 import { manualJobName, triggeredJob } from "../../domain/manual/manual.ts";
+import { timesLeft } from "../../domain/requests/open.ts";
+import { asManual } from "../../domain/requests/request.ts";
+import { openBackfills } from "./requests.ts";
 import {
   hasHiddenTimes,
-  openBackfill,
   openRuns,
   waitingTries,
   writtenTimes,
@@ -87,18 +89,17 @@ function endOfJob({ jobs }: Observed, job: string): End | undefined {
   return view && provesSuccess(view) ? { job, tick, outcome: "Succeeded", reason } : undefined;
 }
 
-/** The triggers that wait, and the next run of the backfill. */
+/** The triggers that wait, and the next run of each backfill. */
 function requestedRuns(seen: Seen, now: number): OpenRun[] {
-  const backfill = openBackfill(seen, now);
   return [
     ...waitingTriggers(seen).map(({ id }) => ({
       job: triggeredJob(seen.object.metadata.name, id),
     })),
-    ...(backfill ? [{ job: backfill.job, tick: backfill.next }] : []),
+    ...openBackfills(seen, now).map(({ job, next }) => ({ job, tick: next })),
   ];
 }
 
-/** Of the backlog, and of the backfill. */
+/** Of the backlog. */
 const MOST_TIMES = 1_000;
 
 /** The runs that are active, or that wait for their Job. */
@@ -107,20 +108,20 @@ export function pendingRuns(seen: Seen, now: number): OpenRun[] {
     ...openRuns(seen),
     ...waitingTries(seen),
     ...requestedRuns(seen, now),
-    ...laterInBackfill(seen, now),
+    ...laterInBackfills(seen, now),
     ...dueRuns(seen, now),
   ];
 }
 
-function laterInBackfill(seen: Seen, now: number): OpenRun[] {
-  const [backfill, times] = [openBackfill(seen, now), writtenTimes(seen.object)];
-  if (backfill === undefined || times === undefined) return [];
-  const { id, next, to } = backfill;
-  return listTimes(times, times.next(next), { to, most: MOST_TIMES }).map((tick) => ({
-    job: manualJobName(seen.object.metadata.name, { id, kind: "backfill" }, tick),
-    tick,
-  }));
-}
+const laterInBackfills = (seen: Seen, now: number): OpenRun[] =>
+  openBackfills(seen, now).flatMap((backfill) =>
+    timesLeft(backfill)
+      .slice(1)
+      .map((tick) => ({
+        job: manualJobName(seen.object.metadata.name, asManual(backfill), tick),
+        tick,
+      })),
+  );
 
 function dueRuns({ object, ledger }: Seen, now: number): OpenRun[] {
   const times = hasHiddenTimes(object) && !waitOf(object) ? undefined : writtenTimes(object);

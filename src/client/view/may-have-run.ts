@@ -8,7 +8,8 @@ import type { MayHaveRun, PastRun } from "../../domain/history/past-run.ts";
 import { beginFor, MANY_TIMES } from "../requests/manual-runs.ts";
 import { specText, type Schedule } from "../../domain/schedule/index.ts";
 import { reviewedAt } from "../../domain/restore/review.ts";
-import { hasCalendar, openBackfill, writtenTimes } from "./runs.ts";
+import { openBackfills } from "./requests.ts";
+import { hasCalendar, writtenTimes } from "./runs.ts";
 
 export interface Records {
   object: LockedCronJob;
@@ -42,7 +43,7 @@ export interface Span {
 
 /** The ledger keeps the id and the cursor of a backfill. With this id, they tell what it has started when the history does not. */
 export const idFor = ({ at, first, last }: MayHaveRun): string => `restored-${at}-${first}-${last}`;
-const ID = /^restored-(\d+)-(\d+)-\d+$/;
+const ID = /^restored-(\d+)-(\d+)-\d+(-again)*$/;
 
 /** The oldest first. */
 export function stretchesOf(records: Records): Stretch[] {
@@ -53,10 +54,9 @@ export function stretchesOf(records: Records): Stretch[] {
     if (schedule === undefined || !hasSameTimes(records, schedule, range)) {
       return [{ ...range, state: isDismissed ? "Dismissed" : "ScheduleChanged" }];
     }
-    const pending = openBackfill(records);
     const steps: [TimeState, Span[]][] = [
       ["Started", startedSince(records, range.at)],
-      ["Requested", pending === undefined ? [] : [{ from: pending.next, to: pending.to }]],
+      ["Requested", openBackfills(records).map(({ next, to }) => ({ from: next, to }))],
       ["Dismissed", isDismissed ? [{ from: range.first, to: range.last }] : []],
       ["Unknown", [{ from: range.first, to: unknownUntil(records, range) }]],
     ];
@@ -125,9 +125,9 @@ const backfillsOf = ({ backfill, backfills = [] }: Ledger) =>
 
 /** The times that have had a run since a restore. */
 export function startedSince({ object, ledger, past }: Records, at: number): Span[] {
-  const byId = backfillsOf(ledger).flatMap(({ id, cursor }) => {
-    const [, itsRestore, first] = ID.exec(id) ?? [];
-    return Number(itsRestore) >= at ? [{ from: Number(first), to: cursor }] : [];
+  const byId = backfillsOf(ledger).flatMap((progress) => {
+    const [, itsRestore, first] = ID.exec(progress.id) ?? [];
+    return Number(itsRestore) >= at ? [{ from: Number(first), to: lastTimeOf(progress) }] : [];
   });
   const ended = past.filter(
     (run) =>

@@ -5,6 +5,7 @@
 import type { Lease } from "../../api/types.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
+import { queuedBackfills } from "../../domain/manual/queued-request.ts";
 import {
   healthIn,
   isFence,
@@ -13,7 +14,8 @@ import {
   processOf,
   runsIn,
 } from "../../domain/replicas/replica.ts";
-import { hasCalendar, openBackfill, openRuns, type Seen } from "./runs.ts";
+import { openBackfills } from "./requests.ts";
+import { hasCalendar, openRuns, type Seen } from "./runs.ts";
 import { isInFleet } from "./fleet.ts";
 import { waitingTriggers, whyWaiting } from "./waiting.ts";
 
@@ -72,6 +74,9 @@ function awaitsStart(seen: Seen): boolean {
   // An older operator tells of no wait for an active run.
   if ((ledger === undefined ? openRuns(seen) : activeRuns(ledger)).length > 0) return false;
   return (
-    waitingTriggers(seen).length > 0 || (!hasCalendar(object) && openBackfill(seen) !== undefined)
+    waitingTriggers(seen).length > 0 ||
+    openBackfills(seen).some(
+      ({ id }) => !hasCalendar(object) || queuedBackfills(object).some((one) => one.id === id),
+    )
   );
 }

@@ -4,6 +4,8 @@ import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { ago } from "../../base/text.ts";
+import { namedBackfill } from "../../domain/requests/open.ts";
+import { asManual } from "../../domain/requests/request.ts";
 import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
@@ -15,7 +17,7 @@ import { disagreement, here } from "./fleet.ts";
 import { unfinishedMove } from "./move.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { causeOfWait } from "./waiting.ts";
-import { manualKindOf, backfillOf, manualJobName } from "../../domain/manual/manual.ts";
+import { manualKindOf, manualJobName } from "../../domain/manual/manual.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
 
 export interface Problem extends Cause {
@@ -183,11 +185,12 @@ const lastFailure = ({ status }: LockedCronJob): Decided | undefined =>
 
 /** The Job belongs to a backfill of a whole pipeline. */
 function isInDownstream(object: LockedCronJob, job: string | undefined, tick: number): boolean {
-  const backfill = backfillOf(object);
-  if (backfill?.ok !== true || backfill.value.upstream === undefined) return false;
-  return (
-    job === manualJobName(object.metadata.name, { id: backfill.value.id, kind: "backfill" }, tick)
-  );
+  const named = namedBackfill(object);
+  const requests = [
+    ...(object.status?.requests ?? []).filter(({ downstream }) => downstream),
+    ...(named?.upstream ? [named] : []),
+  ];
+  return requests.some((one) => job === manualJobName(object.metadata.name, asManual(one), tick));
 }
 
 function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decided): Problem {

@@ -3,9 +3,8 @@ import { keyOf, PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
 import type { Job, LockedCronJob, ScheduleSpec } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { requestOf } from "../../domain/ledger/retries.ts";
-import { cursorOf, hasEnded, scheduleFor } from "../../domain/ledger/requests-done.ts";
-import { activeRuns, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
-import { backfillOf, manualJobName, type Backfill } from "../../domain/manual/manual.ts";
+import { activeRuns, type Ledger } from "../../domain/ledger/ledger.ts";
+import { manualJobName } from "../../domain/manual/manual.ts";
 import { parseSpec, type ParseScheduleResult, type Schedule } from "../../domain/schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
 
@@ -34,49 +33,6 @@ export function openRuns({ object, ledger }: Seen): OpenRun[] {
 /** A placeholder only holds the name of a run that was given up. */
 export const isRun = ({ metadata }: Job): boolean =>
   metadata.annotations?.[PLACEHOLDER_ANNOTATION] === undefined;
-
-export interface OpenBackfill extends Backfill {
-  /** The scheduled time that it starts next, ms, and the Job of that run. */
-  next: number;
-  job: string;
-}
-
-/**
- * A backfill that has still to start a run, unless a calendar excludes it.
- * @param now with it, also a backfill whose time has passed and waits for the schedule, as during a suspension
- */
-export function openBackfill({ object, ledger }: Seen, now = 0): OpenBackfill | undefined {
-  const backfill = backfillOf(object);
-  if (backfill?.ok !== true || hasEnded(object, ledger, backfill.value)) return undefined;
-  const { id, from, to } = backfill.value;
-  if (timesFrom(object.spec) !== undefined)
-    return openInFollower({ object, ledger }, backfill.value);
-  const { backfill: told, lastScheduleTime } = object.status ?? {};
-  const ofStatus = told?.id === id ? parseTime(told.cursor) : undefined;
-  const cursor = ledger === undefined ? ofStatus : cursorOf(ledger, id);
-  const decided =
-    ledger === undefined
-      ? Math.max(parseTime(lastScheduleTime), parseTime(object.metadata.creationTimestamp))
-      : ticksFrom(ledger);
-  const written = writtenTimes(object);
-  const next =
-    (written && scheduleFor(backfill.value, written).next(cursor ?? from - 1)) ?? Infinity;
-  if (next > Math.min(to, Math.max(decided, now))) return undefined;
-  const job = manualJobName(object.metadata.name, { id, kind: "backfill" }, next);
-  return { ...backfill.value, next, job };
-}
-
-/** Only the status tells whether a range has inherited times left. The ledger may have passed the one that it names. */
-function openInFollower({ object, ledger }: Seen, backfill: Backfill): OpenBackfill | undefined {
-  const { id, to } = backfill;
-  const wait = object.status?.waiting?.findLast(({ request }) => request === id);
-  const cursor = (ledger && cursorOf(ledger, id)) ?? -Infinity;
-  if (wait?.job === undefined) return undefined;
-  const told = parseTime(wait.scheduledTime);
-  const next = told > cursor ? told : (writtenTimes(object)?.next(cursor) ?? told);
-  const job = manualJobName(object.metadata.name, { id, kind: "backfill" }, next);
-  return next > to ? undefined : { ...backfill, next, job };
-}
 
 /** The fields that give its times. Of a job that has them from spec.after, only the status tells, and only the expressions. */
 export function scheduleSpecOf({ spec, status }: LockedCronJob): ScheduleSpec {

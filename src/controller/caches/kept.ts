@@ -28,6 +28,7 @@ import { JOB_LABEL, mainOf } from "../../domain/job/pods.ts";
 import { present } from "../../base/present.ts";
 import { deployFacts } from "../../domain/manual/deploys.ts";
 import { queuedNames } from "../../domain/manual/manual.ts";
+import { requestNames } from "../../domain/manual/queued-request.ts";
 import { withReplaced } from "../../domain/manual/replaced.ts";
 import { requestManagers } from "../../domain/manual/requested.ts";
 import { clipped, cut } from "../../base/text.ts";
@@ -39,7 +40,7 @@ const MAX_KEPT_TEXT = MAX_TEXT + 1;
 /** The names of as many Jobs as can be active. */
 const MAX_KEPT_JOBS = 16_384;
 const JOB_LISTS: readonly string[] = [STOP_ANNOTATION, NAMES.CONFIRMED_ANNOTATION];
-/** Of all queued triggers of one job. The others are read when these have been taken and removed. */
+/** Of all queued requests of one job. The others are read when these have been taken and removed. */
 const MAX_KEPT_QUEUE = 32_768;
 
 const KNOWN_ANNOTATIONS: ReadonlySet<unknown> = new Set(
@@ -147,7 +148,7 @@ const withShortTexts = <T>(value: T): T =>
 function keptQueue({ annotations = {} }: ObjectMeta, maxLength: number): Record<string, string> {
   const kept: Record<string, string> = {};
   let length = 0;
-  for (const name of queuedNames(annotations)) {
+  for (const name of [...requestNames(annotations), ...queuedNames(annotations)]) {
     const text = clipped(annotations[name] ?? "", MAX_KEPT_TEXT);
     length += name.length + text.length;
     if (length > maxLength) break;

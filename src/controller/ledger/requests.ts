@@ -1,38 +1,44 @@
 /** Triggers, backfills and tries that start no run: see domain/decide/requests.ts. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { addPast, missedRun } from "../../domain/history/past-run.ts";
-import { withEnd, withEndIfExhausted } from "../../domain/ledger/backfill-end.ts";
-import { withEntry, type Entry, type Ledger } from "../../domain/ledger/ledger.ts";
-import { withCancelled, withDropped, withRequest } from "../../domain/ledger/requests-done.ts";
-import { cancelRetry } from "../../domain/ledger/retries.ts";
-import { manualJobName, type Manual } from "../../domain/manual/manual.ts";
+import { addMissedJob, type Entry, type Ledger } from "../../domain/ledger/ledger.ts";
+import { cursorOf, withDropped, withEnd, withRequest } from "../../domain/ledger/requests-done.ts";
+import { cancelRetry, isSameWork, workOfTry } from "../../domain/ledger/retries.ts";
+import { manualJobName } from "../../domain/manual/manual.ts";
+import { newRequest } from "../../domain/requests/accept.ts";
+import { withRequestEnded, withTimeSkipped } from "../../domain/requests/end.ts";
+import { namedBackfill } from "../../domain/requests/open.ts";
+import { findRequest } from "../../domain/requests/request.ts";
 import type { Needs, Step, Writes } from "../context.ts";
-import { warn } from "../events.ts";
-import { decideAgain, type StepInput, type StepResult } from "../step.ts";
+import { recordEvent, warn } from "../events.ts";
+import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
 
-/** The request is carried out up to `cursor`. If that was the last time of a backfill, the same version has its end. */
-export function advanced(
-  { owner, ledger, calendar }: StepInput,
-  request: Manual,
-  cursor: number,
-): Ledger {
-  const next = withRequest(ledger, request, cursor);
-  if (owner === undefined || calendar?.ok !== true || request.kind !== "backfill") return next;
-  return withEndIfExhausted(owner, next, calendar.schedule);
+/** The ledger takes the id of a request or one of its times, and starts no run for it. */
+export async function passRequest(
+  context: Needs<Writes>,
+  input: StepInput,
+  { request, cursor, reason, message }: Omit<DecisionTo<"passRequest">, "do">,
+): Promise<StepResult> {
+  const ledger =
+    request.kind === "backfill"
+      ? withTimeSkipped(input.ledger, request.id, cursor, { reason, message })
+      : withRequest(input.ledger, request, cursor);
+  const { lost } = await writeLedger(context, input, ledger);
+  if (lost !== undefined) return lost;
+  recordEvent(context, input, "Normal", EventReason.RequestDone, message);
+  return decideAgain("it does not run again");
 }
 
-/** Records the runs of a request as missed. They belong to no scheduled time. */
+/** Records the run of a trigger as missed. It belongs to no scheduled time. */
 export const dropRequest: Step<"dropRequest", Writes> = async (
   context,
   input,
-  { request, jobName: job, tick, count, reason, message },
+  { request, jobName: job, tick, reason, message },
 ) => {
   const entry = { ...entryOf(context, tick, "Missed", { reason, message }), job };
-  const withRecord = reason === Reason.BackfillCancelled ? withCancelled : withDropped;
-  return write(context, input, withMissed(withRecord(input.ledger, request), entry, count), entry);
+  return write(context, input, addMissedJob(withDropped(input.ledger, request), entry, job), entry);
 };
 
 /** A gate has skipped a try, or one time of a backfill. */
@@ -49,12 +55,22 @@ export const skipRun: Step<"skipRun", Writes> = async (
   const ledger =
     request.kind === "retry"
       ? cancelRetry(input.ledger, name, { ...request, tick }, entry)
-      : withMissed(advanced(input, request, tick), entry, 1);
+      : withoutTime(input.ledger, name, request.id, entry);
   return write(context, input, ledger, entry);
 };
 
 export const endBackfill: Step<"endBackfill", Writes> = async (context, input, step) => {
-  const { lost } = await writeLedger(context, input, withEnd(input.ledger, step));
+  const [{ owner }, { warns, reason, message }] = [input, step];
+  const asked = warns && owner && namedBackfill(owner);
+  const state = cursorOf(input.ledger, step.id) === undefined ? "Refused" : "Done";
+  const ended = withEnd(input.ledger, step);
+  const request =
+    asked && owner && newRequest(owner, asked, Math.floor(context.correctedClock.now()));
+  const { lost } = await writeLedger(
+    context,
+    input,
+    request ? withRequestEnded(ended, request, { state, reason, message }) : ended,
+  );
   if (lost !== undefined) return lost;
   if (step.warns === true) warn(context, input, EventReason.RequestDone, step.message);
   return decideAgain("it has ended");
@@ -62,10 +78,16 @@ export const endBackfill: Step<"endBackfill", Writes> = async (context, input, s
 
 type EntryOfJob = Entry & { job: string };
 
-const withMissed = (ledger: Ledger, entry: EntryOfJob, count: number): Ledger => ({
-  ...withEntry(ledger, entry),
-  past: addPast(ledger.past, { ...missedRun(entry, count), job: entry.job }),
-});
+/** A try that has waited for the new results would start without them. */
+function withoutTime(before: Ledger, name: string, id: string, entry: EntryOfJob): Ledger {
+  const retry =
+    findRequest(before, id)?.upstream &&
+    before.retries?.find((one) => isSameWork(workOfTry(one), entry));
+  const ledger = retry
+    ? cancelRetry(before, name, retry, { ...entry, reason: Reason.RetryCancelled })
+    : before;
+  return addMissedJob(withTimeSkipped(ledger, id, entry.tick, entry), entry, entry.job);
+}
 
 async function write(
   context: Needs<Writes>,

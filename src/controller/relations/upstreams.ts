@@ -45,7 +45,7 @@ export function createUpstreams(
 ): UpstreamCache {
   const followers = createUsers<true>();
   const runsToKeep = (key: Key): number =>
-    isWholeNeeded(key, followers, living) ? MAX_NEEDED_RUNS : MAX_PAST_RUNS;
+    isWholeNeeded(key, followers, parts) ? MAX_NEEDED_RUNS : MAX_PAST_RUNS;
   const pasts = createPasts(o, (key) => wakeAfter(key, true), runsToKeep);
   const known = createResults(parts, pasts);
   /** What the times of a job, and its place in the graph, follow from. */
@@ -94,6 +94,7 @@ export function createUpstreams(
   return {
     upstreamOf,
     runsToKeep,
+    followersOf: (key) => [...jobsAfter(key, followers, true)].map((one) => splitKey(one).name),
     ...createReaders(o, parts, living),
     timesFor(key) {
       const upstream = upstreamOf(key, 1);
@@ -123,7 +124,7 @@ function createReaders(
 ): Pick<Relations, "readPast" | "readTimes"> {
   return {
     readPast: async (key, { past }) =>
-      runsOfLines([...(await readHistory(o.client, key)), ...(past?.lines ?? [])]),
+      runsOfLines([...new Set([...(await readHistory(o.client, key)), ...(past?.lines ?? [])])]),
     async readTimes(key) {
       const older = await readHistory(o.client, key);
       const owner = living(key);
@@ -147,9 +148,15 @@ function jobsAfter(key: Key, followers: Followers, isDeep: boolean): Set<Key> {
 const isWholeNeeded = (
   key: Key,
   followers: Followers,
-  living: (key: Key) => LockedCronJob | undefined,
+  { owners, ledgers }: UpstreamParts,
 ): boolean =>
-  [...jobsAfter(key, followers, true)].flatMap((one) => living(one) ?? []).some(needsPeriods);
+  [...jobsAfter(key, followers, true)].some((one) => {
+    const owner = owners().cached(one);
+    return (
+      isAlive(owner) &&
+      needsPeriods(owner, ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(one), []) }))
+    );
+  });
 
 function sourcesOf(
   { ledgers, schedules }: UpstreamParts,

@@ -21,11 +21,10 @@ import { inherit, isToInherit } from "../../domain/restore/succession.ts";
 import { isUnknown } from "../../kube/errors.ts";
 import { localAgeMs } from "../clocks.ts";
 import type { Needs, Schedules, Step, Writes } from "../context.ts";
-import { recordEvent, warn } from "../events.ts";
+import { warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { takeName } from "../runs/take-name.ts";
 import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
-import { advanced } from "../ledger/requests.ts";
 import { liveOwner, timesOfSpec } from "../ledger/change.ts";
 import { withMoves } from "../../domain/restore/moved.ts";
 
@@ -167,16 +166,4 @@ export const inheritJob: Step<"inherit", Writes | "jobs"> = async (context, inpu
   if (live?.uid !== job.uid || !isToInherit(live, input.ledger))
     return decideAgain("the Job has changed");
   return commit(context, input, inherit(input.ledger, live), "inherited");
-};
-
-/** The ledger takes the id of a request, and starts no run for it. */
-export const passRequest: Step<"passRequest", Writes> = async (
-  context,
-  input,
-  { request, cursor, message },
-) => {
-  const { lost } = await writeLedger(context, input, advanced(input, request, cursor));
-  if (lost !== undefined) return lost;
-  recordEvent(context, input, "Normal", EventReason.RequestDone, message);
-  return decideAgain("it does not run again");
 };

@@ -4,14 +4,17 @@
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { buildJob, occasionWithPeriod, type NewJob } from "../../domain/job/build.ts";
-import { withEndIfExhausted } from "../../domain/ledger/backfill-end.ts";
 import { claim, type Claim } from "../../domain/ledger/claim.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
 import { addAttempt, findRun, settle, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf, locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import { asManual, findRequest } from "../../domain/requests/request.ts";
+import { needsHistory, whyNotStarted } from "../../domain/requests/succeeded.ts";
 import type { Basics, Candidate, Election, Ends, Needs, Sends, Step } from "../context.ts";
 import { recordEvent, reportMissed } from "../events.ts";
+import { readPast } from "../ledger/queue.ts";
+import { passRequest } from "../ledger/requests.ts";
 import { againIn, decideAgain, type DecisionTo, type LaunchInput } from "../step.ts";
 import { entryOf, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { mayBeRestored } from "../restore/index.ts";
@@ -21,7 +24,7 @@ import { checkFence } from "./fence.ts";
 import { checkElection, elect } from "./elect.ts";
 import { found, send } from "./send.ts";
 import { providerOf } from "../../domain/job/provider.ts";
-import { needsHistory, periodStart } from "../../domain/ledger/period.ts";
+import { periodStart } from "../../domain/ledger/period.ts";
 import { present } from "../../base/present.ts";
 
 /** Between two dry runs, ms. */
@@ -41,10 +44,22 @@ export const launch: Step<
 > = async (context, input, due) => {
   const mutexes = mutexesOf(input.owner, context.sharedMutexNamespaces);
   if (!mutexes.ok) return againIn(context, 1_000, mutexes.message);
-  const past = needsHistory(input, due)
-    ? await context.relations?.readPast(input.key, input.ledger)
-    : undefined;
-  const manual = due.manual && (await context.withVerifiedUser?.(input.owner, due.manual));
+  const request =
+    due.manual?.kind === "backfill" ? findRequest(input.ledger, due.manual.id) : undefined;
+  // ORDER: after the ledger version was read that the claim insists on. So no run of this time can end unseen.
+  const past =
+    request && needsHistory(input, request, due.tick) && (await readPast(context, input));
+  const needless = past && whyNotStarted({ ...input, past }, request, due.tick);
+  if (needless)
+    return passRequest(context, input, {
+      request: asManual(request),
+      cursor: due.tick,
+      ...needless,
+    });
+  const manual =
+    due.manual?.kind === "trigger"
+      ? await context.withVerifiedUser?.(input.owner, due.manual)
+      : undefined;
   // ORDER: a process holds its Lease before a ledger names it. That Lease can prove its death.
   const trouble = await checkFence(context, input);
   if (trouble !== undefined) return trouble;
@@ -73,13 +88,9 @@ export const launch: Step<
   }
 
   const wanted = claimOf(context, input, due, candidate, election, mutexes.mutexes);
-  const previous = periodStart({ ...input, past }, due);
+  const previous = periodStart(input, due);
   const claimed = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
-  const next =
-    due.manual?.kind === "backfill"
-      ? withEndIfExhausted(input.owner, claimed, input.schedule)
-      : claimed;
-  const { written, lost } = await writeLedger(context, input, next);
+  const { written, lost } = await writeLedger(context, input, claimed);
   if (written === undefined) {
     giveUp();
     return lost;

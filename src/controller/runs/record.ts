@@ -5,12 +5,13 @@ import { adopt } from "../../domain/ledger/ahead.ts";
 import { isAlive, overAttempts } from "../../domain/decide/index.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { hasUnsettled, recordStarted, settle, withClaims } from "../../domain/ledger/ledger.ts";
+import { withTimeSkipped } from "../../domain/requests/end.ts";
+import { startedText } from "../../domain/requests/succeeded.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
-import { advanced } from "../ledger/requests.ts";
 
 /** Records that the run has its Job. The same write settles each attempt whose POST cannot arrive any more. */
 export const recordJob: Step<"recordStarted", Writes | "attempts"> = async (
@@ -34,7 +35,10 @@ export const recordJob: Step<"recordStarted", Writes | "attempts"> = async (
   const passed =
     backfill === undefined
       ? input.ledger
-      : advanced(input, { kind: "backfill", id: backfill }, run.tick);
+      : withTimeSkipped(input.ledger, backfill, run.tick, {
+          reason: Reason.RequestDone,
+          message: startedText(run.tick, run.jobName),
+        });
   const started = recordStarted(passed, run.runId, jobUID, n, entry);
   const { lost } = await writeLedger(context, input, settle(started, run.runId, over));
   if (lost !== undefined) return lost;

@@ -1,7 +1,7 @@
 /** Whether the API server has checked the name in a request for a run: see domain/manual/bound-request.ts. */
-import { BACKFILL_BY_ANNOTATION } from "../../api/names.ts";
+import { BACKFILL_BY_ANNOTATION, QUEUED_REQUEST_PREFIX } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { boundBackfill, boundUser } from "../../domain/manual/bound-request.ts";
+import { boundBackfill, boundSuffix, boundUser } from "../../domain/manual/bound-request.ts";
 import type { Manual } from "../../domain/manual/manual.ts";
 import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
 import { createRecent } from "../../base/recent.ts";
@@ -11,7 +11,7 @@ const REFUSED = "names another user";
 /** Without an answer, the run starts with an unverified name. */
 const PROBE = { dryRun: true, metadataOnly: true, timeoutMs: 5_000 };
 
-/** Of so many requests the answer is kept, so that a backfill costs one dry run and not one for each of its runs. */
+/** Of so many requests the answer is kept, so that a step that is repeated costs no further dry run. */
 const MOST_REMEMBERED = 1_000;
 
 type Client = Pick<KubeClient, "patch">;
@@ -25,7 +25,7 @@ export function createUserCheck(
     const verifiedUser = boundUser(owner, manual);
     if (verifiedUser === undefined || verifiedUser !== requested?.unverifiedUser) return manual;
     const request = JSON.stringify([owner.metadata.uid, kind, id, verifiedUser]);
-    const isChecked = answers.get(request) ?? (await isPolicyInForce(client, owner));
+    const isChecked = answers.get(request) ?? (await isPolicyInForce(client, owner, kind));
     if (isChecked !== undefined) answers.set(request, isChecked);
     return isChecked === true ? { ...manual, requested: { ...requested, verifiedUser } } : manual;
   };
@@ -35,8 +35,14 @@ export function createUserCheck(
 function isPolicyInForce(
   client: Client,
   { metadata }: LockedCronJob,
+  kind: Manual["kind"],
 ): Promise<boolean | undefined> {
-  const annotations = { [BACKFILL_BY_ANNOTATION]: boundBackfill(metadata.uid, "", "", "") };
+  // The policy of an older chart checks triggers, and no queued backfill.
+  const name =
+    kind === "backfill"
+      ? `${QUEUED_REQUEST_PREFIX}probe${boundSuffix(metadata.uid)}`
+      : BACKFILL_BY_ANNOTATION;
+  const annotations = { [name]: boundBackfill(metadata.uid, "", "", "") };
   const patch = { type: "merge", body: { metadata: { annotations } } } as const;
   return client.patch(resources.lockedCronJobs, metadata, patch, PROBE).then(
     () => false,

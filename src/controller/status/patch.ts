@@ -50,6 +50,7 @@ const FIELDS = {
   token: true,
   lock: LOCK,
   lastTrigger: true,
+  requests: true,
   backfill: { id: true, cursor: true },
   restore: { time: true, problem: true, mayHaveRun: true },
   cronJob: {

@@ -2,8 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { listTimes } from "../ledger/backlog.ts";
-import { ticksFrom } from "../ledger/ledger.ts";
-import { backfillOf, type Rerun } from "../manual/manual.ts";
+import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Results } from "./results.ts";
 import type { PastRun } from "../history/past-run.ts";
@@ -11,15 +10,10 @@ import type { PastRun } from "../history/past-run.ts";
 /** A month has up to 745 hours. */
 export const MAX_PERIOD_TIMES = 1_000;
 
-export const rerunsFor = (owner: LockedCronJob): readonly Rerun[] => {
-  const backfill = backfillOf(owner);
-  return (backfill?.ok === true ? backfill.value.upstream : undefined) ?? [];
-};
-
 /** It may need more results of the jobs before it than a History usually keeps. */
-export const needsPeriods = (owner: LockedCronJob): boolean =>
+export const needsPeriods = (owner: LockedCronJob, ledger: Ledger | undefined): boolean =>
   owner.spec.after?.some(({ require }) => require === "All") === true ||
-  rerunsFor(owner).length > 0;
+  ledger?.requests?.some(({ upstream }) => upstream !== undefined) === true;
 
 export interface Pair {
   follower: Schedule;

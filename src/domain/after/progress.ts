@@ -5,9 +5,9 @@ import { endOf, type PastRun } from "../history/past-run.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
 import { backlogOf, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
-import { nextBackfill } from "../ledger/requests-done.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
 import type { Rerun } from "../manual/manual.ts";
+import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { MAX_PERIOD_TIMES } from "./needs.ts";
 import { counts, hasStarted, isLeftOut, type Results } from "./results.ts";
@@ -24,6 +24,8 @@ export interface Upstream extends Results {
   needsAll: boolean;
   /** The job that comes after it. A function, because its schedule may follow from this one. */
   follower(): JobRecords;
+  /** Of any job that comes before it. */
+  resultsFor(name: string): Results;
   /** Both jobs have their times from the same one. */
   hasSameTimes: boolean;
   /** The job that it has its times from, through all steps; absent when it has its own. */
@@ -50,11 +52,17 @@ export interface Progress {
   through?: number;
 }
 
-export function isInBackfill({ owner, ledger, schedule }: JobRecords, time: number): boolean {
-  const backfill = ledger && schedule && nextBackfill(owner, ledger, schedule);
-  if (backfill === undefined || schedule === undefined || time > backfill.to) return false;
-  return time === backfill.next || schedule.lastFire(backfill.next, time) === time;
-}
+/** The backfills and retries that have still to start this time. */
+export const backfillsWith = (
+  { owner, ledger, schedule }: JobRecords,
+  time: number,
+): PendingBackfill[] =>
+  ledger === undefined
+    ? []
+    : pendingBackfills(owner, ledger, schedule).filter(({ has }) => has(time));
+
+export const isInBackfill = (job: JobRecords, time: number): boolean =>
+  backfillsWith(job, time).length > 0;
 
 /** Why a run of this time is still to come or to end; undefined when none is. */
 function pendingText(upstream: Upstream, time: number, now: number): string | undefined {
@@ -104,7 +112,12 @@ export function progressAt(
 }
 
 /** How far the job is with one of its own times. */
-export function resultAt(upstream: Upstream, time: number, now: number, rerun?: Rerun): Progress {
+export function resultAt(
+  upstream: Upstream,
+  time: number,
+  now: number,
+  reruns: readonly Rerun[] = [],
+): Progress {
   const pending = pendingText(upstream, time, now);
   if (pending !== undefined) return progressAt(upstream, time, "pending", pending);
   const run = `run ${rfc3339(time)}`;
@@ -116,7 +129,7 @@ export function resultAt(upstream: Upstream, time: number, now: number, rerun?: 
   }
   const { outcome, reason } = line;
   const endedAt = endOf({ ...line, tick: upstream.times.movedAt(time) });
-  if (outcome === "Succeeded" && isOutdated(upstream, line, rerun)) {
+  if (outcome === "Succeeded" && reruns.some((rerun) => isOutdated(upstream, line, rerun))) {
     const text = `has not repeated ${run}, and its old result does not count`;
     return { ...progressAt(upstream, time, "failed", text), through: time };
   }
@@ -144,10 +157,9 @@ export function missedWithOthers({ lines, times }: Results, time: number): PastR
 function isOutdated(
   { hasSameTimes, origin, schedule }: Upstream,
   { tick, token = 0 }: PastRun,
-  rerun: Rerun | undefined,
+  rerun: Rerun,
 ): boolean {
-  if (rerun === undefined || tick < rerun.from || tick > rerun.to || token > rerun.token)
-    return false;
+  if (tick < rerun.from || tick > rerun.to || token > rerun.token) return false;
   const present = origin?.schedule ?? schedule;
   return hasSameTimes || rerun.from === rerun.to || present === undefined || hasTime(present, tick);
 }
@@ -160,13 +172,13 @@ export function resultOfAll(
   upstream: Upstream,
   times: readonly number[],
   now: number,
-  rerun: Rerun | undefined,
+  reruns: readonly Rerun[],
 ): Progress | undefined {
   if (times.length > MAX_PERIOD_TIMES) {
     const text = `has more than ${MAX_PERIOD_TIMES} times in the period of this run, which is the limit. Put a job with a shorter period between the two`;
     return progressAt(upstream, times[0] ?? now, "absent", text);
   }
-  const results = times.map((time) => resultAt(upstream, time, now, rerun));
+  const results = times.map((time) => resultAt(upstream, time, now, reruns));
   const lacks = ({ is }: Progress): boolean => is !== "succeeded";
   const isLost = (one: Progress): boolean => lacks(one) && one.is !== "pending";
   const [lacking, lost] = [results.filter(lacks), results.filter(isLost)];

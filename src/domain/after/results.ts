@@ -3,11 +3,11 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withConfirmation } from "../history/doubt.ts";
 import { runsOfLines, type PastRun } from "../history/past-run.ts";
-import { listTimes, withListed } from "../ledger/backlog.ts";
+import { withListed } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
-import { nextBackfill } from "../ledger/requests-done.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
+import { pendingBackfills, timesLeft } from "../requests/open.ts";
 import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
 import { previousTime } from "../ledger/period.ts";
 import { timesFrom } from "./graph.ts";
@@ -73,7 +73,8 @@ export function resultsOf(
     ...lines.keys(),
     ...claimed.map(({ tick }) => tick),
     ...carried.filter((tick) => tick > lastTick),
-    ...(ledger && schedule ? timesOfBackfill(owner, ledger, schedule) : []),
+    // A backfill of the next job would pass over these, to a later time that has a line.
+    ...(ledger ? pendingBackfills(owner, ledger, schedule).flatMap(timesLeft) : []),
   ]);
   const until =
     ledger === undefined ? 0 : Math.max(ticksFrom(ledger), ...(isManual(owner.spec) ? known : []));
@@ -99,27 +100,6 @@ export function resultsOf(
   return { owner, ledger, schedule, lines, scheduled, known: listed, times };
 }
 
-/** So many times of a backfill are known ahead. */
-const MOST_AHEAD = 1_000;
-
-/** A backfill of the next job would pass over them, to a later time that has a line. */
-function timesOfBackfill(owner: LockedCronJob, ledger: Ledger, schedule: Schedule): number[] {
-  const { next = null, to = 0 } = nextBackfill(owner, ledger, schedule) ?? {};
-  return listTimes(schedule, next, { to, most: MOST_AHEAD });
-}
-
 /** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */
 export const hasStarted = ({ outcome }: PastRun): boolean =>
   outcome !== "Missed" && outcome !== "Skipped";
-
-/** The runs that have got a Job from the schedule. Those that are active have no `startedAt`. */
-export const scheduledStarts = (
-  name: string,
-  { runs }: Ledger,
-  past: readonly PastRun[],
-): Pick<PastRun, "tick" | "token" | "startedAt">[] => [
-  ...past
-    .filter((run) => hasStarted(run) && manualKindOf(name, run.job ?? "") === undefined)
-    .map((run) => ({ startedAt: run.tick, ...run })),
-  ...runs.filter(({ manual, jobUID, ended }) => !manual && jobUID !== undefined && !ended),
-];

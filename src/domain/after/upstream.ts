@@ -4,10 +4,11 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { Due } from "../ledger/backlog.ts";
 import { isManual, NO_TIMES } from "../schedule/index.ts";
-import { originOf, timesFrom, type GraphTrouble, type SpecOf } from "./graph.ts";
+import { namesAfter, originOf, timesFrom, type GraphTrouble, type SpecOf } from "./graph.ts";
 import type { Results } from "./results.ts";
 import { pairRounds, type Partner } from "./rounds.ts";
 import {
+  backfillsWith,
   isInBackfill,
   missedWithOthers,
   progressAt,
@@ -17,7 +18,7 @@ import {
   type Progress,
   type Upstream,
 } from "./progress.ts";
-import { lastWithout, neededUpTo, rerunsFor, timesBetween, type Pair } from "./needs.ts";
+import { lastWithout, neededUpTo, timesBetween, type Pair } from "./needs.ts";
 import { previousTime } from "../ledger/period.ts";
 import type { Rerun } from "../manual/manual.ts";
 
@@ -44,6 +45,7 @@ export function upstreamFor(
     ...resultsFor(name),
     name,
     waitMs,
+    resultsFor,
     hasSameTimes: ours === theirs,
     needsAll: require === "All",
     follower: () => ({ ...ownRecords(), owner }),
@@ -61,6 +63,16 @@ export function upstreamFor(
   const partnerOf = (tick: number): Partner | undefined =>
     (tick < createdAt ? pairsSince(0) : (pairs ??= pairsSince(createdAt))).get(tick);
   return { ...upstream, origin, partnerOf };
+}
+
+/** These jobs and those before them, through all steps, by name. */
+export function earlierJobs(jobs: readonly Upstream[]): Map<string, Results> {
+  const all = new Map<string, Results>(jobs.map((job) => [job.name, job]));
+  // A Map also visits what is added during the loop.
+  for (const { owner } of all.values())
+    for (const name of namesAfter(owner.spec))
+      if (jobs[0] && !all.has(name)) all.set(name, jobs[0].resultsFor(name));
+  return all;
 }
 
 /** As far as a schedule looks ahead, ms. */
@@ -95,18 +107,20 @@ const pairOf = ({ follower, times, needsAll }: Upstream): Pair => ({
 });
 
 /** With `All`, each time in the period of a run. Otherwise those of them that run again, so that it starts on no old result. */
-function timesOfPeriod(upstream: Upstream, tick: number, rerun: Rerun | undefined): number[] {
-  const range = upstream.needsAll ? { from: 0, to: Infinity } : rerun;
+function timesOfPeriod(upstream: Upstream, tick: number, reruns: readonly Rerun[]): number[] {
   const { owner, ledger, schedule } = upstream.follower();
-  const previous = range && ledger && schedule && previousTime({ owner, ledger, schedule }, tick);
-  if (range === undefined || previous === undefined) return [];
+  const isNeeded = upstream.needsAll || reruns.length > 0;
+  const previous = isNeeded
+    ? ledger && schedule && previousTime({ owner, ledger, schedule }, tick)
+    : undefined;
+  if (previous === undefined) return [];
   const pair = pairOf(upstream);
   const [from, to] = [neededUpTo(pair, previous), neededUpTo(pair, tick)];
-  return timesBetween(
-    upstream.origin ?? upstream,
-    Math.max(from, range.from - 1),
-    Math.min(to, range.to),
+  const job = upstream.origin ?? upstream;
+  const times = (upstream.needsAll ? [{ from: 0, to }] : reruns).flatMap((range) =>
+    timesBetween(job, Math.max(from, range.from - 1), Math.min(to, range.to)),
   );
+  return [...new Set(times)].toSorted((a, b) => a - b);
 }
 
 function progressOfRound(upstream: Upstream, tick: number, now: number): Progress {
@@ -131,24 +145,23 @@ function progressOf(upstream: Upstream, tick: number, now: number): Progress {
     return progressAt(upstream, tick, "pending", text);
   }
   if (upstream.partnerOf !== undefined) return progressOfRound(upstream, tick, now);
-  const follower = upstream.follower();
-  const rerun = rerunsFor(follower.owner).find(
-    ({ name }) => name === upstream.name && isInBackfill(follower, tick),
+  const reruns = backfillsWith(upstream.follower(), tick).flatMap(
+    (backfill) => backfill.upstream?.filter(({ name }) => name === upstream.name) ?? [],
   );
-  if (upstream.hasSameTimes) return resultAt(upstream, tick, now, rerun);
-  const times = timesOfPeriod(upstream, tick, rerun);
-  const lacking = resultOfAll(upstream, times, now, rerun);
+  if (upstream.hasSameTimes) return resultAt(upstream, tick, now, reruns);
+  const times = timesOfPeriod(upstream, tick, reruns);
+  const lacking = resultOfAll(upstream, times, now, reruns);
   if (lacking !== undefined) return lacking;
   const last = upstream.needsAll ? times.at(-1) : undefined;
   const needed = last ?? neededTime(upstream, neededUpTo(pairOf(upstream), tick));
-  let progress = resultAt(upstream, needed ?? tick, now, rerun);
+  let progress = resultAt(upstream, needed ?? tick, now, reruns);
   if (needed === null && progress.is !== "pending")
     return progressAt(upstream, tick, "absent", `has no run at or before ${rfc3339(tick)}`);
   // For a job with other times, the next run takes the place of one that was left out.
   while (progress.is === "skipped") {
     const next = upstream.times.next(progress.time);
     if (next === null) return { ...progress, is: "failed" };
-    progress = resultAt(upstream, next, now, rerun);
+    progress = resultAt(upstream, next, now, reruns);
   }
   return progress;
 }

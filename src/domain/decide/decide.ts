@@ -10,6 +10,7 @@ import { clockSkewMessage, isClockWrong } from "./clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { decidePastTime } from "./past-time.ts";
 import { decidePause } from "./pause.ts";
+import { decideQueue } from "./queue.ts";
 import { decideInherit, decideRestore, decideMoves } from "./restore.ts";
 import { afterTimeLimit } from "./rescue.ts";
 import { decideRun } from "./runs.ts";
@@ -67,6 +68,8 @@ function decideNow(input: DecisionInput): Decision {
   // ORDER: first. A restored ledger has claims whose runs are long over.
   const restore = decideRestore(input) ?? input.extensions.beforeRuns(input, ledger);
   if (restore !== undefined) return restore;
+  const queue = decideQueue(input, ledger);
+  if (queue !== undefined) return queue;
   for (const run of ledger?.runs ?? []) {
     if (input.passOver?.has(run.runId) === true) continue;
     const step = decideRun(input, run) ?? afterTimeLimit(input, run);

@@ -2,7 +2,7 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { backfilledRun, retriedRuns, scheduledRun, triggeredRun } from "../gates/candidates.ts";
+import { backfilledRuns, retriedRuns, scheduledRun, triggeredRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
 import { ONLY_LATEST } from "../gates/lateness.ts";
 import { outdatedClaims } from "../gates/outdated.ts";
@@ -13,6 +13,8 @@ import { isSkipped } from "../history/past-run.ts";
 import { backlogOf, type Due } from "../ledger/backlog.ts";
 import { wasPassed } from "../ledger/request-order.ts";
 import { withRequested } from "../manual/requested.ts";
+import { whyCancelled } from "../requests/cancel.ts";
+import { findRequest } from "../requests/request.ts";
 import { missedRuns, missedText } from "./missed.ts";
 import { decideRequests } from "./requests.ts";
 import { unexpectedJob } from "./strays.ts";
@@ -26,9 +28,14 @@ const LATE_MS = 10_000;
 
 export function decideNextRun(known: PolicyInput): Decision {
   const { input, ledger, standsBack } = known;
-  const manual = [triggeredRun(known, input.now, known.trigger), backfilledRun(known)];
+  const manual = [
+    triggeredRun(known, input.now, known.trigger),
+    ...backfilledRuns(known).filter((run) => isWanted(known, run)),
+  ];
   // ORDER: all of them, so that the head start of other replicas passes while another run goes first.
-  const [trigger, backfill] = manual.map((run) => run && decideCandidate(known, run));
+  const [trigger, ...backfills] = manual.map((run) => run && decideCandidate(known, run));
+  // A request that waits, as for a suspension or another job, holds up no other one.
+  const backfill = backfills.find((step) => step?.do !== "nothing");
   const retry = retriedRuns(known)
     .map((run) => decideCandidate(known, run))
     .find((step) => step.do !== "nothing");
@@ -53,15 +60,23 @@ export function decideNextRun(known: PolicyInput): Decision {
   const next = inOrder.find((one) => one !== undefined && one.do !== "nothing");
   if (next !== undefined) return next;
   const event =
-    [scheduled, requests, trigger, backfill].find((one) => one?.event)?.event ??
+    [scheduled, requests, trigger].find((one) => one?.event)?.event ??
     (input.mutexes?.ok === false ? notAllowed(known, input.mutexes.message).event : undefined) ??
     unexpectedJob(input, ledger.runs);
   return event === undefined ? scheduled : { ...scheduled, event };
 }
 
+/** The step that accepts or cancels a request may have a pause. */
+function isWanted({ input, owner, ledger }: PolicyInput, run: Candidate): boolean {
+  const request = findRequest(ledger, run.request?.id ?? "");
+  return request !== undefined && whyCancelled(owner, request, input.upstream) === undefined;
+}
+
 function passing(scheduled: Decision, manual: readonly (Candidate | undefined)[]): Decision {
   const passed = manual.flatMap((run) => run?.request?.kind ?? []);
-  return scheduled.do === "launch" && passed.length > 0 ? { ...scheduled, passed } : scheduled;
+  return scheduled.do === "launch" && passed.length > 0
+    ? { ...scheduled, passed: [...new Set(passed)] }
+    : scheduled;
 }
 
 function byCalendar(known: PolicyInput, run: Candidate | undefined): Decision {
@@ -168,7 +183,13 @@ function launch(known: PolicyInput, run: Candidate): Decision {
   const { input, owner } = known;
   const { tick, request, due, limit } = run;
   if (due === undefined) {
-    const manual = request && withRequested(owner, request);
+    const manual =
+      request?.kind === "backfill"
+        ? {
+            ...request,
+            ...present({ requested: findRequest(known.ledger, request.id)?.requested }),
+          }
+        : request && withRequested(owner, request);
     const reason = REASONS[request?.kind ?? "trigger"];
     const message = `${runText(run)} starts`;
     return {

@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { occasionOf } from "../job/build.ts";
 import { reasonOfPlaceholder, type JobView } from "../job/job.ts";
 import { hasUnsettled, type Run } from "../ledger/ledger.ts";
-import { nextBackfill } from "../ledger/requests-done.ts";
+import { pendingBackfills } from "../requests/open.ts";
 import { isClockWrong } from "./clock.ts";
 import { decideJobless } from "./jobless.ts";
 import { decideWaiting } from "./mutex-wait.ts";
@@ -54,8 +54,12 @@ function decideObserved(input: DecisionInput, run: Run, job: JobView): Decision 
   if (!isTime(input, input.oursAt(run))) return undefined;
   const [{ owner, schedule }, ledger] = [input, ledgerOf(input)];
   const isScheduled = owner && ledger && schedule?.ok === true && run.manual === undefined;
-  const backfill = isScheduled ? nextBackfill(owner, ledger, schedule.schedule) : undefined;
-  const isForBoth = backfill?.next === run.tick && backfill.id === job.pendingBackfill;
+  const backfill = isScheduled
+    ? pendingBackfills(owner, ledger, schedule.schedule).find(
+        ({ id }) => id === job.pendingBackfill,
+      )
+    : undefined;
+  const isForBoth = backfill?.next === run.tick;
   return {
     do: "recordStarted",
     ...(isForBoth && { backfill: backfill.id }),

@@ -1,11 +1,15 @@
 /** The steps that a decision can ask for, and their traits. */
 import { Reason, type EventReason } from "../../api/reasons.ts";
+import type { Upstream } from "../after/progress.ts";
 import type { OutdatedClaim } from "../gates/outdated.ts";
 import type { JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
 import type { Busy } from "../ledger/lock-terms.ts";
 import type { Manual } from "../manual/manual.ts";
+import type { AskedBackfill } from "../requests/open.ts";
+import type { RunRequest } from "../requests/request.ts";
 import type { Loss } from "../restore/mark.ts";
+import type { Schedule } from "../schedule/schedule.ts";
 
 /** One step. The controller carries it out, then decides again. */
 export type Action =
@@ -15,10 +19,19 @@ export type Action =
   | { do: "restore"; loss: Loss }
   /** A Job that still runs becomes an active run. */
   | { do: "inherit"; job: JobView }
-  /** The request was carried out before. */
+  /** The request was carried out before, or its time `cursor` needs no run. */
   | { do: "passRequest"; request: Manual; cursor: number }
-  /** `count` runs of the request, up to `tick`, never start. `jobName`: the name that the next one would have had. */
-  | { do: "dropRequest"; request: Manual; jobName: string; tick: number; count: number }
+  /** The trigger never starts. `jobName`: the name that its Job would have had. */
+  | { do: "dropRequest"; request: Manual; jobName: string; tick: number }
+  /** Fixes the times of a backfill or a retry by this schedule, or refuses it. */
+  | { do: "acceptRequest"; asked: AskedBackfill; schedule: Schedule; scheduleText: string }
+  /** `request`: as one of `jobs` has it, which are those in spec.after. */
+  | { do: "adoptRequest"; request: RunRequest; schedule: Schedule; jobs: readonly Upstream[] }
+  /** Fixes the next times of a long backfill. */
+  | { do: "extendRequest"; request: RunRequest; schedule: Schedule }
+  | { do: "cancelRequest"; request: RunRequest }
+  /** Others have moved its cursor past its last time. */
+  | { do: "endRequest"; request: RunRequest }
   /** Stores the end of this backfill. `warns`: a person may expect further runs of it. */
   | { do: "endBackfill"; id: string; to: number; warns?: true }
   | { do: "rebase"; schedule: string }
@@ -147,6 +160,11 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   restore: [],
   inherit: [],
   passRequest: [],
+  acceptRequest: ["misses"],
+  adoptRequest: ["misses"],
+  extendRequest: ["misses"],
+  cancelRequest: ["misses"],
+  endRequest: [],
   endBackfill: [],
   dropRequest: ["isEdit"],
   rebase: ["misses", "isEdit"],

@@ -2,10 +2,11 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { activeRuns, isUnlimited, ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { mutexNames } from "../ledger/lock-terms.ts";
+import { waitingRequest } from "../requests/open.ts";
 import { shortUid } from "../restore/mark.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
-import { isTaken, nextTrigger, waitingRequest } from "../ledger/requests-done.ts";
+import { isTaken, nextTrigger } from "../ledger/requests-done.ts";
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";

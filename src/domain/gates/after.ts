@@ -5,6 +5,10 @@ import { rfc3339 } from "../../base/text.ts";
 import { obstaclesOf } from "../after/upstream.ts";
 import { choicesText, mayHaveFinished } from "../history/doubt.ts";
 import { dueAfter, hasTime, type Due } from "../ledger/backlog.ts";
+import { isOfTrigger } from "../ledger/retries.ts";
+import { offeredRequest } from "../requests/adopt.ts";
+import { repeatOf } from "../requests/open.ts";
+import { requestName } from "../requests/request.ts";
 import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
@@ -16,6 +20,25 @@ const MOST_SKIPPED = 1_000;
 
 const hasToWait = ({ source, claim }: Candidate): boolean =>
   claim === undefined && (source === "Schedule" || source === "Backfill");
+
+/** `--downstream`: no run starts before the job has adopted the request, and no try of a time that the request repeats. */
+export function newResults({ source, claim, tick, request }: Candidate, input: GateInput): Answer {
+  const { owner, ledger, upstream } = input;
+  if (upstream === undefined || claim !== undefined || isOfTrigger(request)) return OPEN;
+  const repeat =
+    offeredRequest(input, upstream) ??
+    (source === "Retry" ? repeatOf(owner, ledger, tick) : undefined);
+  if (repeat === undefined) return OPEN;
+  const name = repeat.downstream?.origin ?? repeat.upstream?.[0]?.name ?? "";
+  const message = `${requestName(repeat)} repeats times of LockedCronJob ${name}, and goes first`;
+  return {
+    is: "wait",
+    reason: Reason.UpstreamPending,
+    message,
+    on: { kind: "LockedCronJob", name },
+    endsWhen: "UpstreamSucceeds",
+  };
+}
 
 export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   const { upstream, owner } = input;

@@ -1,15 +1,15 @@
 /** A time that the schedule has still to decide when a backfill asks for it runs once. */
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf, type Backlog } from "../ledger/backlog.ts";
-import { activeRuns, type Ledger } from "../ledger/ledger.ts";
-import { nextBackfill } from "../ledger/requests-done.ts";
+import { activeRuns } from "../ledger/ledger.ts";
+import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
+import { findRequest } from "../requests/request.ts";
+import { activeRunOfTime } from "../requests/succeeded.ts";
+import { waitFor } from "./active-runs.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import type { Schedule } from "../schedule/index.ts";
-import { runsOfLines } from "../history/past-run.ts";
-import { scheduledStarts } from "../after/results.ts";
 
 /** A backfill starts only times that the schedule has started or skipped. */
 export function backfillAfterSchedule(
@@ -21,8 +21,7 @@ export function backfillAfterSchedule(
   const isClaimed = activeRuns(ledger).some(
     (run) => run.tick === tick && (run.manual ?? run.jobUID) === undefined,
   );
-  const isDone = startedBySchedule(owner, ledger, schedule.schedule) !== undefined;
-  if (!isClaimed && !isDone && tick <= backlogOf(ledger, schedule.schedule).from) return OPEN;
+  if (!isClaimed && tick <= backlogOf(ledger, schedule.schedule).from) return OPEN;
   const on = itself(owner);
   const until = schedule.schedule.dueAt(tick);
   if (until > now) return waitOn(on, Reason.NotDue, "its time is still to come", until);
@@ -32,20 +31,14 @@ export function backfillAfterSchedule(
   return { is: "wait", reason: Reason.ScheduleGoesFirst, message, on, endsWhen: "JobEnds" };
 }
 
-/**
- * `--downstream` asks the jobs one by one, so a repair may start a waiting run before the request for its job arrives.
- * @returns the backfill, if its next time is that of such a run. Its cursor then only has to move
- */
-export function startedBySchedule(
-  owner: LockedCronJob,
-  ledger: Ledger,
-  schedule: Schedule,
-): ReturnType<typeof nextBackfill> {
-  const backfill = nextBackfill(owner, ledger, schedule);
-  if (backfill?.token === undefined) return undefined;
-  const { next, token: before } = backfill;
-  const runs = scheduledStarts(owner.metadata.name, ledger, runsOfLines(ledger.past?.lines));
-  return runs.some(({ tick, token = 0 }) => tick === next && token > before) ? backfill : undefined;
+/** Whether a time has succeeded meanwhile is known only when its active run has ended. */
+export function sameTimeActive(
+  { source, tick, claim, request }: Candidate,
+  input: GateInput,
+): Answer {
+  if (source !== "Backfill" || claim !== undefined) return OPEN;
+  const active = activeRunOfTime(input.ledger, findRequest(input.ledger, request?.id ?? ""), tick);
+  return active === undefined ? OPEN : { is: "wait", ...waitFor(active, input) };
 }
 
 /**
@@ -53,13 +46,16 @@ export function startedBySchedule(
  * so the schedule leaves such a time to the backfill.
  */
 export function scheduleAfterBackfill({ source, tick, due }: Candidate, input: GateInput): Answer {
-  const backfill = source === "Schedule" ? backfillIn(input) : undefined;
-  if (backfill === undefined || tick <= backfill.next) return OPEN;
-  if (due === undefined) return backfill.has(tick) ? leftTo(backfill, tick) : OPEN;
-  const last = due.schedule.lastFire(due.from, Math.min(due.latest, backfill.to));
-  if (last === null || !backfill.has(last)) return OPEN;
-  const superseded = { reason: Reason.Superseded, message: ONLY_LATEST, tick: last };
-  return { is: "skip", ...apartFromBackfill(superseded, due, input) };
+  if (source !== "Schedule") return OPEN;
+  for (const backfill of backfillsIn(input)) {
+    if (tick <= backfill.next) continue;
+    const last = due ? due.schedule.lastFire(due.from, Math.min(due.latest, backfill.to)) : tick;
+    if (last === null || !backfill.has(last)) continue;
+    if (due === undefined) return leftTo(backfill, tick);
+    const superseded = { reason: Reason.Superseded, message: ONLY_LATEST, tick: last };
+    return { is: "skip", ...apartFromBackfill(superseded, due, input) };
+  }
+  return OPEN;
 }
 
 /** Why the open times up to `tick` get no Job from the schedule. */
@@ -74,36 +70,21 @@ interface Skip {
  * @returns the first part of `skip`: its times before the backfill, or else those of the backfill
  */
 export function apartFromBackfill(skip: Skip, open: Backlog, input: Sources): Skip {
-  const backfill = backfillIn(input);
-  if (backfill === undefined) return skip;
-  const last = open.schedule.lastFire(open.from, Math.min(skip.tick, backfill.to));
-  if (last === null || !backfill.has(last)) return skip;
-  const before = open.schedule.lastFire(open.from, backfill.next - 1);
-  return before === null ? leftTo(backfill, last) : { ...skip, tick: before };
+  for (const backfill of backfillsIn(input).toSorted((a, b) => a.next - b.next)) {
+    const last = open.schedule.lastFire(open.from, Math.min(skip.tick, backfill.to));
+    if (last === null || !backfill.has(last)) continue;
+    const before = open.schedule.lastFire(open.from, backfill.next - 1);
+    return before === null ? leftTo(backfill, last) : { ...skip, tick: before };
+  }
+  return skip;
 }
 
 type Sources = Pick<GateInput, "owner" | "ledger" | "schedule">;
 
-/** The times that a backfill has still to start. */
-interface Remaining {
-  id: string;
-  next: number;
-  to: number;
-  has(tick: number): boolean;
-}
+const backfillsIn = ({ owner, ledger, schedule }: Sources): readonly PendingBackfill[] =>
+  pendingBackfills(owner, ledger, schedule?.ok === true ? schedule.schedule : undefined);
 
-function backfillIn({ owner, ledger, schedule }: Sources): Remaining | undefined {
-  if (schedule?.ok !== true) return undefined;
-  const backfill = nextBackfill(owner, ledger, schedule.schedule);
-  if (backfill === undefined) return undefined;
-  const { id, next, to } = backfill;
-  // With `@every`, a backfill may have other times than the schedule.
-  const has = (tick: number): boolean =>
-    tick === next || (tick <= to && schedule.schedule.lastFire(next, tick) === tick);
-  return { id, next, to, has };
-}
-
-const leftTo = ({ id }: Remaining, tick: number): Skip & { is: "skip" } => ({
+const leftTo = ({ id }: PendingBackfill, tick: number): Skip & { is: "skip" } => ({
   is: "skip",
   reason: Reason.Backfill,
   message: `backfill ${id} has the same time, and starts it`,

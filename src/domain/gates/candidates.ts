@@ -5,7 +5,8 @@ import { newestReady } from "../after/upstream.ts";
 import { activeLimit, MAX_RUNS, type Run } from "../ledger/ledger.ts";
 import { requestOf } from "../ledger/retries.ts";
 import type { Manual } from "../manual/manual.ts";
-import { nextBackfill, nextTrigger } from "../ledger/requests-done.ts";
+import { nextTrigger } from "../ledger/requests-done.ts";
+import { pendingBackfills } from "../requests/open.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import type { Candidate, GateInput } from "./types.ts";
@@ -42,12 +43,15 @@ export function triggeredRun(
   };
 }
 
-export function backfilledRun({ owner, ledger, schedule }: Sources): Candidate | undefined {
-  const { id = "", next, policy = "Forbid" } = nextBackfill(owner, ledger, schedule) ?? {};
-  if (next === undefined) return undefined;
-  const limit = activeLimit(owner.spec, policy);
-  return { source: "Backfill", tick: next, policy, limit, request: { id, kind: "backfill" } };
-}
+/** The next run of each backfill and retry. */
+export const backfilledRuns = ({ owner, ledger, schedule }: Sources): Candidate[] =>
+  pendingBackfills(owner, ledger, schedule).map(({ id, next, policy }) => {
+    const limit = activeLimit(owner.spec, policy);
+    return { source: "Backfill", tick: next, policy, limit, request: { id, kind: "backfill" } };
+  });
+
+export const backfilledRun = (sources: Sources): Candidate | undefined =>
+  backfilledRuns(sources)[0];
 
 /** A try stops no other run, and is not skipped for one. */
 export function retriedRuns({ owner, ledger }: Sources): Candidate[] {

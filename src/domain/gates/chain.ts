@@ -5,8 +5,13 @@
 import { isSkipped } from "../history/past-run.ts";
 import { cronJobHold, startedByCronJob } from "../takeover/gates.ts";
 import { activeRuns } from "./active-runs.ts";
-import { upstreamSucceeded } from "./after.ts";
-import { apartFromBackfill, backfillAfterSchedule, scheduleAfterBackfill } from "./backfill.ts";
+import { newResults, upstreamSucceeded } from "./after.ts";
+import {
+  apartFromBackfill,
+  backfillAfterSchedule,
+  sameTimeActive,
+  scheduleAfterBackfill,
+} from "./backfill.ts";
 import { mutexesAllowed, mutexesFree, refusedJob } from "./claims.ts";
 import { backlogLimit, deadline, newerRun } from "./limits.ts";
 import { clusterPause, prunedFields, suspension } from "./pauses.ts";
@@ -24,8 +29,10 @@ export const POLICY_GATES: readonly Gate[] = [
   scheduleAfterBackfill,
   backfillAfterSchedule,
   retryDelay,
+  newResults,
   upstreamSucceeded,
   activeRuns,
+  sameTimeActive,
   ownSecond,
   mutexesAllowed,
   mutexesFree,

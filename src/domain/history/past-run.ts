@@ -26,6 +26,8 @@ export interface PastRun {
   job?: string;
   /** So many scheduled times up to `tick` were missed together. */
   count?: number;
+  /** Where its period began, ms. Absent after the success of a scheduled run, where the run before it tells. */
+  previous?: number;
   /** Of a manual run. */
   requested?: Requested;
 }
@@ -117,11 +119,12 @@ export function lineOf(run: PastRun): string {
     word(run.replica),
     job,
     count,
-    ...(run.requested === undefined ? [] : [cellOf(run.requested)]),
+    ...((run.requested ?? run.previous) === undefined ? [] : [cellOf(run.requested ?? {})]),
+    ...(run.previous === undefined ? [] : [(tick - run.previous) / 1000]),
   ].join(",");
 }
 
-/** One more cell behind COLUMNS, which older releases pass over. As the query of a URL, it has no comma and no line break. */
+/** Older releases pass over the cells behind COLUMNS: this one, and the seconds of the period. As the query of a URL, it has no comma and no line break. */
 function cellOf({ unverifiedUser: user, verifiedUser, tool, env = [], args }: Requested): string {
   const query = new URLSearchParams(present({ user, tool, args: args && "changed" }));
   if (verifiedUser !== undefined) query.set("verified", "1");
@@ -144,7 +147,18 @@ function requestedIn(cell: string): Requested {
 /** undefined for a line that this release cannot read. */
 export function runOfLine(line: string): PastRun | undefined {
   const [scheduled = "", outcome, reason = "", started = "", ...rest] = line.split(",");
-  const [seconds, exitCode, exitReason, attempt, token, replica = "", job, count, requested] = rest;
+  const [
+    seconds,
+    exitCode,
+    exitReason,
+    attempt,
+    token,
+    replica = "",
+    job,
+    count,
+    requested,
+    period,
+  ] = rest;
   const tick = Date.parse(scheduled);
   if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
   return {
@@ -161,6 +175,7 @@ export function runOfLine(line: string): PastRun | undefined {
       token: numberIn(token),
       job: job === "" ? undefined : job,
       count: numberIn(count),
+      previous: period ? tick - 1000 * Number(period) : undefined,
       requested: requested ? requestedIn(requested) : undefined,
     }),
   };

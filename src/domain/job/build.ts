@@ -40,10 +40,11 @@ import type {
   ObjectMeta,
   PodTemplate,
 } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
+import { pendingBackfills } from "../requests/open.ts";
 import { withValues } from "./container-changes.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { tryOf } from "../ledger/retries.ts";
-import { backfillOf, type Annotated } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { lastSuccessBefore, periodStart, type PeriodFacts } from "../ledger/period.ts";
 
@@ -56,6 +57,8 @@ export interface Occasion {
   /** Earlier scheduled times, ms: see ledger/period.ts. */
   previous?: number | undefined;
   lastSuccess?: number | undefined;
+  /** The id of a backfill that has this time too. A replica may record the Job much later, and then only this tells which came first. */
+  backfill?: string | undefined;
 }
 
 export function occasionOf(
@@ -74,6 +77,9 @@ export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
     ...occasionOf(run, facts.schedule),
     previous,
     lastSuccess: lastSuccessBefore(facts, run),
+    backfill: pendingBackfills(facts.owner, facts.ledger, facts.schedule).find(
+      ({ has, request }) => has(run.tick) && request?.claimed?.includes(run.jobName) !== true,
+    )?.id,
   };
 }
 
@@ -85,7 +91,7 @@ export type NewJob = Omit<Job, "metadata"> & { metadata: Partial<ObjectMeta> };
  */
 export function buildJob(
   owner: {
-    metadata: Pick<ObjectMeta, "name" | "namespace" | "uid" | "annotations">;
+    metadata: Pick<ObjectMeta, "name" | "namespace" | "uid">;
     spec: { jobTemplate?: JobTemplate };
   },
   run: Run,
@@ -110,7 +116,7 @@ export function buildJob(
         ...annotations,
         ...(manual?.kind === "trigger" ? {} : { [SCHEDULED_TIMESTAMP_ANNOTATION]: timestamp }),
         ...(manual === undefined
-          ? backfillAnnotation(owner, run)
+          ? present({ [PENDING_BACKFILL_ANNOTATION]: occasion.backfill })
           : { [INSTANTIATE_ANNOTATION]: "manual" }),
         ...runAnnotations(run, names),
         // The Job itself also gets this policy from a podFailurePolicy, without the author's choice.
@@ -238,13 +244,6 @@ function runAnnotations(run: Run, names: readonly string[]): Record<string, stri
     ...(names.length > 0 && { [SCHEDULE_NAMES_ANNOTATION]: names.join() }),
     ...(manual && { [MANUAL_ANNOTATION]: `${manual.kind}/${manual.id}` }),
   };
-}
-
-/** A replica may record the Job much later. Then only this tells whether the request or the Job came first. */
-function backfillAnnotation(owner: Annotated, { tick }: Run): Record<string, string> {
-  const asked = backfillOf(owner);
-  const hasTime = asked?.ok === true && asked.value.from <= tick && tick <= asked.value.to;
-  return hasTime ? { [PENDING_BACKFILL_ANNOTATION]: asked.value.id } : {};
 }
 
 function withRun(template: PodTemplate, name: string, run: Run, occasion: Occasion): PodTemplate {

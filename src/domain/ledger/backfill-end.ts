@@ -1,20 +1,22 @@
 /**
- * The end of a backfill is stored, because another schedule may have further times in its range
- * (docs/design/launch.md#the-end-of-a-backfill). Pure.
+ * The end of a backfill that is only in the annotation: an older release has run it, or it has no time. It is stored, because another
+ * schedule may have further times in its range (docs/design/launch.md#requests). Pure.
  */
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../after/graph.ts";
-import { backfillOf, type Backfill } from "../manual/manual.ts";
+import type { Backfill } from "../manual/manual.ts";
+import { askedBackfills, namedBackfill, pendingOfAsked } from "../requests/open.ts";
+import { findRequest } from "../requests/request.ts";
 import { specOfText, type Schedule } from "../schedule/index.ts";
 import { hasTime } from "./backlog.ts";
 import type { Ledger } from "./ledger.ts";
 import {
+  cursorOf,
   hasEnded,
   isFinal,
-  nextBackfill,
   progressOf,
   scheduleFor,
-  withProgress,
+  withEnd,
   withRequest,
 } from "./requests-done.ts";
 
@@ -27,16 +29,23 @@ export function exhaustedBackfill(
   ledger: Ledger,
   schedule: () => Schedule | undefined,
 ): Backfill | undefined {
-  const asked = backfillOf(owner);
-  if (asked?.ok !== true || isFinal(progressOf(ledger, asked.value.id))) return undefined;
-  if (hasEnded(owner, ledger, asked.value)) return asked.value;
+  const asked = outsideQueue(owner, ledger);
+  if (asked === undefined || isFinal(progressOf(ledger, asked.id))) return undefined;
+  if (hasEnded(owner, ledger, asked)) return asked;
   const times = schedule();
   if (times === undefined || !hasAllTimes(ledger, times)) return undefined;
-  return nextBackfill(owner, ledger, times) === undefined ? asked.value : undefined;
+  return pendingOfAsked(asked, cursorOf(ledger, asked.id), times) ? undefined : asked;
 }
 
+const outsideQueue = (owner: LockedCronJob, ledger: Ledger): Backfill | undefined =>
+  namedBackfill(owner) &&
+  askedBackfills(owner).find(({ id, uid }) => (uid ?? findRequest(ledger, id)) === undefined);
+
 /** Inherited times are incomplete while an earlier job is missing or not valid, or its records are being read. */
-const hasAllTimes = (ledger: Ledger, { origin, isIncomplete }: Schedule): boolean =>
+export const hasAllTimes = (
+  ledger: Pick<Ledger, "schedule">,
+  { origin, isIncomplete }: Schedule,
+): boolean =>
   timesFrom(specOfText(ledger.schedule) ?? {}) === undefined ||
   (origin !== undefined && isIncomplete !== true);
 
@@ -67,17 +76,10 @@ function withoutState(
   owner: LockedCronJob,
   ledger: Ledger,
 ): (Backfill & { cursor: number }) | undefined {
-  const asked = backfillOf(owner);
-  if (asked?.ok !== true) return undefined;
-  const progress = progressOf(ledger, asked.value.id);
-  return progress && progress.state === undefined ? { ...asked.value, ...progress } : undefined;
-}
-
-/** The cursor moves to the end of the range, because it is all that older replicas, checkpoints and fleets know. */
-export function withEnd(ledger: Ledger, { id, to }: Pick<Backfill, "id" | "to">): Ledger {
-  const { cursor = to } = progressOf(ledger, id) ?? {};
-  const rest = cursor < to ? { cursor: to, last: cursor } : { cursor };
-  return withProgress(ledger, { id, ...rest, state: "Done" });
+  const asked = outsideQueue(owner, ledger);
+  if (asked === undefined) return undefined;
+  const progress = progressOf(ledger, asked.id);
+  return progress && progress.state === undefined ? { ...asked, ...progress } : undefined;
 }
 
 /** Ends a backfill that has begun, and has no time left in this schedule. */

@@ -2,6 +2,7 @@
  * The claim of a run: from then on its scheduled time, or its manual request, is decided. The time is open again only if the run
  * ends without a Job that could have had a pod, and no POST of it can arrive (`putBack` in backlog.ts).
  */
+import { withEndIfDone } from "../requests/end.ts";
 import { addMissed, MAX_REQUESTS, type Entry, type Ledger, type Run } from "./ledger.ts";
 import type { Manual } from "../manual/manual.ts";
 import { present } from "../../base/present.ts";
@@ -94,5 +95,6 @@ function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
   if (kind === "backfill" && tick <= (cursorOf(ledger, id) ?? -Infinity)) {
     throw new Error(`run ${tick} of backfill ${id} was started already`);
   }
-  return withRequest(ledger, manual, tick);
+  const next = withRequest(ledger, manual, tick);
+  return kind === "backfill" ? withEndIfDone(next, id) : next;
 }

@@ -2,6 +2,7 @@
 import { GROUP, VELERO_LABEL } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
+import { withKnownRequests } from "../requests/rebuild.ts";
 import { withEndIfExhausted } from "./backfill-end.ts";
 import { withCoordinated } from "./coordinated.ts";
 import { cancelRetry, withoutFurtherTry } from "./retries.ts";
@@ -56,6 +57,7 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
     schedule: scene.schedule,
   });
 
+  ledger = withKnownRequests(ledger, o.last ?? before, scene);
   // Only its own Ledger object, or the mark of its end, shows all that a predecessor has started.
   const isWhole = (o.namesake !== undefined && !o.isCopy) || mark?.endedAt !== undefined;
   const isUnknown = !isWhole && (before !== undefined || isRestored);

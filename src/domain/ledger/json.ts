@@ -4,10 +4,11 @@ import { parseJson } from "../../base/json.ts";
 import { DNS_LABEL } from "../../api/names.ts";
 import type { Reason } from "../../api/reasons.ts";
 import { isRecord } from "../../base/is-record.ts";
+import { MAX_FIXED_TIMES, type Downstream, type RunRequest } from "../requests/request.ts";
 import type { Turn } from "./turn.ts";
 import type { MayHaveRun, Past, Requested } from "../history/past-run.ts";
 import { areChanges, type Changes } from "../job/container-changes.ts";
-import type { Manual } from "../manual/manual.ts";
+import type { Manual, Rerun } from "../manual/manual.ts";
 import {
   anyName,
   fits,
@@ -215,6 +216,40 @@ const BACKFILL = openObject<BackfillProgress>()({
   last: v.optional(number),
 });
 
+const REQUEST = openObject<RunRequest>()({
+  id: text,
+  kind: anyName<RunRequest["kind"]>(),
+  source: anyName<RunRequest["source"]>(),
+  state: anyName<RunRequest["state"]>(),
+  at: number,
+  from: number,
+  to: number,
+  policy: v.picklist(["Forbid", "Allow"]),
+  periods: v.array(
+    v.tuple([number, integer(0, Number.MAX_SAFE_INTEGER), integer(1, MAX_FIXED_TIMES)]),
+  ),
+  later: v.optional(openObject<RunRequest["later"]>()({ schedule: text, count: number })),
+  total: number,
+  remaining: v.optional(number),
+  skipped: v.optional(number),
+  reason: v.optional(text),
+  message: v.optional(text),
+  requested: v.optional(REQUESTED),
+  isNamed: v.optional(flag),
+  token: v.optional(number),
+  decided: v.optional(number),
+  claimed: v.optional(texts),
+  upstream: v.optional(
+    v.pipe(
+      v.array(openObject<Rerun>()({ name: text, token: number, from: number, to: number })),
+      v.readonly(),
+    ),
+  ),
+  downstream: v.optional(
+    openObject<Downstream>()({ origin: text, jobs: texts, isCancelled: v.optional(flag) }),
+  ),
+});
+
 const LEDGER = openObject<Ledger>()({
   version: number,
   owner: text,
@@ -244,6 +279,8 @@ const LEDGER = openObject<Ledger>()({
   consecutiveFailures: v.optional(number),
   resumes: v.optional(texts),
   triggers: v.optional(texts),
+  requests: v.optional(v.array(REQUEST)),
+  adoptsAfter: v.optional(number),
   backfill: v.optional(BACKFILL),
   backfills: v.optional(v.array(BACKFILL)),
   passed: v.optional(texts),

@@ -10,6 +10,7 @@
 import type { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
+import type { RunRequest } from "../requests/request.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
@@ -25,7 +26,7 @@ export const LEDGER_VERSION = 6;
 
 /** Older entries are dropped. The ledger has to stay small, because each run writes it. */
 export const MAX_DECISIONS = 10;
-/** How many requests of each kind are remembered. The annotation has one at a time. */
+/** How many requests of each kind are remembered after their end. */
 export const MAX_REQUESTS = 20;
 
 /**
@@ -174,6 +175,10 @@ export interface Ledger extends FleetPart {
   resumes?: string[];
   /** The newest triggers that started a run, oldest first. */
   triggers?: string[];
+  /** The backfills and retries that are open, and those that have ended last. */
+  requests?: RunRequest[];
+  /** It adopts no request that was accepted until then, because it may have done so and forgotten it, ms. */
+  adoptsAfter?: number;
   /** The newest backfill. */
   backfill?: BackfillProgress;
   /** The ones before it, oldest first. */
@@ -262,8 +267,14 @@ export function addMissed(ledger: Ledger, entry: Entry, count: number): Ledger {
 }
 
 /** A manual run or a try gets no Job. Unlike a scheduled time, it does not count in `missed`. */
-export function addMissedJob(ledger: Ledger, entry: Entry, job: string, manual?: Manual): Ledger {
-  const past = addPast(ledger.past, { ...missedRun(entry, 1), job }, manual?.requested);
+export function addMissedJob(
+  ledger: Ledger,
+  entry: Entry,
+  job: string,
+  manual?: Manual,
+  count = 1,
+): Ledger {
+  const past = addPast(ledger.past, { ...missedRun(entry, count), job }, manual?.requested);
   return { ...withEntry(ledger, { ...entry, job }), past };
 }
 

@@ -13,12 +13,13 @@ import {
   type PastRun,
   type Requested,
 } from "../history/past-run.ts";
-import { manualKindOf, backfillOf } from "../manual/manual.ts";
+import { manualKindOf } from "../manual/manual.ts";
+import { findRequest } from "../requests/request.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, Run } from "./ledger.ts";
+import { periodAt } from "./period-ranges.ts";
 import { isOfTrigger } from "./retries.ts";
 import { restoredAt, isLostInRestore } from "../restore/review.ts";
-import { scheduleFor } from "./requests-done.ts";
 
 export interface PeriodFacts {
   owner: LockedCronJob;
@@ -28,11 +29,11 @@ export interface PeriodFacts {
   past?: readonly PastRun[] | undefined;
 }
 
-const isScheduled = ({ metadata }: LockedCronJob, { job = "" }: PastRun): boolean =>
+export const isScheduled = ({ metadata }: LockedCronJob, { job = "" }: PastRun): boolean =>
   manualKindOf(metadata.name, job) === undefined;
 
 /** No backfill can start a time that an edit has dropped, so the next period includes it. Of an inherited time, its origin knows. */
-const endsPeriod = ({ reason }: PastRun): boolean =>
+export const endsPeriod = ({ reason }: PastRun): boolean =>
   reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
 
 /** The scheduled time before `tick`; undefined when there is none. */
@@ -48,6 +49,13 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
     );
   const recorded = Math.max(0, ...times.filter((time) => time < tick));
   const written = schedule.previous(tick) ?? undefined;
+  // Only a request has a time that the job has never had. A time of an older schedule must not cut its period short.
+  const isRequested = tick <= anchor && !times.includes(tick);
+  const stored = (isRequested ? [...past, ...runs] : lines).findLast(
+    (run) => run.tick === tick && run.previous !== undefined,
+  );
+  if (stored !== undefined) return stored.previous;
+  if (isRequested) return written ?? (recorded || undefined);
   if (recorded === 0) return written;
   if (written === undefined || written <= recorded) return recorded;
   const tokenOf = (time: number): number =>
@@ -57,8 +65,8 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
   // The schedule has a time that the records lack. Either it is from before an edit, and never was one, or it has no line of its own.
   const { count = 1 } = lines.find((run) => run.tick >= written && endsPeriod(run)) ?? {};
   const isDecided = written === lastTick && lines.every((run) => run.tick !== written);
-  // Only a backfill has a time that the job has never had. Each cluster of a fleet records only its own runs.
-  const lacksRecords = tick <= anchor && (!times.includes(tick) || owner.spec.fleet !== undefined);
+  // Each cluster of a fleet records only its own runs.
+  const lacksRecords = tick <= anchor && owner.spec.fleet !== undefined;
   return written > anchor || count > 1 || isDecided || lacksRecords ? written : recorded;
 }
 
@@ -68,30 +76,12 @@ export function periodStart(
   { tick, manual }: Pick<Run, "tick" | "manual">,
 ): number | undefined {
   if (isOfTrigger(manual)) return undefined;
-  const { retries, backfill } = facts.ledger;
-  // After a restore, the cursor may stand a millisecond before the next time.
-  if (manual?.kind === "backfill" && backfill?.id === manual.id && backfill.cursor < tick - 1) {
-    const asked = backfillOf(facts.owner);
-    const schedule = asked?.ok === true ? scheduleFor(asked.value, facts.schedule) : facts.schedule;
-    return Math.max(backfill.cursor, schedule.previous(tick) ?? 0);
-  }
-  return retries?.find((retry) => retry.tick === tick)?.previous ?? previousTime(facts, tick);
-}
-
-/** The first run of a backfill may repeat a period that an edit has shaped, and whose lines have left the ledger. */
-export function needsHistory(
-  { owner, ledger, schedule }: PeriodFacts,
-  { tick, manual }: Pick<Run, "tick" | "manual">,
-): boolean {
-  const { anchor, backfill, past = { count: 0, lines: [] } } = ledger;
-  if (manual?.kind !== "backfill" || backfill?.id === manual.id || past.count <= past.lines.length)
-    return false;
-  const mayBeEdited =
-    anchor !== Date.parse(owner.metadata.creationTimestamp) || ledger.formerOwners !== undefined;
+  const request = manual?.kind === "backfill" ? findRequest(facts.ledger, manual.id) : undefined;
+  const fixed = periodAt(request?.periods ?? [], tick);
+  if (fixed !== undefined) return fixed.previous;
   return (
-    (mayBeEdited && (schedule.previous(tick) ?? 0) <= anchor) ||
-    owner.spec.excludes !== undefined ||
-    owner.spec.onScheduleChange === "CatchUp"
+    facts.ledger.retries?.find((retry) => retry.tick === tick)?.previous ??
+    previousTime(facts, tick)
   );
 }
 

@@ -26,7 +26,7 @@ import {
 } from "./ledger.ts";
 import { mayUse, queuesOf, runLockKey, type LockTerms } from "./lock-terms.ts";
 import { resumeOf } from "../suspend/pause.ts";
-import { present } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
 
@@ -91,12 +91,12 @@ function manualRunsIn(
   { status }: LockedCronJob,
   jobs: readonly JobView[],
   last: Ledger | undefined,
-): Pick<Ledger, "triggers" | "backfill"> {
+): Pick<Ledger, "triggers" | "backfill" | "backfills"> {
   const triggered = jobs.flatMap(({ manual }) => (manual?.kind === "trigger" ? [manual.id] : []));
   const triggers = new Set(
     [...(last?.triggers ?? []), ...triggered, status?.lastTrigger].filter((id) => id !== undefined),
   );
-  // One backfill at a time: the source with the newest token names it.
+  // The source with the newest token names the newest backfill.
   const id = [
     { id: status?.backfill?.id, token: status?.token },
     { id: last?.backfill?.id, token: last?.token },
@@ -114,7 +114,11 @@ function manualRunsIn(
     ...jobs.map((j) => (j.manual?.kind === "backfill" && j.manual.id === id ? (j.tick ?? 0) : 0)),
   );
   const isKnown = last?.backfill?.id === id && last?.backfill?.cursor === cursor;
+  const others = [...(last?.backfills ?? []), last?.backfill ?? []]
+    .flat()
+    .filter((one) => one.id !== id);
   return present({
+    backfills: orNone(others),
     triggers: triggers.size === 0 ? undefined : [...triggers].slice(-MAX_REQUESTS),
     backfill: id === undefined ? undefined : isKnown ? last?.backfill : { id, cursor },
   });

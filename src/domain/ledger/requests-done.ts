@@ -9,6 +9,13 @@ import {
 } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
+import {
+  queuedBackfills,
+  queuedRequests,
+  type Cancellation,
+  type QueuedBackfill,
+} from "../manual/queued-request.ts";
+import { asManual, findRequest, isCancellable } from "../requests/request.ts";
 import { MAX_REQUESTS, type BackfillProgress, type Ledger } from "./ledger.ts";
 import {
   backfillOf,
@@ -100,8 +107,19 @@ export function withProgress(ledger: Ledger, progress: BackfillProgress): Ledger
   const next = { ...ledger, backfill: progress };
   if (backfill === undefined || backfill.id === id) return next;
   const all = [...backfills.filter((b) => b.id !== id), backfill];
-  const ids = all.map((b) => b.id);
-  return withDone({ ...next, backfills: all.slice(-MAX_REQUESTS) }, leaving("backfill", ids));
+  const ids = all.map((b) => b.id).filter((one) => findRequest(ledger, one)?.state !== "Open");
+  const gone = ids.slice(0, -MAX_REQUESTS);
+  return withDone(
+    { ...next, backfills: all.filter((b) => !gone.includes(b.id)) },
+    leaving("backfill", ids),
+  );
+}
+
+/** The cursor moves to the end of the range, because it is all that older replicas, checkpoints and fleets know. */
+export function withEnd(ledger: Ledger, { id, to }: Pick<Backfill, "id" | "to">): Ledger {
+  const { cursor = to } = progressOf(ledger, id) ?? {};
+  const rest = cursor < to ? { cursor: to, last: cursor } : { cursor };
+  return withProgress(ledger, { id, ...rest, state: "Done" });
 }
 
 /** The digests of the ids that the ledger has no room for. */
@@ -123,9 +141,10 @@ export function requestsOf(owner: Annotated): Manual[] {
   const queued = queuedTriggers(owner).flatMap(({ trigger }): Manual[] =>
     trigger.ok ? [{ kind: "trigger", id: trigger.value.id }] : [],
   );
+  const others = [...queued, ...queuedBackfills(owner).map(asManual)];
   return [
     ...single,
-    ...queued.filter(({ id }) => !single.some((one) => one.kind === "trigger" && one.id === id)),
+    ...others.filter(({ kind, id }) => !single.some((one) => one.kind === kind && one.id === id)),
   ];
 }
 
@@ -146,10 +165,6 @@ const dropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}` }
 /** The request is recorded as missed. */
 export const withDropped = (ledger: Ledger, request: Manual): Ledger =>
   withDone(ledger, [request, dropped(request)].map(digestOf));
-
-/** The same, but its id may be asked for again: `lockedcron restored` always has the same one for the same times. */
-export const withCancelled = (ledger: Ledger, request: Manual): Ledger =>
-  withDone(ledger, [digestOf(dropped(request))]);
 
 export const isDropped = ({ done }: Ledger, request: Manual): boolean =>
   done?.includes(digestOf(dropped(request))) === true;
@@ -180,38 +195,37 @@ export function scheduleFor(
   return hasFrom ? withListed([from], from, schedule) : schedule;
 }
 
-/** The backfill of the annotation, and the time that it starts next; undefined when it has none left. */
-export function nextBackfill(
+/** The ledger has the backfill, or knows that it has ended. */
+export function isAnswered(
   owner: LockedCronJob,
   ledger: Ledger,
-  schedule: Schedule,
-): (Backfill & { next: number }) | undefined {
-  const backfill = backfillOf(owner);
-  if (backfill?.ok !== true || hasEnded(owner, ledger, backfill.value)) return undefined;
-  const { id, from, to } = backfill.value;
-  const cursor = cursorOf(ledger, id);
-  if (cursor === undefined && wasDoneBefore(owner, ledger, { kind: "backfill", id }))
-    return undefined;
-  const next = scheduleFor(backfill.value, schedule).next(cursor ?? from - 1);
-  return next === null || next > to ? undefined : { ...backfill.value, next };
+  asked: Backfill & { downstream?: true },
+): boolean {
+  const { id, to, downstream } = asked;
+  if (findRequest(ledger, id) !== undefined) return true;
+  // An older replica may have run all its times, and the jobs after it have still to adopt it.
+  if (hasEnded(owner, ledger, { id, to: downstream ? Infinity : to })) return true;
+  return cursorOf(ledger, id) === undefined && wasDoneBefore(owner, ledger, asManual(asked));
 }
 
-/** The next trigger, or else a backfill whose next time has come. */
-export function waitingRequest(
+function isCarriedOut(
   owner: LockedCronJob,
   ledger: Ledger,
-  schedule: Schedule,
-  now: number,
-): Trigger | (Backfill & { next: number }) | undefined {
-  const trigger = nextTrigger(owner, ledger);
-  if (trigger !== undefined) return trigger;
-  const backfill = nextBackfill(owner, ledger, schedule);
-  return backfill && backfill.next <= now ? backfill : undefined;
+  asked: QueuedBackfill | Cancellation,
+): boolean {
+  if ("id" in asked) return isAnswered(owner, ledger, asked);
+  const request = findRequest(ledger, asked.cancel);
+  if (request !== undefined) return !isCancellable(request);
+  return (
+    asked.uid !== owner.metadata.uid ||
+    isFinal(progressOf(ledger, asked.cancel)) ||
+    wasDoneBefore(owner, ledger, asManual({ id: asked.cancel }))
+  );
 }
 
 /**
  * The changes of the annotations after the ledger has taken requests. `taken` names each present request that stays, and the
- * end of the backfill. A queued trigger is removed, and so is the option of a trigger, which must not apply to the next one.
+ * end of the backfill. A queued request is removed, and so is the option of a trigger, which must not apply to the next one.
  */
 export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string, string | null> {
   const taken = singleRequests(owner).filter((request) => isTaken(owner, ledger, request));
@@ -227,6 +241,8 @@ export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string,
     if (trigger.ok && isTaken(owner, ledger, { kind: "trigger", id: trigger.value.id }))
       changes[annotation] = null;
   }
+  for (const { annotation, parsed } of queuedRequests(owner))
+    if (parsed.ok && isCarriedOut(owner, ledger, parsed.value)) changes[annotation] = null;
   const { [TRIGGER_POLICY_ANNOTATION]: policy, [TRIGGER_BY_ANNOTATION]: by = "{}" } =
     owner.metadata.annotations ?? {};
   // The command of release 3fed74e7 has left the option beside the name of its user.

@@ -5,8 +5,9 @@
 import { BACKFILL_ANNOTATION, BACKFILL_BY_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { fieldsOf, queuedTriggers, type Manual } from "./manual.ts";
+import { queuedBackfills } from "./queued-request.ts";
 
-/** Ends the name of the annotation of a queued trigger, in whose value older releases refuse a further field. */
+/** Ends the name of the annotation of a queued request. In the value of a trigger, older releases refuse a further field. */
 export const boundSuffix = (uid: string): string => `.${uid.slice(0, 18)}`;
 
 /** The value of `backfill-by`. It repeats the request, so that nobody can change the range under another person's name. */
@@ -16,7 +17,7 @@ export const boundBackfill = (uid: string, id: string, request: string, user: st
 /** The name in a bound request. It is true if the policy is in force. */
 export function boundUser(owner: LockedCronJob, { kind, id }: Manual): string | undefined {
   if (kind === "retry") return undefined;
-  const text = kind === "trigger" ? triggerText(owner, id) : backfillText(owner);
+  const text = kind === "trigger" ? triggerText(owner, id) : backfillText(owner, id);
   const fields = fieldsOf(text ?? "");
   return fields?.id === id && typeof fields.user === "string" ? fields.user : undefined;
 }
@@ -32,7 +33,11 @@ function triggerText(owner: LockedCronJob, id: string): string | undefined {
   return new Set(texts).size === 1 ? texts[0] : undefined;
 }
 
-function backfillText({ metadata: { uid, annotations = {} } }: LockedCronJob): string | undefined {
+function backfillText(owner: LockedCronJob, id: string): string | undefined {
+  const { uid, annotations = {} } = owner.metadata;
+  const { annotation } = queuedBackfills(owner).find((one) => one.id === id) ?? {};
+  if (annotation !== undefined)
+    return annotation.endsWith(boundSuffix(uid)) ? annotations[annotation] : undefined;
   const { [BACKFILL_BY_ANNOTATION]: text = "", [BACKFILL_ANNOTATION]: request } = annotations;
   const isBound = text.startsWith(`{"uid":"${uid}"`) && fieldsOf(text)?.request === request;
   return isBound ? text : undefined;

@@ -8,6 +8,7 @@ import {
   BACKFILL_BY_ANNOTATION,
   DEPLOYED_ANNOTATION,
   DONE_UNTIL_ANNOTATION,
+  QUEUED_REQUEST_PREFIX,
   QUEUED_TRIGGER_PREFIX,
   TRIGGER_BY_ANNOTATION,
 } from "../../api/names.ts";
@@ -62,6 +63,7 @@ export const deployerOf = (object: Annotated, path: Path): string | undefined =>
 /** No manifest has these annotations. Their manager tells the history which program has made a request. */
 const staysOwned = (field: string): boolean =>
   field.startsWith(`f:${QUEUED_TRIGGER_PREFIX}`) ||
+  field.startsWith(`f:${QUEUED_REQUEST_PREFIX}`) ||
   [TRIGGER_BY_ANNOTATION, BACKFILL_BY_ANNOTATION, DONE_UNTIL_ANNOTATION].some(
     (name) => field === `f:${name}`,
   );

@@ -53,7 +53,7 @@ export interface Backfill {
   policy: "Forbid" | "Allow";
   /** Of `--downstream`: the jobs in spec.after whose times run again, too. An older release refuses a request with this field. */
   upstream?: readonly Rerun[];
-  /** With `upstream`: this job's own token before the first request. A scheduled run with a higher one is not repeated. */
+  /** This job's token before the request. A run with a higher one may take the place of the request: see requests/succeeded.ts. */
   token?: number;
   /** `from` is a time of the history, and runs although an edit has removed it. An older release refuses this, too. */
   recorded?: true;
@@ -161,34 +161,28 @@ const BACKFILL_FORM =
 export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefined {
   const text = metadata.annotations?.[BACKFILL_ANNOTATION];
   if (text === undefined || text === "") return undefined;
-  const refuse = (): Parsed<Backfill> =>
-    wrong(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);
-  const {
-    id,
-    from,
-    to,
-    policy = "Forbid",
-    upstream,
-    token,
-    recorded,
-    ...rest
-  } = fieldsOf(text) ?? {};
+  const value = backfillOfFields(fieldsOf(text) ?? {});
+  return value
+    ? { ok: true, value }
+    : wrong(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);
+}
+
+export function backfillOfFields(fields: Record<string, unknown>): Backfill | undefined {
+  const { id, from, to, policy = "Forbid", upstream, token, recorded, ...rest } = fields;
   const [first, last] = [instantOf(from), instantOf(to)];
-  if (typeof id !== "string" || id === "" || id.length > MAX_ID) return refuse();
-  if (first === undefined || last === undefined || first > last) return refuse();
-  if (policy !== "Forbid" && policy !== "Allow") return refuse();
+  if (typeof id !== "string" || id === "" || id.length > MAX_ID) return undefined;
+  if (first === undefined || last === undefined || first > last) return undefined;
+  if (policy !== "Forbid" && policy !== "Allow") return undefined;
   if (Object.keys(rest).length > 0 || (recorded !== undefined && recorded !== true))
-    return refuse();
+    return undefined;
   const value: Backfill = { id, from: first, to: last, policy, ...(recorded && { recorded }) };
   if (typeof token === "number") value.token = token;
-  else if (token !== undefined) return refuse();
-  if (upstream === undefined) return { ok: true, value };
+  else if (token !== undefined) return undefined;
+  if (upstream === undefined) return value;
   const reruns = Array.isArray(upstream)
     ? upstream.map((one) => rerunOf(one, { from, to }))
     : [undefined];
-  return reruns.every((one) => one !== undefined)
-    ? { ok: true, value: { ...value, upstream: reruns } }
-    : refuse();
+  return reruns.every((one) => one !== undefined) ? { ...value, upstream: reruns } : undefined;
 }
 
 /** @param range that of the backfill, which is the default */

@@ -1,18 +1,17 @@
 /**
  * The annotations `trigger` and `backfill` hold one request each. Only a replica that has seen two versions of the LockedCronJob
- * knows that a request was replaced or a backfill removed, so its copy of the object keeps these requests until they are recorded. Pure.
+ * knows that a request was replaced before the ledger had it, so its copy of the object keeps these requests until they are recorded. Pure.
  */
 import type { LockedCronJob } from "../../api/types.ts";
 import { requestsOf } from "../ledger/requests-done.ts";
+import { asManual } from "../requests/request.ts";
 import { specText } from "../schedule/index.ts";
 import { backfillOf, triggerOf, type Backfill, type Manual } from "./manual.ts";
 
 export interface Replaced {
   request: Manual;
   /** Only of a backfill. */
-  range?: Omit<Backfill, "id" | "policy">;
-  /** No other request has taken its place. */
-  isRemoved?: true;
+  backfill?: Backfill;
 }
 
 type Remembering = LockedCronJob & { replaced?: readonly Replaced[] };
@@ -28,16 +27,14 @@ export function withReplaced(object: LockedCronJob, known: LockedCronJob | undef
   const [trigger, backfill] = [triggerOf(known), backfillOf(known)];
   // After an edit of the schedule, a backfill that was complete would seem to have times left.
   const before = replacedIn(known).filter(
-    ({ range }) => !range || specText(known.spec) === specText(object.spec),
+    (one) => !one.backfill || specText(known.spec) === specText(object.spec),
   );
   // To remove the annotation cancels a trigger, and a person who does so needs no record.
   if (trigger?.ok === true && triggerOf(object) && trigger.value.id !== known.status?.lastTrigger) {
     before.push({ request: { kind: "trigger", id: trigger.value.id } });
   }
   if (backfill?.ok === true && mayHaveRunsLeft(backfill.value, object, known)) {
-    const { id, policy: _, ...range } = backfill.value;
-    const how = backfillOf(object) === undefined && ({ isRemoved: true } as const);
-    before.push({ request: { kind: "backfill", id }, range, ...how });
+    before.push({ request: asManual(backfill.value), backfill: backfill.value });
   }
   if (before.length === 0) return object;
   const asked = requestsOf(object);

@@ -7,11 +7,12 @@ import {
 } from "../../api/names.ts";
 import type { ObjectMeta } from "../../api/types.ts";
 import { annotationPath, managersOf, owns } from "./managers.ts";
-import { fieldsOf, parseTrigger, queuedTriggers, type Annotated, type Manual } from "./manual.ts";
+import { fieldsOf, queuedTriggers, type Annotated, type Manual } from "./manual.ts";
 import type { Requested } from "../history/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
-import { requestsOf } from "../ledger/requests-done.ts";
+import { requestsOf, singleRequests } from "../ledger/requests-done.ts";
 import { boundBackfill, boundSuffix } from "./bound-request.ts";
+import { queuedBackfills, queuedRequests } from "./queued-request.ts";
 
 /** The user is in another annotation, because release d0ec88d refuses a request with an unknown field. */
 const ANNOTATIONS = {
@@ -40,7 +41,7 @@ export function userAnnotations(
   // The policy compares the whole name, and escapes control characters in another way than JSON.
   const binds =
     uid !== undefined && user !== undefined && short(user) === user && !/\p{Cc}/u.test(user);
-  for (const { kind, id } of requestsOf(patch)) {
+  for (const { kind, id } of singleRequests(patch)) {
     if (kind === "retry") continue;
     const request = patch.metadata.annotations?.[ANNOTATIONS[kind].request];
     if (request === undefined) continue;
@@ -48,13 +49,13 @@ export function userAnnotations(
     const bound = binds && kind === "backfill" ? boundBackfill(uid, id, request, user) : "";
     named[ANNOTATIONS[kind].by] = fieldsOf(bound) === undefined ? plain : bound;
   }
-  for (const { annotation } of queuedTriggers(patch)) {
+  for (const { annotation } of [...queuedTriggers(patch), ...queuedRequests(patch)]) {
     const text = JSON.stringify({
       ...fieldsOf(patch.metadata.annotations?.[annotation] ?? ""),
       user: short(user),
     });
     // A request that the name would make too long goes without it.
-    if (!parseTrigger(annotation, text).ok) continue;
+    if (fieldsOf(text) === undefined) continue;
     named[annotation] = binds ? null : text;
     if (binds) named[annotation + boundSuffix(uid)] = text;
   }
@@ -66,9 +67,9 @@ export function requestedOf(owner: Annotated, manual: Manual): Requested | undef
   const { kind, id, changes } = manual;
   if (kind === "retry") return undefined;
   const { annotation: own } =
-    (kind === "trigger" &&
-      queuedTriggers(owner).find(({ trigger }) => trigger.ok && trigger.value.id === id)) ||
-    {};
+    (kind === "trigger"
+      ? queuedTriggers(owner).find(({ trigger }) => trigger.ok && trigger.value.id === id)
+      : queuedBackfills(owner).find((one) => one.id === id)) ?? {};
   const { request, by } = own === undefined ? ANNOTATIONS[kind] : { request: own, by: own };
   // In a fleet, a trigger may come from another cluster.
   const isHere = requestsOf(owner).some((one) => one.kind === kind && one.id === id);
@@ -93,7 +94,9 @@ function managerOf(metadata: Annotated["metadata"], annotation: string): unknown
 
 /** The part of `managedFields` that `requestedOf` needs. Most LockedCronJobs have no request, and keep nothing. */
 export function requestManagers(metadata: ObjectMeta): { managedFields?: object[] } {
-  const queued = queuedTriggers({ metadata }).map(({ annotation }) => annotation);
+  const queued = [...queuedTriggers({ metadata }), ...queuedRequests({ metadata })].map(
+    ({ annotation }) => annotation,
+  );
   const single = Object.values(ANNOTATIONS).flatMap(({ request, by }) => [request, by]);
   const entries = [...single, ...queued].flatMap((request) => {
     const manager = metadata.annotations?.[request] && managerOf(metadata, request);

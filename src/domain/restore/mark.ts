@@ -20,6 +20,7 @@ import type { Manual } from "../manual/manual.ts";
 import type { Past } from "../history/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
 import { digestOf } from "../ledger/requests-done.ts";
+import { asManual, isOpenRequest } from "../requests/request.ts";
 import { fits, integer, number, openObject, text, texts } from "../stored.ts";
 
 /** The order of versions. Each claim raises the token, and each write the generation of the Ledger object. */
@@ -51,6 +52,8 @@ export interface Mark extends Position {
   done: string[];
   /** The newest backfill, which may go on. */
   backfill?: { digest: string; cursor: number };
+  /** Digests of the backfills and retries that were open. */
+  open?: string[];
   /** The ids of the tries that had still to get their first POST. Any other one may have run. */
   retries?: string[];
   /** When the ledger was deleted, ms. Only such a mark shows that nothing came after it. */
@@ -110,7 +113,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     failures: ledger.consecutiveFailures ?? 0,
     done: doneIn(ledger, unsent),
     ...present({ succeeded: ledger.lastSuccess, suspended: ledger.suspended, moved: ledger.moved }),
-    ...present({ retries: orNone(retriesIn(ledger, unsent)) }),
+    ...present({ retries: orNone(retriesIn(ledger, unsent)), open: openIn(ledger) }),
     ...(backfill && { backfill: progressOf(backfill, unsent) }),
   };
 }
@@ -125,6 +128,9 @@ function doneIn({ done = [], triggers = [], backfills = [] }: Ledger, unsent: Ru
   ];
   return [...done, ...requests.map(digestOf)];
 }
+
+const openIn = ({ requests }: Ledger): string[] | undefined =>
+  requests && orNone(requests.filter(isOpenRequest).map(asManual).map(digestOf));
 
 const retriesIn = ({ retries = [] }: Ledger, unsent: Run[]): string[] => [
   ...retries.map(({ id }) => id),
@@ -185,6 +191,7 @@ const MARK = openObject<Omit<Mark, "past" | "isHere" | "active">>()({
   moved: v.optional(v.boolean()),
   done: texts,
   backfill: v.optional(openObject<Mark["backfill"]>()({ digest: text, cursor: number })),
+  open: v.optional(texts),
   retries: v.optional(texts),
   endedAt: v.optional(count),
 });

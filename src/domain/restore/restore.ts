@@ -6,7 +6,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { adopt } from "../ledger/ahead.ts";
 import { withEndIfExhausted } from "../ledger/backfill-end.ts";
 import { nameTaken } from "../ledger/end.ts";
-import { backlogOf, rangeOf, withOpenTimes } from "../ledger/backlog.ts";
+import { backlogOf, rangeOf, withListed, withOpenTimes } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { timesInLedger } from "../ledger/decided.ts";
@@ -23,9 +23,20 @@ import {
   type Retry,
   type Run,
 } from "../ledger/ledger.ts";
+import { periodsIn } from "../ledger/period-ranges.ts";
 import { cancelRetry, requestOf, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
 import { timesFrom } from "../after/graph.ts";
-import { backfillOf, type Manual } from "../manual/manual.ts";
+import type { Manual } from "../manual/manual.ts";
+import { newRequest } from "../requests/accept.ts";
+import { withRequestEnded } from "../requests/end.ts";
+import {
+  askedBackfills,
+  timesOfAsked,
+  unacceptedBackfills,
+  type AskedBackfill,
+} from "../requests/open.ts";
+import { asManual, isOpenRequest, requestName, type RunRequest } from "../requests/request.ts";
+import { NO_TIMES } from "../schedule/schedule.ts";
 import { shortSchedule, type Loss, type Mark } from "./mark.ts";
 import { addPast, missedRun, type TimeRange } from "../history/past-run.ts";
 import {
@@ -33,11 +44,10 @@ import {
   digestOf,
   hasEnded,
   hasRequest,
+  isTaken,
   requestsOf,
-  wasDoneBefore,
   withDone,
   withRequest,
-  scheduleFor,
 } from "../ledger/requests-done.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -107,7 +117,7 @@ function upToMark(before: Ledger, mark: Mark, scene: Scene): Ledger {
     const entry = entryFor(tried, Reason.MayHaveRun, `run ${rfc3339(tried)} was`, scene);
     ledger = record(ledger, entry, { first: tried, count: 1 }, scene);
   }
-  ledger = withFacts(ledger, mark, scene.owner);
+  ledger = withBackfills(withFacts(ledger, mark), mark, scene);
   // The mark of an older release has no end of its backfill.
   if (mark.backfill !== undefined)
     ledger = withEndIfExhausted(scene.owner, ledger, scene.scheduleOf(mark.schedule));
@@ -256,9 +266,9 @@ export function asRestored(ledger: Ledger, { owner, now }: Scene, problem?: stri
   return { ...ledger, restore: { at: now, ...(text !== "" && { problem: text }) } };
 }
 
-function withFacts(before: Ledger, mark: Mark, owner: LockedCronJob): Ledger {
+function withFacts(before: Ledger, mark: Mark): Ledger {
   const { token, failures, launched, tried, succeeded = 0 } = mark;
-  const ledger: Ledger = {
+  return {
     ...withDone(before, mark.done),
     token: Math.max(token, before.token),
     // The schedule of the mark may have had other times.
@@ -268,51 +278,67 @@ function withFacts(before: Ledger, mark: Mark, owner: LockedCronJob): Ledger {
     ...(token >= before.token &&
       failures !== (before.consecutiveFailures ?? 0) && { consecutiveFailures: failures }),
   };
-  if (mark.backfill === undefined) return ledger;
-  const { digest, cursor } = mark.backfill;
-  const asked = requestsOf(owner).find((request) => digestOf(request) === digest);
-  if (asked === undefined) return withCancelled(withDone(ledger, [digest]), mark, owner);
-  return cursor > (cursorOf(ledger, asked.id) ?? -Infinity)
-    ? withRequest(ledger, asked, cursor)
-    : ledger;
 }
 
-/** The restored annotation has a backfill that a newer one has replaced since. */
-function withCancelled(ledger: Ledger, { done }: Mark, owner: LockedCronJob): Ledger {
-  const asked = backfillOf(owner);
-  if (asked?.ok !== true) return ledger;
-  const request = { kind: "backfill", id: asked.value.id } as const;
-  return done.includes(digestOf(request)) ? withRequest(ledger, request, asked.value.to) : ledger;
+/** The newest backfill of the mark goes on from its cursor. Of another one that had begun, the cursor is lost. */
+function withBackfills(before: Ledger, { backfill, done, open = [] }: Mark, scene: Scene): Ledger {
+  const all = [...askedBackfills(scene.owner), ...(before.requests ?? [])];
+  const known = new Map(all.map((one) => [digestOf(asManual(one)), one]));
+  let ledger = before;
+  for (const [digest, one] of known) {
+    if (digest === backfill?.digest || !done.includes(digest)) continue;
+    if (open.includes(digest)) ledger = holdBackfill(ledger, one, scene);
+    else if (hasRequest(ledger, asManual(one))) ledger = withRequest(ledger, asManual(one), one.to);
+  }
+  const newest = backfill && known.get(backfill.digest);
+  if (backfill && newest === undefined) ledger = withDone(ledger, [backfill.digest]);
+  if (backfill && newest && backfill.cursor > (cursorOf(ledger, newest.id) ?? -Infinity))
+    ledger = withRequest(ledger, asManual(newest), backfill.cursor);
+  const lost = open.filter((digest) => !known.has(digest));
+  const problem = `Open backfills or retries were lost with the Ledger: ${lost.length}. To see what has run: ${commandFor(scene.owner.metadata, "history")}`;
+  return lost.length === 0 ? ledger : asRestored(withDone(ledger, lost), scene, problem);
+}
+
+/** The times that it had left may have run. */
+function holdBackfill(ledger: Ledger, asked: AskedBackfill | RunRequest, scene: Scene): Ledger {
+  const { owner, schedule = NO_TIMES, now } = scene;
+  const request = "state" in asked ? asked : newRequest(owner, asked, now);
+  if (!isOpenRequest(request) || hasEnded(owner, ledger, request)) return ledger;
+  const { id, from, to, later } = request;
+  const fixed = periodsIn(request.periods).map(({ tick }) => tick);
+  const times =
+    "state" in asked
+      ? withListed(fixed, fixed.at(-1) ?? to, later ? schedule : NO_TIMES)
+      : timesOfAsked(asked, schedule);
+  const held = rangeOf(
+    times,
+    cursorOf(ledger, id) ?? from - 1,
+    Math.min(to, Math.max(now, ticksFrom(ledger))),
+  );
+  // The annotation may ask for times of the future.
+  if (held === undefined && request.source === "Annotation") return ledger;
+  const message = `${requestName(request)} has ended, because its times may have run since the backup. To review them: ${commandFor(owner.metadata, "restored")}`;
+  const ended = withRequestEnded(ledger, request, {
+    state: "Cancelled",
+    reason: Reason.MayHaveRun,
+    message,
+  });
+  return held === undefined ? asRestored(ended, scene, message) : withRange(ended, held, scene);
 }
 
 const triggerHeld = ({ id }: Manual, owner: LockedCronJob): string =>
   `Trigger ${id} had no Job in the backup, and may have run since. To start a run now: ${commandFor(owner.metadata, "trigger")}`;
 
-/** What the annotations still ask for may have been carried out after the backup. So it does not start. */
+/** What is still asked for may have been carried out after the backup. So it does not start. */
 export function holdRequests(before: Ledger, scene: Scene): Ledger {
-  const { owner, schedule, now } = scene;
-  let ledger = before;
+  const { owner, now } = scene;
+  let ledger = owner.spec.after === undefined ? before : { ...before, adoptsAfter: now };
   for (const request of requestsOf(owner)) {
-    const isKnown = hasRequest(ledger, request);
-    if (!isKnown && wasDoneBefore(owner, ledger, request)) continue;
-    const backfill = request.kind === "backfill" ? backfillOf(owner) : undefined;
-    if (backfill?.ok !== true) {
-      if (isKnown) continue;
+    if (request.kind === "trigger" && !isTaken(owner, ledger, request))
       ledger = asRestored(withRequest(ledger, request, 0), scene, triggerHeld(request, owner));
-      continue;
-    }
-    if (hasEnded(owner, ledger, backfill.value)) continue;
-    const { from, to } = backfill.value;
-    const cursor = cursorOf(ledger, request.id) ?? from - 1;
-    const held =
-      schedule &&
-      rangeOf(
-        scheduleFor(backfill.value, schedule),
-        cursor,
-        Math.min(to, Math.max(now, ticksFrom(ledger))),
-      );
-    if (held !== undefined) ledger = withRange(withRequest(ledger, request, to), held, scene);
   }
+  for (const backfill of [...(ledger.requests ?? []), ...unacceptedBackfills(owner, ledger)])
+    ledger = holdBackfill(ledger, backfill, scene);
   return ledger;
 }
 

@@ -19,7 +19,9 @@ import {
 import { mutexNames, queuesOf } from "../ledger/lock-terms.ts";
 import { roomIn } from "../ledger/mutex-queue.ts";
 import { wentFirst } from "../ledger/request-order.ts";
-import { nextBackfill, nextTrigger, waitingRequest } from "../ledger/requests-done.ts";
+import { nextTrigger } from "../ledger/requests-done.ts";
+import { pendingBackfills, repeatOf, waitingRequest } from "../requests/open.ts";
+import { activeRunOfTime } from "../requests/succeeded.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
@@ -87,14 +89,19 @@ export function awaitedRequest(facts: RunFacts): string | undefined {
     ? undefined
     : awaitedByOwnRule(facts, ledger, schedule.schedule);
   if (own !== undefined) return own;
-  const backfill = nextBackfill(owner, ledger, schedule.schedule);
-  if (backfill === undefined || isHeldBack(facts, active, backfill.policy)) return undefined;
-  const isClaimed = active.some(
-    (run) => run.tick === backfill.next && (run.manual ?? run.jobUID) === undefined,
+  const backfill = pendingBackfills(owner, ledger, schedule.schedule).find(
+    ({ next, policy: itsPolicy, request }) => {
+      if (isHeldBack(facts, active, itsPolicy) || activeRunOfTime(ledger, request, next))
+        return false;
+      const isClaimed = active.some(
+        (run) => run.tick === next && (run.manual ?? run.jobUID) === undefined,
+      );
+      return (
+        !isClaimed && next <= backlogOf(ledger, schedule.schedule).from && isReady(facts, next)
+      );
+    },
   );
-  const isDecided = !isClaimed && backfill.next <= backlogOf(ledger, schedule.schedule).from;
-  const isAwaited = isDecided && isReady(facts, backfill.next);
-  return isAwaited ? `run ${rfc3339(backfill.next)} of backfill ${backfill.id}` : undefined;
+  return backfill && `run ${rfc3339(backfill.next)} of backfill ${backfill.id}`;
 }
 
 /** With maxActiveRuns, or with Allow and a mutex, another one owns the job for as long as its runs overlap. */
@@ -126,7 +133,7 @@ function awaitedByOwnRule(facts: RunFacts, ledger: Ledger, own: Schedule): strin
   const { owner, upstream, now } = facts;
   const { concurrencyPolicy: policy, catchUp } = owner.spec;
   const active = activeRuns(ledger);
-  const retry = ledger.retries?.find(({ at }) => at <= now);
+  const retry = ledger.retries?.find(({ at, tick }) => at <= now && !repeatOf(owner, ledger, tick));
   if (retry !== undefined && !isHeldBack(facts, active, policy === "Allow" ? policy : "Forbid"))
     return `the next try of run ${rfc3339(retry.tick)}`;
   const due = upstream && dueIn(ledger, own, now);

@@ -1,5 +1,6 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
+import { requestsStatus } from "../requests/status.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "../replicas/election.ts";
 import { addedFields } from "./extensions.ts";
@@ -26,6 +27,7 @@ const OF_LEDGER = [
   "activeCount",
   "token",
   "lastTrigger",
+  "requests",
   "backfill",
   "lastScheduleTime",
   "lastFailureTime",
@@ -119,6 +121,7 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
     token: ledger.token,
     lastTrigger:
       triggers?.find((id) => asked?.ok === true && id === asked.value.id) ?? triggers?.at(-1),
+    requests: requestsStatus(ledger),
     backfill: backfill && { id: backfill.id, cursor: rfc3339(lastTimeOf(backfill)) },
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),

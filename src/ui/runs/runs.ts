@@ -14,13 +14,14 @@ import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { present } from "../../base/present.ts";
 import { requestedOf } from "../../domain/manual/requested.ts";
 import { waitingTriggers, waitOf, whyWaiting } from "../../client/view/waiting.ts";
-import { hasCalendar, openBackfill, waitingTries } from "../../client/view/runs.ts";
+import { hasCalendar, waitingTries } from "../../client/view/runs.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { lastIn, passedTo, standsBack } from "../../client/view/fleet.ts";
 import { runsOfStatus } from "./from-status.ts";
 import type { Run } from "./run.ts";
 import { scheduleOf, dueAtOf } from "./schedule.ts";
 import { nextScheduledTime } from "../../client/view/moved.ts";
+import { openBackfills } from "../../client/view/requests.ts";
 
 export type { Run, State } from "./run.ts";
 
@@ -157,7 +158,7 @@ function requestedRuns(object: LockedCronJob, ledger: Ledger | undefined, now: n
 
 /** The next run of a retry or a backfill. */
 function repeatedRun(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {
-  const open = hasCalendar(object) ? undefined : openBackfill({ object, ledger }, now);
+  const open = hasCalendar(object) ? undefined : openBackfills({ object, ledger }, now)[0];
   if (open === undefined) return [];
   const { next: tick, job, id } = open;
   const requested = present({ requested: requestedOf(object, { id, kind: "backfill" }) });

@@ -9,14 +9,14 @@ import {
   TRIGGER_POLICY_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { LockedCronJob } from "../../../src/api/types.ts";
-import { backfillRequested, runRequested } from "../../../src/client/requests/manual-runs.ts";
+import { backfillRequested } from "../../../src/client/requests/backfill.ts";
+import { runRequested } from "../../../src/client/requests/manual-runs.ts";
 import { stopRequested } from "../../../src/client/requests/stop.ts";
 import { suspended } from "../../../src/client/requests/suspend.ts";
 import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
 import {
   afterTaken,
   digestOf,
-  withCancelled,
   withDropped,
   withRequest,
 } from "../../../src/domain/ledger/requests-done.ts";

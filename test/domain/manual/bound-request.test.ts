@@ -1,10 +1,7 @@
 import { expect, it } from "vitest";
 import { BACKFILL_ANNOTATION } from "../../../src/api/names.ts";
-import {
-  backfillAnnotations,
-  triggerAnnotations,
-  type Annotations,
-} from "../../../src/client/requests/manual-runs.ts";
+import { triggerAnnotations, type Annotations } from "../../../src/client/requests/manual-runs.ts";
+import { backfillAnnotations } from "../../../src/client/requests/queue.ts";
 import { requesterText } from "../../../src/client/view/requested.ts";
 import { boundUser } from "../../../src/domain/manual/bound-request.ts";
 import { requestedOf, userAnnotations } from "../../../src/domain/manual/requested.ts";

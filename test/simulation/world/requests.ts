@@ -1,21 +1,19 @@
 /** People ask for manual runs: with the code of the commands, or with `kubectl annotate`. */
-import {
-  BACKFILL_ANNOTATION,
-  TRIGGER_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
-} from "../../../src/api/names.ts";
+import { TRIGGER_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
-import { backfillRequested, runRequested } from "../../../src/client/requests/manual-runs.ts";
+import { ownLedger } from "../../../src/client/cluster.ts";
+import { backfillRequested } from "../../../src/client/requests/backfill.ts";
+import { runRequested } from "../../../src/client/requests/manual-runs.ts";
+import { backfillAnnotations } from "../../../src/client/requests/queue.ts";
 import { retryRequested } from "../../../src/client/requests/retry.ts";
-import { runOfLine } from "../../../src/domain/history/past-run.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { Refusal } from "../../../src/domain/manual/change.ts";
+import { runsOfLines } from "../../../src/domain/history/past-run.ts";
+import { Refusal, type Change } from "../../../src/domain/manual/change.ts";
 import { manualJobName } from "../../../src/domain/manual/manual.ts";
 import { has } from "../judge/model.ts";
 import type { Request, Subject } from "../judge/seen.ts";
 import type { Act } from "../plan.ts";
 import type { Stage } from "./stage.ts";
-import { BEGIN, stamp } from "./time.ts";
+import { BEGIN } from "./time.ts";
 import { VARIABLE } from "./witness.ts";
 
 type Asking = Extract<Act, { beside: boolean }>;
@@ -26,6 +24,11 @@ interface Written extends Pick<Request, "kind" | "beside" | "env" | "policyOf"> 
   times: number[];
   /** No later request may take its place, wherever it is written. */
   isKept?: boolean;
+}
+
+function annotationsOf({ body, text }: Change): Written["annotations"] {
+  if (body === undefined) throw new Refusal(text);
+  return body.annotations;
 }
 
 export function createRequests({ time, api, say }: Stage) {
@@ -78,13 +81,12 @@ export function createRequests({ time, api, say }: Stage) {
     const all = Array.from({ length: latest ?? 2 }, (_, i) => to - i * stepMs).reverse();
     const [from = to] = all;
     const policy = beside ? "Allow" : "Forbid";
+    const wanted = { id, from, to, policy } as const;
     // Only the command knows where an `@every` has to begin.
     const annotations =
       by === "command" || offsetMs !== 0
-        ? backfillRequested(object, { id, from, to, policy }, time.now).body.annotations
-        : {
-            [BACKFILL_ANNOTATION]: JSON.stringify({ id, from: stamp(from), to: stamp(to), policy }),
-          };
+        ? annotationsOf(backfillRequested({ object, ledger: ledgerOf(object) }, wanted, time.now))
+        : backfillAnnotations(wanted);
     const seconds = Array.from({ length: (to - from) / 1000 + 1 }, (_, i) => from + i * 1000);
     return {
       kind: "backfill",
@@ -94,16 +96,19 @@ export function createRequests({ time, api, say }: Stage) {
     };
   }
 
+  const ledgerOf = (object: LockedCronJob) =>
+    ownLedger(object, api.find("ledgers", object.metadata) as StoredRecord | undefined);
+
   function retry(object: LockedCronJob, id: string): Written {
-    const { contents } =
-      (api.find("ledgers", object.metadata) as StoredRecord | undefined)?.spec ?? {};
-    if (contents === undefined) throw new Refusal("the operator has no record of its runs");
-    const ledger = JSON.parse(contents) as Ledger;
-    const past = (ledger.past?.lines ?? []).flatMap((line) => runOfLine(line) ?? []);
-    const { body, tick, text } = retryRequested({ object, ledger, past }, { id }, time.now);
-    if (body === undefined) throw new Refusal(text);
-    const beside = JSON.parse(body.annotations[BACKFILL_ANNOTATION] ?? "{}").policy === "Allow";
-    return { kind: "backfill", beside, annotations: body.annotations, times: [tick] };
+    const ledger = ledgerOf(object);
+    if (ledger === undefined) throw new Refusal("the operator has no record of its runs");
+    const change = retryRequested(
+      { object, ledger, past: runsOfLines(ledger.past?.lines) },
+      { id },
+      time.now,
+    );
+    const beside = change.asked?.policy === "Allow";
+    return { kind: "backfill", beside, annotations: annotationsOf(change), times: [change.tick] };
   }
 
   function write(subject: Subject, object: LockedCronJob, id: string, written: Written): void {

@@ -8,6 +8,7 @@ import {
   DONE_UNTIL_ANNOTATION,
   HOLD_ANNOTATION,
   KIND,
+  QUEUED_REQUEST_PREFIX,
   QUEUED_TRIGGER_PREFIX,
   RESUME_ANNOTATION,
   TRIGGER_ANNOTATION,
@@ -217,8 +218,8 @@ export function withoutServerFields(source: Fields): Fields {
   const { metadata, ...object } = without(source, ["status"]);
   if (!isRecord(metadata)) return object;
   const { annotations, ...rest } = without(metadata, SERVER_FIELDS);
-  const queued = Object.keys(annotations ?? {}).filter((name) =>
-    name.startsWith(QUEUED_TRIGGER_PREFIX),
+  const queued = Object.keys(annotations ?? {}).filter(
+    (name) => name.startsWith(QUEUED_TRIGGER_PREFIX) || name.startsWith(QUEUED_REQUEST_PREFIX),
   );
   const own = isRecord(annotations) ? without(annotations, [...SERVER_ANNOTATIONS, ...queued]) : {};
   const hasOwn = Object.keys(own).length > 0;

@@ -1,0 +1,84 @@
+/** `lockedcron cancel`: writes an annotation, and the operator ends a backfill or a retry. */
+import { readLedger, readSeen } from "../../client/cluster.ts";
+import { commandFor } from "../../client/reader.ts";
+import { cancelRequested } from "../../client/requests/queue.ts";
+import { knownLedger, shownRequests } from "../../client/view/requests.ts";
+import { openRuns, type Seen } from "../../client/view/runs.ts";
+import { downstreamOf } from "../../domain/after/graph.ts";
+import { manualKindOf } from "../../domain/manual/manual.ts";
+import { isOffered } from "../../domain/requests/adopt.ts";
+import { findRequest, isCancellable, isOpenRequest } from "../../domain/requests/request.ts";
+import { resources } from "../../kube/kinds.ts";
+import { withCluster, type Named } from "../cluster/cluster.ts";
+import { warnIfUnheard } from "../cluster/presence.ts";
+import { lookFor } from "../cluster/request.ts";
+import { carryOut } from "../cluster/write.ts";
+import type { CommandSpec } from "../framework/command.ts";
+import { CLUSTER, NAME } from "../framework/flags.ts";
+
+export const cancel: CommandSpec = {
+  example: "lockedcron cancel report --namespace team",
+  details: `The request starts no further run, and its id stays used. With --downstream, it also ends in the jobs after this one. lockedcron status lists the requests.
+A run that has begun goes on, with its tries. To end it, use stop.`,
+  operand: NAME,
+  flags: [
+    {
+      name: "id",
+      value: "ID",
+      help: "The id of the backfill or the retry.",
+      fallback: "the only open request",
+    },
+    { name: "all", help: "Cancel all open requests of this LockedCronJob." },
+    ...CLUSTER,
+  ],
+  problems: ({ values, switches }) => [
+    values.id !== undefined &&
+      switches.has("all") &&
+      "--id and --all do not go together. Keep one of them.",
+  ],
+  run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
+    const named = { ...cluster, name };
+    const read = (): Promise<Seen> => readSeen(cluster.client, named);
+    const { object, ids } = await carryOut(named, io, read, async (seen) =>
+      cancelRequested(seen, {
+        id: values.id,
+        all: switches.has("all"),
+        openLater: await openLater(named, seen),
+      }),
+    );
+    if (ids.length > 0 && (await warnIfUnheard(cluster, [object], io))) return 0;
+    const seen = await lookFor(cluster, object, (one) =>
+      shownRequests(one).every((request) => !isOpenRequest(request) || !ids.includes(request.id)),
+    );
+    if (seen === undefined) return 0;
+    for (const { id, state, message } of shownRequests(seen))
+      if (ids.includes(id) && state === "Cancelled") await io.out(`${message}\n`);
+    for (const { job } of openRuns(seen).filter(
+      (run) => manualKindOf(name, run.job) === "backfill",
+    ))
+      await io.out(`Job ${job} goes on. To end it: ${commandFor(named, "stop", "--run", job)}\n`);
+    return 0;
+  }),
+};
+
+/** The ids that a job after this one has still to adopt or to finish. */
+async function openLater({ client, namespace }: Named, seen: Seen): Promise<string[]> {
+  const done = (knownLedger(seen).requests ?? []).filter(
+    (one) => !isOpenRequest(one) && isCancellable(one),
+  );
+  if (done.length === 0) return [];
+  const { items } = await client.list(resources.lockedCronJobs, { namespace });
+  const names = downstreamOf(
+    seen.object.metadata.name,
+    new Map(items.map(({ metadata, spec }) => [metadata.name, spec])),
+  );
+  const ids: string[] = [];
+  for (const owner of items.filter(({ metadata }) => names.includes(metadata.name))) {
+    const ledger = knownLedger({ object: owner, ledger: await readLedger(client, owner) });
+    const open = done.filter(
+      (one) => findRequest(ledger, one.id)?.state === "Open" || isOffered({ owner, ledger }, one),
+    );
+    ids.push(...open.map(({ id }) => id));
+  }
+  return ids;
+}

@@ -1,0 +1,149 @@
+/** What `backfill` and `retry` share: the plan of `--downstream` and `--dry-run`, the write, and the answer of the operator. */
+import { BACKFILL_ANNOTATION } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { commandFor } from "../../client/reader.ts";
+import { planStages, type Stage } from "../../client/requests/downstream.ts";
+import { MANY_TIMES } from "../../client/requests/manual-runs.ts";
+import { cancelCommand, type RunsChange } from "../../client/requests/queue.ts";
+import type { Records } from "../../client/view/may-have-run.ts";
+import { knownLedger, lacksQueue, openBackfills } from "../../client/view/requests.ts";
+import { hasCalendar, type Seen } from "../../client/view/runs.ts";
+import { cursorOf } from "../../domain/ledger/requests-done.ts";
+import { Refusal } from "../../domain/manual/change.ts";
+import type { QueuedBackfill } from "../../domain/manual/queued-request.ts";
+import { findRequest, type RunRequest } from "../../domain/requests/request.ts";
+import { isStopped } from "../../domain/suspend/pause.ts";
+import { lockedCronJobs, table, type Named, type Cluster } from "../cluster/cluster.ts";
+import { warnIfUnheard } from "../cluster/presence.ts";
+import { lookFor, tellWait } from "../cluster/request.ts";
+import { carryOut } from "../cluster/write.ts";
+import type { Call, Flag, Io } from "../framework/command.ts";
+import { recordsOf } from "./history.ts";
+import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/stage.ts";
+
+export const PLAN_FLAGS: readonly Flag[] = [
+  {
+    name: "downstream",
+    help: "Also repeat the times of all jobs after it that depend on these, even if they have succeeded. Each waits for the new result.",
+  },
+  { name: "dry-run", help: "Show what would run, and change nothing." },
+];
+
+export const needsPlan = ({ switches }: Call): boolean =>
+  PLAN_FLAGS.some(({ name }) => switches.has(name));
+
+export const FOR_PLAN = "The plan needs the history of each job";
+
+/**
+ * @param read gives all records if the call needs a plan
+ * @throws Refusal also when the operator refuses the request
+ */
+export async function requestRuns<Read extends Seen, Result extends RunsChange>(
+  named: Cluster & Named,
+  call: Call,
+  io: Io,
+  read: () => Promise<Read>,
+  changeOf: (seen: Read) => Result,
+): Promise<Result> {
+  const planOf = async (seen: Read, { asked }: Result): Promise<string> =>
+    asked && needsPlan(call)
+      ? `${planText(await readPlan(named, seen as Read & Records, asked), io.now())}\n`
+      : "";
+  if (call.switches.has("dry-run")) {
+    const seen = await read();
+    const change = changeOf(seen);
+    await io.out(
+      `${(await planOf(seen, change)) || `${change.text}\n`}This was a dry run, so nothing is requested.\n`,
+    );
+    return change;
+  }
+  const done = await carryOut(named, io, read, async (seen) => {
+    const change = changeOf(seen);
+    return { ...change, plan: await planOf(seen, change) };
+  });
+  const { object, asked, plan } = done;
+  if (asked?.downstream)
+    await io.out(
+      `\n${plan}The operator does the rest. To cancel it: ${cancelCommand(object, asked.id)}\n`,
+    );
+  await tellAnswer(named, object, asked?.id, io);
+  return done;
+}
+
+async function readPlan(
+  named: Cluster & Named,
+  first: Records,
+  asked: QueuedBackfill,
+): Promise<Stage[]> {
+  const { client, namespace, now } = named;
+  const needsOthers = asked.downstream ?? first.object.spec.after !== undefined;
+  const items = needsOthers
+    ? (await client.list(lockedCronJobs, { namespace })).items
+    : [first.object];
+  const objects = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  return planStages(
+    first,
+    asked,
+    { objects, recordsOf: (name) => recordsOf({ ...named, name }, FOR_PLAN) },
+    now(),
+  );
+}
+
+/** @param object from before the request */
+async function tellAnswer(
+  cluster: Cluster,
+  object: LockedCronJob,
+  id: string | undefined,
+  io: Io,
+): Promise<void> {
+  if ((await warnIfUnheard(cluster, [object], io)) || id === undefined) return;
+  const answerIn = (seen: Seen): RunRequest | undefined => findRequest(knownLedger(seen), id);
+  const seen = lacksQueue(object)
+    ? undefined
+    : await lookFor(cluster, object, (one) => answerIn(one) !== undefined);
+  const answer = seen && answerIn(seen);
+  if (answer?.state === "Refused") throw new Refusal(answer.message);
+  if (seen && answer === undefined) {
+    io.error(
+      `Warning: the operator has not accepted the request yet. It is stored, and waits. Release 0.2.0 and older ones run only the backfill in the annotation ${BACKFILL_ANNOTATION}, without --downstream. See ${commandFor(object.metadata, "status")}\n`,
+    );
+  }
+  await tellWait(cluster, object, io, (one) =>
+    cursorOf(knownLedger(one), id) === undefined
+      ? openBackfills(one, io.now()).find((open) => open.id === id)?.job
+      : undefined,
+  );
+}
+
+const rangeOf = (times: readonly number[]): [string, string] =>
+  times.length === 0 ? ["-", "-"] : [rfc3339(Math.min(...times)), rfc3339(Math.max(...times))];
+
+function planText(stages: readonly Stage[], now: number): string {
+  const rows = stages.map((stage) => {
+    const {
+      records: { object, ledger },
+      periods,
+      upstream,
+    } = stage;
+    const times = periods.map(({ tick }) => tick);
+    const repeated = successesOf(stage);
+    const notes = [
+      repeated > 0 && `${repeated} succeeded before`,
+      times.length >= MANY_TIMES && "later ones are not counted",
+      isStopped(object, ledger, now) && "runs although it is suspended",
+      hasCalendar(object) && "a calendar may exclude some",
+      isChosenWithoutCalendar(stage) && "chosen without its calendar",
+    ];
+    const note =
+      times.length === 0 ? "no past time depends on these" : notes.filter(Boolean).join("; ");
+    return [
+      nameOf(stage),
+      String(times.length),
+      ...rangeOf(times),
+      [...new Set(upstream.map(({ name }) => name))].join(",") || "-",
+      note,
+    ];
+  });
+  return table([["JOB", "RUNS", "FIRST", "LAST", "AFTER", "NOTE"], ...rows]);
+}

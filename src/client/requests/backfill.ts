@@ -1,0 +1,135 @@
+/** Asks for the runs of a past range again. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
+import type { PastRun } from "../../domain/history/past-run.ts";
+import { listTimes } from "../../domain/ledger/backlog.ts";
+import { adjacentPeriods } from "../../domain/ledger/period-ranges.ts";
+import { previousTime } from "../../domain/ledger/period.ts";
+import { Refusal } from "../../domain/manual/change.ts";
+import { manualKindOf } from "../../domain/manual/manual.ts";
+import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
+import { successCheck } from "../../domain/requests/succeeded.ts";
+import { formatInstant } from "../../domain/schedule/rfc3339.ts";
+import { waitsForTurn } from "../view/fleet.ts";
+import type { Records } from "../view/may-have-run.ts";
+import { isMoved } from "../view/moved.ts";
+import { knownLedger, outcomeText } from "../view/requests.ts";
+import { hasCalendar, type Seen } from "../view/runs.ts";
+import {
+  beginFor,
+  fromFor,
+  MANY_TIMES,
+  refuseStuck,
+  scheduleOf,
+  timesIn,
+  usedIdText,
+} from "./manual-runs.ts";
+import { cancelCommand, queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
+
+/** A backfill with more runs may have a mistyped date. */
+const LARGE_BACKFILL = 100;
+
+/**
+ * @param seen without `past` for people who may not read the history
+ * @throws Refusal when it has no run to start
+ */
+export function backfillRequested(
+  seen: Seen & Partial<Pick<Records, "past">>,
+  wanted: WantedRuns,
+  now: number,
+): RunsChange {
+  const { object, past } = seen;
+  const { id, from, to } = wanted;
+  const outcome = outcomeText(seen, id);
+  if (outcome !== undefined) return { text: `${outcome}\n${usedIdText(object)}` };
+  refuseStuck(object);
+  const isRecorded =
+    timesIn(object, from, to) === undefined &&
+    past?.some((run) => run.tick === from && keepsTime(object, run)) === true;
+  const first = isRecorded ? from : firstIn(object, from, to, now);
+  const change = queueRequested(
+    seen,
+    { ...wanted, from: fromFor(object, from), ...(isRecorded && { recorded: true }) },
+    now,
+  );
+  const { count = 0 } = timesIn(object, from, to) ?? {};
+  const names = namesAfter(object.spec).join(", ");
+  const origin = timesFrom(object.spec);
+  const lines = [
+    `backfill requested for the runs ${onwards(object, first)} (id ${id})`,
+    past === undefined
+      ? "Whether these periods have succeeded before is not known without the history."
+      : repeatText(repeatsOf({ object, ledger: knownLedger(seen), past }, change.asked)),
+    count > LARGE_BACKFILL &&
+      `That is ${count}${count < MANY_TIMES ? "" : " or more"} runs. To cancel them: ${cancelCommand(object, id)}`,
+    names !== "" &&
+      `A time starts only if ${names} has succeeded for it, or has a backfill of it under way.`,
+    origin !== undefined &&
+      `A time that is not in the history of ${origin} is no time of this job, and gets no record.`,
+    waitsForTurn(object),
+  ];
+  return { ...change, text: lines.filter(Boolean).join("\n") };
+}
+
+/** The time of this run is none of the present schedule, and neither an exclusion nor a later run has taken its period. */
+export function keepsTime(
+  object: LockedCronJob,
+  { tick, reason, job = "" }: Pick<PastRun, "tick" | "job"> & { reason?: string },
+): boolean {
+  const { excludes: _, notBefore: __, notAfter: ___, ...spec } = object.spec;
+  const isExcluded = timesIn({ ...object, spec }, tick, tick) !== undefined;
+  return (
+    reason !== Reason.ScheduleChanged &&
+    !isExcluded &&
+    manualKindOf(object.metadata.name, job) !== "trigger"
+  );
+}
+
+export interface Repeats {
+  periods: number;
+  /** So many of them have succeeded before, also under an older schedule. */
+  succeeded: number;
+}
+
+/** Of the newest periods, as far as they are counted. */
+export function repeatsOf({ object, ledger, past }: Records, asked: AskedBackfill): Repeats {
+  const facts = { owner: object, ledger, past, schedule: scheduleOf(object) };
+  const schedule = timesOfAsked(asked, facts.schedule);
+  const first =
+    schedule.lastFire(asked.from - 1, asked.to, MANY_TIMES - 1) ?? schedule.next(asked.from - 1);
+  const periods = adjacentPeriods(listTimes(schedule, first, { to: asked.to }), (tick) =>
+    previousTime(facts, tick),
+  );
+  return { periods: periods.length, succeeded: periods.filter(successCheck(object, past)).length };
+}
+
+export function repeatText({ periods, succeeded }: Repeats): string {
+  if (succeeded === 0)
+    return `The history has no success of ${periods === 1 ? "this period" : "these periods"}.`;
+  if (periods === 1) return "This period has succeeded before, and runs again.";
+  const verbs =
+    succeeded === 1 ? "has succeeded before, and runs" : "have succeeded before, and run";
+  return `${succeeded} of these ${periods}${periods < MANY_TIMES ? "" : " or more"} periods ${verbs} again.`;
+}
+
+/** The first scheduled time of the range. */
+function firstIn(object: LockedCronJob, from: number, to: number, now: number): number {
+  const schedule = scheduleOf(object);
+  const first = schedule.next(beginFor(schedule, from) - 1);
+  if (first !== null && first <= to) return first;
+  const more = first === null || first > now ? "" : `. There are runs ${onwards(object, first)}`;
+  const near = [schedule.previous(from) ?? [], first ?? []]
+    .flat()
+    .map((time) => formatInstant(time));
+  const moved = ` that has been due. With businessDays, name a run by its unmoved time. The nearest ones are ${near.join(" and ")}`;
+  throw new Refusal(
+    `no scheduled time from ${formatInstant(from)} to ${formatInstant(Math.max(from, to))}${isMoved(object) ? moved : more}`,
+  );
+}
+
+/** Stands behind "the runs". */
+function onwards(object: LockedCronJob, first: number): string {
+  const unless = hasCalendar(object) ? ", unless a calendar excludes them" : "";
+  return `from ${formatInstant(first)} on${unless}`;
+}

@@ -1,0 +1,106 @@
+/** The backfills and retries of a job: those of its ledger or its status, and those that the operator has still to accept. */
+import type { RequestStatus } from "../../api/status.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import { newLedger, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
+import { toRanges } from "../../domain/ledger/period-ranges.ts";
+import { cursorOf, isTaken } from "../../domain/ledger/requests-done.ts";
+import { manualJobName } from "../../domain/manual/manual.ts";
+import { newRequest } from "../../domain/requests/accept.ts";
+import {
+  pendingBackfills,
+  unacceptedBackfills,
+  type PendingBackfill,
+} from "../../domain/requests/open.ts";
+import {
+  asManual,
+  findRequest,
+  isOpenRequest,
+  requestName,
+} from "../../domain/requests/request.ts";
+import { requestOfStatus, requestsStatus, requestStatus } from "../../domain/requests/status.ts";
+import { hasHiddenTimes, writtenTimes, type Seen } from "./runs.ts";
+
+/** Release 0.2.0 and older ones read only the annotation `backfill`. */
+export const lacksQueue = ({ status }: LockedCronJob): boolean =>
+  status?.token !== undefined && status.requests === undefined;
+
+/** The ledger, or what the status tells of it. That has only the next time of each request. */
+export function knownLedger({ object: { metadata, status = {} }, ledger }: Seen): Ledger {
+  if (ledger !== undefined) return ledger;
+  const { id, cursor } = status.backfill ?? {};
+  return newLedger({
+    owner: metadata.uid,
+    schedule: "",
+    anchor: Math.max(parseTime(status.lastScheduleTime), parseTime(metadata.creationTimestamp)),
+    requests: (status.requests ?? []).map((shown) => ({
+      ...requestOfStatus(shown),
+      periods: toRanges(shown.next === undefined ? [] : [{ tick: parseTime(shown.next) }]),
+      ...(shown.downstream && { downstream: { origin: shown.origin ?? metadata.name, jobs: [] } }),
+    })),
+    ...(id !== undefined && { backfill: { id, cursor: parseTime(cursor) } }),
+  });
+}
+
+export interface OpenBackfill extends PendingBackfill {
+  /** The Job of its next run. */
+  job: string;
+}
+
+/**
+ * Those that have still to start a run, in their order.
+ * @param now with it, also one whose time has passed and waits for the schedule, as during a suspension
+ */
+export function openBackfills(seen: Seen, now = 0): OpenBackfill[] {
+  const [{ object }, ledger] = [seen, knownLedger(seen)];
+  // Under an older operator, only the status tells whether times are left that a client cannot know.
+  const isSure = ({ id, request }: PendingBackfill): boolean =>
+    request !== undefined ||
+    !hasHiddenTimes(object) ||
+    cursorOf(ledger, id) === undefined ||
+    object.status?.waiting?.some((wait) => wait.request === id) === true;
+  return pendingBackfills(object, ledger, writtenTimes(object))
+    .filter((one) => one.next <= Math.max(ticksFrom(ledger), now) && isSure(one))
+    .map((one) => ({ ...one, job: manualJobName(object.metadata.name, asManual(one), one.next) }));
+}
+
+/** As status.requests. Then come those that are not accepted, which are open and have no times. */
+export function shownRequests(seen: Seen): RequestStatus[] {
+  const [{ object }, ledger] = [seen, knownLedger(seen)];
+  const pending = openBackfills(seen, Infinity).map(({ id }) => id);
+  const asked = unacceptedBackfills(object, ledger)
+    .filter(
+      ({ id }) =>
+        pending.includes(id) || (!lacksQueue(object) && cursorOf(ledger, id) === undefined),
+    )
+    .map((one) => requestStatus(ledger, newRequest(object, one, 0)));
+  return [...(seen.ledger ? requestsStatus(ledger) : (object.status?.requests ?? [])), ...asked];
+}
+
+/** Such as `2 of 5 runs started, 1 skipped`. */
+export function progressText({ state, total, remaining, skipped = 0 }: RequestStatus): string {
+  if (total === 0) return state === "Open" ? "not accepted yet" : "no run";
+  const started = `${total - remaining - skipped} of ${total} ${total === 1 ? "run" : "runs"} started`;
+  return skipped === 0 ? started : `${started}, ${skipped} skipped`;
+}
+
+export const rangeText = ({ from, to }: Pick<RequestStatus, "from" | "to">): string =>
+  from === to ? from : `${from} to ${to}`;
+
+/** What has become of the request with this id; undefined when the id is new. */
+export function outcomeText(seen: Seen, id: string): string | undefined {
+  const [{ object }, ledger] = [seen, knownLedger(seen)];
+  const request = findRequest(ledger, id);
+  const shown = request
+    ? requestStatus(ledger, request)
+    : shownRequests(seen).find((one) => one.id === id);
+  if (shown === undefined)
+    return isTaken(object, ledger, asManual({ id })) ? `backfill ${id} has ended` : undefined;
+  const state = isOpenRequest(shown) ? "is open" : `has ended as ${shown.state}`;
+  return [
+    `${requestName(shown)} ${state} (${rangeText(shown)}: ${progressText(shown)})`,
+    shown.message ?? [],
+  ]
+    .flat()
+    .join("\n");
+}

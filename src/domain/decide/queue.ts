@@ -1,0 +1,173 @@
+/**
+ * The changes of the queue of backfills and retries. Each rank makes them at once, so that none decides a scheduled time without
+ * knowing what is asked for. In a fleet they need no ownership.
+ */
+import { Reason } from "../../api/reasons.ts";
+import { hash32 } from "../../base/hash.ts";
+import { timesFrom } from "../after/graph.ts";
+import type { Results } from "../after/results.ts";
+import { earlierJobs } from "../after/upstream.ts";
+import { currentOf } from "../gates/lateness.ts";
+import { hasAllTimes, outdatedBackfill } from "../ledger/backfill-end.ts";
+import { isPruned } from "../ledger/coordinated.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { cursorOf, isAnswered } from "../ledger/requests-done.ts";
+import type { Backfill } from "../manual/manual.ts";
+import { replacedIn } from "../manual/replaced.ts";
+import { newRequest } from "../requests/accept.ts";
+import { isReadyToAdopt, offeredRequest } from "../requests/adopt.ts";
+import { whyCancelled } from "../requests/cancel.ts";
+import {
+  hasEndedElsewhere,
+  hasNoRequests,
+  namedBackfill,
+  nextPeriod,
+  pendingBackfills,
+  pendingOfAsked,
+  unacceptedBackfills,
+  type AskedBackfill,
+} from "../requests/open.ts";
+import { findRequest, isCancellable, isOpenRequest, requestName } from "../requests/request.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+import { specText } from "../schedule/spec.ts";
+import { isClockWrong } from "./clock.ts";
+import { ledgerTroubleOf } from "./ledger.ts";
+import type { Decision } from "./steps.ts";
+import { lookSoon, unlessPaused } from "./timing.ts";
+import { isAlive, type DecisionInput, type PolicyInput } from "./types.ts";
+
+type Known = Omit<PolicyInput, "schedule">;
+
+export function decideQueue(
+  input: DecisionInput,
+  ledger: Ledger | undefined,
+): Decision | undefined {
+  const { owner, upstream } = input;
+  if (ledger === undefined || !isAlive(owner)) return undefined;
+  if (upstream === undefined && hasNoRequests(owner, ledger) && replacedIn(owner).length === 0)
+    return undefined;
+  if (isClockWrong(input) || isPruned(owner, ledger) || ledgerTroubleOf(input.ledger))
+    return undefined;
+  for (const decideOne of [endElsewhere, cancel, extend, accept, adopt]) {
+    const step = decideOne({ input, owner, ledger });
+    if (step !== undefined && unlessPaused(input, step)) return step;
+  }
+  return undefined;
+}
+
+function endElsewhere({ owner, ledger }: Known): Decision | undefined {
+  const request = ledger.requests?.find(
+    (one) =>
+      isOpenRequest(one) &&
+      (hasEndedElsewhere(owner, ledger, one) ||
+        (one.later ?? nextPeriod(ledger, one)) === undefined),
+  );
+  if (request === undefined) return undefined;
+  const message = `${requestName(request)} has ended in another cluster, under an older release, or before a restore`;
+  return { do: "endRequest", request, reason: Reason.RequestDone, message };
+}
+
+function cancel({ input, owner, ledger }: Known): Decision | undefined {
+  // The times of a request that is not accepted may never be known.
+  const asked = unacceptedBackfills(owner, ledger)
+    .filter((one) => scheduleToAccept({ input, owner, ledger }, one) === undefined)
+    .map((one) => newRequest(owner, one, Math.floor(input.now)));
+  for (const request of [...(ledger.requests ?? []).filter(isCancellable), ...asked]) {
+    const why = whyCancelled(owner, request, input.upstream);
+    if (why !== undefined)
+      return { do: "cancelRequest", request, reason: why.reason, message: why.cause };
+  }
+  return undefined;
+}
+
+/** undefined while it is not valid, or inherited times may still be added. */
+function scheduleOf({ input, owner }: Known, text: string): Schedule | undefined {
+  const { schedule: parsed, upstream } = input;
+  const current = parsed?.ok === true ? parsed.schedule : undefined;
+  const schedule = text === specText(owner.spec) ? current : input.scheduleOf?.(text);
+  if (schedule === undefined || !hasAllTimes({ schedule: text }, schedule)) return undefined;
+  if (timesFrom(owner.spec) === undefined || upstream?.ok !== true) return schedule;
+  const isAsked = (job: Results): boolean =>
+    job.ledger !== undefined &&
+    pendingBackfills(job.owner, job.ledger, job.schedule).some(({ request }) => !request);
+  return [...earlierJobs(upstream.jobs).values()].some(isAsked) ? lookSoon(input) : schedule;
+}
+
+function extend(known: Known): Decision | undefined {
+  const { owner, ledger } = known;
+  const request = ledger.requests?.find((one) => one.later && !nextPeriod(ledger, one));
+  const schedule =
+    request?.later &&
+    (scheduleOf(known, request.later.schedule) ?? scheduleOf(known, specText(owner.spec)));
+  if (request === undefined || schedule === undefined) return undefined;
+  const message = `${requestName(request)} gets its next times`;
+  return { do: "extendRequest", request, schedule, reason: Reason.Backfill, message };
+}
+
+/** An edit that has come after the request does not change its times. @returns undefined while it cannot be accepted */
+function scheduleToAccept(
+  known: Known,
+  asked: AskedBackfill,
+): { schedule: Schedule; scheduleText: string } | undefined {
+  const { owner, ledger } = known;
+  const cursor = cursorOf(ledger, asked.id);
+  const isOlder =
+    asked.retry ?? (cursor !== undefined || asked.schedule === hash32(ledger.schedule));
+  const scheduleText = isOlder ? ledger.schedule : specText(owner.spec);
+  const schedule = scheduleOf(known, scheduleText);
+  if (schedule === undefined) return undefined;
+  // backfill-end.ts ends these.
+  const isOver =
+    asked.uid === undefined &&
+    findRequest(ledger, asked.id) === undefined &&
+    (pendingOfAsked(asked, cursor, schedule) === undefined ||
+      outdatedBackfill(owner, ledger, () => schedule)?.id === asked.id);
+  return isOver ? undefined : { schedule, scheduleText };
+}
+
+/** The annotation has another range or policy under the id of its open backfill. */
+function editedBackfills({ owner, ledger }: Known): Backfill[] {
+  const asked = namedBackfill(owner);
+  const request = asked && findRequest(ledger, asked.id);
+  if (asked === undefined || request?.state !== "Open" || request.source !== "Annotation")
+    return [];
+  return asked.from === request.from && asked.to === request.to && asked.policy === request.policy
+    ? []
+    : [asked];
+}
+
+function accept(known: Known): Decision | undefined {
+  const { owner, ledger } = known;
+  // These are cancelled next, and so get a record.
+  const replaced = replacedIn(owner).flatMap(({ backfill }) =>
+    backfill && !isAnswered(owner, ledger, backfill) ? backfill : [],
+  );
+  for (const asked of [
+    ...replaced,
+    ...unacceptedBackfills(owner, ledger),
+    ...editedBackfills(known),
+  ]) {
+    const times = scheduleToAccept(known, asked);
+    const message = `request ${asked.id} is new`;
+    if (times !== undefined)
+      return { do: "acceptRequest", asked, ...times, reason: Reason.Backfill, message };
+  }
+  return undefined;
+}
+
+function adopt({ input, owner, ledger }: Known): Decision | undefined {
+  const { upstream } = input;
+  const request = offeredRequest({ owner, ledger }, upstream);
+  const schedule = request && currentOf({ ...input, ledger });
+  if (request === undefined || schedule === undefined || upstream?.ok !== true) return undefined;
+  if (!isReadyToAdopt(upstream.jobs, request)) return lookSoon(input);
+  const message = `${requestName(request)} repeats times of a job in spec.after`;
+  return {
+    do: "adoptRequest",
+    request,
+    schedule,
+    jobs: upstream.jobs,
+    reason: Reason.Backfill,
+    message,
+  };
+}

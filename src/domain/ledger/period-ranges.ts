@@ -1,0 +1,54 @@
+/** Scheduled times with their periods, in a form that is short for a regular schedule. Pure. */
+
+export interface RunPeriod {
+  /** The scheduled time, ms. */
+  tick: number;
+  /** Where its period begins, ms. */
+  previous?: number | undefined;
+}
+
+/** `count` periods of `ms` each, without a gap. The first one ends at `first`. A time without a period has 0 ms. */
+export type PeriodRange = [first: number, ms: number, count: number];
+
+const lastIn = ([first, ms, count]: PeriodRange): number => first + ms * (count - 1);
+
+/** @param periods oldest first */
+export function toRanges(periods: readonly RunPeriod[]): PeriodRange[] {
+  const ranges: PeriodRange[] = [];
+  for (const { tick, previous = tick } of periods) {
+    const range = ranges.at(-1);
+    if (range?.[1] === tick - previous && lastIn(range) === previous) range[2] += 1;
+    else ranges.push([tick, tick - previous, 1]);
+  }
+  return ranges;
+}
+
+/** The first period that ends after this instant. */
+export function periodAfter(ranges: readonly PeriodRange[], after: number): RunPeriod | undefined {
+  const range = ranges.find((one) => lastIn(one) > after);
+  if (range === undefined) return undefined;
+  const [first, ms] = range;
+  const tick = after < first ? first : after - ((after - first) % ms) + ms;
+  return ms === 0 ? { tick } : { tick, previous: tick - ms };
+}
+
+export function periodAt(ranges: readonly PeriodRange[], tick: number): RunPeriod | undefined {
+  const period = periodAfter(ranges, tick - 1);
+  return period?.tick === tick ? period : undefined;
+}
+
+/** Oldest first. */
+export const periodsIn = (ranges: readonly PeriodRange[]): RunPeriod[] =>
+  ranges.flatMap(([first, ms, count]) =>
+    Array.from({ length: count }, (_, index) => {
+      const tick = first + ms * index;
+      return ms === 0 ? { tick } : { tick, previous: tick - ms };
+    }),
+  );
+
+/** Each period begins where the one before it ends. */
+export const adjacentPeriods = (
+  times: readonly number[],
+  beginOf: (first: number) => number | undefined,
+): RunPeriod[] =>
+  times.map((tick, index) => ({ tick, previous: times[index - 1] ?? beginOf(tick) }));

@@ -1,0 +1,198 @@
+/** The acceptance of a request, which fixes its times and their periods. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { present } from "../../base/present.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { timesFrom } from "../after/graph.ts";
+import type { PastRun, Requested } from "../history/past-run.ts";
+import { backlogOf, listTimes, MAX_COUNTED } from "../ledger/backlog.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { adjacentPeriods, toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
+import { previousTime, type PeriodFacts } from "../ledger/period.ts";
+import { cursorOf, scheduleFor } from "../ledger/requests-done.ts";
+import type { Annotated } from "../manual/manual.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+import { withEndIfDone, withRequestEnded } from "./end.ts";
+import { namedBackfill, timesOfAsked, type AskedBackfill } from "./open.ts";
+import {
+  isOpenRequest,
+  MAX_FIXED_TIMES,
+  MAX_OPEN_REQUESTS,
+  MAX_REQUESTS_SIZE,
+  requestName,
+  withStoredRequest,
+  type RunRequest,
+} from "./request.ts";
+import { whyServed } from "./succeeded.ts";
+
+export interface AcceptFacts extends PeriodFacts {
+  /** With the lines of the History. */
+  past: readonly PastRun[];
+  /** `schedule` as a ledger has it. */
+  scheduleText: string;
+  /** The jobs that come after this one, through all steps. */
+  followers: string[];
+  requested?: Requested | undefined;
+  now: number;
+}
+
+/** The first times of a request after `cursor`. */
+export function periodsOfAsked(
+  facts: PeriodFacts,
+  asked: AskedBackfill,
+  cursor?: number,
+  most = MAX_FIXED_TIMES,
+): RunPeriod[] {
+  const { past = [], ledger } = facts;
+  const schedule = timesOfAsked(asked, facts.schedule);
+  const times = listTimes(schedule, schedule.next(cursor ?? asked.from - 1), {
+    to: asked.to,
+    most,
+  });
+  return adjacentPeriods(times, (first) => {
+    // After a restore, the cursor may stand a millisecond before the next time.
+    if (cursor !== undefined && cursor < first - 1)
+      return Math.max(cursor, schedule.previous(first) ?? 0);
+    const runs = asked.retry ? [...past, ...ledger.runs] : [];
+    const repeated = [...runs, ...(ledger.retries ?? [])].findLast(
+      ({ tick, previous }) => tick === first && previous !== undefined,
+    );
+    return repeated?.previous ?? previousTime(facts, first);
+  });
+}
+
+/** @param text `schedule` as a ledger has it */
+function fixed(
+  periods: readonly RunPeriod[],
+  to: number,
+  schedule: Schedule,
+  text: string,
+): Pick<RunRequest, "periods" | "later" | "total"> {
+  const last = periods[MAX_FIXED_TIMES - 1];
+  // Of inherited times, the later ones are not known yet.
+  const count =
+    last === undefined
+      ? 0
+      : Math.max(
+          ...[schedule, schedule.origin ?? schedule].map((times) =>
+            times.countFires(last.tick, to, MAX_COUNTED),
+          ),
+        );
+  return {
+    periods: toRanges(periods),
+    total: periods.length + count,
+    ...(count > 0 && { later: { schedule: text, count } }),
+  };
+}
+
+/** The request without times. */
+export function newRequest(owner: Annotated, asked: AskedBackfill, at: number): RunRequest {
+  const { id, from, to, policy, upstream, uid, retry } = asked;
+  const isNamed = uid === undefined || namedBackfill(owner)?.id === id;
+  return {
+    id,
+    kind: retry ? "Retry" : "Backfill",
+    source: uid === undefined ? "Annotation" : "Command",
+    state: "Open",
+    at,
+    from: retry ? to : from,
+    to,
+    policy,
+    periods: [],
+    total: 0,
+    ...present({ upstream }),
+    ...(isNamed && { isNamed }),
+  };
+}
+
+/** A run with a higher token has begun after the request. */
+function tokenBefore(ledger: Ledger, asked: AskedBackfill): number | undefined {
+  const { id, from, to, uid, retry, downstream, token } = asked;
+  if (uid === undefined || retry || cursorOf(ledger, id) !== undefined) return token;
+  // A scheduled run that has no Job yet takes the place of the request, so its result has to count for the jobs after it.
+  const claims = ledger.runs.filter(
+    ({ manual, jobUID, tick }) =>
+      downstream && (manual ?? jobUID) === undefined && from <= tick && tick <= to,
+  );
+  return Math.min(ledger.token, ...claims.map((run) => run.token - 1));
+}
+
+/** Absent if the schedule has decided all its times. */
+export function decidedFor(
+  ledger: Ledger,
+  schedule: Schedule,
+  to: number,
+): Pick<RunRequest, "decided"> {
+  const { from } = backlogOf(ledger, schedule);
+  return to > from ? { decided: from } : {};
+}
+
+export function withAccepted(facts: AcceptFacts, asked: AskedBackfill): Ledger {
+  const { owner, ledger, schedule, followers: jobs, requested, now } = facts;
+  // The jobs after it also repeat the times that an older replica has started.
+  const periods = periodsOfAsked(
+    facts,
+    asked,
+    asked.downstream ? undefined : cursorOf(ledger, asked.id),
+  );
+  const request: RunRequest = {
+    ...newRequest(owner, asked, now),
+    ...fixed(periods, asked.to, scheduleFor(asked, schedule), facts.scheduleText),
+    ...decidedFor(ledger, schedule, asked.to),
+    ...present({ token: tokenBefore(ledger, asked), requested }),
+  };
+  const refusal = whyRefused(facts, asked, request);
+  if (refusal !== undefined) return withRefused(ledger, request, refusal);
+  const downstream = asked.downstream &&
+    jobs.length > 0 && { downstream: { origin: owner.metadata.name, jobs } };
+  return withEndIfDone(withStoredRequest(ledger, { ...request, ...downstream }), asked.id);
+}
+
+export const withRefused = (ledger: Ledger, request: RunRequest, why: string): Ledger =>
+  withRequestEnded(ledger, request, {
+    state: "Refused",
+    reason: Reason.RequestRefused,
+    message: `${requestName(request)} is refused, because ${why}`,
+  });
+
+export const TOO_MANY_TIMES = `it has more than ${MAX_FIXED_TIMES} times, which is the limit with --downstream. Use a shorter range`;
+
+function whyRefused(
+  facts: AcceptFacts,
+  asked: AskedBackfill,
+  request: RunRequest,
+): string | undefined {
+  const { owner, ledger } = facts;
+  const { id, from, to, uid = owner.metadata.uid } = asked;
+  if (uid !== owner.metadata.uid)
+    return "it was copied or restored from another LockedCronJob, where it may have run";
+  if (request.later && asked.downstream) return TOO_MANY_TIMES;
+  if (cursorOf(ledger, id) !== undefined) return undefined;
+  if (request.total === 0) {
+    const source = timesFrom(owner.spec);
+    return `${source ? `the history of ${source}` : "the schedule, with its calendars,"} has no time from ${rfc3339(from)} to ${rfc3339(to)}`;
+  }
+  return (
+    (asked.retry && whyServed(facts, request, to)) ?? whyFull(ledger, request, MAX_OPEN_REQUESTS)
+  );
+}
+
+export function whyFull(
+  { requests = [] }: Ledger,
+  request: RunRequest,
+  most: number,
+): string | undefined {
+  const open = requests.filter((one) => isOpenRequest(one) && one.id !== request.id);
+  return open.length >= most || JSON.stringify([...open, request]).length > MAX_REQUESTS_SIZE
+    ? `${open.length} requests wait already. Ask again when some have ended`
+    : undefined;
+}
+
+/** Fixes the next times of a long request, whose cursor has passed the fixed ones. */
+export function withLaterTimes(facts: PeriodFacts, request: RunRequest): Ledger {
+  const { later = { schedule: "", count: 0 }, ...rest } = request;
+  const { downstream: _, ...asked } = rest;
+  const periods = periodsOfAsked(facts, asked, cursorOf(facts.ledger, request.id));
+  const next = fixed(periods, request.to, scheduleFor(asked, facts.schedule), later.schedule);
+  const total = request.total - later.count + next.total;
+  return withEndIfDone(withStoredRequest(facts.ledger, { ...rest, ...next, total }), request.id);
+}

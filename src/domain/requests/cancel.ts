@@ -1,0 +1,92 @@
+/** What cancels a request, and what the history gets of it. Pure. */
+import { commandFor } from "../../api/commands.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { clipped, rfc3339 } from "../../base/text.ts";
+import type { Upstreams } from "../after/upstream.ts";
+import type { PastRun } from "../history/past-run.ts";
+import { addMissedJob, type Entry, type Ledger } from "../ledger/ledger.ts";
+import type { RunPeriod } from "../ledger/period-ranges.ts";
+import { backfillOf, manualJobName, type Annotated } from "../manual/manual.ts";
+import { cancellationOf } from "../manual/queued-request.ts";
+import { withRequestEnded } from "./end.ts";
+import { namedBackfill, periodsLeft } from "./open.ts";
+import {
+  asManual,
+  findRequest,
+  isOpenRequest,
+  requestName,
+  withStoredRequest,
+  type RunRequest,
+} from "./request.ts";
+import { successCheck } from "./succeeded.ts";
+
+export interface CancelCause {
+  reason: Reason;
+  /** Stands behind "because". */
+  cause: string;
+}
+
+const because = (cause: string): CancelCause => ({ reason: Reason.BackfillCancelled, cause });
+
+/** Why it has to be cancelled now; undefined when it goes on. */
+export function whyCancelled(
+  owner: Annotated,
+  { id, source, state, isNamed }: Pick<RunRequest, "id" | "source" | "state" | "isNamed">,
+  upstream: Upstreams | undefined,
+): CancelCause | undefined {
+  const asked = cancellationOf(owner, id);
+  if (asked !== undefined)
+    return because(`${clipped(asked.user ?? "a person", 128)} asked for that`);
+  if (source === "Upstream") {
+    const jobs = upstream?.ok === true ? upstream.jobs : [];
+    const job = jobs.find(({ ledger }) => findRequest(ledger, id)?.downstream?.isCancelled);
+    return job && because(`it was cancelled in ${job.name}`);
+  }
+  if (backfillOf(owner) === undefined)
+    return because("a person or a deploy removed its annotation");
+  return isNamed && state === "Open" && namedBackfill(owner)?.id !== id
+    ? { reason: Reason.Superseded, cause: "another request replaced it in the annotation" }
+    : undefined;
+}
+
+/** A time that has succeeded before is not missed. */
+export function withRequestCancelled(
+  facts: { owner: LockedCronJob; ledger: Ledger; past: readonly PastRun[]; dueUpTo: number },
+  open: RunRequest,
+  { reason, cause, at, replica }: CancelCause & Pick<Entry, "at" | "replica">,
+): Ledger {
+  const { owner, ledger, past, dueUpTo } = facts;
+  const request: RunRequest = {
+    ...open,
+    ...(open.downstream && { downstream: { ...open.downstream, isCancelled: true } }),
+  };
+  if (!isOpenRequest(request)) return withStoredRequest(ledger, request);
+  const left = periodsLeft(ledger, request).filter(({ tick }) => tick <= dueUpTo);
+  const later = request.to <= dueUpTo ? (request.later?.count ?? 0) : 0;
+  const message = `${requestName(request)} was cancelled, because ${cause}${restText(owner, request, left, later)}`;
+  const ended = withRequestEnded(ledger, request, { state: "Cancelled", reason, message });
+  const hasSucceeded = successCheck(owner, past);
+  const missed = left.filter((period) => !hasSucceeded(period));
+  const [first, last] = [missed[0], missed.at(-1)];
+  if (first === undefined || last === undefined) return ended;
+  const job = manualJobName(owner.metadata.name, asManual(request), first.tick);
+  const entry: Entry = { at, tick: last.tick, decision: "Missed", reason, message, replica };
+  return addMissedJob(ended, entry, job, undefined, missed.length + later);
+}
+
+function restText(
+  { metadata }: LockedCronJob,
+  { kind, source, to }: RunRequest,
+  left: readonly RunPeriod[],
+  later: number,
+): string {
+  const [first, last] = [left[0], left.at(-1)];
+  if (first === undefined || last === undefined) return "";
+  const count = left.length + later;
+  const text = `. ${count === 1 ? "1 time was" : `${count} times were`} not run`;
+  // A backfill would repeat the time even if another retry has repaired it since.
+  if (kind === "Retry" || source === "Upstream") return text;
+  const range = ["--from", rfc3339(first.tick), "--to", rfc3339(later > 0 ? to : last.tick)];
+  return `${text}. To run the rest: ${commandFor(metadata, "backfill", ...range)}`;
+}

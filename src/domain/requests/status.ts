@@ -1,0 +1,74 @@
+/** status.requests, and the requests of a ledger that is rebuilt from it. Pure. */
+import type { RequestStatus } from "../../api/status.ts";
+import { present } from "../../base/present.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { nextPeriod, remainingOf } from "./open.ts";
+import { isOpenRequest, type RunRequest } from "./request.ts";
+
+/** So many requests stay in the status after their end. */
+const MOST_ENDED = 10;
+
+export function requestStatus(ledger: Ledger, request: RunRequest): RequestStatus {
+  const {
+    id,
+    kind,
+    state,
+    at,
+    from,
+    to,
+    total,
+    skipped,
+    reason,
+    message,
+    requested,
+    source,
+    downstream,
+  } = request;
+  const next = isOpenRequest(request) ? nextPeriod(ledger, request) : undefined;
+  return present({
+    id,
+    kind,
+    state,
+    acceptedTime: rfc3339(at),
+    from: rfc3339(from),
+    to: rfc3339(to),
+    total,
+    remaining: remainingOf(ledger, request),
+    skipped,
+    next: next && rfc3339(next.tick),
+    reason,
+    message,
+    user: requested?.unverifiedUser,
+    origin: source === "Upstream" ? downstream?.origin : undefined,
+    downstream: downstream && true,
+  });
+}
+
+export function requestsStatus(ledger: Ledger): RequestStatus[] {
+  const { requests } = ledger;
+  if (requests === undefined) return [];
+  const ended = requests.filter((request) => !isOpenRequest(request)).slice(-MOST_ENDED);
+  return [...ended, ...requests.filter(isOpenRequest)].map((request) =>
+    requestStatus(ledger, request),
+  );
+}
+
+/** It has no times. */
+export function requestOfStatus(shown: RequestStatus): RunRequest {
+  const { id, kind, state, total, remaining, skipped, reason, message, origin } = shown;
+  return {
+    id,
+    kind,
+    source: origin === undefined ? "Command" : "Upstream",
+    state,
+    at: parseTime(shown.acceptedTime),
+    from: parseTime(shown.from),
+    to: parseTime(shown.to),
+    policy: "Forbid",
+    periods: [],
+    total,
+    remaining,
+    ...present({ skipped, reason, message }),
+  };
+}

@@ -1,0 +1,142 @@
+/** What the history says of the times of a request. Pure. */
+import { commandFor } from "../../api/commands.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { bisect } from "../../base/bisect.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { hasStarted } from "../after/results.ts";
+import { isConfirmed, mayHaveFinished, withConfirmation } from "../history/doubt.ts";
+import type { PastRun } from "../history/past-run.ts";
+import { hasTime } from "../ledger/backlog.ts";
+import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
+import type { RunPeriod } from "../ledger/period-ranges.ts";
+import { endsPeriod, isScheduled, type PeriodFacts } from "../ledger/period.ts";
+import { isSameWork, jobsOfTriggers } from "../ledger/retries.ts";
+import { manualKindOf } from "../manual/manual.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+import { isManual } from "../schedule/spec.ts";
+import { remainingOf } from "./open.ts";
+import type { RunRequest } from "./request.ts";
+
+/** Without triggers and their tries, whose times are none of the schedule. */
+function runsOfTimes(owner: LockedCronJob, past: readonly PastRun[]): PastRun[] {
+  const triggered = jobsOfTriggers(owner.metadata.name, isManual(owner.spec) ? [] : past);
+  return past
+    .filter(({ job = "" }) => !triggered.has(job))
+    .map((run) => withConfirmation(owner, run));
+}
+
+/** Whether a period has had a success. After an edit, that is the run which had the middle of the period. */
+export function successCheck(
+  owner: LockedCronJob,
+  past: readonly PastRun[],
+): (period: RunPeriod) => boolean {
+  const runs = runsOfTimes(owner, past).filter((run) => hasStarted(run) || run.job === undefined);
+  const times = new Set(runs.map(({ tick }) => tick));
+  const sorted = [...times].toSorted((a, b) => a - b);
+  const successes = new Set(
+    runs.filter(({ outcome }) => outcome === "Succeeded").map(({ tick }) => tick),
+  );
+  return ({ tick, previous = tick }) => {
+    const half = (tick - previous) / 2;
+    const nearest = times.has(tick) ? tick : sorted[bisect(sorted, (time) => time > tick - half)];
+    return nearest !== undefined && nearest <= tick + half && successes.has(nearest);
+  };
+}
+
+/**
+ * Why another run has taken the place of the request for this time; undefined when none has.
+ * @param past the lines of the ledger, or those of the history too
+ */
+export function whyServed(
+  { owner, ledger, past }: { owner: LockedCronJob; ledger: Ledger; past: readonly PastRun[] },
+  { token: since = Infinity, claimed = [], kind, source }: RunRequest,
+  tick: number,
+): string | undefined {
+  const isNew = ({ job = "", token = 0 }: Partial<PastRun>): boolean =>
+    token > since && !claimed.includes(job);
+  const runs = runsOfTimes(owner, past).filter((run) => run.tick === tick && hasStarted(run));
+  const [last, run] = [runs.at(-1), `run ${rfc3339(tick)}`];
+  // A person may confirm the old run while its retry waits.
+  const isConfirmedSince =
+    kind === "Retry" && source === "Command" && last !== undefined && isConfirmed(owner, last);
+  const success = isConfirmedSince
+    ? last
+    : runs.find((one) => isNew(one) && one.outcome === "Succeeded");
+  if (success !== undefined) return `${run} has succeeded meanwhile, as Job ${success.job}`;
+  if (
+    last &&
+    isNew(last) &&
+    (mayHaveFinished(last) || (last.outcome === "Stopped" && last.exitCode === 0))
+  )
+    return `${run} may have finished meanwhile, as Job ${last.job}`;
+  const active = ledger.runs
+    .filter((one) => one.tick === tick && one.jobUID !== undefined && !one.ended)
+    .map(({ jobName: job, token }) => ({ job, token }));
+  const scheduled = [...runs, ...active].find(
+    (one) => isNew(one) && manualKindOf(owner.metadata.name, one.job ?? "") === undefined,
+  );
+  return scheduled && startedText(tick, scheduled.job);
+}
+
+export const startedText = (tick: number, job = ""): string =>
+  `the schedule has started run ${rfc3339(tick)} meanwhile, as Job ${job}`;
+
+/** The time was still to come or waited at the acceptance, and an edit has removed it. */
+const isEditedAway = (
+  { decided = Infinity }: RunRequest,
+  schedule: Schedule,
+  tick: number,
+): boolean => tick > decided && !hasTime(schedule, tick);
+
+/** The lines of the ledger may not suffice for `whyNotStarted`. Each claim raises the token, so it shows runs of others. */
+export function needsHistory(
+  { ledger, schedule }: PeriodFacts,
+  request: RunRequest,
+  tick: number,
+): boolean {
+  const { token = Infinity, total, skipped = 0 } = request;
+  const own = total - skipped - remainingOf(ledger, request);
+  return (
+    ledger.token > token + own || request.kind === "Retry" || isEditedAway(request, schedule, tick)
+  );
+}
+
+/** The last check before the claim. */
+export function whyNotStarted(
+  facts: PeriodFacts & { past: readonly PastRun[] },
+  request: RunRequest,
+  tick: number,
+): { reason: Reason; message: string } | undefined {
+  const { owner, ledger, schedule, past } = facts;
+  const { kind, source, token = Infinity } = request;
+  const served = whyServed(facts, request, tick);
+  if (served !== undefined) return { reason: Reason.RequestDone, message: served };
+  const time = rfc3339(tick);
+  if (
+    kind === "Retry" &&
+    source === "Command" &&
+    ledger.token > token &&
+    past.every((run) => run.tick !== tick)
+  ) {
+    const anyway = commandFor(owner.metadata, "backfill", "--from", time, "--to", time);
+    const message = `the history is too short to tell whether run ${time} has succeeded meanwhile. To run it anyway: ${anyway}`;
+    return { reason: Reason.RequestDone, message };
+  }
+  if (!isEditedAway(request, schedule, tick)) return undefined;
+  const line = past.find((run) => run.tick >= tick && isScheduled(owner, run));
+  if (line !== undefined && endsPeriod(line) && (line.tick === tick || line.count !== undefined))
+    return undefined;
+  const message = `an edit removed ${time} before the schedule had started it, so the next run has its period`;
+  return { reason: Reason.ScheduleChanged, message };
+}
+
+/** An active run of the same time, whose result the request has to wait for. A backfill with `Allow` may start beside an older one. */
+export function activeRunOfTime(
+  ledger: Ledger,
+  request: RunRequest | undefined,
+  tick: number,
+): Run | undefined {
+  const since = request?.kind === "Retry" || request?.downstream ? 0 : (request?.token ?? Infinity);
+  return activeRuns(ledger).find((run) => isSameWork(run, { tick }) && run.token > since);
+}
