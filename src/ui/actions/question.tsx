@@ -44,13 +44,11 @@ interface QuestionProps {
   object?: LockedCronJob;
   /** The result leads to the run of this Job. */
   job?: string | undefined;
-  /** The steps do nothing twice, so the person may try them again after a failure. */
-  isRepeatable?: boolean;
   children: ComponentChildren;
 }
 
 export function Question(props: QuestionProps) {
-  const { title, verb, steps, refusal, object, job, isRepeatable, children } = props;
+  const { title, verb, steps, refusal, object, job, children } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [progress, setProgress] = useState<Progress>();
   const id = useId();
@@ -92,12 +90,7 @@ export function Question(props: QuestionProps) {
           </p>
         </form>
       ) : (
-        <Result
-          progress={progress}
-          run={run}
-          close={close}
-          repeat={isRepeatable ? start : undefined}
-        />
+        <Result progress={progress} run={run} close={close} />
       )}
     </dialog>
   );
@@ -114,10 +107,9 @@ interface ResultProps {
   /** Its address. */
   run: string | undefined;
   close: () => void;
-  repeat: ((event: Event) => void) | undefined;
 }
 
-function Result({ progress, run, close, repeat }: ResultProps) {
+function Result({ progress, run, close }: ResultProps) {
   const { count, done, failed } = progress;
   const open = count - done.length - failed.length;
   return (
@@ -144,16 +136,10 @@ function Result({ progress, run, close, repeat }: ResultProps) {
         ))}
       </ul>
       <p class="buttons">
-        {repeat && failed.length > 0 && (
-          <button type="button" class="main" onClick={repeat}>
-            Try again
-          </button>
-        )}
-        {/* A repeatable step makes several requests, and only this dialog can say that one has failed. */}
         <button
           ref={focus}
           type="button"
-          disabled={open > 0 && repeat !== undefined}
+
           onClick={close}
         >
           {open > 0 ? "Stop" : "Close"}

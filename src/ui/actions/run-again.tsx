@@ -1,11 +1,7 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import {
-  backfillRequested,
-  MANY_TIMES,
-  timesIn,
-  type Times,
-} from "../../client/requests/manual-runs.ts";
+import { backfillRequested } from "../../client/requests/backfill.ts";
+import { MANY_TIMES, timesIn, type Times } from "../../client/requests/manual-runs.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { timeText } from "../parts/time.tsx";
 import { Check, TimeField } from "./fields.tsx";
@@ -13,7 +9,6 @@ import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { dueUpTo } from "../../client/view/moved.ts";
-import { withBackfillCursor } from "../../client/view/backfill-cursor.ts";
 import { useRecords } from "../runs/use-runs.ts";
 
 interface Props {
@@ -35,12 +30,12 @@ export function RunAgain({ object, ...given }: Props) {
   const policy = isAtOnce ? "Allow" : "Forbid";
   const changeOf = (newest: LockedCronJob) => {
     const range = { from: from ?? NaN, to: to ?? NaN };
-    const { body } = backfillRequested(
-      withBackfillCursor({ object: newest, ledger }),
+    const change = backfillRequested(
+      { object: newest, ledger },
       { id, ...range, policy },
       now.peek(),
     );
-    return { body, text: whichText(timesIn(newest, range.from, range.to), isAtOnce) };
+    return { ...change, text: whichText(timesIn(newest, range.from, range.to), isAtOnce) };
   };
   const { text, refusal } = isComplete ? tryOut(() => changeOf(object)) : {};
   return (

@@ -9,7 +9,14 @@ import { Question } from "../actions/question.tsx";
 import { newId } from "../actions/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { timeText } from "../parts/time.tsx";
-import { planRerun, requestRerun, type Rerun, type Wanted } from "./rerun.ts";
+import {
+  planRerun,
+  requestedJobs,
+  requestRerun,
+  timesOf,
+  type Rerun,
+  type Wanted,
+} from "./rerun.ts";
 import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/stage.ts";
 
 export function FromHere(wanted: Omit<Wanted, "id">) {
@@ -28,7 +35,6 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
       object={wanted.object}
       steps={plan === undefined ? [] : [() => requestRerun(client, plan, now.peek())]}
       refusal={refusal}
-      isRepeatable
     >
       {plan === undefined ? (
         refusal === undefined && <p class="quiet">Reading the runs of the pipeline…</p>
@@ -41,14 +47,11 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
           <ol class="stages">
             {plan.stages.map((stage) => (
               <li key={nameOf(stage)}>
-                <strong>{nameOf(stage)}</strong>: {timesText(stage)}
+                <strong>{nameOf(stage)}</strong>: {timesText(timesOf(stage))}
                 {stage.upstream.length > 0 && (
                   <span class="quiet">
                     , after {stage.upstream.map(({ name }) => name).join(", ")}
                   </span>
-                )}
-                {plan.waiting.includes(nameOf(stage)) && (
-                  <div class="quiet">It still waits, and starts by itself.</div>
                 )}
                 <div class="warning">{warningsOf(stage, now.peek()).join(" ")}</div>
               </li>
@@ -70,19 +73,20 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
   );
 }
 
-function timesText({ times }: Stage): string {
+function timesText(times: readonly number[]): string {
   const [first, last] = [timeText(Math.min(...times)), timeText(Math.max(...times))];
   return times.length === 1 ? first : `${times.length} runs from ${first} to ${last}`;
 }
 
 function warningsOf(stage: Stage, now: number): string[] {
-  const { records, times } = stage;
+  const [{ records }, times] = [stage, timesOf(stage)];
   const { object, ledger } = records;
   const successes = successesOf(stage);
   return [
     successes > 0 && `${times.length === 1 ? "It" : `${successes} of them`} succeeded before.`,
     openRuns(records).some(({ tick = NaN }) => times.includes(tick)) &&
       "It is active now, and runs again afterwards.",
+    requestedJobs(stage).length > 0 && "Another request for it waits already.",
     isStopped(object, ledger, now) && "It runs although the job is suspended.",
     hasCalendar(object) && "A calendar may exclude it.",
     isChosenWithoutCalendar(stage) && "The times are chosen without its calendar.",
