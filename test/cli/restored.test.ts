@@ -200,7 +200,6 @@ describe("--start", () => {
   it.each<[string, Scene, string, number?]>([
     ["a time outside of the list", {}, "none of the chosen times", 7],
     ["a moment between two times", {}, "none of the chosen times", 1.5],
-    ["to cancel another backfill", { annotations: pending(7, 8) }, "lockedcron.io/backfill-"],
     [
       "a dismissed time",
       { annotations: REVIEWED },

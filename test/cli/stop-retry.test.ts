@@ -50,7 +50,7 @@ describe("retry", () => {
   const failed = over(1, "Failed");
   const triggered = over(2, "Failed", { job: triggeredJob("report", "x") });
 
-  it("takes from the ledger how far the backfill of a job with inherited times is", () => {
+  it("replaces no open backfill under an older operator, and takes from the ledger how far that is", () => {
     const retryAt = (cursor: number) => {
       const records = seen({
         spec: { after: [{ name: "load" }] },
@@ -60,21 +60,23 @@ describe("retry", () => {
       });
       delete records.object.spec.schedule;
       Object.assign(records.object.status, {
+        token: 1,
         resolvedSchedules: [{ schedule: "0 * * * *" }],
         waiting: [{ source: "Backfill", request: "old", job: "j1", scheduledTime: at(hour(1)) }],
       });
       return retryRequested(records, { id: "a" }, NOW).text;
     };
     expect(retryAt(0)).toContain("is requested already");
-    expect(() => retryAt(1)).toThrow(`has still to start the run of ${at(hour(2))}`);
+    expect(() => retryAt(1)).toThrow("0.2.0 or older, which takes one at a time");
     expect(retryAt(2)).toContain(`retry requested for the run of ${at(hour(1))}`);
   });
 
   it("does not replace a backfill that waits for the end of a suspension", () => {
     const scene = { spec: { suspend: true }, ledger: { lastTick: hour(1) }, past: [failed] };
-    expect(() => retry({ ...scene, annotations: backfillOf(2, 4) })).toThrow(
-      `has still to start the run of ${at(hour(2))}`,
-    );
+    const { body } = retry({ ...scene, annotations: backfillOf(2, 4) });
+    expect(Object.keys(body!.annotations)).toEqual([
+      expect.stringContaining("lockedcron.io/request."),
+    ]);
   });
 
   it.each<[string, Scene, number]>([
@@ -140,11 +142,6 @@ describe("retry", () => {
       "a time that the schedule has lost",
       { spec: { schedule: "30 * * * *" }, past: [failed] },
       "not a time of the present schedule",
-    ],
-    [
-      "to cancel a backfill",
-      { past: [failed], annotations: backfillOf(4, 5) },
-      "lockedcron.io/backfill-",
     ],
     [
       "a time that another cluster took over",

@@ -4,12 +4,12 @@ import { describe, expect, it } from "vitest";
 import { BACKFILL_ANNOTATION, CALENDAR_LABEL, NAME_LABEL } from "../../src/api/names.ts";
 import type { JobTemplate } from "../../src/api/types.ts";
 import { rfc3339 } from "../../src/base/text.ts";
+import { isOpenRequest } from "../../src/domain/requests/request.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
 import { describeInAll, itInAll } from "../harness/long.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import { LASTING, locked, openSite, SUCCEEDING } from "../takeover/site.ts";
-import { showsNoBackfill } from "../harness/backfills.ts";
 import { readSeen } from "../../src/client/cluster.ts";
 import { describeOnCluster, itOnCluster, siteIn, type AnySite } from "./site.ts";
 
@@ -57,12 +57,6 @@ const outcomes = (name: string, count: number, on: AnySite = site): Promise<stri
   );
 
 async function ask(...argv: string[]): Promise<string> {
-  await until("no status shows a backfill that is over", async () => {
-    const { items } = await site.client.list(resources.lockedCronJobs, {
-      namespace: site.namespace,
-    });
-    return items.filter(({ metadata }) => metadata.name[0] === argv[1]![0]).every(showsNoBackfill);
-  });
   const { code, out, error } = await site.command(...argv);
   expect(code === 0 ? "" : error).toBe("");
   return out;
@@ -231,6 +225,7 @@ describeInAll("repairs of a pipeline, and times in a zone", () => {
           });
           return (
             ledger?.runs.length === 0 &&
+            !ledger.requests?.some(isOpenRequest) &&
             (!object.metadata.annotations?.["lockedcron.io/backfill"] || ledger.backfill)
           );
         });
@@ -241,24 +236,14 @@ describeInAll("repairs of a pipeline, and times in a zone", () => {
 
   it("a job that cannot do its part keeps --downstream from asking any", async () => {
     await create({
-      "r-load": { ...PAST, schedule: "@hourly" },
-      "r-bill": { ...PAST, ...LASTING, schedule: "@hourly", ...after("r-load") },
+      "r-load": { ...PAST, schedule: "@daily" },
+      "r-bill": { ...PAST, schedule: "* * * * *", ...after("r-load") },
     });
-    await ask("backfill", "r-load", ...range(1, 2), "--downstream", "--id=first");
-    await until(
-      "r-load has started both",
-      async () => (await site.get("r-load")).status?.backfill?.cursor === hour(2),
-    );
-    const { code, error } = await site.command(
-      "backfill",
-      "r-load",
-      ...range(5, 5),
-      "--downstream",
-    );
-    expect({ code, error }).toEqual({ code: 1, error: expect.stringContaining("lcj r-bill") });
-    expect((await site.get("r-load")).metadata.annotations?.["lockedcron.io/backfill"]).toContain(
-      '"first"',
-    );
+    expect(await site.command("backfill", "r-load", ...range(0, 0), "--downstream")).toMatchObject({
+      code: 1,
+      error: expect.stringContaining("r-bill: it has more than 1000 times"),
+    });
+    expect((await site.get("r-load")).metadata.annotations).toBeUndefined();
   });
 
   it("@at without an offset is in the zone of the job", async () => {
@@ -310,13 +295,12 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
     await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once");
     await until("a run is active", async () => (await site.get("c-load")).status?.active?.[0]?.uid);
     await setBackfill("c-load", null);
-    await site.command("stop", "c-load");
-    expect(await outcomes("c-bill", 4)).toEqual(Array(4).fill("Missed"));
-    expect(
-      (await site.command("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once")).error,
-    ).toContain("Use another --id");
-    await until("status offers the repair", async () =>
-      /retry c-load .*--downstream/.test((await site.command("status", "c-bill")).out),
+    expect(await outcomes("c-bill", 1)).toEqual(["Missed"]);
+    expect(JSON.parse(await ask("history", "c-bill", "-o", "json"))).toMatchObject([
+      { count: 4, reason: "BackfillCancelled" },
+    ]);
+    expect(await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once")).toMatch(
+      /has ended as Cancelled.*To run the rest: .*--downstream/s,
     );
   });
 
@@ -339,7 +323,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       [one.PREVIOUS_TIME!, one.SCHEDULED_TIME!].map((time) => new Date(time).getUTCHours()),
     );
     expect(hours).toEqual([
-      [expect.any(Number), 4],
+      [2, 4],
       [0, 3],
       [3, 6],
     ]);
@@ -354,10 +338,6 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
     await outcomes("i-bill", 2);
     expect((await variablesOf("i-bill")).map((one) => Date.parse(one.SCHEDULED_TIME!))).toEqual(
       [3, 5].map((n) => Date.parse(hour(n))),
-    );
-    await until(
-      "the status has the end",
-      async () => (await site.get("i-load")).status?.backfill?.cursor === hour(5),
     );
     expect(
       (await site.command("backfill", "i-load", ...range(2, 6), "--downstream")).error,
@@ -384,13 +364,56 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
         await backfill(1, 743);
         for (const count of [250, 500, 743]) await outcomes("hours", count, own);
         expect(await outcomes("month", 1, own)).toEqual(["Missed"]);
-        await until("the status has the end", async () =>
-          [await own.get("hours"), await own.get("month")].every(showsNoBackfill),
-        );
         await first.stop();
         await own.replica("b");
         await backfill(744, 744);
         expect(await outcomes("month", 2, own)).toEqual(["Missed", "Succeeded"]);
+      } finally {
+        await own.close();
+      }
+    },
+  );
+
+  itOnCluster(
+    "a rollback to 0.2.0 repeats no request, and the commands say what it lacks",
+    async () => {
+      const own = await openSite("billing-back");
+      try {
+        using source = sourceOf("e8655f6c");
+        const startOld = (name: string) =>
+          own.replica(name, { program: join(source.dir, "src/main.ts") });
+        const backfill = (from: number, to: number, ...flags: string[]) =>
+          own.command("backfill", "hours", ...range(from, to), ...flags);
+        const hours = () => own.jobsOf("hours").map(({ time }) => new Date(time).getUTCHours());
+        const first = await startOld("first");
+        await create({ hours: { ...PAST, ...LASTING, schedule: "@hourly" } }, own);
+        expect((await backfill(1, 3, "--downstream")).error).toContain("cannot take --downstream");
+        expect(await backfill(1, 3)).toMatchObject({ code: 0, error: "" });
+        expect((await backfill(5, 6)).error).toContain("takes one at a time");
+        await until("a run is active", () => hours().length);
+        await first.stop();
+
+        const current = await own.replica("new");
+        await until("it has the queue", async () => (await own.get("hours")).status?.requests);
+        expect(await backfill(5, 6)).toMatchObject({ code: 0 });
+        await until(
+          "both are accepted",
+          async () => (await own.get("hours")).status?.requests?.[1],
+        );
+        await current.stop();
+
+        const back = await startOld("back");
+        await own.client.patch(
+          resources.lockedCronJobs,
+          { namespace: own.namespace, name: "hours" },
+          { type: "merge", body: { spec: SUCCEEDING } },
+        );
+        await own.command("stop", "hours");
+        await outcomes("hours", 3, own);
+        await back.stop();
+        await own.replica("again");
+        await outcomes("hours", 5, own);
+        expect(hours()).toEqual([1, 2, 3, 5, 6]);
       } finally {
         await own.close();
       }

@@ -1,6 +1,7 @@
 /** Runs that wait, with an operator at work. A Job stays active, unless it needs no pod. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, it } from "vitest";
 import {
+  BACKFILL_ANNOTATION,
   MANUAL_ANNOTATION,
   NAME_LABEL,
   QUEUED_TRIGGER_PREFIX,
@@ -90,12 +91,29 @@ describe.concurrent("no request is lost", () => {
     expect(await jobsOf("busy")).toHaveLength(1);
   });
 
-  itInAll("of several backfills at once, one runs and the others are refused", async () => {
+  it("several backfills at once all wait, until cancel or the removal of the annotation ends them", async () => {
     await create("ranges", { schedule: "0 0 * * *", suspend: true });
     const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-05T00:00:00Z"];
-    const results = await Promise.all([1, 2, 3].map(() => command("backfill", "ranges", ...range)));
-    expect(results.filter(({ code }) => code === 0)).toHaveLength(1);
-    expect(results.filter(({ error }) => error.includes("has still to start"))).toHaveLength(2);
+    const results = await Promise.all(
+      [1, 2, 3].map((id) => command("backfill", "ranges", ...range, `--id=${id}`)),
+    );
+    expect(results.filter(({ code }) => code === 0)).toHaveLength(3);
+    const statesAre = (states: string) =>
+      until(
+        `the states are ${states}`,
+        async () =>
+          (await site.get("ranges")).status?.requests?.map(({ state }) => state).join(" "),
+        (seen) => seen === states,
+      );
+    expect(await command("cancel", "ranges", "--id=2")).toMatchObject({ code: 0 });
+    await statesAre("Cancelled Open Open");
+    const body = { metadata: { annotations: { [BACKFILL_ANNOTATION]: null } } };
+    await site.client.patch(
+      resources.lockedCronJobs,
+      { namespace: site.namespace, name: "ranges" },
+      { type: "merge", body },
+    );
+    await statesAre("Cancelled Cancelled Cancelled");
   });
 
   itInAll("a trigger behind a kept lock names it", async () => {

@@ -56,6 +56,7 @@ describe.each(recordings().filter((one) => namesIn(one).includes("coordinated"))
           hasSameTimes: false,
           needsAll: false,
           follower: () => results,
+          resultsFor: () => results,
         };
       });
       return jobs && { ok: true, jobs };

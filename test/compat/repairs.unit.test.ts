@@ -1,12 +1,14 @@
 /** Periods, pod ends, confirmations and requests of --downstream that a release has stored mean the same today. */
 import { describe, expect, it } from "vitest";
-import { rerunsFor } from "../../src/domain/after/needs.ts";
+import { ledgerOf } from "../../src/domain/decide/types.ts";
 import { isConfirmed } from "../../src/domain/history/doubt.ts";
 import { storedEnds, workOfRun } from "../../src/domain/job/pod-end.ts";
-import { nextBackfill } from "../../src/domain/ledger/requests-done.ts";
+import { pendingBackfills } from "../../src/domain/requests/open.ts";
 import { pastRunsOf } from "../../src/domain/status/last-runs.ts";
 import { namesIn, open } from "./open.ts";
 import { recordings } from "./stored.ts";
+import { accepted } from "../builders/queue.ts";
+import { aSnapshot, present } from "../builders/snapshot.ts";
 
 describe.each(recordings().filter((one) => namesIn(one).includes("confirmed")))(
   "the repairs of $release",
@@ -36,11 +38,11 @@ describe.each(recordings().filter((one) => namesIn(one).includes("confirmed")))(
     });
 
     it("a request of --downstream goes on, and counts the new runs of the job before it", () => {
-      const { owner, ledger } = open(stored, "downstream");
-      expect(nextBackfill(owner, ledger, scheduleOf("downstream"))?.next).toBe(
-        Date.parse("2024-02-29T02:00:00Z"),
-      );
-      expect(rerunsFor(owner)).toMatchObject([
+      const { ledger: before, ...opened } = open(stored, "downstream");
+      const ledger = ledgerOf(accepted(aSnapshot({ ...opened, ledger: present(before) })))!;
+      const [backfill] = pendingBackfills(opened.owner, ledger, undefined);
+      expect(backfill?.next).toBe(Date.parse("2024-02-29T02:00:00Z"));
+      expect(backfill?.upstream).toMatchObject([
         { name: "upstream", token: open(stored, "upstream").ledger.token - 2 },
       ]);
     });

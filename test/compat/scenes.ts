@@ -360,6 +360,18 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas(STARTED);
     },
   },
+  // One request is open, and one is cancelled.
+  requests: {
+    needs: "acceptedTime",
+    async play(s) {
+      await s.create({ schedule: "@daily", notAfter: "2025-01-01T00:00:00Z" });
+      await s.ledgerHas('"anchor"');
+      const range = ["--from=2024-01-01T00:00:00Z", "--to=2024-01-03T00:00:00Z"];
+      for (const id of ["a", "b"]) await s.command("backfill", ...range, `--id=${id}`);
+      await s.command("cancel", "--id=b");
+      await s.ledgerHas('"Cancelled"');
+    },
+  },
   restored: {
     needs: "restore",
     async play(s) {

@@ -14,6 +14,7 @@ import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
 import { viewOf } from "../../src/domain/job/job.ts";
 import { backlogOf } from "../../src/domain/ledger/backlog.ts";
+import { pendingBackfills } from "../../src/domain/requests/open.ts";
 import { parseSpec, specOfText, specText } from "../../src/domain/schedule/index.ts";
 import { digestOf, withEnd } from "../../src/domain/ledger/requests-done.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
@@ -49,6 +50,7 @@ import { aSnapshot, present } from "../builders/snapshot.ts";
 import { NAMESPACE } from "./scenes.ts";
 import { recordingOf, recordings } from "./stored.ts";
 import { jobFor, namesIn, open, usesLeases } from "./open.ts";
+import { decideAccepted } from "../builders/queue.ts";
 
 it("the recordings have the ledger in each released version", () => {
   const versions = recordings().flatMap((stored) =>
@@ -107,7 +109,8 @@ describe.each(recordings())("what $release has stored", (stored) => {
 
   it.each(names)("%s: no run starts again, and none is given up", (name) => {
     const { ledger, ...opened } = open(stored, name);
-    const stepOn = (version: Ledger) => decide(aSnapshot({ ...opened, ledger: present(version) }));
+    const stepOn = (version: Ledger) =>
+      decideAccepted(aSnapshot({ ...opened, ledger: present(version) }));
     const first = stepOn(ledger);
     const hasFinishedBackfill = ["backfill", "fleet-free", "overdue", "upstream"].includes(name);
     expect(first.do === "endBackfill").toBe(hasFinishedBackfill);
@@ -130,8 +133,8 @@ describe.each(recordings())("what $release has stored", (stored) => {
       scheduleOf: timesOf,
     });
     if (step.do !== "endBackfill") throw new Error(`the step is ${step.do}`);
-    expect(nextBackfill(owner, ledger, edited)).toBeDefined();
-    expect(nextBackfill(owner, withEnd(ledger, step), edited)).toBeUndefined();
+    expect(pendingBackfills(owner, ledger, edited)).toHaveLength(1);
+    expect(pendingBackfills(owner, withEnd(ledger, step), edited)).toEqual([]);
   });
 
   it.each(["active", "holder", "kept", "replaced", "in-doubt"])(

@@ -5,7 +5,7 @@ import { suggestedWrites, writesIn } from "../../tools/docs/kubectl-writes.ts";
 
 /** The commands that need no field manager of ours, or take none. */
 const EXCEPTIONS: readonly (readonly [file: string, command: RegExp, why: string])[] = [
-  ["src/client/requests/manual-runs.ts", /annotate .*-$/, "a removal leaves no field behind"],
+  ["docs/daily-use.md", /annotate .*-$/, "a removal leaves no field behind"],
   [
     "docs/install.md",
     /scale deployment/,

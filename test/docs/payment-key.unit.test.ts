@@ -1,15 +1,15 @@
 /** The unique key of the payment examples is the same for each repeat of a scheduled time. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { type PodTemplate } from "../../src/api/types.ts";
+import type { PodTemplate } from "../../src/api/types.ts";
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
 import { beginFor, scheduleOf } from "../../src/client/requests/manual-runs.ts";
-import { decide } from "../../src/domain/decide/index.ts";
 import { buildJob, occasionOf } from "../../src/domain/job/build.ts";
 import { specText } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, aRun, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
 import { aSnapshot, present } from "../builders/snapshot.ts";
+import { decideAccepted } from "../builders/queue.ts";
 
 type Variables = Record<string, string | undefined>;
 
@@ -43,7 +43,7 @@ function variablesOf(
 ): Variables {
   const owner = aLockedCronJob(spec, { annotations });
   const ledger = aLedger({ schedule: specText(owner.spec), anchor: NOON - 9 * HOUR, lastTick });
-  const decision = decide(aSnapshot({ owner, now, ledger: present(ledger) }));
+  const decision = decideAccepted(aSnapshot({ owner, now, ledger: present(ledger) }));
   if (decision.do !== "launch") throw new Error(`no run starts: ${decision.do}`);
   const { tick, manual } = decision;
   const run = aRun({ tick, runId: `run-${now}`, token: now, ...(manual && { manual }) });

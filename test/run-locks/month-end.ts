@@ -5,8 +5,6 @@ import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
 import { psqlImage, startPostgres } from "./postgres-server.ts";
 import { openScene, type Scene } from "./scene.ts";
-import { showsNoBackfill } from "../harness/backfills.ts";
-import { resources } from "../../src/kube/kinds.ts";
 
 const NAMESPACE = "month-end";
 const example = (file: string): string =>
@@ -48,11 +46,6 @@ export function monthEnd(scene: () => Scene): void {
           ({ length }) => length >= count,
         );
       const backfill = async (from: string): Promise<void> => {
-        await until("both are idle", async () =>
-          (await own.client.list(resources.lockedCronJobs, { namespace: NAMESPACE })).items.every(
-            showsNoBackfill,
-          ),
-        );
         expect(
           await command(
             "backfill",

@@ -44,9 +44,9 @@ it("a backfill of an older release ends with a warning if an older replica has a
   expect(books["an older replica has applied the edit"]).toEqual({ ...ONCE, warnings });
 });
 
-it("a backfill that has times left at the upgrade goes on", () => {
+it("a backfill that has times left at the upgrade goes on with the times of its schedule", () => {
   expect(books["an edit during the upgrade, with times left"]).toMatchObject({
-    times: [...times, "2026-12-04T01:00:00Z"],
+    times: [...times, "2026-12-04T02:00:00Z"],
     warnings: [],
   });
 });

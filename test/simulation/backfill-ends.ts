@@ -76,7 +76,7 @@ function openWorld() {
       const ledger = JSON.parse((api.find("ledgers", keyOf()) as StoredRecord).spec.contents!);
       const backfill = { id: REQUEST.id, cursor: Date.parse(times.at(-1)!) };
       api.patch("ledgers", keyOf(), {
-        spec: { contents: JSON.stringify({ ...ledger, backfill }) },
+        spec: { contents: JSON.stringify({ ...ledger, backfill, requests: undefined }) },
       });
       annotate({ [TAKEN_ANNOTATION]: digestOf({ kind: "backfill", id: REQUEST.id }) });
     },

@@ -39,7 +39,7 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
       "Active and past runs":
         "active activeCount waiting decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures lastResult usualRunSeconds successDeadline",
       "Next runs": "nextScheduleTime nextScheduleTimes movedTimes resolvedSchedules cronJob tzdata",
-      "Requested runs": "lastTrigger backfill",
+      "Requested runs": "requests lastTrigger backfill",
       "Locks and tokens": "lock token",
       Fleet: "lastCluster fleet",
     },

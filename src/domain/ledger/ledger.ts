@@ -10,7 +10,7 @@
 import type { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
-import type { RunRequest } from "../requests/request.ts";
+import type { Queue } from "../requests/request.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
 import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
@@ -132,7 +132,7 @@ export interface Entry extends Pick<DecisionRecord, "job" | "outcome"> {
   recordedBy?: string;
 }
 
-export interface Ledger extends FleetPart {
+export interface Ledger extends FleetPart, Queue {
   version: number;
   /** uid of the LockedCronJob. */
   owner: string;
@@ -175,10 +175,6 @@ export interface Ledger extends FleetPart {
   resumes?: string[];
   /** The newest triggers that started a run, oldest first. */
   triggers?: string[];
-  /** The backfills and retries that are open, and those that have ended last. */
-  requests?: RunRequest[];
-  /** It adopts no request that was accepted until then, because it may have done so and forgotten it, ms. */
-  adoptsAfter?: number;
   /** The newest backfill. */
   backfill?: BackfillProgress;
   /** The ones before it, oldest first. */

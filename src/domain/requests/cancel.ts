@@ -77,7 +77,7 @@ export function withRequestCancelled(
 
 function restText(
   { metadata }: LockedCronJob,
-  { kind, source, to }: RunRequest,
+  { kind, source, to, downstream }: RunRequest,
   left: readonly RunPeriod[],
   later: number,
 ): string {
@@ -88,5 +88,5 @@ function restText(
   // A backfill would repeat the time even if another retry has repaired it since.
   if (kind === "Retry" || source === "Upstream") return text;
   const range = ["--from", rfc3339(first.tick), "--to", rfc3339(later > 0 ? to : last.tick)];
-  return `${text}. To run the rest: ${commandFor(metadata, "backfill", ...range)}`;
+  return `${text}. To run the rest: ${commandFor(metadata, "backfill", ...range, ...(downstream ? ["--downstream"] : []))}`;
 }

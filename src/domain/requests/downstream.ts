@@ -1,9 +1,11 @@
 /** `--downstream`: which times of a job depend on times that run again before it. The operator and `--dry-run` share it. Pure. */
-import { lastWithout, timesBetween } from "../after/needs.ts";
+import { lastWithout, MAX_PERIOD_TIMES, timesBetween } from "../after/needs.ts";
 import type { Upstream } from "../after/progress.ts";
 import type { Results } from "../after/results.ts";
+import { listTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../ledger/period-ranges.ts";
+import { endsPeriod } from "../ledger/period.ts";
 import type { Rerun } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
@@ -66,25 +68,32 @@ function spansOf(periods: readonly RunPeriod[]): Span[] {
   return spans;
 }
 
-/** The known times without those that only a request has had. After an edit, their periods overlap with the others. */
-function ownTimes({ known, scheduled, ledger, owner, schedule }: Results): readonly number[] {
-  if (isManual(owner.spec) || schedule?.intervalSeconds !== null) return known;
+/**
+ * The times that the job has had or will have. Those that only a request has had are left out, because after an edit their periods
+ * overlap with the others. Of `@every` and `@manual`, only the records tell.
+ */
+function ownTimesBetween(job: Results, from: number, to: number): number[] {
+  const { known, scheduled, ledger, owner, schedule, times } = job;
+  if (isManual(owner.spec) || schedule?.intervalSeconds !== null)
+    return listTimes(times, times.next(from), { to, most: MAX_PERIOD_TIMES + 1 });
   const { runs = [], carried = [] } = ledger ?? {};
   const open = new Set([
     ...carried,
     ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
   ]);
-  return known.filter((tick) => scheduled.has(tick) || open.has(tick));
+  return timesBetween(
+    { ...job, known: known.filter((tick) => scheduled.has(tick) || open.has(tick)) },
+    from,
+    to,
+  );
 }
 
-const ownTimesBetween = (job: Results, from: number, to: number): number[] =>
-  timesBetween({ ...job, known: ownTimes(job) }, from, to);
-
-/** The first time that the job has had or will have after an instant. */
+/** The first of these times after an instant. */
 function timeAfter(job: Results, after: number): number {
-  const recorded = ownTimes(job).find((tick) => tick > after);
-  const bound = recorded ?? job.times.next(Math.max(after, job.ledger ? ticksFrom(job.ledger) : 0));
-  return bound === null ? Infinity : (ownTimesBetween(job, after, bound)[0] ?? bound);
+  const decided = Math.max(after, job.ledger ? ticksFrom(job.ledger) : 0);
+  const recorded = [...job.scheduled.values()].filter((run) => run.tick > after && endsPeriod(run));
+  const bound = Math.min(job.times.next(decided) ?? decided, ...recorded.map(({ tick }) => tick));
+  return ownTimesBetween(job, after, bound)[0] ?? Infinity;
 }
 
 /** The periods of the follower that have a time of the span, or for which that time is the latest one. */

@@ -4,7 +4,6 @@
  */
 import type { RequestStatus } from "../../api/status.ts";
 import type { Requested } from "../history/past-run.ts";
-import type { Ledger } from "../ledger/ledger.ts";
 import type { PeriodRange } from "../ledger/period-ranges.ts";
 import type { Backfill, Manual } from "../manual/manual.ts";
 
@@ -48,9 +47,17 @@ export interface Downstream {
   isCancelled?: true;
 }
 
+/** The part of a ledger. */
+export interface Queue {
+  /** The backfills and retries that are open, and those that have ended last. */
+  requests?: RunRequest[];
+  /** It adopts no request that was accepted until then, because it may have done so and forgotten it, ms. */
+  adoptsAfter?: number;
+}
+
 export const asManual = ({ id }: { id: string }): Manual => ({ kind: "backfill", id });
 
-export const findRequest = (ledger: Ledger | undefined, id: string): RunRequest | undefined =>
+export const findRequest = (ledger: Queue | undefined, id: string): RunRequest | undefined =>
   ledger?.requests?.find((request) => request.id === id);
 
 export const isOpenRequest = ({ state }: Pick<RunRequest, "state">): boolean => state === "Open";
@@ -64,7 +71,7 @@ export const requestName = ({ kind, id }: Pick<RunRequest, "kind" | "id">): stri
   `${kind.toLowerCase()} ${id}`;
 
 /** Adds the request, or replaces it in its place. */
-export function withStoredRequest(ledger: Ledger, request: RunRequest): Ledger {
+export function withStoredRequest<L extends Queue>(ledger: L, request: RunRequest): L {
   const { requests = [] } = ledger;
   const place = requests.findIndex(({ id }) => id === request.id);
   return {

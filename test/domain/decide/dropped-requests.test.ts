@@ -1,10 +1,14 @@
 /** Triggers and backfills that start no run: they were replaced, cancelled, stopped or taken before. */
-import { describe } from "vitest";
+import { describe, expect, it } from "vitest";
 import { STOP_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
+import { decide } from "../../../src/domain/decide/index.ts";
+import { ledgerOf } from "../../../src/domain/decide/types.ts";
+import { runsOfLines } from "../../../src/domain/history/past-run.ts";
 import { digestOf } from "../../../src/domain/ledger/requests-done.ts";
 import { manualJobName, triggeredJob } from "../../../src/domain/manual/manual.ts";
 import { withReplaced } from "../../../src/domain/manual/replaced.ts";
-import { aLockedCronJob, NOON } from "../../../tools/samples/objects.ts";
+import { withRequestCancelled } from "../../../src/domain/requests/cancel.ts";
+import { aLockedCronJob, NOON, aLedger, at } from "../../../tools/samples/objects.ts";
 import { hour } from "../../builders/scene.ts";
 import { backfill } from "../gates/world.ts";
 import {
@@ -15,8 +19,9 @@ import {
   ONE_PM,
   saying,
   type Given,
-  type Want,
 } from "./whole-decisions.ts";
+import { accepted } from "../../builders/queue.ts";
+import { aSnapshot, present } from "../../builders/snapshot.ts";
 
 type Annotations = Record<string, string>;
 
@@ -50,7 +55,6 @@ describe("a trigger that another one has replaced", () => {
         request: t1,
         jobName: triggeredJob("report", "t1"),
         tick: NOW,
-        count: 1,
         reason: "Superseded",
         message,
       },
@@ -66,38 +70,52 @@ describe("a trigger that another one has replaced", () => {
 });
 
 describe("the times that a backfill had left", () => {
-  const dropped = (first: number, count: number, reason: string, text: string): Want => ({
-    do: "dropRequest",
-    request: b1,
-    jobName: manualJobName("report", b1, hour(first)),
-    tick: hour(-1),
-    count,
-    reason,
-    message: saying(text),
-  });
   const begun = { backfill: { id: "b1", cursor: hour(-2) } };
-  checkWhole([
+  it.each([
     [
       "are missed when another backfill replaces it",
       changed(morning, backfill(hour(-9), hour(-9), "b2")),
-      dropped(-3, 3, "Superseded", "before 3 of its runs started"),
+      -3,
+      "Superseded",
     ],
     [
       "begin with the first time in its range",
       changed(backfill(hour(-3) + 1_000, hour(-1)), {}),
-      dropped(-2, 2, "BackfillCancelled", "2 times were not run"),
+      -2,
+      "BackfillCancelled",
     ],
-    [
-      "are those after its last run",
-      changed(morning, {}, begun),
-      dropped(-1, 1, "BackfillCancelled", "1 time was not run"),
-    ],
+    ["are those after its last run", changed(morning, {}, begun), -1, "BackfillCancelled"],
     [
       "are missed also if the job remembers it as taken",
       changed(morning, {}, { ...begun, done: [digestOf(b1)] }),
-      dropped(-1, 1, "BackfillCancelled", "1 time was not run"),
+      -1,
+      "BackfillCancelled",
     ],
-  ]);
+  ])("%s", (_, { owner, stored }, first, reason) => {
+    const snapshot = accepted(aSnapshot({ owner, ledger: present(aLedger(stored)) }));
+    const step = decide(snapshot);
+    if (step.do !== "cancelRequest") throw new Error(`the step is ${step.do}`);
+    const facts = { owner: owner!, ledger: ledgerOf(snapshot)!, past: [], dueUpTo: NOW };
+    const ledger = withRequestCancelled(facts, step.request, {
+      ...step,
+      cause: "",
+      at: NOW,
+      replica: "a",
+    });
+    const [line] = runsOfLines(ledger.past?.lines);
+    expect({ count: 1, ...line }).toMatchObject({
+      tick: hour(-1),
+      count: -first,
+      reason,
+      job: manualJobName("report", b1, hour(first)),
+    });
+    expect(ledger.decisions[0]?.message).toContain(
+      `--from ${at(hour(first))} --to ${at(hour(-1))}`,
+    );
+    expect(decide({ ...snapshot, ledger: present(ledger) })).not.toMatchObject({
+      message: expect.stringContaining("b1"),
+    });
+  });
 });
 
 describe("a trigger that waits", () => {
@@ -115,7 +133,6 @@ describe("a trigger that waits", () => {
         request: t1,
         jobName,
         tick: NOW,
-        count: 1,
         reason: "StopRequested",
         message: `a person stopped Job ${jobName}`,
       },

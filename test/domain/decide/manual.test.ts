@@ -6,7 +6,7 @@ import {
   TRIGGER_POLICY_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../../src/api/types.ts";
-import { decide, type Decision } from "../../../src/domain/decide/index.ts";
+import type { Decision } from "../../../src/domain/decide/index.ts";
 import { waitingTriggers } from "../../../src/client/view/waiting.ts";
 import { manualJobName } from "../../../src/domain/manual/manual.ts";
 import {
@@ -22,6 +22,7 @@ import {
 } from "../../../tools/samples/objects.ts";
 import { check } from "../../builders/decisions.ts";
 import { aSnapshot, present } from "../../builders/snapshot.ts";
+import { decideAccepted } from "../../builders/queue.ts";
 
 type Snapshot = Parameters<typeof aSnapshot>[0];
 const asked = (
@@ -84,7 +85,7 @@ describe("a trigger with changes", () => {
 
   it("is not judged again after its run", () => {
     const ledger = present(aLedger({ lastTick: NOON, triggers: ["t1"] }));
-    expect(decide(aSnapshot({ ...idle, owner: by(), ledger })).event).toBeUndefined();
+    expect(decideAccepted(aSnapshot({ ...idle, owner: by(), ledger })).event).toBeUndefined();
   });
 });
 
@@ -182,7 +183,7 @@ describe("a trigger", () => {
     ["too much text", { id: "t2", env: { MONTH: "secret".repeat(400) } }],
   ])("with %s is refused, and no message has its values", (_, request) => {
     const text = JSON.stringify(request);
-    const { event } = decide(
+    const { event } = decideAccepted(
       aSnapshot({ ...idle, owner: asked({ [TRIGGER_ANNOTATION]: text }, { manualRuns: ALL }) }),
     );
     expect(event).toMatchObject({ type: "Warning", reason: "InvalidAnnotation" });
@@ -200,7 +201,7 @@ describe("a trigger", () => {
     const manual = { id: "t1", kind: "trigger" as const };
     const refusal = { reason: "Forbidden", message: "quota", retryAt: NOON, count: 3 };
     const run = aRun({ manual, refusal, attempts: [] });
-    const decision = decide(
+    const decision = decideAccepted(
       aSnapshot({
         now: NOON + 5 * HOUR,
         owner: aLockedCronJob({ startingDeadlineSeconds: 10 }),
@@ -314,7 +315,7 @@ describe("a backfill", () => {
     ["an unknown field", range({ form: 1 })[BACKFILL_ANNOTATION]!],
   ])("that is %s is named, and the way out", (_, text) => {
     const owner = asked({ [BACKFILL_ANNOTATION]: text });
-    const { event } = decide(aSnapshot({ ...idle, owner }));
+    const { event } = decideAccepted(aSnapshot({ ...idle, owner }));
     expect(event).toMatchObject({ type: "Warning", reason: "InvalidAnnotation" });
     expect(event?.message).toContain(`annotation lockedcron.io/backfill "${text}": write {"id"`);
   });
@@ -327,7 +328,7 @@ describe("a Job that runs and that the ledger does not know", () => {
     runId: undefined,
     hasLaunchFinalizer: false,
   });
-  const eventOf = (fields: Snapshot) => decide(aSnapshot({ ...idle, ...fields })).event;
+  const eventOf = (fields: Snapshot) => decideAccepted(aSnapshot({ ...idle, ...fields })).event;
 
   it("is told of, as native CronJob does", () => {
     expect(eventOf({ jobs: [stranger] })).toEqual({

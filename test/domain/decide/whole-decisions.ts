@@ -1,17 +1,13 @@
 /** Cases that name every field of a decision, and the millisecond from which it is taken. */
 import { expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import {
-  decide,
-  isOfExtension,
-  type Decision,
-  type Snapshot,
-} from "../../../src/domain/decide/index.ts";
+import { isOfExtension, type Decision, type Snapshot } from "../../../src/domain/decide/index.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { aSnapshot, present } from "../../builders/snapshot.ts";
+import { decideAccepted } from "../../builders/queue.ts";
 
 export type Given = NonNullable<Parameters<typeof aSnapshot>[0]> & {
   spec?: Partial<LockedCronJobSpec>;
@@ -77,10 +73,12 @@ const usesExtension = ({ fleet, stored, spec }: Given): boolean =>
 export function checkWhole(cases: Case[]): void {
   it.each(cases)("%s", (_, given, want, from) => {
     if (from !== undefined) {
-      const before = decide(snapshotOf({ ...given, now: from - 1 }));
+      const before = decideAccepted(snapshotOf({ ...given, now: from - 1 }));
       expect(before).toMatchObject({ do: "nothing", at: from });
     }
-    const decision = decide(snapshotOf(from === undefined ? given : { ...given, now: from }));
+    const decision = decideAccepted(
+      snapshotOf(from === undefined ? given : { ...given, now: from }),
+    );
     expect(decision).toEqual({
       at: decision.at,
       nextRunAt: decision.nextRunAt,
@@ -105,7 +103,7 @@ export function decideOverTime(...situations: Given[]): Decision | undefined {
       if (!firstSeen.has(what)) firstSeen.set(what, now);
       return now - firstSeen.get(what)!;
     };
-    return decide(snapshotOf({ ...given, now, askedForMs }));
+    return decideAccepted(snapshotOf({ ...given, now, askedForMs }));
   });
   return decisions.at(-1);
 }

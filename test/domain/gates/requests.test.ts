@@ -21,7 +21,6 @@ import {
   withRequest,
 } from "../../../src/domain/ledger/requests-done.ts";
 import { replacedIn } from "../../../src/domain/manual/replaced.ts";
-import { rfc3339 } from "../../../src/base/text.ts";
 import { MAX_QUEUED, triggeredJob } from "../../../src/domain/manual/manual.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { backfill, behind, stepIn } from "./world.ts";
@@ -178,26 +177,13 @@ describe("a request that is replaced in its annotation", () => {
     );
     const upTo = (cursor: number) =>
       stepIn({ owner, ledger: { ...idle, backfill: { id: "b1", cursor } } });
-    expect(upTo(NOON - 4 * HOUR)).toMatchObject({ do: "dropRequest", tick: NOON - HOUR, count: 3 });
+    expect(upTo(NOON - 4 * HOUR)).toMatchObject({ do: "cancelRequest", request: { total: 3 } });
     expect(upTo(NOON - HOUR)).toMatchObject({ do: "launch", manual: { id: "b2" } });
   });
 
   describe("or a backfill that is removed", () => {
     const asked = backfill(NOON - 5 * HOUR, NOON - HOUR);
-    const b1 = { kind: "backfill", id: "b1" } as const;
     const upTo = (cursor: number) => ({ ...idle, backfill: { id: "b1", cursor } });
-
-    it("is recorded once, with the times that were left and the command for them", () => {
-      const [owner, ledger] = [seen(asked, {}, {}), upTo(NOON - 4 * HOUR)];
-      const rest = `--from ${rfc3339(NOON - 3 * HOUR)} --to ${rfc3339(NOON - HOUR)}`;
-      expect(stepIn({ owner, ledger })).toMatchObject({
-        do: "dropRequest",
-        reason: "BackfillCancelled",
-        count: 3,
-        message: expect.stringMatching(`3 times were not run.*${rest}$`),
-      });
-      expect(stepIn({ owner, ledger: withCancelled(ledger, b1) }).do).toBe("nothing");
-    });
 
     it("is not recorded if it had finished, even if the schedule now has more times", () => {
       expect(stepIn({ owner: seen(asked, {}), ledger: upTo(NOON - HOUR) }).do).toBe("nothing");
@@ -205,11 +191,6 @@ describe("a request that is replaced in its annotation", () => {
       edited.metadata.generation = 2;
       edited.spec = { ...edited.spec, schedule: "*/30 * * * *" };
       expect(replacedIn(keptOfLockedCronJob(edited, seen(asked)))).toEqual([]);
-    });
-
-    it("starts when it is asked for again with the same id", () => {
-      const [owner, ledger] = [seen(asked, {}, asked), withCancelled(idle, b1)];
-      expect(stepIn({ owner, ledger })).toMatchObject({ do: "launch", manual: b1 });
     });
   });
 });
@@ -232,7 +213,7 @@ describe("people are told", () => {
   it("the size of a large backfill", () => {
     const textFor = (hours: number) => {
       const wanted = { id: "a", from: NOON - hours * HOUR, to: NOON, policy: "Forbid" } as const;
-      return backfillRequested(aLockedCronJob(), wanted, NOON).text;
+      return backfillRequested({ object: aLockedCronJob() }, wanted, NOON).text;
     };
     expect(textFor(500)).toContain("That is 501 runs");
     expect(textFor(5)).not.toContain("That is");

@@ -1,7 +1,7 @@
 /** One LockedCronJob, as `decide` and the status see it. By default it is one second after noon, and the run of noon is due. */
 import { BACKFILL_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { decide, type Snapshot } from "../../../src/domain/decide/index.ts";
+import type { Snapshot } from "../../../src/domain/decide/index.ts";
 import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import type { StatusFacts } from "../../../src/domain/status/conditions.ts";
@@ -16,6 +16,7 @@ import {
   NOON,
 } from "../../../tools/samples/objects.ts";
 import { aSnapshot, present } from "../../builders/snapshot.ts";
+import { decideAccepted } from "../../builders/queue.ts";
 
 export interface World
   extends Partial<Omit<StatusFacts, "ledger">>, Partial<Pick<Snapshot, "askedForMs">> {
@@ -50,7 +51,7 @@ export function factsOf({ spec, annotations = {}, ledger, ...rest }: World = {})
 
 export function stepIn(world: World) {
   const { ledger, sharing: _, ...facts } = factsOf(world);
-  return decide(aSnapshot({ ...facts, ledger: present(ledger), fate: "past" }));
+  return decideAccepted(aSnapshot({ ...facts, ledger: present(ledger), fate: "past" }));
 }
 
 export const statusIn = (world: World) => buildStatus(factsOf(world));

@@ -5,11 +5,11 @@ import { buildJob, occasionWithPeriod } from "../../../src/domain/job/build.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
 import {
   lastSuccessBefore,
-  needsHistory,
   periodStart,
   withPeriodPassedOn,
   withSuccess,
 } from "../../../src/domain/ledger/period.ts";
+import { periodsOfAsked } from "../../../src/domain/requests/accept.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";
 import {
   aLedger,
@@ -76,17 +76,17 @@ describe("the period of noon begins", () => {
 
   it("where it did before, when it runs again after another edit", () => {
     const known = facts([], { anchor: ago(-30), past: { count: 40, lines: [] } });
-    expect(needsHistory(known, BACKFILL)).toBe(true);
     expect(periodStart({ ...known, past: [run(ago(24)), run(NOON)] }, BACKFILL)).toBe(ago(24));
     expect(
       periodStart({ ...known, past: [run(ago(24)), missed(NOON, "QueueFull", 24)] }, BACKFILL),
     ).toBe(ago(1));
-    expect(needsHistory(known, { tick: NOON })).toBe(false);
   });
 
   it("at the run before it within one backfill", () => {
-    const known = facts([run(ago(24)), run(NOON)], { backfill: { id: "b", cursor: ago(1) } });
-    expect(periodStart(known, BACKFILL)).toBe(ago(1));
+    const known = facts([run(ago(24)), run(NOON)]);
+    const asked = { id: "b", from: ago(1), to: NOON, policy: "Forbid" } as const;
+    for (const cursor of [undefined, ago(1)])
+      expect(periodsOfAsked(known, asked, cursor).at(-1)).toEqual({ tick: NOON, previous: ago(1) });
   });
 
   it("where that of a dropped claim began", () => {

@@ -111,7 +111,7 @@ describe("a rebuilt ledger", () => {
           over({ manual: { id: "b2", kind: "trigger" }, token: 5 }),
         ],
       },
-      { ...cursor("b2", 20), token: 5, triggers: ["b2"] },
+      { ...cursor("b2", 20), token: 5, triggers: ["b2"], backfills: [{ id: "b0", cursor: NOON }] },
     ],
     [
       "opens the time of a claim that has no Job",
@@ -144,7 +144,7 @@ describe("a rebuilt ledger", () => {
         status: { ...inStatus("b1", NOON), token: 2 },
         last: aLedger({ ...cursor("b2", 5), token: 1 }),
       },
-      { ...cursor("b1", NOON), token: 2 },
+      { ...cursor("b1", NOON), token: 2, backfills: [{ id: "b2", cursor: 5 }] },
     ],
     [
       "prefers the backfill of the last version to that of an older Job",

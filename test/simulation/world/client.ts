@@ -260,7 +260,9 @@ export function createClient(
     update: (type, object, how = {}) =>
       call("update", type, how, () => shaped(api.update(type.plural, object as Stored), how)),
     patch: (type, key, { body }, how = {}) =>
-      call("update", type, how, () => shaped(api.patch(type.plural, key, body), how)),
+      call("update", type, how, () =>
+        shaped(how.dryRun ? api.get(type.plural, key) : api.patch(type.plural, key, body), how),
+      ),
     delete: (type, key, how = {}) =>
       call("delete", type, how, (sentAt) =>
         stage.asOperator(sentAt, () => api.delete(type.plural, key, how)),

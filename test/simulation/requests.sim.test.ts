@@ -1,0 +1,384 @@
+/** The queue of backfills and retries, with the real commands. */
+import { describe, expect, it } from "vitest";
+import { BACKFILL_ANNOTATION } from "../../src/api/names.ts";
+import { itInAll } from "../harness/long.ts";
+import { withJobs, type World } from "./requests-world.ts";
+import { NAMESPACE } from "./world/replicas.ts";
+
+const bill = { schedule: "0 2 * * *" };
+const after = (...names: string[]) => ({ after: names.map((name) => ({ name })) });
+const date = (day: number) => `2026-12-${String(day).padStart(2, "0")}`;
+const days = (from: number, to = from) =>
+  `--from ${date(from)}T00:00:00Z --to ${date(to)}T23:59:59Z`;
+const runOf = (day: number) => `--run ${date(day)}T02:00:00Z`;
+const daysOf = (w: World, name = "bill") => w.times(name).map((time) => Number(time.slice(3, 5)));
+const states = (w: World, name = "bill") =>
+  w
+    .requests(name)
+    .map(({ id, state }) => `${id} ${state}`)
+    .toSorted();
+const byHand = (id: string, from: number, to: number) => ({
+  [BACKFILL_ANNOTATION]: JSON.stringify({
+    id,
+    from: `${date(from)}T00:00:00Z`,
+    to: `${date(to)}T23:00:00Z`,
+  }),
+});
+
+async function failDays(w: World, last: number) {
+  w.pods("bill", { fails: true });
+  await w.ask(`backfill bill ${days(1, last)} --id failed`);
+  await w.wait();
+  w.pods("bill", { seconds: 20 });
+}
+
+describe("requests that wait", () => {
+  it.each(["runs", "is down"])(
+    "each run once while the operator %s, and leave no annotation",
+    (how) =>
+      withJobs({ bill }, async (w) => {
+        await failDays(w, 3);
+        const retryAll = () =>
+          Promise.all([1, 2, 3].map((day) => w.ask(`retry bill ${runOf(day)}`)));
+        await (how === "runs" ? retryAll() : w.withoutOperator(retryAll));
+        await w.wait(90);
+        expect(daysOf(w).toSorted((a, b) => a - b)).toEqual([1, 1, 2, 2, 3, 3]);
+        expect(w.requests("bill").slice(1)).toMatchObject(
+          [1, 2, 3].map(() => ({ kind: "Retry", state: "Done", total: 1, user: "admin" })),
+        );
+        expect(Object.keys(w.get("bill").metadata.annotations!).join()).not.toContain("request.");
+      }),
+  );
+
+  it("give a time one success, also beside each other, and --wait takes it", () =>
+    withJobs({ bill: { ...bill, concurrencyPolicy: "Allow" } }, async (w) => {
+      await failDays(w, 1);
+      await w.ask(`backfill bill ${days(2, 3)}`);
+      await Promise.all([1, 2].map(() => w.ask("retry bill --wait")));
+      await w.wait();
+      expect(daysOf(w)).toEqual([1, 2, 1, 3]);
+      expect(w.requests("bill").findLast(({ kind }) => kind === "Retry")).toMatchObject({
+        skipped: 1,
+        message: expect.stringContaining("has succeeded meanwhile"),
+      });
+    }));
+
+  it("let a retry pass a backfill, which finds that success in the History", () =>
+    withJobs({ bill }, async (w) => {
+      w.pods("bill", { fails: true });
+      await w.ask(`backfill bill ${days(14)}`);
+      await w.wait();
+      w.pods("bill", { seconds: 5 });
+      await w.ask(`backfill bill ${days(1, 14)}`);
+      await w.ask("retry bill");
+      await w.wait(120);
+      expect(daysOf(w)).toEqual([14, 1, 14, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13]);
+    }));
+
+  it("are not held up by one that waits for a suspension, whose time an edit then gives to the next run", () =>
+    withJobs({ bill: { schedule: "1 12 * * *", suspend: true } }, async (w) => {
+      await w.until("12:01:10");
+      await w.ask("backfill bill --from 2027-01-14T12:00:00Z --to 2027-01-14T12:01:05Z");
+      await w.ask(`backfill bill ${days(1)}`);
+      await w.wait(10);
+      expect(w.times("bill")).toEqual(["12-01T12:01"]);
+      w.edit("bill", { schedule: "2 12 * * *", suspend: false });
+      await w.until("12:02:30");
+      expect(w.times("bill")).toEqual(["12-01T12:01", "12:02"]);
+      expect(w.requests("bill").at(-1)).toMatchObject({ skipped: 1, reason: "ScheduleChanged" });
+    }));
+
+  itInAll("are refused beyond the limit, by the operator and by the command", () =>
+    withJobs({ bill }, async (w) => {
+      w.pods("bill", { seconds: Infinity });
+      const ask = () => w.run(`backfill bill ${days(1, 2)}`);
+      for (let count = 0; count < 99; count++) await ask();
+      const last = await Promise.all([ask(), ask()]);
+      expect(last.filter(({ code }) => code === 1)).toMatchObject([
+        { error: expect.stringContaining("100 requests wait already") },
+      ]);
+      expect(await ask()).toMatchObject({
+        code: 1,
+        error: expect.stringContaining("which is the limit"),
+      });
+      await w.ask("cancel bill --all");
+      await w.wait(60);
+      expect(new Set(w.requests("bill").map(({ state }) => state))).toEqual(new Set(["Cancelled"]));
+      expect(Object.keys(w.get("bill").metadata.annotations!).join()).not.toContain("request.");
+    }),
+  );
+
+  it("say what became of a used id, and are refused without a time", () =>
+    withJobs({ bill, mail: after("bill") }, async (w) => {
+      await w.ask(`backfill bill ${days(1)} --id fix`);
+      expect(await w.ask(`backfill bill ${days(5, 6)} --id fix`)).toMatch(
+        /backfill fix has ended as Done \(2026-12-01.*1 of 1 run started/,
+      );
+      expect(await w.run(`backfill mail ${days(5)} --id none`)).toMatchObject({
+        code: 1,
+        error: expect.stringContaining("the history of bill has no time"),
+      });
+      await w.wait();
+      expect([daysOf(w), states(w, "mail")]).toEqual([[1], ["none Refused"]]);
+    }));
+});
+
+describe("an edit of the hour", () => {
+  it.each(["runs", "is down"])(
+    "changes no request that was made before it, while the operator %s",
+    (how) =>
+      withJobs({ bill }, async (w) => {
+        await failDays(w, 1);
+        async function askAndEdit() {
+          await w.ask(`backfill bill ${days(2, 3)}`);
+          await w.ask("retry bill");
+          w.edit("bill", { schedule: "0 5 * * *" });
+        }
+        await (how === "runs" ? askAndEdit() : w.withoutOperator(askAndEdit));
+        await w.wait(90);
+        expect(w.periods("bill").slice(1).toSorted()).toEqual([
+          "11-30T02:00 12-01T02:00",
+          "12-01T02:00 12-02T02:00",
+          "12-02T02:00 12-03T02:00",
+        ]);
+      }),
+  );
+
+  it("leaves a later backfill a whole period, and a retry the period of its run", () =>
+    withJobs({ bill: { schedule: "1 12 * * *" } }, async (w) => {
+      w.pods("bill", { fails: true });
+      await w.until("12:02:30");
+      w.pods("bill", {});
+      w.edit("bill", { schedule: "2 12 * * *" });
+      await w.wait(5);
+      await w.ask("retry bill --wait");
+      expect(
+        await w.ask("backfill bill --from 2027-01-13T00:00:00Z --to 2027-01-14T12:02:00Z"),
+      ).toContain("1 of these 2 periods has succeeded before");
+      await w.wait();
+      expect(w.periods("bill")).toEqual([
+        "01-13T12:01 12:01",
+        "01-13T12:01 12:01",
+        "01-12T12:02 01-13T12:02",
+        "01-13T12:02 12:02",
+      ]);
+    }));
+
+  itInAll("changes no time of a backfill with more than a thousand", () =>
+    withJobs({ bill: { schedule: "30 * * * *", notAfter: "2026-12-31T00:00:00Z" } }, async (w) => {
+      await w.ask("backfill bill --from 2026-11-01T00:00:00Z --to 2026-12-12T23:59:59Z");
+      w.edit("bill", { schedule: "45 * * * *" });
+      await w.wait(3_000);
+      expect(new Set(w.times("bill").filter((time) => time.endsWith(":30"))).size).toBe(42 * 24);
+      expect([w.times("bill").length, w.periods("bill")[1_000]]).toEqual([
+        42 * 24,
+        "12-12T15:30 12-12T16:30",
+      ]);
+      expect(w.requests("bill")).toMatchObject([{ state: "Done", total: 42 * 24 }]);
+    }),
+  );
+});
+
+describe("--downstream", () => {
+  const pipeline = {
+    bill,
+    tax: after("bill"),
+    mail: after("bill"),
+    week: { schedule: "0 6 * * FRI", ...after("tax", "mail") },
+  };
+
+  it("needs one write, and runs each job of a diamond once", () =>
+    withJobs(pipeline, async (w) => {
+      const { patch } = w.client;
+      const written: string[] = [];
+      w.client.patch = (type, key, ...rest) => (written.push(key.name), patch(type, key, ...rest));
+      await w.withoutOperator(() => w.ask(`backfill bill ${days(3, 4)} --downstream`));
+      await w.wait();
+      expect(written).toEqual(["bill"]);
+      expect(Object.keys(pipeline).map((name) => daysOf(w, name))).toEqual([
+        [3, 4],
+        [3, 4],
+        [3, 4],
+        [4],
+      ]);
+      expect(w.periods("week")).toEqual(["11-27T06:00 12-04T06:00"]);
+      expect(w.requests("week")).toMatchObject([{ origin: "bill", user: "admin", state: "Done" }]);
+    }));
+
+  it("repeats only its own time beside a wider backfill, and nothing in a later follower", () =>
+    withJobs({ bill, mail: after("bill") }, async (w) => {
+      await failDays(w, 3);
+      await w.ask(`backfill bill ${days(1, 3)}`);
+      await w.ask(`retry bill ${runOf(2)} --downstream`);
+      w.create("late", after("bill"));
+      await w.wait(90);
+      expect([daysOf(w).slice(3), daysOf(w, "mail"), daysOf(w, "late")]).toEqual([
+        [1, 2, 3],
+        [2],
+        [],
+      ]);
+    }));
+
+  it.each([
+    [false, ["Failed", "Succeeded"]],
+    [true, ["Failed", "Missed", "Missed"]],
+  ])("takes the place of a follower's waiting try; the new run fails: %s", (fails, outcomes) =>
+    withJobs(
+      { bill, mail: { ...after("bill"), retry: { limit: 1, delaySeconds: 30 } } },
+      async (w) => {
+        w.pods("mail", { fails: true });
+        await w.ask(`backfill bill ${days(1)} --downstream`);
+        await w.wait(15);
+        w.pods("mail", {});
+        w.pods("bill", { seconds: 60, fails });
+        await w.ask(`backfill bill ${days(1)} --downstream`);
+        await w.wait(120);
+        expect(await w.outcomes("mail")).toEqual(outcomes);
+      },
+    ),
+  );
+
+  it.each(["command", "annotation"])(
+    "is cancelled in all jobs when the first one is done: %s",
+    (how) =>
+      withJobs(pipeline, async (w) => {
+        w.pods("tax", { seconds: 40 });
+        await w.ask(`backfill bill ${days(3, 4)} --downstream --id a`);
+        await w.wait(20);
+        await (how === "command"
+          ? w.ask("cancel bill")
+          : w.annotate("bill", { [BACKFILL_ANNOTATION]: null }));
+        await w.wait(60);
+        expect(Object.keys(pipeline).flatMap((name) => states(w, name))).toEqual([
+          "a Done",
+          "a Cancelled",
+          "a Done",
+          "a Cancelled",
+        ]);
+        expect([daysOf(w, "tax"), daysOf(w, "week")]).toEqual([[3], []]);
+      }),
+  );
+});
+
+/** `a` has started its first run, and `b` waits. */
+const withTwo = (play: (w: World) => Promise<unknown>) =>
+  withJobs({ bill }, async (w) => {
+    w.pods("bill", { seconds: 20 });
+    await w.ask(`backfill bill ${days(1, 3)} --id a`);
+    await w.ask(`backfill bill ${days(5, 6)} --id b`);
+    await w.wait(5);
+    await play(w);
+  });
+
+describe("a cancellation", () => {
+  it("ends only the request that it names, for good, and names the command for the rest", () =>
+    withTwo(async (w) => {
+      expect((await w.run("cancel bill")).error).toContain("has 2 open requests");
+      expect((await w.run("cancel bill --id c")).error).toContain('"c" is no request');
+      const [, rest] = /2 times were not run. To run the rest: lockedcron (.*)/.exec(
+        await w.ask("cancel bill --id a"),
+      )!;
+      expect(await w.ask(`backfill bill ${days(1, 3)} --id a`)).toContain("has ended as Cancelled");
+      await w.ask(rest!);
+      await w.wait(120);
+      expect(daysOf(w)).toEqual([1, 5, 6, 2, 3]);
+    }));
+
+  it("by kubectl counts although the next command comes before any replica", () =>
+    withTwo(async (w) => {
+      await w.withoutOperator(async () => {
+        w.annotate("bill", { [BACKFILL_ANNOTATION]: null });
+        await w.ask(`backfill bill ${days(9)} --id c`);
+      });
+      await w.wait(60);
+      expect([daysOf(w), states(w)]).toEqual([
+        [1, 9],
+        ["a Cancelled", "b Cancelled", "c Done"],
+      ]);
+    }));
+
+  it("by another id in the annotation ends the request that it had, and an open range can be edited", () =>
+    withTwo(async (w) => {
+      w.annotate("bill", byHand("c", 8, 8));
+      await w.wait(2);
+      w.annotate("bill", byHand("c", 8, 9));
+      await w.wait(120);
+      w.annotate("bill", byHand("a", 1, 3));
+      await w.wait();
+      expect([daysOf(w), states(w)]).toEqual([
+        [1, 5, 6, 8, 9],
+        ["a Cancelled", "b Done", "c Done"],
+      ]);
+    }));
+
+  it("turns no success into a miss", () =>
+    withJobs({ bill }, async (w) => {
+      await w.ask(`backfill bill ${days(3)}`);
+      await w.wait(10);
+      w.pods("bill", { seconds: 20 });
+      await w.ask(`backfill bill ${days(1, 3)}`);
+      await w.ask("cancel bill");
+      expect((await w.ask("history bill -o csv")).match(/.*Missed.*/g)).toEqual([
+        expect.stringMatching(/^2026-12-02T.*,$/),
+      ]);
+    }));
+});
+
+describe("nothing runs twice, and no request ends unseen,", () => {
+  it("when the Ledger is deleted", () =>
+    withTwo(async (w) => {
+      w.api.delete("ledgers", w.keyOf("bill"));
+      await w.wait(120);
+      expect(daysOf(w)).toEqual([1, 2, 3, 5, 6]);
+    }));
+
+  it("when the Ledger and Redis are lost without a replica", () =>
+    withTwo(async (w) => {
+      await w.withoutOperator(
+        () => (w.api.delete("ledgers", w.keyOf("bill")), w.replicas.wipeRedis()),
+      );
+      await w.wait(120);
+      expect([daysOf(w), states(w)]).toEqual([
+        [1, 2, 3],
+        ["a Done", "b Cancelled"],
+      ]);
+    }));
+
+  it("when an older Ledger is restored", () =>
+    withTwo(async (w) => {
+      const contents = w.ledgerText("bill");
+      await w.wait(65);
+      expect(daysOf(w)).toEqual([1, 2, 3, 5]);
+      await w.withoutOperator(() =>
+        w.api.patch("ledgers", w.keyOf("bill"), { spec: { contents } }),
+      );
+      await w.wait(120);
+      expect([daysOf(w), states(w)]).toEqual([
+        [1, 2, 3, 5, 6],
+        ["a Done", "b Done"],
+      ]);
+    }));
+
+  it("when a restore is declared", () =>
+    withTwo(async (w) => {
+      await w.withoutOperator(() => w.ask(`restored --declare --operator-namespace ${NAMESPACE}`));
+      await w.wait(60);
+      expect([daysOf(w), states(w)]).toEqual([[1], ["a Cancelled", "b Cancelled"]]);
+      await w.ask(`restored bill --start ${days(2, 3)}`);
+      await w.ask("cancel bill");
+      await w.ask(`restored bill --start ${days(2, 3)}`);
+      await w.ask(`restored bill --start ${days(5, 6)}`);
+      await w.wait(120);
+      expect(daysOf(w)).toEqual([1, 2, 3, 5, 6]);
+    }));
+
+  it("when the job is copied with its annotations", () =>
+    withJobs({ bill }, async (w) => {
+      await w.withoutOperator(async () => {
+        await w.ask(`backfill bill ${days(1)} --id a`);
+        w.create("copy", bill, w.get("bill").metadata.annotations);
+      });
+      await w.wait();
+      expect([daysOf(w), daysOf(w, "copy"), states(w, "copy")]).toEqual([[1], [], ["a Refused"]]);
+    }));
+});
