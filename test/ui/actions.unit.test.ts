@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { backfillRequested, timesIn } from "../../src/client/requests/manual-runs.ts";
+import { backfillRequested } from "../../src/client/requests/backfill.ts";
+import { timesIn } from "../../src/client/requests/manual-runs.ts";
 import { suspended } from "../../src/client/requests/suspend.ts";
 import { carryOut, changing, type Progress } from "../../src/ui/actions/steps.ts";
 import { fieldTime, timeOfField } from "../../src/ui/actions/times.ts";
@@ -39,7 +40,7 @@ test.each([{ schedule: "* * * * *" }, { schedule: "@every 1m" }])(
       const last = NOON + (count - 1) * MINUTE;
       expect(timesIn(object, NOON, last)).toEqual({ first: NOON, last, count });
       const wanted = { id: "again", from: NOON, to: last, policy: "Forbid" } as const;
-      expect(backfillRequested(object, wanted, last).text).toContain(`from ${at(NOON)} on`);
+      expect(backfillRequested({ object }, wanted, last).text).toContain(`from ${at(NOON)} on`);
     }
   },
 );

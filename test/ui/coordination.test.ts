@@ -1,7 +1,7 @@
 /** A pipeline on the page. This cluster has no nodes: a Job stays active, unless it needs no pod. */
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, expect, inject, it } from "vitest";
-import { BACKFILL_ANNOTATION, NAME_LABEL } from "../../src/api/names.ts";
+import { NAME_LABEL } from "../../src/api/names.ts";
 import { rfc3339 } from "../../src/base/text.ts";
 import {
   FINISHES_AT_ONCE,
@@ -176,7 +176,13 @@ async function jobCounts(prefix: string): Promise<number[]> {
       `${name} has succeeded`,
       () => site.admin.get(resources.lockedCronJobs, { namespace: SPACE, name }),
       ({ status }) =>
-        Boolean(status?.lastSuccessfulTime && !status.waiting?.length && !status.activeCount),
+        Boolean(
+          status?.lastSuccessfulTime &&
+          !status.waiting?.length &&
+          !status.activeCount &&
+          status.requests?.length &&
+          status.requests.every(({ state }) => state !== "Open"),
+        ),
     );
   }
   const { items } = await site.admin.list(resources.jobs, { namespace: SPACE });
@@ -196,12 +202,6 @@ it("repairs a pipeline from the page of its last job, and runs each step once", 
   await confirm.click();
   await page.getByText("The operator does the rest").waitFor();
   expect(await jobCounts("a")).toEqual([1, 2, 1, 1]);
-  // A request that arrives late would repeat the run that has waited.
-  const { metadata } = await site.admin.get(resources.lockedCronJobs, {
-    namespace: SPACE,
-    name: "a-wait",
-  });
-  expect(metadata.annotations?.[BACKFILL_ANNOTATION]).toBeUndefined();
 
   const [failed] = JSON.parse(
     (await site.command("history", "a-load", "-n", SPACE, "-o", "json")).out,
@@ -214,21 +214,46 @@ it("repairs a pipeline from the page of its last job, and runs each step once", 
   await old.getByText(/wait meanwhile.*a-wait/).waitFor();
 });
 
-it("adds the requests that a failure has left out, and repeats none", async () => {
+it("cancels a pipeline on its first job, whose own part is done", async () => {
   await using page = await failedPipeline("b");
-  pages.allow(/status of 403/);
+  const body = { spec: { jobTemplate: { spec: { completions: 1, parallelism: 1 } } } };
+  await site.admin.patch(
+    resources.lockedCronJobs,
+    { namespace: SPACE, name: "b-load" },
+    { type: "merge", body },
+  );
+  await (await askFromHere(page)).click();
+  await page.getByRole("button", { name: "Close" }).click();
+  const requests = page.locator(".requests");
+  await requests.getByRole("link", { name: "b-load" }).click();
+  await requests.getByText("Done here: 1 of 1 run started. It is open in b-sum, b-wait.").waitFor();
+  await requests.getByRole("button", { name: "Cancel" }).click();
+  await page.getByRole("button", { name: "Cancel the retry" }).click();
+  expect(await page.locator(".said li").innerText()).toContain("also in the jobs after it");
+  await requests.getByText("Recently ended (1)").waitFor();
+  await until(
+    "the last job has cancelled its part",
+    () => site.admin.get(resources.lockedCronJobs, { namespace: SPACE, name: "b-sum" }),
+    ({ status }) => status?.requests?.[0]?.state === "Cancelled",
+  );
+});
+
+it("keeps a plan when a later job has given up meanwhile", async () => {
+  await using page = await failedPipeline("f");
   const confirm = await askFromHere(page);
-  await page.route("**/lockedcronjobs/b-sum?*", (route) => route.fulfill({ status: 403 }));
-  await confirm.click();
-  await page.getByText("Still to request: b-sum.").waitFor();
+  const body = { spec: { after: [{ name: "f-load", waitSeconds: 0 }] } };
+  await site.admin.patch(
+    resources.lockedCronJobs,
+    { namespace: SPACE, name: "f-wait" },
+    { type: "merge", body },
+  );
   await page
     .locator(".pipeline li")
-    .filter({ hasText: /b-wait\s*Succeeded/ })
+    .filter({ hasText: /f-wait\s*Missed/ })
     .waitFor();
-  await page.unrouteAll();
-  await page.getByRole("button", { name: "Try again" }).click();
-  await page.getByText("The operator does the rest").waitFor();
-  expect(await jobCounts("b")).toEqual([1, 2, 1, 1]);
+  await confirm.click();
+  expect(await page.locator(".said li").innerText()).toContain("are requested");
+  expect(await jobCounts("f")).toEqual([1, 2, 1, 1]);
 });
 
 it("refuses a plan that another person has carried out meanwhile", async () => {

@@ -186,6 +186,7 @@ it("runs the past times again that are chosen in a row", async () => {
   await cell("Missed").click({ modifiers: ["Shift"] });
   await page.getByRole("button", { name: "Run these 3 scheduled times again" }).click();
   const dialog = page.getByRole("dialog");
+  await dialog.getByText("The history has no success of these periods.").waitFor();
   await dialog.getByRole("button", { name: "Run again" }).click();
   await dialog.getByRole("button", { name: "Close" }).waitFor();
   const key = { namespace: SPACE, name: "nightly" };
@@ -195,6 +196,25 @@ it("runs the past times again that are chosen in a row", async () => {
     string
   >;
   expect(Date.parse(to) - Date.parse(from)).toBe(2 * DAY);
+});
+
+it("shows that the operator has refused a request, in its dialog and on the page of the job", async () => {
+  pages.allow(CONFLICT);
+  const sample = { ...NIGHTLY, key: `${SPACE}/refused`, spec: { suspend: true } };
+  const { metadata } = await site.admin.create(resources.lockedCronJobs, objectOfSample(sample));
+  await using page = await pages.open(`/jobs/${sample.key}`);
+  // The request gets the uid of another job, as in a copied manifest.
+  await page.route("**/lockedcronjobs/refused?fieldManager=*", (route) =>
+    route.continue({
+      postData: route.request().postData()?.replaceAll(`\\"${metadata.uid}`, '\\"another'),
+    }),
+  );
+  await page.getByRole("button", { name: "Run past times again" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Run again" }).click();
+  await page.getByRole("dialog").getByText("is refused, because it was copied").waitFor();
+  expect(await page.locator(".requests").innerText()).toContain(
+    "is refused, because it was copied",
+  );
 });
 
 it("counts the age of a failure from its end", async () => {

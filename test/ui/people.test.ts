@@ -57,6 +57,19 @@ function hostileStatus(): LockedCronJob["status"] {
       ...(one.type === "Ready" && { status: "False" as const, reason: "Invalid" }),
       message: HOSTILE,
     })),
+    requests: [
+      {
+        id: "again",
+        kind: "Backfill",
+        state: "Open",
+        acceptedTime: time,
+        from: time,
+        to: time,
+        total: 3,
+        remaining: 2,
+        message: HOSTILE,
+      },
+    ],
     decisions: [
       {
         ...run,
@@ -143,6 +156,9 @@ it("shows the namespace of the context to a person who may only view that, and o
   await page.getByRole("row", { name: "report" }).waitFor();
   expect(await page.getByRole("button", { name: /Suspend|Resume/ }).count()).toBe(0);
   await page.getByText(`namespace ${SPACE}, you may not see the others`).waitFor();
+  await page.getByRole("link", { name: `${SPACE}/report` }).click();
+  await page.getByText("Open: 1 of 3 runs started").waitFor();
+  expect(await page.getByRole("button", { name: "Cancel" }).count()).toBe(0);
 });
 
 itInAll("shows what the status tells to a person who may read nothing else", async () => {

@@ -1,10 +1,18 @@
 /** What each view must keep. A new one needs a line in the table. */
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, inject, it } from "vitest";
+import { rfc3339 } from "../../src/base/text.ts";
+import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
 import { operatorIn } from "../crd/operated.ts";
 import { barriersOf, DESKTOP, excessOf, pagesWith, PHONE } from "./pages.ts";
-import { createSamples, pastRuns, samplesIn } from "../../tools/samples/jobs.ts";
+import {
+  createSamples,
+  objectOfSample,
+  pastRuns,
+  samplesIn,
+  writePast,
+} from "../../tools/samples/jobs.ts";
 import { variants } from "../../tools/ci/scope.ts";
 
 const SPACE = "ui-views";
@@ -69,4 +77,66 @@ it("opens a job at its top, and returns to the same place in the list", async ()
   await phone.goBack();
   // The operator may change the rows above it meanwhile.
   await until("the old place", scrolled, (y) => y > 300);
+});
+
+it("shows the progress of each request on a phone, and cancels one without a miss", async () => {
+  // The operator may write a status between the page's read and its request.
+  pages.allow(/status of 409/);
+  const sample = {
+    key: `${SPACE}/repeated`,
+    schedule: "0 0 * * *",
+    minutes: 5,
+    spec: { suspend: true, timeZone: "UTC" },
+  };
+  const [first, last] = [Date.parse("2026-01-01T00:00Z"), Date.parse("2026-01-03T00:00Z")];
+  await site.admin.create(resources.lockedCronJobs, objectOfSample(sample));
+  await writePast(
+    site.admin,
+    sample,
+    [first, (first + last) / 2, last].map((tick) => ({
+      tick,
+      job: `repeated-${tick / 60_000}`,
+      outcome: "Succeeded",
+      reason: "",
+      replica: "a",
+    })),
+  );
+  // Its first run never ends, because this cluster has no nodes.
+  const id = `<b>${"x".repeat(80)}</b>`;
+  await site.command(
+    "backfill",
+    "repeated",
+    "-n",
+    SPACE,
+    `--id=${id}`,
+    `--from=${rfc3339(first)}`,
+    `--to=${rfc3339(last)}`,
+  );
+  await using phone = await pages.open(`/jobs/${sample.key}`, {
+    viewport: PHONE,
+    timezoneId: "UTC",
+  });
+  const click = (name: string) => phone.getByRole("button", { name, exact: true }).click();
+  const request = phone.locator(".requests li").filter({ hasText: id });
+  await request.getByText("1 of 3 runs started. The next is the run of Fri 2 Jan").waitFor();
+
+  await click("Run past times again");
+  await phone.getByLabel("First time").fill("2026-01-03T00:00");
+  await phone.getByLabel("Last time").fill("2026-01-04T00:00");
+  await phone.getByText("1 of these 2 periods has succeeded before").waitFor();
+  await phone.getByText("An open backfill or retry goes on.").waitFor();
+  await click("Run again");
+  await click("Close");
+  await phone.getByText("Open: 0 of 2 runs started").waitFor();
+  const runs = (state: RegExp) => phone.locator(".run-table tr").filter({ hasText: state }).count();
+  expect(await runs(/Waiting.*requested by/)).toBe(2);
+  expect(await excessOf(phone)).toBe(0);
+
+  await request.getByRole("button", { name: "Cancel" }).click();
+  await click("Cancel the backfill");
+  expect(await phone.locator(".said li").innerText()).toContain("cancellation requested");
+  await click("Close");
+  await phone.getByText("Recently ended (1)").click();
+  expect(await request.innerText()).toMatch(/Cancelled: 1 of 3.*asked for that/s);
+  expect([await runs(/Waiting/), await runs(/Missed/)]).toEqual([1, 0]);
 });

@@ -4,6 +4,7 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Absence } from "../cluster/connection.tsx";
+import { Refused } from "../requests/notes.tsx";
 import { tree } from "../tree.ts";
 import { carryOut, type Progress, type Step } from "./steps.ts";
 import { toJob } from "../address.ts";
@@ -38,17 +39,21 @@ interface QuestionProps {
   title: string;
   /** On the button that starts it. */
   verb: string;
+  /** On the button that closes it instead. */
+  dismissal?: string;
   steps: readonly Step[];
   /** Why it cannot be done with what the person has entered. */
   refusal?: string | undefined;
   object?: LockedCronJob;
   /** The result leads to the run of this Job. */
   job?: string | undefined;
+  /** The id of the backfill or retry that it asks for. The result shows if the operator refuses it. */
+  request?: string;
   children: ComponentChildren;
 }
 
 export function Question(props: QuestionProps) {
-  const { title, verb, steps, refusal, object, job, children } = props;
+  const { title, verb, steps, refusal, object, job, request, children } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [progress, setProgress] = useState<Progress>();
   const id = useId();
@@ -85,12 +90,14 @@ export function Question(props: QuestionProps) {
               {verb}
             </button>
             <button type="button" onClick={close}>
-              Cancel
+              {props.dismissal ?? "Cancel"}
             </button>
           </p>
         </form>
       ) : (
-        <Result progress={progress} run={run} close={close} />
+        <Result progress={progress} run={run} close={close}>
+          {object && request && <Refused object={object} id={request} />}
+        </Result>
       )}
     </dialog>
   );
@@ -107,9 +114,10 @@ interface ResultProps {
   /** Its address. */
   run: string | undefined;
   close: () => void;
+  children: ComponentChildren;
 }
 
-function Result({ progress, run, close }: ResultProps) {
+function Result({ progress, run, close, children }: ResultProps) {
   const { count, done, failed } = progress;
   const open = count - done.length - failed.length;
   return (
@@ -135,6 +143,7 @@ function Result({ progress, run, close }: ResultProps) {
           </li>
         ))}
       </ul>
+      {children}
       <p class="buttons">
         <button
           ref={focus}

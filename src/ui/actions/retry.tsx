@@ -48,6 +48,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
       verb="Retry"
       object={object}
       job={job}
+      request={id}
       steps={[retry]}
       refusal={
         inDoubt !== undefined && checked !== inDoubt

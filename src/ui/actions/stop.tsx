@@ -2,6 +2,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { stopRequested } from "../../client/requests/stop.ts";
 import { readLedger } from "../../client/cluster.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { StillOpen } from "../requests/notes.tsx";
 import { useRecords } from "../runs/use-runs.ts";
 import { Question } from "./question.tsx";
 import { changing, tryOut } from "./steps.ts";
@@ -27,6 +28,7 @@ export function Stop({ object, job }: { object: LockedCronJob; job: string }) {
     >
       <p>This deletes the Job and its pods, with their logs. Save the log first if you need it.</p>
       <p>The run does not start again by itself. {notes?.join(" ")}</p>
+      <StillOpen objects={[object]} />
     </Question>
   );
 }

@@ -6,6 +6,7 @@ import { stillRunning } from "../../client/view/fleet.ts";
 import { refuseBesideCronJob } from "../../client/cluster.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { timeText } from "../parts/time.tsx";
+import { StillOpen } from "../requests/notes.tsx";
 import { Preview, TimeField } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId } from "./steps.ts";
@@ -33,6 +34,7 @@ export function Suspend({ objects }: Props) {
       refusal={isNote(note) ? undefined : `Note: ${NOTE_FORM}.`}
     >
       <p>Scheduled runs do not start until {end}. Active runs continue.</p>
+      <StillOpen objects={objects} />
       {followers.length > 0 && (
         <p>
           <strong>These jobs wait meanwhile, and so do those after them:</strong>{" "}

@@ -13,6 +13,7 @@ import { currentOf, useCluster } from "../cluster/cluster.ts";
 import { Slots } from "../locks/slots.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { Time, timeText } from "../parts/time.tsx";
+import { Requests } from "../requests/requests.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type State } from "../runs/runs.ts";
 import { runsIn, useRecords, useRuns } from "../runs/use-runs.ts";
@@ -51,6 +52,7 @@ export function Job({ object }: { object: LockedCronJob }) {
         <StateNow object={current} pods={pods} />
         <JobActions object={current} />
       </header>
+      <Requests object={object} />
       <div class="what-and-when">
         <Containers object={object} />
         <When object={current} />

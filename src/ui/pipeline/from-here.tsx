@@ -21,10 +21,11 @@ import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/
 
 export function FromHere(wanted: Omit<Wanted, "id">) {
   const { client, now } = useCluster();
+  const [id] = useState(newId);
   const [plan, setPlan] = useState<Rerun>();
   const [refusal, setRefusal] = useState<string>();
   useEffect(() => {
-    planRerun(client, { ...wanted, id: newId() }, now.peek()).then(setPlan, (error: unknown) =>
+    planRerun(client, { ...wanted, id }, now.peek()).then(setPlan, (error: unknown) =>
       setRefusal(messageOf(error)),
     );
   }, []);
@@ -33,6 +34,7 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
       title={`Run again from ${objectKey(wanted.object)}`}
       verb="Run again"
       object={wanted.object}
+      request={id}
       steps={plan === undefined ? [] : [() => requestRerun(client, plan, now.peek())]}
       refusal={refusal}
     >

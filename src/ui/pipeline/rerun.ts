@@ -107,6 +107,7 @@ export function requestRerun(client: KubeClient, shown: Rerun, now: number): Pro
       );
     }
     const text = "the runs are requested. The operator does the rest, so you can close the page.";
-    return { ...change, text };
+    // A request that another person has made since the check causes a conflict, and so a new check.
+    return { text, body: { annotations: {}, ...change.body, isExact: true } };
   })();
 }

@@ -54,14 +54,21 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
     .map((run) => activeRun(object, run));
   const requested = [
     ...requestedRuns(object, ledger, now),
-    ...repeatedRun(object, ledger, now),
+    ...repeatedRuns(object, ledger, now),
     ...nextTries(object, ledger),
   ];
   const coming = comingRuns(object, ledger, now);
-  const here = [...known, ...active];
+  const here = [...known.filter((run) => !isCancelledRepeat(run, known)), ...active];
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
   return withTries(object, runs).toSorted((a, b) => a.tick - b.tick);
 }
+
+/** An older operator records a cancelled backfill as a miss, also of a time that has succeeded. */
+const isCancelledRepeat = ({ tick, state, reason, manual }: Run, all: readonly Run[]): boolean =>
+  state === "Missed" &&
+  (reason === Reason.BackfillCancelled ||
+    (reason === Reason.Superseded && manual === "backfill")) &&
+  all.some((run) => run.tick === tick && run.state === "Succeeded" && run.manual !== "trigger");
 
 /** Each try has the request of the first one. */
 function withTries({ metadata: { name } }: LockedCronJob, runs: readonly Run[]): Run[] {
@@ -156,16 +163,20 @@ function requestedRuns(object: LockedCronJob, ledger: Ledger | undefined, now: n
   });
 }
 
-/** The next run of a retry or a backfill. */
-function repeatedRun(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {
-  const open = hasCalendar(object) ? undefined : openBackfills({ object, ledger }, now)[0];
-  if (open === undefined) return [];
-  const { next: tick, job, id } = open;
-  const requested = present({ requested: requestedOf(object, { id, kind: "backfill" }) });
-  return [
-    { tick, job, state: "Waiting", manual: "backfill", ...requested, ...waitsFor(object, job) },
-  ];
-}
+/** The next run of each retry and backfill. With a calendar, only the operator can tell its time. */
+const repeatedRuns = (object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] =>
+  openBackfills({ object, ledger }, now)
+    .filter(({ request }) => request !== undefined || !hasCalendar(object))
+    .map(({ next: tick, job, id, request }) => ({
+      tick,
+      job,
+      state: "Waiting",
+      manual: "backfill",
+      ...present({
+        requested: request?.requested ?? requestedOf(object, { id, kind: "backfill" }),
+      }),
+      ...waitsFor(object, job),
+    }));
 
 const nextTries = (object: LockedCronJob, ledger: Ledger | undefined): Run[] =>
   waitingTries({ object, ledger }).map((run) => ({

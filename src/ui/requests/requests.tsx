@@ -1,0 +1,126 @@
+/** The backfills and retries on the page of a job, and the dialog that cancels one. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import { readLedger } from "../../client/cluster.ts";
+import { cancelRequested } from "../../client/requests/queue.ts";
+import { lacksQueue, progressText } from "../../client/view/requests.ts";
+import { cancellationOf } from "../../domain/manual/queued-request.ts";
+import { objectKey } from "../../kube/resources.ts";
+import { askButton, Question } from "../actions/question.tsx";
+import { mayChange } from "../actions/rights.ts";
+import { changing } from "../actions/steps.ts";
+import { toJob } from "../address.ts";
+import { useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { Time, timeText } from "../parts/time.tsx";
+import { goesOn, refusalsOf, type Listed } from "./listed.ts";
+import { useRequests } from "./use-requests.ts";
+
+/** A refusal stays in sight for so long, because its dialog may have been closed before it. */
+const REFUSAL_MS = 3_600_000;
+
+export function Requests({ object }: { object: LockedCronJob }) {
+  const [all, now] = [useRequests(object), useSlowNow()];
+  if (all.length === 0) return null;
+  const isInSight = (one: Listed): boolean =>
+    goesOn(one) || (refusalsOf(one).length > 0 && now - parseTime(one.acceptedTime) < REFUSAL_MS);
+  const ended = all.filter((one) => !isInSight(one)).toReversed();
+  const item = (one: Listed) => <Item key={one.id} object={object} request={one} />;
+  return (
+    <section class="requests">
+      <h2>Requests</h2>
+      <ul>{all.filter(isInSight).map(item)}</ul>
+      {ended.length > 0 && (
+        <details>
+          <summary>Recently ended ({ended.length})</summary>
+          <ul>{ended.map(item)}</ul>
+        </details>
+      )}
+    </section>
+  );
+}
+
+interface Props {
+  object: LockedCronJob;
+  request: Listed;
+}
+
+function titleOf({ kind, from, to }: Listed): string {
+  const times = [...new Set([from, to])].map((time) => timeText(parseTime(time)));
+  return `${kind} of ${times.join(" to ")}`;
+}
+
+function Item({ object, request }: Props) {
+  const { client } = useCluster();
+  const { namespace } = object.metadata;
+  const { id, state, next, user, origin, reason, message = reason, openIn } = request;
+  return (
+    <li>
+      <div>
+        <strong>{titleOf(request)}</strong>
+        <div>
+          {state}
+          {openIn.length > 0 && " here"}
+          {!lacksQueue(object) && `: ${progressText(request)}`}.{" "}
+          {next !== undefined && (
+            <>
+              The next is the run of <Time at={parseTime(next)} />.{" "}
+            </>
+          )}
+          {openIn.length > 0 && `It is open in ${openIn.join(", ")}.`}
+        </div>
+        {state !== "Refused" && <div>{message}</div>}
+        {refusalsOf(request).map((text) => (
+          <div key={text} class="wrong">
+            {text}
+          </div>
+        ))}
+        <div class="quiet">
+          Requested{user !== undefined && ` by ${user} (unverified)`}
+          {origin !== undefined && (
+            <>
+              {" "}
+              for <a href={toJob({ namespace, name: origin })}>{origin}</a> and the jobs after it,
+            </>
+          )}{" "}
+          with the id <code>{id}</code>
+        </div>
+      </div>
+      {goesOn(request) &&
+        (cancellationOf(object, id) === undefined ? (
+          mayChange(client, namespace) &&
+          askButton("Cancel", <Cancel object={object} request={request} />)
+        ) : (
+          <span class="quiet">Cancellation requested</span>
+        ))}
+    </li>
+  );
+}
+
+function Cancel({ object, request }: Props) {
+  const { client } = useCluster();
+  const { id, origin, openIn } = request;
+  const kind = request.kind.toLowerCase();
+  const cancel = changing(client, object, async (newest) => {
+    const seen = { object: newest, ledger: await readLedger(client, newest) };
+    // The page may be behind, and the cancellation does no harm to a follower that has finished.
+    return cancelRequested(seen, { id, openLater: [id] });
+  });
+  return (
+    <Question
+      title={`Cancel a ${kind} of ${objectKey(object)}`}
+      verb={`Cancel the ${kind}`}
+      dismissal="Keep it"
+      object={object}
+      steps={[cancel]}
+    >
+      <p>
+        <strong>{titleOf(request)}</strong>
+      </p>
+      <p>
+        It starts no further run{openIn.length > 0 && `, here or in ${openIn.join(", ")}`}. A run
+        that has begun goes on, with its tries, unless you stop it.
+      </p>
+      {origin !== undefined && <p>To cancel it in the whole pipeline, use the page of {origin}.</p>}
+    </Question>
+  );
+}

@@ -1,0 +1,37 @@
+import type { LockedCronJob } from "../../api/types.ts";
+import { knownLedger } from "../../client/view/requests.ts";
+import type { Seen } from "../../client/view/runs.ts";
+import { downstreamOf } from "../../domain/after/graph.ts";
+import { objectKey } from "../../kube/resources.ts";
+import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
+import { listedRequests, type Listed } from "./listed.ts";
+
+/** The component is drawn again when they change. */
+export const useRequests = (object: LockedCronJob): Listed[] => requestsIn(useCluster(), object);
+
+/** @param given a dialog has the version from when it was opened */
+export function requestsIn({ jobs, ledgers }: Cluster, given: LockedCronJob): Listed[] {
+  const { objects } = jobs.found.value;
+  const seenOf = (object: LockedCronJob): Seen => ({
+    object,
+    ledger: ledgerOf(object, ledgers.found.value.objects),
+  });
+  const seen = seenOf(objects.get(objectKey(given)) ?? given);
+  const hasDownstream = knownLedger(seen).requests?.some(({ downstream }) => downstream) === true;
+  return listedRequests(
+    seen,
+    hasDownstream ? jobsAfter(given, [...objects.values()]).map(seenOf) : [],
+  );
+}
+
+function jobsAfter(
+  { metadata: own }: LockedCronJob,
+  all: readonly LockedCronJob[],
+): LockedCronJob[] {
+  const near = all.filter(({ metadata }) => metadata.namespace === own.namespace);
+  const names = downstreamOf(
+    own.name,
+    new Map(near.map(({ metadata, spec }) => [metadata.name, spec])),
+  );
+  return near.filter(({ metadata }) => names.includes(metadata.name));
+}
