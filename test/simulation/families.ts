@@ -2,6 +2,7 @@
 import { COORDINATION_RARE, coordinationPlanOf } from "./coordination/plan.ts";
 import { COST_ROWS } from "./costs.ts";
 import { burstPlanOf, planOf } from "./draw.ts";
+import { timelineOf } from "./explain.ts";
 import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
 import type { Exemption } from "./judge/exemptions.ts";
@@ -48,6 +49,16 @@ export const ALL_ROWS: Record<string, AnyPlan> = {
   ...TAKEOVER_ROWS,
   ...COORDINATION_RARE,
 };
+
+/** @returns the names and timelines of the plans that have a violation */
+export async function faultsInPlans(plans: [name: string, AnyPlan][]): Promise<string> {
+  let text = "";
+  for (const [name, plan] of plans) {
+    const { violations } = await tryPlan(plan);
+    if (violations.length > 0) text += `${name}:\n${await timelineOf(plan)}\n`;
+  }
+  return text;
+}
 
 export interface Tally {
   /** By the kind of violation. */

@@ -3,7 +3,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { parseArgs } from "node:util";
 import { shrink, timelineOf } from "./explain.ts";
-import { ALL_ROWS, familyOf, playAll, type Tally } from "./families.ts";
+import { ALL_ROWS, familyOf, faultsInPlans, playAll, type Tally } from "./families.ts";
 import { ALLOWANCES, usageOf } from "./limits.ts";
 import { tryPlan } from "./trial.ts";
 
@@ -106,16 +106,6 @@ async function playMany(from: number, to: number, processes: number, brief: bool
   return kinds.length === 0 && areInLimits;
 }
 
-async function playRare(): Promise<boolean> {
-  let isWell = true;
-  for (const [name, plan] of Object.entries(fixed)) {
-    if ((await tryPlan(plan)).violations.length === 0) continue;
-    isWell = false;
-    console.log(`${name}:\n${await timelineOf(plan)}`);
-  }
-  return isWell;
-}
-
 async function main(): Promise<boolean> {
   const text = { type: "string" } as const;
   const flag = { type: "boolean" } as const;
@@ -154,7 +144,11 @@ async function main(): Promise<boolean> {
     console.log(timeline);
     return !timeline.includes(" VIOLATION ");
   }
-  if (values.rare === true) return playRare();
+  if (values.rare === true) {
+    const faults = await faultsInPlans(Object.entries(fixed));
+    process.stdout.write(faults);
+    return faults === "";
+  }
   if (values.plan === true) return printPlan(from, values.kind);
   if (values.seed !== undefined) return explain(from, values.kind, values.whole);
   if (values.part !== true) return playMany(from, to, processes, values.brief === true);

@@ -4,9 +4,8 @@ import { describe, expect, it } from "vitest";
 import { IS_QUICK } from "../../tools/ci/scope.ts";
 import { run } from "../../tools/cluster/run.ts";
 import { timelineOf } from "./explain.ts";
-import { ALL_ROWS, familyOf, playAll } from "./families.ts";
+import { ALL_ROWS, familyOf, faultsInPlans, playAll } from "./families.ts";
 import { usageOf } from "./limits.ts";
-import { tryPlan } from "./trial.ts";
 
 /** In another process. @throws RunError if it finds a violation */
 const simulate = (...args: string[]): Promise<string> =>
@@ -15,15 +14,10 @@ const simulate = (...args: string[]): Promise<string> =>
 const timelineOfRow = (row: string): Promise<string> => timelineOf(ALL_ROWS[row]!);
 
 /** `make test` plays a third of those of fleets. @returns the timelines of the fixed plans that have a violation */
-async function faultsInFixed(...flags: string[]): Promise<string> {
-  let text = "";
+function faultsInFixed(...flags: string[]): Promise<string> {
   const all = Object.entries(familyOf(flags).fixed);
   const step = IS_QUICK && flags.includes("--fleet") ? 3 : 1;
-  for (const [name, plan] of all.filter((_, index) => index % step === 0)) {
-    if ((await tryPlan(plan)).violations.length > 0)
-      text += `${name}:\n${await timelineOf(plan)}\n`;
-  }
-  return text;
+  return faultsInPlans(all.filter((_, index) => index % step === 0));
 }
 
 /** @returns each kind of violation in so many histories, and each exemption that is beyond its limit */
@@ -44,7 +38,7 @@ async function faultsIn(histories: number, ...flags: string[]): Promise<string> 
 }
 
 /** Too slow for `make test`, also on virtual time. */
-const itInAll: (name: string, body: () => Promise<void>) => void = IS_QUICK ? () => {} : it;
+const itUnlessQuick: (name: string, body: () => Promise<void>) => void = IS_QUICK ? () => {} : it;
 
 describe("the controller on virtual time, with the constants of production", () => {
   it("does what the docs say in the fixed plans and in rare histories", async () => {
@@ -55,13 +49,13 @@ describe("the controller on virtual time, with the constants of production", () 
     expect(await faultsIn(IS_QUICK ? 25 : 1000)).toBe("");
   });
 
-  itInAll("plays the same history for the same seed", async () => {
+  itUnlessQuick("plays the same history for the same seed", async () => {
     const output = await timelineOf(familyOf([]).draw(11));
     expect(output).toContain("is created");
     expect(await simulate("--seed", "11", "--whole")).toContain(`\n${output}\n`);
   });
 
-  itInAll("make simulate shares its seeds among processes", async () => {
+  itUnlessQuick("make simulate shares its seeds among processes", async () => {
     expect(await simulate("--seeds=1..4", "--processes=2")).toContain(
       "4 histories, 0 with a violation",
     );
@@ -91,23 +85,26 @@ describe("what runs cost with three replicas", () => {
   });
 
   // Each history of a burst takes seconds.
-  itInAll("in a slow burst without Redis, replicas compete only for the last runs", async () => {
-    const costs = await costsOf("burst");
-    // A new job has one write of its ledger, and one dry run.
-    expect(costs).toMatchObject({ runs: 300, "create jobs": 150 + 300 });
-    // Each of the three may have all its workers on runs of another.
-    const refusedClaims = costs["update ledgers"]! - (150 + 300 * 3);
-    expect(refusedClaims).toBeLessThanOrEqual(3 * 12);
-    // The finalizer of a Job is removed once. A replica that took over the run may do it again.
-    expect(costs["update jobs"]).toBeGreaterThanOrEqual(300);
-    expect(costs["update jobs"]).toBeLessThanOrEqual(300 + refusedClaims);
-  });
+  itUnlessQuick(
+    "in a slow burst without Redis, replicas compete only for the last runs",
+    async () => {
+      const costs = await costsOf("burst");
+      // A new job has one write of its ledger, and one dry run.
+      expect(costs).toMatchObject({ runs: 300, "create jobs": 150 + 300 });
+      // Each of the three may have all its workers on runs of another.
+      const refusedClaims = costs["update ledgers"]! - (150 + 300 * 3);
+      expect(refusedClaims).toBeLessThanOrEqual(3 * 12);
+      // The finalizer of a Job is removed once. A replica that took over the run may do it again.
+      expect(costs["update jobs"]).toBeGreaterThanOrEqual(300);
+      expect(costs["update jobs"]).toBeLessThanOrEqual(300 + refusedClaims);
+    },
+  );
 
-  itInAll("the others start the runs of a replica that dies in a burst", async () => {
+  itUnlessQuick("the others start the runs of a replica that dies in a burst", async () => {
     expect(await costsOf("burst-crash")).toMatchObject({ runs: 300 });
   });
 
-  itInAll("bursts do what the docs say in random histories", async () => {
+  itUnlessQuick("bursts do what the docs say in random histories", async () => {
     expect(await faultsIn(12, "--burst")).toBe("");
   });
 });
@@ -136,7 +133,7 @@ describe("a fleet on virtual time", () => {
     expect(await faultsIn(IS_QUICK ? 3 : 25, "--fleet")).toBe("");
   });
 
-  itInAll(
+  itUnlessQuick(
     "plays the same history for the same plan, also through `lockedcron fleet join`",
     async () => {
       const output = await timelineOfRow("blue-green");
