@@ -2,6 +2,7 @@
 import { lendTime } from "./stand-ins.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { COMMANDS } from "../../../src/cli/commands/index.ts";
+import type { KubeClient } from "../../../src/kube/verbs.ts";
 import { call } from "../../../tools/lab/call.ts";
 import type { Seen } from "../judge/seen.ts";
 import type { Work } from "../plan.ts";
@@ -17,6 +18,10 @@ export interface SimulatedOptions {
   /** What the next pod of a Job does. By default it runs until it is stopped. */
   workOf?: (job: Job) => Work;
   tell?: Tell;
+  /** Decides the delays of the network. */
+  seed?: number;
+  /** Time passes in such steps, also beyond the end of `play`. Long ones make idle weeks cheap. */
+  stepMs?: number;
 }
 
 export type Simulated = ReturnType<typeof createSimulated>;
@@ -32,8 +37,8 @@ for (const entry of COMMANDS) {
   Object.assign(entry, { load: async () => loaded });
 }
 
-function createSimulated({ namespace, workOf = () => ENDLESS, tell }: SimulatedOptions) {
-  const stage = createStage(1, tell);
+function createSimulated({ namespace, workOf = () => ENDLESS, tell, seed = 1 }: SimulatedOptions) {
+  const stage = createStage(seed, tell);
   const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
   const { client } = createClient(stage, createHost(stage.time, "person", PERSON_SLOT), () => {});
   // Commands ask for the name and the rights of their user.
@@ -43,19 +48,30 @@ function createSimulated({ namespace, workOf = () => ENDLESS, tell }: SimulatedO
   };
   const now = (): number => stage.time.now;
   startNodes(stage, workOf);
+
+  function commandThrough(own: KubeClient, argv: string[]) {
+    const connected = Promise.withResolvers<void>();
+    const result = call(argv, "", now, (values) => {
+      connected.resolve();
+      return {
+        client: own,
+        now,
+        namespace: values.namespace ?? namespace,
+        [Symbol.asyncDispose]: async () => {},
+      };
+    });
+    stage.time.pauseFor(Promise.race([connected.promise, result]));
+    return result;
+  }
+
   return {
     stage,
     seen,
     client,
     replicas: createReplicas(stage, seen),
     /** Runs `lockedcron`. Commands that read kubeconfigs or settings by themselves, such as `fleet` and `locks`, need a real cluster. */
-    command: (...argv: string[]) =>
-      call(argv, "", now, (values) => ({
-        client,
-        now,
-        namespace: values.namespace ?? namespace,
-        [Symbol.asyncDispose]: async () => {},
-      })),
+    command: (...argv: string[]) => commandThrough(client, argv),
+    commandThrough,
   };
 }
 
@@ -76,7 +92,7 @@ export async function withSimulated(
   const played = play(cluster);
   const state = { isOver: false };
   void Promise.allSettled([played]).then(() => (state.isOver = true));
-  while (!state.isOver) await time.runUntil(time.now + STEP_MS);
+  while (!state.isOver) await time.runUntil(time.now + (options.stepMs ?? STEP_MS));
   await played;
   const { errors } = cluster.seen;
   if (errors.length > 0) throw new Error(`the controller has thrown: ${errors.join("; ")}`);

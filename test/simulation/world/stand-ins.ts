@@ -2,9 +2,11 @@
  * Replaces the parts of Node that take real time, for this whole process. So the simulation has a vitest project of its own. The
  * controller binds some of them when it is loaded: import this file first.
  */
+import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers/promises";
 import zlib from "node:zlib";
+import { mulberry32 } from "../../builders/random.ts";
 import type { Time } from "./time.ts";
 
 /** Node packs on other threads, which know nothing of virtual time. */
@@ -15,6 +17,14 @@ Object.defineProperties(zlib, { gzip: { value: asItIs }, gunzip: { value: asItIs
 /** Commands and `until` wait with this. */
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 Object.defineProperty(timers, "setTimeout", { value: sleep });
+
+/** The ids of requests decide the names of Jobs, so each history has the same ones. */
+let idDigit = Math.random;
+const randomUUID = (): string =>
+  "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx".replaceAll("x", () =>
+    Math.floor(idDigit() * 16).toString(16),
+  );
+Object.defineProperty(crypto, "randomUUID", { value: randomUUID });
 syncBuiltinESMExports();
 
 /** Commands ask the machine for the time. @returns how to give the real one back */
@@ -26,9 +36,11 @@ export function lendTime(time: Time, random: () => number): () => void {
   });
   Date.now = performance.now = () => time.now;
   Math.random = random;
+  idDigit = mulberry32(1);
   return () => {
     Object.assign(globalThis, real[0]);
     [, Date.now, Math.random] = real;
+    idDigit = Math.random;
     Reflect.deleteProperty(performance, "now");
   };
 }

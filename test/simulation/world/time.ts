@@ -8,6 +8,8 @@ export interface Time {
   now: number;
   /** @returns how to cancel it */
   after(ms: number, ring: () => void): () => void;
+  /** No timer rings until this has settled. For what takes real time, such as loading a module. */
+  pauseFor(real: Promise<unknown>): void;
   /** Rejects when a timer throws, or when the timers never come to rest. */
   runUntil(end: number): Promise<void>;
 }
@@ -29,6 +31,7 @@ const isBefore = (a: Timer, b: Timer): boolean => (a.at - b.at || a.order - b.or
 export function createTime(mostTimers = MOST_TIMERS): Time {
   /** A binary heap. */
   const timers: Timer[] = [];
+  const pauses: Promise<unknown>[] = [];
   let order = 0;
 
   function after(ms: number, ring: () => void): () => void {
@@ -61,6 +64,7 @@ export function createTime(mostTimers = MOST_TIMERS): Time {
     // A tick that a promise asks for comes when no promise has anything left to do. This is far cheaper than setImmediate.
     const whenSettled = (): void => process.nextTick(ringNext);
     function ringNext(): void {
+      if (pauses.length > 0) return void Promise.allSettled(pauses.splice(0)).then(whenSettled);
       while (timers.length > 0 && timers[0]!.at <= end) {
         const { at, ring } = takeFirst();
         if (ring === undefined) continue;
@@ -88,7 +92,7 @@ export function createTime(mostTimers = MOST_TIMERS): Time {
     }
   }
 
-  const time: Time = { now: BEGIN, after, runUntil };
+  const time: Time = { now: BEGIN, after, pauseFor: (real) => void pauses.push(real), runUntil };
   return time;
 }
 
