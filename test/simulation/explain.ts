@@ -5,6 +5,7 @@ import type { Plan } from "./plan.ts";
 import { smallerTakeover } from "./takeover/plan.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 import { smallerCalendar } from "./calendar/plan.ts";
+import { smallerQuarter, type QuarterPlan } from "./quarter/plan.ts";
 
 /** The rules that each job has. */
 const REQUIRED = new Set(["policy", "catchUp", "onResume", "after", "times"]);
@@ -61,6 +62,7 @@ function* smallerFleet(plan: FleetPlan): Iterable<FleetPlan> {
 }
 
 function* simplerThan(plan: AnyPlan): Iterable<AnyPlan> {
+  if ("pipelines" in plan) return yield* smallerQuarter(plan);
   if ("holidays" in plan) return yield* smallerCalendar(plan);
   if ("cronJob" in plan) return yield* smallerTakeover(plan);
   yield* "sites" in plan ? smallerFleet(plan) : smallerCluster(plan);
@@ -88,6 +90,12 @@ export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> 
   for (const one of violations) {
     lines.push({ at: one.at, line: `VIOLATION ${one.kind}: ${one.text}` });
   }
+  if ("pipelines" in plan) {
+    const dated = lines.sort((a, b) => a.at - b.at);
+    return dated
+      .map(({ at, line }) => `${new Date(at).toISOString().slice(5, 22)} ${line}`)
+      .join("\n");
+  }
   const until = (violations.find((one) => one.kind === kind)?.at ?? Infinity) + AFTER_MS;
   const shown = lines.filter(({ at }) => at <= until).sort((a, b) => a.at - b.at);
   const told: string[] = [];
@@ -100,7 +108,7 @@ export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> 
   return [...settingOf(plan), ...steps, ...told].join("\n");
 }
 
-function settingOf(plan: AnyPlan): string[] {
+function settingOf(plan: Exclude<AnyPlan, QuarterPlan>): string[] {
   if ("cronJob" in plan || "holidays" in plan)
     return [JSON.stringify({ ...plan, steps: undefined })];
   return [

@@ -6,6 +6,7 @@ import { timelineOf } from "./explain.ts";
 import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
 import type { Exemption } from "./judge/exemptions.ts";
+import { quarterPlanOf } from "./quarter/plan.ts";
 import { RARE, ROWS } from "./rows.ts";
 import { takeoverPlanOf } from "./takeover/plan.ts";
 import { TAKEOVER_ROWS } from "./takeover/rows.ts";
@@ -35,6 +36,7 @@ const FAMILIES: Family[] = [
     limits: LIMITS.coordination,
   },
   { flags: ["--calendar"], draw: calendarPlanOf, fixed: CALENDAR_RARE, limits: {} },
+  { flags: ["--quarter"], draw: quarterPlanOf, fixed: {}, limits: {} },
   { flags: ["--burst"], draw: burstPlanOf, fixed: {}, limits: LIMITS.burst },
   { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE }, limits: LIMITS.plain },
 ];

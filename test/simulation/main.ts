@@ -14,6 +14,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --takeover         plans of CronJobs that are taken over
   --coordination     plans with after, semaphores, maxActiveRuns and retry
   --calendar         plans over ten days, with businessDays, periods and require: All
+  --quarter          a quarter of a year in a billing team, with the real commands
   --burst            plans with many jobs that are due at once
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
@@ -119,6 +120,7 @@ async function main(): Promise<boolean> {
       fleet: flag,
       takeover: flag,
       burst: flag,
+      quarter: flag,
       calendar: flag,
       coordination: flag,
       brief: flag,

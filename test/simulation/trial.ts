@@ -18,8 +18,11 @@ import { play } from "./world/world.ts";
 import { judgeCalendar } from "./calendar/judge.ts";
 import { DAYS, OPEN_MS, type CalendarPlan } from "./calendar/plan.ts";
 import { playCalendar } from "./calendar/world.ts";
+import { judgeQuarter } from "./quarter/judge/index.ts";
+import type { QuarterPlan } from "./quarter/plan.ts";
+import { playQuarter } from "./quarter/world.ts";
 
-export type AnyPlan = Plan | FleetPlan | TakeoverPlan | CalendarPlan;
+export type AnyPlan = Plan | FleetPlan | TakeoverPlan | CalendarPlan | QuarterPlan;
 
 export interface Verdict {
   violations: Violation[];
@@ -30,6 +33,11 @@ export interface Verdict {
 }
 
 export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
+  if ("pipelines" in plan) {
+    const books = await playQuarter(plan, tell);
+    const virtualMs = books.end - BEGIN;
+    return { violations: judgeQuarter(books), exemptions: [], runs: books.runs.length, virtualMs };
+  }
   if ("holidays" in plan) {
     const seen = await playCalendar(plan, tell);
     return {

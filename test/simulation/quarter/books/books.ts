@@ -1,0 +1,118 @@
+/** What the team has done and seen. Nothing in here comes from a ledger. */
+import type { TeamJob } from "../plan.ts";
+import type { Timetable } from "../timetable.ts";
+
+export interface Books {
+  /** Each job stands behind those that it follows. */
+  jobs: BookedJob[];
+  /** In the order of their creation. */
+  runs: Run[];
+  commands: Command[];
+  /** When no replica ran. */
+  outages: { from: number; to: number }[];
+  end: number;
+  /** Why the quarter could not be played to its end. */
+  error?: string;
+}
+
+export interface BookedJob extends Omit<TeamJob, "timetable"> {
+  createdAt: number;
+  /** All that was due by then has had the time to end. */
+  closedAt: number;
+  /** One for each edit. Empty if the job inherits its times. */
+  timetables: (Timetable & { since: number })[];
+  history: HistoryLine[];
+  /** The last that `status.requests` has said of each id. */
+  shown: Map<string, ShownRequest>;
+}
+
+/** One Job. */
+export interface Run {
+  name: string;
+  job: string;
+  time: number;
+  previous: number;
+  cause: "schedule" | "try" | "request" | "trigger";
+  /** Of its request. */
+  id: string | undefined;
+  /** Counts from 1. */
+  try: number;
+  createdAt: number;
+  endedAt: number;
+  outcome: "active" | "succeeded" | "failed" | "inDoubt" | "stopped";
+}
+
+export interface Command {
+  /** Without the program. The verb `annotate` is kubectl's, and removes `lockedcron.io/backfill`. */
+  argv: string[];
+  startedAt: number;
+  endedAt: number;
+  code: number | "killed";
+  output: string;
+  /** When the API server answered its first successful write. */
+  wroteAt?: number;
+  /** The id that it has made up and written. A killed command prints none. */
+  writtenId?: string | undefined;
+  /** The command whose output has recommended it. */
+  advisedBy?: Command | undefined;
+}
+
+/** A line of `lockedcron history`. */
+export interface HistoryLine {
+  time: number;
+  outcome: string;
+  reason?: string;
+  job?: string;
+  count?: number;
+  /** When a person first read it. */
+  seenAt: number;
+}
+
+export interface ShownRequest {
+  id: string;
+  state: string;
+  skipped?: number;
+  reason?: string;
+  message?: string;
+}
+
+export const emptyBooks = (): Books => ({ jobs: [], runs: [], commands: [], outages: [], end: 0 });
+
+export const jobOf = ({ jobs }: Books, name: string): BookedJob =>
+  jobs.find((job) => job.name === name)!;
+
+/** The job that this one has its times from, or itself. */
+export const originOf = (books: Books, job: BookedJob): BookedJob =>
+  job.timetables.length > 0 ? job : originOf(books, jobOf(books, job.after[0]!.name));
+
+export const isOrFollows = (books: Books, name: string, first: string): boolean =>
+  name === first || jobOf(books, name).after.some((one) => isOrFollows(books, one.name, first));
+
+/** A trigger has no scheduled time, and is left out. */
+export const runsOf = ({ runs }: Books, name: string, time?: number): Run[] =>
+  runs.filter(
+    (run) => run.name === name && (time ?? run.time) === run.time && run.cause !== "trigger",
+  );
+
+export const flagOf = ({ argv }: Command, flag: string): string | undefined =>
+  argv.includes(flag) ? argv[argv.indexOf(flag) + 1] : undefined;
+
+/** The commands with this verb that have changed the job, whatever their exit code. */
+export const writesOf = ({ commands }: Books, verb: string, name?: string) =>
+  commands.filter(
+    (one): one is Command & { wroteAt: number } =>
+      one.wroteAt !== undefined && one.argv[0] === verb && (name ?? one.argv[1]) === one.argv[1],
+  );
+
+/** Since when the run counts as a success; Infinity if it does not. */
+export function succeededAt(books: Books, run: Run): number {
+  if (run.outcome === "succeeded") return run.endedAt;
+  const confirm = writesOf(books, "confirm", run.name).find(
+    (one) => flagOf(one, "--run") === run.job,
+  );
+  return confirm?.wroteAt ?? Infinity;
+}
+
+/** Its work is done, or may be. */
+export const mayBeDone = ({ outcome }: Run): boolean =>
+  outcome === "succeeded" || outcome === "inDoubt";

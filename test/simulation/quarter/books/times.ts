@@ -1,0 +1,60 @@
+/** Which scheduled times a job has had, through all edits. */
+import { timeBefore, timesIn, type Timetable } from "../timetable.ts";
+import { originOf, runsOf, type BookedJob, type Books } from "./books.ts";
+import { knownBy } from "./order.ts";
+
+export const sorted = (times: Iterable<number>): number[] =>
+  [...new Set(times)].toSorted((a, b) => a - b);
+
+/** Those that the job's manifest and calendar had at some moment from `from` to `to`. */
+export function timetablesOf(books: Books, job: BookedJob, from: number, to = from): Timetable[] {
+  const { timetables } = originOf(books, job);
+  return timetables.filter(
+    ({ since }, i) => (i === 0 || since <= to) && from <= (timetables[i + 1]?.since ?? Infinity),
+  );
+}
+
+/** The times that came due under each timetable, from when the operator knew it. */
+export function dueTimes(books: Books, job: BookedJob, to: number): number[] {
+  const { timetables } = originOf(books, job);
+  return timetables.flatMap((table, i) =>
+    timesIn(table, knownBy(books, table.since), Math.min(to, timetables[i + 1]?.since ?? to)),
+  );
+}
+
+/** The times that the schedule of the job, or of its origin, has started. */
+export const startedTimes = (books: Books, job: BookedJob, by: number): number[] =>
+  runsOf(books, originOf(books, job).name)
+    .filter(({ cause, createdAt }) => cause === "schedule" && createdAt <= by)
+    .map(({ time }) => time);
+
+/** Where the period of this time may begin: at the time before it, by a timetable or as the job has really had it. */
+export function periodStarts(books: Books, job: BookedJob, time: number, by: number): number[] {
+  const origin = originOf(books, job);
+  const recorded = runsOf(books, origin.name, time).find(({ cause }) => cause === "schedule");
+  const tables = timetablesOf(books, job, 0, by);
+  const written = tables
+    .filter((table) => timesIn({ ...table, holidays: [] }, time, time).length > 0)
+    .map((table) => timeBefore(table, time));
+  if (recorded !== undefined) return [recorded.previous, ...written];
+  const due = dueTimes(books, job, time);
+  if (!due.includes(time)) return written;
+  const started = startedTimes(books, job, by).findLast((one) => one < time) ?? 0;
+  return [...written, ...due.filter((one) => started <= one && one < time)];
+}
+
+/** The times of a job before it that a run with another schedule may rest on: those of its period, and the latest one. */
+export function timesBehind(
+  books: Books,
+  job: BookedJob,
+  time: number,
+  upstream: BookedJob,
+  by: number,
+): number[] {
+  if (originOf(books, job) === originOf(books, upstream)) return [time];
+  const start = Math.min(time, ...periodStarts(books, job, time, by));
+  const tables = timetablesOf(books, upstream, 0, by);
+  return sorted(
+    tables.flatMap((table) => [...timesIn(table, start + 1, time), timeBefore(table, time + 1)]),
+  );
+}

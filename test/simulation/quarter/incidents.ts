@@ -1,0 +1,195 @@
+/** What happens in a billing team. */
+import { stamp } from "../world/time.ts";
+import { runsOf, succeededAt } from "./books/books.ts";
+import { idOf } from "./books/requests.ts";
+import {
+  anyJob,
+  ask,
+  backfillLine,
+  edit,
+  followAdvice,
+  hesitate,
+  maybeDownstream,
+  recentTime,
+  requestLine,
+  timesToRepair,
+  wholeDays,
+  type Scene,
+} from "./people.ts";
+
+export type Incident = keyof typeof INCIDENTS;
+
+function maybeOutage({ chance, operator }: Scene): void {
+  if (chance(0.3)) operator.kill();
+}
+
+async function retryLoop(scene: Scene): Promise<void> {
+  const job = anyJob(scene);
+  const flags = maybeDownstream(scene);
+  maybeOutage(scene);
+  for (const time of timesToRepair(scene, job).slice(-5))
+    await scene.type(`retry ${job.name} --run ${stamp(time)}${flags}`);
+}
+
+async function retryNewest(scene: Scene): Promise<void> {
+  await ask(scene, `retry ${anyJob(scene).name}`);
+}
+
+async function twoPeople(scene: Scene): Promise<void> {
+  const job = anyJob(scene);
+  const first = requestLine(scene, job);
+  const second = scene.pick(first, requestLine(scene, job), requestLine(scene, anyJob(scene)));
+  maybeOutage(scene);
+  await Promise.all([ask(scene, first), hesitate(scene).then(() => ask(scene, second))]);
+}
+
+async function editThenRequest(scene: Scene): Promise<void> {
+  const job = anyJob(scene);
+  maybeOutage(scene);
+  edit(scene, job);
+  await hesitate(scene);
+  await ask(scene, requestLine(scene, job));
+}
+
+async function editWhileWaiting(scene: Scene): Promise<void> {
+  const job = anyJob(scene);
+  maybeOutage(scene);
+  if (scene.chance(0.5)) await scene.type(backfillLine(scene, job));
+  await scene.type(requestLine(scene, job));
+  await hesitate(scene);
+  edit(scene, scene.pick(job, anyJob(scene)));
+}
+
+async function retryDuringBackfill(scene: Scene): Promise<void> {
+  const job = scene.jobs[0]!;
+  const time = timesToRepair(scene, job).at(-1);
+  if (time === undefined) return;
+  const first = Math.min(time, recentTime(scene, job, 2));
+  await scene.type(`backfill ${job.name} ${wholeDays(first, recentTime(scene, job, 0))}`);
+  await hesitate(scene);
+  await ask(scene, `retry ${job.name} --run ${stamp(time)} --downstream`);
+}
+
+async function repeatWhileTryWaits(scene: Scene): Promise<void> {
+  const { jobs, broken, operator, type, books } = scene;
+  const job = jobs.findLast(({ tries }) => tries > 0) ?? anyJob(scene);
+  const day = wholeDays(recentTime(scene, job, 0));
+  broken.add(job.name);
+  await type(`backfill ${job.name} ${day}`);
+  await operator.wait(2_000);
+  broken.clear();
+  while (runsOf(books, job.name).at(-1)?.outcome === "active") await operator.wait(1_000);
+  await hesitate(scene);
+  await ask(scene, `backfill ${jobs[0]!.name} ${day} --downstream`);
+}
+
+async function killedCommand(scene: Scene): Promise<void> {
+  const { pick, between, chance, type, books } = scene;
+  const request = requestLine(scene, anyJob(scene));
+  const line = request.startsWith("backfill")
+    ? `${request} --id ticket-${books.commands.length}`
+    : request;
+  await type(line, { killedAt: pick<number | "afterWrite">("afterWrite", between(1, 14)) });
+  await hesitate(scene);
+  if (chance(0.5)) await ask(scene, line);
+}
+
+async function usedId(scene: Scene): Promise<void> {
+  const job = anyJob(scene);
+  const line = () => `${backfillLine(scene, job)} --id fix-${job.name}`;
+  maybeOutage(scene);
+  await scene.type(line());
+  await (scene.chance(0.5) ? scene.operator.rest() : hesitate(scene));
+  await ask(scene, line());
+}
+
+async function crash(scene: Scene): Promise<void> {
+  const { operator } = scene;
+  await Promise.all([
+    scene.type(requestLine(scene, anyJob(scene))),
+    operator.wait(scene.between(20, scene.pick(200, 6_000))).then(operator.kill),
+  ]);
+  await hesitate(scene);
+}
+
+async function stop(scene: Scene): Promise<void> {
+  const job = anyJob(scene);
+  await scene.type(requestLine(scene, job));
+  await hesitate(scene);
+  const stopped = await scene.type(`stop ${job.name}`);
+  if (scene.chance(0.6)) await followAdvice(scene, stopped);
+}
+
+async function cancel(scene: Scene): Promise<void> {
+  const { pick, chance, type } = scene;
+  const job = anyJob(scene);
+  maybeOutage(scene);
+  const id = idOf(await type(backfillLine(scene, job))) ?? "unknown";
+  if (chance(0.4)) await type(requestLine(scene, job));
+  await hesitate(scene);
+  const { name } = pick(job, job, anyJob(scene));
+  await ask(
+    scene,
+    pick(
+      `cancel ${name}`,
+      `cancel ${name} --id ${id}`,
+      `cancel ${name} --all`,
+      `annotate ${job.name} lockedcron.io/backfill-`,
+    ),
+  );
+}
+
+/** Some suspensions last until `status` recommends their end. */
+async function suspend(scene: Scene): Promise<void> {
+  const { name } = anyJob(scene);
+  await scene.type(`suspend ${name}`);
+  await ask(scene, requestLine(scene, anyJob(scene)));
+  await hesitate(scene);
+  if (scene.chance(0.4)) await scene.type(`resume ${name}`);
+}
+
+async function settleDoubts(scene: Scene): Promise<void> {
+  const { books, jobs, pick, chance } = scene;
+  const runs = jobs.flatMap(({ name }) => runsOf(books, name));
+  const open = runs.filter(
+    (run) => run.outcome === "inDoubt" && succeededAt(books, run) === Infinity,
+  );
+  for (const { name, job } of open.slice(-2)) {
+    const choose = () =>
+      ask(
+        scene,
+        pick(
+          `confirm ${name} --run ${job}`,
+          `retry ${name} --run ${job} --unfinished`,
+          `retry ${name} --run ${job}`,
+        ),
+      );
+    await choose();
+    if (chance(0.3)) await choose();
+  }
+}
+
+async function onCall(scene: Scene): Promise<void> {
+  for (const { name } of scene.chance(0.5) ? scene.jobs : scene.jobs.toReversed()) {
+    await scene.operator.rest();
+    await followAdvice(scene, await scene.type(`status ${name}`));
+  }
+}
+
+export const INCIDENTS = {
+  retryLoop,
+  retryNewest,
+  twoPeople,
+  editThenRequest,
+  editWhileWaiting,
+  retryDuringBackfill,
+  repeatWhileTryWaits,
+  killedCommand,
+  usedId,
+  crash,
+  stop,
+  cancel,
+  suspend,
+  settleDoubts,
+  onCall,
+};

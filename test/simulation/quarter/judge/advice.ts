@@ -1,0 +1,31 @@
+/** Rule 3: each recommended command works. Rule 2 then asks for its runs. */
+import type { Violation } from "../../judge/seen.ts";
+import type { Books, Command } from "../books/books.ts";
+import { knownBy } from "../books/order.ts";
+import { ofCommand } from "./violations.ts";
+
+/** So long the status may lag behind a Job. */
+const LAG_MS = 3_000;
+
+/** Advice is for the state in which it was given. A Job or another person may have changed that. */
+function isOvertaken(books: Books, command: Command, source: Command): boolean {
+  const changes = [
+    ...books.runs.flatMap(({ createdAt, endedAt }) => [createdAt, endedAt]),
+    ...books.commands.flatMap((one) =>
+      one === command || one === source ? [] : (one.wroteAt ?? []),
+    ),
+    ...books.jobs.flatMap(({ timetables }) => timetables.map(({ since }) => since)),
+  ];
+  return changes.some(
+    (at) => at <= command.endedAt && knownBy(books, at) + LAG_MS >= source.startedAt,
+  );
+}
+
+export function* failedAdvice(books: Books): Iterable<Violation> {
+  for (const command of books.commands) {
+    const { advisedBy, code, argv } = command;
+    if (advisedBy === undefined || code === 0) continue;
+    if (code === 2 || !isOvertaken(books, command, advisedBy))
+      yield ofCommand(`a ${argv[0]} that ${advisedBy.argv[0]} recommends fails`, command);
+  }
+}

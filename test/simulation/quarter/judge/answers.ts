@@ -1,0 +1,83 @@
+/** Rule 2 would hold for a product that refuses everything. So refusals, and the answers of the other commands, must be true too. */
+import type { Violation } from "../../judge/seen.ts";
+import { stamp } from "../../world/time.ts";
+import { adviceIn } from "../books/advice.ts";
+import { flagOf, runsOf, type Books, type Command } from "../books/books.ts";
+import { knownBy } from "../books/order.ts";
+import { firstPart, firstUseOf, isRequest } from "../books/requests.ts";
+import { ofCommand } from "./violations.ts";
+
+/** The operator has recorded the end of a Job by then. */
+const RECORD_MS = 3_000;
+
+function isValid(books: Books, command: Command): boolean {
+  const { argv, startedAt, endedAt } = command;
+  const [time] = firstPart(books, command).must;
+  if (argv[0] === "backfill") return time !== undefined;
+  const runs = runsOf(books, argv[1]!, time).filter(
+    ({ createdAt }) => createdAt < knownBy(books, endedAt) + RECORD_MS,
+  );
+  return (
+    argv.includes("--run") &&
+    runs.length > 0 &&
+    runs.every(
+      (run) => run.outcome === "failed" && knownBy(books, run.endedAt + RECORD_MS) < startedAt,
+    )
+  );
+}
+
+function faultOfRequest(books: Books, command: Command): string | undefined {
+  const { code, output, argv } = command;
+  const first = firstUseOf(books, command);
+  const saysUsed = output.includes("This id was used before");
+  if (first !== undefined)
+    return first.code === 1 || (code === 0 && saysUsed) ? undefined : "a used id is not reported";
+  if (saysUsed) return "a new id is reported as used";
+  return code !== 0 && isValid(books, command) ? `a valid ${argv[0]} is refused` : undefined;
+}
+
+function faultOf(books: Books, command: Command): string | undefined {
+  const { argv, code, output, endedAt } = command;
+  if (code === "killed") return undefined;
+  if (isRequest(command)) return faultOfRequest(books, command);
+  if (code !== 0) return undefined;
+  if (argv[0] === "confirm") {
+    const isAskedAgain = books.commands.some(
+      (one) =>
+        one.startedAt > knownBy(books, endedAt) + RECORD_MS &&
+        adviceIn(one).some((line) =>
+          line.includes(`--run ${flagOf(command, "--run")} --unfinished`),
+        ),
+    );
+    return isAskedAgain ? "a confirmed run is still in doubt" : undefined;
+  }
+  const goesOn =
+    argv[0] === "stop" &&
+    books.runs.some(
+      (run) =>
+        output.includes(run.job) &&
+        run.outcome !== "stopped" &&
+        run.endedAt > knownBy(books, endedAt) + RECORD_MS,
+    );
+  return goesOn ? "a stopped run goes on" : undefined;
+}
+
+export function* falseAnswers(books: Books): Iterable<Violation> {
+  for (const command of books.commands) {
+    const fault = faultOf(books, command);
+    if (fault !== undefined) yield ofCommand(fault, command);
+  }
+  for (const { name, history } of books.jobs) {
+    for (const [index, { time, outcome, reason, seenAt }] of history.entries()) {
+      if (outcome !== "Missed" || reason !== "BackfillCancelled") continue;
+      const earlier = new Set(history.slice(0, index).map(({ job }) => job));
+      const last = runsOf(books, name, time).findLast(({ job }) => earlier.has(job));
+      if (last?.outcome === "succeeded")
+        yield {
+          kind: "a cancel turns a success into a miss",
+          at: seenAt,
+          text: `${name} ${stamp(time)}`,
+        };
+    }
+  }
+}

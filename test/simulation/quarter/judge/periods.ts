@@ -1,0 +1,34 @@
+/** A Job that repeats a time does the work that was asked for only if it has the right period. */
+import type { Violation } from "../../judge/seen.ts";
+import { jobOf, runsOf, type Books, type Run } from "../books/books.ts";
+import { requestOfRun, type Request } from "../books/requests.ts";
+import { periodStarts } from "../books/times.ts";
+import { ofRun } from "./violations.ts";
+
+function faultOf(books: Books, run: Run, request: Request | undefined): string | undefined {
+  const job = jobOf(books, run.name);
+  const earlier = runsOf(books, run.name, run.time).filter((one) => one.createdAt < run.createdAt);
+  const differsFrom = (other: Run | undefined): boolean =>
+    other !== undefined && !Object.is(other.previous, run.previous);
+  if (run.cause === "try")
+    return differsFrom(earlier.at(-1)) ? "a try has another period than the failed run" : undefined;
+  if (request === undefined) return undefined;
+  const failed = earlier.findLast(({ createdAt }) => createdAt < request.at);
+  if (request.command.argv[0] === "retry" && request.name === run.name && failed !== undefined)
+    return differsFrom(failed) ? "a retry has another period than the failed run" : undefined;
+  const leader =
+    job.timetables.length > 0
+      ? undefined
+      : runsOf(books, job.after[0]!.name, run.time).find(({ id }) => id === run.id);
+  if (leader !== undefined)
+    return differsFrom(leader) ? "a follower has another period than the job before it" : undefined;
+  const isWhole = periodStarts(books, job, run.time, run.createdAt).includes(run.previous);
+  return isWhole ? undefined : "a requested run has no whole period";
+}
+
+export function* wrongPeriods(books: Books, requests: Request[]): Iterable<Violation> {
+  for (const run of books.runs) {
+    const fault = faultOf(books, run, requestOfRun(requests, run));
+    if (fault !== undefined) yield ofRun(fault, run);
+  }
+}

@@ -1,0 +1,147 @@
+/** Rule 2: each command that exits with 0 gets its runs, or a reason that people see and that is true. */
+import type { Violation } from "../../judge/seen.ts";
+import { stamp } from "../../world/time.ts";
+import {
+  jobOf,
+  mayBeDone,
+  originOf,
+  runsOf,
+  writesOf,
+  type BookedJob,
+  type Books,
+  type HistoryLine,
+} from "../books/books.ts";
+import { cancelsOf, type Request } from "../books/requests.ts";
+import { dueTimes, timesBehind } from "../books/times.ts";
+import { hasTime } from "../timetable.ts";
+import { ofCommand } from "./violations.ts";
+
+/** One time that a request has asked of one job. */
+interface Wanted {
+  books: Books;
+  request: Request;
+  job: BookedJob;
+  time: number;
+}
+
+const shownOf = ({ job, request }: Wanted) => job.shown.get(request.id ?? "");
+
+/** A line for several times names only the last one. */
+const covers = (line: HistoryLine, time: number): boolean =>
+  line.time === time || (line.count !== undefined && line.time > time);
+
+const linesOf = ({ job, time, request }: Wanted, ...reasons: string[]): HistoryLine[] =>
+  job.history.filter(
+    (line) => covers(line, time) && line.seenAt > request.at && reasons.includes(line.reason ?? ""),
+  );
+
+/** A command that writes nothing has said that the time is requested already. */
+const hasRun = ({ books, request: { id, command }, job, time }: Wanted): boolean =>
+  runsOf(books, job.name, time).some(
+    (run) =>
+      run.createdAt >= command.startedAt &&
+      run.cause === "request" &&
+      (run.id === id || command.wroteAt === undefined),
+  );
+
+const hasRunOtherwise = ({ books, request, job, time }: Wanted): boolean =>
+  runsOf(books, job.name, time).some(
+    (run) =>
+      run.createdAt >= request.command.startedAt &&
+      (mayBeDone(run) || run.cause === "schedule") &&
+      job.history.some((line) => line.job === run.job),
+  );
+
+function isCancelled({ books, request, job }: Wanted): boolean {
+  const shows = (name: string): boolean =>
+    jobOf(books, name).shown.get(request.id ?? "")?.state === "Cancelled";
+  return cancelsOf(books, request, job.name).some(({ argv }) => shows(job.name) || shows(argv[1]!));
+}
+
+const isStopped = (wanted: Wanted): boolean =>
+  linesOf(wanted, "StopRequested").some(
+    ({ outcome, seenAt }) =>
+      outcome === "Missed" &&
+      writesOf(wanted.books, "stop", wanted.job.name).some(
+        ({ wroteAt }) => wanted.request.at < wroteAt && wroteAt < seenAt,
+      ),
+  );
+
+/** An edit has removed the time before the schedule started it, and the next run has its period. */
+function isPassedOn(wanted: Wanted): boolean {
+  const { books, job, time } = wanted;
+  const origin = originOf(books, job);
+  return (
+    (shownOf(wanted)?.skipped ?? 0) > 0 &&
+    origin.timetables.some((table) => table.since > time && !hasTime(table, time)) &&
+    dueTimes(books, origin, time).includes(time) &&
+    runsOf(books, origin.name).every(
+      (run) => run.cause !== "schedule" || (run.time !== time && run.previous !== time),
+    )
+  );
+}
+
+/** At some moment between the request and `by`, the time had no success that counts and no try to come. */
+function lacksSuccess({ books, request, job, time }: Wanted, by: number): boolean {
+  const results = runsOf(books, job.name, time).filter(
+    (run, i, all) => run.createdAt < by && all[i + 1]?.cause !== "try",
+  );
+  const old = results.findLast(({ createdAt }) => createdAt < request.at);
+  const fresh = results.filter(({ createdAt }) => createdAt >= request.at);
+  if (fresh.some(({ outcome }) => outcome !== "succeeded")) return true;
+  if (request.parts.get(job.name)?.may.includes(time) !== true) return old?.outcome !== "succeeded";
+  const isMissed =
+    linesOf({ books, request, job, time }, "UpstreamFailed", "StopRequested").length > 0;
+  return fresh.length === 0 || (isMissed && fresh.every(({ id }) => id !== request.id));
+}
+
+function hasFailedUpstream(wanted: Wanted): boolean {
+  const { books, job, time } = wanted;
+  return linesOf(wanted, "UpstreamFailed", "UpstreamSkipped").some(({ seenAt }) =>
+    job.after.some(({ name }) => {
+      const upstream = jobOf(books, name);
+      return timesBehind(books, job, time, upstream, seenAt).some((one) =>
+        lacksSuccess({ ...wanted, job: upstream, time: one }, seenAt),
+      );
+    }),
+  );
+}
+
+const ENDS = [hasRun, hasRunOtherwise, isCancelled, isStopped, isPassedOn, hasFailedUpstream];
+
+function* lostOfRequest(books: Books, request: Request): Iterable<Violation> {
+  const { command, parts, id = "" } = request;
+  for (const [name, { must }] of parts) {
+    const job = jobOf(books, name);
+    if (job.shown.get(id)?.state === "Open") yield ofCommand("a request never ends", command, name);
+    const lost = must.filter((time) => !ENDS.some((end) => end({ books, request, job, time })));
+    if (lost.length === 0) continue;
+    const what = command.code === "killed" ? "killed command" : command.argv[0];
+    const where = name === request.name ? "" : " of a follower";
+    yield ofCommand(
+      `a ${what} loses a run${where}`,
+      command,
+      `${name} ${lost.map(stamp).join(" ")}`,
+    );
+  }
+}
+
+/** No request may cost the schedule a time. A holiday that is added later leaves no line. */
+function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
+  const { timetables } = originOf(books, job);
+  for (const time of dueTimes(books, job, job.closedAt)) {
+    if (runsOf(books, job.name, time).length > 0) continue;
+    if (timetables.some((table) => table.since > time && !hasTime(table, time))) continue;
+    if (job.history.some((line) => covers(line, time) && line.reason !== "Backfill")) continue;
+    yield {
+      kind: "a scheduled time has no Job and no reason",
+      at: time,
+      text: `${job.name} ${stamp(time)}`,
+    };
+  }
+}
+
+export function* lostRuns(books: Books, requests: Request[]): Iterable<Violation> {
+  for (const request of requests) yield* lostOfRequest(books, request);
+  for (const job of books.jobs) yield* lostOfSchedule(books, job);
+}

@@ -1,0 +1,69 @@
+/** The team's deploys: its jobs and calendars, and their edits. */
+import { resources } from "../../../src/kube/kinds.ts";
+import type { Stored } from "../world/api-server.ts";
+import { NAMESPACE } from "../world/replicas.ts";
+import { podSpecWith } from "../world/spec.ts";
+import type { Stage } from "../world/stage.ts";
+import type { BookedJob, Books } from "./books/books.ts";
+import type { TeamJob } from "./plan.ts";
+import { cronOf, type Timetable } from "./timetable.ts";
+
+export const TEAM = "billing";
+/** Before the second try. The third waits twice as long. */
+export const TRY_DELAY_SECONDS = 10;
+
+export const placeOf = (name: string) => ({ namespace: TEAM, name });
+
+const scheduleOf = (table: Timetable) => ({ schedule: cronOf(table), timeZone: table.zone });
+
+const calendarOf = (name: string, holidays: string[]) => ({
+  metadata: { namespace: NAMESPACE, name, labels: { "lockedcron.io/calendar": "true" } },
+  data: { days: [...holidays, "2999-01-01"].join("\n") },
+});
+
+export function createJob(
+  { api, time, say }: Stage,
+  books: Books,
+  { timetable, ...job }: TeamJob,
+): void {
+  const { name, after, tries } = job;
+  const own = {
+    ...(timetable && scheduleOf(timetable)),
+    ...(timetable?.holidays && { excludes: [{ calendar: name }] }),
+    ...(after.length > 0 && { after }),
+    ...(tries > 0 && { retry: { limit: tries, delaySeconds: TRY_DELAY_SECONDS } }),
+  };
+  say?.(`CREATE ${name} ${JSON.stringify(own)}`);
+  const timetables = timetable ? [{ ...timetable, since: time.now }] : [];
+  books.jobs.push({
+    ...job,
+    createdAt: time.now,
+    closedAt: Infinity,
+    timetables,
+    history: [],
+    shown: new Map(),
+  });
+  if (timetable?.holidays)
+    api.create(resources.configMaps, calendarOf(name, timetable.holidays) as unknown as Stored);
+  const spec = {
+    ...own,
+    concurrencyPolicy: "Queue",
+    successfulJobsHistoryLimit: 1,
+    failedJobsHistoryLimit: 1,
+    jobTemplate: { spec: { backoffLimit: 0, template: { spec: podSpecWith("billing:1") } } },
+  };
+  api.create(resources.lockedCronJobs, { metadata: placeOf(name), spec } as Stored);
+}
+
+export function editJob(
+  { api, time, say }: Stage,
+  { name, timetables }: BookedJob,
+  change: Partial<Timetable>,
+): void {
+  const table = { ...timetables.at(-1)!, ...change, since: time.now };
+  say?.(`EDIT ${name} ${JSON.stringify(change)}`);
+  timetables.push(table);
+  const calendar = change.holidays && calendarOf(name, change.holidays);
+  if (calendar) api.patch("configmaps", calendar.metadata, calendar);
+  else api.patch("lockedcronjobs", placeOf(name), { spec: scheduleOf(table) });
+}

@@ -1,0 +1,49 @@
+/** Stops and starts the team's only replica, and waits until it has nothing to do. */
+import type { Simulated } from "../world/command-line.ts";
+import type { Books } from "./books/books.ts";
+import { TRY_DELAY_SECONDS } from "./manifests.ts";
+
+export type Operator = ReturnType<typeof operatorOf>;
+
+/** Longer than any try waits. */
+const QUIET_MS = 2_000 * TRY_DELAY_SECONDS + 3_000;
+
+export function operatorOf({ stage: { time, api, say }, replicas }: Simulated, { outages }: Books) {
+  let changedAt = time.now;
+  for (const plural of ["jobs", "ledgers"]) api.on(plural, ({ at }) => (changedAt = at));
+  const wait = (ms: number) => new Promise<void>((resolve) => void time.after(ms, resolve));
+  const isAway = (): boolean => outages.at(-1)?.to === Infinity;
+
+  function kill(): void {
+    if (isAway()) return;
+    say?.("OPERATOR is away");
+    outages.push({ from: time.now, to: Infinity });
+    replicas.killAll(true);
+  }
+
+  function start(): void {
+    if (!isAway()) return;
+    say?.("OPERATOR is back");
+    outages.at(-1)!.to = time.now;
+    replicas.startAll();
+  }
+
+  return {
+    wait,
+    kill,
+    start,
+    async rest(): Promise<void> {
+      start();
+      changedAt = time.now;
+      while (time.now < changedAt + QUIET_MS) await wait(changedAt + QUIET_MS - time.now);
+    },
+    /** An idle replica would cost seconds of CPU time for each day. */
+    async skipTo(at: number): Promise<void> {
+      if (at > time.now) {
+        kill();
+        await wait(at - time.now);
+      }
+      start();
+    },
+  };
+}

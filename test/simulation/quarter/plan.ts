@@ -1,0 +1,143 @@
+/** A team's pipelines, and the incidents of its quarter. An incident draws its details when it happens, from what people see then. */
+import { diceOf, type Dice } from "../plan.ts";
+import { BEGIN } from "../world/time.ts";
+import { INCIDENTS, type Incident } from "./incidents.ts";
+import { DAY, HOUR, HOURS, timesIn, ZONES, type Cadence, type Timetable } from "./timetable.ts";
+
+export interface TeamJob {
+  name: string;
+  /** Without one, it inherits the times of the first job in `after`. */
+  timetable?: Timetable;
+  after: { name: string; require?: "All"; waitSeconds?: number }[];
+  /** `spec.retry.limit` */
+  tries: number;
+}
+
+export interface Pipeline {
+  /** Each job stands behind those that it follows. */
+  jobs: TeamJob[];
+  from: number;
+  to: number;
+}
+
+export interface QuarterStep {
+  /** Steps of the same moment follow each other. */
+  at: number;
+  /** The name of its first job. */
+  pipeline: string;
+  incident: Incident;
+  seed: number;
+}
+
+export interface QuarterPlan {
+  seed: number;
+  /** The share of the runs that fail. */
+  failures: number;
+  pipelines: Pipeline[];
+  steps: QuarterStep[];
+}
+
+/** People begin work between two scheduled times. */
+const FIRST = BEGIN + HOUR / 12;
+const QUARTER_DAYS = 90;
+/** Days of the quarter on which a month begins or clocks change. */
+const TURNS = [18, 46, 59, 73, 77, 80];
+
+/** For each job, those that it follows. `close` and `audit` have the times of a second schedule. */
+const SHAPES: Record<string, string[]>[] = [
+  { load: [] },
+  { load: [], mail: ["load"] },
+  { load: [], mail: ["load"] },
+  { load: [], rate: ["load"], mail: ["rate"] },
+  { load: [], close: ["load"] },
+  { load: [], rate: ["load"], close: ["rate"] },
+  { load: [], close: ["load"], audit: ["close"] },
+  { load: [], rate: ["load"], tax: ["load"], mail: ["rate", "tax"] },
+];
+
+function jobsOf(
+  { pick, chance }: Dice,
+  shape: Record<string, string[]>,
+  first: Cadence,
+  second: Cadence,
+): TeamJob[] {
+  return Object.entries(shape).map(([name, before]) => ({
+    name,
+    ...((before.length === 0 || name === "close") && {
+      timetable: {
+        cadence: name === "close" ? second : first,
+        hour: pick(...HOURS),
+        zone: pick(...ZONES),
+        holidays: chance(0.4) ? [] : undefined,
+      },
+    }),
+    after: before.map((upstream) => ({
+      name: upstream,
+      ...(name === "close" && chance(0.6) && { require: "All" as const }),
+      ...(chance(0.3) && { waitSeconds: 0 }),
+    })),
+    tries: pick(0, 0, 1, 2),
+  }));
+}
+
+/** Runs cost most of the CPU time, so frequent jobs live only for a part of the quarter. */
+function pipelineOf(dice: Dice, shape: Record<string, string[]>, isDaily: boolean): Pipeline {
+  const { pick, between } = dice;
+  if (!isDaily) {
+    const jobs = jobsOf(dice, shape, pick("monthly", "halfMonthly"), "monthly");
+    return { jobs, from: FIRST, to: FIRST + QUARTER_DAYS * DAY };
+  }
+  const second = pick<Cadence>("daily", "weekly", "weekly", "monthly");
+  const jobs = jobsOf(dice, shape, pick("daily", "daily", "weekdays"), second);
+  const from = FIRST + (pick(...TURNS) - between(2, 4)) * DAY;
+  return { jobs, from, to: from + between(6, 9) * DAY };
+}
+
+function stepsOf(
+  { pick, between, chance }: Dice,
+  { jobs, from, to }: Pipeline,
+  days: number,
+): QuarterStep[] {
+  const hours = (to - from) / HOUR;
+  /** On some days a scheduled time comes while people work. */
+  function moment(): number {
+    const at = from + between(hours / 4, hours - 1) * HOUR;
+    const [due] = timesIn(jobs[0]!.timetable!, at, to - HOUR);
+    return due !== undefined && chance(0.25) ? due - between(2_000, 60_000) : at;
+  }
+  return Array.from({ length: days }, moment).flatMap((at) =>
+    Array.from({ length: between(1, 3) }, () => ({
+      at,
+      pipeline: jobs[0]!.name,
+      incident: pick(...(Object.keys(INCIDENTS) as Incident[])),
+      seed: between(1, 1e9),
+    })),
+  );
+}
+
+export function quarterPlanOf(seed: number): QuarterPlan {
+  const dice = diceOf(seed);
+  const isDaily = dice.chance(0.6);
+  const pipelines = [
+    pipelineOf(dice, dice.pick(...SHAPES), isDaily),
+    pipelineOf(dice, { fees: [] }, !isDaily),
+  ];
+  const steps = pipelines.flatMap((one, index) => stepsOf(dice, one, index === 0 ? 4 : 1));
+  const failures = dice.pick(0.1, 0.25, 0.4);
+  return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
+}
+
+export function* smallerQuarter(plan: QuarterPlan): Iterable<QuarterPlan> {
+  const { pipelines, steps } = plan;
+  for (const [i, { jobs }] of pipelines.entries()) {
+    const others = steps.filter(({ pipeline }) => pipeline !== jobs[0]!.name);
+    yield { ...plan, pipelines: pipelines.toSpliced(i, 1), steps: others };
+  }
+  for (let i = steps.length - 1; i >= 0; i--) yield { ...plan, steps: steps.toSpliced(i, 1) };
+  if (plan.failures > 0) yield { ...plan, failures: 0 };
+  for (const [i, one] of pipelines.entries()) {
+    const to = (steps.at(-1)?.at ?? one.from) + HOUR;
+    if (one.from < to && to < one.to)
+      yield { ...plan, pipelines: pipelines.with(i, { ...one, to }) };
+  }
+}

@@ -1,0 +1,20 @@
+/** `make simulate QUARTER=1` plays many more quarters. */
+import { expect, it } from "vitest";
+import { IS_QUICK } from "../../../tools/ci/scope.ts";
+import { timelineOf } from "../explain.ts";
+import { playAll } from "../families.ts";
+import { quarterPlanOf } from "./plan.ts";
+
+it("a billing team gets the runs that it asks for, and no others", async () => {
+  const { seeds, runs } = await playAll(quarterPlanOf, 1, IS_QUICK ? 3 : 100);
+  expect(runs).toBeGreaterThan(0);
+  expect(seeds, "see node test/simulation/main.ts --quarter --seed N").toEqual({});
+});
+
+if (!IS_QUICK) {
+  it("the same seed gives the same quarter", async () => {
+    const timeline = await timelineOf(quarterPlanOf(1));
+    expect(timeline).toContain(" by request ");
+    expect(await timelineOf(quarterPlanOf(1))).toBe(timeline);
+  });
+}

@@ -1,0 +1,87 @@
+/** Runs a person's command, kills it on request, and books it. */
+import type { KubeClient } from "../../../src/kube/verbs.ts";
+import type { Simulated } from "../world/command-line.ts";
+import { presentPart } from "./books/advice.ts";
+import type { Books, Command } from "./books/books.ts";
+import { placeOf } from "./manifests.ts";
+
+export interface Typing {
+  /** It dies as it is about to make this call of the API server, counted from 1, or its first call after a write. */
+  killedAt?: number | "afterWrite";
+  advisedBy?: Command;
+}
+
+export type Terminal = ReturnType<typeof createTerminal>;
+
+const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+const BACKFILL = "lockedcron.io/backfill";
+
+export function createTerminal({ stage, client, commandThrough }: Simulated, books: Books) {
+  const { time, api, say } = stage;
+
+  function clientOf(command: Command, killedAt: Typing["killedAt"], die: () => void): KubeClient {
+    let calls = 0;
+    function unlessKilled<T>(send: () => Promise<T>): Promise<T> {
+      const isDead =
+        killedAt === "afterWrite"
+          ? command.wroteAt !== undefined
+          : ++calls >= (killedAt ?? Infinity);
+      if (!isDead) return send();
+      die();
+      return new Promise(() => {});
+    }
+    return {
+      ...client,
+      get: (...args) => unlessKilled(() => client.get(...args)),
+      list: ((...args: Parameters<KubeClient["list"]>) =>
+        unlessKilled(() => client.list(...args))) as KubeClient["list"],
+      raw: (...args) => unlessKilled(() => client.raw(...args)),
+      patch: (type, key, patch, how) =>
+        unlessKilled(async () => {
+          const answer = await client.patch(type, key, patch, how);
+          command.wroteAt ??= time.now;
+          command.writtenId ??= JSON.stringify(patch.body)
+            .match(UUID)
+            ?.find((id) => books.commands.every(({ writtenId }) => writtenId !== id));
+          return answer;
+        }),
+    };
+  }
+
+  function annotate(command: Command): void {
+    const place = placeOf(command.argv[1]!);
+    command.code = 0;
+    if (api.get("lockedcronjobs", place).metadata.annotations?.[BACKFILL] === undefined) return;
+    api.patch("lockedcronjobs", place, { metadata: { annotations: { [BACKFILL]: null } } });
+    command.wroteAt = time.now;
+  }
+
+  return async (line: string, { killedAt, advisedBy }: Typing = {}): Promise<Command> => {
+    const argv = line.split(" ");
+    const command: Command = {
+      argv,
+      startedAt: time.now,
+      endedAt: Infinity,
+      code: "killed",
+      output: "",
+      advisedBy,
+    };
+    const number = books.commands.push(command);
+    say?.(`$${number} ${line}${advisedBy ? " (as recommended)" : ""}`);
+    if (argv[0] === "annotate") annotate(command);
+    else {
+      const killed = Promise.withResolvers<undefined>();
+      const own = clientOf(command, killedAt, () => killed.resolve(undefined));
+      const result = await Promise.race([commandThrough(own, argv), killed.promise]);
+      if (result !== undefined)
+        Object.assign(command, { code: result.code, output: result.out + result.error });
+    }
+    command.endedAt = time.now;
+    const lines = presentPart(command)
+      .split("\n")
+      .filter((text) => (argv[0] === "status" ? /^State|lockedcron / : /./).test(text));
+    const wrote = command.wroteAt === undefined ? "" : `, wrote ${command.writtenId ?? ""}`;
+    say?.([`$${number} exit ${command.code}${wrote}`, ...lines].join("\n        | "));
+    return command;
+  };
+}

@@ -1,0 +1,123 @@
+/** Plays a quarter. The operator runs on the days on which something happens, and catches up then. */
+import { withSimulated, type Simulated } from "../world/command-line.ts";
+import type { Job } from "../../../src/api/types.ts";
+import { messageOf } from "../../../src/base/text.ts";
+import { diceOf, type Work } from "../plan.ts";
+import type { Tell } from "../world/stage.ts";
+import { emptyBooks, jobOf, runsOf, writesOf, type Books } from "./books/books.ts";
+import { INCIDENTS } from "./incidents.ts";
+import { createJob, placeOf, TEAM } from "./manifests.ts";
+import { operatorOf } from "./operator.ts";
+import type { Pipeline, QuarterPlan, QuarterStep } from "./plan.ts";
+import { createTerminal } from "./terminal.ts";
+import { DAY, HOUR } from "./timetable.ts";
+import { readHistory, watchJobs, watchStatus } from "./witness.ts";
+
+/** A follower waits a day for a repair. */
+const LAST_WAIT_MS = DAY + HOUR;
+
+/** It depends only on the run, so that a smaller plan has the same failures. */
+function workOf(plan: QuarterPlan, books: Books, { metadata }: Job, broken: Set<string>): Work {
+  const { name, time, createdAt } = books.runs.findLast(({ job }) => job === metadata.name)!;
+  const { tries, closedAt } = jobOf(books, name);
+  const key = time / 60_000 + 7_919 * runsOf(books, name, time).length + Number.parseInt(name, 36);
+  const { chance, pick } = diceOf(key + 104_729 * plan.seed);
+  const fails = (chance(plan.failures) && createdAt < closedAt) || broken.has(name);
+  const exitCode = chance(0.25) && tries > 0 ? 255 : 1;
+  return { lastsMs: pick(200, 1_000, 4_000, 15_000), stopsMs: 100, fails, exitCode };
+}
+
+async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, broken: Set<string>) {
+  const { stage } = cluster;
+  const operator = operatorOf(cluster, books);
+  const type = createTerminal(cluster, books);
+  const booked = ({ jobs }: Pipeline) => jobs.map(({ name }) => jobOf(books, name));
+
+  async function review(pipeline: Pipeline): Promise<void> {
+    await operator.rest();
+    for (const job of booked(pipeline)) await readHistory(cluster, job);
+  }
+
+  async function open({ jobs }: Pipeline): Promise<void> {
+    for (const job of jobs) createJob(stage, books, job);
+    await operator.rest();
+  }
+
+  async function happen(pipeline: Pipeline, { incident, seed }: QuarterStep): Promise<void> {
+    const dice = diceOf(seed);
+    await (dice.chance(0.75) ? review(pipeline) : operator.wait(dice.between(1, 5_000)));
+    stage.say?.(`INCIDENT ${incident}`);
+    await INCIDENTS[incident]({
+      ...dice,
+      stage,
+      books,
+      jobs: booked(pipeline),
+      operator,
+      type,
+      broken,
+    });
+    if (dice.chance(0.85)) await review(pipeline);
+  }
+
+  async function close(pipeline: Pipeline): Promise<void> {
+    for (const job of booked(pipeline)) {
+      job.closedAt = stage.time.now;
+      if (writesOf(books, "suspend", job.name).length > 0) await type(`resume ${job.name}`);
+    }
+    await operator.rest();
+  }
+
+  async function remove(pipeline: Pipeline): Promise<void> {
+    await review(pipeline);
+    for (const { name } of pipeline.jobs) stage.api.delete("lockedcronjobs", placeOf(name));
+    await operator.wait(1_000);
+  }
+
+  const agenda = plan.pipelines.flatMap((pipeline) => [
+    { at: pipeline.from, act: () => open(pipeline) },
+    ...plan.steps
+      .filter((step) => step.pipeline === pipeline.jobs[0]!.name)
+      .map((step) => ({ at: step.at, act: () => happen(pipeline, step) })),
+    { at: pipeline.to, act: () => close(pipeline) },
+    {
+      at: pipeline.to + (pipeline.jobs.length > 1 ? LAST_WAIT_MS : 0),
+      act: () => remove(pipeline),
+    },
+  ]);
+  try {
+    for (const { at, act } of agenda.toSorted((a, b) => a.at - b.at)) {
+      await operator.skipTo(at);
+      await act();
+    }
+  } finally {
+    books.end = stage.time.now;
+    operator.kill();
+  }
+}
+
+export async function playQuarter(plan: QuarterPlan, tell?: Tell): Promise<Books> {
+  const books = emptyBooks();
+  const broken = new Set<string>();
+  const doubtful = new Set<string>();
+  const options = {
+    namespace: TEAM,
+    seed: plan.seed,
+    stepMs: DAY,
+    tell,
+    workOf(job: Job): Work {
+      const work = workOf(plan, books, job, broken);
+      if (work.exitCode === 255) doubtful.add(job.metadata.name);
+      return work;
+    },
+  };
+  try {
+    await withSimulated(options, (cluster) => {
+      watchJobs(cluster, books, doubtful);
+      watchStatus(cluster, books);
+      return playDays(plan, cluster, books, broken);
+    });
+  } catch (error) {
+    books.error = messageOf(error);
+  }
+  return books;
+}
