@@ -41,6 +41,9 @@ function runOf({ metadata, spec }: Job, createdAt: number): Run {
 
 /** @param doubtful the Jobs whose pod reports no reliable exit code */
 export function watchJobs({ stage }: Simulated, books: Books, doubtful: ReadonlySet<string>): void {
+  // A stop may come between the end of the program and the condition of its Job.
+  const hasFinished = (run: Run): boolean =>
+    stage.programs.some(({ job, what }) => job === run.job && what === "finished");
   stage.api.on<Job>("jobs", ({ before, after, at }) => {
     const { metadata, status } = (after ?? before)!;
     if (metadata.annotations?.["lockedcron.io/placeholder"] !== undefined) return;
@@ -58,7 +61,7 @@ export function watchJobs({ stage }: Simulated, books: Books, doubtful: Readonly
     if (has("Complete")) run.outcome = "succeeded";
     else if (has("Failed")) run.outcome = doubtful.has(run.job) ? "inDoubt" : "failed";
     else if (after === undefined || metadata.deletionTimestamp !== undefined)
-      run.outcome = "stopped";
+      run.outcome = hasFinished(run) ? "succeeded" : "stopped";
     else return;
     run.endedAt = at;
     stage.say?.(`END ${run.job} ${run.outcome}`);

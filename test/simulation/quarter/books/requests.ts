@@ -63,6 +63,9 @@ export function firstPart(books: Books, command: Command): Part {
   const known = knownBy(books, wroteAt);
   const from = Date.parse(flagOf(command, "--from")!);
   const to = Math.min(Date.parse(flagOf(command, "--to")!), startedAt);
+  // A single time that has had a Job stays a time of the job after an edit.
+  if (from === to && runsOf(books, job.name, to).some(({ createdAt }) => createdAt < startedAt))
+    return { must: [to], may: [to] };
   if (job.timetables.length === 0) {
     return {
       must: startedTimes(books, job, startedAt).filter((time) => from <= time && time <= to),
@@ -89,10 +92,11 @@ function partAfter(
   if (originOf(books, job) === originOf(books, upstream)) return part;
   const known = knownBy(books, at);
   const runs = runsOf(books, job.name);
-  const had = [
-    ...dueTimes(books, job, known),
-    ...[...runs, ...job.history].map(({ time }) => time),
-  ];
+  // As in any backfill, the timetable also reaches back before the job's creation.
+  const older = timetablesOf(books, job, at, known).flatMap((table) =>
+    timesIn(table, part.may[0] ?? at, job.createdAt),
+  );
+  const had = [...older, ...dueTimes(books, job, known), ...startedTimes(books, job, known)];
   const must = runs
     .filter(({ cause, createdAt }) => cause === "schedule" && createdAt < at)
     .filter(({ previous, time }) => part.must.some((one) => previous < one && one <= time));

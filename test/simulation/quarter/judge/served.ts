@@ -126,13 +126,16 @@ function* lostOfRequest(books: Books, request: Request): Iterable<Violation> {
   }
 }
 
+/** Why a job with `Queue` may miss a time that its schedule still has. */
+const MISSES = new Set(["UpstreamFailed", "UpstreamSkipped", "StopRequested", "BackfillCancelled"]);
+
 /** No request may cost the schedule a time. A holiday that is added later leaves no line. */
 function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
   const { timetables } = originOf(books, job);
   for (const time of dueTimes(books, job, job.closedAt)) {
     if (runsOf(books, job.name, time).length > 0) continue;
     if (timetables.some((table) => table.since > time && !hasTime(table, time))) continue;
-    if (job.history.some((line) => covers(line, time) && line.reason !== "Backfill")) continue;
+    if (job.history.some((line) => covers(line, time) && MISSES.has(line.reason ?? ""))) continue;
     yield {
       kind: "a scheduled time has no Job and no reason",
       at: time,
