@@ -41,9 +41,6 @@ function runOf({ metadata, spec }: Job, createdAt: number): Run {
 
 /** @param doubtful the Jobs whose pod reports no reliable exit code */
 export function watchJobs({ stage }: Simulated, books: Books, doubtful: ReadonlySet<string>): void {
-  // A stop may come between the end of the program and the condition of its Job.
-  const hasFinished = (run: Run): boolean =>
-    stage.programs.some(({ job, what }) => job === run.job && what === "finished");
   stage.api.on<Job>("jobs", ({ before, after, at }) => {
     const { metadata, status } = (after ?? before)!;
     if (metadata.annotations?.["lockedcron.io/placeholder"] !== undefined) return;
@@ -56,12 +53,13 @@ export function watchJobs({ stage }: Simulated, books: Books, doubtful: Readonly
       );
     }
     const run = books.runs.findLast(({ job }) => job === metadata.name)!;
-    if (run.outcome !== "active") return;
     const has = (type: string) => status?.conditions?.some((one) => one.type === type) === true;
+    // A Job that is being deleted may still complete.
+    if (run.outcome !== "active" && !(run.outcome === "stopped" && has("Complete"))) return;
     if (has("Complete")) run.outcome = "succeeded";
     else if (has("Failed")) run.outcome = doubtful.has(run.job) ? "inDoubt" : "failed";
     else if (after === undefined || metadata.deletionTimestamp !== undefined)
-      run.outcome = hasFinished(run) ? "succeeded" : "stopped";
+      run.outcome = "stopped";
     else return;
     run.endedAt = at;
     stage.say?.(`END ${run.job} ${run.outcome}`);

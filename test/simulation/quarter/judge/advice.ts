@@ -9,15 +9,19 @@ const LAG_MS = 3_000;
 
 /** Advice is for the state in which it was given. A Job or another person may have changed that. */
 function isOvertaken(books: Books, command: Command, source: Command): boolean {
+  const [verb] = source.argv;
+  const lagMs = verb === "status" ? LAG_MS : 0;
   const changes = [
-    ...books.runs.flatMap(({ createdAt, endedAt }) => [createdAt, endedAt]),
+    ...books.runs.flatMap(({ createdAt, endedAt, outcome }) =>
+      outcome === "stopped" && verb === "stop" ? [createdAt] : [createdAt, endedAt],
+    ),
     ...books.commands.flatMap((one) =>
       one === command || one === source ? [] : (one.wroteAt ?? []),
     ),
     ...books.jobs.flatMap(({ timetables }) => timetables.map(({ since }) => since)),
   ];
   return changes.some(
-    (at) => at <= command.endedAt && knownBy(books, at) + LAG_MS >= source.startedAt,
+    (at) => at <= command.endedAt && knownBy(books, at) + lagMs >= source.startedAt,
   );
 }
 
