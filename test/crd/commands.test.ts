@@ -273,7 +273,7 @@ describe("lockedcron", () => {
     const { code, out } = await command("backfill", "asked", "-n", "team", "--id=jan", ...range);
     expect([code, out]).toEqual([
       0,
-      "team/asked: backfill requested for the runs from 2026-01-01T00:00:00Z on (id jan)\n",
+      "team/asked: backfill requested for the runs from 2026-01-01T00:00:00Z on (id jan)\nThe history has no success of these periods.\n",
     ]);
     await statusOf("asked", (s) => s.backfill?.cursor === "2026-01-02T00:00:00Z");
     // The status tells of a run when it is claimed, which is before its Job is there.
@@ -290,13 +290,11 @@ describe("lockedcron", () => {
     // It waits until the active runs are over.
     const second = ["--from=2026-02-01T00:00:00Z", "--to=2026-02-02T00:00:00Z", "--id=feb"];
     expect((await command("backfill", "asked", "-n", "team", ...second)).code).toBe(0);
-    expect(await command("backfill", "asked", "-n", "team", ...range)).toEqual({
-      code: 1,
-      out: "",
-      error:
-        "lockedcron backfill: backfill feb has still to start the runs from 2026-02-01T00:00:00Z on. Wait for them, " +
-        `or cancel them: kubectl annotate lcj asked lockedcron.io/backfill- -n team --kubeconfig ${cluster.kubeconfigPath}\n`,
-    });
+    expect((await command("backfill", "asked", "-n", "team", ...range)).code).toBe(0);
+    await statusOf(
+      "asked",
+      (s) => s.requests?.map(({ state }) => state).join() === "Done,Open,Open",
+    );
   });
 
   test("backfill of a range without a scheduled time is refused, and names the next one", async () => {

@@ -57,6 +57,7 @@ import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { runInDoubt } from "../../domain/status/last-runs.ts";
 import { lastDueTime } from "../../client/view/moved.ts";
 import { find } from "../../client/find.ts";
+import { refusalOfRetry } from "./retry-advice.ts";
 
 const LAST_RUNS = 10;
 
@@ -105,13 +106,21 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
   ]);
   const found = { jobs: ofJobs.items.filter(isRun), pods: ofPods, warnings, upstream };
   const starts = mayLag(object, io.now()) ? startsOfJobs(object, found.jobs) : [];
-  await io.out(describe(withStarts(object, starts), found, io.now(), presence, slots));
+  const current = withStarts(object, starts);
+  const refusals = new Map<string, string | undefined>();
+  const state = stateOf(current, found, io.now(), presence);
+  for (const action of actionsOf(current, state, doubtOf(upstream, io.now())))
+    refusals.set(
+      commandOf(current, action),
+      await refusalOfRetry({ ...cluster, name }, action, io.now()),
+    );
+  await io.out(describe(current, { ...found, refusals }, io.now(), presence, slots));
   return 0;
 }
 
 export function describe(
   object: LockedCronJob,
-  found: Found & { upstream?: LockedCronJob | undefined },
+  found: Found & { upstream?: LockedCronJob | undefined; refusals?: Refusals },
   now: number,
   presence: Presence = "unknown",
   slots: readonly string[][] = [],
@@ -127,7 +136,7 @@ export function describe(
   const flags = flagsNote([JSON.stringify(told)]);
   return [
     note + facts,
-    actionsSection(object, state, doubtOf(found.upstream, now)),
+    actionsSection(object, actionsOf(object, state, doubtOf(found.upstream, now)), found.refusals),
     section("Next", nextRows(object, now)),
     back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
     section(
@@ -177,19 +186,34 @@ function doubtOf(upstream: LockedCronJob | undefined, now: number): Action[] {
 }
 
 /** For the problems, and for what the operator says of the job and of the runs that wait. */
-function actionsSection(object: LockedCronJob, state: State, doubt: Action[]): string {
+function actionsOf(object: LockedCronJob, state: State, doubt: Action[]): Action[] {
   const { problems } = state;
   const told = [conditionOf(object, "Ready") ?? [], object.status?.waiting ?? []].flat();
   const isOld = problems[0]?.effect === "Unattended";
   const all = [...problems, ...(isOld ? [] : told.map((one) => toldBy(object, one)))].flatMap(
     ({ reason, actions }) => (reason === Reason.UpstreamFailed && doubt[0] ? doubt : actions),
   );
-  const rows = offered(all, state).map((action) => [
-    `To ${action.purpose}:`,
-    commandOf(object, action),
-  ]);
-  const once = rows.filter(([purpose], i) => rows.findIndex((row) => row[0] === purpose) === i);
-  return once.length === 0 ? "" : section("Actions", once);
+  return offered(all, state).filter(
+    ({ purpose }, i, actions) => actions.findIndex((one) => one.purpose === purpose) === i,
+  );
+}
+
+/** By the command that would be refused. */
+type Refusals = ReadonlyMap<string, string | undefined>;
+
+function actionsSection(
+  object: LockedCronJob,
+  actions: readonly Action[],
+  refusals?: Refusals,
+): string {
+  const rows = actions.map((action) => {
+    const line = commandOf(object, action);
+    const refusal = refusals?.get(line)?.replaceAll("\n", " ");
+    return refusal === undefined
+      ? [`To ${action.purpose}:`, line]
+      : [`No retry of ${action.name ?? "it"}:`, refusal];
+  });
+  return rows.length === 0 ? "" : section("Actions", rows);
 }
 
 /** From the spec, so they are right also before the operator has seen an edit. */

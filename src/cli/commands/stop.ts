@@ -12,6 +12,7 @@ import { warnIfUnheard } from "../cluster/presence.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { carryOut } from "../cluster/write.ts";
 import { pastRunsOf } from "../../domain/status/last-runs.ts";
+import { recordsOf } from "./history.ts";
 
 export const stop: CommandSpec = {
   example: "lockedcron stop report --namespace team --wait",
@@ -32,9 +33,11 @@ The scheduled times do not change. If a later run waits, it starts at once. To p
   run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
     const named = { ...cluster, name };
     const wanted = { run: values.run, all: switches.has("all") };
+    // Only the advice needs the history, so no error of it may prevent a stop.
+    const { past = [] } = (await recordsOf(named).catch(() => undefined)) ?? {};
     const read = () => readCurrentSeen(named, io);
     const { object, jobs } = await carryOut(named, io, read, (seen) =>
-      stopRequested(seen, wanted, io.now()),
+      stopRequested({ ...seen, past }, wanted, io.now()),
     );
     // `lockedcron retry` may follow at once. It takes only a run that the operator has begun to stop.
     await warnIfUnheard(cluster, [object], io, awaitsStop);

@@ -14,7 +14,7 @@ import { formatInstant } from "../../domain/schedule/rfc3339.ts";
 import { waitsForTurn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { isMoved } from "../view/moved.ts";
-import { knownLedger, outcomeText } from "../view/requests.ts";
+import { knownLedger, outcomeText, lacksQueue } from "../view/requests.ts";
 import { hasCalendar, type Seen } from "../view/runs.ts";
 import {
   beginFor,
@@ -26,6 +26,7 @@ import {
   usedIdText,
 } from "./manual-runs.ts";
 import { cancelCommand, queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
+import { hasStarted } from "../../domain/after/results.ts";
 
 /** A backfill with more runs may have a mistyped date. */
 const LARGE_BACKFILL = 100;
@@ -44,9 +45,12 @@ export function backfillRequested(
   const outcome = outcomeText(seen, id);
   if (outcome !== undefined) return { text: `${outcome}\n${usedIdText(object)}` };
   refuseStuck(object);
+  const runs = past?.filter(({ tick }) => tick === from) ?? [];
+  // A calendar may have got the day since its run.
   const isRecorded =
-    timesIn(object, from, to) === undefined &&
-    past?.some((run) => run.tick === from && keepsTime(object, run)) === true;
+    timesIn(object, from, to) === undefined
+      ? runs.some((run) => keepsTime(object, run))
+      : from === to && hasCalendar(object) && !lacksQueue(object) && runs.some(hasStarted);
   const first = isRecorded ? from : firstIn(object, from, to, now);
   const change = queueRequested(
     seen,

@@ -16,7 +16,7 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
-import { hasCalendar, openRuns, waitingTries } from "../view/runs.ts";
+import { hasCalendar, openRuns, waitingTries, hasHiddenTimes } from "../view/runs.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { keepsTime } from "./backfill.ts";
 import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
@@ -73,6 +73,14 @@ export function retryRequested(
       : 0;
   for (const [index, one] of same.entries())
     if (one.outcome !== "Succeeded" || index >= repeatedAt) refuseTwice(object, one);
+  const earlier = openBackfills(records, now).find(
+    (one) =>
+      one.next === tick && (hasDownstream !== true || one.downstream) && isSureToRun(object, one),
+  );
+  if (earlier !== undefined) {
+    const text = `the run of ${shownTime(tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
+    return { id: earlier.id, job: earlier.job, tick, text };
+  }
   refuseDoubt(object, same, isUnfinished === true ? run : undefined);
   refuseListed(records, tick);
   refuseLost(records, same.at(-1) ?? run);
@@ -83,16 +91,6 @@ export function retryRequested(
     throw new Refusal(
       `${shownTime(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );
-  }
-  const earlier = openBackfills(records, now).find(
-    (one) =>
-      one.next === tick &&
-      (hasDownstream !== true || one.downstream) &&
-      !isBeingCancelled(object, one),
-  );
-  if (earlier !== undefined) {
-    const text = `the run of ${shownTime(tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
-    return { id: earlier.id, job: earlier.job, tick, text };
   }
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
   const isBeside =
@@ -125,9 +123,11 @@ export function retryRequested(
   return { ...change, id, job, tick, text, notes };
 }
 
-const isBeingCancelled = (object: LockedCronJob, { id, request }: OpenBackfill): boolean =>
-  whyCancelled(object, request ?? { id, source: "Command", state: "Open" }, undefined) !==
-  undefined;
+/** The operator may refuse a backfill whose times a client cannot know. */
+const isSureToRun = (object: LockedCronJob, { id, request }: OpenBackfill): boolean =>
+  (request !== undefined || !hasHiddenTimes(object) || lacksQueue(object)) &&
+  whyCancelled(object, request ?? { id, source: "Command", state: "Open" }, undefined) ===
+    undefined;
 
 /** Oldest first. */
 function runsIn(records: Records): Run[] {

@@ -31,6 +31,8 @@ import {
 } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
 import { cancelCommand } from "./queue.ts";
+import { successCheck } from "../../domain/requests/succeeded.ts";
+import type { PastRun } from "../../domain/history/past-run.ts";
 
 export interface Stop {
   /** The name of a Job, or a scheduled time. */
@@ -45,7 +47,11 @@ interface Stopped extends Change {
 }
 
 /** @throws Refusal when it is not clear which run is meant */
-export function stopRequested(seen: Seen, wanted: Stop, now: number): Stopped {
+export function stopRequested(
+  seen: Seen & { past?: readonly PastRun[] },
+  wanted: Stop,
+  now: number,
+): Stopped {
   const before = jobsToStop(seen.object);
   // A trigger that waits is stopped only by its name.
   const queued = waitingTriggers(seen)
@@ -66,7 +72,12 @@ export function stopRequested(seen: Seen, wanted: Stop, now: number): Stopped {
   const [first = ""] = jobs;
   if (jobs.length === 1 && !isTriggered(seen, first)) {
     const retry = commandFor(seen.object.metadata, "retry", "--run", first);
-    text.push(`A stopped run is not repeated. If its work is still to do: ${retry}`);
+    const { tick }: Partial<OpenRun> = open.find(({ job }) => job === first) ?? {};
+    const hasSucceeded = tick !== undefined && successCheck(seen.object, seen.past ?? [])({ tick });
+    const then = hasSucceeded
+      ? "Its time has succeeded before."
+      : `If its work is still to do: ${retry}`;
+    text.push(`A stopped run is not repeated. ${then}`);
   }
   const body = { annotations: { [STOP_ANNOTATION]: names.join() }, isExact: true } as const;
   return { jobs, notes: next, text: text.join("\n"), ...(isNew && { body }) };

@@ -79,7 +79,7 @@ export function shownRequests(seen: Seen): RequestStatus[] {
 
 /** Such as `2 of 5 runs started, 1 skipped`. */
 export function progressText({ state, total, remaining, skipped = 0 }: RequestStatus): string {
-  if (total === 0) return state === "Open" ? "not accepted yet" : "no run";
+  if (total === 0) return state === "Open" ? "not in the operator's queue yet" : "no run";
   const started = `${total - remaining - skipped} of ${total} ${total === 1 ? "run" : "runs"} started`;
   return skipped === 0 ? started : `${started}, ${skipped} skipped`;
 }

@@ -98,7 +98,7 @@ export function createUpstreams(
     ...createReaders(o, parts, living),
     timesFor(key) {
       const upstream = upstreamOf(key, 1);
-      return upstream && ((upstream.ok ? upstream.jobs[0]?.times : undefined) ?? NO_TIMES);
+      return upstream && ((upstream.ok ? upstream.jobs[0]?.inherited : undefined) ?? NO_TIMES);
     },
     ownerChanged(key) {
       const { namespace } = splitKey(key);
@@ -130,7 +130,8 @@ function createReaders(
       const owner = living(key);
       if (owner === undefined) return NO_TIMES;
       const { ledger, schedule } = sourcesOf(parts, key, owner);
-      return resultsOf(owner, ledger, schedule, [...older, ...(ledger?.past?.lines ?? [])]).times;
+      return resultsOf(owner, ledger, schedule, [...older, ...(ledger?.past?.lines ?? [])])
+        .inherited;
     },
   };
 }

@@ -3,7 +3,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { kindOfMiss } from "../history/misses.ts";
 import { endOf, type PastRun } from "../history/past-run.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
-import { backlogOf, hasTime } from "../ledger/backlog.ts";
+import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
 import type { Rerun } from "../manual/manual.ts";
@@ -13,6 +13,7 @@ import { MAX_PERIOD_TIMES } from "./needs.ts";
 import { counts, hasStarted, isLeftOut, type Results } from "./results.ts";
 import type { Partner } from "./rounds.ts";
 import { isLostInRestore } from "../restore/review.ts";
+import { periodAt } from "../ledger/period-ranges.ts";
 
 export type JobRecords = Pick<Results, "owner" | "ledger" | "schedule">;
 
@@ -89,7 +90,11 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
   }
   const open = backlogOf(ledger, schedule);
   // A job with the same times may not know this one yet: our copy of a ledger is behind.
-  const isUnknown = hasSameTimes && time > ticksFrom(ledger) && !upstream.lines.has(time);
+  const isUnknown =
+    hasSameTimes &&
+    time > ticksFrom(ledger) &&
+    !upstream.lines.has(time) &&
+    !isOnlyRequested(schedule, time);
   if (!isUnknown && open.schedule.lastFire(open.from, time) !== time) return undefined;
   return isStopped(owner, ledger, now)
     ? `is suspended or paused before ${run}`
@@ -153,13 +158,15 @@ export function missedWithOthers({ lines, times }: Results, time: number): PastR
   return later?.count === undefined ? undefined : later;
 }
 
-/** A success from before the request to repeat this time. A time that an edit has removed is repeated only alone. */
+/** A success from before the request to repeat this time. Its range may also have times of an older schedule, which it does not repeat. */
 function isOutdated(
-  { hasSameTimes, origin, schedule }: Upstream,
+  { hasSameTimes, origin, schedule, ledger }: Upstream,
   { tick, token = 0 }: PastRun,
   rerun: Rerun,
 ): boolean {
   if (tick < rerun.from || tick > rerun.to || token > rerun.token) return false;
+  if (ledger?.requests?.some((one) => one.token === rerun.token && periodAt(one.periods, tick)))
+    return true;
   const present = origin?.schedule ?? schedule;
   return hasSameTimes || rerun.from === rerun.to || present === undefined || hasTime(present, tick);
 }

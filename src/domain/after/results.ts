@@ -3,13 +3,13 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withConfirmation } from "../history/doubt.ts";
 import { runsOfLines, type PastRun } from "../history/past-run.ts";
-import { withListed } from "../ledger/backlog.ts";
+import { withListed, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { pendingBackfills, timesLeft } from "../requests/open.ts";
 import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
-import { previousTime } from "../ledger/period.ts";
+import { previousTime, endsPeriod } from "../ledger/period.ts";
 import { timesFrom } from "./graph.ts";
 
 export interface Results {
@@ -26,6 +26,8 @@ export interface Results {
   known: readonly number[];
   /** The times that it has had, whatever its schedule was then, and those that it will have. */
   times: Schedule;
+  /** The schedule of a job that has its times from this one. It lacks those that only a request has had. */
+  inherited: Schedule;
 }
 
 /** A triggered run has the time of its claim. That is a time of the job only if it has no others. */
@@ -95,9 +97,41 @@ export function resultsOf(
     origin: timesFrom(owner.spec) === undefined ? own : own?.origin,
     intervalSeconds: null,
     subMinute: true,
+    withRequested: undefined,
     ...(own !== undefined && schedule === undefined && { isIncomplete: true }),
   };
-  return { owner, ledger, schedule, lines, scheduled, known: listed, times };
+  const results = { owner, ledger, schedule, lines, scheduled, known: listed, times };
+  return { ...results, inherited: inheritedOf(results, until) };
+}
+
+/** After an edit, a backfill has times between those that the job has had. No later job may start them by itself. */
+function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
+  const { owner, ledger, schedule = NO_TIMES, scheduled, known, times } = job;
+  if (ledger === undefined || isManual(owner.spec)) return times;
+  const open = [
+    ...(ledger.carried ?? []),
+    ...ledger.runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
+  ];
+  const own: number[] = [];
+  // Times that were missed together have one line, at the last of them.
+  let isInLine = false;
+  for (const tick of known.toReversed()) {
+    const line = scheduled.get(tick);
+    if (line !== undefined) isInLine = line.count !== undefined && endsPeriod(line);
+    const isOfSchedule =
+      tick > ledger.anchor && (!schedule.withRequested || hasTime(schedule, tick));
+    if (line !== undefined || isInLine || isOfSchedule || open.includes(tick)) own.push(tick);
+  }
+  if (own.length === known.length && !schedule.withRequested) return times;
+  const { next, lastFire, lastDue, countFires } = withListed(own.toReversed(), until, schedule);
+  const all = withListed(known, until, schedule.withRequested ?? schedule);
+  const withRequested = {
+    ...times,
+    next: all.next,
+    lastFire: all.lastFire,
+    countFires: all.countFires,
+  };
+  return { ...times, next, lastFire, lastDue, countFires, withRequested };
 }
 
 /** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */

@@ -69,9 +69,17 @@ function repairText(progress: Progress): string {
   if (line?.job !== undefined && mayHaveFinished(line))
     return `. Job ${line.job} may have finished. ${choicesText(owner, line.job, isManual(owner.spec))}`;
   const { time, through } = progress;
+  // Without the flag, retry refuses a time that has succeeded before.
+  const isRepeat = progress.upstream.scheduled.get(time)?.outcome === "Succeeded";
   const command =
     through === undefined
-      ? commandFor(owner.metadata, "retry", "--run", rfc3339(time))
+      ? commandFor(
+          owner.metadata,
+          "retry",
+          "--run",
+          rfc3339(time),
+          ...(isRepeat ? ["--downstream"] : []),
+        )
       : backfillText(progress, through);
   const keepsPeriod =
     line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);

@@ -1,6 +1,6 @@
 /** A time that the schedule has still to decide when a backfill asks for it runs once. */
 import { Reason } from "../../api/reasons.ts";
-import { backlogOf, type Backlog } from "../ledger/backlog.ts";
+import { backlogOf, type Backlog, isOnlyRequested } from "../ledger/backlog.ts";
 import { activeRuns } from "../ledger/ledger.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { findRequest } from "../requests/request.ts";
@@ -9,7 +9,6 @@ import { waitFor } from "./active-runs.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
-import type { Schedule } from "../schedule/index.ts";
 
 /** A backfill starts only times that the schedule has started or skipped. */
 export function backfillAfterSchedule(
@@ -21,6 +20,7 @@ export function backfillAfterSchedule(
   const isClaimed = activeRuns(ledger).some(
     (run) => run.tick === tick && (run.manual ?? run.jobUID) === undefined,
   );
+  if (isOnlyRequested(schedule.schedule, tick)) return OPEN;
   if (!isClaimed && tick <= backlogOf(ledger, schedule.schedule).from) return OPEN;
   const on = itself(owner);
   const until = schedule.schedule.dueAt(tick);

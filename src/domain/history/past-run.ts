@@ -26,7 +26,7 @@ export interface PastRun {
   job?: string;
   /** So many scheduled times up to `tick` were missed together. */
   count?: number;
-  /** Where its period began, ms. Absent after the success of a scheduled run, where the run before it tells. */
+  /** Where its period began, ms. Absent for most scheduled successes, where the run before it tells. */
   previous?: number;
   /** Of a manual run. */
   requested?: Requested;

@@ -49,6 +49,12 @@ export function hasTime(schedule: Schedule, tick: number): boolean {
   return schedule.next(tick - stepMs) === tick;
 }
 
+/** Only a backfill of the job before it has had this time, so the schedule never decides it. */
+export const isOnlyRequested = (schedule: Schedule, tick: number): boolean =>
+  schedule.withRequested !== undefined &&
+  hasTime(schedule.withRequested, tick) &&
+  !hasTime(schedule, tick);
+
 /** By bisection, because `require: All` asks about each of a thousand times. */
 const countUpTo = (sorted: readonly number[], limit: number): number =>
   bisect(sorted, (tick) => tick > limit);

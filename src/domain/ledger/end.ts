@@ -46,7 +46,7 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const run = findRun(before, runId);
   const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
   const ledger = withStart(isOpen ? reopened(before, run, ending.entry.at) : before, run, ending);
-  const past = ending.past && withPeriod(ending.past, run);
+  const past = ending.past && withPeriod(ending.past, run, before);
   // Without the name of the try, a ledger that is rebuilt from the status would take the scheduled time for open.
   const ofTry = isOpen && run.manual !== undefined && { job: run.jobName };
   const entry = withResult({ ...ending.entry, ...ofTry }, past);
@@ -64,8 +64,16 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
 }
 
 /** A retry gets the same period, whatever the schedule is then. */
-function withPeriod(past: PastRun, run: Run | undefined): PastRun {
-  const isUsual = past.outcome === "Succeeded" && run?.manual === undefined;
+function withPeriod(
+  past: PastRun,
+  run: Run | undefined,
+  { lastSuccess, backfill }: Ledger,
+): PastRun {
+  // The line before it tells the period of a scheduled success, unless it is the first one or that line is of a backfill.
+  const isUsual =
+    past.outcome === "Succeeded" &&
+    (run?.manual ?? backfill) === undefined &&
+    lastSuccess !== undefined;
   return isUsual || run?.previous === undefined ? past : { ...past, previous: run.previous };
 }
 

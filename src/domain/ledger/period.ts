@@ -17,9 +17,10 @@ import { manualKindOf } from "../manual/manual.ts";
 import { findRequest } from "../requests/request.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, Run } from "./ledger.ts";
-import { periodAt } from "./period-ranges.ts";
+import { periodAt, type RunPeriod } from "./period-ranges.ts";
 import { isOfTrigger } from "./retries.ts";
 import { restoredAt, isLostInRestore } from "../restore/review.ts";
+import { isOnlyRequested } from "./backlog.ts";
 
 export interface PeriodFacts {
   owner: LockedCronJob;
@@ -36,6 +37,9 @@ export const isScheduled = ({ metadata }: LockedCronJob, { job = "" }: PastRun):
 export const endsPeriod = ({ reason }: PastRun): boolean =>
   reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
 
+const fixedPeriods = ({ requests = [] }: Ledger, tick: number): RunPeriod[] =>
+  requests.flatMap(({ periods }) => periodAt(periods, tick) ?? []);
+
 /** The scheduled time before `tick`; undefined when there is none. */
 export function previousTime(facts: PeriodFacts, tick: number): number | undefined {
   const { owner, ledger, schedule, past = runsOfLines(ledger.past?.lines) } = facts;
@@ -50,8 +54,8 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
   const recorded = Math.max(0, ...times.filter((time) => time < tick));
   const written = schedule.previous(tick) ?? undefined;
   // Only a request has a time that the job has never had. A time of an older schedule must not cut its period short.
-  const isRequested = tick <= anchor && !times.includes(tick);
-  const stored = (isRequested ? [...past, ...runs] : lines).findLast(
+  const isRequested = (tick <= anchor || isOnlyRequested(schedule, tick)) && !times.includes(tick);
+  const stored = (isRequested ? [...past, ...runs, ...fixedPeriods(ledger, tick)] : lines).findLast(
     (run) => run.tick === tick && run.previous !== undefined,
   );
   if (stored !== undefined) return stored.previous;

@@ -188,8 +188,9 @@ export function nextTrigger(owner: LockedCronJob, ledger: Ledger): Trigger | und
  */
 export function scheduleFor(
   { from, upstream, recorded }: Pick<Backfill, "from" | "upstream" | "recorded">,
-  own: Schedule,
+  times: Schedule,
 ): Schedule {
+  const own = times.withRequested ?? times;
   const schedule = (upstream && own.listed === undefined ? own.origin : undefined) ?? own;
   const hasFrom = recorded === true || (schedule !== own && schedule.intervalSeconds !== null);
   return hasFrom ? withListed([from], from, schedule) : schedule;

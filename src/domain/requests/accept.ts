@@ -48,6 +48,9 @@ export function periodsOfAsked(
     to: asked.to,
     most,
   });
+  // Inherited times may have gaps, and be of several schedules.
+  if (schedule.origin !== undefined && !asked.retry)
+    return times.map((tick) => ({ tick, previous: schedule.previous(tick) ?? undefined }));
   return adjacentPeriods(times, (first) => {
     // After a restore, the cursor may stand a millisecond before the next time.
     if (cursor !== undefined && cursor < first - 1)
@@ -128,16 +131,19 @@ export function decidedFor(
 
 export function withAccepted(facts: AcceptFacts, asked: AskedBackfill): Ledger {
   const { owner, ledger, schedule, followers: jobs, requested, now } = facts;
+  // An edit that the ledger does not have yet counts from now.
+  const anchor = facts.scheduleText === ledger.schedule ? ledger.anchor : schedule.unmovedAt(now);
+  const edited = { ...ledger, anchor };
   // The jobs after it also repeat the times that an older replica has started.
   const periods = periodsOfAsked(
-    facts,
+    { ...facts, ledger: edited },
     asked,
     asked.downstream ? undefined : cursorOf(ledger, asked.id),
   );
   const request: RunRequest = {
     ...newRequest(owner, asked, now),
     ...fixed(periods, asked.to, scheduleFor(asked, schedule), facts.scheduleText),
-    ...decidedFor(ledger, schedule, asked.to),
+    ...decidedFor(edited, schedule, asked.to),
     ...present({ token: tokenBefore(ledger, asked), requested }),
   };
   const refusal = whyRefused(facts, asked, request);

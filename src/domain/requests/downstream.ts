@@ -4,7 +4,7 @@ import type { Upstream } from "../after/progress.ts";
 import type { Results } from "../after/results.ts";
 import { listTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
-import { adjacentPeriods, type RunPeriod } from "../ledger/period-ranges.ts";
+import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { endsPeriod } from "../ledger/period.ts";
 import type { Rerun } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -81,10 +81,12 @@ function ownTimesBetween(job: Results, from: number, to: number): number[] {
     ...carried,
     ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
   ]);
-  return timesBetween(
-    { ...job, known: known.filter((tick) => scheduled.has(tick) || open.has(tick)) },
-    from,
-    to,
+  const own = known.filter((tick) => scheduled.has(tick) || open.has(tick));
+  // Before the first record, the present schedule stands in for the one that the job had.
+  const { tick: first = 0, previous = first } =
+    scheduled.get(own[0] ?? 0) ?? runs.find(({ tick }) => tick === own[0]) ?? {};
+  return timesBetween({ ...job, known: own }, from, to).filter(
+    (tick) => tick <= previous || tick >= first,
   );
 }
 
@@ -110,5 +112,5 @@ function periodsAfter(
     lastWithout(pair, timeAfter(job.origin ?? job, to)),
   );
   const times = ownTimesBetween(origin, lastWithout(pair, from), Math.min(end, dueUpTo));
-  return adjacentPeriods(times, (first) => origin.times.previous(first) ?? undefined);
+  return times.map((tick) => ({ tick, previous: origin.times.previous(tick) ?? undefined }));
 }

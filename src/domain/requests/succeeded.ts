@@ -57,9 +57,9 @@ export function whyServed(
     token > since && !claimed.includes(job);
   const runs = runsOfTimes(owner, past).filter((run) => run.tick === tick && hasStarted(run));
   const [last, run] = [runs.at(-1), `run ${rfc3339(tick)}`];
+  const isRetry = kind === "Retry" && source === "Command";
   // A person may confirm the old run while its retry waits.
-  const isConfirmedSince =
-    kind === "Retry" && source === "Command" && last !== undefined && isConfirmed(owner, last);
+  const isConfirmedSince = isRetry && last !== undefined && isConfirmed(owner, last);
   const success = isConfirmedSince
     ? last
     : runs.find((one) => isNew(one) && one.outcome === "Succeeded");
@@ -70,6 +70,8 @@ export function whyServed(
     (mayHaveFinished(last) || (last.outcome === "Stopped" && last.exitCode === 0))
   )
     return `${run} may have finished meanwhile, as Job ${last.job}`;
+  // The scheduled run of a retry is the one that it repeats.
+  if (isRetry) return undefined;
   const active = ledger.runs
     .filter((one) => one.tick === tick && one.jobUID !== undefined && !one.ended)
     .map(({ jobName: job, token }) => ({ job, token }));
@@ -87,7 +89,7 @@ const isEditedAway = (
   { decided = Infinity }: RunRequest,
   schedule: Schedule,
   tick: number,
-): boolean => tick > decided && !hasTime(schedule, tick);
+): boolean => tick > decided && !hasTime(schedule.withRequested ?? schedule, tick);
 
 /** The lines of the ledger may not suffice for `whyNotStarted`. Each claim raises the token, so it shows runs of others. */
 export function needsHistory(

@@ -205,8 +205,22 @@ function askedBy(m: Model, request: Request): Asked[] {
     const miss = m.entries.find((one) => isMiss(one) && one.job === job);
     // A time that was undecided at the request runs once, so the run of the schedule counts for the backfill.
     const scheduledAt = m.times.find((due) => due.time === time)?.run?.createdAt ?? Infinity;
-    const ends = [run?.createdAt, miss?.at, scheduledAt >= at ? scheduledAt : undefined];
-    // A backfill has the times of the schedule, so an edit changes them.
+    // "Another run of that time has begun after the request, and has succeeded or may have finished."
+    const served = m.entries.find(
+      (one) =>
+        request.isQueued &&
+        run === undefined &&
+        one.time === time &&
+        (one.outcome === "Succeeded" || one.exitReason === "MayHaveFinished") &&
+        m.claims.some((claim) => claim.job === one.job && claim.from >= at),
+    );
+    const ends = [
+      run?.createdAt,
+      miss?.at,
+      served?.at,
+      scheduledAt >= at ? scheduledAt : undefined,
+    ];
+    // An edit may come before the acceptance, or give the period to the next run.
     const edits = m.versions.filter((v) => !isTrigger && noticedAt(m, v.to) > at && !has(v, time));
     return {
       request,

@@ -188,6 +188,8 @@ export interface Spec {
 export interface Request {
   at: number;
   kind: "trigger" | "backfill";
+  /** A command has asked for this backfill. */
+  isQueued?: boolean;
   id: string;
   /** One for a trigger, whose `time` is NaN. One for each scheduled time of a backfill. */
   runs: { time: number; job: string }[];

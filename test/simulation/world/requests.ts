@@ -1,5 +1,9 @@
 /** People ask for manual runs: with the code of the commands, or with `kubectl annotate`. */
-import { TRIGGER_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../../src/api/names.ts";
+import {
+  TRIGGER_ANNOTATION,
+  TRIGGER_POLICY_ANNOTATION,
+  QUEUED_REQUEST_PREFIX,
+} from "../../../src/api/names.ts";
 import type { LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
 import { ownLedger } from "../../../src/client/cluster.ts";
 import { backfillRequested } from "../../../src/client/requests/backfill.ts";
@@ -117,7 +121,10 @@ export function createRequests({ time, api, say }: Stage) {
       time: tick,
       job: manualJobName(subject.name, { id, kind: asked.kind }, tick),
     }));
-    const request: Request = { ...asked, at: time.now, id, runs };
+    const isQueued = Object.keys(annotations).some((name) =>
+      name.startsWith(QUEUED_REQUEST_PREFIX),
+    );
+    const request: Request = { ...asked, isQueued, at: time.now, id, runs };
     subject.requests.push(request);
     for (const annotation of Object.keys(annotations)) {
       const before = holders.get(keyOf(object, annotation));
