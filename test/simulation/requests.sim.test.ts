@@ -108,6 +108,16 @@ describe("requests that wait", () => {
     }),
   );
 
+  it("leave the Ledger readable, whatever numbers an annotation has", () =>
+    withJobs({ bill }, async (w) => {
+      const range = `"from":"${date(1)}T01:00:00.0005Z","to":"${date(2)}T23:00:00Z"`;
+      for (const more of ['"token":1e999', '"recorded":true']) {
+        w.annotate("bill", { [BACKFILL_ANNOTATION]: `{"id":"a",${range},${more}}` });
+        await w.wait(10);
+      }
+      expect([daysOf(w), states(w)]).toEqual([[1, 1, 2], ["a Done"]]);
+    }));
+
   it("say what became of a used id, and are refused without a time", () =>
     withJobs({ bill, mail: after("bill") }, async (w) => {
       await w.ask(`backfill bill ${days(1)} --id fix`);
@@ -163,6 +173,23 @@ describe("an edit of the hour", () => {
         "01-13T12:02 12:02",
       ]);
     }));
+
+  it("gives a follower the new time of a backfill only on request, with a whole period", () =>
+    withJobs(
+      { bill: { schedule: "1 12 * * *" }, mail: after("bill"), post: after("mail") },
+      async (w) => {
+        const range = "--from 2027-01-14T12:02:00Z --to 2027-01-14T12:02:00Z";
+        await w.until("12:02:30");
+        w.edit("bill", { schedule: "2 12 * * *" });
+        await w.ask(`backfill bill ${range}`);
+        await w.wait();
+        expect(w.times("mail")).toEqual(["12:01"]);
+        await w.ask(`backfill mail ${range} --downstream`);
+        await w.wait();
+        for (const name of ["bill", "mail", "post"])
+          expect(w.periods(name)).toEqual(["01-13T12:01 12:01", "01-13T12:02 12:02"]);
+      },
+    ));
 
   itInAll("changes no time of a backfill with more than a thousand", () =>
     withJobs({ bill: { schedule: "30 * * * *", notAfter: "2026-12-31T00:00:00Z" } }, async (w) => {

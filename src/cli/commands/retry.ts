@@ -20,7 +20,7 @@ export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
   details: `Runs its scheduled time again, with the present Job template. It also works if the LockedCronJob is suspended. If another run is active, the new run waits for it, unless concurrencyPolicy is Allow.
 
-It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill; with --downstream, it is enough that a later run of that time has failed or was missed. It also refuses a triggered run, a time from before a restore, and without --unfinished a run that may have finished.`,
+It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill; with --downstream, it is enough that a later run of that time has failed or was missed, and with --unfinished that the newest one is in doubt. It also refuses a triggered run, a time from before a restore, and without --unfinished a run that may have finished.`,
   operand: NAME,
   flags: [
     { ...RUN, fallback: "the newest run that failed, was stopped or was missed" },

@@ -25,6 +25,7 @@ import { commandFor, shownTime } from "../reader.ts";
 import { actionsText, choicesFor } from "../view/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
+import { activeLimit } from "../../domain/ledger/ledger.ts";
 
 export interface Retry {
   id: string;
@@ -68,20 +69,20 @@ export function retryRequested(
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
   const repeatedAt =
-    hasDownstream === true
+    hasDownstream === true || (isUnfinished === true && mayHaveFinished(run) && run === same.at(-1))
       ? same.findLastIndex((one) => isBroken(one) || one.outcome === "Missed")
       : 0;
   for (const [index, one] of same.entries())
     if (one.outcome !== "Succeeded" || index >= repeatedAt) refuseTwice(object, one);
-  const earlier = openBackfills(records, now).find(
-    (one) =>
-      one.next === tick && (hasDownstream !== true || one.downstream) && isSureToRun(object, one),
+  const waiting = openBackfills(records, now).filter(({ next }) => next === tick);
+  const earlier = waiting.find(
+    (one) => (hasDownstream !== true || one.downstream) && isSureToRun(object, one),
   );
   if (earlier !== undefined) {
     const text = `the run of ${shownTime(tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
     return { id: earlier.id, job: earlier.job, tick, text };
   }
-  refuseDoubt(object, same, isUnfinished === true ? run : undefined);
+  refuseDoubt(object, same, isUnfinished === true ? run : undefined, waiting.length > 0);
   refuseListed(records, tick);
   refuseLost(records, same.at(-1) ?? run);
   const isRemoved =
@@ -174,6 +175,7 @@ function newest(object: LockedCronJob, runs: readonly Run[]): Run {
   const later = runs.slice(runs.indexOf(run));
   const isOld = later.some(({ outcome }) => outcome === "Succeeded");
   if (active === undefined || !isOld || active.tick === run.tick) return run;
+  if (runs.some(({ tick, outcome }) => tick === run.tick && outcome === "Succeeded")) return active;
   // The person may mean the run that hangs now, and not one of last month.
   const time = shownTime(run.tick);
   throw new Refusal(
@@ -263,15 +265,26 @@ function refuseTwice(object: LockedCronJob, run: Run): void {
 /**
  * A run that began after the one in doubt was a person's decision.
  * @param same the runs of one time
+ * @param isRequested another request repeats it, so it cannot be confirmed
  */
-function refuseDoubt(object: LockedCronJob, same: readonly Run[], checked: Run | undefined): void {
+function refuseDoubt(
+  object: LockedCronJob,
+  same: readonly Run[],
+  checked: Run | undefined,
+  isRequested = false,
+): void {
   const doubt = same.findLast(mayHaveFinished);
   if (doubt === undefined || doubt === checked) return;
+  // Of runs that do not overlap, one that is being stopped is the later one.
+  if (activeLimit(object.spec) === 1 && same.at(-1)?.outcome === "Ending") return;
   const { job = "", startedAt = Infinity, seconds = 0, isTriggered = false } = doubt;
   if (same.some((run) => run !== doubt && (run.startedAt ?? 0) >= startedAt + seconds * 1000))
     return;
+  const choices = choicesFor(job, isTriggered).filter(
+    ({ verb }) => !isRequested || verb !== "confirm",
+  );
   throw new Refusal(
-    `Job ${job} failed, but may have done its work. Check its results.${actionsText(object, choicesFor(job, isTriggered))}`,
+    `Job ${job} failed, but may have done its work. Check its results.${actionsText(object, choices)}`,
   );
 }
 

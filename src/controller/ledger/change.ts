@@ -34,6 +34,7 @@ import type { Needs, Schedules, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { casLost, commit, entryOf, writeLedger } from "./cas.ts";
+import { endsPeriod, previousTime, withMissedPeriod } from "../../domain/ledger/period.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
 
@@ -256,7 +257,13 @@ async function writeMissed(
   decided = tick,
 ): Promise<StepResult | undefined> {
   const entry = entryOf(context, tick, "Missed", { reason, message });
-  const { lost } = await writeLedger(context, input, miss(ledger, decided, count, entry));
+  const { owner, calendar } = input;
+  const missed = miss(ledger, decided, count, entry);
+  const keepsPeriod = owner !== undefined && calendar?.ok === true && endsPeriod({ reason });
+  const previous = keepsPeriod
+    ? previousTime({ owner, ledger: missed, schedule: calendar.schedule }, tick)
+    : undefined;
+  const { lost } = await writeLedger(context, input, withMissedPeriod(missed, previous));
   if (lost !== undefined) return lost;
   if (reason !== Reason.Backfill) context.observe.missed({ key: input.key, reason, count });
   if (event === undefined) warn(context, input, EventReason.MissSchedule, message);

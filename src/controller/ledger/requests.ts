@@ -14,6 +14,8 @@ import { recordEvent, warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
+import { withMissedPeriod } from "../../domain/ledger/period.ts";
+import { periodAt } from "../../domain/ledger/period-ranges.ts";
 
 /** The ledger takes the id of a request or one of its times, and starts no run for it. */
 export async function passRequest(
@@ -86,7 +88,11 @@ function withoutTime(before: Ledger, name: string, id: string, entry: EntryOfJob
   const ledger = retry
     ? cancelRetry(before, name, retry, { ...entry, reason: Reason.RetryCancelled })
     : before;
-  return addMissedJob(withTimeSkipped(ledger, id, entry.tick, entry), entry, entry.job);
+  const missed = addMissedJob(withTimeSkipped(ledger, id, entry.tick, entry), entry, entry.job);
+  return withMissedPeriod(
+    missed,
+    periodAt(findRequest(before, id)?.periods ?? [], entry.tick)?.previous,
+  );
 }
 
 async function write(

@@ -12,6 +12,7 @@ import {
   ROUNDING_MS,
   type PastRun,
   type Requested,
+  lineOf,
 } from "../history/past-run.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { findRequest } from "../requests/request.ts";
@@ -34,7 +35,7 @@ export const isScheduled = ({ metadata }: LockedCronJob, { job = "" }: PastRun):
   manualKindOf(metadata.name, job) === undefined;
 
 /** No backfill can start a time that an edit has dropped, so the next period includes it. Of an inherited time, its origin knows. */
-export const endsPeriod = ({ reason }: PastRun): boolean =>
+export const endsPeriod = ({ reason }: Pick<PastRun, "reason">): boolean =>
   reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
 
 const fixedPeriods = ({ requests = [] }: Ledger, tick: number): RunPeriod[] =>
@@ -55,9 +56,10 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
   const written = schedule.previous(tick) ?? undefined;
   // Only a request has a time that the job has never had. A time of an older schedule must not cut its period short.
   const isRequested = (tick <= anchor || isOnlyRequested(schedule, tick)) && !times.includes(tick);
-  const stored = (isRequested ? [...past, ...runs, ...fixedPeriods(ledger, tick)] : lines).findLast(
-    (run) => run.tick === tick && run.previous !== undefined,
-  );
+  const isLeftToRequest = lines.some((run) => run.tick === tick && run.reason === Reason.Backfill);
+  const known =
+    isRequested || isLeftToRequest ? [...past, ...runs, ...fixedPeriods(ledger, tick)] : lines;
+  const stored = known.findLast((run) => run.tick === tick && run.previous !== undefined);
   if (stored !== undefined) return stored.previous;
   if (isRequested) return written ?? (recorded || undefined);
   if (recorded === 0) return written;
@@ -87,6 +89,14 @@ export function periodStart(
     facts.ledger.retries?.find((retry) => retry.tick === tick)?.previous ??
     previousTime(facts, tick)
   );
+}
+
+/** The newest line, which is of a missed time, gets its period. A retry needs that after an edit. */
+export function withMissedPeriod(ledger: Ledger, previous: number | undefined): Ledger {
+  const { past } = ledger;
+  const [run] = runsOfLines(past?.lines.slice(-1));
+  if (past === undefined || run?.outcome !== "Missed" || previous === undefined) return ledger;
+  return { ...ledger, past: { ...past, lines: past.lines.with(-1, lineOf({ ...run, previous })) } };
 }
 
 /** A claim that an edit has dropped leaves its period to the next one. */

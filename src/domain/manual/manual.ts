@@ -176,7 +176,7 @@ export function backfillOfFields(fields: Record<string, unknown>): Backfill | un
   if (Object.keys(rest).length > 0 || (recorded !== undefined && recorded !== true))
     return undefined;
   const value: Backfill = { id, from: first, to: last, policy, ...(recorded && { recorded }) };
-  if (typeof token === "number") value.token = token;
+  if (isToken(token)) value.token = token;
   else if (token !== undefined) return undefined;
   if (upstream === undefined) return value;
   const reruns = Array.isArray(upstream)
@@ -185,11 +185,14 @@ export function backfillOfFields(fields: Record<string, unknown>): Backfill | un
   return reruns.every((one) => one !== undefined) ? { ...value, upstream: reruns } : undefined;
 }
 
+/** JSON may have 1e999, which the ledger could not store. */
+const isToken = (value: unknown): value is number => Number.isFinite(value);
+
 /** @param range that of the backfill, which is the default */
 function rerunOf(fields: unknown, range: Record<string, unknown>): Rerun | undefined {
   const { name, token, ...times } = { ...range, ...(isRecord(fields) && fields) };
   const [from, to] = [instantOf(times.from), instantOf(times.to)];
-  if (typeof name !== "string" || typeof token !== "number") return undefined;
+  if (typeof name !== "string" || !isToken(token)) return undefined;
   return from === undefined || to === undefined ? undefined : { name, token, from, to };
 }
 

@@ -23,6 +23,7 @@ import {
   type RunRequest,
 } from "./request.ts";
 import { whyServed } from "./succeeded.ts";
+import { hasStarted } from "../after/results.ts";
 
 export interface AcceptFacts extends PeriodFacts {
   /** With the lines of the History. */
@@ -55,7 +56,7 @@ export function periodsOfAsked(
     // After a restore, the cursor may stand a millisecond before the next time.
     if (cursor !== undefined && cursor < first - 1)
       return Math.max(cursor, schedule.previous(first) ?? 0);
-    const runs = asked.retry ? [...past, ...ledger.runs] : [];
+    const runs = asked.retry ? [...past.filter(hasStarted), ...ledger.runs] : [];
     const repeated = [...runs, ...(ledger.retries ?? [])].findLast(
       ({ tick, previous }) => tick === first && previous !== undefined,
     );

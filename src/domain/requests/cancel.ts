@@ -20,6 +20,7 @@ import {
   type RunRequest,
 } from "./request.ts";
 import { successCheck } from "./succeeded.ts";
+import { withMissedPeriod } from "../ledger/period.ts";
 
 export interface CancelCause {
   reason: Reason;
@@ -72,7 +73,10 @@ export function withRequestCancelled(
   if (first === undefined || last === undefined) return ended;
   const job = manualJobName(owner.metadata.name, asManual(request), first.tick);
   const entry: Entry = { at, tick: last.tick, decision: "Missed", reason, message, replica };
-  return addMissedJob(ended, entry, job, undefined, missed.length + later);
+  return withMissedPeriod(
+    addMissedJob(ended, entry, job, undefined, missed.length + later),
+    last.previous,
+  );
 }
 
 function restText(

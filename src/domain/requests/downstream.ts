@@ -2,7 +2,7 @@
 import { lastWithout, MAX_PERIOD_TIMES, timesBetween } from "../after/needs.ts";
 import type { Upstream } from "../after/progress.ts";
 import type { Results } from "../after/results.ts";
-import { listTimes } from "../ledger/backlog.ts";
+import { listTimes, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { endsPeriod } from "../ledger/period.ts";
@@ -98,6 +98,13 @@ function timeAfter(job: Results, after: number): number {
   return ownTimesBetween(job, after, bound)[0] ?? Infinity;
 }
 
+/** A time that only a backfill has had is the latest one no longer than until the next time of its schedule. */
+function successorOf(job: Results, tick: number): number {
+  const { schedule, scheduled } = job;
+  const isRequested = schedule !== undefined && !scheduled.has(tick) && hasTime(schedule, tick);
+  return Math.min(timeAfter(job, tick), (isRequested ? schedule.next(tick) : null) ?? Infinity);
+}
+
 /** The periods of the follower that have a time of the span, or for which that time is the latest one. */
 function periodsAfter(
   { schedule, origin, dueUpTo }: Follower,
@@ -109,7 +116,7 @@ function periodsAfter(
   const pair = { follower: schedule, upstream: job.times, needsAll: job.needsAll };
   const end = Math.max(
     timeAfter(origin, lastWithout(pair, to)),
-    lastWithout(pair, timeAfter(job.origin ?? job, to)),
+    lastWithout(pair, successorOf(job.origin ?? job, to)),
   );
   const times = ownTimesBetween(origin, lastWithout(pair, from), Math.min(end, dueUpTo));
   return times.map((tick) => ({ tick, previous: origin.times.previous(tick) ?? undefined }));

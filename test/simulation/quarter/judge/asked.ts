@@ -71,7 +71,16 @@ function faultOfRequested(
     return "a request repeats a time that has succeeded since";
   const { argv } = request.command;
   const isRepair = argv[0] === "retry" && !argv.includes("--downstream");
-  if (isRepair && earlier.some((one) => isClaimedAfter(books, run, succeededAt(books, one))))
+  // "If the work is not done, use retry --unfinished." That word is newer than the successes before its Job.
+  const checked = earlier.findIndex(
+    ({ job }) => argv.includes("--unfinished") && argv.includes(job),
+  );
+  if (
+    isRepair &&
+    earlier
+      .slice(Math.max(0, checked))
+      .some((one) => isClaimedAfter(books, run, succeededAt(books, one)))
+  )
     return "a retry repeats a success";
   return undefined;
 }
