@@ -63,11 +63,11 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
     return { ...change, plan: await planOf(seen, change) };
   });
   const { object, asked, plan } = done;
+  await tellAnswer(named, object, asked?.id, io);
   if (asked?.downstream)
     await io.out(
       `\n${plan}The operator does the rest. To cancel it: ${cancelCommand(object, asked.id)}\n`,
     );
-  await tellAnswer(named, object, asked?.id, io);
   return done;
 }
 

@@ -111,8 +111,10 @@ function refuseStage({ records, periods }: Stage, id: string): void {
   refuseFull(records);
   // Such a run has passed spec.after, so it could start while the jobs before it run again.
   const claim = activeRuns(ledger).find(
-    ({ tick, manual, jobUID }) =>
-      (manual ?? jobUID) === undefined && periods.some((one) => one.tick === tick),
+    ({ tick, manual, waiting, refusal }) =>
+      manual === undefined &&
+      (waiting ?? refusal) !== undefined &&
+      periods.some((one) => one.tick === tick),
   );
   if (claim === undefined) return;
   throw new Refusal(

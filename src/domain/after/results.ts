@@ -119,8 +119,8 @@ function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
     const line = scheduled.get(tick);
     if (line !== undefined) isInLine = line.count !== undefined && endsPeriod(line);
     const isOfSchedule =
-      tick > ledger.anchor && (!schedule.withRequested || hasTime(schedule, tick));
-    if (line !== undefined || isInLine || isOfSchedule || open.includes(tick)) own.push(tick);
+      (isInLine || tick > ledger.anchor) && (!schedule.withRequested || hasTime(schedule, tick));
+    if (line !== undefined || isOfSchedule || open.includes(tick)) own.push(tick);
   }
   if (own.length === known.length && !schedule.withRequested) return times;
   const { next, lastFire, lastDue, countFires } = withListed(own.toReversed(), until, schedule);
