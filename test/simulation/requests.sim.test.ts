@@ -391,6 +391,7 @@ describe("nothing runs twice, and no request ends unseen,", () => {
       await w.withoutOperator(() => w.ask(`restored --declare --operator-namespace ${NAMESPACE}`));
       await w.wait(60);
       expect([daysOf(w), states(w)]).toEqual([[1], ["a Cancelled", "b Cancelled"]]);
+      expect(w.get("bill").status?.backfill).toEqual({ id: "b", cursor: "2026-12-06T23:59:59Z" });
       await w.ask(`restored bill --start ${days(2, 3)}`);
       await w.ask("cancel bill");
       await w.ask(`restored bill --start ${days(2, 3)}`);

@@ -11,6 +11,7 @@ import {
   withStoredRequest,
   type RunRequest,
 } from "./request.ts";
+import { Reason } from "../../api/reasons.ts";
 
 export type RequestEnd = Pick<RunRequest, "state" | "reason" | "message">;
 
@@ -23,7 +24,9 @@ export function withRequestEnded(before: Ledger, request: RunRequest, end: Reque
     periods: request.downstream ? request.periods : [],
     remaining: end.state === "Done" ? 0 : remainingOf(before, request),
   };
-  const hasBegun = cursorOf(before, request.id) !== undefined;
+  // Another cluster, or a lost version of the ledger, may have begun it.
+  const isElsewhere = end.reason === Reason.MayHaveRun || end.reason === Reason.RequestDone;
+  const hasBegun = isElsewhere || cursorOf(before, request.id) !== undefined;
   const ledger = hasBegun ? withEnd(before, request) : withDropped(before, asManual(request));
   const others = (ledger.requests ?? []).filter(({ id }) => id !== request.id);
   return withoutOldRequests({ ...ledger, requests: [...others, ended] });
