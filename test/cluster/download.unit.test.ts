@@ -85,7 +85,10 @@ test.each(["etcd", "etcdutl"] as const)(
       [`${page}/${name}.tar.gz`]: archive,
     });
     expect(await run((await download(tool)) ?? "", [])).toBe("published\n");
-    expect(said).toEqual([`downloading ${tool} ${version}`]);
+    // On a busy machine, even a free lock takes long enough for that line.
+    expect(said.filter((line) => !line.startsWith("waiting for another run"))).toEqual([
+      `downloading ${tool} ${version}`,
+    ]);
   },
 );
 

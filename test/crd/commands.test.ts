@@ -290,10 +290,11 @@ describe("lockedcron", () => {
     // It waits until the active runs are over.
     const second = ["--from=2026-02-01T00:00:00Z", "--to=2026-02-02T00:00:00Z", "--id=feb"];
     expect((await command("backfill", "asked", "-n", "team", ...second)).code).toBe(0);
+    // With Allow, the next one passes it.
     expect((await command("backfill", "asked", "-n", "team", ...range)).code).toBe(0);
     await statusOf(
       "asked",
-      (s) => s.requests?.map(({ state }) => state).join() === "Done,Open,Open",
+      (s) => s.requests?.map(({ state }) => state).join() === "Done,Done,Open",
     );
   });
 

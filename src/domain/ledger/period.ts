@@ -96,7 +96,10 @@ export function withMissedPeriod(ledger: Ledger, previous: number | undefined): 
   const { past } = ledger;
   const [run] = runsOfLines(past?.lines.slice(-1));
   if (past === undefined || run?.outcome !== "Missed" || previous === undefined) return ledger;
-  return { ...ledger, past: { ...past, lines: past.lines.with(-1, lineOf({ ...run, previous })) } };
+  return {
+    ...ledger,
+    past: { ...past, lines: [...past.lines.slice(0, -1), lineOf({ ...run, previous })] },
+  };
 }
 
 /** A claim that an edit has dropped leaves its period to the next one. */
