@@ -63,6 +63,19 @@ describe("requests that wait", () => {
       });
     }));
 
+  it("end --wait for a follower if no operator takes them", () =>
+    withJobs({ bill, mail: after("bill") }, async (w) => {
+      w.pods("mail", { fails: true });
+      await w.ask(`backfill bill ${days(1)} --downstream`);
+      await w.wait();
+      await w.withoutOperator(async () => {
+        expect(await Promise.race([w.run("retry mail --wait"), w.wait(600)])).toMatchObject({
+          code: 1,
+          error: expect.stringContaining("the operator has not taken the request"),
+        });
+      });
+    }));
+
   it("let a retry pass a backfill, which finds that success in the History", () =>
     withJobs({ bill }, async (w) => {
       w.pods("bill", { fails: true });

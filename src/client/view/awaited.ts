@@ -10,7 +10,7 @@ import { jobOfTry } from "../../domain/ledger/retries.ts";
 import { manualJobName, triggeredJob } from "../../domain/manual/manual.ts";
 import { timesLeft } from "../../domain/requests/open.ts";
 import { asManual } from "../../domain/requests/request.ts";
-import { openBackfills } from "./requests.ts";
+import { openBackfills, type OpenBackfill } from "./requests.ts";
 import {
   hasHiddenTimes,
   openRuns,
@@ -20,6 +20,7 @@ import {
   type Seen,
 } from "./runs.ts";
 import { waitingTriggers, waitOf } from "./waiting.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 
 export interface Observed extends Seen {
   /** Empty for people who may not read the history. */
@@ -89,13 +90,21 @@ function endOfJob({ jobs }: Observed, job: string): End | undefined {
   return view && provesSuccess(view) ? { job, tick, outcome: "Succeeded", reason } : undefined;
 }
 
+/** Of a job with inherited times, only the operator can tell that a request waits. */
+const isSureToWait = ({ object: { spec, status } }: Seen, { id, request }: OpenBackfill): boolean =>
+  request !== undefined ||
+  timesFrom(spec) === undefined ||
+  status?.waiting?.some((wait) => wait.request === id) === true;
+
 /** The triggers that wait, and the next run of each backfill. */
 function requestedRuns(seen: Seen, now: number): OpenRun[] {
   return [
     ...waitingTriggers(seen).map(({ id }) => ({
       job: triggeredJob(seen.object.metadata.name, id),
     })),
-    ...openBackfills(seen, now).map(({ job, next }) => ({ job, tick: next })),
+    ...openBackfills(seen, now)
+      .filter((one) => isSureToWait(seen, one))
+      .map(({ job, next }) => ({ job, tick: next })),
   ];
 }
 
