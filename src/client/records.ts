@@ -3,10 +3,10 @@ import type { HistoryObject, LockedCronJob } from "../api/types.ts";
 import { addRuns } from "../domain/history/history.ts";
 import type { Kept } from "../domain/history/object.ts";
 import { runsOfLines } from "../domain/history/past-run.ts";
-import { hasReason } from "../kube/errors.ts";
+import { hasReason, undefinedIfForbidden } from "../kube/errors.ts";
 import { resources } from "../kube/kinds.ts";
 import type { KubeClient } from "../kube/verbs.ts";
-import { ownLedger } from "./cluster.ts";
+import { ownLedger, readLedger } from "./cluster.ts";
 import { commandFor } from "./reader.ts";
 import type { Records } from "./view/may-have-run.ts";
 import type { Seen } from "./view/runs.ts";
@@ -40,4 +40,18 @@ export async function requireRecords(reading: Promise<Kept & Seen>, why: string)
     );
   }
   return { object, ledger, past: runsOfLines(runs) };
+}
+
+export type Readable = Seen & Partial<Pick<Records, "past">>;
+
+/** As much of the records as the person may read. */
+export async function readAllowed(
+  client: KubeClient,
+  object: LockedCronJob,
+  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
+): Promise<Readable> {
+  const kept = await undefinedIfForbidden(readKept(client, object, historyIn));
+  return kept === undefined
+    ? { object, ledger: await readLedger(client, object) }
+    : { object, ledger: kept.ledger, past: runsOfLines(kept.runs) };
 }

@@ -1,14 +1,11 @@
 /** `lockedcron backfill`: writes an annotation, and the operator starts the runs of past times. */
-import { readSeen } from "../../client/cluster.ts";
+import { readAllowed } from "../../client/records.ts";
 import { backfillRequested } from "../../client/requests/backfill.ts";
 import { backfillAnnotations } from "../../client/requests/queue.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
 import type { Seen } from "../../client/view/runs.ts";
-import { runsOfLines } from "../../domain/history/past-run.ts";
 import type { Backfill } from "../../domain/manual/manual.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
-import { withReference } from "../../domain/takeover/reference.ts";
-import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
+import { withCluster, type Cluster } from "../cluster/cluster.ts";
 import {
   quote,
   type Mistake,
@@ -21,8 +18,9 @@ import { ID, idOf, read, readOrRequest } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { dueUpTo } from "../../client/view/moved.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
-import { historyOf, recordsOf } from "./history.ts";
+import { recordsOf } from "./history.ts";
 import { FOR_PLAN, needsPlan, PLAN_FLAGS, requestRuns } from "./runs-again.ts";
+import { historyIn } from "../../kube/history.ts";
 
 /** A time that is further ahead is a mistake, whatever the job is. */
 const YEAR_MS = 366 * 86_400_000;
@@ -90,8 +88,10 @@ async function requestBackfill(cluster: Cluster, call: Call, io: Io): Promise<Ex
     return 0;
   const named = { ...cluster, name: call.operands[0] ?? "" };
   const downstream = call.switches.has("downstream") && ({ downstream: true } as const);
-  const readNewest = (): Promise<Seen> =>
-    needsPlan(call) ? recordsOf(named, FOR_PLAN) : readAllowed(named);
+  const readNewest = async (): Promise<Seen> =>
+    needsPlan(call)
+      ? recordsOf(named, FOR_PLAN)
+      : readAllowed(cluster.client, await read(cluster, call), historyIn);
   await requestRuns(named, call, io, readNewest, (seen) =>
     backfillRequested(
       seen,
@@ -100,14 +100,6 @@ async function requestBackfill(cluster: Cluster, call: Call, io: Io): Promise<Ex
     ),
   );
   return 0;
-}
-
-/** A backfill needs no right to read the records. */
-async function readAllowed(named: Named): Promise<Seen & Partial<Pick<Records, "past">>> {
-  const kept = await undefinedIfForbidden(historyOf(named));
-  if (kept !== undefined) return { ...kept, past: runsOfLines(kept.runs) };
-  const { object, ledger } = await readSeen(named.client, named);
-  return { object: withReference(object), ledger };
 }
 
 const inTheFuture = (from: string): string =>

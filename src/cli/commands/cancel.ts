@@ -2,12 +2,11 @@
 import { readLedger, readSeen } from "../../client/cluster.ts";
 import { commandFor } from "../../client/reader.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
-import { knownLedger, shownRequests } from "../../client/view/requests.ts";
+import { jobsAfter, knownLedger, shownRequests } from "../../client/view/requests.ts";
 import { openRuns, type Seen } from "../../client/view/runs.ts";
-import { downstreamOf } from "../../domain/after/graph.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
-import { isOffered } from "../../domain/requests/adopt.ts";
-import { findRequest, isCancellable, isOpenRequest } from "../../domain/requests/request.ts";
+import { isOpenIn } from "../../domain/requests/adopt.ts";
+import { isCancellable, isOpenRequest } from "../../domain/requests/request.ts";
 import { resources } from "../../kube/kinds.ts";
 import { withCluster, type Named } from "../cluster/cluster.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
@@ -68,16 +67,10 @@ async function openLater({ client, namespace }: Named, seen: Seen): Promise<stri
   );
   if (done.length === 0) return [];
   const { items } = await client.list(resources.lockedCronJobs, { namespace });
-  const names = downstreamOf(
-    seen.object.metadata.name,
-    new Map(items.map(({ metadata, spec }) => [metadata.name, spec])),
-  );
   const ids: string[] = [];
-  for (const owner of items.filter(({ metadata }) => names.includes(metadata.name))) {
+  for (const owner of jobsAfter(seen.object, items)) {
     const ledger = knownLedger({ object: owner, ledger: await readLedger(client, owner) });
-    const open = done.filter(
-      (one) => findRequest(ledger, one.id)?.state === "Open" || isOffered({ owner, ledger }, one),
-    );
+    const open = done.filter((one) => isOpenIn({ owner, ledger }, one));
     ids.push(...open.map(({ id }) => id));
   }
   return ids;

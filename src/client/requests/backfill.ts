@@ -11,11 +11,12 @@ import { manualKindOf } from "../../domain/manual/manual.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import { successCheck } from "../../domain/requests/succeeded.ts";
 import { formatInstant } from "../../domain/schedule/rfc3339.ts";
+import type { Readable } from "../records.ts";
 import { waitsForTurn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { isMoved } from "../view/moved.ts";
 import { knownLedger, outcomeText, lacksQueue } from "../view/requests.ts";
-import { hasCalendar, type Seen } from "../view/runs.ts";
+import { hasCalendar } from "../view/runs.ts";
 import {
   beginFor,
   fromFor,
@@ -35,11 +36,7 @@ const LARGE_BACKFILL = 100;
  * @param seen without `past` for people who may not read the history
  * @throws Refusal when it has no run to start
  */
-export function backfillRequested(
-  seen: Seen & Partial<Pick<Records, "past">>,
-  wanted: WantedRuns,
-  now: number,
-): RunsChange {
+export function backfillRequested(seen: Readable, wanted: WantedRuns, now: number): RunsChange {
   const { object, past } = seen;
   const { id, from, to } = wanted;
   const outcome = outcomeText(seen, id);

@@ -2,6 +2,7 @@
 import type { RequestStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
+import { downstreamOf } from "../../domain/after/graph.ts";
 import { newLedger, ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import { toRanges } from "../../domain/ledger/period-ranges.ts";
 import { cursorOf, isTaken } from "../../domain/ledger/requests-done.ts";
@@ -103,4 +104,17 @@ export function outcomeText(seen: Seen, id: string): string | undefined {
   ]
     .flat()
     .join("\n");
+}
+
+/** The jobs that come after this one, through all steps. */
+export function jobsAfter(
+  { metadata: own }: LockedCronJob,
+  all: readonly LockedCronJob[],
+): LockedCronJob[] {
+  const near = all.filter(({ metadata }) => metadata.namespace === own.namespace);
+  const names = downstreamOf(
+    own.name,
+    new Map(near.map(({ metadata, spec }) => [metadata.name, spec])),
+  );
+  return near.filter(({ metadata }) => names.includes(metadata.name));
 }

@@ -104,14 +104,15 @@ export function resultsOf(
   return { ...results, inherited: inheritedOf(results, until) };
 }
 
+/** The times of the schedule itself that may have no line yet. */
+export const carriedOrClaimed = ({ carried = [], runs = [] }: Partial<Ledger> = {}): Set<number> =>
+  new Set([...carried, ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick)]);
+
 /** After an edit, a backfill has times between those that the job has had. No later job may start them by itself. */
 function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
   const { owner, ledger, schedule = NO_TIMES, scheduled, known, times } = job;
   if (ledger === undefined || isManual(owner.spec)) return times;
-  const open = [
-    ...(ledger.carried ?? []),
-    ...ledger.runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
-  ];
+  const open = carriedOrClaimed(ledger);
   const own: number[] = [];
   // Times that were missed together have one line, at the last of them.
   let isInLine = false;
@@ -120,7 +121,7 @@ function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
     if (line !== undefined) isInLine = line.count !== undefined && endsPeriod(line);
     const isOfSchedule =
       (isInLine || tick > ledger.anchor) && (!schedule.withRequested || hasTime(schedule, tick));
-    if (line !== undefined || isOfSchedule || open.includes(tick)) own.push(tick);
+    if (line !== undefined || isOfSchedule || open.has(tick)) own.push(tick);
   }
   if (own.length === known.length && !schedule.withRequested) return times;
   const { next, lastFire, lastDue, countFires } = withListed(own.toReversed(), until, schedule);

@@ -24,7 +24,7 @@ import {
 type Job = Pick<Results, "owner" | "ledger">;
 
 /** The request names the job, which has not adopted it. */
-export function isOffered({ owner, ledger }: Job, request: RunRequest): boolean {
+function isOffered({ owner, ledger }: Job, request: RunRequest): boolean {
   const { id, at, downstream } = request;
   const { name, creationTimestamp } = owner.metadata;
   if (downstream?.jobs.includes(name) !== true || at < Date.parse(creationTimestamp)) return false;
@@ -35,6 +35,10 @@ export function isOffered({ owner, ledger }: Job, request: RunRequest): boolean 
     !isTaken(owner, ledger, asManual(request))
   );
 }
+
+/** The job has still to adopt or to finish this request of a job before it. */
+export const isOpenIn = (job: Job, request: RunRequest): boolean =>
+  findRequest(job.ledger, request.id)?.state === "Open" || isOffered(job, request);
 
 /** The oldest request that the job has to adopt. */
 export function offeredRequest(job: Job, upstream: Upstreams | undefined): RunRequest | undefined {

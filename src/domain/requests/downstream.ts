@@ -1,7 +1,7 @@
 /** `--downstream`: which times of a job depend on times that run again before it. The operator and `--dry-run` share it. Pure. */
 import { lastWithout, MAX_PERIOD_TIMES, timesBetween } from "../after/needs.ts";
 import type { Upstream } from "../after/progress.ts";
-import type { Results } from "../after/results.ts";
+import { carriedOrClaimed, type Results } from "../after/results.ts";
 import { listTimes, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
@@ -76,15 +76,11 @@ function ownTimesBetween(job: Results, from: number, to: number): number[] {
   const { known, scheduled, ledger, owner, schedule, times } = job;
   if (isManual(owner.spec) || schedule?.intervalSeconds !== null)
     return listTimes(times, times.next(from), { to, most: MAX_PERIOD_TIMES + 1 });
-  const { runs = [], carried = [] } = ledger ?? {};
-  const open = new Set([
-    ...carried,
-    ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
-  ]);
+  const open = carriedOrClaimed(ledger);
   const own = known.filter((tick) => scheduled.has(tick) || open.has(tick));
   // Before the first record, the present schedule stands in for the one that the job had.
   const { tick: first = 0, previous = first } =
-    scheduled.get(own[0] ?? 0) ?? runs.find(({ tick }) => tick === own[0]) ?? {};
+    scheduled.get(own[0] ?? 0) ?? ledger?.runs.find(({ tick }) => tick === own[0]) ?? {};
   return timesBetween({ ...job, known: own }, from, to).filter(
     (tick) => tick <= previous || tick >= first,
   );

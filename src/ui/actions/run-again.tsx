@@ -12,8 +12,9 @@ import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { dueUpTo } from "../../client/view/moved.ts";
-import { readAllowed, type Readable } from "../pipeline/records.ts";
+import { readAllowed, type Readable } from "../../client/records.ts";
 import { StillOpen } from "../requests/notes.tsx";
+import { historyIn } from "../cluster/histories.ts";
 
 interface Props {
   object: LockedCronJob;
@@ -30,7 +31,9 @@ export function RunAgain({ object, ...given }: Props) {
   const [records, setRecords] = useState<Readable>();
   const [failure, setFailure] = useState<string>();
   useEffect(() => {
-    readAllowed(client, object).then(setRecords, (error: unknown) => setFailure(messageOf(error)));
+    readAllowed(client, object, historyIn).then(setRecords, (error: unknown) =>
+      setFailure(messageOf(error)),
+    );
   }, []);
   const [id] = useState(newId);
   const [from, setFrom] = useState<number | undefined>(given.from);
@@ -58,7 +61,7 @@ export function RunAgain({ object, ...given }: Props) {
     refusal,
   } = records && isComplete ? tryOut(() => changeOf(records)) : {};
   const request = changing(client, object, async (newest) => {
-    const { repeats, ...change } = changeOf(await readAllowed(client, newest));
+    const { repeats, ...change } = changeOf(await readAllowed(client, newest, historyIn));
     if (repeats && shown && repeats.succeeded > shown.succeeded) {
       throw new Refusal(
         "A run of these times has succeeded since this dialog was opened, so nothing is requested. Close it, and look at the runs again.",

@@ -2,7 +2,7 @@
 import type { RequestStatus } from "../../api/status.ts";
 import { knownLedger, shownRequests } from "../../client/view/requests.ts";
 import type { Seen } from "../../client/view/runs.ts";
-import { isOffered } from "../../domain/requests/adopt.ts";
+import { isOpenIn } from "../../domain/requests/adopt.ts";
 import { findRequest, isCancellable, isOpenRequest } from "../../domain/requests/request.ts";
 import { requestStatus } from "../../domain/requests/status.ts";
 
@@ -29,7 +29,7 @@ export function listedRequests(seen: Seen, later: readonly Seen[]): Listed[] {
     if (own?.downstream !== undefined && isCancellable(own)) {
       for (const follower of followers) {
         const [{ name }, part] = [follower.owner.metadata, findRequest(follower.ledger, own.id)];
-        if (part?.state === "Open" || isOffered(follower, own)) openIn.push(name);
+        if (isOpenIn(follower, own)) openIn.push(name);
         if (part?.state === "Refused") laterRefusals.push(`${name}: ${part.message}`);
       }
     }

@@ -1,7 +1,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
-import { knownLedger } from "../../client/view/requests.ts";
+import { knownLedger, jobsAfter } from "../../client/view/requests.ts";
 import type { Seen } from "../../client/view/runs.ts";
-import { downstreamOf } from "../../domain/after/graph.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { listedRequests, type Listed } from "./listed.ts";
@@ -22,16 +21,4 @@ export function requestsIn({ jobs, ledgers }: Cluster, given: LockedCronJob): Li
     seen,
     hasDownstream ? jobsAfter(given, [...objects.values()]).map(seenOf) : [],
   );
-}
-
-function jobsAfter(
-  { metadata: own }: LockedCronJob,
-  all: readonly LockedCronJob[],
-): LockedCronJob[] {
-  const near = all.filter(({ metadata }) => metadata.namespace === own.namespace);
-  const names = downstreamOf(
-    own.name,
-    new Map(near.map(({ metadata, spec }) => [metadata.name, spec])),
-  );
-  return near.filter(({ metadata }) => names.includes(metadata.name));
 }
