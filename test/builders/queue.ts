@@ -1,7 +1,9 @@
-/** Decisions about the runs of a backfill come after the step that accepts it. */
+/** Accepted requests. Decisions about the runs of a backfill come after the step that accepts it. */
 import { decide, ledgerOf, type Decision, type Snapshot } from "../../src/domain/decide/index.ts";
 import { withAccepted } from "../../src/domain/requests/accept.ts";
 import { present } from "./snapshot.ts";
+import { HOUR, NOON } from "../../tools/samples/objects.ts";
+import type { RunRequest } from "../../src/domain/requests/request.ts";
 
 /** The snapshot after the operator has accepted what its annotations ask for. */
 export function accepted(snapshot: Snapshot): Snapshot {
@@ -15,3 +17,24 @@ export function accepted(snapshot: Snapshot): Snapshot {
 }
 
 export const decideAccepted = (snapshot: Snapshot): Decision => decide(accepted(snapshot));
+
+export const hour = (n: number): number => NOON + n * HOUR;
+
+/** The periods of one hour that end so many hours after noon. */
+export const hourly = (...hours: number[]) =>
+  hours.map((n) => ({ tick: hour(n), previous: hour(n - 1) }));
+
+/** An open backfill of noon. */
+export const aRequest = (fields: Partial<RunRequest> = {}): RunRequest => ({
+  id: "a",
+  kind: "Backfill",
+  source: "Command",
+  state: "Open",
+  at: hour(9),
+  from: NOON,
+  to: NOON,
+  policy: "Forbid",
+  periods: [[NOON, HOUR, 1]],
+  total: 1,
+  ...fields,
+});

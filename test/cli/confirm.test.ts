@@ -88,6 +88,39 @@ describe("confirm", () => {
 });
 
 describe("retry of a run that may have finished", () => {
+  it("needs --unfinished beside a run that is being stopped, unless that began after its end", () => {
+    const stopping = (at: number) =>
+      recordsOf(
+        [doubt("first", { seconds: 60 })],
+        {},
+        {
+          runs: [aStartedRun({ tick: NOON, stop: { reason: "StopRequested", message: "" } })],
+          decisions: [
+            { at, tick: NOON, decision: "Launched", reason: "", message: "", replica: "a" },
+          ],
+        },
+      );
+    expect(() => retry(stopping(NOON + 1_000))).toThrow("--unfinished");
+    expect(retry(stopping(NOON + HOUR)).tick).toBe(NOON);
+  });
+
+  it("takes --unfinished for a repetition, also if a later request has missed the time", () => {
+    const past = [
+      failed("first", { outcome: "Succeeded" }),
+      doubt("second", LATER),
+      failed("third", { outcome: "Missed" }),
+    ];
+    expect(retry(recordsOf(past), "second").tick).toBe(NOON);
+  });
+
+  it("takes --downstream for a failed repetition of a confirmed run", () => {
+    const records = recordsOf([doubt("first"), failed("second", LATER)], {
+      [CONFIRMED_ANNOTATION]: "first",
+    });
+    expect(() => retry(records)).toThrow("a person has confirmed");
+    expect(retryRequested(records, { id: "a", hasDownstream: true }, NOW).tick).toBe(NOON);
+  });
+
   it("needs --unfinished", () => {
     const records = recordsOf([doubt("first")]);
     expect(() => retry(records)).toThrow(

@@ -50,6 +50,15 @@ describe("retry", () => {
   const failed = over(1, "Failed");
   const triggered = over(2, "Failed", { job: triggeredJob("report", "x") });
 
+  it("refuses a time whose period an edit has given to the next run, also after the edit is undone", () => {
+    const past = [over(1, "Missed", { reason: Reason.ScheduleChanged })];
+    const spec = { concurrencyPolicy: "Queue" } as const;
+    expect(() => retry({ spec, past }, at(hour(1)))).toThrow(
+      "the next scheduled run got its period",
+    );
+    expect(retry({ spec, past: [...past, failed] }).tick).toBe(hour(1));
+  });
+
   it("replaces no open backfill under an older operator, and takes from the ledger how far that is", () => {
     const retryAt = (cursor: number) => {
       const records = seen({

@@ -300,7 +300,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       { count: 4, reason: "BackfillCancelled" },
     ]);
     expect(await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once")).toMatch(
-      /has ended as Cancelled.*To run the rest: .*--downstream/s,
+      /has ended as Cancelled.*3 times from .* were not run\n/s,
     );
   });
 

@@ -202,15 +202,18 @@ describe.concurrent("the role", () => {
     expect((await deploy("now")).spec.suspend).toBe(true);
   });
 
-  test("backfills, stops and retries", async () => {
+  test("backfills, cancels, stops and retries", async () => {
     await deploy("again", 1);
     await alice("backfill", "again", `--from=${DAY}`, `--to=${DAY}`);
     await until("it has its Job", () => kubectl("get", "jobs", `-l=${NAME_LABEL}=again`, "-oname"));
+    await alice("backfill", "again", `--from=${DAY}`, `--to=${DAY}`);
+    expect(await alice("cancel", "again")).toContain(`because ${ALICE} asked for that`);
     await alice("stop", "again");
-    await requestsOf("again", 1);
+    await requestsOf("again", 2);
     await deploy("again");
     await alice("retry", "again");
-    expect(await requestsOf("again", 2)).toEqual([
+    expect(await requestsOf("again", 3)).toEqual([
+      [undefined, undefined],
       [ALICE, ALICE],
       [ALICE, ALICE],
     ]);

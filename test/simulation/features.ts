@@ -196,7 +196,7 @@ export const COMMANDS: Record<string, Generator | Reason> = {
   stop: once(() => ({ do: "stopRuns" })),
   retry: (f) => ({ fails: 0.5, steps: [now(f, { do: "retry" }, f.moment() + aWhile(f))] }),
   backfill: (f) => ({ steps: triggers(f, [1, 1, 2], () => backfill(f)) }),
-  cancel: { testedIn: "test/simulation/requests.sim.test.ts" },
+  cancel: { testedIn: "test/simulation/requests/queue.sim.test.ts" },
   confirm: { testedIn: "test/run-locks/doubts.ts" },
   restored: { playedBy: "backfill, which it asks for" },
   suspend(f) {

@@ -5,7 +5,7 @@
  *   --seed N       default: a random one
  *   --count N      how many mutants are drawn; default 100
  *   --only 3,17    only these of them, by their number in the output
- *   --stages a,b   which tests run: see stages.ts; default domain,controller,commands
+ *   --stages a,b   which tests run: see stages.ts; default domain,controller,requests,commands
  *
  * A mutant that no test catches is a gap in the tests, or changes no behavior. The tool knows that only of those in no-effect.yaml,
  * so survivors do not make it fail. The listed mutants are drawn and tested like all others, and do not count as caught.
@@ -35,7 +35,7 @@ function wholeNumber(name: string, text: string): number {
 function readOptions(): { seed: number; count: number; only?: number[]; stages: string[] } {
   const text = { type: "string" } as const;
   const { values } = parseArgs({ options: { seed: text, count: text, only: text, stages: text } });
-  const stages = (values.stages ?? "domain,controller,commands").split(",");
+  const stages = (values.stages ?? "domain,controller,requests,commands").split(",");
   const unknown = stages.find((stage) => !Object.hasOwn(STAGES, stage));
   if (unknown !== undefined) {
     throw new Error(`--stages has "${unknown}": write some of ${Object.keys(STAGES).join(",")}`);

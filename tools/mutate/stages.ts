@@ -7,6 +7,7 @@ interface Files {
 }
 
 const MODEL = "test/controller/model/**/*.unit.test.ts";
+const REQUESTS = "test/simulation/requests/*.test.ts";
 const SLOW = [
   "test/controller/kept.unit.test.ts",
   "test/controller/leaks/*.unit.test.ts",
@@ -18,9 +19,10 @@ const SLOW = [
 export const STAGES: Readonly<Record<string, Files>> = {
   domain: { include: ["test/domain/**/*.test.ts"], exclude: ["**/schedule/**"] },
   controller: { include: ["test/controller/**/*.unit.test.ts"], exclude: [MODEL, ...SLOW] },
+  requests: { include: [REQUESTS] },
   commands: { include: ["test/commands/*.test.ts"] },
   slow: { include: SLOW },
-  simulation: { include: ["test/simulation/**/*.test.ts"] },
+  simulation: { include: ["test/simulation/**/*.test.ts"], exclude: [REQUESTS] },
   model: { include: [MODEL] },
 };
 

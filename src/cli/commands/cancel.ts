@@ -50,7 +50,7 @@ A run that has begun goes on, with its tries. To end it, use stop.`,
       shownRequests(one).every((request) => !isOpenRequest(request) || !ids.includes(request.id)),
     );
     if (seen === undefined) return 0;
-    for (const { id, state, message } of shownRequests(seen))
+    for (const { id, state, message } of knownLedger(seen).requests ?? [])
       if (ids.includes(id) && state === "Cancelled") await io.out(`${message}\n`);
     for (const { job } of openRuns(seen).filter(
       (run) => manualKindOf(name, run.job) === "backfill",

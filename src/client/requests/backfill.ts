@@ -46,7 +46,7 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   // A calendar may have got the day since its run.
   const isRecorded =
     timesIn(object, from, to) === undefined
-      ? runs.some((run) => keepsTime(object, run))
+      ? keepsTime(object, runs)
       : from === to && hasCalendar(object) && !lacksQueue(object) && runs.some(hasStarted);
   const first = isRecorded ? from : firstIn(object, from, to, now);
   const change = queueRequested(
@@ -73,18 +73,20 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   return { ...change, text: lines.filter(Boolean).join("\n") };
 }
 
-/** The time of this run is none of the present schedule, and neither an exclusion nor a later run has taken its period. */
-export function keepsTime(
-  object: LockedCronJob,
-  { tick, reason, job = "" }: Pick<PastRun, "tick" | "job"> & { reason?: string },
-): boolean {
+type RunOfTime = Pick<PastRun, "tick" | "job"> & { outcome: string; reason?: string };
+
+/** An edit has given the period of these runs' time to the next run, and the time has never had a Job. */
+export const isPassedOn = (runs: readonly RunOfTime[]): boolean =>
+  runs.some(({ reason }) => reason === Reason.ScheduleChanged) &&
+  runs.every(({ outcome }) => outcome === "Missed" || outcome === "Skipped");
+
+/** The time of these runs is none of the present schedule, and neither an exclusion nor a later run has taken its period. */
+export function keepsTime(object: LockedCronJob, runs: readonly RunOfTime[]): boolean {
+  const { tick } =
+    runs.find(({ job = "" }) => manualKindOf(object.metadata.name, job) !== "trigger") ?? {};
+  if (tick === undefined || isPassedOn(runs)) return false;
   const { excludes: _, notBefore: __, notAfter: ___, ...spec } = object.spec;
-  const isExcluded = timesIn({ ...object, spec }, tick, tick) !== undefined;
-  return (
-    reason !== Reason.ScheduleChanged &&
-    !isExcluded &&
-    manualKindOf(object.metadata.name, job) !== "trigger"
-  );
+  return timesIn({ ...object, spec }, tick, tick) === undefined;
 }
 
 export interface Repeats {
@@ -119,6 +121,8 @@ function firstIn(object: LockedCronJob, from: number, to: number, now: number): 
   const schedule = scheduleOf(object);
   const first = schedule.next(beginFor(schedule, from) - 1);
   if (first !== null && first <= to) return first;
+  // Only the operator knows the inherited times from before an edit.
+  if (timesFrom(object.spec) !== undefined && !lacksQueue(object) && from <= to) return from;
   const more = first === null || first > now ? "" : `. There are runs ${onwards(object, first)}`;
   const near = [schedule.previous(from) ?? [], first ?? []]
     .flat()

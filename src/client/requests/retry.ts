@@ -2,6 +2,7 @@
 import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsToStop, manualJobName } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
@@ -18,14 +19,13 @@ import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/re
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
 import { hasCalendar, openRuns, waitingTries, hasHiddenTimes } from "../view/runs.ts";
 import { Refusal } from "../../domain/manual/change.ts";
-import { keepsTime } from "./backfill.ts";
+import { keepsTime, isPassedOn } from "./backfill.ts";
 import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
 import { actionsText, choicesFor } from "../view/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
-import { activeLimit } from "../../domain/ledger/ledger.ts";
 
 export interface Retry {
   id: string;
@@ -64,16 +64,20 @@ export function retryRequested(
   refuseStuck(object);
   const runs = runsIn(records);
   refuseListed(records, parseInstant(wanted ?? "") ?? NaN);
-  const run = wanted === undefined ? newest(object, runs) : named(object, runs, wanted);
+  const run = wanted === undefined ? newest(records, runs, now) : named(object, runs, wanted);
   const { tick } = run;
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
   const repeatedAt =
-    hasDownstream === true || (isUnfinished === true && mayHaveFinished(run) && run === same.at(-1))
+    hasDownstream === true ||
+    (isUnfinished === true &&
+      mayHaveFinished(run) &&
+      run === same.findLast(({ outcome }) => outcome !== "Missed" && outcome !== "Skipped"))
       ? same.findLastIndex((one) => isBroken(one) || one.outcome === "Missed")
       : 0;
   for (const [index, one] of same.entries())
-    if (one.outcome !== "Succeeded" || index >= repeatedAt) refuseTwice(object, one);
+    if (index >= repeatedAt || (one.outcome !== "Succeeded" && !isConfirmed(object, one)))
+      refuseTwice(object, one);
   const waiting = openBackfills(records, now).filter(({ next }) => next === tick);
   const earlier = waiting.find(
     (one) => (hasDownstream !== true || one.downstream) && isSureToRun(object, one),
@@ -85,10 +89,15 @@ export function retryRequested(
   refuseDoubt(object, same, isUnfinished === true ? run : undefined, waiting.length > 0);
   refuseListed(records, tick);
   refuseLost(records, same.at(-1) ?? run);
+  if (catchUpOf(object.spec) === "All" && isPassedOn(same)) {
+    throw new Refusal(
+      `an edit removed ${shownTime(tick)} before it started, so the next scheduled run got its period. To see that run: ${commandFor(object.metadata, "history")}`,
+    );
+  }
   const isRemoved =
     timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
   // With `All`, each time has its own work, which no later run does.
-  if (isRemoved && !(catchUpOf(object.spec) === "All" && keepsTime(object, run))) {
+  if (isRemoved && !(catchUpOf(object.spec) === "All" && keepsTime(object, same))) {
     throw new Refusal(
       `${shownTime(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );
@@ -133,7 +142,15 @@ const isSureToRun = (object: LockedCronJob, { id, request }: OpenBackfill): bool
 /** Oldest first. */
 function runsIn(records: Records): Run[] {
   const open = openRuns(records).map(({ job, tick = NaN, isEnding }): Run => {
-    return { job, tick, outcome: isEnding === true ? "Ending" : "Active" };
+    const startedAt = records.ledger.decisions.findLast(
+      (entry) => entry.decision === "Launched" && entry.tick === tick,
+    )?.at;
+    return {
+      job,
+      tick,
+      outcome: isEnding === true ? "Ending" : "Active",
+      ...present({ startedAt }),
+    };
   });
   const runs = [...records.past, ...open];
   const triggered = jobsOfTriggers(records.object.metadata.name, runs);
@@ -156,7 +173,8 @@ const isBroken = ({ outcome }: Run): boolean => ["Failed", "Stopped", "Ending"].
 const UNWANTED: readonly unknown[] = [Reason.ScheduleChanged, Reason.BackfillCancelled];
 
 /** Never an older one in its place: the same command, typed twice, must not run another time. */
-function newest(object: LockedCronJob, runs: readonly Run[]): Run {
+function newest(records: Records, runs: readonly Run[], now: number): Run {
+  const { object } = records;
   const last = runs.findLast(
     (run) => isBroken(run) || (run.outcome === "Missed" && !UNWANTED.includes(run.reason)),
   );
@@ -171,32 +189,46 @@ function newest(object: LockedCronJob, runs: readonly Run[]): Run {
   }
   const broken = runs.findLast(isBroken);
   const run = broken !== undefined && hasBlocked(broken, last) ? broken : last;
-  refuseOlder(object, run);
+  refuseOlder(records, run, now);
   const later = runs.slice(runs.indexOf(run));
   const isOld = later.some(({ outcome }) => outcome === "Succeeded");
   if (active === undefined || !isOld || active.tick === run.tick) return run;
   if (runs.some(({ tick, outcome }) => tick === run.tick && outcome === "Succeeded")) return active;
   // The person may mean the run that hangs now, and not one of last month.
-  const time = shownTime(run.tick);
   throw new Refusal(
     `Job ${active.job} is still active. To end it first: ${commandFor(object.metadata, "stop", "--run", active.job ?? rfc3339(active.tick))}\n` +
-      `For the older run of ${time}, which ${ENDS[run.outcome]}: ${commandFor(object.metadata, "retry", "--run", rfc3339(run.tick))}`,
+      olderText(records, run, now),
   );
+}
+
+/** The command for a run that has to be named, or why that would be refused. */
+function olderText(records: Records, { tick, outcome }: Run, now: number): string {
+  const [run, lead] = [
+    rfc3339(tick),
+    `For the older run of ${shownTime(tick)}, which ${ENDS[outcome]}`,
+  ];
+  try {
+    retryRequested(records, { id: "advice", run }, now);
+    return `${lead}: ${commandFor(records.object.metadata, "retry", "--run", run)}`;
+  } catch (error) {
+    if (error instanceof Refusal) return `${lead}: ${error.message}`;
+    throw error;
+  }
 }
 
 /** The history and the status round the end of a run in different ways, ms. */
 const SAME_END_MS = 5_000;
 
 /** The status has the failures of the whole fleet. People mean the newest one. */
-function refuseOlder(object: LockedCronJob, run: Run): void {
+function refuseOlder(records: Records, run: Run, now: number): void {
+  const { object } = records;
   const { tick, startedAt = tick, seconds = 0, outcome } = run;
   const failedAt = parseTime(object.status?.lastFailureTime);
   const isOlder = outcome !== "Ending" && failedAt > startedAt + seconds * 1000 + SAME_END_MS;
   if (!isOlder || !isInFleet(object)) return;
-  const time = shownTime(tick);
   throw new Refusal(
     `a later run of the fleet failed at ${shownTime(failedAt)}. ${otherRuns(object)}\n` +
-      `For the older run of ${time}, which ${ENDS[outcome]}: ${commandFor(object.metadata, "retry", "--run", rfc3339(run.tick))}`,
+      olderText(records, run, now),
   );
 }
 
@@ -275,8 +307,6 @@ function refuseDoubt(
 ): void {
   const doubt = same.findLast(mayHaveFinished);
   if (doubt === undefined || doubt === checked) return;
-  // Of runs that do not overlap, one that is being stopped is the later one.
-  if (activeLimit(object.spec) === 1 && same.at(-1)?.outcome === "Ending") return;
   const { job = "", startedAt = Infinity, seconds = 0, isTriggered = false } = doubt;
   if (same.some((run) => run !== doubt && (run.startedAt ?? 0) >= startedAt + seconds * 1000))
     return;

@@ -115,10 +115,10 @@ export const cancelRequest: Step<"cancelRequest", Queue> = (context, input, { re
     // ORDER: after the ledger was read. A copy from before the request lacks its annotation too.
     const live = await liveOwner(context, input);
     const why = live && whyCancelled(live, request, context.relations?.upstreamOf(key));
-    const dueUpTo = calendar?.ok === true ? calendar.schedule.unmovedAt(now) : now;
+    const schedule = calendar?.ok === true ? calendar.schedule : undefined;
     return (
       why &&
-      withRequestCancelled({ ...facts, dueUpTo }, request, {
+      withRequestCancelled({ ...facts, schedule }, request, {
         ...why,
         at: now,
         replica: context.replica,

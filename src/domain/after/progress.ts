@@ -69,6 +69,7 @@ export const isInBackfill = (job: JobRecords, time: number): boolean =>
 function pendingText(upstream: Upstream, time: number, now: number): string | undefined {
   const { owner, ledger, schedule, hasSameTimes } = upstream;
   if (ledger === undefined) return "has records that are not known yet";
+  if (schedule?.isIncomplete) return "has its times from a job whose records are not known yet";
   const run = `run ${rfc3339(time)}`;
   const isActive = ledger.runs.some(
     ({ tick, ended, manual }) =>
@@ -160,13 +161,12 @@ export function missedWithOthers({ lines, times }: Results, time: number): PastR
 
 /** A success from before the request to repeat this time. Its range may also have times of an older schedule, which it does not repeat. */
 function isOutdated(
-  { hasSameTimes, origin, schedule, ledger }: Upstream,
+  { hasSameTimes, origin, schedule }: Upstream,
   { tick, token = 0 }: PastRun,
   rerun: Rerun,
 ): boolean {
   if (tick < rerun.from || tick > rerun.to || token > rerun.token) return false;
-  if (ledger?.requests?.some((one) => one.token === rerun.token && periodAt(one.periods, tick)))
-    return true;
+  if (rerun.periods !== undefined) return periodAt(rerun.periods, tick) !== undefined;
   const present = origin?.schedule ?? schedule;
   return hasSameTimes || rerun.from === rerun.to || present === undefined || hasTime(present, tick);
 }

@@ -22,6 +22,8 @@ export interface Results {
   lines: ReadonlyMap<number, PastRun>;
   /** The lines of the schedule itself, which no backfill or try replaces. */
   scheduled: ReadonlyMap<number, PastRun>;
+  /** The times that have had a success, even if a later run has failed. */
+  succeeded: ReadonlySet<number>;
   /** The times that have a line or a claim, or that wait. Oldest first. */
   known: readonly number[];
   /** The times that it has had, whatever its schedule was then, and those that it will have. */
@@ -56,6 +58,7 @@ export function resultsOf(
 ): Results {
   const lines = new Map<number, PastRun>();
   const scheduled = new Map<number, PastRun>();
+  const succeeded = new Set<number>();
   const recorded = runsOfLines(past);
   const uncounted = jobsOfTriggers(owner.metadata.name, isManual(owner.spec) ? [] : recorded);
   for (const run of recorded.map((one) => withConfirmation(owner, one))) {
@@ -64,6 +67,7 @@ export function resultsOf(
     const before = lines.get(run.tick);
     // Without the line of its first Job, a try may be that of a trigger.
     if (uncounted.has(run.job ?? "") || (kind === "retry" && before === undefined)) continue;
+    if (run.outcome === "Succeeded") succeeded.add(run.tick);
     if (hasStarted(run) || before === undefined || !hasStarted(before)) lines.set(run.tick, run);
   }
   const schedule = ledger?.schedule === specText(owner.spec) ? own : undefined;
@@ -98,9 +102,10 @@ export function resultsOf(
     intervalSeconds: null,
     subMinute: true,
     withRequested: undefined,
-    ...(own !== undefined && schedule === undefined && { isIncomplete: true }),
+    ...((own !== undefined || ledger === undefined) &&
+      schedule === undefined && { isIncomplete: true }),
   };
-  const results = { owner, ledger, schedule, lines, scheduled, known: listed, times };
+  const results = { owner, ledger, schedule, lines, scheduled, succeeded, known: listed, times };
   return { ...results, inherited: inheritedOf(results, until) };
 }
 
@@ -120,7 +125,8 @@ function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
     const line = scheduled.get(tick);
     if (line !== undefined) isInLine = line.count !== undefined && endsPeriod(line);
     const isOfSchedule =
-      (isInLine || tick > ledger.anchor) && (!schedule.withRequested || hasTime(schedule, tick));
+      (isInLine || tick > ledger.anchor) &&
+      (timesFrom(owner.spec) === undefined || hasTime(schedule, tick));
     if (line !== undefined || isOfSchedule || open.has(tick)) own.push(tick);
   }
   if (own.length === known.length && !schedule.withRequested) return times;

@@ -3,6 +3,7 @@ import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { Due } from "../ledger/backlog.ts";
+import { periodAt, periodsIn } from "../ledger/period-ranges.ts";
 import { isManual, NO_TIMES } from "../schedule/index.ts";
 import { namesAfter, originOf, timesFrom, type GraphTrouble, type SpecOf } from "./graph.ts";
 import type { Results } from "./results.ts";
@@ -106,21 +107,40 @@ const pairOf = ({ follower, times, needsAll }: Upstream): Pair => ({
   needsAll,
 });
 
-/** With `All`, each time in the period of a run. Otherwise those of them that run again, so that it starts on no old result. */
-function timesOfPeriod(upstream: Upstream, tick: number, reruns: readonly Rerun[]): number[] {
-  const { owner, ledger, schedule } = upstream.follower();
+/** A request has stored it. The ledger may have no line of an older time. */
+function periodBegin(follower: JobRecords, tick: number): number | undefined {
+  const { owner, ledger, schedule } = follower;
+  const fixed = backfillsWith(follower, tick).flatMap(
+    ({ request }) => periodAt(request?.periods ?? [], tick)?.previous ?? [],
+  );
+  if (fixed.length > 0) return Math.min(...fixed);
+  return ledger && schedule && previousTime({ owner, ledger, schedule }, tick);
+}
+
+/** The times in the period of a run that run again, so that it starts on no old result. With `All`, each other one too. */
+function timesOfPeriod(
+  upstream: Upstream,
+  tick: number,
+  now: number,
+  reruns: readonly Rerun[],
+): number[] {
   const isNeeded = upstream.needsAll || reruns.length > 0;
-  const previous = isNeeded
-    ? ledger && schedule && previousTime({ owner, ledger, schedule }, tick)
-    : undefined;
+  const previous = isNeeded ? periodBegin(upstream.follower(), tick) : undefined;
   if (previous === undefined) return [];
   const pair = pairOf(upstream);
   const [from, to] = [neededUpTo(pair, previous), neededUpTo(pair, tick)];
   const job = upstream.origin ?? upstream;
-  const times = (upstream.needsAll ? [{ from: 0, to }] : reruns).flatMap((range) =>
-    timesBetween(job, Math.max(from, range.from - 1), Math.min(to, range.to)),
+  const repeated = reruns.flatMap(({ periods, ...range }) =>
+    periods === undefined
+      ? timesBetween(job, Math.max(from, range.from - 1), Math.min(to, range.to))
+      : periodsIn(periods)
+          .map((period) => period.tick)
+          .filter(
+            (time) => from < time && time <= to && resultAt(upstream, time, now).is !== "skipped",
+          ),
   );
-  return [...new Set(times)].toSorted((a, b) => a - b);
+  const all = upstream.needsAll ? timesBetween(job, from, to) : [];
+  return [...new Set([...repeated, ...all])].toSorted((a, b) => a - b);
 }
 
 function progressOfRound(upstream: Upstream, tick: number, now: number): Progress {
@@ -149,7 +169,7 @@ function progressOf(upstream: Upstream, tick: number, now: number): Progress {
     (backfill) => backfill.upstream?.filter(({ name }) => name === upstream.name) ?? [],
   );
   if (upstream.hasSameTimes) return resultAt(upstream, tick, now, reruns);
-  const times = timesOfPeriod(upstream, tick, reruns);
+  const times = timesOfPeriod(upstream, tick, now, reruns);
   const lacking = resultOfAll(upstream, times, now, reruns);
   if (lacking !== undefined) return lacking;
   const last = upstream.needsAll ? times.at(-1) : undefined;

@@ -70,7 +70,7 @@ function repairText(progress: Progress): string {
     return `. Job ${line.job} may have finished. ${choicesText(owner, line.job, isManual(owner.spec))}`;
   const { time, through } = progress;
   // Without the flag, retry refuses a time that has succeeded before.
-  const isRepeat = progress.upstream.scheduled.get(time)?.outcome === "Succeeded";
+  const isRepeat = progress.upstream.succeeded.has(time);
   const command =
     through === undefined
       ? commandFor(
@@ -114,7 +114,9 @@ const REASONS = {
 function lostTimes(jobs: readonly Upstream[], due: Due, input: GateInput): Answer | undefined {
   let skip: Extract<Answer, { is: "skip" }> | undefined;
   let tick = due.schedule.next(due.from);
-  for (let count = 0; tick !== null && tick <= due.latest && count < MOST_SKIPPED; count++) {
+  // With `All`, each time gets its own line and period, for a retry and for the jobs that inherit it.
+  const most = catchUpOf(input.owner.spec) === "All" ? 1 : MOST_SKIPPED;
+  for (let count = 0; tick !== null && tick <= due.latest && count < most; count++) {
     const obstacle = obstacleOf(jobs, tick, due, input);
     if (obstacle === undefined || obstacle.until > input.now) break;
     const [reason, upstream] = [REASONS[obstacle.is], obstacle.upstream.name];

@@ -6,7 +6,7 @@ import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { findRequest } from "../requests/request.ts";
 import { activeRunOfTime } from "../requests/succeeded.ts";
 import { waitFor } from "./active-runs.ts";
-import { ONLY_LATEST } from "./lateness.ts";
+import { catchUpOf, ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
@@ -45,8 +45,11 @@ export function sameTimeActive(
  * When the next time of a backfill gets its Job from the schedule, the cursor moves past it. A cursor cannot pass a later time alone,
  * so the schedule leaves such a time to the backfill.
  */
-export function scheduleAfterBackfill({ source, tick, due }: Candidate, input: GateInput): Answer {
+export function scheduleAfterBackfill(run: Candidate, input: GateInput): Answer {
+  const { source, tick } = run;
   if (source !== "Schedule") return OPEN;
+  // With `All`, each time is decided by itself: after an edit, a request may have only some of the due ones.
+  const due = catchUpOf(input.owner.spec) === "All" ? undefined : run.due;
   for (const backfill of backfillsIn(input)) {
     if (tick <= backfill.next) continue;
     const last = due ? due.schedule.lastFire(due.from, Math.min(due.latest, backfill.to)) : tick;

@@ -216,6 +216,10 @@ const BACKFILL = openObject<BackfillProgress>()({
   last: v.optional(number),
 });
 
+const PERIODS = v.array(
+  v.tuple([number, integer(0, Number.MAX_SAFE_INTEGER), integer(1, MAX_FIXED_TIMES)]),
+);
+
 const REQUEST = openObject<RunRequest>()({
   id: text,
   kind: anyName<RunRequest["kind"]>(),
@@ -225,9 +229,7 @@ const REQUEST = openObject<RunRequest>()({
   from: number,
   to: number,
   policy: v.picklist(["Forbid", "Allow"]),
-  periods: v.array(
-    v.tuple([number, integer(0, Number.MAX_SAFE_INTEGER), integer(1, MAX_FIXED_TIMES)]),
-  ),
+  periods: PERIODS,
   later: v.optional(openObject<RunRequest["later"]>()({ schedule: text, count: number })),
   total: number,
   remaining: v.optional(number),
@@ -241,7 +243,15 @@ const REQUEST = openObject<RunRequest>()({
   claimed: v.optional(texts),
   upstream: v.optional(
     v.pipe(
-      v.array(openObject<Rerun>()({ name: text, token: number, from: number, to: number })),
+      v.array(
+        openObject<Rerun>()({
+          name: text,
+          token: number,
+          from: number,
+          to: number,
+          periods: v.optional(PERIODS),
+        }),
+      ),
       v.readonly(),
     ),
   ),

@@ -46,14 +46,21 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
   const { owner, ledger, schedule, past = runsOfLines(ledger.past?.lines) } = facts;
   const { anchor, lastTick, lastLaunched = 0, carried = [], runs } = ledger;
   const lines = past.filter((run) => isScheduled(owner, run));
-  const times = [...lines.filter(endsPeriod), ...runs.filter(({ manual }) => manual === undefined)]
+  const written = schedule.previous(tick) ?? undefined;
+  // An edit may drop a time in the origin after a job that inherits it has left it to a request, or has given it up.
+  const droppedAfter = schedule.origin === undefined ? tick : Math.max(anchor, written ?? tick);
+  const isDropped = (run: PastRun): boolean =>
+    run.job === undefined && droppedAfter < run.tick && run.tick < tick;
+  const times = [
+    ...lines.filter((run) => endsPeriod(run) && !isDropped(run)),
+    ...runs.filter(({ manual }) => manual === undefined),
+  ]
     .map((run) => run.tick)
     .concat(
       lastLaunched,
       carried.filter((time) => time > lastTick),
     );
   const recorded = Math.max(0, ...times.filter((time) => time < tick));
-  const written = schedule.previous(tick) ?? undefined;
   // Only a request has a time that the job has never had. A time of an older schedule must not cut its period short.
   const isRequested = (tick <= anchor || isOnlyRequested(schedule, tick)) && !times.includes(tick);
   const isLeftToRequest = lines.some((run) => run.tick === tick && run.reason === Reason.Backfill);

@@ -12,7 +12,9 @@ import { areChanges, refusalOf, type Changes } from "../job/container-changes.ts
 import { hash32 } from "../../base/hash.ts";
 import { isRecord } from "../../base/is-record.ts";
 import type { Requested } from "../history/past-run.ts";
+import type { PeriodRange } from "../ledger/period-ranges.ts";
 import { parseInstant } from "../schedule/index.ts";
+import { createRecent } from "../../base/recent.ts";
 
 /** The request that a manual run belongs to, or a further try of a run (ledger/retries.ts). It changes no scheduled run. */
 export interface Manual {
@@ -63,6 +65,8 @@ export interface Backfill {
 export interface Rerun extends Pick<Backfill, "from" | "to"> {
   name: string;
   token: number;
+  /** The times themselves. An annotation has only their range. */
+  periods?: PeriodRange[];
 }
 
 const MAX_ID = 253;
@@ -158,10 +162,15 @@ export const jobsToStop = (owner: Annotated): string[] => jobsNamedIn(owner, STO
 const BACKFILL_FORM =
   '{"id": …, "from": RFC 3339, "to": RFC 3339, "policy": "Forbid" (default) or "Allow"}';
 
+/** The annotation stays after the end of its backfill, and each decision reads it several times. */
+const parsedBackfills = createRecent<Backfill | undefined>(1_000);
+
 export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefined {
   const text = metadata.annotations?.[BACKFILL_ANNOTATION];
   if (text === undefined || text === "") return undefined;
-  const value = backfillOfFields(fieldsOf(text) ?? {});
+  if (text.length <= MAX_JSON && !parsedBackfills.has(text))
+    parsedBackfills.set(text, backfillOfFields(fieldsOf(text) ?? {}));
+  const value = parsedBackfills.get(text);
   return value
     ? { ok: true, value }
     : wrong(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);

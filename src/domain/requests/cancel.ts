@@ -3,12 +3,14 @@ import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { clipped, rfc3339 } from "../../base/text.ts";
-import type { Upstreams } from "../after/upstream.ts";
+import { earlierJobs, type Upstreams } from "../after/upstream.ts";
 import type { PastRun } from "../history/past-run.ts";
+import { backlogOf } from "../ledger/backlog.ts";
 import { addMissedJob, type Entry, type Ledger } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { backfillOf, manualJobName, type Annotated } from "../manual/manual.ts";
 import { cancellationOf } from "../manual/queued-request.ts";
+import type { Schedule } from "../schedule/schedule.ts";
 import { withRequestEnded } from "./end.ts";
 import { namedBackfill, periodsLeft } from "./open.ts";
 import {
@@ -40,9 +42,9 @@ export function whyCancelled(
   if (asked !== undefined)
     return because(`${clipped(asked.user ?? "a person", 128)} asked for that`);
   if (source === "Upstream") {
-    const jobs = upstream?.ok === true ? upstream.jobs : [];
+    const jobs = upstream?.ok === true ? [...earlierJobs(upstream.jobs).values()] : [];
     const job = jobs.find(({ ledger }) => findRequest(ledger, id)?.downstream?.isCancelled);
-    return job && because(`it was cancelled in ${job.name}`);
+    return job && because(`it was cancelled in ${job.owner.metadata.name}`);
   }
   if (backfillOf(owner) === undefined)
     return because("a person or a deploy removed its annotation");
@@ -51,19 +53,28 @@ export function whyCancelled(
     : undefined;
 }
 
-/** A time that has succeeded before is not missed. */
+/** A time that has succeeded before is not missed, and neither is one that the schedule has still to decide. */
 export function withRequestCancelled(
-  facts: { owner: LockedCronJob; ledger: Ledger; past: readonly PastRun[]; dueUpTo: number },
+  facts: {
+    owner: LockedCronJob;
+    ledger: Ledger;
+    past: readonly PastRun[];
+    schedule?: Schedule | undefined;
+  },
   open: RunRequest,
   { reason, cause, at, replica }: CancelCause & Pick<Entry, "at" | "replica">,
 ): Ledger {
-  const { owner, ledger, past, dueUpTo } = facts;
+  const { owner, ledger, past, schedule } = facts;
   const request: RunRequest = {
     ...open,
     ...(open.downstream && { downstream: { ...open.downstream, isCancelled: true } }),
   };
   if (!isOpenRequest(request)) return withStoredRequest(ledger, request);
-  const left = periodsLeft(ledger, request).filter(({ tick }) => tick <= dueUpTo);
+  const dueUpTo = schedule?.unmovedAt(at) ?? at;
+  const backlog = schedule && backlogOf(ledger, schedule);
+  const left = periodsLeft(ledger, request).filter(
+    ({ tick }) => tick <= dueUpTo && backlog?.schedule.lastFire(backlog.from, tick) !== tick,
+  );
   const later = request.to <= dueUpTo ? (request.later?.count ?? 0) : 0;
   const message = `${requestName(request)} was cancelled, because ${cause}${restText(owner, request, left, later)}`;
   const ended = withRequestEnded(ledger, request, { state: "Cancelled", reason, message });
@@ -79,6 +90,11 @@ export function withRequestCancelled(
   );
 }
 
+const ADVICE = ". To run the rest: ";
+
+/** The command is right at the cancellation. Days later it could repeat times, or mean others. */
+export const withoutAdvice = (message: string): string => message.split(ADVICE)[0] ?? message;
+
 function restText(
   { metadata }: LockedCronJob,
   { kind, source, to, downstream }: RunRequest,
@@ -88,9 +104,10 @@ function restText(
   const [first, last] = [left[0], left.at(-1)];
   if (first === undefined || last === undefined) return "";
   const count = left.length + later;
-  const text = `. ${count === 1 ? "1 time was" : `${count} times were`} not run`;
+  const [from, end] = [rfc3339(first.tick), rfc3339(later > 0 ? to : last.tick)];
+  const text = `. ${count === 1 ? `${from} was` : `${count} times from ${from} to ${end} were`} not run`;
   // A backfill would repeat the time even if another retry has repaired it since.
   if (kind === "Retry" || source === "Upstream") return text;
-  const range = ["--from", rfc3339(first.tick), "--to", rfc3339(later > 0 ? to : last.tick)];
-  return `${text}. To run the rest: ${commandFor(metadata, "backfill", ...range, ...(downstream ? ["--downstream"] : []))}`;
+  const range = ["--from", from, "--to", end];
+  return `${text}${ADVICE}${commandFor(metadata, "backfill", ...range, ...(downstream ? ["--downstream"] : []))}`;
 }

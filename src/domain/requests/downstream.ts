@@ -4,7 +4,7 @@ import type { Upstream } from "../after/progress.ts";
 import { carriedOrClaimed, type Results } from "../after/results.ts";
 import { listTimes, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
-import type { RunPeriod } from "../ledger/period-ranges.ts";
+import { toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
 import { endsPeriod } from "../ledger/period.ts";
 import type { Rerun } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -41,12 +41,19 @@ export function partOfFollower(
   const periods = new Map<number, RunPeriod>();
   const upstream: Rerun[] = [];
   for (const { job, token, periods: repeated } of earlier) {
-    const reruns = spansOf(repeated).map((span) => ({ name: job.name, token, ...span }));
+    const [first, last] = [repeated[0], repeated.at(-1)];
+    if (first === undefined || last === undefined) continue;
     const own = job.hasSameTimes
       ? repeated
-      : reruns.flatMap((span) => periodsAfter(follower, job, span));
+      : spansOf(repeated).flatMap((span) => periodsAfter(follower, job, span));
     for (const period of own) periods.set(period.tick, period);
-    upstream.push(...reruns);
+    upstream.push({
+      name: job.name,
+      token,
+      from: first.tick,
+      to: last.tick,
+      periods: toRanges(repeated),
+    });
   }
   return {
     periods: [...periods.values()].toSorted((a, b) => a.tick - b.tick),
@@ -94,11 +101,13 @@ function timeAfter(job: Results, after: number): number {
   return ownTimesBetween(job, after, bound)[0] ?? Infinity;
 }
 
-/** A time that only a backfill has had is the latest one no longer than until the next time of its schedule. */
+/** Until when a time is the latest one. Where the records lack the next time, the present schedule stands in for them. */
 function successorOf(job: Results, tick: number): number {
-  const { schedule, scheduled } = job;
+  const { schedule, scheduled, known } = job;
+  const line = scheduled.get(known.find((time) => time > tick && scheduled.has(time)) ?? 0);
   const isRequested = schedule !== undefined && !scheduled.has(tick) && hasTime(schedule, tick);
-  return Math.min(timeAfter(job, tick), (isRequested ? schedule.next(tick) : null) ?? Infinity);
+  const written = isRequested || line?.count !== undefined ? schedule?.next(tick) : null;
+  return Math.min(timeAfter(job, tick), line?.tick ?? Infinity, written ?? Infinity);
 }
 
 /** The periods of the follower that have a time of the span, or for which that time is the latest one. */
@@ -110,10 +119,10 @@ function periodsAfter(
   // A trigger cannot run again.
   if (isManual(origin.owner.spec)) return [];
   const pair = { follower: schedule, upstream: job.times, needsAll: job.needsAll };
-  const end = Math.max(
-    timeAfter(origin, lastWithout(pair, to)),
-    lastWithout(pair, successorOf(job.origin ?? job, to)),
-  );
-  const times = ownTimesBetween(origin, lastWithout(pair, from), Math.min(end, dueUpTo));
-  return times.map((tick) => ({ tick, previous: origin.times.previous(tick) ?? undefined }));
+  const last = lastWithout(pair, to);
+  const latestUpTo = lastWithout(pair, successorOf(job.origin ?? job, to));
+  const end = Math.min(dueUpTo, Math.max(timeAfter(origin, last), latestUpTo));
+  return ownTimesBetween(origin, lastWithout(pair, from), end)
+    .map((tick) => ({ tick, previous: origin.times.previous(tick) ?? undefined }))
+    .filter(({ tick, previous = 0 }) => previous <= last || tick <= latestUpTo);
 }

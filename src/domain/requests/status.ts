@@ -3,6 +3,7 @@ import type { RequestStatus } from "../../api/status.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../ledger/ledger.ts";
+import { withoutAdvice } from "./cancel.ts";
 import { nextPeriod, remainingOf } from "./open.ts";
 import { isOpenRequest, type RunRequest } from "./request.ts";
 
@@ -38,7 +39,7 @@ export function requestStatus(ledger: Ledger, request: RunRequest): RequestStatu
     skipped,
     next: next && rfc3339(next.tick),
     reason,
-    message,
+    message: message && withoutAdvice(message),
     user: requested?.unverifiedUser,
     origin: source === "Upstream" ? downstream?.origin : undefined,
     downstream: downstream && true,

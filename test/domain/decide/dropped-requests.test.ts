@@ -95,7 +95,7 @@ describe("the times that a backfill had left", () => {
     const snapshot = accepted(aSnapshot({ owner, ledger: present(aLedger(stored)) }));
     const step = decide(snapshot);
     if (step.do !== "cancelRequest") throw new Error(`the step is ${step.do}`);
-    const facts = { owner: owner!, ledger: ledgerOf(snapshot)!, past: [], dueUpTo: NOW };
+    const facts = { owner: owner!, ledger: ledgerOf(snapshot)!, past: [] };
     const ledger = withRequestCancelled(facts, step.request, {
       ...step,
       cause: "",

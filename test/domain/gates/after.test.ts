@@ -1,79 +1,23 @@
 import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { timesFrom } from "../../../src/domain/after/graph.ts";
-import { resultsOf, type Results } from "../../../src/domain/after/results.ts";
 import { pairRounds } from "../../../src/domain/after/rounds.ts";
-import { upstreamFor } from "../../../src/domain/after/upstream.ts";
-import { lineOf, missedRun, type PastRun } from "../../../src/domain/history/past-run.ts";
+import { lineOf, type PastRun } from "../../../src/domain/history/past-run.ts";
 import { manualJobName } from "../../../src/domain/manual/manual.ts";
-import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
-import {
-  aLedger,
-  aLockedCronJob,
-  aStartedRun,
-  at,
-  HOUR,
-  MINUTE,
-  NOON,
-} from "../../../tools/samples/objects.ts";
+import { at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 import { behind, statusIn, stepIn, type World } from "./world.ts";
-
-const CREATED = NOON - 2.5 * HOUR;
-const HOURLY = { schedule: "0 * * * *" };
-const MANUAL = { schedule: "@manual" };
-const QUEUE = { concurrencyPolicy: "Queue" } as const;
-const after = (...names: string[]): LockedCronJobSpec => ({
-  after: names.map((name) => ({ name })),
-});
-
-/** A run that is over, or the time of an active one. */
-type Run = PastRun | number;
-const success = (tick: number, seconds = 1): PastRun => ({
-  tick,
-  seconds,
-  outcome: "Succeeded",
-  reason: "",
-  replica: "a",
-});
-const failure = (tick: number): PastRun => ({ ...success(tick), outcome: "Failed" });
-const missed = (tick: number, reason: string, count = 1): PastRun =>
-  missedRun({ tick, reason, replica: "a" }, count);
-
-/** @param first the job that it has its times from */
-function job(name: string, spec: LockedCronJobSpec, runs: Run[], first?: Results): Results {
-  const owner = { ...aLockedCronJob({}, { name, creationTimestamp: at(CREATED) }), spec };
-  const ledger = aLedger({
-    schedule: specText(spec),
-    anchor: CREATED,
-    lastTick: Math.max(0, ...runs.map((run) => (typeof run === "number" ? run : run.tick))),
-    runs: runs.filter((run) => typeof run === "number").map((tick) => aStartedRun({ tick })),
-  });
-  const parsed = parseSpec(spec, `team/${name}`);
-  const lines = runs.filter((run) => typeof run !== "number").map(lineOf);
-  return resultsOf(owner, ledger, first?.times ?? (parsed.ok ? parsed.schedule : undefined), lines);
-}
-
-/** A follower that has decided all times before noon. */
-function follower(spec: LockedCronJobSpec, jobs: Results[], now = NOON + 70 * MINUTE): World {
-  const own = job("report", spec, []);
-  const named = (name: string): Results =>
-    [own, ...jobs].find(({ owner }) => owner.metadata.name === name)!;
-  const parents = spec.after!.map((entry) =>
-    upstreamFor(own.owner, entry, (name) => named(name).owner.spec, named),
-  );
-  return {
-    owner: own.owner,
-    ledger: {
-      anchor: NOON - 1,
-      coordinated: 1,
-      ...(spec.after![0]!.require === "All" && { needsVersion: 6 }),
-    },
-    upstream: { ok: true, jobs: parents },
-    now,
-    ...(timesFrom(spec) !== undefined && { schedule: { ok: true, schedule: parents[0]!.times } }),
-  };
-}
+import {
+  after,
+  failure,
+  follower,
+  HOURLY,
+  job,
+  MANUAL,
+  missed,
+  QUEUE,
+  success,
+  type Run,
+} from "./pipeline.ts";
 
 const REPLACED: PastRun = { ...success(NOON), outcome: "Stopped", reason: "Replaced", job: "a-1" };
 const LEFT_OUT = [

@@ -282,9 +282,9 @@ describe("a time that has not run when a backfill asks for it", () => {
       tick: NOON + 2 * HOUR,
       count: 3,
     });
-    expect(
-      stepIn({ now, annotations: backfill(NOON - HOUR, NOON + HOUR), spec: queue }),
-    ).toMatchObject({ ...left, tick: NOON + HOUR, count: 2 });
+    const shorter = { now, annotations: backfill(NOON - HOUR, NOON + HOUR) };
+    expect(stepIn(shorter)).toMatchObject({ ...left, tick: NOON + HOUR, count: 2 });
+    expect(stepIn({ ...shorter, spec: queue })).toMatchObject({ ...left, tick: NOON, count: 1 });
   });
 
   it.each([

@@ -70,12 +70,13 @@ const textOf = ({ id, state, skipped = 0, reason = "", message = "" }: ShownRequ
   `${id} ${state}, ${skipped} skipped ${reason} ${message}`;
 
 export function watchStatus({ stage }: Simulated, books: Books): void {
-  stage.api.on<Stored>("lockedcronjobs", ({ after }) => {
+  stage.api.on<Stored>("lockedcronjobs", ({ after, at }) => {
     if (after?.status === undefined) return;
     const { name, shown } = jobOf(books, after.metadata.name);
     for (const request of (after.status as { requests?: ShownRequest[] }).requests ?? []) {
       const old = shown.get(request.id);
-      shown.set(request.id, request);
+      const endedAt = request.state === "Open" ? Infinity : Math.min(at, old?.endedAt ?? at);
+      shown.set(request.id, { ...request, endedAt });
       if (old === undefined || textOf(old) !== textOf(request))
         stage.say?.(`STATUS ${name}: ${textOf(request)}`);
     }

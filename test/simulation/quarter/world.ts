@@ -4,13 +4,13 @@ import type { Job } from "../../../src/api/types.ts";
 import { messageOf } from "../../../src/base/text.ts";
 import { diceOf, type Work } from "../plan.ts";
 import type { Tell } from "../world/stage.ts";
-import { emptyBooks, jobOf, runsOf, writesOf, type Books } from "./books/books.ts";
+import { emptyBooks, jobOf, runsOf, writesOf, type Books, type BookedJob } from "./books/books.ts";
 import { INCIDENTS } from "./incidents.ts";
 import { createJob, placeOf, TEAM } from "./manifests.ts";
 import { operatorOf } from "./operator.ts";
 import type { Pipeline, QuarterPlan, QuarterStep } from "./plan.ts";
 import { createTerminal } from "./terminal.ts";
-import { DAY, HOUR } from "./timetable.ts";
+import { DAY, HOUR, timesIn } from "./timetable.ts";
 import { readHistory, watchJobs, watchStatus } from "./witness.ts";
 
 /** A follower waits a day for a repair. */
@@ -25,6 +25,15 @@ function workOf(plan: QuarterPlan, books: Books, { metadata }: Job, broken: Set<
   const fails = (chance(plan.failures) && createdAt < closedAt) || broken.has(name);
   const exitCode = chance(0.25) && tries > 0 ? 255 : 1;
   return { lastsMs: pick(200, 1_000, 4_000, 15_000), stopsMs: 100, fails, exitCode };
+}
+
+/** After an edit has dropped a time, the jobs with other times wait for the next run. undefined if that has come. */
+function runAfterDropped(books: Books, { name, history, timetables }: BookedJob, now: number) {
+  const dropped = history.findLast(({ reason }) => reason === "ScheduleChanged");
+  const hasCome = runsOf(books, name).some(
+    ({ cause, time }) => cause === "schedule" && time > (dropped?.time ?? 0),
+  );
+  return dropped && !hasCome ? timesIn(timetables.at(-1)!, now, now + 70 * DAY)[0] : undefined;
 }
 
 async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, broken: Set<string>) {
@@ -69,6 +78,13 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
 
   async function remove(pipeline: Pipeline): Promise<void> {
     await review(pipeline);
+    const next =
+      pipeline.jobs.length > 1 && runAfterDropped(books, booked(pipeline)[0]!, stage.time.now);
+    if (next)
+      return void agenda.push(
+        { at: next + HOUR / 12, act: () => review(pipeline) },
+        { at: next + LAST_WAIT_MS, act: () => remove(pipeline) },
+      );
     for (const { name } of pipeline.jobs) stage.api.delete("lockedcronjobs", placeOf(name));
     await operator.wait(1_000);
   }
@@ -85,7 +101,8 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     },
   ]);
   try {
-    for (const { at, act } of agenda.toSorted((a, b) => a.at - b.at)) {
+    while (agenda.length > 0) {
+      const { at, act } = agenda.sort((a, b) => a.at - b.at).shift()!;
       await operator.skipTo(at);
       await act();
     }

@@ -74,6 +74,8 @@ export interface ShownRequest {
   skipped?: number;
   reason?: string;
   message?: string;
+  /** When the status first showed its end. */
+  endedAt?: number;
 }
 
 export const emptyBooks = (): Books => ({ jobs: [], runs: [], commands: [], outages: [], end: 0 });
@@ -88,10 +90,19 @@ export const originOf = (books: Books, job: BookedJob): BookedJob =>
 export const isOrFollows = (books: Books, name: string, first: string): boolean =>
   name === first || jobOf(books, name).after.some((one) => isOrFollows(books, one.name, first));
 
-/** A trigger has no scheduled time, and is left out. */
+/** A trigger and its tries have no scheduled time, and are left out. */
 export const runsOf = ({ runs }: Books, name: string, time?: number): Run[] =>
   runs.filter(
-    (run) => run.name === name && (time ?? run.time) === run.time && run.cause !== "trigger",
+    (run) =>
+      run.name === name &&
+      (time ?? run.time) === run.time &&
+      !runs.some(
+        (one) =>
+          one.cause === "trigger" &&
+          one.name === name &&
+          one.time === run.time &&
+          (one === run || run.cause === "try"),
+      ),
   );
 
 export const flagOf = ({ argv }: Command, flag: string): string | undefined =>

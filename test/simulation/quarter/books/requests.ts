@@ -92,9 +92,10 @@ function partAfter(
   if (originOf(books, job) === originOf(books, upstream)) return part;
   const known = knownBy(books, at);
   const runs = runsOf(books, job.name);
-  // As in any backfill, the timetable also reaches back before the job's creation.
+  // As in any backfill, the timetable also reaches back before the job's first period.
+  const begin = runs.find(({ cause }) => cause === "schedule")?.previous ?? known;
   const older = timetablesOf(books, job, at, known).flatMap((table) =>
-    timesIn(table, part.may[0] ?? at, job.createdAt),
+    timesIn(table, part.may[0] ?? at, Math.max(job.createdAt, begin)),
   );
   const had = [...older, ...dueTimes(books, job, known), ...startedTimes(books, job, known)];
   const must = runs
@@ -143,4 +144,10 @@ export function cancelsOf(books: Books, request: Request, name: string) {
 }
 
 export const requestOfRun = (requests: Request[], run: Run): Request | undefined =>
-  requests.find(({ id, parts }) => run.cause === "request" && id === run.id && parts.has(run.name));
+  requests.find(
+    ({ id, parts, command }) =>
+      command.wroteAt !== undefined &&
+      run.cause === "request" &&
+      id === run.id &&
+      parts.has(run.name),
+  );

@@ -1,5 +1,5 @@
 /** Which scheduled times a job has had, through all edits. */
-import { timeBefore, timesIn, type Timetable } from "../timetable.ts";
+import { timeBefore, timesIn, type Timetable, hasTime } from "../timetable.ts";
 import { originOf, runsOf, type BookedJob, type Books } from "./books.ts";
 import { knownBy } from "./order.ts";
 
@@ -14,12 +14,16 @@ export function timetablesOf(books: Books, job: BookedJob, from: number, to = fr
   );
 }
 
-/** The times that came due under each timetable, from when the operator knew it. */
+/** The times that came due under each timetable, from when the operator knew its hour and zone. */
 export function dueTimes(books: Books, job: BookedJob, to: number): number[] {
   const { timetables } = originOf(books, job);
-  return timetables.flatMap((table, i) =>
-    timesIn(table, knownBy(books, table.since), Math.min(to, timetables[i + 1]?.since ?? to)),
-  );
+  let known = 0;
+  return timetables.flatMap((table, i) => {
+    const [before, next] = [timetables[i - 1], timetables[i + 1]];
+    if (table.hour !== before?.hour || table.zone !== before.zone)
+      known = knownBy(books, table.since);
+    return timesIn(table, Math.max(known, table.since), Math.min(to, next?.since ?? to));
+  });
 }
 
 /** The times that the schedule of the job, or of its origin, has started. */
@@ -56,5 +60,17 @@ export function timesBehind(
   const tables = timetablesOf(books, upstream, 0, by);
   return sorted(
     tables.flatMap((table) => [...timesIn(table, start + 1, time), timeBefore(table, time + 1)]),
+  );
+}
+
+/** An edit has removed the time before the schedule started it, and the next run has its period. */
+export function isPassedOn(books: Books, job: BookedJob, time: number): boolean {
+  const origin = originOf(books, job);
+  return (
+    origin.timetables.some((table) => table.since > time && !hasTime(table, time)) &&
+    dueTimes(books, origin, time).includes(time) &&
+    runsOf(books, origin.name).every(
+      (run) => run.cause !== "schedule" || (run.time !== time && run.previous !== time),
+    )
   );
 }

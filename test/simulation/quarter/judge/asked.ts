@@ -12,7 +12,7 @@ import {
 } from "../books/books.ts";
 import { isClaimedAfter, knownBy } from "../books/order.ts";
 import { cancelsOf, idOf, requestOfRun, type Request } from "../books/requests.ts";
-import { timetablesOf } from "../books/times.ts";
+import { timetablesOf, isPassedOn } from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofRun } from "./violations.ts";
 
@@ -93,7 +93,12 @@ function lacksUpstream(books: Books, run: Run, request: Request | undefined): bo
     const times =
       originOf(books, jobOf(books, name)) === originOf(books, job)
         ? [run.time]
-        : (part?.must.filter((time) => run.previous < time && time <= run.time) ?? []);
+        : (part?.must.filter(
+            (time) =>
+              run.previous < time &&
+              time <= run.time &&
+              !isPassedOn(books, jobOf(books, name), time),
+          ) ?? []);
     const since = part === undefined ? 0 : request!.command.startedAt;
     const counts = (one: Run): boolean =>
       one.createdAt >= since && succeededAt(books, one) <= run.createdAt;

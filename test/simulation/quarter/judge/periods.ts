@@ -12,16 +12,18 @@ function faultOf(books: Books, run: Run, request: Request | undefined): string |
     other !== undefined && !Object.is(other.previous, run.previous);
   if (run.cause === "try")
     return differsFrom(earlier.at(-1)) ? "a try has another period than the failed run" : undefined;
-  if (request === undefined) return undefined;
-  const failed = earlier.findLast(({ createdAt }) => createdAt < request.at);
-  if (request.command.argv[0] === "retry" && request.name === run.name && failed !== undefined)
+  const failed = earlier.findLast(({ createdAt }) => createdAt < (request?.at ?? 0));
+  if (request?.command.argv[0] === "retry" && request.name === run.name && failed !== undefined)
     return differsFrom(failed) ? "a retry has another period than the failed run" : undefined;
   const leader =
     job.timetables.length > 0
       ? undefined
-      : runsOf(books, job.after[0]!.name, run.time).find(({ id }) => id === run.id);
+      : runsOf(books, job.after[0]!.name, run.time).find(
+          ({ id, cause }) => id === run.id && cause === run.cause,
+        );
   if (leader !== undefined)
     return differsFrom(leader) ? "a follower has another period than the job before it" : undefined;
+  if (request === undefined) return undefined;
   const isWhole = periodStarts(books, job, run.time, run.createdAt).includes(run.previous);
   return isWhole ? undefined : "a requested run has no whole period";
 }

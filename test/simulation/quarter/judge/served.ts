@@ -12,13 +12,14 @@ import {
   type HistoryLine,
 } from "../books/books.ts";
 import { cancelsOf, type Request } from "../books/requests.ts";
-import { dueTimes, timesBehind } from "../books/times.ts";
+import { dueTimes, timesBehind, isPassedOn } from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofCommand } from "./violations.ts";
 
 /** One time that a request has asked of one job. */
 interface Wanted {
   books: Books;
+  requests: Request[];
   request: Request;
   job: BookedJob;
   time: number;
@@ -67,22 +68,12 @@ const isStopped = (wanted: Wanted): boolean =>
       ),
   );
 
-/** An edit has removed the time before the schedule started it, and the next run has its period. */
-function isPassedOn(wanted: Wanted): boolean {
-  const { books, job, time } = wanted;
-  const origin = originOf(books, job);
-  return (
-    (shownOf(wanted)?.skipped ?? 0) > 0 &&
-    origin.timetables.some((table) => table.since > time && !hasTime(table, time)) &&
-    dueTimes(books, origin, time).includes(time) &&
-    runsOf(books, origin.name).every(
-      (run) => run.cause !== "schedule" || (run.time !== time && run.previous !== time),
-    )
-  );
-}
+const isEditedAway = (wanted: Wanted): boolean =>
+  (shownOf(wanted)?.skipped ?? 0) > 0 && isPassedOn(wanted.books, wanted.job, wanted.time);
 
 /** At some moment between the request and `by`, the time had no success that counts and no try to come. */
-function lacksSuccess({ books, request, job, time }: Wanted, by: number): boolean {
+function lacksSuccess(wanted: Wanted, by: number): boolean {
+  const { books, request, job, time } = wanted;
   const results = runsOf(books, job.name, time).filter(
     (run, i, all) => run.createdAt < by && all[i + 1]?.cause !== "try",
   );
@@ -90,10 +81,20 @@ function lacksSuccess({ books, request, job, time }: Wanted, by: number): boolea
   const fresh = results.filter(({ createdAt }) => createdAt >= request.at);
   if (fresh.some(({ outcome }) => outcome !== "succeeded")) return true;
   if (request.parts.get(job.name)?.may.includes(time) !== true) return old?.outcome !== "succeeded";
-  const isMissed =
-    linesOf({ books, request, job, time }, "UpstreamFailed", "StopRequested").length > 0;
+  const isMissed = linesOf(wanted, "UpstreamFailed", "StopRequested").length > 0;
   return fresh.length === 0 || (isMissed && fresh.every(({ id }) => id !== request.id));
 }
+
+/** "No job starts on an old result." So each request that has this time open sets the age of the result. */
+const requestsOfTime = ({ requests, request, job, time }: Wanted, by: number): Request[] =>
+  requests.filter(
+    (one) =>
+      one === request ||
+      (one.at < by &&
+        one.name !== job.name &&
+        one.parts.get(job.name)?.may.includes(time) === true &&
+        (job.shown.get(one.id ?? "")?.endedAt ?? 0) > request.at),
+  );
 
 function hasFailedUpstream(wanted: Wanted): boolean {
   const { books, job, time } = wanted;
@@ -101,20 +102,24 @@ function hasFailedUpstream(wanted: Wanted): boolean {
     job.after.some(({ name }) => {
       const upstream = jobOf(books, name);
       return timesBehind(books, job, time, upstream, seenAt).some((one) =>
-        lacksSuccess({ ...wanted, job: upstream, time: one }, seenAt),
+        requestsOfTime(wanted, seenAt).some((request) =>
+          lacksSuccess({ ...wanted, request, job: upstream, time: one }, seenAt),
+        ),
       );
     }),
   );
 }
 
-const ENDS = [hasRun, hasRunOtherwise, isCancelled, isStopped, isPassedOn, hasFailedUpstream];
+const ENDS = [hasRun, hasRunOtherwise, isCancelled, isStopped, isEditedAway, hasFailedUpstream];
 
-function* lostOfRequest(books: Books, request: Request): Iterable<Violation> {
+function* lostOfRequest(books: Books, requests: Request[], request: Request): Iterable<Violation> {
   const { command, parts, id = "" } = request;
   for (const [name, { must }] of parts) {
     const job = jobOf(books, name);
     if (job.shown.get(id)?.state === "Open") yield ofCommand("a request never ends", command, name);
-    const lost = must.filter((time) => !ENDS.some((end) => end({ books, request, job, time })));
+    const lost = must.filter(
+      (time) => !ENDS.some((end) => end({ books, requests, request, job, time })),
+    );
     if (lost.length === 0) continue;
     const what = command.code === "killed" ? "killed command" : command.argv[0];
     const where = name === request.name ? "" : " of a follower";
@@ -145,6 +150,6 @@ function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
 }
 
 export function* lostRuns(books: Books, requests: Request[]): Iterable<Violation> {
-  for (const request of requests) yield* lostOfRequest(books, request);
+  for (const request of requests) yield* lostOfRequest(books, requests, request);
   for (const job of books.jobs) yield* lostOfSchedule(books, job);
 }
