@@ -221,6 +221,8 @@ export interface HistoryBook {
   add(key: Key, ledger: Ledger): void;
   /** A run has failed. The end of its log is kept as well, if the settings say so. */
   addFailed(key: Key, ledger: Ledger, run: FailedRun): void;
+  /** Writes its batch at once. @returns whether it has one that is worth waiting for */
+  flush(key: Key): boolean;
   /** Why its History cannot be read, and what to do. Never rejects. */
   check(key: Key): Promise<string | undefined>;
   stop(graceMs: number): Promise<unknown>;

@@ -121,6 +121,7 @@ export function aContext(
       history: calls("history", {
         add: () => undefined,
         addFailed: () => undefined,
+        flush: () => false,
         check: () => Promise.resolve(undefined),
         ...parts.history,
       }),

@@ -68,16 +68,15 @@ export function retryRequested(
   const { tick } = run;
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
+  const lastJob = same.findLast(({ outcome }) => outcome !== "Missed" && outcome !== "Skipped");
   const repeatedAt =
-    hasDownstream === true ||
-    (isUnfinished === true &&
-      mayHaveFinished(run) &&
-      run === same.findLast(({ outcome }) => outcome !== "Missed" && outcome !== "Skipped"))
+    hasDownstream === true || (isUnfinished === true && mayHaveFinished(run) && run === lastJob)
       ? same.findLastIndex((one) => isBroken(one) || one.outcome === "Missed")
       : 0;
-  for (const [index, one] of same.entries())
-    if (index >= repeatedAt || (one.outcome !== "Succeeded" && !isConfirmed(object, one)))
-      refuseTwice(object, one);
+  for (const [index, one] of same.entries()) {
+    const isSuccess = one.outcome === "Succeeded" || (one !== lastJob && isConfirmed(object, one));
+    if (!isSuccess || index >= repeatedAt) refuseTwice(object, one);
+  }
   const waiting = openBackfills(records, now).filter(({ next }) => next === tick);
   const earlier = waiting.find(
     (one) => (hasDownstream !== true || one.downstream) && isSureToRun(object, one),

@@ -2,7 +2,7 @@
  * Writes the history of runs that are over into History objects. No replica watches these, because none needs them. A batch that
  * is lost comes again with the next one, see domain/history/past-run.ts.
  */
-import { type Stamp } from "../../base/clock.ts";
+import type { Stamp } from "../../base/clock.ts";
 import { splitKey, type Key } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
 import { addLogs, type FailedLog } from "../../domain/history/failed-log.ts";
@@ -29,8 +29,12 @@ type HistoryOptions = LogKeeperOptions &
 
 /** Further runs of the same moment come with it, ms. */
 const DELAY_MS = 1_000;
+/** No step waits for an older batch, so a History that cannot be written holds up no run, ms. */
+const FLUSH_MS = 2_000;
 
 interface Batch {
+  /** When it got its first lines. */
+  since?: Stamp;
   lines: readonly string[];
   /** The ledger that had the newest lines, and when; monotonic, ms. */
   source?: { ledger: PastOf; at: Stamp } | undefined;
@@ -97,7 +101,8 @@ export function createHistoryBook(
     // What has no room in the history need not wait for it.
     const all = [...new Set([...keptOf(before, source?.ledger), ...lines])].slice(-runsToKeep(key));
     const kept = logsToRead(o, key, all, [...before.logs, ...logs]);
-    batches.set(key, { source: source ?? before.source, lines: all, logs: kept });
+    const { since = localStamp(o.localClock) } = before;
+    batches.set(key, { since, source: source ?? before.source, lines: all, logs: kept });
     queue.addAfter(key, delayMs);
   }
 
@@ -113,6 +118,12 @@ export function createHistoryBook(
       // Its pod may be deleted in a moment.
       if (keeper !== undefined)
         add(key, batchOf(ledger, [{ job: run.job, read: keeper.of(key, run) }]), 0);
+    },
+    flush(key) {
+      const { since } = batches.get(key) ?? {};
+      if (since === undefined || localAgeMs(since, o.localClock) > FLUSH_MS) return false;
+      queue.addAfter(key, 0);
+      return true;
     },
     check: (key) =>
       stored(o, key)

@@ -5,7 +5,7 @@ import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
 import { isBatch, newIn, runOfLine } from "../../domain/history/past-run.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
-import { decideAgain, type StepInput, type StepResult } from "../step.ts";
+import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
@@ -77,6 +77,17 @@ export function reportPast(
     if (run !== undefined) context.observe.past({ key, owner, run });
   }
   if (isBatch(before.past, after.past)) context.history.add(key, after);
+}
+
+/** The ledger has the lines of two batches. Times without a Job follow each other so fast that a crash could lose more. */
+export function awaitHistory(
+  context: Needs<"history">,
+  { key, ledger: { past } }: StepInput,
+): StepResult | undefined {
+  const beginsBatch = past !== undefined && isBatch(past, { ...past, count: past.count + 1 });
+  return beginsBatch && context.history.flush(key)
+    ? againIn(context, 50, "the History is behind")
+    : undefined;
 }
 
 /** The record that is there `now` is what this process wrote over `before`. */

@@ -33,8 +33,9 @@ import {
 import type { Needs, Schedules, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
-import { casLost, commit, entryOf, writeLedger } from "./cas.ts";
-import { endsPeriod, previousTime, withMissedPeriod } from "../../domain/ledger/period.ts";
+import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
+import { previousTime, withMissedPeriod } from "../../domain/ledger/period.ts";
+import { endsPeriod } from "../../domain/history/past-run.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
 
@@ -233,7 +234,11 @@ export const recordMiss: Step<"miss", Writes | "jobs"> = async (context, input, 
   }
   if (await isUpstreamNewer(context, input, missed.upstream))
     return decideAgain("the other job has changed");
-  return (await writeMissed(context, input, input.ledger, missed)) ?? decideAgain("missed");
+  return (
+    awaitHistory(context, input) ??
+    (await writeMissed(context, input, input.ledger, missed)) ??
+    decideAgain("missed")
+  );
 };
 
 /** By a live read: the ledger of this job in spec.after has changed since the decision. */

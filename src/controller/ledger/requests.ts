@@ -12,7 +12,7 @@ import { findRequest } from "../../domain/requests/request.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
-import { entryOf, writeLedger } from "./cas.ts";
+import { awaitHistory, entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
 import { withMissedPeriod } from "../../domain/ledger/period.ts";
 import { periodAt } from "../../domain/ledger/period-ranges.ts";
@@ -21,8 +21,10 @@ import { periodAt } from "../../domain/ledger/period-ranges.ts";
 export async function passRequest(
   context: Needs<Writes>,
   input: StepInput,
-  { request, cursor, reason, message }: Omit<DecisionTo<"passRequest">, "do">,
+  { request, cursor, upstream, reason, message }: Omit<DecisionTo<"passRequest">, "do">,
 ): Promise<StepResult> {
+  if (await isUpstreamNewer(context, input, upstream))
+    return decideAgain("the other job has changed");
   const ledger =
     request.kind === "backfill"
       ? withTimeSkipped(input.ledger, request.id, cursor, { reason, message })
@@ -58,7 +60,7 @@ export const skipRun: Step<"skipRun", Writes> = async (
     request.kind === "retry"
       ? cancelRetry(input.ledger, name, { ...request, tick }, entry)
       : withoutTime(input.ledger, name, request.id, entry);
-  return write(context, input, ledger, entry);
+  return awaitHistory(context, input) ?? write(context, input, ledger, entry);
 };
 
 export const endBackfill: Step<"endBackfill", Writes> = async (context, input, step) => {

@@ -2,14 +2,14 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withConfirmation } from "../history/doubt.ts";
-import { runsOfLines, type PastRun } from "../history/past-run.ts";
+import { runsOfLines, type PastRun, endsPeriod } from "../history/past-run.ts";
 import { withListed, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { pendingBackfills, timesLeft } from "../requests/open.ts";
 import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
-import { previousTime, endsPeriod } from "../ledger/period.ts";
+import { previousTime } from "../ledger/period.ts";
 import { timesFrom } from "./graph.ts";
 
 export interface Results {

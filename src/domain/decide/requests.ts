@@ -1,6 +1,9 @@
 /** Triggers and backfills that start no run: they were replaced, stopped or taken before, or they are not valid. */
 import { EventReason, Reason } from "../../api/reasons.ts";
+import { timesFrom } from "../after/graph.ts";
 import { runsOfLines } from "../history/past-run.ts";
+import { hasAllTimes } from "../ledger/backfill-end.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
 import {
   askedTriggers,
   hasRequest,
@@ -14,11 +17,12 @@ import { backfillOf, jobsToStop, triggeredJob } from "../manual/manual.ts";
 import { queuedRequests } from "../manual/queued-request.ts";
 import { replacedIn } from "../manual/replaced.ts";
 import { pendingBackfills } from "../requests/open.ts";
-import { asManual } from "../requests/request.ts";
-import { whyServed } from "../requests/succeeded.ts";
+import { asManual, type RunRequest } from "../requests/request.ts";
+import { editedAway, isEditedAway, whyServed } from "../requests/succeeded.ts";
 import { warning, type PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";
+import { present } from "../../base/present.ts";
 
 export function decideRequests(known: PolicyInput): Decision | undefined {
   const { input, owner, ledger } = known;
@@ -82,19 +86,30 @@ function passOver({ owner, ledger }: PolicyInput): Decision | undefined {
 }
 
 /** By the lines of the ledger. The launch also reads the History. */
-function passServed({ owner, ledger, schedule }: PolicyInput): Decision | undefined {
+function passServed(known: PolicyInput): Decision | undefined {
+  const { owner, ledger, schedule } = known;
   for (const { request, next: cursor } of pendingBackfills(owner, ledger, schedule)) {
-    const message =
-      request &&
-      whyServed({ owner, ledger, past: runsOfLines(ledger.past?.lines) }, request, cursor);
-    if (request !== undefined && message !== undefined)
-      return {
-        do: "passRequest",
-        request: asManual(request),
-        cursor,
-        reason: Reason.RequestDone,
-        message,
-      };
+    if (request === undefined) continue;
+    const step = { do: "passRequest", request: asManual(request), cursor } as const;
+    const message = whyServed(
+      { owner, ledger, past: runsOfLines(ledger.past?.lines) },
+      request,
+      cursor,
+    );
+    if (message !== undefined) return { ...step, reason: Reason.RequestDone, message };
+    if (isExcludedSince(known, request, cursor))
+      return { ...step, ...editedAway(cursor), ...present({ upstream: timesFrom(owner.spec) }) };
   }
   return undefined;
 }
+
+/** A calendar has taken a due time away. The schedule would pass it only with its next run, which may be in a month. */
+const isExcludedSince = (
+  { input, ledger, schedule }: PolicyInput,
+  request: RunRequest,
+  tick: number,
+): boolean =>
+  isEditedAway(request, schedule, tick) &&
+  tick > ticksFrom(ledger) &&
+  hasAllTimes(ledger, schedule) &&
+  schedule.dueAt(tick) <= input.now;

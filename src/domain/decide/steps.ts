@@ -20,7 +20,7 @@ export type Action =
   /** A Job that still runs becomes an active run. */
   | { do: "inherit"; job: JobView }
   /** The request was carried out before, or its time `cursor` needs no run. */
-  | { do: "passRequest"; request: Manual; cursor: number }
+  | { do: "passRequest"; request: Manual; cursor: number; upstream?: string }
   /** The trigger never starts. `jobName`: the name that its Job would have had. */
   | { do: "dropRequest"; request: Manual; jobName: string; tick: number }
   /** Fixes the times of a backfill or a retry by this schedule, or refuses it. */

@@ -220,3 +220,7 @@ export function newIn(before: Past | undefined, after: Past | undefined): string
 export function isBatch(before: Past | undefined, after: Past | undefined): boolean {
   return Math.ceil((after?.count ?? 0) / BATCH) > Math.ceil((before?.count ?? 0) / BATCH);
 }
+
+/** No backfill can start a time that an edit has dropped, so the next period includes it. Of an inherited time, its origin knows. */
+export const endsPeriod = ({ reason }: Pick<PastRun, "reason">): boolean =>
+  reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;

@@ -283,6 +283,7 @@ const LEDGER = openObject<Ledger>()({
   decisions: v.array(ENTRY),
   past: v.optional(openObject<Past>()({ count: number, lines: v.pipe(texts, v.readonly()) })),
   lastLaunched: v.optional(number),
+  lastMissed: v.optional(number),
   lastSuccess: v.optional(number),
   succeeded: v.optional(openObject<Ledger["succeeded"]>()({ tick: number, at: number })),
   lastFailure: v.optional(number),

@@ -13,7 +13,7 @@ import type { LockedCronJobSpec } from "../../api/types.ts";
 import type { Queue } from "../requests/request.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
-import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
+import { addPast, endsPeriod, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
 import { withoutOldest } from "./decisions.ts";
 import { semaphoreOf } from "./slots.ts";
 import type { FleetPart } from "./turn.ts";
@@ -166,6 +166,8 @@ export interface Ledger extends FleetPart, Queue {
   past?: Past;
   /** Scheduled time of the newest run that started, ms. */
   lastLaunched?: number;
+  /** The newest missed time that has kept its period, ms. Its line may leave `past` before the next claim. */
+  lastMissed?: number;
   lastSuccess?: number;
   /** The newest scheduled time that had succeeded when `lastSuccess` was `at`: see period.ts. */
   succeeded?: { tick: number; at: number };
@@ -258,6 +260,7 @@ export function addMissed(ledger: Ledger, entry: Entry, count: number): Ledger {
   return {
     ...withEntry(ledger, entry),
     missed: ledger.missed + count,
+    ...(endsPeriod(entry) && { lastMissed: Math.max(entry.tick, ledger.lastMissed ?? 0) }),
     past: addPast(ledger.past, missedRun(entry, count)),
   };
 }

@@ -13,6 +13,7 @@ import {
   type PastRun,
   type Requested,
   lineOf,
+  endsPeriod,
 } from "../history/past-run.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { findRequest } from "../requests/request.ts";
@@ -34,10 +35,6 @@ export interface PeriodFacts {
 export const isScheduled = ({ metadata }: LockedCronJob, { job = "" }: PastRun): boolean =>
   manualKindOf(metadata.name, job) === undefined;
 
-/** No backfill can start a time that an edit has dropped, so the next period includes it. Of an inherited time, its origin knows. */
-export const endsPeriod = ({ reason }: Pick<PastRun, "reason">): boolean =>
-  reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
-
 const fixedPeriods = ({ requests = [] }: Ledger, tick: number): RunPeriod[] =>
   requests.flatMap(({ periods }) => periodAt(periods, tick) ?? []);
 
@@ -58,6 +55,7 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
     .map((run) => run.tick)
     .concat(
       lastLaunched,
+      schedule.origin === undefined ? (ledger.lastMissed ?? 0) : 0,
       carried.filter((time) => time > lastTick),
     );
   const recorded = Math.max(0, ...times.filter((time) => time < tick));

@@ -5,10 +5,10 @@ import { carriedOrClaimed, type Results } from "../after/results.ts";
 import { listTimes, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
-import { endsPeriod } from "../ledger/period.ts";
 import type { Rerun } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
+import { endsPeriod } from "../history/past-run.ts";
 
 /** What one job runs again. */
 export interface RepeatedPart {

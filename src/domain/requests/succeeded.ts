@@ -10,13 +10,14 @@ import type { PastRun } from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
-import { endsPeriod, isScheduled, type PeriodFacts } from "../ledger/period.ts";
+import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
 import { isSameWork, jobsOfTriggers } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
 import { remainingOf } from "./open.ts";
 import type { RunRequest } from "./request.ts";
+import { endsPeriod } from "../history/past-run.ts";
 
 /** Without triggers and their tries, whose times are none of the schedule. */
 function runsOfTimes(owner: LockedCronJob, past: readonly PastRun[]): PastRun[] {
@@ -85,7 +86,7 @@ export const startedText = (tick: number, job = ""): string =>
   `the schedule has started run ${rfc3339(tick)} meanwhile, as Job ${job}`;
 
 /** The time was still to come or waited at the acceptance, and an edit has removed it. */
-const isEditedAway = (
+export const isEditedAway = (
   { decided = Infinity }: RunRequest,
   schedule: Schedule,
   tick: number,
@@ -129,9 +130,13 @@ export function whyNotStarted(
   const line = past.find((run) => run.tick >= tick && isScheduled(owner, run));
   if (line !== undefined && endsPeriod(line) && (line.tick === tick || line.count !== undefined))
     return undefined;
-  const message = `an edit removed ${time} before the schedule had started it, so the next run has its period`;
-  return { reason: Reason.ScheduleChanged, message };
+  return editedAway(tick);
 }
+
+export const editedAway = (tick: number): { reason: Reason; message: string } => ({
+  reason: Reason.ScheduleChanged,
+  message: `an edit removed ${rfc3339(tick)} before the schedule had started it, so the next run has its period`,
+});
 
 /** An active run of the same time, whose result the request has to wait for. A backfill with `Allow` may start beside an older one. */
 export function activeRunOfTime(

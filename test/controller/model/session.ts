@@ -183,6 +183,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       history: {
         add: () => undefined,
         addFailed: () => undefined,
+        flush: () => false,
         check: () => Promise.resolve(undefined),
         stop: () => Promise.resolve(),
       },

@@ -23,6 +23,7 @@ const full = aLedger({
   restore: { at: 1, problem: "lost" },
   mayHaveRun: [{ first: 1, last: 2, count: 2, at: 3 }],
   lastLaunched: 1,
+  lastMissed: 1,
   lastSuccess: 2,
   lastFailure: 3,
   consecutiveFailures: 4,
@@ -88,7 +89,10 @@ const REQUIRED = [
   "ahead.tick",
 ];
 const OPTIONAL = [
-  ...fields("", "lastLaunched lastSuccess lastFailure consecutiveFailures resumes suspendedUntil"),
+  ...fields(
+    "",
+    "lastLaunched lastMissed lastSuccess lastFailure consecutiveFailures resumes suspendedUntil",
+  ),
   ...fields(
     "",
     "triggers backfill backfills past carried ahead lastCluster handedOver turn turn.from",

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { lineOf, type PastRun } from "../../../src/domain/history/past-run.ts";
 import { buildJob, occasionWithPeriod } from "../../../src/domain/job/build.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { miss, type Ledger } from "../../../src/domain/ledger/ledger.ts";
 import {
   lastSuccessBefore,
   periodStart,
@@ -57,6 +57,21 @@ describe("the period of noon begins", () => {
       48,
     ],
     ["at the last time of a rarer schedule", facts([run(ago(12))]), 12],
+    [
+      "at a missed time whose line has left the ledger",
+      facts([], {
+        ...miss(aLedger({ anchor: NOON - MINUTE, lastLaunched: ago(1.5) }), ago(0.5), 1, {
+          at: 0,
+          tick: ago(0.5),
+          decision: "Missed",
+          reason: "TooLate",
+          message: "",
+          replica: "a",
+        }),
+        past: { count: 11, lines: [] },
+      }),
+      0.5,
+    ],
     ["at the last time of a more frequent one", facts([run(ago(0.25))]), 0.25],
     [
       "before the times that an edit has dropped",

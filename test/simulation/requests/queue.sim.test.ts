@@ -5,6 +5,7 @@ import { itInAll } from "../../harness/long.ts";
 import { withJobs, type World } from "./world.ts";
 import { NAMESPACE } from "../world/replicas.ts";
 import { after, bill, date, days, daysOf, failDays, runOf, states } from "./december.ts";
+import { resources } from "../../../src/kube/kinds.ts";
 
 const byHand = (id: string, from: number, to: number) => ({
   [BACKFILL_ANNOTATION]: JSON.stringify({
@@ -82,6 +83,32 @@ describe("requests that wait", () => {
       expect(w.times("bill")).toEqual(["12-01T12:01", "12:02"]);
       expect(w.requests("bill").at(-1)).toMatchObject({ skipped: 1, reason: "ScheduleChanged" });
     }));
+
+  it("end when a calendar takes their time away, and not with the next scheduled run", () =>
+    withJobs(
+      {
+        bill: { schedule: "1 12 * * *", suspend: true, excludes: [{ calendar: "off" }] },
+        mail: after("bill"),
+      },
+      async (w) => {
+        const metadata = {
+          namespace: NAMESPACE,
+          name: "off",
+          labels: { "lockedcron.io/calendar": "true" },
+        };
+        w.api.create(resources.configMaps, { metadata, data: { days: "2099-01-01" } } as never);
+        await w.until("12:01:10");
+        await w.ask(
+          "backfill bill --from 2027-01-14T12:00:00Z --to 2027-01-14T12:01:05Z --downstream",
+        );
+        w.api.patch("configmaps", metadata, { data: { days: "2027-01-14\n2099-01-01" } });
+        await w.wait(10);
+        for (const name of ["bill", "mail"])
+          expect(w.requests(name)).toMatchObject([
+            { state: "Done", skipped: 1, reason: "ScheduleChanged" },
+          ]);
+      },
+    ));
 
   itInAll("are refused beyond the limit, by the operator and by the command", () =>
     withJobs({ bill }, async (w) => {
@@ -221,6 +248,15 @@ describe("nothing runs twice, and no request ends unseen,", () => {
         [1, 2, 3],
         ["a Done", "b Cancelled"],
       ]);
+    }));
+
+  it("when the replica dies after it has skipped more times than the Ledger has lines", () =>
+    withJobs({ bill, close: { ...bill, ...after("bill") } }, async (w) => {
+      await w.withoutOperator(() => w.ask(`backfill close ${days(1, 20)}`));
+      while (!w.ledgerText("close").includes(`${date(14)}T02`)) await w.wait(0.01);
+      await w.withoutOperator(() => {});
+      await w.wait();
+      expect(await w.outcomes("close")).toHaveLength(20);
     }));
 
   it("when an older Ledger is restored", () =>
