@@ -9,6 +9,7 @@ import { waitFor } from "./active-runs.ts";
 import { catchUpOf, ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
+import { timesFrom } from "../after/graph.ts";
 
 /** A backfill starts only times that the schedule has started or skipped. */
 export function backfillAfterSchedule(
@@ -54,11 +55,21 @@ export function scheduleAfterBackfill(run: Candidate, input: GateInput): Answer 
     if (tick <= backfill.next) continue;
     const last = due ? due.schedule.lastFire(due.from, Math.min(due.latest, backfill.to)) : tick;
     if (last === null || !backfill.has(last)) continue;
-    if (due === undefined) return leftTo(backfill, tick);
+    if (due === undefined) return isOpenInOrigin(run, input) ? OPEN : leftTo(backfill, tick);
     const superseded = { reason: Reason.Superseded, message: ONLY_LATEST, tick: last };
     return { is: "skip", ...apartFromBackfill(superseded, due, input) };
   }
   return OPEN;
+}
+
+/** An edit may still take an inherited time away. Until it is decided there, the run waits for spec.after. */
+function isOpenInOrigin({ tick, claim }: Candidate, { owner, upstream }: GateInput): boolean {
+  if (claim !== undefined || timesFrom(owner.spec) === undefined || upstream?.ok !== true)
+    return false;
+  const { ledger, schedule } = upstream.jobs[0] ?? {};
+  return (
+    ledger === undefined || (schedule !== undefined && tick > backlogOf(ledger, schedule).from)
+  );
 }
 
 /** Why the open times up to `tick` get no Job from the schedule. */
