@@ -1,12 +1,13 @@
 /** Compare-and-set on the ledger: the only way to change it. */
-import type { Key } from "../../api/names.ts";
+import { splitKey, type Key } from "../../api/names.ts";
 import { serializeLedger } from "../../domain/ledger/json.ts";
 import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
-import { isBatch, newIn, runOfLine } from "../../domain/history/past-run.ts";
+import { isBatch, newIn, runsOfLines } from "../../domain/history/past-run.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
+import { manualKindOf } from "../../domain/manual/manual.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
 export type Written<S extends StepInput> =
@@ -72,11 +73,13 @@ export function reportPast(
   before: { past?: Ledger["past"] },
   after: Ledger,
 ): void {
-  for (const line of newIn(before.past, after.past)) {
-    const run = runOfLine(line);
-    if (run !== undefined) context.observe.past({ key, owner, run });
-  }
-  if (isBatch(before.past, after.past)) context.history.add(key, after);
+  const runs = runsOfLines(newIn(before.past, after.past));
+  for (const run of runs) context.observe.past({ key, owner, run });
+  // Repairs follow outages, in which several batches in a row may be lost.
+  const isRepair = runs.some(
+    ({ job = "" }) => manualKindOf(splitKey(key).name, job) === "backfill",
+  );
+  if (isRepair || isBatch(before.past, after.past)) context.history.add(key, after);
 }
 
 /** The ledger has the lines of two batches. Times without a Job follow each other so fast that a crash could lose more. */

@@ -69,7 +69,7 @@ export const isInBackfill = (job: JobRecords, time: number): boolean =>
 function pendingText(upstream: Upstream, time: number, now: number): string | undefined {
   const { owner, ledger, schedule, hasSameTimes } = upstream;
   if (ledger === undefined) return "has records that are not known yet";
-  if (schedule?.isIncomplete) return "has its times from a job whose records are not known yet";
+  if (upstream.times.isIncomplete) return "has times that were just edited, or are not known yet";
   const run = `run ${rfc3339(time)}`;
   const isActive = ledger.runs.some(
     ({ tick, ended, manual }) =>
@@ -87,7 +87,7 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
     const lacksPeriod = owner.spec.excludes !== undefined && upstream.times.previous(time) === null;
     return hasSameTimes && upstream.lines.has(time) && !lacksPeriod
       ? undefined
-      : "has a schedule that is not valid, or was just edited";
+      : "has a schedule that is not valid";
   }
   const open = backlogOf(ledger, schedule);
   // A job with the same times may not know this one yet: our copy of a ledger is behind.

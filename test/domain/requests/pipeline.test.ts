@@ -70,6 +70,14 @@ describe("a job with inherited times", () => {
     expect(rate.times.previous(hour(2))).toBe(hour(0.5));
   });
 
+  it("waits until the ledger of its origin has an edit, because the new schedule would cut its period", () => {
+    const edited = job("load", HOURLY, successes(0.5, 1.5), undefined, {
+      schedule: "an older one",
+    });
+    const upstream = upstreamOf(edited, job("rate", after("load"), [], edited));
+    expect(obstaclesOf([upstream], hour(1.5), hour(2))).toMatchObject([{ is: "pending" }]);
+  });
+
   it("cancels its part before the job in between has", () => {
     const request = aRequest({ downstream: { origin: "load", jobs: [], isCancelled: true } });
     const first = job("load", HOURLY, [], undefined, { requests: [request] });

@@ -53,7 +53,10 @@ const hasRunOtherwise = ({ books, request, job, time }: Wanted): boolean =>
       job.history.some((line) => line.job === run.job),
   );
 
-function isCancelled({ books, request, job }: Wanted): boolean {
+function isCancelled({ books, requests, request: own, job }: Wanted): boolean {
+  // A command that writes nothing has named the request that has its time.
+  const request =
+    own.command.wroteAt === undefined ? requests.find(({ id }) => id === own.id)! : own;
   const shows = (name: string): boolean =>
     jobOf(books, name).shown.get(request.id ?? "")?.state === "Cancelled";
   return cancelsOf(books, request, job.name).some(({ argv }) => shows(job.name) || shows(argv[1]!));
