@@ -1,4 +1,5 @@
 /** `lockedcron cancel`: writes an annotation, and the operator ends a backfill or a retry. */
+import type { LockedCronJob } from "../../api/types.ts";
 import { readLedger, readSeen } from "../../client/cluster.ts";
 import { commandFor } from "../../client/reader.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
@@ -6,13 +7,13 @@ import { jobsAfter, knownLedger, shownRequests } from "../../client/view/request
 import { openRuns, type Seen } from "../../client/view/runs.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { isOpenIn } from "../../domain/requests/adopt.ts";
-import { isCancellable, isOpenRequest } from "../../domain/requests/request.ts";
+import { isCancellable, isOpenRequest, type RunRequest } from "../../domain/requests/request.ts";
 import { resources } from "../../kube/kinds.ts";
-import { withCluster, type Named } from "../cluster/cluster.ts";
+import { withCluster, type Named, type Cluster } from "../cluster/cluster.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { lookFor } from "../cluster/request.ts";
 import { carryOut } from "../cluster/write.ts";
-import type { CommandSpec } from "../framework/command.ts";
+import type { CommandSpec, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 
 export const cancel: CommandSpec = {
@@ -46,12 +47,13 @@ A run that has begun goes on, with its tries. To end it, use stop.`,
       }),
     );
     if (ids.length > 0 && (await warnIfUnheard(cluster, [object], io))) return 0;
-    const seen = await lookFor(cluster, object, (one) =>
-      shownRequests(one).every((request) => !isOpenRequest(request) || !ids.includes(request.id)),
-    );
+    const seen = await tellEnds(cluster, object, ids, io);
     if (seen === undefined) return 0;
-    for (const { id, state, message } of knownLedger(seen).requests ?? [])
-      if (ids.includes(id) && state === "Cancelled") await io.out(`${message}\n`);
+    const shared = (knownLedger(seen).requests ?? []).filter(
+      ({ id, downstream }) => downstream && ids.includes(id),
+    );
+    for (const follower of shared.length > 0 ? await readFollowers(named, object) : [])
+      await tellEnds(cluster, follower, ids, io, shared);
     for (const { job } of openRuns(seen).filter(
       (run) => manualKindOf(name, run.job) === "backfill",
     ))
@@ -60,16 +62,42 @@ A run that has begun goes on, with its tries. To end it, use stop.`,
   }),
 };
 
+/** Waits for the end of these requests in one job, and prints what they have not run. @param offered those that it may still adopt */
+async function tellEnds(
+  cluster: Cluster,
+  object: LockedCronJob,
+  ids: readonly string[],
+  io: Io,
+  offered: readonly RunRequest[] = [],
+): Promise<Seen | undefined> {
+  const isOver = (one: Seen): boolean =>
+    shownRequests(one).every((request) => !isOpenRequest(request) || !ids.includes(request.id)) &&
+    offered.every((request) => !isOpenIn({ owner: one.object, ledger: knownLedger(one) }, request));
+  const seen = await lookFor(cluster, object, isOver);
+  const { metadata } = object;
+  if (seen === undefined) return undefined;
+  for (const { id, state, message } of knownLedger(seen).requests ?? [])
+    if (ids.includes(id) && state === "Cancelled") await io.out(`${metadata.name}: ${message}\n`);
+  if (!isOver(seen))
+    await io.out(`${metadata.name} has not ended it yet. See ${commandFor(metadata, "status")}\n`);
+  return seen;
+}
+
+const readFollowers = async (
+  { client, namespace }: Named,
+  object: LockedCronJob,
+): Promise<LockedCronJob[]> =>
+  jobsAfter(object, (await client.list(resources.lockedCronJobs, { namespace })).items);
+
 /** The ids that a job after this one has still to adopt or to finish. */
-async function openLater({ client, namespace }: Named, seen: Seen): Promise<string[]> {
+async function openLater(named: Named, seen: Seen): Promise<string[]> {
   const done = (knownLedger(seen).requests ?? []).filter(
     (one) => !isOpenRequest(one) && isCancellable(one),
   );
   if (done.length === 0) return [];
-  const { items } = await client.list(resources.lockedCronJobs, { namespace });
   const ids: string[] = [];
-  for (const owner of jobsAfter(seen.object, items)) {
-    const ledger = knownLedger({ object: owner, ledger: await readLedger(client, owner) });
+  for (const owner of await readFollowers(named, seen.object)) {
+    const ledger = knownLedger({ object: owner, ledger: await readLedger(named.client, owner) });
     const open = done.filter((one) => isOpenIn({ owner, ledger }, one));
     ids.push(...open.map(({ id }) => id));
   }

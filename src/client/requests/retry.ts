@@ -64,7 +64,8 @@ export function retryRequested(
   refuseStuck(object);
   const runs = runsIn(records);
   refuseListed(records, parseInstant(wanted ?? "") ?? NaN);
-  const run = wanted === undefined ? newest(records, runs, now) : named(object, runs, wanted);
+  const run =
+    wanted === undefined ? newest(records, runs, now) : named(object, runs, wanted, hasDownstream);
   const { tick } = run;
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
@@ -237,7 +238,12 @@ function hasBlocked({ tick, startedAt = tick, seconds = 0 }: Run, missed: Run): 
   return isWithin && missed.reason !== Reason.StopRequested;
 }
 
-function named(object: LockedCronJob, runs: readonly Run[], wanted: string): Run {
+function named(
+  object: LockedCronJob,
+  runs: readonly Run[],
+  wanted: string,
+  hasDownstream = false,
+): Run {
   const { name } = object.metadata;
   const tick = parseInstant(wanted);
   // A run that was stopped before it had its Job is recorded without the name.
@@ -251,7 +257,7 @@ function named(object: LockedCronJob, runs: readonly Run[], wanted: string): Run
   const other =
     tick === null
       ? "Write the name of a Job, or a scheduled time such as 2026-01-31T00:00:00Z"
-      : `To run another time of the schedule: ${backfillOfTime(object, tick)}`;
+      : `To run another time of the schedule: ${backfillOfTime(object, tick)}${hasDownstream ? " --downstream" : ""}`;
   const none = `"${wanted}" is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs`;
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
 }

@@ -106,7 +106,7 @@ export function outcomeText(seen: Seen, id: string): string | undefined {
     .join("\n");
 }
 
-/** The jobs that come after this one, through all steps. */
+/** The jobs that come after this one, through all steps. Each stands behind those that it waits for. */
 export function jobsAfter(
   { metadata: own }: LockedCronJob,
   all: readonly LockedCronJob[],
@@ -116,5 +116,5 @@ export function jobsAfter(
     own.name,
     new Map(near.map(({ metadata, spec }) => [metadata.name, spec])),
   );
-  return near.filter(({ metadata }) => names.includes(metadata.name));
+  return names.flatMap((name) => near.filter(({ metadata }) => metadata.name === name));
 }

@@ -72,7 +72,7 @@ export function createHistoryBook(
       const added = await Promise.all(batch.logs.map(({ read }) => read()));
       const before = await stored(o, key);
       // ORDER: after the History was read. That request may have waited for the end of a restore.
-      const lines = keptOf(batch, await newerLedger(key, batch));
+      const lines = keptOf(batch, await newerLedger(o, key, batch));
       await write(
         o,
         key,
@@ -83,18 +83,6 @@ export function createHistoryBook(
       return done();
     },
   });
-
-  /** undefined: the batch is too young for a restore, or there is no ledger to compare it with. */
-  async function newerLedger(key: Key, { source }: Batch): Promise<PastOf | undefined> {
-    if (source === undefined || localAgeMs(source.at, o.localClock) < NO_RESTORE_MS)
-      return undefined;
-    // Not through the cache. It keeps its newer version until this replica has noticed the restore.
-    const live = await undefinedIfGone(
-      o.client.get(resources.ledgers, splitKey(key), { priority: "low" }),
-    );
-    const parsed = parseLedger(live?.spec.contents);
-    return parsed.ok ? parsed.ledger : undefined;
-  }
 
   function add(key: Key, { lines, logs, source }: Batch, delayMs: number): void {
     const before = batches.get(key) ?? NO_RUNS;
@@ -136,6 +124,21 @@ export function createHistoryBook(
       return queue.drain(graceMs);
     },
   };
+}
+
+/** undefined: the batch is too young for a restore, or there is no ledger to compare it with. */
+async function newerLedger(
+  o: HistoryOptions,
+  key: Key,
+  { source }: Batch,
+): Promise<PastOf | undefined> {
+  if (source === undefined || localAgeMs(source.at, o.localClock) < NO_RESTORE_MS) return undefined;
+  // Not through the cache. It keeps its newer version until this replica has noticed the restore.
+  const live = await undefinedIfGone(
+    o.client.get(resources.ledgers, splitKey(key), { priority: "low" }),
+  );
+  const parsed = parseLedger(live?.spec.contents);
+  return parsed.ok ? parsed.ledger : undefined;
 }
 
 /** Parsing a whole history takes time, so only logs beyond the limit cause it. */

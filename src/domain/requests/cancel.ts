@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { clipped, rfc3339 } from "../../base/text.ts";
 import { earlierJobs, type Upstreams } from "../after/upstream.ts";
 import type { PastRun } from "../history/past-run.ts";
-import { backlogOf } from "../ledger/backlog.ts";
+import { backlogOf, hasTime } from "../ledger/backlog.ts";
 import { addMissedJob, type Entry, type Ledger } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { backfillOf, manualJobName, type Annotated } from "../manual/manual.ts";
@@ -43,7 +43,7 @@ export function whyCancelled(
     return because(`${clipped(asked.user ?? "a person", 128)} asked for that`);
   if (source === "Upstream") {
     const jobs = upstream?.ok === true ? [...earlierJobs(upstream.jobs).values()] : [];
-    const job = jobs.find(({ ledger }) => findRequest(ledger, id)?.downstream?.isCancelled);
+    const job = jobs.findLast(({ ledger }) => findRequest(ledger, id)?.downstream?.isCancelled);
     return job && because(`it was cancelled in ${job.owner.metadata.name}`);
   }
   if (backfillOf(owner) === undefined)
@@ -76,7 +76,7 @@ export function withRequestCancelled(
     ({ tick }) => tick <= dueUpTo && backlog?.schedule.lastFire(backlog.from, tick) !== tick,
   );
   const later = request.to <= dueUpTo ? (request.later?.count ?? 0) : 0;
-  const message = `${requestName(request)} was cancelled, because ${cause}${restText(owner, request, left, later)}`;
+  const message = `${requestName(request)} was cancelled, because ${cause}${restText(facts, request, left, later)}`;
   const ended = withRequestEnded(ledger, request, { state: "Cancelled", reason, message });
   const hasSucceeded = successCheck(owner, past);
   const missed = left.filter((period) => !hasSucceeded(period));
@@ -95,9 +95,10 @@ const ADVICE = ". To run the rest: ";
 /** The command is right at the cancellation. Days later it could repeat times, or mean others. */
 export const withoutAdvice = (message: string): string => message.split(ADVICE)[0] ?? message;
 
+/** Each job of a pipeline has its own rest, so the command has no `--downstream`. */
 function restText(
-  { metadata }: LockedCronJob,
-  { kind, source, to, downstream }: RunRequest,
+  { owner, schedule }: { owner: LockedCronJob; schedule?: Schedule | undefined },
+  { kind, to }: RunRequest,
   left: readonly RunPeriod[],
   later: number,
 ): string {
@@ -107,7 +108,12 @@ function restText(
   const [from, end] = [rfc3339(first.tick), rfc3339(later > 0 ? to : last.tick)];
   const text = `. ${count === 1 ? `${from} was` : `${count} times from ${from} to ${end} were`} not run`;
   // A backfill would repeat the time even if another retry has repaired it since.
-  if (kind === "Retry" || source === "Upstream") return text;
-  const range = ["--from", from, "--to", end];
-  return `${text}${ADVICE}${commandFor(metadata, "backfill", ...range, ...(downstream ? ["--downstream"] : []))}`;
+  if (kind === "Retry") return text;
+  const written = schedule?.origin ?? schedule;
+  const isSame = ({ tick }: RunPeriod, place: number): boolean =>
+    written === undefined ||
+    (place === 0 ? hasTime(written, tick) : written.next(left[place - 1]?.tick ?? 0) === tick);
+  if (!left.every(isSame))
+    return `${text}. A new backfill would have other times, so check it with --dry-run`;
+  return `${text}${ADVICE}${commandFor(owner.metadata, "backfill", "--from", from, "--to", end)}`;
 }

@@ -11,7 +11,7 @@ import { slotsOf } from "../../../src/domain/ledger/slots.ts";
 import { awaitedRequest } from "../../../src/domain/status/overdue.ts";
 import { aRun, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { OTHER_HOLDER } from "../../builders/mutex-queues.ts";
-import { factsOf, stepIn } from "./world.ts";
+import { factsOf, stepIn, statusIn } from "./world.ts";
 
 const on = { mutex: "team/a", reason: "MutexBusy", message: "busy" };
 const waiter = (name: string, since: number, mutexes: string[], until = NOON + HOUR): Run =>
@@ -159,4 +159,16 @@ describe("an older waiter that does not take its free mutexes", () => {
     expect(awaited()).toContain(report.jobName);
     expect(awaited({ a: held })).toBeUndefined();
   });
+});
+
+it.each([
+  ["team/db", { kind: "Mutex", name: "team/db" }],
+  ["team/db.1", { kind: "Semaphore", name: "team/db" }],
+])("a run that waits for %s says which kind of lock that is", (mutex, on) => {
+  const busy = { mutex, reason: "MutexBusy", message: "", isExternal: true } as const;
+  const run = aRun({
+    attempts: [],
+    waiting: { since: NOON, until: NOON + HOUR, on: busy, by: "a", retryMs: 100 },
+  });
+  expect(statusIn({ ledger: { lastTick: NOON, runs: [run] } }).waiting).toMatchObject([{ on }]);
 });

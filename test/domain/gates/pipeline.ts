@@ -88,3 +88,10 @@ export function follower(
     ...(timesFrom(spec) !== undefined && { schedule: { ok: true, schedule: parents[0]!.times } }),
   };
 }
+
+/** The first job in spec.after of the last one. */
+export function upstreamOf(...jobs: Results[]) {
+  const named = (name: string) => jobs.find(({ owner }) => owner.metadata.name === name)!;
+  const { owner } = jobs.at(-1)!;
+  return upstreamFor(owner, owner.spec.after![0]!, (name) => named(name).owner.spec, named);
+}

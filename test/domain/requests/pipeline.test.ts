@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { graphTrouble, MAX_UPSTREAM } from "../../../src/domain/after/graph.ts";
 import { resultsOf, type Results } from "../../../src/domain/after/results.ts";
-import { obstaclesOf, upstreamFor } from "../../../src/domain/after/upstream.ts";
+import { obstaclesOf } from "../../../src/domain/after/upstream.ts";
 import { listTimes } from "../../../src/domain/ledger/backlog.ts";
 import { toRanges } from "../../../src/domain/ledger/period-ranges.ts";
 import { manualJobName } from "../../../src/domain/manual/manual.ts";
@@ -19,6 +19,7 @@ import {
   missed,
   QUEUE,
   success,
+  upstreamOf,
 } from "../gates/pipeline.ts";
 import { stepIn } from "../gates/world.ts";
 
@@ -28,13 +29,6 @@ const requested = (name: string, n: number, token = 9) => ({
   job: manualJobName(name, { kind: "backfill", id: `b${token}` }, hour(n)),
 });
 const successes = (...hours: number[]) => hours.map((n) => success(hour(n)));
-
-/** The first job in spec.after of the last one. */
-function upstreamOf(...jobs: Results[]) {
-  const named = (name: string) => jobs.find(({ owner }) => owner.metadata.name === name)!;
-  const { owner } = jobs.at(-1)!;
-  return upstreamFor(owner, owner.spec.after![0]!, (name) => named(name).owner.spec, named);
-}
 
 describe("a job with inherited times", () => {
   const load = job("load", HOURLY, [...successes(0, 1), requested("load", 0.5)], undefined, {
@@ -120,7 +114,7 @@ describe("a job with its own times", () => {
       [0.5],
     ],
   ])("repeats %s", (_, past, repeated, expected) => {
-    const close = job("close", spec, successes(0.5, 1.5, 2.5, 3.5));
+    const close = job("close", spec, [...successes(0.5, 1.5, 2.5, 3.5), requested("close", 0.75)]);
     const load = upstreamOf(job("load", HOURLY, past, undefined, { anchor: hour(2.9) }), close);
     const { periods } = partOfFollower(
       { token: 1, schedule: close.schedule!, origin: close, dueUpTo: hour(4) },

@@ -182,6 +182,17 @@ describe("--downstream", () => {
     ),
   );
 
+  it("names the rest of each job when it is cancelled, and these commands complete the pipeline", () =>
+    withJobs(pipeline, async (w) => {
+      w.pods("bill", { seconds: 10 });
+      await w.ask(`backfill bill ${days(2, 4)} --downstream`);
+      for (const line of (await w.ask("cancel bill")).match(/(?<=the rest: lockedcron ).*/g)!)
+        await w.ask(line);
+      await w.wait(60);
+      const all = [2, 3, 4];
+      expect(Object.keys(pipeline).map((name) => daysOf(w, name))).toEqual([all, all, all, [4]]);
+    }));
+
   it.each(["command", "annotation"])(
     "is cancelled in all jobs when the first one is done: %s",
     (how) =>
