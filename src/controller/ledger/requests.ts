@@ -4,11 +4,12 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import { addMissedJob, type Entry, type Ledger } from "../../domain/ledger/ledger.ts";
 import { cursorOf, withDropped, withEnd, withRequest } from "../../domain/ledger/requests-done.ts";
 import { cancelRetry, isSameWork, workOfTry } from "../../domain/ledger/retries.ts";
-import { manualJobName } from "../../domain/manual/manual.ts";
+import { manualJobName, type Manual } from "../../domain/manual/manual.ts";
 import { newRequest } from "../../domain/requests/accept.ts";
 import { withRequestEnded, withTimeSkipped } from "../../domain/requests/end.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
-import { findRequest } from "../../domain/requests/request.ts";
+import { asManual, findRequest } from "../../domain/requests/request.ts";
+import { needsHistory, whyNotStarted } from "../../domain/requests/succeeded.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
@@ -16,6 +17,7 @@ import { awaitHistory, entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
 import { withMissedPeriod } from "../../domain/ledger/period.ts";
 import { periodAt } from "../../domain/ledger/period-ranges.ts";
+import { readPast } from "./queue.ts";
 
 /** The ledger takes the id of a request or one of its times, and starts no run for it. */
 export async function passRequest(
@@ -35,6 +37,22 @@ export async function passRequest(
   return decideAgain("it does not run again");
 }
 
+/** The last check before a time of a request gets its Job or is missed. @returns undefined if it still needs a run */
+export async function passIfNeedless(
+  context: Needs<Writes | "relations">,
+  input: StepInput,
+  manual: Manual,
+  tick: number,
+): Promise<StepResult | undefined> {
+  const { owner, ledger, calendar } = input;
+  const request = manual.kind === "backfill" ? findRequest(ledger, manual.id) : undefined;
+  if (request === undefined || owner === undefined || calendar?.ok !== true) return undefined;
+  const facts = { owner, ledger, schedule: calendar.schedule };
+  if (!needsHistory(facts, request, tick)) return undefined;
+  const why = whyNotStarted({ ...facts, past: await readPast(context, input) }, request, tick);
+  return why && passRequest(context, input, { request: asManual(request), cursor: tick, ...why });
+}
+
 /** Records the run of a trigger as missed. It belongs to no scheduled time. */
 export const dropRequest: Step<"dropRequest", Writes> = async (
   context,
@@ -46,13 +64,15 @@ export const dropRequest: Step<"dropRequest", Writes> = async (
 };
 
 /** A gate has skipped a try, or one time of a backfill. */
-export const skipRun: Step<"skipRun", Writes> = async (
+export const skipRun: Step<"skipRun", Writes | "relations"> = async (
   context,
   input,
   { request, tick, upstream, reason, message },
 ) => {
   if (await isUpstreamNewer(context, input, upstream))
     return decideAgain("the other job has changed");
+  const passed = await passIfNeedless(context, input, request, tick);
+  if (passed !== undefined) return passed;
   const { name } = splitKey(input.key);
   const job = manualJobName(name, request, tick);
   const entry = { ...entryOf(context, tick, "Missed", { reason, message }), job };

@@ -9,12 +9,9 @@ import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
 import { addAttempt, findRun, settle, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf, locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
-import { asManual, findRequest } from "../../domain/requests/request.ts";
-import { needsHistory, whyNotStarted } from "../../domain/requests/succeeded.ts";
 import type { Basics, Candidate, Election, Ends, Needs, Sends, Step } from "../context.ts";
 import { recordEvent, reportMissed } from "../events.ts";
-import { readPast } from "../ledger/queue.ts";
-import { passRequest } from "../ledger/requests.ts";
+import { passIfNeedless } from "../ledger/requests.ts";
 import { againIn, decideAgain, type DecisionTo, type LaunchInput } from "../step.ts";
 import { entryOf, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { mayBeRestored } from "../restore/index.ts";
@@ -44,18 +41,9 @@ export const launch: Step<
 > = async (context, input, due) => {
   const mutexes = mutexesOf(input.owner, context.sharedMutexNamespaces);
   if (!mutexes.ok) return againIn(context, 1_000, mutexes.message);
-  const request =
-    due.manual?.kind === "backfill" ? findRequest(input.ledger, due.manual.id) : undefined;
   // ORDER: after the ledger version was read that the claim insists on. So no run of this time can end unseen.
-  const past =
-    request && needsHistory(input, request, due.tick) && (await readPast(context, input));
-  const needless = past && whyNotStarted({ ...input, past }, request, due.tick);
-  if (needless)
-    return passRequest(context, input, {
-      request: asManual(request),
-      cursor: due.tick,
-      ...needless,
-    });
+  const passed = due.manual && (await passIfNeedless(context, input, due.manual, due.tick));
+  if (passed !== undefined) return passed;
   const manual =
     due.manual?.kind === "trigger"
       ? await context.withVerifiedUser?.(input.owner, due.manual)

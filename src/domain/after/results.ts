@@ -68,7 +68,9 @@ export function resultsOf(
     // Without the line of its first Job, a try may be that of a trigger.
     if (uncounted.has(run.job ?? "") || (kind === "retry" && before === undefined)) continue;
     if (run.outcome === "Succeeded") succeeded.add(run.tick);
-    if (hasStarted(run) || before === undefined || !hasStarted(before)) lines.set(run.tick, run);
+    const stays =
+      before !== undefined && (hasStarted(before) || before.reason === Reason.ScheduleChanged);
+    if (hasStarted(run) || !stays) lines.set(run.tick, run);
   }
   const schedule = ledger?.schedule === specText(owner.spec) ? own : undefined;
   const { runs = [], carried = [], lastTick = 0 } = ledger ?? {};
