@@ -42,12 +42,12 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   const outcome = outcomeText(seen, id);
   if (outcome !== undefined) return { text: `${outcome}\n${usedIdText(object)}` };
   refuseStuck(object);
-  const runs = past?.filter(({ tick }) => tick === from) ?? [];
-  // A calendar may have got the day since its run.
+  const runs = past?.filter(({ tick }) => tick === from && tick === to) ?? [];
+  // An edit or a calendar may have removed a single time since its run.
   const isRecorded =
     timesIn(object, from, to) === undefined
       ? keepsTime(object, runs)
-      : from === to && hasCalendar(object) && !lacksQueue(object) && runs.some(hasStarted);
+      : hasCalendar(object) && !lacksQueue(object) && runs.some(hasStarted);
   const first = isRecorded ? from : firstIn(object, from, to, now);
   const change = queueRequested(
     seen,

@@ -13,7 +13,7 @@ import {
   type Run,
 } from "./books.ts";
 import { knownBy } from "./order.ts";
-import { dueTimes, sorted, startedTimes, timesBehind, timetablesOf, isPassedOn } from "./times.ts";
+import { dueTimes, sorted, startedTimes, timesBehind, timetablesOf } from "./times.ts";
 
 /** The two lists differ where the answer depends on the order of an edit and the request, or on a time that never had a Job. */
 export interface Part {
@@ -79,13 +79,6 @@ export function firstPart(books: Books, command: Command): Part {
     ),
   );
   const may = sorted(lists.flat());
-  // A range without a time of the schedule means its beginning, if the job has had that time.
-  if (
-    may.length === 0 &&
-    [...job.history, ...runsOf(books, job.name)].some(({ time }) => time === from) &&
-    !isPassedOn(books, job, from)
-  )
-    return { must: [], may: [from] };
   return { must: may.filter((time) => lists.every((list) => list.includes(time))), may };
 }
 
