@@ -41,10 +41,12 @@ test.concurrent("what the manual's kubectl lines add to a job survives a sync", 
   const tools = await ensureTools(["kubectl"], console.error);
   const shell = `kubectl() { "${tools.kubectl}" -n ${namespace} "$@"; }`;
   const env = { KUBECONFIG: inject("cluster").kubeconfigPath };
-  // Git states the image, and the line that resumes would hide the one that suspends.
+  // Git states the image, and the lines that resume and cancel would hide those before them.
   const lines = suggestedWrites()
     .map(({ line }) => line)
-    .filter((line) => line.includes("lcj report") && !/image|"suspend":false/.test(line));
+    .filter(
+      (line) => line.includes("lcj report") && !/image|"suspend":false|backfill-$/.test(line),
+    );
   for (const line of lines) await run("sh", ["-c", `${shell}\n${line}`], { env });
   await sync(git);
   expect(await read("report")).toMatchObject({
@@ -69,7 +71,8 @@ test.concurrent("a backfill that a sync removes leaves a record and an event", a
   await kubectl(["annotate", "lcj", "fill", "-n", namespace, annotation]);
   await until("the backfill has begun", async () => (await read("fill")).status?.backfill);
   await sync(git);
-  const text = /backfill years was cancelled.* 4 times were not run.* --from 2022-01-01T00:00:00Z/;
+  const text =
+    /backfill years was cancelled.* 4 times from .* were not run.* --from 2022-01-01T00:00:00Z/;
   expect(await warning("fill", "MissSchedule")).toMatch(text);
   await until("lockedcron status shows it", async () =>
     text.test((await site.command("status", "fill", "-n", namespace)).out),

@@ -33,7 +33,7 @@ export function listedRequests(seen: Seen, later: readonly Seen[]): Listed[] {
         if (part?.state === "Refused") laterRefusals.push(`${name}: ${part.message}`);
       }
     }
-    return { ...status, openIn, laterRefusals };
+    return { ...status, openIn: openIn.toSorted(), laterRefusals };
   }
   // Only the newest ended ones are shown, and a follower may still work on an older one.
   const older = (ledger.requests ?? [])
