@@ -105,8 +105,7 @@ function timeAfter(job: Results, after: number): number {
 function successorOf(job: Results, tick: number): number {
   const { schedule, scheduled, known } = job;
   const line = scheduled.get(known.find((time) => time > tick && scheduled.has(time)) ?? 0);
-  const isRequested = schedule !== undefined && !scheduled.has(tick) && hasTime(schedule, tick);
-  const written = isRequested || line?.count !== undefined ? schedule?.next(tick) : null;
+  const written = !scheduled.has(tick) || line?.count !== undefined ? schedule?.next(tick) : null;
   return Math.min(timeAfter(job, tick), line?.tick ?? Infinity, written ?? Infinity);
 }
 

@@ -134,7 +134,10 @@ const MISTAKES: [kind: string, make: (day: ReturnType<typeof repairedDay>) => un
   ["a valid backfill is refused", ({ type }) => type(BACKFILL, 20, { code: 1 })],
   ["a used id is not reported", ({ type }) => [20, 30].map((at) => type(`${BACKFILL} --id b`, at))],
   ["a new id is reported as used", ({ retry }) => (retry.output += "This id was used before")],
-  ["a stopped run goes on", ({ type }) => type("stop load", 12, { output: "Job load-12" })],
+  [
+    "a stopped run goes on",
+    ({ type }) => type("stop load", 12, { output: "stop requested for Job load-12" }),
+  ],
   [
     "a confirmed run is still in doubt",
     ({ type }) => [

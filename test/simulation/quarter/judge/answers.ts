@@ -55,7 +55,9 @@ function faultOf(books: Books, command: Command): string | undefined {
     argv[0] === "stop" &&
     books.runs.some(
       (run) =>
-        output.includes(run.job) &&
+        output
+          .split("\n")
+          .some((line) => line.includes("stop requested for") && line.includes(run.job)) &&
         run.outcome !== "stopped" &&
         run.endedAt > knownBy(books, endedAt) + RECORD_MS,
     );
