@@ -2,7 +2,7 @@
 import { lastWithout, MAX_PERIOD_TIMES, timesBetween } from "../after/needs.ts";
 import type { Upstream } from "../after/progress.ts";
 import { carriedOrClaimed, type Results } from "../after/results.ts";
-import { listTimes, hasTime } from "../ledger/backlog.ts";
+import { listTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
 import type { Rerun } from "../manual/manual.ts";

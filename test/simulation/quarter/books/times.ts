@@ -58,9 +58,11 @@ export function timesBehind(
   if (originOf(books, job) === originOf(books, upstream)) return [time];
   const start = Math.min(time, ...periodStarts(books, job, time, by));
   const tables = timetablesOf(books, upstream, 0, by);
-  return sorted(
-    tables.flatMap((table) => [...timesIn(table, start + 1, time), timeBefore(table, time + 1)]),
-  );
+  return sorted([
+    ...tables.flatMap((table) => [...timesIn(table, start + 1, time), timeBefore(table, time + 1)]),
+    // An edit may leave a day without a time.
+    ...dueTimes(books, upstream, time).slice(-1),
+  ]);
 }
 
 /** An edit has removed the time before the schedule started it, and the next run has its period. */
