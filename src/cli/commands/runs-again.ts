@@ -141,7 +141,7 @@ function planText(stages: readonly Stage[], now: number): string {
       nameOf(stage),
       String(times.length),
       ...rangeOf(times),
-      [...new Set(upstream.map(({ name }) => name))].join(",") || "-",
+      upstream.map(({ name }) => name).join(",") || "-",
       note,
     ];
   });

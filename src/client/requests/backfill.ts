@@ -77,8 +77,7 @@ type RunOfTime = Pick<PastRun, "tick" | "job"> & { outcome: string; reason?: str
 
 /** An edit has given the period of these runs' time to the next run, and the time has never had a Job. */
 export const isPassedOn = (runs: readonly RunOfTime[]): boolean =>
-  runs.some(({ reason }) => reason === Reason.ScheduleChanged) &&
-  runs.every(({ outcome }) => outcome === "Missed" || outcome === "Skipped");
+  runs.some(({ reason }) => reason === Reason.ScheduleChanged) && !runs.some(hasStarted);
 
 /** The time of these runs is none of the present schedule, and neither an exclusion nor a later run has taken its period. */
 export function keepsTime(object: LockedCronJob, runs: readonly RunOfTime[]): boolean {

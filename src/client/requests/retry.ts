@@ -26,6 +26,7 @@ import { commandFor, shownTime } from "../reader.ts";
 import { actionsText, choicesFor } from "../view/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
+import { hasStarted } from "../../domain/after/results.ts";
 
 export interface Retry {
   id: string;
@@ -69,7 +70,7 @@ export function retryRequested(
   const { tick } = run;
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
-  const lastJob = same.findLast(({ outcome }) => outcome !== "Missed" && outcome !== "Skipped");
+  const lastJob = same.findLast(hasStarted);
   const repeatedAt =
     hasDownstream === true || (isUnfinished === true && mayHaveFinished(run) && run === lastJob)
       ? same.findLastIndex((one) => isBroken(one) || one.outcome === "Missed")

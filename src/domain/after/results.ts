@@ -144,5 +144,5 @@ function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
 }
 
 /** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */
-export const hasStarted = ({ outcome }: PastRun): boolean =>
+export const hasStarted = ({ outcome }: { outcome: string }): boolean =>
   outcome !== "Missed" && outcome !== "Skipped";
