@@ -65,7 +65,7 @@ export const TRIGGER_POLICY_ANNOTATION = `${GROUP}/trigger-policy`;
 export const QUEUED_TRIGGER_PREFIX = `${TRIGGER_ANNOTATION}.`;
 /** On a LockedCronJob, set by people: run a past range again, once for each id. JSON. */
 export const BACKFILL_ANNOTATION = `${GROUP}/backfill`;
-/** On a LockedCronJob, set by the commands and the page: one backfill, retry or cancellation. The operator removes it when the ledger has it. */
+/** On a LockedCronJob, set by the commands and the page: one backfill, retry, cancellation, confirmation or skip, or who stops a run. The operator removes it when the ledger has it. */
 export const QUEUED_REQUEST_PREFIX = `${GROUP}/request.`;
 /** On a LockedCronJob, set by the commands and the page: the id of the request, and the name of its user. JSON. */
 export const TRIGGER_BY_ANNOTATION = `${GROUP}/trigger-by`;

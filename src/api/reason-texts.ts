@@ -142,8 +142,16 @@ export const WELL: Rows = {
   ],
   QuorumReachable: ["Most Redis nodes answer."],
   Replaced: ["A newer run replaced it, because `concurrencyPolicy` is `Replace`."],
+  Confirmed: ["A person has said with `lockedcron confirm` that the work of this time is done."],
+  GivenUp: ["A person has given this past time up with `lockedcron skip`. No run gets its period."],
+  SkipRequested: [
+    "A person has left this time out with `lockedcron skip`. The next run gets its period.",
+  ],
+  TimesResolved: [
+    "A person has confirmed, given up or skipped scheduled times, or has taken a skip back.",
+  ],
   RequestRefused: [
-    "The operator has refused a backfill or a retry, which starts no run. `status.requests` says why.",
+    "The operator has refused a backfill, a retry, a confirmation or a skip. The event says why.",
     "Remove the cause, and ask again with a new id.",
   ],
   RequestDone: [

@@ -53,6 +53,9 @@ export const EventReason = {
   MarkIgnored: "MarkIgnored",
   RequestDone: "RequestDone",
   RequestRefused: "RequestRefused",
+  TimesResolved: "TimesResolved",
+  DateRepeated: "DateRepeated",
+  DateDropped: "DateDropped",
   RunWaiting: "RunWaiting",
   CronJobHeld: "CronJobHeld",
   CronJobNotHeld: "CronJobNotHeld",
@@ -73,6 +76,7 @@ export const ConditionType = {
   ScheduleValid: "ScheduleValid",
   TemplateAccepted: "TemplateAccepted",
   ClockChangeSafe: "ClockChangeSafe",
+  ScheduleEditSafe: "ScheduleEditSafe",
   CalendarsHealthy: "CalendarsHealthy",
   LockBackendAvailable: "LockBackendAvailable",
   Suspended: "Suspended",
@@ -170,6 +174,13 @@ export const Reason = {
   RunsOutsideFleet: "RunsOutsideFleet",
   UnknownCluster: "UnknownCluster",
   DuplicateCluster: "DuplicateCluster",
+
+  // What people decide about single times, and edits that need such a decision.
+  Confirmed: "Confirmed",
+  GivenUp: "GivenUp",
+  SkipRequested: "SkipRequested",
+  DateRepeated: "DateRepeated",
+  DateDropped: "DateDropped",
 
   // Restores, and LockedCronJobs that are created again.
   Restored: "Restored",

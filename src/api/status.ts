@@ -140,3 +140,33 @@ export interface RequestStatus {
   origin?: string;
   downstream?: boolean;
 }
+
+/** Why a scheduled time is open. With the last two, its work may be done. */
+export const OPEN_STATES = [
+  "Failed",
+  "Stopped",
+  "Missed",
+  "Outdated",
+  "InDoubt",
+  "MayHaveRun",
+] as const;
+export type OpenState = (typeof OPEN_STATES)[number];
+
+/** The scheduled times that are not done, of a job that needs each time. Times are RFC 3339. */
+export interface OpenTimesStatus {
+  /** Each time that has become open since then is counted. */
+  since?: string;
+  count: number;
+  oldest?: string;
+  /** The newest ones. The periods of a range have the same length, and the first one begins at `periodStart`. */
+  ranges?: { first: string; last: string; count: number; periodStart?: string; state: OpenState }[];
+  /** Up to so many times of this span are open, and it is not known which. */
+  unknown?: { first: string; last: string; count: number };
+}
+
+/** A scheduled time that a person has asked to leave out. */
+export interface SkipStatus {
+  scheduledTime: string;
+  user?: string;
+  note?: string;
+}

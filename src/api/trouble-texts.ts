@@ -192,6 +192,14 @@ export const TROUBLE: Rows = {
     "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more. In a fleet, no cluster has reported its start.",
     "The message has the last error. If it has none, read the log of the operator. In a fleet, run `lockedcron fleet status`.",
   ],
+  DateRepeated: [
+    "After an edit of the schedule, a date, a week or a month gets a second run.",
+    "If it must run only once, use the `lockedcron skip` of the message.",
+  ],
+  DateDropped: [
+    "After an edit of the schedule, a date, a week or a month gets no run. The next run gets its period.",
+    "If it needs its own run, use the `lockedcron backfill` of the message.",
+  ],
   RunsAffected: [
     "At a clock change in the next year, some times do not run, or run twice.",
     "Set `dstPolicy: RunOnce`. See [When clocks change](../schedules.md#when-clocks-change).",

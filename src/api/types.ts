@@ -8,9 +8,11 @@ import type {
   DecisionRecord,
   FleetStatus,
   LockStatus,
+  OpenTimesStatus,
   ReferenceStatus,
   RequestStatus,
   RestoreStatus,
+  SkipStatus,
   WaitingStatus,
 } from "./status.ts";
 import type { LockedCronJobSpec } from "./spec/index.ts";
@@ -100,6 +102,8 @@ export interface LockedCronJobStatus {
   lastTrigger?: string;
   /** The backfills and retries that have ended last, then the open ones. Absent: the operator has no queue for them. */
   requests?: RequestStatus[];
+  openTimes?: OpenTimesStatus;
+  skips?: SkipStatus[];
   /** How far the newest backfill is. */
   backfill?: { id?: string; cursor?: string };
   restore?: RestoreStatus;

@@ -16,6 +16,7 @@ import {
   endRequest,
   extendRequest,
 } from "./ledger/queue.ts";
+import { noteLines, resolve } from "./ledger/resolve.ts";
 import {
   againIn,
   decideAgain,
@@ -131,6 +132,8 @@ const EFFECTS: {
   extendRequest,
   cancelRequest,
   endRequest,
+  resolve,
+  noteLines,
   endBackfill,
   rebase,
   noteSuspend,

@@ -75,3 +75,6 @@ export function problemIn(
   // Only the message of a `v.check` is ours. Those of valibot have the value.
   return `${field} ${type === "check" ? message : "has a value that is not allowed"}`;
 }
+
+/** We write only `true`. A `false` means the same as no field, and is no reason to rebuild a ledger. */
+export const flag = v.boolean() as Schema<boolean> as Schema<true>;

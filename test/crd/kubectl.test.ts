@@ -322,6 +322,22 @@ describe("an object with a status", () => {
       startingDeadlineSeconds: 60,
       suspend: false,
     },
+    openTimes: {
+      since: "2026-01-01T00:00:00Z",
+      count: 5,
+      oldest: "2026-01-02T00:00:00Z",
+      ranges: [
+        {
+          first: "2026-01-08T00:00:00Z",
+          last: "2026-01-09T00:00:00Z",
+          count: 2,
+          periodStart: "2026-01-07T00:00:00Z",
+          state: "Failed",
+        },
+      ],
+      unknown: { first: "2026-01-02T00:00:00Z", last: "2026-01-06T00:00:00Z", count: 3 },
+    },
+    skips: [{ scheduledTime: "2026-02-01T00:00:00Z", user: "alice", note: "stocktaking" }],
   } satisfies Required<LockedCronJobStatus>;
 
   const patchStatus = (body: object) =>

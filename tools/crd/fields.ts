@@ -54,6 +54,8 @@ export function statusFields(document: OpenApiDocument): Fields {
     token: count("The newest fencing token. It rises with each run.", "int64"),
     lastTrigger: text("The id of the last trigger that started a run."),
     requests: requestsField(),
+    openTimes: openTimesField(),
+    skips: skipsField(),
     backfill: object("Progress of the backfill or retry that has last started or skipped a time.", {
       id: text("Its id."),
       cursor: time(
@@ -165,6 +167,46 @@ function requestsField(): Field {
       user: text("Who asked. The history says whether the name is verified."),
       origin: text("The job that was asked, if this one has adopted the request."),
       downstream: { description: "The jobs after this one adopt it.", type: "boolean" },
+    }),
+    "x-kubernetes-list-type": "atomic",
+  };
+}
+
+function openTimesField(): Field {
+  const span = {
+    first: { ...time("The first scheduled time."), mandatory: true },
+    last: { ...time("The last one."), mandatory: true },
+    count: { ...count("How many times.", "int64"), mandatory: true },
+  } as const;
+  return object("The scheduled times that are not done, with Queue or catchUp.policy All.", {
+    since: time("Each time that has become open since then is counted."),
+    count: { ...count("How many are open.", "int64"), mandatory: true },
+    oldest: time("The oldest one."),
+    ranges: {
+      description: "The newest 20 ranges. lockedcron history --periods lists each time.",
+      type: "array",
+      items: object("Times in a row, whose periods have the same length.", {
+        ...span,
+        periodStart: time("Where the first period begins."),
+        state: {
+          ...text("Failed, Stopped, Missed, Outdated, InDoubt or MayHaveRun."),
+          mandatory: true,
+        },
+      }),
+      "x-kubernetes-list-type": "atomic",
+    },
+    unknown: object("Up to so many times of this span are open, and it is not known which.", span),
+  });
+}
+
+function skipsField(): Field {
+  return {
+    description: "The coming times that lockedcron skip leaves out.",
+    type: "array",
+    items: object("One time.", {
+      scheduledTime: { ...time("The scheduled time."), mandatory: true },
+      user: text("Who asked. The history says whether the name is verified."),
+      note: text("Why."),
     }),
     "x-kubernetes-list-type": "atomic",
   };

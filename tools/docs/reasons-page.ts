@@ -53,6 +53,10 @@ const CONDITIONS = {
     "No clock change skips or repeats a run in the next year.",
     "One does. The message names the date.",
   ],
+  ScheduleEditSafe: [
+    "Never. The condition is absent.",
+    "The last edit of the schedule gives a date two runs, or none. The message names the cure.",
+  ],
   CalendarsHealthy: [
     "No calendar runs out soon. Only there if the job has a calendar.",
     "One does, or it has events that may be working days.",

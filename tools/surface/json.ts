@@ -52,6 +52,7 @@ const RUN: Required<Notice["run"]> = {
   count: 2,
   previous: NOON - 60_000,
   requested: { unverifiedUser: "alice", verifiedUser: "alice" },
+  stoppedBy: { unverifiedUser: "bob" },
 };
 
 function eventOf(what: Notice["what"]): { type: string } {

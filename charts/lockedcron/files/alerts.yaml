@@ -220,6 +220,14 @@ groups:
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has been suspended for {{ humanizeDuration $value }}."
           runbook: docs/on-call.md#lockedcronjobsuspended
+      - alert: LockedCronJobOpenTimes
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_open_times) > 0
+        for: 15m
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has not done {{ $value }} of its scheduled times. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          runbook: docs/on-call.md#lockedcronjobopentimes
       - alert: LockedCronJobNeedsReview
         expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_unreviewed_restore_timestamp_seconds)
         keep_firing_for: 2m

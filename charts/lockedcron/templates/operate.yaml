@@ -44,7 +44,7 @@ spec:
       expression: authorizer.requestResource.check('operate').allowed() || !authorizer.requestResource.check('patch').allowed()
   variables:
     {{- include "lockedcron.changedAnnotations" . | nindent 4 }}
-    {{- $requests := "lockedcron[.]io/(trigger|trigger[.].+|trigger-policy|trigger-by|request[.].+|backfill|backfill-by|stop|resume|suspend-note|deployed)" }}
+    {{- $requests := "lockedcron[.]io/(trigger|trigger[.].+|trigger-policy|trigger-by|request[.].+|backfill|backfill-by|stop|confirmed|resume|suspend-note|deployed)" }}
     - name: refused
       expression: >-
         variables.changed.filter(k, !k.matches('^{{ $requests }}$')).map(k, 'the annotation ' + k) +
@@ -62,7 +62,7 @@ spec:
   validations:
     - expression: size(variables.refused) == 0
       messageExpression: >-
-        'your role may trigger, stop, retry, backfill, cancel, suspend and resume, but not change ' + variables.refused[0] + '. Ask someone who may edit this LockedCronJob'
+        'your role may trigger, stop, retry, confirm, skip, backfill, cancel, suspend and resume, but not change ' + variables.refused[0] + '. Ask someone who may edit this LockedCronJob'
       reason: Forbidden
     - expression: >-
         [0, 1].all(i, variables.applied[i].all(a, a[1].all(field, variables.applied[1 - i].exists(b, a[0] == b[0] && field in b[1]))))

@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { listTimes } from "../../domain/ledger/backlog.ts";
 import { adjacentPeriods } from "../../domain/ledger/period-ranges.ts";
 import { previousTime } from "../../domain/ledger/period.ts";
@@ -27,7 +27,6 @@ import {
   usedIdText,
 } from "./manual-runs.ts";
 import { cancelCommand, queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
-import { hasStarted } from "../../domain/after/results.ts";
 
 /** A backfill with more runs may have a mistyped date. */
 const LARGE_BACKFILL = 100;

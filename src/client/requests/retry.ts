@@ -6,7 +6,7 @@ import { present } from "../../base/present.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsToStop, manualJobName } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { whyCancelled } from "../../domain/requests/cancel.ts";
 import { asManual } from "../../domain/requests/request.ts";
@@ -26,7 +26,6 @@ import { commandFor, shownTime } from "../reader.ts";
 import { actionsText, choicesFor } from "../view/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
-import { hasStarted } from "../../domain/after/results.ts";
 
 export interface Retry {
   id: string;

@@ -5,6 +5,7 @@ import { ledgerOf, type LedgerState, type Snapshot } from "../../domain/decide/i
 import type { FleetStep } from "../../domain/decide/steps.ts";
 import { goneAt } from "../../domain/fleet/decide-news.ts";
 import { withoutCluster } from "../../domain/fleet/news.ts";
+import { withOpenTimesOfFleet } from "../../domain/fleet/open-times.ts";
 import type { Sight } from "../../domain/fleet/sight.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
 import { partOf } from "../../domain/fleet/tell.ts";
@@ -12,7 +13,7 @@ import { turnOf } from "../../domain/ledger/turn.ts";
 import type { Basics } from "../context.ts";
 import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
-import { hasChanged } from "../ledger/cas.ts";
+import { commit, hasChanged } from "../ledger/cas.ts";
 import {
   dropTurn,
   endTurn,
@@ -74,6 +75,13 @@ export async function fleetStep(
   const input = fleet && sight && { ...stepInput, fleet, sight, snapshot };
   if (step === "dropTurn" || input === undefined) return dropTurn(context, stepInput, input);
   if (step === "learn") return follow(context, input, input.sight.seen?.state);
+  if (step === "learnOpenTimes")
+    return commit(
+      context,
+      input,
+      withOpenTimesOfFleet(input.ledger, input.sight.seen?.state),
+      "learned",
+    );
   if (step === "takeSchedule") return takeSchedule(context, input);
   if (step === "noteResume") return noteResume(context, input);
   if (step === "tellFleet") return asChore(tellFleet(context, input));

@@ -2,12 +2,14 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { serializeLedger } from "../../domain/ledger/json.ts";
 import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
-import { isBatch, newIn, runsOfLines } from "../../domain/history/past-run.ts";
+import { isBatch, isResolution, newIn, runsOfLines } from "../../domain/history/past-run.ts";
+import { withOpenTimes } from "../../domain/open-times/record.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
+import { stopIn, withStopper } from "./persons.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
 export type Written<S extends StepInput> =
@@ -26,8 +28,18 @@ export async function hasChanged(
 export async function writeLedger<S extends StepInput>(
   context: Needs<Writes>,
   input: S,
-  ledger: Ledger,
+  wanted: Ledger,
 ): Promise<Written<S>> {
+  const { owner, ledger: before, calendar } = input;
+  const stop = stopIn(before, wanted);
+  const schedule = calendar?.ok === true ? calendar.schedule : undefined;
+  const named = stop === undefined ? wanted : await withStopper(context, input, wanted, stop);
+  const ledger = withOpenTimes(named, {
+    owner,
+    before,
+    schedule,
+    now: context.correctedClock.now(),
+  });
   try {
     const record = await context.ledgers.write(input.record, ledger);
     return await confirmed(context, input, record, ledger);
@@ -74,10 +86,10 @@ export function reportPast(
   after: Ledger,
 ): void {
   const runs = runsOfLines(newIn(before.past, after.past));
-  for (const run of runs) context.observe.past({ key, owner, run });
+  for (const run of runs) if (!isResolution(run)) context.observe.past({ key, owner, run });
   // Repairs follow outages, in which several batches in a row may be lost.
   const isRepair = runs.some(
-    ({ job = "" }) => manualKindOf(splitKey(key).name, job) === "backfill",
+    (run) => isResolution(run) || manualKindOf(splitKey(key).name, run.job ?? "") === "backfill",
   );
   if (isRepair || isBatch(before.past, after.past)) context.history.add(key, after);
 }

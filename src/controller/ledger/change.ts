@@ -3,7 +3,7 @@ import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/name
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom, type TimesSpec } from "../../domain/after/graph.ts";
-import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
+import { anchorAt, backlogOf, carryOver, hasTime, type Edit } from "../../domain/ledger/backlog.ts";
 import { withEndIfExhausted, withOpenState } from "../../domain/ledger/backfill-end.ts";
 import { present } from "../../base/present.ts";
 import { remember } from "../../domain/ledger/claim.ts";
@@ -12,6 +12,7 @@ import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/inde
 import { missedText } from "../../domain/decide/missed.ts";
 import { apartFromBackfill } from "../../domain/gates/backfill.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
+import { editWarningText, withEditWarning } from "../../domain/ledger/edit-warning.ts";
 import {
   lastTimeOf,
   leap,
@@ -30,11 +31,11 @@ import {
   type ParseScheduleResult,
   type Schedule,
 } from "../../domain/schedule/index.ts";
-import type { Needs, Schedules, Step, Writes } from "../context.ts";
+import type { Basics, Needs, Schedules, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
-import { previousTime, withMissedPeriod } from "../../domain/ledger/period.ts";
+import { previousTime, withLastLine, withMissedPeriod } from "../../domain/ledger/period.ts";
 import { endsPeriod } from "../../domain/history/past-run.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
@@ -57,12 +58,21 @@ export async function rebase(
   if (ledger.suspended === true && isMoved) {
     return commit(context, input, edited, "rebased");
   }
-  const { ledger: fromNow, dropped } = await editOf(context, input, owner, calendar.schedule);
+  const { ledger: fromNow, dropped, old } = await editOf(context, input, owner, calendar.schedule);
   const catchesUp = owner.spec.onScheduleChange === "CatchUp";
   const { backfill, backfills } = fromNow;
-  const next = catchesUp ? { ...edited, ...present({ backfill, backfills }) } : fromNow;
+  const next = withEditWarning(
+    ledger,
+    catchesUp ? { ...edited, ...present({ backfill, backfills }) } : fromNow,
+    old,
+    calendar.schedule,
+  );
   const outcome = catchesUp ? "rebased" : "runs count from now on";
-  if (dropped === undefined) return commit(context, input, next, outcome);
+  const done = (): StepResult => {
+    warnOfEdit(context, owner, next, calendar.schedule);
+    return decideAgain(outcome);
+  };
+  if (dropped === undefined) return (await writeLedger(context, input, next)).lost ?? done();
   const { last: tick, count } = dropped;
   const runs =
     count === 1 ? `run ${rfc3339(tick)} was` : `${count} runs up to ${rfc3339(tick)} were`;
@@ -77,7 +87,21 @@ export async function rebase(
     const recorded = miss(next, decided, count, entryOf(context, tick, "Missed", missed));
     return commit(context, input, recorded, outcome);
   }
-  return (await writeMissed(context, input, next, missed, decided)) ?? decideAgain(outcome);
+  return (await writeMissed(context, input, next, missed, decided)) ?? done();
+}
+
+function warnOfEdit(
+  context: Basics,
+  owner: LockedCronJob,
+  { editWarning, openTimes }: Ledger,
+  edited: Schedule,
+): void {
+  if (editWarning)
+    warn(context, { owner }, editWarning.reason, editWarningText(owner, editWarning));
+  for (const { tick } of openTimes?.skips ?? []) {
+    const message = `the edited schedule lacks ${rfc3339(tick)}, so its skip leaves no run out`;
+    if (!hasTime(edited, tick)) warn(context, { owner }, EventReason.RequestRefused, message);
+  }
 }
 
 async function editOf(
@@ -85,7 +109,7 @@ async function editOf(
   { key, ledger }: StepInput,
   owner: LockedCronJob,
   edited: Schedule,
-): Promise<Edit> {
+): Promise<Edit & { old?: Schedule }> {
   const { spec } = owner;
   const before = specOfText(ledger.schedule) ?? {};
   const [followed, follows] = await Promise.all(
@@ -102,7 +126,8 @@ async function editOf(
   // With businessDays, a holiday takes no time away.
   const isWanted = (tick: number): boolean =>
     isKnown || before.businessDays !== undefined || tick <= ledger.anchor;
-  return carryOver(next, old.ok ? old.schedule : NO_TIMES, follows ?? edited, now, isWanted);
+  const times = old.ok ? old.schedule : NO_TIMES;
+  return { ...carryOver(next, times, follows ?? edited, now, isWanted), old: times };
 }
 
 /** The caches have the times of a job only while another one names it, and only a moment after that. */
@@ -268,9 +293,17 @@ async function writeMissed(
   const previous = keepsPeriod
     ? previousTime({ owner, ledger: missed, schedule: calendar.schedule }, tick)
     : undefined;
-  const { lost } = await writeLedger(context, input, withMissedPeriod(missed, previous));
+  const skip =
+    reason === Reason.SkipRequested
+      ? ledger.openTimes?.skips?.find((one) => one.tick === tick)
+      : undefined;
+  const next = skip
+    ? withLastLine(missed, present({ previous, requested: skip.by }))
+    : withMissedPeriod(missed, previous);
+  const { lost } = await writeLedger(context, input, next);
   if (lost !== undefined) return lost;
-  if (reason !== Reason.Backfill) context.observe.missed({ key: input.key, reason, count });
+  if (reason !== Reason.Backfill && !skip)
+    context.observe.missed({ key: input.key, reason, count });
   if (event === undefined) warn(context, input, EventReason.MissSchedule, message);
   else recordEvent(context, input, event.type, event.reason, event.message);
   return undefined;

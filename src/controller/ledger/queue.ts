@@ -5,18 +5,18 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { withRequested } from "../../domain/manual/requested.ts";
 import { withAccepted, withLaterTimes } from "../../domain/requests/accept.ts";
 import { withAdopted } from "../../domain/requests/adopt.ts";
 import { whyCancelled, withRequestCancelled } from "../../domain/requests/cancel.ts";
 import { withRequestEnded } from "../../domain/requests/end.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
-import { asManual, findRequest } from "../../domain/requests/request.ts";
+import { findRequest } from "../../domain/requests/request.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { decideAgain, type StepInput, type StepResult } from "../step.ts";
 import { commit, writeLedger } from "./cas.ts";
 import { isUpstreamNewer, liveOwner } from "./change.ts";
+import { personOf } from "./persons.ts";
 
 type Queue = Writes | "relations" | "owners";
 
@@ -60,7 +60,7 @@ async function changeQueue(
   return decideAgain(state.toLowerCase());
 }
 
-export const acceptRequest: Step<"acceptRequest", Queue | "withVerifiedUser"> = (
+export const acceptRequest: Step<"acceptRequest", Queue> = (
   context,
   input,
   { asked, schedule, scheduleText },
@@ -73,8 +73,7 @@ export const acceptRequest: Step<"acceptRequest", Queue | "withVerifiedUser"> = 
       if (!isDeepStrictEqual(live && namedBackfill(live), asked)) return undefined;
     }
     if (await isUpstreamNewer(context, input, timesFrom(owner.spec))) return undefined;
-    const manual = withRequested(owner, asManual(asked));
-    const { requested } = (await context.withVerifiedUser?.(owner, manual)) ?? manual;
+    const requested = await personOf(context, owner, asked);
     const followers = context.relations?.followersOf(key) ?? [];
     return withAccepted({ ...facts, schedule, scheduleText, followers, requested }, asked);
   });
@@ -114,11 +113,12 @@ export const cancelRequest: Step<"cancelRequest", Queue> = (context, input, { re
     const { key, calendar, now } = facts;
     // ORDER: after the ledger was read. A copy from before the request lacks its annotation too.
     const live = await liveOwner(context, input);
-    const why = live && whyCancelled(live, request, context.relations?.upstreamOf(key));
+    const upstream = context.relations?.upstreamOf(key);
+    const why = live && whyCancelled(live, request, upstream);
     const schedule = calendar?.ok === true ? calendar.schedule : undefined;
     return (
       why &&
-      withRequestCancelled({ ...facts, schedule }, request, {
+      withRequestCancelled({ ...facts, schedule, upstream }, request, {
         ...why,
         at: now,
         replica: context.replica,

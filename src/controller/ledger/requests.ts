@@ -1,6 +1,7 @@
 /** Triggers, backfills and tries that start no run: see domain/decide/requests.ts. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
+import type { Upstreams } from "../../domain/after/upstream.ts";
 import { addMissedJob, type Entry, type Ledger } from "../../domain/ledger/ledger.ts";
 import { cursorOf, withDropped, withEnd, withRequest } from "../../domain/ledger/requests-done.ts";
 import { cancelRetry, isSameWork, workOfTry } from "../../domain/ledger/retries.ts";
@@ -8,6 +9,7 @@ import { manualJobName, type Manual } from "../../domain/manual/manual.ts";
 import { newRequest } from "../../domain/requests/accept.ts";
 import { withRequestEnded, withTimeSkipped } from "../../domain/requests/end.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
+import { withOutdated } from "../../domain/requests/outdated.ts";
 import { asManual, findRequest } from "../../domain/requests/request.ts";
 import { needsHistory, whyNotStarted } from "../../domain/requests/succeeded.ts";
 import type { Needs, Step, Writes } from "../context.ts";
@@ -79,7 +81,13 @@ export const skipRun: Step<"skipRun", Writes | "relations"> = async (
   const ledger =
     request.kind === "retry"
       ? cancelRetry(input.ledger, name, { ...request, tick }, entry)
-      : withoutTime(input.ledger, name, request.id, entry);
+      : withoutTime(
+          input.ledger,
+          name,
+          request.id,
+          entry,
+          context.relations?.upstreamOf(input.key),
+        );
   return awaitHistory(context, input) ?? write(context, input, ledger, entry);
 };
 
@@ -103,17 +111,25 @@ export const endBackfill: Step<"endBackfill", Writes> = async (context, input, s
 type EntryOfJob = Entry & { job: string };
 
 /** A try that has waited for the new results would start without them. */
-function withoutTime(before: Ledger, name: string, id: string, entry: EntryOfJob): Ledger {
+function withoutTime(
+  before: Ledger,
+  name: string,
+  id: string,
+  entry: EntryOfJob,
+  upstream: Upstreams | undefined,
+): Ledger {
+  const request = findRequest(before, id);
+  const period = periodAt(request?.periods ?? [], entry.tick);
   const retry =
-    findRequest(before, id)?.upstream &&
-    before.retries?.find((one) => isSameWork(workOfTry(one), entry));
+    request?.upstream && before.retries?.find((one) => isSameWork(workOfTry(one), entry));
   const ledger = retry
     ? cancelRetry(before, name, retry, { ...entry, reason: Reason.RetryCancelled })
     : before;
   const missed = addMissedJob(withTimeSkipped(ledger, id, entry.tick, entry), entry, entry.job);
+  const isLost = request && period && entry.reason !== Reason.UpstreamSkipped;
   return withMissedPeriod(
-    missed,
-    periodAt(findRequest(before, id)?.periods ?? [], entry.tick)?.previous,
+    isLost ? withOutdated(missed, request, [period], upstream) : missed,
+    period?.previous,
   );
 }
 

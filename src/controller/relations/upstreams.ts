@@ -11,6 +11,7 @@ import { graphTrouble, namesAfter, type SpecOf } from "../../domain/after/graph.
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { upstreamFor, type Upstreams } from "../../domain/after/upstream.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/index.ts";
+import { needsEachTime } from "../../domain/open-times/list.ts";
 import { NO_TIMES } from "../../domain/schedule/index.ts";
 import { versionOf } from "../../domain/job/provider.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
@@ -45,7 +46,9 @@ export function createUpstreams(
 ): UpstreamCache {
   const followers = createUsers<true>();
   const runsToKeep = (key: Key): number =>
-    isWholeNeeded(key, followers, parts) ? MAX_NEEDED_RUNS : MAX_PAST_RUNS;
+    needsEachTime(living(key)?.spec ?? {}) || isWholeNeeded(key, followers, parts)
+      ? MAX_NEEDED_RUNS
+      : MAX_PAST_RUNS;
   const pasts = createPasts(o, (key) => wakeAfter(key, true), runsToKeep);
   const known = createResults(parts, pasts);
   /** What the times of a job, and its place in the graph, follow from. */

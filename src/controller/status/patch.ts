@@ -51,6 +51,8 @@ const FIELDS = {
   lock: LOCK,
   lastTrigger: true,
   requests: true,
+  openTimes: { since: true, count: true, oldest: true, ranges: true, unknown: true },
+  skips: true,
   backfill: { id: true, cursor: true },
   restore: { time: true, problem: true, mayHaveRun: true },
   cronJob: {

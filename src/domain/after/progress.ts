@@ -1,16 +1,19 @@
 /** How far one job in spec.after is with its own times. Pure. */
 import { rfc3339 } from "../../base/text.ts";
+import { MAX_NEEDED_RUNS } from "../history/history.ts";
 import { kindOfMiss } from "../history/misses.ts";
-import { endOf, type PastRun } from "../history/past-run.ts";
+import { endOf, hasStarted, type PastRun } from "../history/past-run.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
 import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
 import type { Rerun } from "../manual/manual.ts";
+import { currentList, isCompleteAt, needsEachTime, openAt } from "../open-times/list.ts";
+import { isLeftOut, isOpenState } from "../open-times/outcome.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { MAX_PERIOD_TIMES } from "./needs.ts";
-import { counts, hasStarted, isLeftOut, type Results } from "./results.ts";
+import { counts, type Results } from "./results.ts";
 import type { Partner } from "./rounds.ts";
 import { isLostInRestore } from "../restore/review.ts";
 import { periodAt } from "../ledger/period-ranges.ts";
@@ -129,6 +132,8 @@ export function resultAt(
   const run = `run ${rfc3339(time)}`;
   const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
   if (line === undefined) {
+    if (isClosedLongAgo(upstream, time))
+      return progressAt(upstream, time, "succeeded", `has closed ${run}`);
     return time <= Date.parse(upstream.owner.metadata.creationTimestamp)
       ? progressAt(upstream, time, "absent", `did not exist at the time of ${run}`)
       : progressAt(upstream, time, "failed", `has no result of ${run}`);
@@ -142,16 +147,32 @@ export function resultAt(
   if (outcome === "Succeeded")
     return { ...progressAt(upstream, time, "succeeded", `has succeeded in ${run}`), endedAt };
   const is = isLeftOut(line) || isLeftToNextRun(upstream, line) ? "skipped" : "failed";
-  const text = `has ${outcome.toLowerCase()} ${run} (${reason})`;
+  const text =
+    isOpenState(reason) && line.replica === ""
+      ? `has ${run} open (${reason})`
+      : `has ${outcome.toLowerCase()} ${run} (${reason})`;
   return { ...progressAt(upstream, time, is, text), endedAt };
+}
+
+/** The history has forgotten the time, and the list of open times shows that it needs no repair. */
+function isClosedLongAgo(
+  { ledger, scheduled, hasSameTimes, follower }: Upstream,
+  time: number,
+): boolean {
+  const list = currentList(ledger);
+  if (ledger === undefined || !isCompleteAt(list, time) || openAt(list, time)) return false;
+  const [oldest = Infinity] = scheduled.keys();
+  const wasItsTime =
+    time > ledger.anchor ||
+    (hasSameTimes && openAt(follower().ledger?.openTimes, time) !== undefined);
+  return (ledger.past?.count ?? 0) > MAX_NEEDED_RUNS && time < oldest && wasItsTime;
 }
 
 /** The time was too late for the job's own limits, and its next run does the work. A job with the same times waits for a repair. */
 const isLeftToNextRun = ({ hasSameTimes, owner: { spec } }: Upstream, line: PastRun): boolean =>
   !hasSameTimes &&
   line.job === undefined &&
-  spec.concurrencyPolicy !== "Queue" &&
-  spec.catchUp?.policy !== "All" &&
+  !needsEachTime(spec) &&
   kindOfMiss(line, spec) === "tolerated";
 
 export function missedWithOthers({ lines, times }: Results, time: number): PastRun | undefined {

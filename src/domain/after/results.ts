@@ -1,15 +1,13 @@
 /** What a job has recorded of its scheduled times, for the jobs that come after it (docs/design/launch.md#after). Pure. */
-import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { withConfirmation } from "../history/doubt.ts";
 import { runsOfLines, type PastRun, endsPeriod } from "../history/past-run.ts";
 import { withListed, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
-import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { isOfTrigger } from "../ledger/retries.ts";
+import { outcomesOf, type TimeOutcome } from "../open-times/outcome.ts";
 import { pendingBackfills, timesLeft } from "../requests/open.ts";
 import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
-import { previousTime } from "../ledger/period.ts";
+import { isScheduled, previousTime } from "../ledger/period.ts";
 import { timesFrom } from "./graph.ts";
 
 export interface Results {
@@ -22,8 +20,7 @@ export interface Results {
   lines: ReadonlyMap<number, PastRun>;
   /** The lines of the schedule itself, which no backfill or try replaces. */
   scheduled: ReadonlyMap<number, PastRun>;
-  /** The times that have had a success, even if a later run has failed. */
-  succeeded: ReadonlySet<number>;
+  outcomes: ReadonlyMap<number, TimeOutcome>;
   /** The times that have a line or a claim, or that wait. Oldest first. */
   known: readonly number[];
   /** The times that it has had, whatever its schedule was then, and those that it will have. */
@@ -36,19 +33,6 @@ export interface Results {
 export const counts = ({ spec }: LockedCronJob, isTriggered: boolean): boolean =>
   !isTriggered || isManual(spec);
 
-const BY_POLICY: readonly string[] = [
-  Reason.JobAlreadyActive,
-  Reason.Superseded,
-  Reason.ScheduleChanged,
-  Reason.Suspended,
-  Reason.UpstreamSkipped,
-];
-
-/** The job has left this time out on purpose, so no repair is to be expected. A missed request has a `job`, and was wanted. */
-export const isLeftOut = ({ reason, job }: PastRun): boolean =>
-  reason === Reason.Replaced ||
-  (BY_POLICY.includes(reason) && (job === undefined || reason === Reason.UpstreamSkipped));
-
 /** @param past of its history and its ledger, oldest first */
 export function resultsOf(
   owner: LockedCronJob,
@@ -56,22 +40,12 @@ export function resultsOf(
   own: Schedule | undefined,
   past: readonly string[],
 ): Results {
-  const lines = new Map<number, PastRun>();
-  const scheduled = new Map<number, PastRun>();
-  const succeeded = new Set<number>();
   const recorded = runsOfLines(past);
-  const uncounted = jobsOfTriggers(owner.metadata.name, isManual(owner.spec) ? [] : recorded);
-  for (const run of recorded.map((one) => withConfirmation(owner, one))) {
-    const kind = manualKindOf(owner.metadata.name, run.job ?? "");
-    if (kind === undefined) scheduled.set(run.tick, run);
-    const before = lines.get(run.tick);
-    // Without the line of its first Job, a try may be that of a trigger.
-    if (uncounted.has(run.job ?? "") || (kind === "retry" && before === undefined)) continue;
-    if (run.outcome === "Succeeded") succeeded.add(run.tick);
-    const stays =
-      before !== undefined && (hasStarted(before) || before.reason === Reason.ScheduleChanged);
-    if (hasStarted(run) || !stays) lines.set(run.tick, run);
-  }
+  const outcomes = outcomesOf({ owner, ledger, past: recorded });
+  const lines = new Map([...outcomes].map(([tick, { line }]) => [tick, line]));
+  const scheduled = new Map(
+    recorded.filter((run) => isScheduled(owner, run)).map((run) => [run.tick, run]),
+  );
   const schedule = ledger?.schedule === specText(owner.spec) ? own : undefined;
   const { runs = [], carried = [], lastTick = 0 } = ledger ?? {};
   const claimed = runs.filter(
@@ -107,7 +81,7 @@ export function resultsOf(
     ...((own !== undefined || ledger === undefined) &&
       schedule === undefined && { isIncomplete: true }),
   };
-  const results = { owner, ledger, schedule, lines, scheduled, succeeded, known: listed, times };
+  const results = { owner, ledger, schedule, lines, scheduled, outcomes, known: listed, times };
   return { ...results, inherited: inheritedOf(results, until) };
 }
 
@@ -142,7 +116,3 @@ function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
   };
   return { ...times, next, lastFire, lastDue, countFires, withRequested };
 }
-
-/** The newest run that had a Job counts. It may have overwritten what an earlier one had made. */
-export const hasStarted = ({ outcome }: { outcome: string }): boolean =>
-  outcome !== "Missed" && outcome !== "Skipped";

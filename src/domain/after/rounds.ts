@@ -3,7 +3,8 @@
  * other such job that no earlier round has used. The pairs follow from the two histories, so nothing is stored. Pure.
  */
 import { endOf } from "../history/past-run.ts";
-import { isLeftOut, type Results } from "./results.ts";
+import { isLeftOut } from "../open-times/outcome.ts";
+import type { Results } from "./results.ts";
 
 /** The other job's run of this time belongs to the round. Or it has none yet, and must have one by `until`, ms. */
 export type Partner = { time: number } | { time?: undefined; until: number };

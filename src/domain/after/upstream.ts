@@ -2,6 +2,7 @@
 import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { isSkippedByPerson } from "../history/past-run.ts";
 import type { Due } from "../ledger/backlog.ts";
 import { periodAt, periodsIn } from "../ledger/period-ranges.ts";
 import { isManual, NO_TIMES } from "../schedule/index.ts";
@@ -101,7 +102,7 @@ function neededTime(upstream: Upstream, tick: number): number | null {
   return missedWithOthers(origin, inherited)?.tick ?? own;
 }
 
-const pairOf = ({ follower, times, needsAll }: Upstream): Pair => ({
+export const pairOf = ({ follower, times, needsAll }: Upstream): Pair => ({
   follower: follower().schedule ?? NO_TIMES,
   upstream: times,
   needsAll,
@@ -139,9 +140,19 @@ function timesOfPeriod(
             (time) => from < time && time <= to && resultAt(upstream, time, now).is !== "skipped",
           ),
   );
-  const all = upstream.needsAll ? timesBetween(job, from, to) : [];
+  const all = upstream.needsAll
+    ? timesBetween(job, from, to).filter((time) => !isWaived(upstream, time, now))
+    : [];
   return [...new Set([...repeated, ...all])].toSorted((a, b) => a - b);
 }
+
+/** A person has skipped the time, in this job or in one before it. So `require: All` does not wait for it. */
+const isWaived = (upstream: Upstream, time: number, now: number): boolean =>
+  upstream.outcomes.get(time)?.state === "Skipped" &&
+  resultAt(upstream, time, now).is === "skipped" &&
+  [...earlierJobs([upstream]).values()].some(({ lines }) =>
+    isSkippedByPerson(lines.get(time)?.reason),
+  );
 
 function progressOfRound(upstream: Upstream, tick: number, now: number): Progress {
   // Without a partner, the first job has no success of this time, and ends the wait.

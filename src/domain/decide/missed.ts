@@ -4,7 +4,7 @@ import type { Schedule } from "../schedule/index.ts";
 import { rfc3339 } from "../../base/text.ts";
 
 export const missedText = (runs: string, reason: Reason, why: string): string =>
-  `${runs} ${reason === Reason.Backfill ? "skipped" : "missed"}: ${why}`;
+  `${runs} ${reason === Reason.Backfill || reason === Reason.SkipRequested ? "skipped" : "missed"}: ${why}`;
 
 /** The runs after `from`, up to and including `latest`; `text` names them in a sentence that ends with "missed". */
 export function missedRuns(

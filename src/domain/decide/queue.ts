@@ -14,6 +14,8 @@ import type { Ledger } from "../ledger/ledger.ts";
 import { cursorOf, isAnswered } from "../ledger/requests-done.ts";
 import type { Backfill } from "../manual/manual.ts";
 import { replacedIn } from "../manual/replaced.ts";
+import { isBehind } from "../open-times/list.ts";
+import { nextResolution } from "../open-times/resolve.ts";
 import { newRequest } from "../requests/accept.ts";
 import { isReadyToAdopt, offeredRequest } from "../requests/adopt.ts";
 import { whyCancelled } from "../requests/cancel.ts";
@@ -27,6 +29,7 @@ import {
   unacceptedBackfills,
   type AskedBackfill,
 } from "../requests/open.ts";
+import { awaitsCancellation } from "../requests/outdated.ts";
 import { findRequest, isCancellable, isOpenRequest, requestName } from "../requests/request.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { specText } from "../schedule/spec.ts";
@@ -44,15 +47,32 @@ export function decideQueue(
 ): Decision | undefined {
   const { owner, upstream } = input;
   if (ledger === undefined || !isAlive(owner)) return undefined;
-  if (upstream === undefined && hasNoRequests(owner, ledger) && replacedIn(owner).length === 0)
+  if (
+    upstream === undefined &&
+    !isBehind(ledger) &&
+    !ledger.openTimes?.ranges &&
+    hasNoRequests(owner, ledger) &&
+    replacedIn(owner).length === 0
+  )
     return undefined;
   if (isClockWrong(input) || isPruned(owner, ledger) || ledgerTroubleOf(input.ledger))
     return undefined;
-  for (const decideOne of [endElsewhere, cancel, extend, accept, adopt]) {
+  for (const decideOne of [noteLines, resolve, endElsewhere, cancel, extend, accept, adopt]) {
     const step = decideOne({ input, owner, ledger });
     if (step !== undefined && unlessPaused(input, step)) return step;
   }
   return undefined;
+}
+
+function noteLines({ ledger }: Known): Decision | undefined {
+  const message = "an older release has recorded runs";
+  return isBehind(ledger) ? { do: "noteLines", reason: Reason.LedgerVersion, message } : undefined;
+}
+
+function resolve({ owner, ledger }: Known): Decision | undefined {
+  const asked = ledger.ahead ? undefined : nextResolution(owner, ledger);
+  const reason = asked?.action === "Confirm" ? Reason.Confirmed : Reason.SkipRequested;
+  return asked && { do: "resolve", asked, reason, message: `request ${asked.id} is new` };
 }
 
 function endElsewhere({ owner, ledger }: Known): Decision | undefined {
@@ -74,7 +94,9 @@ function cancel({ input, owner, ledger }: Known): Decision | undefined {
     .map((one) => newRequest(owner, one, Math.floor(input.now)));
   for (const request of [...(ledger.requests ?? []).filter(isCancellable), ...asked]) {
     const why = whyCancelled(owner, request, input.upstream);
-    if (why !== undefined)
+    if (why !== undefined && request.upstream && awaitsCancellation(request, input.upstream))
+      lookSoon(input);
+    else if (why !== undefined)
       return { do: "cancelRequest", request, reason: why.reason, message: why.cause };
   }
   return undefined;

@@ -6,6 +6,7 @@ import type { JobView } from "../job/job.ts";
 import type { Run } from "../ledger/ledger.ts";
 import type { Busy } from "../ledger/lock-terms.ts";
 import type { Manual } from "../manual/manual.ts";
+import type { Resolution } from "../manual/queued-request.ts";
 import type { AskedBackfill } from "../requests/open.ts";
 import type { RunRequest } from "../requests/request.ts";
 import type { Loss } from "../restore/mark.ts";
@@ -34,6 +35,10 @@ export type Action =
   | { do: "endRequest"; request: RunRequest }
   /** Stores the end of this backfill. `warns`: a person may expect further runs of it. */
   | { do: "endBackfill"; id: string; to: number; warns?: true }
+  /** Records what a person has said of scheduled times. */
+  | { do: "resolve"; asked: Resolution }
+  /** The list of open times gets the lines that an older release has written. */
+  | { do: "noteLines" }
   | { do: "rebase"; schedule: string }
   /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
   | { do: "noteCoordinated" }
@@ -103,7 +108,7 @@ export type Action =
   | ExtensionAction;
 
 // oxfmt-ignore
-export type FleetStep = "takeTurn" | "endTurn" | "dropTurn" | "learn" | "takeSchedule" | "noteResume" | "tellFleet" | "leaveFleet";
+export type FleetStep = "takeTurn" | "endTurn" | "dropTurn" | "learn" | "learnOpenTimes" | "takeSchedule" | "noteResume" | "tellFleet" | "leaveFleet";
 
 /** The core decides none of these, and carries none out. */
 export type ExtensionAction =
@@ -165,6 +170,8 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   extendRequest: ["misses"],
   cancelRequest: ["misses"],
   endRequest: [],
+  resolve: ["misses"],
+  noteLines: ["misses"],
   endBackfill: [],
   dropRequest: ["isEdit"],
   rebase: ["misses", "isEdit"],
@@ -199,6 +206,7 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   endTurn: ["extension"],
   dropTurn: ["extension"],
   learn: ["extension"],
+  learnOpenTimes: ["extension"],
   takeSchedule: ["extension", "isEdit"],
   noteResume: ["extension"],
   tellFleet: ["extension", "cleansUp"],

@@ -4,6 +4,7 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import { backlogOf, dueIn } from "../ledger/backlog.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { hasToLearn } from "./learn.ts";
+import { lacksOpenTimes } from "./open-times.ts";
 import { keepersOf, passedTrigger, runsAlone, type Here } from "./own-part.ts";
 import { ableIn, askingIn, HEAD_START_MS, placeOf, resumedIn } from "./place.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
@@ -215,12 +216,14 @@ function leave(input: FleetInput, sight: Sight, here: Here): Decision {
   return clusters.live().includes(holder) ? (behindHolder(input, sight) ?? DROP_TURN) : DROP_TURN;
 }
 
-/** Another cluster has taken over. The ledger has to know before its runs go on. */
+/** Another cluster has taken over, or has changed the open times. The ledger has to know before its runs go on. */
 export function overtaken(input: FleetInput, ledger: Ledger | undefined): Decision | undefined {
   const { turn = 0, holder } = input.fleet?.seen?.state ?? {};
   const isOver = ledger?.turn?.is === "ours" && turn > ledger.turn.n;
-  return isOver && holder !== input.fleet?.clusters.cluster
-    ? stepOf("learn", "another cluster has taken over")
+  if (isOver && holder !== input.fleet?.clusters.cluster)
+    return stepOf("learn", "another cluster has taken over");
+  return ledger?.turn !== undefined && lacksOpenTimes(ledger, input.fleet?.seen?.state)
+    ? stepOf("learnOpenTimes", "another cluster has changed the open times")
     : undefined;
 }
 

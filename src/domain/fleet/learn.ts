@@ -1,6 +1,7 @@
 /** The ledger of a cluster follows the register. Pure. */
 import type { Ledger, Run } from "../ledger/ledger.ts";
 import { present } from "../../base/present.ts";
+import { withOpenTimesOfFleet } from "./open-times.ts";
 import { withRequests } from "./requests.ts";
 import {
   endedTurn,
@@ -47,7 +48,11 @@ export function learn(
       ? { turn: ours(known, n, next.token), runs: ledger.runs }
       : afterTurn(ledger, state);
   const { behind: _, ...rest } = turn;
-  return { ...next, runs, turn: { ...rest, ...(isBehind && { behind: true }) } };
+  return {
+    ...withOpenTimesOfFleet(next, state),
+    runs,
+    turn: { ...rest, ...(isBehind && { behind: true }) },
+  };
 }
 
 const ours = (known: Turn, n: number, from: number): Turn =>

@@ -9,6 +9,7 @@ import { orNone, present } from "../../base/present.ts";
 import { isTaken, nextTrigger } from "../ledger/requests-done.ts";
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
+import { isListEntry, listEntries } from "./open-times.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
 import { GOES_FIRST, scheduleId, type Part } from "./state.ts";
 import { partOf } from "./tell.ts";
@@ -54,7 +55,9 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
   const started = ledger.runs
     .flatMap(({ manual }) => (manual?.kind === "trigger" ? [manual.id] : []))
     .filter((id) => asked?.includes(id));
-  const took = [...new Set([...(told?.took ?? []), ...started])].slice(-MOST_TAKEN);
+  const took = [...new Set([...(told?.took ?? []), ...started])]
+    .filter((id) => !isListEntry(id))
+    .slice(-MOST_TAKEN);
   const wants = scheduleId(specText(owner.spec));
   const asks = urgentTrigger(here);
   const isAsking = otherHolder(sight) !== undefined || told?.asks?.id === asks?.id;
@@ -67,7 +70,7 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
     off: isOff(here) || ledger.suspended === true ? (true as const) : undefined,
     resumedAt: ledger.suspended === true && !isOff(here) ? ledger.suspendedUntil : undefined,
     asks: isAsking ? asks : undefined,
-    took: orNone(took),
+    took: orNone([...took, ...listEntries(ledger, told)]),
   });
 }
 

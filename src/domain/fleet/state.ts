@@ -85,7 +85,7 @@ export interface Part {
   outside?: true;
   /** A trigger that must not wait for the end of the turn. */
   asks?: Pick<Trigger, "id" | "policy">;
-  /** The newest triggers that it has started for others. */
+  /** The newest triggers that it has started for others, and its open times: see open-times.ts. */
   took?: string[];
 }
 

@@ -2,10 +2,12 @@
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { obstaclesOf } from "../after/upstream.ts";
+import { earlierJobs, obstaclesOf } from "../after/upstream.ts";
 import { choicesText, mayHaveFinished } from "../history/doubt.ts";
+import { hasStarted } from "../history/past-run.ts";
 import { dueAfter, hasTime, type Due } from "../ledger/backlog.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
+import { isRepeatable, openAt, type OpenRange } from "../open-times/list.ts";
 import { offeredRequest } from "../requests/adopt.ts";
 import { repeatOf } from "../requests/open.ts";
 import { requestName } from "../requests/request.ts";
@@ -13,7 +15,6 @@ import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 import type { Progress, Upstream } from "../after/progress.ts";
-import { hasStarted } from "../after/results.ts";
 
 /** So many times are skipped with one write. */
 const MOST_SKIPPED = 1_000;
@@ -69,8 +70,10 @@ function repairText(progress: Progress): string {
   if (line?.job !== undefined && mayHaveFinished(line))
     return `. Job ${line.job} may have finished. ${choicesText(owner, line.job, isManual(owner.spec))}`;
   const { time, through } = progress;
+  const { listed, successes = 0 } = progress.upstream.outcomes.get(time) ?? {};
+  if (line !== undefined && listed !== undefined) return listedText(progress, listed);
   // Without the flag, retry refuses a time that has succeeded before.
-  const isRepeat = progress.upstream.succeeded.has(time);
+  const isRepeat = successes > 0;
   const command =
     through === undefined
       ? commandFor(
@@ -86,6 +89,23 @@ function repairText(progress: Progress): string {
   return canBeRepaired(progress) || keepsPeriod
     ? `. A trigger does not count. To repair it: ${command}`
     : "";
+}
+
+/** The repair begins in the first job that has the time open, because a retry in a later one would be skipped. */
+function listedText({ time, upstream }: Progress, listed: OpenRange): string {
+  const earlier = [...earlierJobs([upstream]).values()];
+  const { owner, ledger } =
+    earlier.findLast((job) => openAt(job.ledger?.openTimes, time)) ?? upstream;
+  const run = ["--run", rfc3339(time)];
+  const retry = commandFor(
+    owner.metadata,
+    "retry",
+    ...run,
+    ...(owner === upstream.owner ? [] : ["--downstream"]),
+  );
+  return isRepeatable(openAt(ledger?.openTimes, time) ?? listed)
+    ? `. A trigger does not count. To repair it: ${retry}`
+    : `. Check its results. Run ${commandFor(owner.metadata, "confirm", ...run)} if the work is done, and otherwise: ${retry} --unfinished`;
 }
 
 /** A job inherits only the times that its origin has a result of. */

@@ -16,6 +16,7 @@ import { mutexesAllowed, mutexesFree, refusedJob } from "./claims.ts";
 import { backlogLimit, deadline, newerRun } from "./limits.ts";
 import { clusterPause, prunedFields, suspension } from "./pauses.ts";
 import { retryDelay, retryWanted } from "./retries.ts";
+import { beforeSkip, plannedSkip } from "./skips.ts";
 import { ownSecond } from "./trigger-time.ts";
 import type { Answer, Candidate, Gate, GateInput } from "./types.ts";
 
@@ -23,6 +24,7 @@ import type { Answer, Candidate, Gate, GateInput } from "./types.ts";
 export const POLICY_GATES: readonly Gate[] = [
   startedByCronJob,
   cronJobHold,
+  plannedSkip,
   deadline,
   backlogLimit,
   newerRun,
@@ -57,7 +59,8 @@ export function checkGates(run: Candidate, input: GateInput, gates = GATES): Ans
     const answer = gate(run, input);
     if (answer.is === "skip") {
       if (run.due === undefined) return answer;
-      const { tick = input.upstream === undefined ? run.due.latest : run.tick } = answer;
+      const { tick: last = input.upstream === undefined ? run.due.latest : run.tick } = answer;
+      const tick = beforeSkip(input.ledger, run.due, last);
       if (isSkipped(answer.reason)) return { ...answer, tick };
       return { ...answer, ...apartFromBackfill({ ...answer, tick }, run.due, input) };
     }

@@ -1,5 +1,5 @@
 /** What is kept of the runs of one LockedCronJob that are over: the newest in full, and one line for each day. Pure. */
-import { OUTCOMES, runOfLine } from "./past-run.ts";
+import { isResolution, OUTCOMES, runOfLine } from "./past-run.ts";
 import { rfc3339 } from "../../base/text.ts";
 
 export interface History {
@@ -14,7 +14,7 @@ export const EMPTY: History = { runs: [], days: [] };
 export const DAY_COLUMNS = ["day", ...OUTCOMES, "seconds"] as const;
 
 export const MAX_PAST_RUNS = 500;
-/** For a job of which another one needs a whole period: that period, and as many later runs or repetitions. */
+/** For a job that needs each time, or of which another one needs a whole period: a month of hours, and as many later runs or repetitions. */
 export const MAX_NEEDED_RUNS = 2_000;
 const MAX_DAYS = 366;
 
@@ -35,7 +35,7 @@ export function addRuns(
 /** A day begins at midnight UTC. */
 function countIn(days: readonly string[], line: string): readonly string[] {
   const run = runOfLine(line);
-  if (run === undefined) return days;
+  if (run === undefined || isResolution(run)) return days;
   const { outcome, count = 1, seconds = 0, tick, startedAt = tick } = run;
   const day = rfc3339(startedAt).slice(0, "2026-12-23".length);
   const at = days.findLastIndex((one) => one.startsWith(day));

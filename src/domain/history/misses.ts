@@ -31,6 +31,9 @@ export function kindOfMiss({ reason, job }: Miss, spec: LockedCronJobSpec): Miss
     case Reason.Suspended:
     case Reason.StartedByCronJob:
     case Reason.UpstreamSkipped:
+    case Reason.SkipRequested:
+    case Reason.GivenUp:
+    case Reason.Confirmed:
       return "wanted";
     // The condition Restored reports the times that need a review.
     case Reason.Restored:

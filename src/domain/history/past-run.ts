@@ -28,8 +28,9 @@ export interface PastRun {
   count?: number;
   /** Where its period began, ms. Absent for most scheduled successes, where the run before it tells. */
   previous?: number;
-  /** Of a manual run. */
+  /** Of a manual run, a confirmation or a skip. */
   requested?: Requested;
+  stoppedBy?: Requested;
 }
 
 /** Who asked for a manual run, and what it changed. It never has a value of a variable or an argument. */
@@ -44,6 +45,8 @@ export interface Requested {
   env?: string[];
   /** It had other arguments. */
   args?: true;
+  /** Of a confirmation or a skip. */
+  note?: string;
 }
 
 /**
@@ -52,11 +55,23 @@ export interface Requested {
 export const OUTCOMES = ["Succeeded", "Failed", "Stopped", "Missed", "Skipped"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
-/** The policy wants no run beside an active one, a backfill starts the time, or a job in spec.after has left it out. */
+/** The policy wants no run beside an active one, a backfill starts the time, or a job in spec.after or a person has left it out. */
 export const isSkipped = (reason: string): boolean =>
   reason === Reason.JobAlreadyActive ||
   reason === Reason.Backfill ||
-  reason === Reason.UpstreamSkipped;
+  reason === Reason.UpstreamSkipped ||
+  isSkippedByPerson(reason);
+
+export const isSkippedByPerson = (reason: string | undefined): boolean =>
+  reason === Reason.SkipRequested || reason === Reason.GivenUp;
+
+/** The line is no run, but a person's word on past times. `startedAt` is when it was recorded. */
+export const isResolution = ({ reason }: { reason?: string | undefined }): boolean =>
+  reason === Reason.Confirmed || reason === Reason.GivenUp;
+
+/** It had a Job, or a person has done its work. */
+export const hasStarted = ({ outcome }: { outcome: string }): boolean =>
+  outcome !== "Missed" && outcome !== "Skipped";
 
 /** What the history has of scheduled times that did not run. */
 export function missedRun(
@@ -106,6 +121,12 @@ export const COLUMNS = [
 
 export function lineOf(run: PastRun): string {
   const { tick, startedAt, outcome, seconds, exitCode, attempt, token, job, count } = run;
+  const period = run.previous === undefined ? "" : (tick - run.previous) / 1000;
+  const more = [
+    run.requested ? cellOf(run.requested) : "",
+    period,
+    run.stoppedBy ? cellOf(run.stoppedBy) : "",
+  ];
   return [
     rfc3339(tick),
     outcome,
@@ -119,14 +140,20 @@ export function lineOf(run: PastRun): string {
     word(run.replica),
     job,
     count,
-    ...((run.requested ?? run.previous) === undefined ? [] : [cellOf(run.requested ?? {})]),
-    ...(run.previous === undefined ? [] : [(tick - run.previous) / 1000]),
+    ...more.slice(0, more.findLastIndex((cell) => cell !== "") + 1),
   ].join(",");
 }
 
-/** Older releases pass over the cells behind COLUMNS: this one, and the seconds of the period. As the query of a URL, it has no comma and no line break. */
-function cellOf({ unverifiedUser: user, verifiedUser, tool, env = [], args }: Requested): string {
-  const query = new URLSearchParams(present({ user, tool, args: args && "changed" }));
+/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, and who stopped it. As the query of a URL, a person has no comma and no line break. */
+function cellOf({
+  unverifiedUser: user,
+  verifiedUser,
+  tool,
+  env = [],
+  args,
+  note,
+}: Requested): string {
+  const query = new URLSearchParams(present({ user, tool, args: args && "changed", note }));
   if (verifiedUser !== undefined) query.set("verified", "1");
   for (const name of env) query.append("env", name);
   return query.toString();
@@ -141,6 +168,7 @@ function requestedIn(cell: string): Requested {
     tool: query.get("tool") ?? undefined,
     env: orNone(query.getAll("env")),
     args: query.has("args") || undefined,
+    note: query.get("note") ?? undefined,
   });
 }
 
@@ -158,6 +186,7 @@ export function runOfLine(line: string): PastRun | undefined {
     count,
     requested,
     period,
+    stoppedBy,
   ] = rest;
   const tick = Date.parse(scheduled);
   if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
@@ -177,6 +206,7 @@ export function runOfLine(line: string): PastRun | undefined {
       count: numberIn(count),
       previous: period ? tick - 1000 * Number(period) : undefined,
       requested: requested ? requestedIn(requested) : undefined,
+      stoppedBy: stoppedBy ? requestedIn(stoppedBy) : undefined,
     }),
   };
 }

@@ -200,7 +200,7 @@ export function putBack(ledger: Ledger, tick: number): Ledger {
 }
 
 /** Of the times up to the newest decided one, exactly these are open. The order of putBack applies. */
-export function withOpenTimes(ledger: Ledger, times: readonly number[]): Ledger {
+export function withUndecided(ledger: Ledger, times: readonly number[]): Ledger {
   const { carried = [], ...rest } = ledger;
   const open = times.filter((tick) => tick <= ticksFrom(ledger)).toSorted((a, b) => a - b);
   const [first] = open;

@@ -110,7 +110,7 @@ function timeOfJob(
 }
 
 /** The times that still wait. For each time, the newest sources that know it must agree, because it may have run since. */
-export function openTimes(sources: readonly DecidedTimes[]): number[] {
+export function undecidedTimes(sources: readonly DecidedTimes[]): number[] {
   return [...new Set(sources.flatMap(({ open }) => open))].filter((tick) => {
     const knowing = sources.filter(({ until, open }) => tick <= until || open.includes(tick));
     const newest = knowing.filter((source) => !knowing.some((other) => isNewer(other, source)));

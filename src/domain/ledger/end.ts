@@ -67,12 +67,13 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
 function withPeriod(
   past: PastRun,
   run: Run | undefined,
-  { lastSuccess, backfill }: Ledger,
+  { lastSuccess, backfill, openTimes }: Ledger,
 ): PastRun {
   // The line before it tells the period of a scheduled success, unless it is the first one or that line is of a backfill.
+  // Where each time counts, the periods show that no line is missing.
   const isUsual =
     past.outcome === "Succeeded" &&
-    (run?.manual ?? backfill) === undefined &&
+    (run?.manual ?? backfill ?? openTimes) === undefined &&
     lastSuccess !== undefined;
   return isUsual || run?.previous === undefined ? past : { ...past, previous: run.previous };
 }

@@ -2,7 +2,9 @@
 import { GROUP, VELERO_LABEL } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
+import { withOpenTimes } from "../open-times/record.ts";
 import { withKnownRequests } from "../requests/rebuild.ts";
+import { withKnownList } from "../restore/open-times.ts";
 import { withEndIfExhausted } from "./backfill-end.ts";
 import { withCoordinated } from "./coordinated.ts";
 import { cancelRetry, withoutFurtherTry } from "./retries.ts";
@@ -57,7 +59,12 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
     schedule: scene.schedule,
   });
 
-  ledger = withKnownRequests(ledger, o.last ?? before, scene);
+  ledger = withKnownList(
+    withKnownRequests(ledger, o.last ?? before, scene),
+    o.last ?? before,
+    owner,
+  );
+  const known = ledger;
   // Only its own Ledger object, or the mark of its end, shows all that a predecessor has started.
   const isWhole = (o.namesake !== undefined && !o.isCopy) || mark?.endedAt !== undefined;
   const isUnknown = !isWhole && (before !== undefined || isRestored);
@@ -83,6 +90,8 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
     ledger = asRestored(ledger, scene, withoutLedger(owner, o.isCopy));
   }
   ledger = withCoordinated(withoutTries(ledger, scene), owner);
+  // The lines of the remains are older than the list, and must raise no alert.
+  ledger = withOpenTimes(ledger, { ...scene, before: known });
   return { ...ledger, token: leap(ledger.token, Math.max(now, declaredAt)) };
 }
 

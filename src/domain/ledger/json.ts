@@ -4,21 +4,23 @@ import { parseJson } from "../../base/json.ts";
 import { DNS_LABEL } from "../../api/names.ts";
 import type { Reason } from "../../api/reasons.ts";
 import { isRecord } from "../../base/is-record.ts";
-import { MAX_FIXED_TIMES, type Downstream, type RunRequest } from "../requests/request.ts";
+import { OPEN_TIMES, REQUESTED } from "../open-times/json.ts";
+import { MAX_LISTED_TIMES } from "../open-times/list.ts";
+import type { Downstream, RunRequest } from "../requests/request.ts";
 import type { Turn } from "./turn.ts";
-import type { MayHaveRun, Past, Requested } from "../history/past-run.ts";
+import type { MayHaveRun, Past } from "../history/past-run.ts";
 import { areChanges, type Changes } from "../job/container-changes.ts";
 import type { Manual, Rerun } from "../manual/manual.ts";
 import {
   anyName,
   fits,
+  flag,
   integer,
   number,
   openObject,
   problemIn,
   text,
   texts,
-  type Schema,
 } from "../stored.ts";
 import {
   LEDGER_VERSION,
@@ -63,10 +65,16 @@ export function parseLedger(json: string | undefined): ParsedLedger {
 
 /** In the lowest version that has all its fields, so that replicas of the last release can read it during an upgrade. */
 export function serializeLedger(ledger: Ledger): string {
-  // A replica that does not know of fleets or of coordination must not start their runs.
+  // A replica that does not know of fleets, coordination or skips must not start their runs.
   const least = (ledger.coordinated ?? ledger.retries) === undefined ? 1 : 5;
   const ofFleet = ledger.turn === undefined ? 1 : 4;
-  const version = Math.max(ledger.needsVersion ?? least, ofFleet, ...ledger.runs.map(versionFor));
+  const ofSkips = ledger.openTimes?.skips === undefined ? 1 : 7;
+  const version = Math.max(
+    ledger.needsVersion ?? least,
+    ofFleet,
+    ofSkips,
+    ...ledger.runs.map(versionFor),
+  );
   // A run that is put back may need them until a later one is decided.
   const carried = ledger.lastTick > ledger.anchor ? undefined : ledger.carried;
   return JSON.stringify({ ...ledger, version, runs: ledger.runs.map(toJson), carried });
@@ -99,9 +107,6 @@ const SEMAPHORE = new RegExp(`^${DNS_LABEL}/${DNS_LABEL}$`);
 /** Or a slot of a semaphore. */
 const MUTEX = new RegExp(`^${DNS_LABEL}/${DNS_LABEL}(\\.\\d{1,3})?$`);
 
-/** We write only `true`. A `false` means the same as no field, and is no reason to rebuild a ledger. */
-const flag = v.boolean() as Schema<boolean> as Schema<true>;
-
 /** The limits are those of the CRD. */
 const TERMS = openObject<LockTerms>()({
   leaseSeconds: v.optional(integer(5, 3_600)),
@@ -132,14 +137,6 @@ const WAITING = openObject<Waiting>()({
       isExternal: v.optional(flag),
     }),
   ),
-});
-
-const REQUESTED = openObject<Requested>()({
-  unverifiedUser: v.optional(text),
-  verifiedUser: v.optional(text),
-  tool: v.optional(text),
-  env: v.optional(texts),
-  args: v.optional(flag),
 });
 
 const MANUAL = openObject<Manual>()({
@@ -217,7 +214,7 @@ const BACKFILL = openObject<BackfillProgress>()({
 });
 
 const PERIODS = v.array(
-  v.tuple([number, integer(0, Number.MAX_SAFE_INTEGER), integer(1, MAX_FIXED_TIMES)]),
+  v.tuple([number, integer(0, Number.MAX_SAFE_INTEGER), integer(1, MAX_LISTED_TIMES)]),
 );
 
 const REQUEST = openObject<RunRequest>()({
@@ -238,6 +235,8 @@ const REQUEST = openObject<RunRequest>()({
   message: v.optional(text),
   requested: v.optional(REQUESTED),
   isNamed: v.optional(flag),
+  onlyOpen: v.optional(flag),
+  unfinished: v.optional(flag),
   token: v.optional(number),
   decided: v.optional(number),
   claimed: v.optional(texts),
@@ -299,6 +298,14 @@ const LEDGER = openObject<Ledger>()({
   restore: v.optional(openObject<Ledger["restore"]>()({ at: number, problem: v.optional(text) })),
   mayHaveRun: v.optional(
     v.array(openObject<MayHaveRun>()({ first: number, last: number, count: number, at: number })),
+  ),
+  openTimes: v.optional(OPEN_TIMES),
+  editWarning: v.optional(
+    openObject<Ledger["editWarning"]>()({
+      reason: anyName<"DateRepeated" | "DateDropped">(),
+      tick: number,
+      span: text,
+    }),
   ),
   suspended: v.optional(v.boolean()),
   suspendedUntil: v.optional(number),

@@ -10,6 +10,7 @@
 import type { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
+import type { OpenTimes } from "../open-times/list.ts";
 import type { Queue } from "../requests/request.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
@@ -20,9 +21,10 @@ import type { FleetPart } from "./turn.ts";
 
 /**
  * Version of its JSON (json.ts). The second version has runs that wait for mutexes or keep their locks. The third one has
- * the changes of a trigger, and the fourth one belongs to a fleet. The fifth one is `coordinated`, and the sixth one `needsVersion`.
+ * the changes of a trigger, and the fourth one belongs to a fleet. The fifth one is `coordinated`, the sixth one `needsVersion`,
+ * and the seventh one has a skip that waits.
  */
-export const LEDGER_VERSION = 6;
+export const LEDGER_VERSION = 7;
 
 /** Older entries are dropped. The ledger has to stay small, because each run writes it. */
 export const MAX_DECISIONS = 10;
@@ -187,8 +189,11 @@ export interface Ledger extends FleetPart, Queue {
   done?: string[];
   /** When it was last found to be restored, ms. `problem`: what the backup lacked, and what to do. */
   restore?: { at: number; problem?: string };
-  /** Oldest first. */
+  /** What each restore has held back, for its review. Oldest first. */
   mayHaveRun?: MayHaveRun[];
+  openTimes?: OpenTimes;
+  /** Of the last edit of the schedule: see edit-warning.ts. `span` names the date, the week or the month. */
+  editWarning?: { reason: "DateRepeated" | "DateDropped"; tick: number; span: string };
   /** It is suspended or paused, or was not resumed yet. */
   suspended?: boolean;
   /** When the newest suspension ends by itself, ms. Absent: a person has to resume it. */

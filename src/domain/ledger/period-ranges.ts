@@ -52,3 +52,13 @@ export const adjacentPeriods = (
   beginOf: (first: number) => number | undefined,
 ): RunPeriod[] =>
   times.map((tick, index) => ({ tick, previous: times[index - 1] ?? beginOf(tick) }));
+
+/** How many periods end after this instant. */
+export const countAfter = (ranges: readonly PeriodRange[], after: number): number =>
+  ranges.reduce((sum, range) => {
+    const [first, ms, count] = range;
+    return (
+      sum +
+      (after < first ? count : after >= lastIn(range) ? 0 : Math.ceil((lastIn(range) - after) / ms))
+    );
+  }, 0);

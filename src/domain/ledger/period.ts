@@ -7,15 +7,17 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { withConfirmation } from "../history/doubt.ts";
 import {
-  runsOfLines,
   endOf,
+  endsPeriod,
+  isResolution,
+  lineOf,
   ROUNDING_MS,
+  runsOfLines,
   type PastRun,
   type Requested,
-  lineOf,
-  endsPeriod,
 } from "../history/past-run.ts";
 import { manualKindOf } from "../manual/manual.ts";
+import { openAt } from "../open-times/list.ts";
 import { findRequest } from "../requests/request.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, Run } from "./ledger.ts";
@@ -32,14 +34,22 @@ export interface PeriodFacts {
   past?: readonly PastRun[] | undefined;
 }
 
-export const isScheduled = ({ metadata }: LockedCronJob, { job = "" }: PastRun): boolean =>
-  manualKindOf(metadata.name, job) === undefined;
+export const isScheduled = ({ metadata }: LockedCronJob, run: PastRun): boolean =>
+  !isResolution(run) && manualKindOf(metadata.name, run.job ?? "") === undefined;
 
 const fixedPeriods = ({ requests = [] }: Ledger, tick: number): RunPeriod[] =>
   requests.flatMap(({ periods }) => periodAt(periods, tick) ?? []);
 
-/** The scheduled time before `tick`; undefined when there is none. */
+/** Where the period of `tick` begins; undefined when there is no time before it. */
 export function previousTime(facts: PeriodFacts, tick: number): number | undefined {
+  const { openTimes } = facts.ledger;
+  const { ms = 0 } = openAt(openTimes, tick) ?? {};
+  if (ms > 0) return tick - ms;
+  const time = timeBefore(facts, tick);
+  return time === openTimes?.passedOn?.tick ? openTimes?.passedOn?.previous : time;
+}
+
+function timeBefore(facts: PeriodFacts, tick: number): number | undefined {
   const { owner, ledger, schedule, past = runsOfLines(ledger.past?.lines) } = facts;
   const { anchor, lastTick, lastLaunched = 0, carried = [], runs } = ledger;
   const lines = past.filter((run) => isScheduled(owner, run));
@@ -96,16 +106,22 @@ export function periodStart(
   );
 }
 
-/** The newest line, which is of a missed time, gets its period. A retry needs that after an edit. */
-export function withMissedPeriod(ledger: Ledger, previous: number | undefined): Ledger {
+/** The line that this write has added gets further facts. */
+export function withLastLine(ledger: Ledger, more: Partial<PastRun>): Ledger {
   const { past } = ledger;
   const [run] = runsOfLines(past?.lines.slice(-1));
-  if (past === undefined || run?.outcome !== "Missed" || previous === undefined) return ledger;
+  if (past === undefined || run === undefined) return ledger;
   return {
     ...ledger,
-    past: { ...past, lines: [...past.lines.slice(0, -1), lineOf({ ...run, previous })] },
+    past: { ...past, lines: [...past.lines.slice(0, -1), lineOf({ ...run, ...more })] },
   };
 }
+
+/** The newest line, which is of a missed time, gets its period. A retry needs that after an edit. */
+export const withMissedPeriod = (ledger: Ledger, previous: number | undefined): Ledger =>
+  previous !== undefined && runsOfLines(ledger.past?.lines.slice(-1))[0]?.outcome === "Missed"
+    ? withLastLine(ledger, { previous })
+    : ledger;
 
 /** A claim that an edit has dropped leaves its period to the next one. */
 export function withPeriodPassedOn(ledger: Ledger, { tick, previous }: Run): Ledger {

@@ -6,10 +6,10 @@ import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { timesFrom } from "../after/graph.ts";
 import type { JobView } from "../job/job.ts";
 import type { Mark } from "../restore/mark.ts";
-import { withOpenTimes } from "./backlog.ts";
+import { withUndecided } from "./backlog.ts";
 import {
   closedInStatus,
-  openTimes,
+  undecidedTimes,
   timesInLedger,
   timesInMark,
   timesInStatus,
@@ -146,14 +146,14 @@ function withDecidedTimes(ledger: Ledger, { owner, jobs, last, mark, schedule }:
   ]);
   // A fleet may replace the anchor, which is all that keeps a started time decided while an earlier one is open.
   const floor = (owner.spec.fleet ?? ledger.turn) === undefined ? 0 : lastLaunched;
-  const open = openTimes(sources.filter((source) => source !== undefined)).filter(
+  const open = undecidedTimes(sources.filter((source) => source !== undefined)).filter(
     (tick) => tick > floor && !closed.has(tick),
   );
   const lastTick = Math.max(ledger.lastTick, lastLaunched, inStatus.until);
   // moveForward records the times of a mark with a newer token. A miss or an edit raises no token.
   const marked = inMark !== undefined && last !== undefined ? inMark.until : 0;
   const isMarkAhead = mark?.token === ledger.token && marked > Math.max(lastTick, ledger.anchor);
-  return withOpenTimes({ ...ledger, lastTick, ...(isMarkAhead && { anchor: marked }) }, open);
+  return withUndecided({ ...ledger, lastTick, ...(isMarkAhead && { anchor: marked }) }, open);
 }
 
 /** The status keeps showing them, and the next rebuild needs them. */

@@ -12,15 +12,18 @@ import { hash32 } from "../../base/hash.ts";
 import {
   queuedBackfills,
   queuedRequests,
-  type Cancellation,
-  type QueuedBackfill,
+  type AnyQueued,
+  type Resolution,
+  type Stopper,
 } from "../manual/queued-request.ts";
 import { asManual, findRequest, isCancellable } from "../requests/request.ts";
 import { MAX_REQUESTS, type BackfillProgress, type Ledger } from "./ledger.ts";
 import {
   backfillOf,
   fieldsOf,
+  manualJobName,
   queuedTriggers,
+  triggeredJob,
   triggerOf,
   triggersOf,
   type Annotated,
@@ -209,11 +212,28 @@ export function isAnswered(
   return cursorOf(ledger, id) === undefined && wasDoneBefore(owner, ledger, asManual(asked));
 }
 
-function isCarriedOut(
-  owner: LockedCronJob,
-  ledger: Ledger,
-  asked: QueuedBackfill | Cancellation,
-): boolean {
+/** A copy of the LockedCronJob does not carry it out. */
+export const isResolved = (owner: LockedCronJob, ledger: Ledger, asked: Resolution): boolean =>
+  asked.uid !== owner.metadata.uid || wasDoneBefore(owner, ledger, asManual(asked));
+
+/** Each of its runs has its line. A ledger with a lower token may not know them yet. */
+function hasStopped(owner: LockedCronJob, ledger: Ledger, { uid, stop, token }: Stopper): boolean {
+  const { name } = owner.metadata;
+  const jobs = [
+    ...ledger.runs.map(({ jobName }) => jobName),
+    ...(ledger.retries ?? []).map(({ id, tick }) =>
+      manualJobName(name, { kind: "retry", id }, tick),
+    ),
+    ...openTriggers(owner, ledger).map(({ id }) => triggeredJob(name, id)),
+  ];
+  return (
+    uid !== owner.metadata.uid || (ledger.token >= token && !jobs.some((job) => stop.includes(job)))
+  );
+}
+
+function isCarriedOut(owner: LockedCronJob, ledger: Ledger, asked: AnyQueued): boolean {
+  if ("action" in asked) return isResolved(owner, ledger, asked);
+  if ("stop" in asked) return hasStopped(owner, ledger, asked);
   if ("id" in asked) return isAnswered(owner, ledger, asked);
   const request = findRequest(ledger, asked.cancel);
   if (request !== undefined) return !isCancellable(request);

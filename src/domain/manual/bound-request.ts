@@ -5,7 +5,7 @@
 import { BACKFILL_ANNOTATION, BACKFILL_BY_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { fieldsOf, queuedTriggers, type Manual } from "./manual.ts";
-import { queuedBackfills } from "./queued-request.ts";
+import { queuedWithId } from "./queued-request.ts";
 
 /** Ends the name of the annotation of a queued request. In the value of a trigger, older releases refuse a further field. */
 export const boundSuffix = (uid: string): string => `.${uid.slice(0, 18)}`;
@@ -35,7 +35,7 @@ function triggerText(owner: LockedCronJob, id: string): string | undefined {
 
 function backfillText(owner: LockedCronJob, id: string): string | undefined {
   const { uid, annotations = {} } = owner.metadata;
-  const { annotation } = queuedBackfills(owner).find((one) => one.id === id) ?? {};
+  const { annotation } = queuedWithId(owner, id) ?? {};
   if (annotation !== undefined)
     return annotation.endsWith(boundSuffix(uid)) ? annotations[annotation] : undefined;
   const { [BACKFILL_BY_ANNOTATION]: text = "", [BACKFILL_ANNOTATION]: request } = annotations;

@@ -1,4 +1,6 @@
-/** The annotations `request.*`. Each is a backfill, a retry or a cancellation that a command or the page has asked for. Pure. */
+/** The annotations `request.*`. Each is one thing that a command or the page has asked for. Pure. */
+import * as v from "valibot";
+import { fits, flag, integer, number, openObject, text as anyText, texts } from "../stored.ts";
 import { BACKFILL_ANNOTATION, QUEUED_REQUEST_PREFIX } from "../../api/names.ts";
 import {
   backfillOfFields,
@@ -16,7 +18,46 @@ export interface QueuedBackfill extends Backfill {
   /** It repeats the run of the time `to`, unless that time has succeeded. */
   retry?: true;
   downstream?: true;
+  /** It repeats a time only while that is open. Without `retry`, it has each open time of its range, or those of `times`. */
+  onlyOpen?: true;
+  times?: number[];
+  /** A person has checked that the work of its times is not done. */
+  unfinished?: true;
 }
+
+const ACTIONS = ["Confirm", "GiveUp", "Skip", "Unskip"] as const;
+export const MAX_NOTE = 200;
+
+/** A person's word on the open times of a span, or on one time that the schedule has still to start. */
+export interface Resolution extends Pick<QueuedBackfill, "uid" | "id" | "from" | "to"> {
+  action: (typeof ACTIONS)[number];
+  /** Of the ledger that the person saw. */
+  token: number;
+  note?: string;
+  /** It is one time, which the list of open times lacks. */
+  isUnlisted?: true;
+}
+
+/** Names the person who has put these Jobs into the annotation `stop`. */
+export interface Stopper extends Pick<Resolution, "uid" | "id" | "token"> {
+  stop: string[];
+}
+
+export type AnyQueued = QueuedBackfill | Cancellation | Resolution | Stopper;
+
+const time = integer(0, 8.64e15);
+const RESOLUTION = openObject<Resolution>()({
+  uid: anyText,
+  id: anyText,
+  from: time,
+  to: time,
+  action: v.picklist(ACTIONS),
+  token: number,
+  note: v.optional(v.pipe(anyText, v.maxLength(MAX_NOTE))),
+  isUnlisted: v.optional(flag),
+});
+const STOPPER = openObject<Stopper>()({ uid: anyText, id: anyText, token: number, stop: texts });
+const TIMES = v.optional(v.array(time));
 
 export interface Cancellation {
   uid: string;
@@ -27,7 +68,7 @@ export interface Cancellation {
 
 export interface QueuedRequest {
   annotation: string;
-  parsed: Parsed<QueuedBackfill | Cancellation>;
+  parsed: Parsed<AnyQueued>;
 }
 
 /** So many are read at once: a full queue, and a cancellation of each. */
@@ -60,11 +101,15 @@ export function queuedRequests({ metadata: { annotations } }: Annotated): readon
 }
 
 function parseRequest(annotation: string, text: string): QueuedRequest["parsed"] {
-  const { uid, user, cancel, schedule, retry, downstream, ...range } = fieldsOf(text) ?? {};
+  const fields = fieldsOf(text) ?? {};
+  const { uid, user, cancel, schedule, retry, downstream, onlyOpen, times, unfinished, ...range } =
+    fields;
+  if (fits(RESOLUTION, fields)) return { ok: true, value: v.parse(RESOLUTION, fields) };
+  if (fits(STOPPER, fields)) return { ok: true, value: v.parse(STOPPER, fields) };
   if (typeof uid === "string" && typeof cancel === "string")
     return { ok: true, value: { uid, cancel, ...(typeof user === "string" && { user }) } };
   const backfill = backfillOfFields(range);
-  if (typeof uid !== "string" || backfill === undefined) {
+  if (typeof uid !== "string" || backfill === undefined || !fits(TIMES, times)) {
     const message = `annotation ${annotation} "${text.slice(0, 200)}" is no request of the command lockedcron. Remove it, and use that command or the annotation ${BACKFILL_ANNOTATION}`;
     return { ok: false, message };
   }
@@ -72,17 +117,41 @@ function parseRequest(annotation: string, text: string): QueuedRequest["parsed"]
     ...(typeof schedule === "number" && { schedule }),
     ...(retry === true && ({ retry } as const)),
     ...(downstream === true && ({ downstream } as const)),
+    ...(onlyOpen === true && ({ onlyOpen } as const)),
+    ...(unfinished === true && ({ unfinished } as const)),
+    ...(times && { times: [...new Set(times)].toSorted((a, b) => a - b) }),
   };
   return { ok: true, value: { ...backfill, uid, ...options } };
 }
 
 export const queuedBackfills = (owner: Annotated): (QueuedBackfill & { annotation: string })[] =>
   queuedRequests(owner).flatMap(({ annotation, parsed }) =>
-    parsed.ok && "id" in parsed.value ? { ...parsed.value, annotation } : [],
+    parsed.ok && "policy" in parsed.value ? { ...parsed.value, annotation } : [],
   );
 
 export function cancellationOf(owner: Annotated, id: string): Cancellation | undefined {
   for (const { parsed } of queuedRequests(owner))
     if (parsed.ok && "cancel" in parsed.value && parsed.value.cancel === id) return parsed.value;
   return undefined;
+}
+
+export const queuedResolutions = (owner: Annotated): Resolution[] =>
+  queuedRequests(owner).flatMap(({ parsed }) =>
+    parsed.ok && "action" in parsed.value ? parsed.value : [],
+  );
+
+export const queuedStops = (owner: Annotated): Stopper[] =>
+  queuedRequests(owner).flatMap(({ parsed }) =>
+    parsed.ok && "stop" in parsed.value ? parsed.value : [],
+  );
+
+/** Of several with one id, any may be the one that counts. So then none names its person. */
+export function queuedWithId(owner: Annotated, id: string): QueuedRequest | undefined {
+  const all = queuedRequests(owner).filter(
+    ({ parsed }) => parsed.ok && "id" in parsed.value && parsed.value.id === id,
+  );
+  // The first backfill of an id is the one that is accepted.
+  return all.length === 1 || all.every(({ parsed }) => parsed.ok && "policy" in parsed.value)
+    ? all[0]
+    : undefined;
 }

@@ -12,7 +12,7 @@ import type { Requested } from "../history/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
 import { requestsOf, singleRequests } from "../ledger/requests-done.ts";
 import { boundBackfill, boundSuffix } from "./bound-request.ts";
-import { queuedBackfills, queuedRequests } from "./queued-request.ts";
+import { queuedRequests, queuedWithId } from "./queued-request.ts";
 
 /** The user is in another annotation, because release d0ec88d refuses a request with an unknown field. */
 const ANNOTATIONS = {
@@ -69,10 +69,11 @@ export function requestedOf(owner: Annotated, manual: Manual): Requested | undef
   const { annotation: own } =
     (kind === "trigger"
       ? queuedTriggers(owner).find(({ trigger }) => trigger.ok && trigger.value.id === id)
-      : queuedBackfills(owner).find((one) => one.id === id)) ?? {};
+      : queuedWithId(owner, id)) ?? {};
   const { request, by } = own === undefined ? ANNOTATIONS[kind] : { request: own, by: own };
   // In a fleet, a trigger may come from another cluster.
-  const isHere = requestsOf(owner).some((one) => one.kind === kind && one.id === id);
+  const isHere =
+    own !== undefined || requestsOf(owner).some((one) => one.kind === kind && one.id === id);
   const said = fieldsOf(owner.metadata.annotations?.[by] ?? "{}");
   // A request that a manifest could have too loses its manager: see managers.ts.
   const byManager = said?.id === id ? managerOf(owner.metadata, by) : undefined;

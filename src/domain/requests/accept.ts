@@ -3,15 +3,18 @@ import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../after/graph.ts";
-import type { PastRun, Requested } from "../history/past-run.ts";
+import { hasStarted, type PastRun, type Requested } from "../history/past-run.ts";
 import { backlogOf, listTimes, MAX_COUNTED } from "../ledger/backlog.ts";
+import { withDroppedTime } from "../ledger/edit-warning.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { adjacentPeriods, toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
 import { previousTime, type PeriodFacts } from "../ledger/period.ts";
 import { cursorOf, scheduleFor } from "../ledger/requests-done.ts";
 import type { Annotated } from "../manual/manual.ts";
-import type { Schedule } from "../schedule/schedule.ts";
+import { openAt, periodsOf } from "../open-times/list.ts";
+import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { withEndIfDone, withRequestEnded } from "./end.ts";
+import { periodsToRetry } from "./open-times.ts";
 import { namedBackfill, timesOfAsked, type AskedBackfill } from "./open.ts";
 import {
   isOpenRequest,
@@ -23,7 +26,6 @@ import {
   type RunRequest,
 } from "./request.ts";
 import { whyServed } from "./succeeded.ts";
-import { hasStarted } from "../after/results.ts";
 
 export interface AcceptFacts extends PeriodFacts {
   /** With the lines of the History. */
@@ -36,6 +38,8 @@ export interface AcceptFacts extends PeriodFacts {
   now: number;
 }
 
+const isOfList = ({ onlyOpen, retry }: AskedBackfill): boolean => onlyOpen === true && !retry;
+
 /** The first times of a request after `cursor`. */
 export function periodsOfAsked(
   facts: PeriodFacts,
@@ -44,6 +48,9 @@ export function periodsOfAsked(
   most = MAX_FIXED_TIMES,
 ): RunPeriod[] {
   const { past = [], ledger } = facts;
+  if (isOfList(asked)) return periodsToRetry(facts.owner, ledger, asked);
+  const listed = asked.retry && openAt(ledger.openTimes, asked.to);
+  if (listed && cursor === undefined) return periodsOf([listed]);
   const schedule = timesOfAsked(asked, facts.schedule);
   const times = listTimes(schedule, schedule.next(cursor ?? asked.from - 1), {
     to: asked.to,
@@ -90,12 +97,12 @@ function fixed(
 
 /** The request without times. */
 export function newRequest(owner: Annotated, asked: AskedBackfill, at: number): RunRequest {
-  const { id, from, to, policy, upstream, uid, retry } = asked;
+  const { id, from, to, policy, upstream, uid, retry, onlyOpen, unfinished } = asked;
   const isNamed = uid === undefined || namedBackfill(owner)?.id === id;
   return {
     id,
-    kind: retry ? "Retry" : "Backfill",
-    source: uid === undefined ? "Annotation" : "Command",
+    kind: (retry ?? onlyOpen) ? "Retry" : "Backfill",
+    source: uid === undefined ? "Annotation" : isOfList(asked) ? "List" : "Command",
     state: "Open",
     at,
     from: retry ? to : from,
@@ -103,7 +110,7 @@ export function newRequest(owner: Annotated, asked: AskedBackfill, at: number): 
     policy,
     periods: [],
     total: 0,
-    ...present({ upstream }),
+    ...present({ upstream, onlyOpen, unfinished }),
     ...(isNamed && { isNamed }),
   };
 }
@@ -111,7 +118,8 @@ export function newRequest(owner: Annotated, asked: AskedBackfill, at: number): 
 /** A run with a higher token has begun after the request. */
 function tokenBefore(ledger: Ledger, asked: AskedBackfill): number | undefined {
   const { id, from, to, uid, retry, downstream, token } = asked;
-  if (uid === undefined || retry || cursorOf(ledger, id) !== undefined) return token;
+  if (uid === undefined || retry || asked.onlyOpen || cursorOf(ledger, id) !== undefined)
+    return token;
   // A scheduled run that has no Job yet takes the place of the request, so its result has to count for the jobs after it.
   const claims = ledger.runs.filter(
     ({ manual, jobUID, tick }) =>
@@ -131,6 +139,20 @@ export function decidedFor(
 }
 
 export function withAccepted(facts: AcceptFacts, asked: AskedBackfill): Ledger {
+  const { ledger, scheduleText } = facts;
+  const mayCure =
+    ledger.editWarning && scheduleText === ledger.schedule && asked.uid === ledger.owner;
+  return accepted(
+    mayCure
+      ? { ...facts, ledger: withDroppedTime(ledger, periodsOfAsked(facts, asked, undefined, 2)) }
+      : facts,
+    asked,
+    ledger,
+  );
+}
+
+/** @param unchanged the ledger that gets a refusal */
+function accepted(facts: AcceptFacts, asked: AskedBackfill, unchanged: Ledger): Ledger {
   const { owner, ledger, schedule, followers: jobs, requested, now } = facts;
   // An edit that the ledger does not have yet counts from now.
   const anchor = facts.scheduleText === ledger.schedule ? ledger.anchor : schedule.unmovedAt(now);
@@ -143,12 +165,17 @@ export function withAccepted(facts: AcceptFacts, asked: AskedBackfill): Ledger {
   );
   const request: RunRequest = {
     ...newRequest(owner, asked, now),
-    ...fixed(periods, asked.to, scheduleFor(asked, schedule), facts.scheduleText),
-    ...decidedFor(edited, schedule, asked.to),
+    ...fixed(
+      periods,
+      asked.to,
+      asked.onlyOpen ? NO_TIMES : scheduleFor(asked, schedule),
+      facts.scheduleText,
+    ),
+    ...(!asked.onlyOpen && decidedFor(edited, schedule, asked.to)),
     ...present({ token: tokenBefore(ledger, asked), requested }),
   };
   const refusal = whyRefused(facts, asked, request);
-  if (refusal !== undefined) return withRefused(ledger, request, refusal);
+  if (refusal !== undefined) return withRefused(unchanged, request, refusal);
   const downstream = asked.downstream &&
     jobs.length > 0 && { downstream: { origin: owner.metadata.name, jobs } };
   return withEndIfDone(withStoredRequest(ledger, { ...request, ...downstream }), asked.id);
@@ -172,9 +199,9 @@ function whyRefused(
   const { id, from, to, uid = owner.metadata.uid } = asked;
   if (uid !== owner.metadata.uid)
     return "it was copied or restored from another LockedCronJob, where it may have run";
-  if (request.later && asked.downstream) return TOO_MANY_TIMES;
+  if (request.total > MAX_FIXED_TIMES && asked.downstream) return TOO_MANY_TIMES;
   if (cursorOf(ledger, id) !== undefined) return undefined;
-  if (request.total === 0) {
+  if (request.total === 0 && !isOfList(asked)) {
     const source = timesFrom(owner.spec);
     return `${source ? `the history of ${source}` : "the schedule, with its calendars,"} has no time from ${rfc3339(from)} to ${rfc3339(to)}`;
   }

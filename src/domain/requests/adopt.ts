@@ -9,9 +9,11 @@ import type { Ledger } from "../ledger/ledger.ts";
 import { periodsIn, toRanges } from "../ledger/period-ranges.ts";
 import type { PeriodFacts } from "../ledger/period.ts";
 import { isTaken } from "../ledger/requests-done.ts";
+import { isUndecided } from "../open-times/resolve.ts";
 import { decidedFor, TOO_MANY_TIMES, whyFull, withRefused } from "./accept.ts";
 import { partOfFollower } from "./downstream.ts";
 import { withEndIfDone } from "./end.ts";
+import { withOutdated } from "./outdated.ts";
 import {
   asManual,
   findRequest,
@@ -106,5 +108,14 @@ export function withAdopted(
     periods.length > MAX_FIXED_TIMES ? TOO_MANY_TIMES : whyFull(ledger, request, MAX_ADOPTED);
   return refusal === undefined
     ? withEndIfDone(withStoredRequest(ledger, request), id)
-    : withRefused(ledger, { ...request, periods: [], remaining: periods.length }, refusal);
+    : withRefused(
+        withOutdated(
+          ledger,
+          request,
+          periods.filter(({ tick }) => !isUndecided(ledger, tick)),
+          { ok: true, jobs },
+        ),
+        { ...request, periods: [], remaining: periods.length },
+        refusal,
+      );
 }

@@ -13,6 +13,7 @@ import { cancellationOf } from "../manual/queued-request.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { withRequestEnded } from "./end.ts";
 import { namedBackfill, periodsLeft } from "./open.ts";
+import { withOutdated } from "./outdated.ts";
 import {
   asManual,
   findRequest,
@@ -21,7 +22,7 @@ import {
   withStoredRequest,
   type RunRequest,
 } from "./request.ts";
-import { successCheck } from "./succeeded.ts";
+import { successCheck, whyServed } from "./succeeded.ts";
 import { withMissedPeriod } from "../ledger/period.ts";
 
 export interface CancelCause {
@@ -46,7 +47,7 @@ export function whyCancelled(
     const job = jobs.findLast(({ ledger }) => findRequest(ledger, id)?.downstream?.isCancelled);
     return job && because(`it was cancelled in ${job.owner.metadata.name}`);
   }
-  if (backfillOf(owner) === undefined)
+  if (backfillOf(owner) === undefined && source !== "List")
     return because("a person or a deploy removed its annotation");
   return isNamed && state === "Open" && namedBackfill(owner)?.id !== id
     ? { reason: Reason.Superseded, cause: "another request replaced it in the annotation" }
@@ -60,6 +61,7 @@ export function withRequestCancelled(
     ledger: Ledger;
     past: readonly PastRun[];
     schedule?: Schedule | undefined;
+    upstream?: Upstreams | undefined;
   },
   open: RunRequest,
   { reason, cause, at, replica }: CancelCause & Pick<Entry, "at" | "replica">,
@@ -77,7 +79,15 @@ export function withRequestCancelled(
   );
   const later = request.to <= dueUpTo ? (request.later?.count ?? 0) : 0;
   const message = `${requestName(request)} was cancelled, because ${cause}${restText(facts, request, left, later)}`;
-  const ended = withRequestEnded(ledger, request, { state: "Cancelled", reason, message });
+  const unserved =
+    request.upstream && left.filter(({ tick }) => whyServed(facts, request, tick) === undefined);
+  const ended = withRequestEnded(
+    withOutdated(ledger, request, unserved ?? [], facts.upstream),
+    request,
+    { state: "Cancelled", reason, message },
+  );
+  // Its times were open before, and stay so.
+  if (request.source === "List") return ended;
   const hasSucceeded = successCheck(owner, past);
   const missed = left.filter((period) => !hasSucceeded(period));
   const [first, last] = [missed[0], missed.at(-1)];
@@ -98,7 +108,7 @@ export const withoutAdvice = (message: string): string => message.split(ADVICE)[
 /** Each job of a pipeline has its own rest, so the command has no `--downstream`. */
 function restText(
   { owner, schedule }: { owner: LockedCronJob; schedule?: Schedule | undefined },
-  { kind, to }: RunRequest,
+  { kind, to, source }: RunRequest,
   left: readonly RunPeriod[],
   later: number,
 ): string {
@@ -107,6 +117,8 @@ function restText(
   const count = left.length + later;
   const [from, end] = [rfc3339(first.tick), rfc3339(later > 0 ? to : last.tick)];
   const text = `. ${count === 1 ? `${from} was` : `${count} times from ${from} to ${end} were`} not run`;
+  if (source === "List")
+    return `${text}${ADVICE}${commandFor(owner.metadata, "retry", "--all", "--from", from, "--to", end)}`;
   // A backfill would repeat the time even if another retry has repaired it since.
   if (kind === "Retry") return text;
   const written = schedule?.origin ?? schedule;

@@ -3,7 +3,7 @@ import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withListed } from "../ledger/backlog.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-import { periodAfter, periodsIn, type RunPeriod } from "../ledger/period-ranges.ts";
+import { countAfter, periodAfter, periodsIn, type RunPeriod } from "../ledger/period-ranges.ts";
 import {
   cursorOf,
   hasEnded,
@@ -14,7 +14,7 @@ import {
 } from "../ledger/requests-done.ts";
 import { backfillOf, type Annotated, type Backfill, type Trigger } from "../manual/manual.ts";
 import { queuedBackfills, queuedRequests, type QueuedBackfill } from "../manual/queued-request.ts";
-import type { Schedule } from "../schedule/schedule.ts";
+import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import {
   asManual,
   isOpenRequest,
@@ -46,7 +46,11 @@ export const unacceptedBackfills = (owner: LockedCronJob, ledger: Ledger): Asked
 
 /** Where the times of a request come from until it is accepted. */
 export const timesOfAsked = (asked: AskedBackfill, schedule: Schedule): Schedule =>
-  asked.retry ? withListed([asked.to], asked.to, schedule) : scheduleFor(asked, schedule);
+  asked.retry
+    ? withListed([asked.to], asked.to, schedule)
+    : asked.onlyOpen
+      ? NO_TIMES
+      : scheduleFor(asked, schedule);
 
 export interface PendingBackfill extends Pick<Backfill, "id" | "policy" | "to" | "upstream"> {
   downstream?: true | Downstream;
@@ -68,7 +72,9 @@ export function periodsLeft(ledger: Ledger, { id, periods }: RunRequest): RunPer
 }
 
 export const remainingOf = (ledger: Ledger, request: RunRequest): number =>
-  request.remaining ?? periodsLeft(ledger, request).length + (request.later?.count ?? 0);
+  request.remaining ??
+  countAfter(request.periods, cursorOf(ledger, request.id) ?? -Infinity) +
+    (request.later?.count ?? 0);
 
 /** Another cluster, or a version of the ledger that is lost, has ended it. */
 export const hasEndedElsewhere = (

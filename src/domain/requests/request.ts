@@ -18,8 +18,11 @@ export interface RunRequest
   extends
     Omit<Backfill, "recorded">,
     Pick<RequestStatus, "kind" | "state" | "total" | "skipped" | "reason" | "message"> {
-  /** `Annotation`: only `lockedcron.io/backfill` has asked for it. `Upstream`: it was adopted from a job in spec.after. */
-  source: "Command" | "Annotation" | "Upstream";
+  /** `Annotation`: only `lockedcron.io/backfill` has asked for it. `Upstream`: it was adopted from a job in spec.after. `List`: it has the open times of a range, and is not in that annotation. */
+  source: "Command" | "Annotation" | "Upstream" | "List";
+  /** As in its annotation. */
+  onlyOpen?: true;
+  unfinished?: true;
   /** When it was accepted by the job that was asked, ms. */
   at: number;
   /** After its end, only `downstream` needs them. */

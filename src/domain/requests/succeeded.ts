@@ -4,44 +4,39 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { hasStarted } from "../after/results.ts";
-import { isConfirmed, mayHaveFinished, withConfirmation } from "../history/doubt.ts";
-import type { PastRun } from "../history/past-run.ts";
+import { isConfirmed } from "../history/doubt.ts";
+import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
-import { isSameWork, jobsOfTriggers } from "../ledger/retries.ts";
+import { isSameWork } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
+import { isRepeatable, openAt } from "../open-times/list.ts";
+import { isDone, linesOfTimes, outcomesOf, stateOfLine } from "../open-times/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-import { isManual } from "../schedule/spec.ts";
 import { remainingOf } from "./open.ts";
 import type { RunRequest } from "./request.ts";
 import { endsPeriod } from "../history/past-run.ts";
-
-/** Without triggers and their tries, whose times are none of the schedule. */
-function runsOfTimes(owner: LockedCronJob, past: readonly PastRun[]): PastRun[] {
-  const triggered = jobsOfTriggers(owner.metadata.name, isManual(owner.spec) ? [] : past);
-  return past
-    .filter(({ job = "" }) => !triggered.has(job))
-    .map((run) => withConfirmation(owner, run));
-}
 
 /** Whether a period has had a success. After an edit, that is the run which had the middle of the period. */
 export function successCheck(
   owner: LockedCronJob,
   past: readonly PastRun[],
 ): (period: RunPeriod) => boolean {
-  const runs = runsOfTimes(owner, past).filter((run) => hasStarted(run) || run.job === undefined);
-  const times = new Set(runs.map(({ tick }) => tick));
-  const sorted = [...times].toSorted((a, b) => a - b);
-  const successes = new Set(
-    runs.filter(({ outcome }) => outcome === "Succeeded").map(({ tick }) => tick),
+  const times = new Map(
+    [...outcomesOf({ owner, past })].filter(
+      ([tick, { line }]) =>
+        hasStarted(line) || past.some((run) => run.tick === tick && run.job === undefined),
+    ),
   );
+  const sorted = [...times.keys()].toSorted((a, b) => a - b);
   return ({ tick, previous = tick }) => {
     const half = (tick - previous) / 2;
     const nearest = times.has(tick) ? tick : sorted[bisect(sorted, (time) => time > tick - half)];
-    return nearest !== undefined && nearest <= tick + half && successes.has(nearest);
+    const outcome =
+      nearest !== undefined && nearest <= tick + half ? times.get(nearest) : undefined;
+    return isDone(outcome) || (outcome?.successes ?? 0) > 0;
   };
 }
 
@@ -51,26 +46,31 @@ export function successCheck(
  */
 export function whyServed(
   { owner, ledger, past }: { owner: LockedCronJob; ledger: Ledger; past: readonly PastRun[] },
-  { token: since = Infinity, claimed = [], kind, source }: RunRequest,
+  { token: since = Infinity, claimed = [], kind, source, onlyOpen, unfinished }: RunRequest,
   tick: number,
 ): string | undefined {
   const isNew = ({ job = "", token = 0 }: Partial<PastRun>): boolean =>
     token > since && !claimed.includes(job);
-  const runs = runsOfTimes(owner, past).filter((run) => run.tick === tick && hasStarted(run));
+  const runs = linesOfTimes(
+    owner,
+    past.filter((run) => run.tick === tick),
+  ).filter((run) => hasStarted(run) || isResolution(run));
   const [last, run] = [runs.at(-1), `run ${rfc3339(tick)}`];
-  const isRetry = kind === "Retry" && source === "Command";
+  const isRetry = kind === "Retry" && source !== "Upstream";
+  if (last && isResolution(last) && isNew(last))
+    return `a person has confirmed or given up ${run} meanwhile`;
   // A person may confirm the old run while its retry waits.
   const isConfirmedSince = isRetry && last !== undefined && isConfirmed(owner, last);
   const success = isConfirmedSince
     ? last
     : runs.find((one) => isNew(one) && one.outcome === "Succeeded");
   if (success !== undefined) return `${run} has succeeded meanwhile, as Job ${success.job}`;
-  if (
-    last &&
-    isNew(last) &&
-    (mayHaveFinished(last) || (last.outcome === "Stopped" && last.exitCode === 0))
-  )
+  if (last && isNew(last) && stateOfLine(last) === "InDoubt")
     return `${run} may have finished meanwhile, as Job ${last.job}`;
+  const listed = openAt(ledger.openTimes, tick);
+  if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
+  if (onlyOpen && listed && !unfinished && !isRepeatable(listed))
+    return `another run may have done the work of ${run} meanwhile`;
   // The scheduled run of a retry is the one that it repeats.
   if (isRetry) return undefined;
   const active = ledger.runs
@@ -99,6 +99,7 @@ export function needsHistory(
   tick: number,
 ): boolean {
   const { token = Infinity, total, skipped = 0 } = request;
+  if (request.onlyOpen && !request.unfinished) return false;
   const own = total - skipped - remainingOf(ledger, request);
   return (
     ledger.token > token + own || request.kind === "Retry" || isEditedAway(request, schedule, tick)
@@ -119,6 +120,7 @@ export function whyNotStarted(
   if (
     kind === "Retry" &&
     source === "Command" &&
+    !request.onlyOpen &&
     ledger.token > token &&
     past.every((run) => run.tick !== tick)
   ) {

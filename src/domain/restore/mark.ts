@@ -20,8 +20,11 @@ import type { Manual } from "../manual/manual.ts";
 import type { Past } from "../history/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
 import { digestOf } from "../ledger/requests-done.ts";
+import { OPEN_TIMES } from "../open-times/json.ts";
+import type { OpenTimes } from "../open-times/list.ts";
 import { asManual, isOpenRequest } from "../requests/request.ts";
 import { fits, integer, number, openObject, text, texts } from "../stored.ts";
+import { listForMark } from "./open-times.ts";
 
 /** The order of versions. Each claim raises the token, and each write the generation of the Ledger object. */
 export interface Position {
@@ -56,6 +59,7 @@ export interface Mark extends Position {
   open?: string[];
   /** The ids of the tries that had still to get their first POST. Any other one may have run. */
   retries?: string[];
+  openTimes?: OpenTimes;
   /** When the ledger was deleted, ms. Only such a mark shows that nothing came after it. */
   endedAt?: number;
   /** Only in the memory of a replica. */
@@ -113,7 +117,11 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     failures: ledger.consecutiveFailures ?? 0,
     done: doneIn(ledger, unsent),
     ...present({ succeeded: ledger.lastSuccess, suspended: ledger.suspended, moved: ledger.moved }),
-    ...present({ retries: orNone(retriesIn(ledger, unsent)), open: openIn(ledger) }),
+    ...present({
+      retries: orNone(retriesIn(ledger, unsent)),
+      open: openIn(ledger),
+      openTimes: listForMark(ledger),
+    }),
     ...(backfill && { backfill: progressOf(backfill, unsent) }),
   };
 }
@@ -193,6 +201,7 @@ const MARK = openObject<Omit<Mark, "past" | "isHere" | "active">>()({
   backfill: v.optional(openObject<Mark["backfill"]>()({ digest: text, cursor: number })),
   open: v.optional(texts),
   retries: v.optional(texts),
+  openTimes: v.optional(OPEN_TIMES),
   endedAt: v.optional(count),
 });
 

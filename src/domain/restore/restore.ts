@@ -6,7 +6,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { adopt } from "../ledger/ahead.ts";
 import { withEndIfExhausted } from "../ledger/backfill-end.ts";
 import { nameTaken } from "../ledger/end.ts";
-import { backlogOf, rangeOf, withListed, withOpenTimes } from "../ledger/backlog.ts";
+import { backlogOf, rangeOf, withListed, withUndecided } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { timesInLedger } from "../ledger/decided.ts";
@@ -51,6 +51,7 @@ import {
 } from "../ledger/requests-done.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
+import { withListOfMark } from "./open-times.ts";
 
 /** What a ledger is fixed with. */
 export interface Scene {
@@ -80,6 +81,7 @@ const MAX_PROBLEM = 1_000;
 export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
   const { mark, unknownUntil } = loss;
   let ledger = before.ahead === undefined ? before : adopt(before, before.ahead);
+  ledger = withListOfMark(ledger, mark, unknownUntil === undefined);
   for (const run of ledger.runs) {
     const isJobless = run.jobUID === undefined && jobOf(scene.jobs, run.runId) === undefined;
     const why = isJobless ? whyNot(run, loss) : undefined;
@@ -160,7 +162,7 @@ function passOverGaps(before: Ledger, { gaps }: Mark, scene: Scene): Ledger {
   if (isKnown && ledger.past === before.past) return before;
   const later = carried.filter((tick) => tick > gaps.until);
   const anchor = Math.max(ledger.anchor, gaps.until);
-  return withOpenTimes({ ...ledger, anchor }, [...waiting, ...later]);
+  return withUndecided({ ...ledger, anchor }, [...waiting, ...later]);
 }
 
 /** `@every` counts from where the mark does. An edit in the lost versions may have moved its times. */
@@ -317,13 +319,16 @@ function holdBackfill(ledger: Ledger, asked: AskedBackfill | RunRequest, scene: 
   );
   // The annotation may ask for times of the future.
   if (held === undefined && request.source === "Annotation") return ledger;
-  const message = `${requestName(request)} has ended, because its times may have run since the backup. To review them: ${commandFor(owner.metadata, "restored")}`;
+  const isListed = request.source === "List";
+  const message = `${requestName(request)} has ended, because its times may have run since the backup. To review them: ${commandFor(owner.metadata, isListed ? "status" : "restored")}`;
   const ended = withRequestEnded(ledger, request, {
     state: "Cancelled",
     reason: Reason.MayHaveRun,
     message,
   });
-  return held === undefined ? asRestored(ended, scene, message) : withRange(ended, held, scene);
+  return held === undefined || isListed
+    ? asRestored(ended, scene, message)
+    : withRange(ended, held, scene);
 }
 
 const triggerHeld = ({ id }: Manual, owner: LockedCronJob): string =>

@@ -6,6 +6,7 @@ import { adopt } from "../ledger/ahead.ts";
 import { anchorAt, backlogOf, carryOver } from "../ledger/backlog.ts";
 import { missedRuns } from "../decide/missed.ts";
 import { jobOf, type JobView } from "../job/job.ts";
+import { withEditWarning } from "../ledger/edit-warning.ts";
 import {
   findRun,
   hasUnsettled,
@@ -85,7 +86,8 @@ export function withOwnTimes(ledger: Ledger, scene: Scene): Ledger {
   const created = createdAt(scene.owner);
   const old = isShared ? undefined : scene.scheduleOf(ledger.schedule);
   if (old !== undefined && scene.schedule !== undefined) {
-    return carryOver({ ...ledger, schedule }, old, scene.schedule, created).ledger;
+    const edited = carryOver({ ...ledger, schedule }, old, scene.schedule, created).ledger;
+    return withEditWarning(ledger, edited, old, scene.schedule);
   }
   const { carried: _, ...rest } = ledger;
   const counts = schedule === ledger.schedule || scene.schedule?.isMoved === true;

@@ -5,6 +5,7 @@
 import { commandFor } from "../../api/commands.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition } from "../../api/types.ts";
+import { editWarningText, standingWarning } from "../ledger/edit-warning.ts";
 import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf, healthOf } from "./condition-of.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
@@ -113,6 +114,7 @@ export function conditions(
       ConditionType.ClockChangeSafe,
       facts.schedule.ok && clockChanges(facts.schedule.schedule, facts.now),
     ],
+    [ConditionType.ScheduleEditSafe, editVerdict(facts)],
     [ConditionType.CalendarsHealthy, calendarHealth(facts.schedule, facts.now)],
     [ConditionType.LockBackendAvailable, lock],
     [ConditionType.MutexesAvailable, mutexes],
@@ -178,6 +180,11 @@ function clockChanges(schedule: Schedule, now: number): Verdict {
   return changes.length === 0
     ? yes(Reason.RunsUnaffected, "no clock change skips or repeats a run in the next year")
     : no(Reason.RunsAffected, changes.map(describeClockChange).join("; "));
+}
+
+function editVerdict({ owner, ledger }: StatusFacts): Verdict | undefined {
+  const warning = ledger && standingWarning(ledger);
+  return warning && no(warning.reason, editWarningText(owner, warning));
 }
 
 function templateOf({ template }: StatusFacts): Verdict | undefined {

@@ -1,5 +1,6 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType, Reason } from "../../api/reasons.ts";
+import { openCount } from "../open-times/status.ts";
 import { firstToEnd } from "./calendar-health.ts";
 import { healthOf, statusSince } from "./condition-of.ts";
 import {
@@ -66,6 +67,11 @@ export const JOB_GAUGES: readonly JobGauge[] = [
     name: "may_have_finished_info",
     help: "1 after a failed run that gets no try because it may have done its work: until a person confirms or repeats it, or an hour has passed and a run has succeeded.",
     of: ({ owner, now }) => (runInDoubt(owner, now) === undefined ? undefined : 1),
+  },
+  {
+    name: "open_times",
+    help: "How many scheduled times are not done, of a job with `Queue` or `catchUp.policy: All`. Only a success of the same time, `lockedcron confirm` or `lockedcron skip` lowers it. Absent at 0.",
+    of: ({ ledger }) => (ledger && openCount(ledger)) || undefined,
   },
   {
     name: "paused_after_failures",

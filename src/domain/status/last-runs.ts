@@ -3,12 +3,13 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
-import { confirmedJobs, isConfirmed } from "../history/doubt.ts";
+import { confirmedJobs, withConfirmation } from "../history/doubt.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
 import { endOf, runsOfLines, type PastRun } from "../history/past-run.ts";
 import { provesSuccess } from "../job/job.ts";
 import { lastResult, type Ledger, type Run } from "../ledger/ledger.ts";
 import { triggeredJob } from "../manual/manual.ts";
+import { stateOfLine } from "../open-times/outcome.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
 import type { RunFacts } from "./overdue.ts";
 import { parseTime } from "../../base/text.ts";
@@ -19,8 +20,12 @@ type Facts = Pick<RunFacts, "owner" | "ledger" | "jobs">;
 export function lastSuccessOf({ owner, ledger, jobs }: Facts): number {
   const its = jobs.filter((job) => job.ownerUid === owner.metadata.uid && provesSuccess(job));
   const told = parseTime(owner.status?.lastSuccessfulTime);
-  const lines = confirmedJobs(owner).length === 0 ? [] : pastRunsOf(ledger);
-  const confirmed = lines.filter((run) => isConfirmed(owner, run)).map(endOf);
+  const hasAny =
+    confirmedJobs(owner).length > 0 ||
+    ledger?.past?.lines.some((line) => line.includes(Reason.Confirmed));
+  const confirmed = (hasAny ? pastRunsOf(ledger) : [])
+    .filter((run) => stateOfLine(withConfirmation(owner, run)) === "Confirmed")
+    .map(endOf);
   return Math.max(
     ledger?.lastSuccess ?? 0,
     told,

@@ -1,5 +1,6 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
+import { openTimesStatus, skipsStatus } from "../open-times/status.ts";
 import { requestsStatus } from "../requests/status.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "../replicas/election.ts";
@@ -28,6 +29,8 @@ const OF_LEDGER = [
   "token",
   "lastTrigger",
   "requests",
+  "openTimes",
+  "skips",
   "backfill",
   "lastScheduleTime",
   "lastFailureTime",
@@ -122,6 +125,8 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
     lastTrigger:
       triggers?.find((id) => asked?.ok === true && id === asked.value.id) ?? triggers?.at(-1),
     requests: requestsStatus(ledger),
+    openTimes: openTimesStatus(ledger),
+    skips: skipsStatus(ledger),
     backfill: backfill && { id: backfill.id, cursor: rfc3339(lastTimeOf(backfill)) },
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),

@@ -7,10 +7,11 @@
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { isConfirmed } from "../history/doubt.ts";
-import { endOf, ROUNDING_MS } from "../history/past-run.ts";
+import { withConfirmation } from "../history/doubt.ts";
+import { endOf, isSkippedByPerson, ROUNDING_MS } from "../history/past-run.ts";
 import { listTimes } from "../ledger/backlog.ts";
 import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { isDone, stateOfLine } from "../open-times/outcome.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { conditionOf, statusSince } from "./condition-of.ts";
@@ -124,7 +125,10 @@ function successOverdueAt(facts: KnownFacts): number {
   const { schedule } = facts;
   const since = Math.max(lastSuccessOf(facts), expectedSince(facts));
   // An edit of a calendar may move a time to the future that has succeeded.
-  const done = schedule.isMoved ? newestSucceededTime(facts) : 0;
+  const done = Math.max(
+    schedule.isMoved ? newestSucceededTime(facts) : 0,
+    facts.ledger.openTimes?.passedOn?.tick ?? 0,
+  );
   const first = timeAfter(Math.max(schedule.unmovedAt(since), facts.ledger.anchor, done), facts);
   const from = Math.max(since, facts.ledger.anchor);
   if (first === null) return Infinity;
@@ -193,13 +197,14 @@ function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | nu
 }
 
 /**
- * The newest scheduled time whose run has succeeded, ms. A success without a line in this ledger, such as one in another cluster,
+ * The newest scheduled time whose run has succeeded or that a person has closed, ms. A success without a line in this ledger, such as one in another cluster,
  * has no known scheduled time. That success counts for each time before its end.
  */
 function newestSucceededTime({ owner, ledger, jobs, schedule }: KnownFacts): number {
   const { lastSuccess = 0 } = ledger;
   const recorded = pastRunsOf(ledger).filter(
-    (run) => run.outcome === "Succeeded" || isConfirmed(owner, run),
+    (run) =>
+      isDone({ state: stateOfLine(withConfirmation(owner, run)) }) || isSkippedByPerson(run.reason),
   );
   const complete = ledger.runs.filter(({ jobUID }) =>
     jobs.some(({ uid, outcome }) => uid === jobUID && outcome === "Complete"),

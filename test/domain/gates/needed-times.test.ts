@@ -1,8 +1,8 @@
 /** Which time of a job in spec.after a run needs, where its records have gaps. */
 import { describe, expect, it } from "vitest";
 import { lastWithout, neededUpTo } from "../../../src/domain/after/needs.ts";
-import { isLeftOut } from "../../../src/domain/after/results.ts";
 import { obstaclesOf } from "../../../src/domain/after/upstream.ts";
+import { isLeftOut } from "../../../src/domain/open-times/outcome.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { hour } from "../../builders/queue.ts";
 import { after, failure, follower, HOURLY, job, missed, success, upstreamOf } from "./pipeline.ts";

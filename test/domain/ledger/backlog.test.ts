@@ -7,7 +7,7 @@ import {
   carryOver,
   handOverAt,
   putBack,
-  withOpenTimes,
+  withUndecided,
 } from "../../../src/domain/ledger/backlog.ts";
 import { join } from "../../../src/domain/fleet/tell.ts";
 import { parseLedger, serializeLedger } from "../../../src/domain/ledger/json.ts";
@@ -254,14 +254,14 @@ describe("a carried time", () => {
   });
 
   it("is open exactly if it is known to wait, in the order of the times", () => {
-    expect(next(withOpenTimes(carrying(20), [minute(40), minute(30)]), tens, 3)).toEqual([
+    expect(next(withUndecided(carrying(20), [minute(40), minute(30)]), tens, 3)).toEqual([
       30, 40, 50,
     ]);
-    expect(next(withOpenTimes(carrying(10, 20), []), tens, 1)).toEqual([50]);
+    expect(next(withUndecided(carrying(10, 20), []), tens, 1)).toEqual([50]);
   });
 
   it("that is decided stays in the list, for a run that may be put back", () => {
-    expect(withOpenTimes(carrying(10), [])).toEqual(carrying(10));
+    expect(withUndecided(carrying(10), [])).toEqual(carrying(10));
   });
 
   it("that is decided is not handed to a CronJob", () => {

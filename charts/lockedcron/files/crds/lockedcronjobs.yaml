@@ -3037,6 +3037,48 @@ spec:
             origin: {description: "The job that was asked, if this one has adopted the request.", type: string}
             downstream: {description: The jobs after this one adopt it., type: boolean}
           x-kubernetes-list-type: atomic
+         openTimes:
+          description: The scheduled times that are not done, with Queue or catchUp.policy All.
+          type: object
+          required: [count]
+          properties:
+           since: {description: Each time that has become open since then is counted., type: string, format: date-time}
+           count: {description: How many are open., type: integer, format: int64, minimum: 0}
+           oldest: {description: The oldest one., type: string, format: date-time}
+           ranges:
+            description: The newest 20 ranges. lockedcron history --periods lists each time.
+            type: array
+            items:
+             description: Times in a row, whose periods have the same length.
+             type: object
+             required: [count, first, last, state]
+             properties:
+              first: {description: The first scheduled time., type: string, format: date-time}
+              last: {description: The last one., type: string, format: date-time}
+              count: {description: How many times., type: integer, format: int64, minimum: 0}
+              periodStart: {description: Where the first period begins., type: string, format: date-time}
+              state: {description: "Failed, Stopped, Missed, Outdated, InDoubt or MayHaveRun.", type: string}
+            x-kubernetes-list-type: atomic
+           unknown:
+            description: Up to so many times of this span are open, and it is not known which.
+            type: object
+            required: [count, first, last]
+            properties:
+             first: {description: The first scheduled time., type: string, format: date-time}
+             last: {description: The last one., type: string, format: date-time}
+             count: {description: How many times., type: integer, format: int64, minimum: 0}
+         skips:
+          description: The coming times that lockedcron skip leaves out.
+          type: array
+          items:
+           description: One time.
+           type: object
+           required: [scheduledTime]
+           properties:
+            scheduledTime: {description: The scheduled time., type: string, format: date-time}
+            user: {description: Who asked. The history says whether the name is verified., type: string}
+            note: {description: Why., type: string}
+          x-kubernetes-list-type: atomic
          backfill:
           description: Progress of the backfill or retry that has last started or skipped a time.
           type: object

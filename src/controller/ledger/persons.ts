@@ -1,0 +1,42 @@
+/** Who has stopped, skipped or confirmed a run. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { runOfLine, type PastRun, type Requested } from "../../domain/history/past-run.ts";
+import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { withLastLine } from "../../domain/ledger/period.ts";
+import { queuedStops } from "../../domain/manual/queued-request.ts";
+import { withRequested } from "../../domain/manual/requested.ts";
+import { asManual } from "../../domain/requests/request.ts";
+import type { Needs } from "../context.ts";
+import type { StepInput } from "../step.ts";
+
+/** Of the annotation `request.*` with this id. */
+export async function personOf(
+  context: Needs<"withVerifiedUser">,
+  owner: LockedCronJob | undefined,
+  asked: { id: string },
+): Promise<Requested | undefined> {
+  if (owner === undefined) return undefined;
+  const manual = withRequested(owner, asManual(asked));
+  return ((await context.withVerifiedUser?.(owner, manual)) ?? manual).requested;
+}
+
+/** The line that a write adds for a stop; undefined if it adds none. */
+export function stopIn(before: Ledger, after: Ledger): PastRun | undefined {
+  const line = before.past === after.past ? undefined : after.past?.lines.at(-1);
+  return line?.includes(`,${Reason.StopRequested},`) === true ? runOfLine(line) : undefined;
+}
+
+export async function withStopper(
+  context: Needs<"withVerifiedUser">,
+  { owner, ledger: before }: StepInput,
+  ledger: Ledger,
+  { tick, job }: PastRun,
+): Promise<Ledger> {
+  // A scheduled run that was stopped before it had its Job is recorded without the name.
+  const name =
+    job ?? before.runs.find((run) => run.tick === tick && run.manual === undefined)?.jobName ?? "";
+  const asked = owner && queuedStops(owner).find(({ stop }) => stop.includes(name));
+  const stoppedBy = asked && (await personOf(context, owner, asked));
+  return stoppedBy === undefined ? ledger : withLastLine(ledger, { stoppedBy });
+}

@@ -1,0 +1,26 @@
+/** The steps that change only the list of open times: see domain/open-times/. */
+import { EventReason } from "../../api/reasons.ts";
+import { present } from "../../base/present.ts";
+import { withResolution } from "../../domain/open-times/resolve.ts";
+import type { Step, Writes } from "../context.ts";
+import { recordEvent, warn } from "../events.ts";
+import { decideAgain } from "../step.ts";
+import { awaitHistory, commit, writeLedger } from "./cas.ts";
+import { personOf } from "./persons.ts";
+
+export const resolve: Step<"resolve", Writes> = async (context, input, { asked }) => {
+  const wait = awaitHistory(context, input);
+  if (wait !== undefined) return wait;
+  const by = { ...(await personOf(context, input.owner, asked)), ...present({ note: asked.note }) };
+  const signature = { by, now: context.correctedClock.now(), replica: context.replica };
+  const { ledger, message, isRefused } = withResolution(input.ledger, asked, signature);
+  const { lost } = await writeLedger(context, input, ledger);
+  if (lost !== undefined) return lost;
+  if (isRefused) warn(context, input, EventReason.RequestRefused, message);
+  else recordEvent(context, input, "Normal", EventReason.TimesResolved, message);
+  return decideAgain(isRefused ? "refused" : "recorded");
+};
+
+/** Each write brings the list up to date. */
+export const noteLines: Step<"noteLines", Writes> = (context, input) =>
+  commit(context, input, input.ledger, "noted");

@@ -1,0 +1,51 @@
+/**
+ * Each cluster tells its list of open times in its part of the register. Older releases refuse a register with a new field, so the
+ * list is an entry of `took`, where they only look for the ids of their own triggers. Pure.
+ */
+import { parseJson } from "../../base/json.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { SHARED_TIMES } from "../open-times/json.ts";
+import { withList, type SharedTimes } from "../open-times/list.ts";
+import { hasChangesOf, merged, sharedOf } from "../open-times/shared.ts";
+import { fits } from "../stored.ts";
+import type { FleetState, Part } from "./state.ts";
+
+/** No id of a trigger that a command or a manifest has written begins with it. */
+const PREFIX = "\0open-times ";
+
+export const isListEntry = (entry: string): boolean => entry.startsWith(PREFIX);
+
+const parsedLists = new WeakMap<Part, SharedTimes>();
+
+function listIn(part: Part | undefined): SharedTimes {
+  const entry = part?.took?.findLast(isListEntry);
+  if (part === undefined || entry === undefined) return {};
+  if (!parsedLists.has(part)) {
+    const list = parseJson(entry.slice(PREFIX.length));
+    parsedLists.set(part, fits(SHARED_TIMES, list) ? sharedOf(list) : {});
+  }
+  return parsedLists.get(part) ?? {};
+}
+
+/** What this cluster tells. A replica whose ledger is behind takes nothing back. */
+export function listEntries(ledger: Ledger, told: Part | undefined): string[] {
+  const list = merged(listIn(told), sharedOf(ledger.openTimes));
+  return list.changes === undefined ? [] : [PREFIX + JSON.stringify(sharedOf(list))];
+}
+
+export const lacksOpenTimes = ({ openTimes }: Ledger, state: FleetState | undefined): boolean =>
+  state?.shared.parts?.some((part) => !hasChangesOf(openTimes, listIn(part))) === true;
+
+export function withOpenTimesOfFleet(ledger: Ledger, state: FleetState | undefined): Ledger {
+  if (!lacksOpenTimes(ledger, state)) return ledger;
+  const lists = (state?.shared.parts ?? []).map(listIn);
+  // A list that another one has replaced would look like a conflict.
+  const newest = lists.filter((list) =>
+    lists.every((other) => hasChangesOf(list, other) || !hasChangesOf(other, list)),
+  );
+  const { ranges, unknown, skips, passedOn, changes } = newest.reduce(
+    merged,
+    sharedOf(ledger.openTimes),
+  );
+  return withList(ledger, { ranges, unknown, skips, passedOn, changes });
+}

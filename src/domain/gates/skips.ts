@@ -1,0 +1,30 @@
+/** `lockedcron skip`: a time that a person has left out gets no Job from the schedule, and a line of its own. */
+import { Reason } from "../../api/reasons.ts";
+import type { Due } from "../ledger/backlog.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import type { PlannedSkip } from "../open-times/list.ts";
+import { ONLY_LATEST } from "./lateness.ts";
+import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
+
+const firstSkipIn = (
+  { openTimes }: Ledger,
+  { schedule, from }: Due,
+  upTo: number,
+): PlannedSkip | undefined =>
+  openTimes?.skips?.find(({ tick }) => tick <= upTo && schedule.lastFire(from, tick) === tick);
+
+export function plannedSkip({ due, tick }: Candidate, { ledger }: GateInput): Answer {
+  const skip = due && firstSkipIn(ledger, due, tick);
+  if (due === undefined || skip === undefined) return OPEN;
+  const before = due.schedule.lastFire(due.from, skip.tick - 1);
+  if (before !== null)
+    return { is: "skip", reason: Reason.Superseded, message: ONLY_LATEST, tick: before };
+  const message = `${skip.by.unverifiedUser ?? "a person"} asked for that. The next run gets its period`;
+  return { is: "skip", reason: Reason.SkipRequested, message, tick: skip.tick };
+}
+
+/** The last of the due times up to `tick` that are missed together. */
+export function beforeSkip(ledger: Ledger, due: Due, tick: number): number {
+  const skip = firstSkipIn(ledger, due, tick);
+  return (skip && due.schedule.lastFire(due.from, skip.tick - 1)) ?? tick;
+}

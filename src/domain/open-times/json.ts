@@ -1,0 +1,42 @@
+/** The list of open times as JSON, in a ledger, a checkpoint and the register of a fleet. */
+import * as v from "valibot";
+import type { OpenState } from "../../api/status.ts";
+import type { Requested, TimeRange } from "../history/past-run.ts";
+import { anyName, flag, integer, number, openObject, text, texts } from "../stored.ts";
+import type { OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./list.ts";
+
+export const REQUESTED = openObject<Requested>()({
+  unverifiedUser: v.optional(text),
+  verifiedUser: v.optional(text),
+  tool: v.optional(text),
+  env: v.optional(texts),
+  args: v.optional(flag),
+  note: v.optional(text),
+});
+
+/** As far as dates go. */
+const instant = integer(-8.64e15, 8.64e15);
+
+const RANGE = openObject<OpenRange>()({
+  first: instant,
+  ms: integer(0, Number.MAX_SAFE_INTEGER),
+  count: integer(1, Number.MAX_SAFE_INTEGER),
+  state: anyName<OpenState>(),
+  job: v.optional(text),
+  isClaimed: v.optional(flag),
+});
+
+const SHARED = {
+  ranges: v.optional(v.array(RANGE)),
+  unknown: v.optional(openObject<TimeRange>()({ first: instant, last: instant, count: number })),
+  skips: v.optional(v.array(openObject<PlannedSkip>()({ tick: instant, by: REQUESTED }))),
+  passedOn: v.optional(openObject<SharedTimes["passedOn"]>()({ tick: instant, previous: instant })),
+  changes: v.optional(v.record(text, number)),
+};
+
+export const SHARED_TIMES = openObject<SharedTimes>()(SHARED);
+export const OPEN_TIMES = openObject<OpenTimes>()({
+  ...SHARED,
+  since: v.optional(instant),
+  lines: number,
+});

@@ -1,0 +1,84 @@
+/** status.openTimes and status.skips, and the list of a ledger that is rebuilt from them. Pure. */
+import type { OpenTimesStatus, SkipStatus } from "../../api/status.ts";
+import type { LockedCronJobStatus } from "../../api/types.ts";
+import { orNone, present } from "../../base/present.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { isOfSchedule, workOfTry } from "../ledger/retries.ts";
+import { countOf, lastOf, withoutSpan, type OpenRange, type SharedTimes } from "./list.ts";
+
+/** Each change of the status carries them. */
+const MOST_SHOWN = 20;
+
+/** Without the times that the schedule is still at work on, with its first Job or a try of spec.retry. */
+export function shownRanges({ openTimes, runs, retries = [] }: Ledger): OpenRange[] {
+  if (openTimes?.ranges === undefined) return [];
+  return [...runs.filter(({ ended }) => !ended), ...retries.map(workOfTry)]
+    .filter(
+      ({ manual }) => manual === undefined || (manual.kind === "retry" && isOfSchedule(manual)),
+    )
+    .reduce((ranges, { tick }) => withoutSpan(ranges, tick), openTimes.ranges);
+}
+
+export const openCount = (ledger: Ledger): number =>
+  countOf(shownRanges(ledger)) + (ledger.openTimes?.unknown?.count ?? 0);
+
+export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
+  const { since, unknown } = ledger.openTimes ?? {};
+  const [ranges, count] = [shownRanges(ledger), openCount(ledger)];
+  if (since === undefined && count === 0) return undefined;
+  return present({
+    since: since === undefined ? undefined : rfc3339(since),
+    count,
+    oldest:
+      count === 0
+        ? undefined
+        : rfc3339(Math.min(ranges[0]?.first ?? Infinity, unknown?.first ?? Infinity)),
+    ranges: orNone(
+      ranges.slice(-MOST_SHOWN).map((range) =>
+        present({
+          first: rfc3339(range.first),
+          last: rfc3339(lastOf(range)),
+          count: range.count,
+          periodStart: range.ms === 0 ? undefined : rfc3339(range.first - range.ms),
+          state: range.state,
+        }),
+      ),
+    ),
+    unknown: unknown && {
+      first: rfc3339(unknown.first),
+      last: rfc3339(unknown.last),
+      count: unknown.count,
+    },
+  });
+}
+
+export const skipsStatus = ({ openTimes }: Ledger): SkipStatus[] | undefined =>
+  openTimes?.skips?.map(({ tick, by }) =>
+    present({ scheduledTime: rfc3339(tick), user: by.unverifiedUser, note: by.note }),
+  );
+
+export function listOfStatus({ openTimes, skips }: LockedCronJobStatus = {}): SharedTimes {
+  const ranges = (openTimes?.ranges ?? []).map(
+    ({ first, periodStart = first, count, state }): OpenRange => ({
+      first: parseTime(first),
+      ms: Math.max(0, parseTime(first) - parseTime(periodStart)),
+      count: Math.max(1, count),
+      state,
+    }),
+  );
+  const { count = 0, oldest, unknown } = openTimes ?? {};
+  const hidden = count - countOf(ranges);
+  const last = Math.max(
+    parseTime(unknown?.last),
+    hidden > (unknown?.count ?? 0) ? (ranges[0]?.first ?? 0) - 1_000 : 0,
+  );
+  return present({
+    ranges: orNone(ranges),
+    unknown: hidden > 0 ? { first: parseTime(oldest), last, count: hidden } : undefined,
+    skips: skips?.map(({ scheduledTime, user, note }) => ({
+      tick: parseTime(scheduledTime),
+      by: present({ unverifiedUser: user, note }),
+    })),
+  });
+}

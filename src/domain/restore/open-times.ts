@@ -1,0 +1,60 @@
+/** The list of open times in a checkpoint, and after a ledger has lost versions. Pure. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { hasUnsettled, type Ledger } from "../ledger/ledger.ts";
+import { isOfTrigger } from "../ledger/retries.ts";
+import { asRanges, doubted, isBehind, openAt, opened, type OpenTimes } from "../open-times/list.ts";
+import { listOfStatus } from "../open-times/status.ts";
+
+/** A checkpoint is read when later versions may be lost. So a run that may have a Job has an unknown end. */
+export function listForMark(ledger: Ledger): OpenTimes | undefined {
+  const { openTimes: list, runs } = ledger;
+  if (list === undefined) return undefined;
+  const active = runs.filter(
+    (run) =>
+      (list.since ?? openAt(list, run.tick)) !== undefined &&
+      !run.ended &&
+      !isOfTrigger(run.manual) &&
+      (run.jobUID !== undefined || (run.manual !== undefined && hasUnsettled(run))),
+  );
+  const known = isBehind(ledger) ? withLostLines(list) : list;
+  return opened(
+    known,
+    active.flatMap((run) => asRanges([run], "MayHaveRun")),
+  );
+}
+
+/** The next write notes from when the list is complete again. */
+const withLostLines = ({ since: _, ...list }: OpenTimes): OpenTimes => doubted(list, "MayHaveRun");
+
+/**
+ * ORDER: before the restore adds its lines.
+ * @param isNewest no version after the checkpoint can be lost
+ */
+export function withListOfMark(
+  ledger: Ledger,
+  mark: { openTimes?: OpenTimes } | undefined,
+  isNewest: boolean,
+): Ledger {
+  const own =
+    ledger.openTimes && (mark === undefined ? ledger.openTimes : withLostLines(ledger.openTimes));
+  const list = mark?.openTimes ? { ...mark.openTimes, lines: ledger.past?.count ?? 0 } : own;
+  return list === undefined
+    ? ledger
+    : { ...ledger, openTimes: isNewest ? list : doubted(list, "MayHaveRun") };
+}
+
+/**
+ * For a ledger that is rebuilt. Its last version and the status may both be older than a repair.
+ * @param last the last version that this process saw, or what a predecessor has left
+ */
+export function withKnownList(
+  rebuilt: Ledger,
+  last: Ledger | undefined,
+  { status }: LockedCronJob,
+): Ledger {
+  if (last !== undefined && last.token >= rebuilt.token) return rebuilt;
+  const shown = listOfStatus(status);
+  if (rebuilt.openTimes === undefined && Object.keys(shown).length === 0) return rebuilt;
+  const list = { lines: rebuilt.past?.count ?? 0, ...rebuilt.openTimes, ...shown };
+  return { ...rebuilt, openTimes: withLostLines(opened(list, rebuilt.openTimes?.ranges ?? [])) };
+}
