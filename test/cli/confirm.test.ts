@@ -37,7 +37,8 @@ const recordsOf = (past: PastRun[], annotations = {}, ledger: Partial<Ledger> = 
   past,
 });
 type Records = ReturnType<typeof recordsOf>;
-const confirm = (records: Records, run?: string) => confirmRequested(records, run, NOW);
+const confirm = (records: Records, run?: string) =>
+  confirmRequested(records, { id: "a", run }, NOW);
 const retry = (records: Records, checked?: string) =>
   retryRequested(records, { id: "a", run: checked, isUnfinished: checked !== undefined }, NOW);
 
@@ -46,7 +47,7 @@ describe("confirm", () => {
 
   it("takes the newest run and ends the count of failures, but takes no other when typed twice", () => {
     const { annotations } = confirm(recordsOf(two)).body!;
-    expect(annotations).toEqual({
+    expect(annotations).toMatchObject({
       [CONFIRMED_ANNOTATION]: "second",
       [RESUME_ANNOTATION]: "second",
     });
@@ -59,15 +60,17 @@ describe("confirm", () => {
     "adds the older run %s, and forgets what has left the history",
     (run) => {
       const records = recordsOf(two, { [CONFIRMED_ANNOTATION]: "ancient,second" });
-      expect(confirm(records, run).body?.annotations).toEqual({
+      expect(confirm(records, run).body?.annotations).not.toHaveProperty([RESUME_ANNOTATION]);
+      expect(confirm(records, run).body?.annotations).toMatchObject({
         [CONFIRMED_ANNOTATION]: "second,first",
       });
     },
   );
 
-  it("refuses a run that is known to have failed", () => {
-    expect(() => confirm(recordsOf([failed("first")]), "first")).toThrow(
-      'has no run "first" that failed as MayHaveFinished',
+  it("takes a run that is known to have failed only by its name", () => {
+    expect(confirm(recordsOf([failed("first")]), "first").text).toContain("confirmed the time");
+    expect(() => confirm(recordsOf([failed("first")]))).toThrow(
+      "has no run that failed as MayHaveFinished",
     );
   });
 

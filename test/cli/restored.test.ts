@@ -203,7 +203,7 @@ describe("--start", () => {
     [
       "a dismissed time",
       { annotations: REVIEWED },
-      "has dismissed this restore. To start runs anyway",
+      "has dismissed this restore. To start runs anyway: lockedcron backfill report -n team --from 2026",
     ],
     ["times of another schedule", { spec: { schedule: "*/30 * * * *" } }, "other times now"],
   ])("refuses %s", (_, scene, why, n) => {

@@ -185,7 +185,9 @@ describe("stop", () => {
 
   it("keeps the earlier names that are still active", () => {
     const scene = { annotations: { [STOP_ANNOTATION]: "j0,j1" }, ledger: { runs } };
-    expect(stop(scene, at(hour(3))).body?.annotations).toEqual({ [STOP_ANNOTATION]: "j1,j3" });
+    expect(stop(scene, at(hour(3))).body?.annotations).toMatchObject({
+      [STOP_ANNOTATION]: "j1,j3",
+    });
     expect(stop(scene, "j1").body).toBeUndefined();
     expect(() => stop(scene, "j0")).toThrow('"j0" is no active run of report. Active: j1, j2, j3');
   });

@@ -198,6 +198,7 @@ export const COMMANDS: Record<string, Generator | Reason> = {
   backfill: (f) => ({ steps: triggers(f, [1, 1, 2], () => backfill(f)) }),
   cancel: { testedIn: "test/simulation/requests/queue.sim.test.ts" },
   confirm: { testedIn: "test/run-locks/doubts.ts" },
+  skip: { testedIn: "test/simulation/requests/skip.sim.test.ts" },
   restored: { playedBy: "backfill, which it asks for" },
   suspend(f) {
     const steps = forAWhile(f, { do: "suspend" }, { do: "resume" });

@@ -3,13 +3,13 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { readLedger, readSeen } from "../../client/cluster.ts";
 import { commandFor } from "../../client/reader.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
-import { jobsAfter, knownLedger, shownRequests } from "../../client/view/requests.ts";
+import { knownLedger, shownRequests } from "../../client/view/requests.ts";
 import { openRuns, type Seen } from "../../client/view/runs.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { isOpenIn } from "../../domain/requests/adopt.ts";
 import { isCancellable, isOpenRequest, type RunRequest } from "../../domain/requests/request.ts";
-import { resources } from "../../kube/kinds.ts";
 import { withCluster, type Named, type Cluster } from "../cluster/cluster.ts";
+import { readFollowers } from "../cluster/followers.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { lookFor } from "../cluster/request.ts";
 import { carryOut } from "../cluster/write.ts";
@@ -82,12 +82,6 @@ async function tellEnds(
     await io.out(`${metadata.name} has not ended it yet. See ${commandFor(metadata, "status")}\n`);
   return seen;
 }
-
-const readFollowers = async (
-  { client, namespace }: Named,
-  object: LockedCronJob,
-): Promise<LockedCronJob[]> =>
-  jobsAfter(object, (await client.list(resources.lockedCronJobs, { namespace })).items);
 
 /** The ids that a job after this one has still to adopt or to finish. */
 async function openLater(named: Named, seen: Seen): Promise<string[]> {

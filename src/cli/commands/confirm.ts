@@ -1,26 +1,25 @@
 /** `lockedcron confirm`: writes an annotation, and the run counts as a success. */
 import { confirmRequested } from "../../client/requests/confirm.ts";
 import { withCluster } from "../cluster/cluster.ts";
-import { warnIfUnheard } from "../cluster/presence.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
-import { carryOut } from "../cluster/write.ts";
-import { recordsOf } from "./history.ts";
+import { NOTE, recordWord, wordProblems } from "./resolve.ts";
+import { SPAN_FLAGS } from "./span-flags.ts";
 
 export const confirm: CommandSpec = {
   example: "lockedcron confirm report --namespace team",
-  details: `For a run that failed as MayHaveFinished, after you have checked its results. Its alerts end, and the jobs that name this one in spec.after go on. If it was the last failure, a pause after failures ends, too.
+  details: `Says that the work of a scheduled time is done: by hand, or by a run that failed as MayHaveFinished. The time is no longer open, its alerts end, and the jobs that name this one in spec.after go on. If it was the last failure, a pause after failures ends, too. The history keeps your name and the note.
 
-If the work is not done, use retry --unfinished.`,
+If the work is not done, use retry. To give it up, use skip.`,
   operand: NAME,
-  flags: [{ ...RUN, fallback: "the newest run that may have finished" }, ...CLUSTER],
-  run: withCluster(async (cluster, { operands: [name = ""], values }, io) => {
-    const named = { ...cluster, name };
-    const read = () => recordsOf(named, "confirm finds the run in the history");
-    const { object } = await carryOut(named, io, read, (records) =>
-      confirmRequested(records, values.run, io.now()),
-    );
-    await warnIfUnheard(cluster, [object], io);
-    return 0;
-  }),
+  flags: [
+    { ...RUN, fallback: "the newest run that may have finished" },
+    ...SPAN_FLAGS,
+    NOTE,
+    ...CLUSTER,
+  ],
+  problems: wordProblems,
+  run: withCluster((cluster, call, io) =>
+    recordWord(cluster, call, io, (records, word) => confirmRequested(records, word, io.now())),
+  ),
 };

@@ -3,16 +3,18 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
 import type { Kept } from "../../domain/history/object.ts";
-import { DAY_COLUMNS } from "../../domain/history/history.ts";
+import { DAY_COLUMNS, MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
 import {
   COLUMNS,
+  endOf,
   OUTCOMES,
   runOfLine,
   runsOfLines,
   type PastRun,
 } from "../../domain/history/past-run.ts";
+import { isScheduled } from "../../domain/ledger/period.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
-import { rfc3339, span } from "../../base/text.ts";
+import { parseTime, rfc3339, span } from "../../base/text.ts";
 import { triesOf, type Try } from "../../domain/history/tries.ts";
 import { openRuns, waitingTries, type Seen } from "../../client/view/runs.ts";
 import { foldTries, tryText, type Folded } from "../../client/view/tries.ts";
@@ -21,19 +23,23 @@ import { changesText, requesterText } from "../../client/view/requested.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { historyIn } from "../../kube/history.ts";
 import { withCluster, lockedCronJobs, table, type Named } from "../cluster/cluster.ts";
-import { quote, type Mistake, type Call, type CommandSpec } from "../framework/command.ts";
+import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { flagsNote } from "../../client/reader.ts";
 import { readKept, requireRecords } from "../../client/records.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
+import { showPeriods } from "./history-periods.ts";
+import { momentOf, notAMoment, spanProblems } from "./span-flags.ts";
 
 export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
-  details: `Shows how the last 500 runs ended, also when their Jobs are deleted. The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one. A run with several tries is one line too, which shows the last try that has ended.
+  details: `Shows how the last 500 runs ended, or 2,000 with Queue or catchUp.policy All, also when their Jobs are deleted. The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one. A run with several tries is one line too, which shows the last try that has ended.
 
 For a manual run, it shows who asked for it, whether the API server has verified that name, and what it changed.
 
 With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
+
+With --periods, it shows what has become of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it. There, a day is in the zone of the job.
 
 In a fleet, each cluster has only its own runs.`,
   operand: NAME,
@@ -47,48 +53,80 @@ In a fleet, each cluster has only its own runs.`,
     { name: "outcome", value: "OUTCOME", help: "Only these runs.", oneOf: OUTCOMES },
     { name: "tries", help: "One line for each try, as CSV and JSON always have." },
     { name: "days", help: "One line for each day." },
+    { name: "periods", help: "One line for each scheduled time, with its state." },
+    {
+      name: "check",
+      help: "With --periods: exit code 1 unless each time is done once, or closed by a person.",
+    },
     {
       name: "output",
       short: "o",
       value: "FORMAT",
-      help: "Print CSV or JSON, with more details. Only JSON says who asked for a run.",
+      help: "Print CSV or JSON, with more details. Without --periods, only JSON names people.",
       oneOf: ["csv", "json"],
     },
     ...CLUSTER,
   ],
-  problems: ({ values: { from, to, outcome }, switches }) => [
-    notAMoment("from", from),
-    notAMoment("to", to),
-    outcome !== undefined &&
-      switches.has("days") &&
-      "--outcome does not go with --days, which shows all outcomes. Remove one.",
-  ],
-  run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
-    const kept = await historyOf({ ...cluster, name });
+  problems(call) {
+    const {
+      values: { from, to, outcome },
+      switches,
+    } = call;
+    if (switches.has("periods"))
+      return [
+        ...spanProblems(call),
+        (outcome !== undefined || switches.has("days") || switches.has("tries")) &&
+          "--periods does not go with --outcome, --days or --tries. Remove one.",
+      ];
+    return [
+      notAMoment("from", from),
+      notAMoment("to", to),
+      outcome !== undefined &&
+        switches.has("days") &&
+        "--outcome does not go with --days, which shows all outcomes. Remove one.",
+      switches.has("check") && "--check needs --periods. Add it.",
+    ];
+  },
+  run: withCluster(async (cluster, call, io) => {
+    const reading = historyOf({ ...cluster, name: call.operands[0] ?? "" });
+    const kept = await reading;
     if (kept.problem !== undefined)
       io.error(`Older runs are left out. ${kept.problem}\n${flagsNote([kept.problem])}`);
-    const [head, lines] = switches.has("days")
-      ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values, DAY_MS))]
-      : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];
-    const runs = shownRuns(kept, switches.has("tries")).filter(({ run }) => isMeant(run, values));
-    if (values.output === "csv") {
-      const rows = [head, ...lines.map((line) => cellsOf(head, line))];
-      await io.out(rows.map((row) => `${row.join(",")}\n`).join(""));
-    } else if (values.output === "json") {
-      const objects = lines.map((line) => ({
-        ...objectOf(head, line),
-        requested: runOfLine(line)?.requested,
-      }));
-      await io.out(`${JSON.stringify(objects, null, 2)}\n`);
-    } else if ((switches.has("days") ? lines : runs).length === 0) {
-      const isFiltered = (values.from ?? values.to ?? values.outcome) !== undefined;
-      io.error(`No run${here(kept.object)} ${isFiltered ? "matches" : "has ended yet"}.\n`);
-    } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(kept.object, runs));
+    const code = call.switches.has("periods")
+      ? await showPeriods(await requireRecords(reading, ""), call, io)
+      : await showRuns(kept, call, io);
     const others = otherRuns(kept.object);
-    if (others !== undefined) io.error(`${others}.\n`);
-    return 0;
+    io.error(beginningText(kept, call) + (others === undefined ? "" : `${others}.\n`));
+    return code;
   }),
 };
+
+async function showRuns(kept: Kept & Seen, call: Call, io: Io): Promise<ExitCode> {
+  const { values, switches } = call;
+  const [head, lines] = switches.has("days")
+    ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values, DAY_MS))]
+    : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];
+  const runs = shownRuns(kept, switches.has("tries")).filter(({ run }) => isMeant(run, values));
+  if (values.output === "csv") {
+    const rows = [head, ...lines.map((line) => cellsOf(head, line))];
+    await io.out(rows.map((row) => `${row.join(",")}\n`).join(""));
+  } else if (values.output === "json") {
+    const objects = lines.map((line) => ({
+      ...objectOf(head, line),
+      requested: runOfLine(line)?.requested,
+      stoppedBy: runOfLine(line)?.stoppedBy,
+    }));
+    await io.out(`${JSON.stringify(objects, null, 2)}\n`);
+  } else if ((switches.has("days") ? lines : runs).length === 0) {
+    const isFiltered = (values.from ?? values.to ?? values.outcome) !== undefined;
+    io.error(
+      beginningText(kept, call)
+        ? "No record matches.\n"
+        : `No run${here(kept.object)} ${isFiltered ? "matches" : "has ended yet"}.\n`,
+    );
+  } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(kept.object, runs));
+  return 0;
+}
 
 export async function historyOf({ client, namespace, name }: Named): Promise<Kept & Seen> {
   const object = withReference(await client.get(lockedCronJobs, { namespace, name }));
@@ -103,14 +141,27 @@ export function recordsOf(
   return requireRecords(historyOf(named), why);
 }
 
-/** A time, or the start of a day in UTC; NaN for another text. */
-const momentOf = (text: string): number =>
-  parseInstant(text) ?? parseInstant(`${text}T00:00:00Z`) ?? NaN;
-
-const notAMoment = (flag: string, text: string | undefined): Mistake =>
-  text !== undefined &&
-  Number.isNaN(momentOf(text)) &&
-  `--${flag}: ${quote(text)} is not a day such as 2026-01-31, or a time such as 2026-01-31T00:00:00Z.`;
+/** Where the records begin, if the span may reach further back; otherwise empty. */
+function beginningText(
+  { object, ledger, runs, days }: Kept & Seen,
+  { values: { from }, switches }: Call,
+): string {
+  const past = runsOfLines(runs);
+  const isCut =
+    runs.length < (ledger?.past?.count ?? 0) ||
+    runs.length === MAX_PAST_RUNS ||
+    runs.length === MAX_NEEDED_RUNS;
+  // The time of a backfill says nothing about the runs around it.
+  const oldest = past.find((run) => isScheduled(object, run))?.tick ?? (past[0] && endOf(past[0]));
+  const created = parseTime(object.metadata.creationTimestamp);
+  const first =
+    switches.has("days") && days[0]
+      ? dayOf(days[0])
+      : (oldest ?? Math.max(created, ledger?.lastTick ?? 0));
+  const begin = isCut ? first : Math.min(first, created);
+  if (from === undefined ? !isCut : momentOf(from) >= begin) return "";
+  return `The records begin at ${rfc3339(begin)}. ${isCut ? "Earlier runs are forgotten" : "Nothing is known of earlier runs"}.\n`;
+}
 
 /** @param lastsMs a day counts if any moment of it does */
 export function isWithin(at: number, { from, to }: Call["values"], lastsMs = 1): boolean {
@@ -156,23 +207,23 @@ function shownRuns(kept: Kept & Seen, hasEachTry: boolean): Shown[] {
 }
 
 function runsTable(object: LockedCronJob, runs: readonly Shown[]): string {
-  const more = OF_MANUAL_RUNS.filter(([, textOf]) =>
-    runs.some(({ tries }) => textOf(tries[0]?.requested)),
-  );
+  const more = OF_MANUAL_RUNS.filter(([, textOf]) => runs.some(textOf));
   return table([
     ["SCHEDULED", "OUTCOME", "STARTED", "TOOK", "REASON", "JOB", ...more.map(([name]) => name)],
     ...runs.map((shown) => [
       ...rowOf(object, shown),
-      ...more.map(([, textOf]) => textOf(shown.tries[0]?.requested) || "-"),
+      ...more.map(([, textOf]) => textOf(shown) || "-"),
     ]),
   ]);
 }
 
 /** Columns that are left out while they are empty. */
-const OF_MANUAL_RUNS = [
-  ["REQUESTED BY", requesterText],
-  ["CHANGED", changesText],
-] as const;
+const OF_MANUAL_RUNS: readonly [name: string, textOf: (shown: Shown) => string][] = [
+  ["REQUESTED BY", ({ tries }) => requesterText(tries[0]?.requested)],
+  ["CHANGED", ({ tries }) => changesText(tries[0]?.requested)],
+  ["STOPPED BY", ({ run, cancelled }) => requesterText(run.stoppedBy ?? cancelled?.stoppedBy)],
+  ["NOTE", ({ run }) => run.requested?.note ?? ""],
+];
 
 function rowOf(object: LockedCronJob, { run, cancelled }: Shown): string[] {
   const { tick, outcome, count = 1, startedAt, seconds } = run;

@@ -13,7 +13,7 @@ export async function refusalOfRetry(
   now: number,
 ): Promise<string | undefined> {
   const { verb, name = named.name, job, tick, words = [] } = action;
-  if (verb !== "retry") return undefined;
+  if (verb !== "retry" || words.includes("--all")) return undefined;
   const wanted = {
     id: "advice",
     run: job ?? (tick === undefined ? undefined : rfc3339(tick)),

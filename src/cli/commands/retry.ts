@@ -1,44 +1,61 @@
-/** `lockedcron retry`: a backfill of the one scheduled time whose run did not succeed. */
+/** `lockedcron retry`: a backfill of the scheduled times whose runs did not succeed. */
 import { randomUUID } from "node:crypto";
+import { MOST_NAMED, retryAllRequested, type RetryAll } from "../../client/requests/retry-all.ts";
 import { retryRequested, type Retried } from "../../client/requests/retry.ts";
 import type { Observed } from "../../client/view/awaited.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
 import { readSeen } from "../../client/cluster.ts";
 import { knownLedger, shownRequests } from "../../client/view/requests.ts";
+import { spanIn } from "../../client/view/span.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { findRequest, isOpenRequest } from "../../domain/requests/request.ts";
-import { withCluster, type Cluster } from "../cluster/cluster.ts";
+import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
+import { tellOpenFollowers } from "../cluster/followers.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { commandFor } from "../../client/reader.ts";
 import { awaitResult, WAIT, type Absence } from "../cluster/wait.ts";
 import { recordsOf } from "./history.ts";
-import { needsPlan, PLAN_FLAGS, requestRuns } from "./runs-again.ts";
+import { awaitFollowers, awaitOpenTimes } from "./retry-wait.ts";
+import { PLAN_FLAGS, requestRuns } from "./runs-again.ts";
+import { SPAN_FLAGS, spanProblems } from "./span-flags.ts";
 
 export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
   details: `Runs its scheduled time again, with the present Job template. It also works if the LockedCronJob is suspended. If another run is active, the new run waits for it, unless concurrencyPolicy is Allow.
 
-It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill; with --downstream, it is enough that a later run of that time has failed or was missed, and with --unfinished that the newest one is in doubt. It also refuses a triggered run, a time from before a restore, and without --unfinished a run that may have finished.`,
+It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill; with --downstream, it is enough that a later run of that time has failed or was missed, and with --unfinished that the newest one is in doubt. It also refuses a triggered run, a time from before a restore, and without --unfinished a run that may have finished.
+
+With --all, --from, --to or several --run, it repeats the open times of a job with Queue or catchUp.policy All, one after the other, and nothing else. It leaves out a time that is under way or whose work may be done, so you can repeat the command.`,
   operand: NAME,
   flags: [
-    { ...RUN, fallback: "the newest run that failed, was stopped or was missed" },
+    {
+      ...RUN,
+      help: `${RUN.help} May be repeated.`,
+      many: true,
+      fallback: "the newest run that failed, was stopped or was missed",
+    },
+    { name: "all", help: "Repeat all open times." },
+    ...SPAN_FLAGS,
     {
       name: "unfinished",
-      help: "The run failed as MayHaveFinished, and you have checked that its work is not done. Needs --run.",
+      help: "The run may have finished, and you have checked that its work is not done. Needs --run, or --from and --to.",
     },
     WAIT,
     ...PLAN_FLAGS,
     ...CLUSTER,
   ],
   problems: (call) => [
+    ...spanProblems(call),
+    (call.lists.run?.length ?? 0) > MOST_NAMED &&
+      `--run is given more than ${MOST_NAMED} times. Use --from and --to.`,
     call.switches.has("unfinished") &&
-      call.values.run === undefined &&
+      (call.lists.run ?? (call.values.from && call.values.to)) === undefined &&
       "--unfinished needs --run, with the Job whose results you have checked.",
     call.switches.has("wait") &&
-      needsPlan(call) &&
-      "--wait follows one run, so it does not go with --downstream or --dry-run. Remove it.",
+      call.switches.has("dry-run") &&
+      "--wait does not go with --dry-run, which starts nothing. Remove one.",
   ],
   run: withCluster(retryRun),
 };
@@ -46,24 +63,51 @@ It refuses a time that has succeeded, or whose run is still active. To repeat a 
 async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const [name = ""] = call.operands;
   const named = { ...cluster, name };
+  const [{ from, to }, runs] = [call.values, call.lists.run];
   const wanted = {
     id: randomUUID(),
-    run: call.values.run,
+    run: runs?.[0],
     hasDownstream: call.switches.has("downstream"),
     isUnfinished: call.switches.has("unfinished"),
   };
   const before = await readSeen(cluster.client, named);
   if (awaitsStop(before)) await warnIfUnheard(cluster, [before.object], io, awaitsStop);
+  if (call.switches.has("all") || (from ?? to ?? runs?.[1]) !== undefined)
+    return retryAll(named, call, io, { ...wanted, from, to, runs });
   const read = () => recordsOf(named);
   const retried = await requestRuns(named, call, io, read, (all) =>
     retryRequested(all, wanted, io.now()),
   );
   if (!call.switches.has("wait")) return 0;
-  return awaitResult(
+  const code = await awaitResult(
     named,
     { job: retried.job, whyAbsent: (seen) => whyAbsent(seen, retried) },
     io,
   );
+  return code === 0 && wanted.hasDownstream
+    ? awaitFollowers(named, { from: retried.tick, to: retried.tick }, io)
+    : code;
+}
+
+async function retryAll(
+  named: Cluster & Named,
+  call: Call,
+  io: Io,
+  wanted: RetryAll,
+): Promise<ExitCode> {
+  const { selection, object } = await requestRuns(
+    named,
+    call,
+    io,
+    () => recordsOf(named),
+    (records) => ({ ...retryAllRequested(records, wanted, io.now()), object: records.object }),
+  );
+  const code = call.switches.has("wait") ? await awaitOpenTimes(named, selection, io) : 0;
+  if (code !== 0) return code;
+  if (call.switches.has("wait") && wanted.hasDownstream)
+    return awaitFollowers(named, wanted.runs ? selection : spanIn(object, wanted), io);
+  await tellOpenFollowers(named, object, io);
+  return 0;
 }
 
 function whyAbsent(seen: Observed, { id, job, tick }: Retried): Absence {

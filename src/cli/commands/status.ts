@@ -3,6 +3,7 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { cancelCommand } from "../../client/requests/queue.ts";
+import { unknownTimesText } from "../../client/view/open-times.ts";
 import {
   openBackfills,
   progressText,
@@ -26,7 +27,7 @@ import { inWords, movesInWords } from "../../client/view/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf, offered, type State } from "../../client/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
-import { ago, rfc3339 } from "../../base/text.ts";
+import { ago, parseTime, rfc3339 } from "../../base/text.ts";
 import {
   activeIn,
   goesOnElsewhere,
@@ -52,7 +53,7 @@ import { CLUSTER, NAME } from "../framework/flags.ts";
 import { commandFor, kubectlIn, flagsNote } from "../../client/reader.ts";
 import { commandOf, actionsFor, type Action } from "../../client/view/actions.ts";
 import { toldBy } from "../../client/view/problem.ts";
-import { Reason } from "../../api/reasons.ts";
+import { ConditionType, Reason } from "../../api/reasons.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { runInDoubt } from "../../domain/status/last-runs.ts";
 import { lastDueTime } from "../../client/view/moved.ts";
@@ -137,8 +138,20 @@ export function describe(
   return [
     note + facts,
     actionsSection(object, actionsOf(object, state, doubtOf(found.upstream, now)), found.refusals),
+    openTimesSection(object),
     section("Next", nextRows(object, now)),
     back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
+    told.skips
+      ? section(
+          "Skips",
+          told.skips.map(({ scheduledTime, user = "-", note = "-" }) => [
+            scheduledTime,
+            user,
+            note,
+          ]),
+          ["SCHEDULED", "BY", "NOTE"],
+        )
+      : "",
     section(
       "Conditions",
       (told.conditions ?? []).map((c) => [c.type, c.status, c.reason, c.message]),
@@ -159,6 +172,29 @@ export function describe(
     ),
     flags && `\n${flags}`,
   ].join("");
+}
+
+function openTimesSection(object: LockedCronJob): string {
+  const { count = 0, ranges = [], unknown } = object.status?.openTimes ?? {};
+  if (count === 0) return "";
+  const older = ranges.reduce((rest, range) => rest - range.count, count - (unknown?.count ?? 0));
+  const rows = ranges.map((range) => [
+    rangeText({ from: range.first, to: range.last }),
+    String(range.count),
+    range.state,
+  ]);
+  const span = unknown && {
+    ...unknown,
+    first: parseTime(unknown.first),
+    last: parseTime(unknown.last),
+  };
+  return (
+    section(
+      "Open times",
+      [...(older > 0 ? [["older ones", String(older), "-"]] : []), ...rows],
+      ["SCHEDULED", "COUNT", "STATE"],
+    ) + (span ? `  ${unknownTimesText(object, span)}\n` : "")
+  );
 }
 
 /** The newest first. */
@@ -252,6 +288,7 @@ function factRows(
     ["Schedule:", scheduleText(object) + zone],
     ["Resolved:", resolved?.join("; ") || undefined],
     ...wordRows(object),
+    ["Warning:", conditionOf(object, ConditionType.ScheduleEditSafe)?.message],
     ["Suspended:", suspendedText(object, now)],
     ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
     [
@@ -381,11 +418,15 @@ function section(
 
 function nextRows(object: LockedCronJob, now: number): string[][] {
   const parsed = parseWritten(object);
-  const { nextScheduleTimes = [], movedTimes = [] } = object.status ?? {};
+  const { nextScheduleTimes = [], movedTimes = [], skips = [] } = object.status ?? {};
   const moved = movedTimes.slice(-nextScheduleTimes.length);
   return nextScheduleTimes.map((time, i) => [
     ...(parsed.ok ? onClocks(parsed.schedule, Date.parse(time)) : [time]),
-    ago(time, now) + movedFrom(moved[i]?.scheduledTime, time),
+    ago(time, now) +
+      movedFrom(moved[i]?.scheduledTime, time) +
+      (skips.some(({ scheduledTime }) => scheduledTime === (moved[i]?.scheduledTime ?? time))
+        ? ", skipped"
+        : ""),
   ]);
 }
 

@@ -1,5 +1,6 @@
-/** Says that a failed run, which may have finished, has done its work. */
+/** Says that the work of a time is done: by a failed run that may have finished, or by hand. */
 import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../api/names.ts";
+import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { confirmedJobs, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
@@ -8,36 +9,42 @@ import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import type { Records } from "../view/may-have-run.ts";
-import { openBackfills } from "../view/requests.ts";
+import { outcomeIn, toListPeriods } from "../view/periods.ts";
+import { lacksQueue, openBackfills } from "../view/requests.ts";
 import { openRuns } from "../view/runs.ts";
 import { waitingTriggers } from "../view/waiting.ts";
 import { commandFor } from "../reader.ts";
+import { closeRequested, oneTime, resolutionBody, type Word } from "./close.ts";
 
 /** The operator reads no more of the longest names. */
 const MOST_CONFIRMED = 250;
 
 /**
- * @param wanted the name of a Job, or a scheduled time. Default: the newest such run, also if it is confirmed already
- * @throws Refusal when the run is not in doubt, or is being repeated
+ * @param word default: the newest run that may have finished, also if it is confirmed already
+ * @throws Refusal when the run has succeeded, or is being repeated
  */
-export function confirmRequested(
-  records: Records,
-  wanted: string | undefined,
-  now: number,
-): Change {
+export function confirmRequested(records: Records, word: Word, now: number): Change {
   const { object, past, ledger } = records;
+  const { run: wanted, from, note } = word;
+  if (from !== undefined) return closeRequested(records, "Confirm", word, now);
   const doubts = past.filter(mayHaveFinished);
   const run = doubts.findLast(
     ({ job, tick }) => wanted === undefined || job === wanted || tick === parseInstant(wanted),
   );
-  if (run?.job === undefined) {
-    const which = wanted === undefined ? "" : ` "${wanted}"`;
+  const isTriggered = jobsOfTriggers(object.metadata.name, past).has(run?.job ?? "");
+  const newest = run && !isTriggered ? outcomeIn(records, run.tick)?.line : run;
+  if (
+    wanted !== undefined &&
+    (run === undefined || (wanted !== run.job && newest?.job !== run.job))
+  )
+    return closeRequested(records, "Confirm", word, now);
+  if (run?.job === undefined)
     throw new Refusal(
-      `${object.metadata.name} has no run${which} that failed as MayHaveFinished. To list its runs: ${commandFor(object.metadata, "history")}`,
+      `${object.metadata.name} has no run that failed as MayHaveFinished. Name another time with --run. ${toListPeriods(object)}`,
     );
-  }
   const { job, tick } = run;
-  if (isConfirmed(object, run)) return { text: `Job ${job} is confirmed already` };
+  if (isConfirmed(object, run) || newest?.reason === Reason.Confirmed)
+    return { text: `Job ${job} is confirmed already` };
   const repeat = repeatOf(records, run, now);
   if (repeat !== undefined) {
     throw new Refusal(
@@ -53,7 +60,19 @@ export function confirmRequested(
     ...(isLastFailure && { [RESUME_ANNOTATION]: job }),
   };
   const text = `confirmed that Job ${job} has done its work. The run of ${rfc3339(tick)} counts as a success`;
-  return { text, body: { annotations, isExact: true } };
+  // Only a scheduled time gets a line with the person and the note.
+  if (isTriggered || lacksQueue(object))
+    return {
+      text: note === undefined ? text : `${text}\nThe note is not stored for this run.`,
+      body: { annotations, isExact: true },
+    };
+  const signed = resolutionBody(
+    records,
+    word,
+    { action: "Confirm", ...oneTime(ledger, tick) },
+    now,
+  );
+  return { text, body: { annotations: { ...annotations, ...signed.annotations }, isExact: true } };
 }
 
 /** The Job that does the work of this run again, or is requested to. */

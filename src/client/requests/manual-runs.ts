@@ -18,6 +18,7 @@ import {
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
+import { openText } from "../view/open-times.ts";
 import { parseWritten } from "../view/runs.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
@@ -89,7 +90,14 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[]
   const isAlone = wanted.override || all.length < activeLimit(object.spec);
   const first = policy === "Replace" ? `It stops Job ${active?.name} first.` : AFTER_OTHERS;
   const passes = after === undefined ? [] : ["It does not wait for the jobs in spec.after."];
-  return [...(isAlone ? [] : [first]), ...passes, ...inFleet(object, wanted)];
+  const { count = 0 } = object.status?.openTimes ?? {};
+  const repair = `${openText(count)}, and a trigger repairs none. For that: ${commandFor(object.metadata, "retry", "--all")}`;
+  return [
+    ...(isAlone ? [] : [first]),
+    ...passes,
+    ...(count > 0 ? [repair] : []),
+    ...inFleet(object, wanted),
+  ];
 }
 
 export const AFTER_OTHERS = "It starts after the runs before it.";

@@ -11,6 +11,7 @@ import {
   queuedRequests,
   type QueuedBackfill,
 } from "../../domain/manual/queued-request.ts";
+import { isOfList } from "../../domain/requests/accept.ts";
 import { namedBackfill, unacceptedBackfills } from "../../domain/requests/open.ts";
 import {
   isCancellable,
@@ -52,7 +53,7 @@ export const backfillAnnotations = (wanted: WantedRuns): Annotations => ({
   [BACKFILL_ANNOTATION]: JSON.stringify(rangeFields(wanted)),
 });
 
-const nameFor = (id: string, now: number): string =>
+export const requestAnnotation = (id: string, now: number): string =>
   `${QUEUED_REQUEST_PREFIX}${Math.floor(now)}-${hash32(id).toString(36)}`;
 
 /** Their names come before those of all requests, so the operator reads them first. */
@@ -61,7 +62,7 @@ const cancellations = (
   requests: readonly { id: string }[],
 ): Annotations =>
   Object.fromEntries(
-    requests.map(({ id }) => [nameFor(id, 0), JSON.stringify({ uid, cancel: id })]),
+    requests.map(({ id }) => [requestAnnotation(id, 0), JSON.stringify({ uid, cancel: id })]),
   );
 
 /**
@@ -76,7 +77,7 @@ export function queueRequested(
   token = seen.ledger?.token,
 ): Required<Omit<RunsChange, "text">> {
   const { object } = seen;
-  const { id, retry, downstream } = wanted;
+  const { id, retry, downstream, onlyOpen, times, unfinished } = wanted;
   if (backfillOfFields({ ...rangeFields(wanted) }) === undefined)
     throw new Refusal(`--id has ${id.length} characters. Use at most 253`);
   const own = present({
@@ -85,6 +86,9 @@ export function queueRequested(
     token,
     retry,
     downstream,
+    onlyOpen,
+    times,
+    unfinished,
   });
   const asked = { ...wanted, ...own };
   const named = shownRequests(seen).find(
@@ -95,8 +99,11 @@ export function queueRequested(
     return { asked, body: { annotations: backfillAnnotations(wanted), isExact: true } };
   }
   refuseFull(seen);
-  const queued = { [nameFor(id, now)]: JSON.stringify({ ...rangeFields(wanted), ...own }) };
-  if (named !== undefined) return { asked, body: { annotations: queued } };
+  const queued = {
+    [requestAnnotation(id, now)]: JSON.stringify({ ...rangeFields(wanted), ...own }),
+  };
+  // An older operator would run each time of the range.
+  if (named !== undefined || isOfList(wanted)) return { asked, body: { annotations: queued } };
   // The operator may not have seen that the annotation was removed, and would not see it after this write.
   const removed = backfillOf(object) === undefined ? cancellations(object, ownRequests(seen)) : {};
   return {
@@ -105,23 +112,25 @@ export function queueRequested(
   };
 }
 
-/** Those that were made on this job, and can be cancelled. */
+/** Those that a removal of the annotation `backfill` cancels. */
 function ownRequests(seen: Seen): { id: string }[] {
   const ledger = knownLedger(seen);
   const accepted = (ledger.requests ?? []).filter(
-    (one) => isCancellable(one) && one.source !== "Upstream",
+    (one) => isCancellable(one) && one.source !== "Upstream" && one.source !== "List",
   );
-  return [...accepted, ...unacceptedBackfills(seen.object, ledger)];
+  return [...accepted, ...unacceptedBackfills(seen.object, ledger).filter((one) => !isOfList(one))];
 }
 
-const OLDER = "the operator or its CRD is of release 0.2.0 or older";
+export const OLDER = "the operator or its CRD is of release 0.2.0 or older";
 
 function refuseWithoutQueue(
   object: LockedCronJob,
-  { downstream }: WantedRuns,
+  wanted: WantedRuns,
   open: RequestStatus | undefined,
 ): void {
-  if (downstream)
+  if (isOfList(wanted))
+    throw new Refusal(`${OLDER}, and cannot take --all. Upgrade it, or name one time with --run`);
+  if (wanted.downstream)
     throw new Refusal(
       `${OLDER}, and cannot take --downstream from this command. Upgrade it, or use the command of its release`,
     );

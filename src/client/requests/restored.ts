@@ -15,6 +15,7 @@ import {
   type TimeState,
 } from "../view/may-have-run.ts";
 import { needsReview, restoredAt, restoreStatus, timesText } from "../../domain/restore/review.ts";
+import { toListPeriods } from "../view/periods.ts";
 import { outcomeText } from "../view/requests.ts";
 import { hasCalendar } from "../view/runs.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
@@ -79,7 +80,7 @@ const toDismiss = (object: LockedCronJob): string =>
   `When nothing else has to start, end the alert: ${commandFor(object.metadata, "restored", "--dismiss")}`;
 
 const WHY_NOT: Partial<Record<TimeState, string>> = {
-  Dismissed: "a person has dismissed this restore",
+  Dismissed: "a person has closed them, or has dismissed this restore",
   Unknown: "the history is too short to tell what a backfill has started since",
   ScheduleChanged: "the schedule has other times now",
 };
@@ -87,8 +88,8 @@ const WHY_NOT: Partial<Record<TimeState, string>> = {
 function whyNot(object: LockedCronJob, stretch: Stretch): string | undefined {
   const why = WHY_NOT[stretch.state];
   if (why === undefined) return undefined;
-  const range = `--from ${rfc3339(stretch.first)} --to ${rfc3339(stretch.last)}`;
-  return `${textOf(stretch)} cannot be chosen, because ${why}. To start runs anyway: ${commandFor(object.metadata, "backfill", range)}`;
+  const range = ["--from", rfc3339(stretch.first), "--to", rfc3339(stretch.last)];
+  return `${textOf(stretch)} cannot be chosen, because ${why}. To start runs anyway: ${commandFor(object.metadata, "backfill", ...range)}`;
 }
 
 /** The same command, typed twice, is no error. */
@@ -124,6 +125,11 @@ export function dismissed(records: Records): Change {
   const text = [
     "dismissed. The condition Restored and its alert end",
     ...left.map((one) => `Not started: ${textOf(one)}.`),
+    ...(ledger.openTimes?.ranges?.some(({ state }) => state === "MayHaveRun")
+      ? [
+          `Times that may have run stay open until you confirm, skip or retry them. ${toListPeriods(object)}`,
+        ]
+      : []),
   ].join("\n");
   return { text, body: { annotations: reviewed(ledger) } };
 }

@@ -4,28 +4,40 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
-import { jobsToStop, manualJobName } from "../../domain/manual/manual.ts";
-import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
-import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
+import { manualJobName } from "../../domain/manual/manual.ts";
+import { mayHaveFinished } from "../../domain/history/doubt.ts";
+import { hasStarted, isResolution } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
+import { currentList, isRepeatable, lastOf, needsEachTime } from "../../domain/open-times/list.ts";
+import { isDone, isOpenState, linesOfTimes } from "../../domain/open-times/outcome.ts";
 import { whyCancelled } from "../../domain/requests/cancel.ts";
 import { asManual } from "../../domain/requests/request.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { startedSince, type Records } from "../view/may-have-run.ts";
-import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
+import type { Records } from "../view/may-have-run.ts";
+import { choicesAt } from "../view/open-times.ts";
+import { outcomeIn } from "../view/periods.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
 import { hasCalendar, openRuns, waitingTries, hasHiddenTimes } from "../view/runs.ts";
 import { Refusal } from "../../domain/manual/change.ts";
-import { keepsTime, isPassedOn } from "./backfill.ts";
 import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
-import { actionsText, choicesFor } from "../view/actions.ts";
-import { catchUpOf } from "../../domain/gates/lateness.ts";
+import { actionsText } from "../view/actions.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
+import {
+  backfillOfTime,
+  isBroken,
+  refuseActive,
+  refuseDone,
+  refuseDoubt,
+  refuseRestored,
+  refuseTriggered,
+  refuseUnlisted,
+  type Run,
+} from "./retry-refusals.ts";
 
 export interface Retry {
   id: string;
@@ -46,14 +58,6 @@ export interface Retried extends RunsChange {
   notes?: string[];
 }
 
-/** A run that is over, or active. */
-interface Run extends Omit<PastRun, "outcome" | "reason" | "replica"> {
-  outcome: PastRun["outcome"] | "Active" | "Ending";
-  reason?: string;
-  /** It is a trigger, or a try of one. */
-  isTriggered?: boolean;
-}
-
 /** @throws Refusal when the time could run twice by accident, or would not start */
 export function retryRequested(
   records: Records,
@@ -62,22 +66,21 @@ export function retryRequested(
 ): Retried {
   const { object } = records;
   refuseStuck(object);
-  const runs = runsIn(records);
-  refuseListed(records, parseInstant(wanted ?? "") ?? NaN);
+  const runs = runsIn(records, parseInstant(wanted ?? ""));
+  if (!isUnfinished) refuseRestored(records, parseInstant(wanted ?? "") ?? NaN);
   const run =
     wanted === undefined ? newest(records, runs, now) : named(object, runs, wanted, hasDownstream);
   const { tick } = run;
   refuseTriggered(object, run);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
-  const lastJob = same.findLast(hasStarted);
-  const repeatedAt =
-    hasDownstream === true || (isUnfinished === true && mayHaveFinished(run) && run === lastJob)
-      ? same.findLastIndex((one) => isBroken(one) || one.outcome === "Missed")
-      : 0;
-  for (const [index, one] of same.entries()) {
-    const isSuccess = one.outcome === "Succeeded" || (one !== lastJob && isConfirmed(object, one));
-    if (!isSuccess || index >= repeatedAt) refuseTwice(object, one);
-  }
+  const isEnding = same.some(({ outcome }) => outcome === "Ending");
+  const known = outcomeIn(records, tick);
+  const listed = isEnding ? undefined : known?.listed;
+  const isChecked =
+    isUnfinished === true &&
+    (listed ? !isRepeatable(listed) : mayHaveFinished(run) && run === same.findLast(hasStarted));
+  refuseActive(object, same);
+  if (known) refuseDone(object, known, same, hasDownstream === true || isChecked);
   const waiting = openBackfills(records, now).filter(({ next }) => next === tick);
   const earlier = waiting.find(
     (one) => (hasDownstream !== true || one.downstream) && isSureToRun(object, one),
@@ -87,24 +90,17 @@ export function retryRequested(
     return { id: earlier.id, job: earlier.job, tick, text };
   }
   refuseDoubt(object, same, isUnfinished === true ? run : undefined, waiting.length > 0);
-  refuseListed(records, tick);
-  refuseLost(records, same.at(-1) ?? run);
-  if (catchUpOf(object.spec) === "All" && isPassedOn(same)) {
-    throw new Refusal(
-      `an edit removed ${shownTime(tick)} before it started, so the next scheduled run got its period. To see that run: ${commandFor(object.metadata, "history")}`,
-    );
-  }
   const isRemoved =
     timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
-  // With `All`, each time has its own work, which no later run does.
-  if (isRemoved && !(catchUpOf(object.spec) === "All" && keepsTime(object, same))) {
+  if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);
+  else if (!isRepeatable(listed) && !isChecked) {
+    refuseRestored(records, tick);
     throw new Refusal(
-      `${shownTime(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
+      `a run may have done the work of ${shownTime(tick)}. Check its results.${actionsText(object, choicesAt(listed))}`,
     );
   }
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
-  const isBeside =
-    object.spec.concurrencyPolicy === "Allow" && !same.some(({ outcome }) => outcome === "Ending");
+  const isBeside = object.spec.concurrencyPolicy === "Allow" && !isEnding;
   const from = fromFor(object, tick);
   const policy = isBeside ? "Allow" : "Forbid";
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
@@ -120,6 +116,7 @@ export function retryRequested(
   const options: Partial<WantedRuns> = {
     ...(isRemoved && { recorded: true }),
     ...(hasDownstream && { downstream: true }),
+    ...(listed && { onlyOpen: true, ...(isChecked && { unfinished: true }) }),
   };
   // A run that is being stopped may still succeed.
   const ending = records.ledger.runs.filter((one) => one.tick === tick && one.ended !== true);
@@ -139,8 +136,8 @@ const isSureToRun = (object: LockedCronJob, { id, request }: OpenBackfill): bool
   whyCancelled(object, request ?? { id, source: "Command", state: "Open" }, undefined) ===
     undefined;
 
-/** Oldest first. */
-function runsIn(records: Records): Run[] {
+/** Oldest first. The named time and the newest open one are among them, also if they have no line of their own. */
+function runsIn(records: Records, time: number | null): Run[] {
   const open = openRuns(records).map(({ job, tick = NaN, isEnding }): Run => {
     const startedAt = records.ledger.decisions.findLast(
       (entry) => entry.decision === "Launched" && entry.tick === tick,
@@ -152,7 +149,11 @@ function runsIn(records: Records): Run[] {
       ...present({ startedAt }),
     };
   });
-  const runs = [...records.past, ...open];
+  const lacking = [time ?? newestOpen(records) ?? []]
+    .flat()
+    .filter((tick) => linesOfTimes(records.object, records.past).every((run) => run.tick !== tick))
+    .flatMap((tick) => outcomeIn(records, tick)?.line ?? []);
+  const runs = [...lacking, ...records.past, ...open];
   const triggered = jobsOfTriggers(records.object.metadata.name, runs);
   return runs.map((run) => ({ ...run, isTriggered: triggered.has(run.job ?? "") }));
 }
@@ -167,12 +168,13 @@ const ENDS: Readonly<Record<Run["outcome"], string>> = {
   Ending: "is being stopped",
 };
 
-const isBroken = ({ outcome }: Run): boolean => ["Failed", "Stopped", "Ending"].includes(outcome);
-
 /** No one wants these times any more. */
 const UNWANTED: readonly unknown[] = [Reason.ScheduleChanged, Reason.BackfillCancelled];
 
-/** Never an older one in its place: the same command, typed twice, must not run another time. */
+const newestOpen = ({ ledger }: Records): number | undefined =>
+  currentList(ledger)?.ranges?.map(lastOf).at(-1);
+
+/** An older one takes its place only if that is listed as open: the same command, typed twice, must not repeat finished work. */
 function newest(records: Records, runs: readonly Run[], now: number): Run {
   const { object } = records;
   const last = runs.findLast(
@@ -188,7 +190,14 @@ function newest(records: Records, runs: readonly Run[], now: number): Run {
     );
   }
   const broken = runs.findLast(isBroken);
-  const run = broken !== undefined && hasBlocked(broken, last) ? broken : last;
+  const failed = broken !== undefined && hasBlocked(broken, last) ? broken : last;
+  const outcome = failed.outcome === "Ending" ? undefined : outcomeIn(records, failed.tick);
+  const isClosed = outcome !== undefined && !isOpenState(outcome.state);
+  const run = (isClosed && runs.findLast(({ tick }) => tick === newestOpen(records))) || failed;
+  if (run === failed && outcome && isResolution(outcome.line) && !isDone(outcome))
+    throw new Refusal(
+      `a person has given up ${shownTime(run.tick)}. To run it after all: ${commandFor(object.metadata, "retry", "--run", rfc3339(run.tick))}`,
+    );
   refuseOlder(records, run, now);
   const later = runs.slice(runs.indexOf(run));
   const isOld = later.some(({ outcome }) => outcome === "Succeeded");
@@ -262,101 +271,10 @@ function named(
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
 }
 
-function refuseTriggered(object: LockedCronJob, run: Run): void {
-  if (!run.isTriggered) return;
-  if (!isConfirmed(object, run)) refuseDoubt(object, [run], undefined);
-  const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");
-  const first = run.outcome === "Active" ? ` ${stop}, then` : "";
-  throw new Refusal(
-    `Job ${run.job} was started by trigger, so it has no scheduled time to run again. ` +
-      `To start another one:${first} ${commandFor(object.metadata, "trigger")}`,
-  );
-}
-
-/** @param run of the time that is to run again */
-function refuseTwice(object: LockedCronJob, run: Run): void {
-  const { tick, outcome, job = "", reason, exitCode } = run;
-  const time = shownTime(tick);
-  if (outcome === "Active") {
-    throw new Refusal(
-      jobsToStop(object).includes(job)
-        ? `the operator has not begun to stop Job ${job}, so it may still succeed. Try again when it has`
-        : `the run of ${time} is still active, as Job ${job}. To end it first: ${commandFor(object.metadata, "stop", "--run", job)}`,
-    );
-  }
-  const anyway = `To run it anyway: ${backfillOfTime(object, tick)}`;
-  if (outcome === "Succeeded") {
-    throw new Refusal(`the run of ${time} has succeeded, as Job ${job}. ${anyway}`);
-  }
-  if (outcome === "Stopped" && exitCode === 0) {
-    throw new Refusal(`Job ${job} was deleted, but a pod of it has succeeded. ${anyway}`);
-  }
-  if (isConfirmed(object, run)) {
-    throw new Refusal(`a person has confirmed that Job ${job} has done its work. ${anyway}`);
-  }
-  if (reason === Reason.OtherCluster) {
-    throw new Refusal(`another cluster of the fleet may have run ${time}. Look there. ${anyway}`);
-  }
-}
-
-/**
- * A run that began after the one in doubt was a person's decision.
- * @param same the runs of one time
- * @param isRequested another request repeats it, so it cannot be confirmed
- */
-function refuseDoubt(
-  object: LockedCronJob,
-  same: readonly Run[],
-  checked: Run | undefined,
-  isRequested = false,
-): void {
-  const doubt = same.findLast(mayHaveFinished);
-  if (doubt === undefined || doubt === checked) return;
-  const { job = "", startedAt = Infinity, seconds = 0, isTriggered = false } = doubt;
-  if (same.some((run) => run !== doubt && (run.startedAt ?? 0) >= startedAt + seconds * 1000))
-    return;
-  const choices = choicesFor(job, isTriggered).filter(
-    ({ verb }) => !isRequested || verb !== "confirm",
-  );
-  throw new Refusal(
-    `Job ${job} failed, but may have done its work. Check its results.${actionsText(object, choices)}`,
-  );
-}
-
-/** It may have run before a restore, and no person has started it since. */
-function refuseListed(records: Records, tick: number): void {
-  const { object, ledger } = records;
-  const range = ledger.mayHaveRun?.findLast(({ first, last }) => first <= tick && tick <= last);
-  if (range === undefined) return;
-  if (startedSince(records, range.at).some(({ from, to }) => from <= tick && tick <= to)) return;
-  const command =
-    range.at > reviewedAt(object)
-      ? commandFor(object.metadata, "restored", "--start", "--run", rfc3339(tick))
-      : backfillOfTime(object, tick);
-  throw new Refusal(lostText(tick, command));
-}
-
-/** @param run the newest one of its time. If a person has started the time since the restore, that run can be retried. */
-function refuseLost({ object, ledger }: Records, { tick, reason, token = tick }: Run): void {
-  const command = backfillOfTime(object, tick);
-  if (isLostInRestore(reason)) throw new Refusal(lostText(tick, command));
-  // After a restore, tokens go on from the clock.
-  if (token < restoredAt(ledger)) {
-    throw new Refusal(
-      `the run of ${shownTime(tick)} is older than a restore, and a retry since the backup would not show. To run it anyway: ${command}`,
-    );
-  }
-}
-
-const lostText = (tick: number, command: string): string =>
-  `the run of ${shownTime(tick)} may have succeeded, because its record was lost in a restore. To run it anyway: ${command}`;
-
-const backfillOfTime = (object: LockedCronJob, tick: number): string =>
-  commandFor(object.metadata, "backfill", "--from", rfc3339(tick), "--to", rfc3339(tick));
-
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {
   return [
-    count > 1 && `${count} runs up to this one were missed. For the others, use backfill.`,
+    count > 1 &&
+      `${count} runs up to this one were missed. For the others, use ${needsEachTime(object.spec) ? "--all" : "backfill"}.`,
     hasCalendar(object) &&
       lacksQueue(object) &&
       "It does not start if a calendar excludes this time now.",

@@ -3,6 +3,7 @@ import { STOP_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
+import type { Stopper } from "../../domain/manual/queued-request.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { isUnlimited, ticksFrom } from "../../domain/ledger/ledger.ts";
@@ -15,7 +16,8 @@ import {
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
-import { openBackfills } from "../view/requests.ts";
+import { isInDownstream } from "../view/problem.ts";
+import { lacksQueue, openBackfills } from "../view/requests.ts";
 import { openRuns, waitingTries, writtenTimes, type OpenRun, type Seen } from "../view/runs.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { waitingTriggers, waitOf } from "../view/waiting.ts";
@@ -30,7 +32,8 @@ import {
   withoutUs,
 } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
-import { cancelCommand } from "./queue.ts";
+import type { Annotations } from "./manual-runs.ts";
+import { cancelCommand, requestAnnotation } from "./queue.ts";
 import { successCheck } from "../../domain/requests/succeeded.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 
@@ -71,16 +74,46 @@ export function stopRequested(
   const text = [`stop ${isNew ? "requested" : "already requested"} for ${which}.`, ...next];
   const [first = ""] = jobs;
   if (jobs.length === 1 && !isTriggered(seen, first)) {
-    const retry = commandFor(seen.object.metadata, "retry", "--run", first);
     const { tick }: Partial<OpenRun> = open.find(({ job }) => job === first) ?? {};
+    const further =
+      tick !== undefined && isInDownstream(seen.object, first, tick) ? ["--downstream"] : [];
+    const retry = commandFor(seen.object.metadata, "retry", "--run", first, ...further);
     const hasSucceeded = tick !== undefined && successCheck(seen.object, seen.past ?? [])({ tick });
     const then = hasSucceeded
       ? "Its time has succeeded before."
       : `If its work is still to do: ${retry}`;
     text.push(`A stopped run is not repeated. ${then}`);
   }
-  const body = { annotations: { [STOP_ANNOTATION]: names.join() }, isExact: true } as const;
+  const stoppers = stopperAnnotations(
+    seen,
+    jobs.filter((job) => !before.includes(job)),
+    now,
+  );
+  const body = {
+    annotations: { [STOP_ANNOTATION]: names.join(), ...stoppers },
+    isExact: true,
+  } as const;
   return { jobs, notes: next, text: text.join("\n"), ...(isNew && { body }) };
+}
+
+/** So many of the longest names fit into one request. */
+const JOBS_PER_STOPPER = 20;
+
+/** They get the name of the person. An older operator would never remove them. */
+function stopperAnnotations(
+  { object, ledger }: Seen,
+  jobs: readonly string[],
+  now: number,
+): Annotations {
+  if (lacksQueue(object)) return {};
+  const token = ledger?.token ?? object.status?.token ?? 0;
+  const groups = Map.groupBy(jobs, (_, index) => Math.floor(index / JOBS_PER_STOPPER));
+  return Object.fromEntries(
+    [...groups.values()].map((stop) => {
+      const stopper: Stopper = { uid: object.metadata.uid, id: `stop-${stop[0]}`, token, stop };
+      return [requestAnnotation(stopper.id, now), JSON.stringify(stopper)];
+    }),
+  );
 }
 
 /** A trigger, or a try of one. */

@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { MAX_COUNTED } from "../../domain/ledger/backlog.ts";
 import { lastTimeOf, MAX_REQUESTS, type Ledger } from "../../domain/ledger/ledger.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
-import type { MayHaveRun, PastRun } from "../../domain/history/past-run.ts";
+import { isResolution, type MayHaveRun, type PastRun } from "../../domain/history/past-run.ts";
 import { beginFor, MANY_TIMES } from "../requests/manual-runs.ts";
 import { specText, type Schedule } from "../../domain/schedule/index.ts";
 import { reviewedAt } from "../../domain/restore/review.ts";
@@ -56,6 +56,7 @@ export function stretchesOf(records: Records): Stretch[] {
     }
     const steps: [TimeState, Span[]][] = [
       ["Started", startedSince(records, range.at)],
+      ["Dismissed", closedByPeople(records)],
       ["Requested", openBackfills(records).map(({ next, to }) => ({ from: next, to }))],
       ["Dismissed", isDismissed ? [{ from: range.first, to: range.last }] : []],
       ["Unknown", [{ from: range.first, to: unknownUntil(records, range) }]],
@@ -71,6 +72,13 @@ export function stretchesOf(records: Records): Stretch[] {
     stretches.toSorted((a, b) => a.first - b.first),
   );
 }
+
+/** By `confirm` or `skip`. */
+const closedByPeople = ({ past }: Records): Span[] =>
+  past.filter(isResolution).map(({ tick, previous = tick, count = 1 }) => ({
+    from: tick - (tick - previous) * (count - 1),
+    to: tick,
+  }));
 
 /** Only the operator can leave out the times that a calendar excludes. So with a calendar, we count more. */
 function hasSameTimes({ object, ledger }: Records, schedule: Schedule, range: MayHaveRun): boolean {

@@ -15,6 +15,7 @@ import { shownTime } from "../reader.ts";
 import { actionsFor, beforeRepeat, type Action, type Cause, TRIGGER } from "./actions.ts";
 import { disagreement, here } from "./fleet.ts";
 import { unfinishedMove } from "./move.ts";
+import { openText, openTimesActions } from "./open-times.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { causeOfWait } from "./waiting.ts";
 import { manualKindOf, manualJobName } from "../../domain/manual/manual.ts";
@@ -146,7 +147,7 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
   const left = restored?.reason === Reason.MayHaveRun ? "times that may have run" : "a problem";
   const isFailing = failures > 0 && ready.reason !== Reason.PausedAfterFailures;
   const told = (condition: Condition | undefined) => condition && toldBy(object, condition);
-  const failure = lastFailure(object);
+  const [failure, open] = [lastFailure(object), object.status?.openTimes?.count ?? 0];
   const miss = decisionsOf(object.status).findLast(
     ({ decision, time }) => decision === "Missed" && Date.parse(time) === missed,
   );
@@ -162,6 +163,7 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
     // An older operator does not say whether the active run is within its usual time.
     success === undefined && ready.reason === Reason.JobAlreadyActive && told(ready),
     missed !== undefined && ofRun(object, "Missed", "a run was missed", miss),
+    open > 0 && { reason: "OpenTimes", text: openText(open), actions: openTimesActions(object) },
     slots?.status === "False" && told(slots),
     told(disagreement(object)),
   ].filter((problem) => problem !== undefined && problem !== false);
@@ -184,7 +186,11 @@ const lastFailure = ({ status }: LockedCronJob): Decided | undefined =>
   decisionsOf(status).findLast(({ outcome }) => outcome === "Failed");
 
 /** The Job belongs to a backfill of a whole pipeline. */
-function isInDownstream(object: LockedCronJob, job: string | undefined, tick: number): boolean {
+export function isInDownstream(
+  object: LockedCronJob,
+  job: string | undefined,
+  tick: number,
+): boolean {
   const named = namedBackfill(object);
   const requests = [
     ...(object.status?.requests ?? []).filter(({ downstream }) => downstream),

@@ -101,7 +101,10 @@ function listedText({ time, upstream }: Progress, listed: OpenRange): string {
     owner.metadata,
     "retry",
     ...run,
-    ...(owner === upstream.owner ? [] : ["--downstream"]),
+    // Without the flag, retry refuses a time that has succeeded before.
+    ...(owner === upstream.owner && !upstream.outcomes.get(time)?.successes
+      ? []
+      : ["--downstream"]),
   );
   return isRepeatable(openAt(ledger?.openTimes, time) ?? listed)
     ? `. A trigger does not count. To repair it: ${retry}`

@@ -13,7 +13,7 @@ export interface OpenRange {
   ms: number;
   count: number;
   state: OpenState;
-  /** Of a run that may have finished. */
+  /** Of a run that may have finished, or that was at work on a result which is replaced. */
   job?: string;
   /** Only in a fleet: a cluster has claimed a new run of it. */
   isClaimed?: true;

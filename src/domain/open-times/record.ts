@@ -86,8 +86,10 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
     : kind === "trigger" || (kind === "retry" && (listed ?? previous) === undefined);
   if (isTriggered || isResolution(line)) return list;
   const told = stateOfLine(line);
-  if (told === "Done") return withSuccess(list, line);
-  if (told === "Skipped") return listed?.state === "Missed" ? closed(list, tick) : list;
+  if (told === "Done")
+    return listed?.state === "Outdated" && listed.job === job ? list : withSuccess(list, line);
+  if (told === "Skipped")
+    return listed?.state === "Missed" || listed?.state === "Outdated" ? closed(list, tick) : list;
   if (!isOpenState(told) || (list.since ?? listed) === undefined) return list;
 
   const followsUpstream = findRequest(ledger, run?.manual?.id ?? "")?.source === "Upstream";

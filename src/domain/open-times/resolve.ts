@@ -39,7 +39,7 @@ export function nextResolution(owner: LockedCronJob, ledger: Ledger): Resolution
     : { uid: ledger.owner, id: job, action: "Confirm", from: tick, to: tick, token: ledger.token };
 }
 
-const runsAtWork = ({ runs }: Ledger): Run[] =>
+export const runsAtWork = ({ runs }: Ledger): Run[] =>
   runs.filter(({ ended, manual }) => !ended && !isOfTrigger(manual));
 const isAtWork = (ledger: Ledger, time: number): boolean =>
   runsAtWork(ledger).some(({ tick }) => tick === time);

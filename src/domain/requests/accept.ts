@@ -38,7 +38,8 @@ export interface AcceptFacts extends PeriodFacts {
   now: number;
 }
 
-const isOfList = ({ onlyOpen, retry }: AskedBackfill): boolean => onlyOpen === true && !retry;
+export const isOfList = ({ onlyOpen, retry }: AskedBackfill): boolean =>
+  onlyOpen === true && !retry;
 
 /** The first times of a request after `cursor`. */
 export function periodsOfAsked(

@@ -1,4 +1,5 @@
 /** `--downstream`: a time is open if the job before it gets a new result, and the request starts no run for it here. Pure. */
+import { present } from "../../base/present.ts";
 import { namesAfter } from "../after/graph.ts";
 import { neededUpTo } from "../after/needs.ts";
 import { backfillsWith, type Upstream } from "../after/progress.ts";
@@ -9,6 +10,7 @@ import { isSameWork } from "../ledger/retries.ts";
 import type { Rerun } from "../manual/manual.ts";
 import { cancellationOf } from "../manual/queued-request.ts";
 import { asRanges, openAt, opened } from "../open-times/list.ts";
+import { runsAtWork } from "../open-times/resolve.ts";
 import { findRequest, isCancellable, type RunRequest } from "./request.ts";
 
 /** @param periods those that the request leaves without a run, and that the schedule has decided */
@@ -21,21 +23,27 @@ export function withOutdated(
   const { openTimes: list } = ledger;
   if (list?.since === undefined || request.upstream === undefined || upstream === undefined)
     return ledger;
-  const done = periods.filter(({ tick }) => openAt(list, tick) === undefined);
+  const { token = Infinity, claimed = [] } = request;
+  const older = runsAtWork(ledger).filter(
+    (run) => run.token <= token || claimed.includes(run.jobName),
+  );
+  const jobAt = (time: number): string | undefined =>
+    older.find(({ tick }) => tick === time)?.jobName;
+  const done = periods.filter(({ tick }) => openAt(list, tick) === undefined || jobAt(tick));
   if (!upstream.ok) return { ...ledger, openTimes: opened(list, asRanges(done, "InDoubt")) };
   const checks = request.upstream.flatMap((rerun) =>
     upstream.jobs
       .filter(({ name }) => name === rerun.name)
       .map((job) => dependsOn(job, replacedTimes(job, rerun, request.id))),
   );
+  const ranges = done
+    .filter((period) => checks.some((has) => has(period)))
+    .flatMap((period) => asRanges([period], "Outdated"));
   return {
     ...ledger,
     openTimes: opened(
       list,
-      asRanges(
-        done.filter((period) => checks.some((has) => has(period))),
-        "Outdated",
-      ),
+      ranges.map((range) => present({ ...range, job: jobAt(range.first) })),
     ),
   };
 }

@@ -69,7 +69,13 @@ export function whyServed(
     return `${run} may have finished meanwhile, as Job ${last.job}`;
   const listed = openAt(ledger.openTimes, tick);
   if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
-  if (onlyOpen && listed && !unfinished && !isRepeatable(listed))
+  const middle = tick - (listed?.ms ?? 0) / 2;
+  const hasCovered = (one: PastRun): boolean =>
+    isNew(one) &&
+    one.outcome === "Succeeded" &&
+    (one.previous ?? middle) < middle &&
+    middle <= one.tick;
+  if (onlyOpen && listed && !isRepeatable(listed) && (!unfinished || past.some(hasCovered)))
     return `another run may have done the work of ${run} meanwhile`;
   // The scheduled run of a retry is the one that it repeats.
   if (isRetry) return undefined;

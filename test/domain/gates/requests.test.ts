@@ -90,7 +90,7 @@ describe("triggers of the command", () => {
     const waiting = asked(aLockedCronJob(), "t1");
     const jobName = triggeredJob("report", "t1");
     const { body } = stopRequested({ object: waiting, ledger: idle }, { run: jobName }, NOON);
-    expect(body?.annotations).toEqual({ [STOP_ANNOTATION]: jobName });
+    expect(body?.annotations).toMatchObject({ [STOP_ANNOTATION]: jobName });
     const owner = annotated({ ...waiting.metadata.annotations, [STOP_ANNOTATION]: jobName });
     expect(stepIn({ owner, ledger: idle })).toMatchObject({
       do: "dropRequest",

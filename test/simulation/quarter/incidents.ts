@@ -17,7 +17,7 @@ import {
   type Scene,
 } from "./people.ts";
 
-export type Incident = keyof typeof INCIDENTS;
+export type Incident = keyof typeof INCIDENTS | keyof typeof OF_OPEN_TIMES;
 
 function maybeOutage({ chance, operator }: Scene): void {
   if (chance(0.3)) operator.kill();
@@ -175,6 +175,32 @@ async function onCall(scene: Scene): Promise<void> {
     await followAdvice(scene, await scene.type(`status ${name}`));
   }
 }
+
+async function retryAll(scene: Scene): Promise<void> {
+  const line = `retry ${anyJob(scene).name} --all${maybeDownstream(scene)}`;
+  await scene.operator.rest();
+  maybeOutage(scene);
+  await Promise.all([ask(scene, line), scene.chance(0.5) && scene.type(line)]);
+}
+
+async function closeByHand(scene: Scene): Promise<void> {
+  const job = anyJob(scene);
+  await scene.operator.rest();
+  maybeOutage(scene);
+  for (const time of timesToRepair(scene, job).slice(-2))
+    await scene.type(`${scene.pick("confirm", "skip")} ${job.name} --run ${stamp(time)}`);
+}
+
+async function skipNext(scene: Scene): Promise<void> {
+  const line = `skip ${anyJob(scene).name} --next`;
+  await scene.operator.rest();
+  maybeOutage(scene);
+  await scene.type(line);
+  if (scene.chance(0.25)) await scene.type(`${line} --undo`);
+}
+
+/** The plan draws these last, so that each rare seed keeps its other incidents. */
+export const OF_OPEN_TIMES = { retryAll, closeByHand, skipNext };
 
 export const INCIDENTS = {
   retryLoop,

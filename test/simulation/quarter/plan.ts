@@ -1,7 +1,7 @@
 /** A team's pipelines, and the incidents of its quarter. An incident draws its details when it happens, from what people see then. */
 import { diceOf, type Dice } from "../plan.ts";
 import { BEGIN } from "../world/time.ts";
-import { INCIDENTS, type Incident } from "./incidents.ts";
+import { INCIDENTS, OF_OPEN_TIMES, type Incident } from "./incidents.ts";
 import { DAY, HOUR, HOURS, timesIn, ZONES, type Cadence, type Timetable } from "./timetable.ts";
 
 export interface TeamJob {
@@ -97,6 +97,7 @@ function stepsOf(
   { pick, between, chance }: Dice,
   { jobs, from, to }: Pipeline,
   days: number,
+  incidents: object = INCIDENTS,
 ): QuarterStep[] {
   const hours = (to - from) / HOUR;
   /** On some days a scheduled time comes while people work. */
@@ -109,7 +110,7 @@ function stepsOf(
     Array.from({ length: between(1, 3) }, () => ({
       at,
       pipeline: jobs[0]!.name,
-      incident: pick(...(Object.keys(INCIDENTS) as Incident[])),
+      incident: pick(...(Object.keys(incidents) as Incident[])),
       seed: between(1, 1e9),
     })),
   );
@@ -124,6 +125,7 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   ];
   const steps = pipelines.flatMap((one, index) => stepsOf(dice, one, index === 0 ? 4 : 1));
   const failures = dice.pick(0.1, 0.25, 0.4);
+  if (dice.chance(0.7)) steps.push(...stepsOf(dice, pipelines[0]!, 1, OF_OPEN_TIMES));
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

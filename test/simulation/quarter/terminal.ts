@@ -4,6 +4,7 @@ import type { Simulated } from "../world/command-line.ts";
 import { presentPart } from "./books/advice.ts";
 import type { Books, Command } from "./books/books.ts";
 import { placeOf } from "./manifests.ts";
+import { readPeriods } from "./witness.ts";
 
 export interface Typing {
   /** It dies as it is about to make this call of the API server, counted from 1, or its first call after a write. */
@@ -16,7 +17,8 @@ export type Terminal = ReturnType<typeof createTerminal>;
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 const BACKFILL = "lockedcron.io/backfill";
 
-export function createTerminal({ stage, client, commandThrough }: Simulated, books: Books) {
+export function createTerminal(cluster: Simulated, books: Books) {
+  const { stage, client, commandThrough } = cluster;
   const { time, api, say } = stage;
 
   function clientOf(command: Command, killedAt: Typing["killedAt"], die: () => void): KubeClient {
@@ -60,6 +62,8 @@ export function createTerminal({ stage, client, commandThrough }: Simulated, boo
     const argv = line.split(" ");
     const command: Command = {
       argv,
+      ...(argv[0] === "retry" &&
+        argv.includes("--all") && { periods: await readPeriods(cluster, argv[1]!) }),
       startedAt: time.now,
       endedAt: Infinity,
       code: "killed",

@@ -1,5 +1,5 @@
 /** Writes into the books what anyone can see: Jobs, the status and the history. */
-import type { Job } from "../../../src/api/types.ts";
+import type { Job, LockedCronJob } from "../../../src/api/types.ts";
 import type { Stored } from "../world/api-server.ts";
 import type { Simulated } from "../world/command-line.ts";
 import { stamp } from "../world/time.ts";
@@ -8,9 +8,12 @@ import {
   type BookedJob,
   type Books,
   type HistoryLine,
+  type Periods,
+  type Review,
   type Run,
   type ShownRequest,
 } from "./books/books.ts";
+import { placeOf } from "./manifests.ts";
 
 const CAUSES: Record<string, Run["cause"]> = {
   backfill: "request",
@@ -96,4 +99,21 @@ export async function readHistory({ command, stage }: Simulated, job: BookedJob)
     time: Date.parse(line.scheduled),
     seenAt: job.history[index]?.seenAt ?? stage.time.now,
   }));
+}
+
+export async function readPeriods({ command }: Simulated, name: string): Promise<Periods> {
+  const { code, out, error } = await command("history", name, "--periods", "-o", "json");
+  if (code !== 0) throw new Error(error);
+  const rows = JSON.parse(out) as { scheduled: string; state: string }[];
+  return new Map(rows.map(({ scheduled, state }) => [Date.parse(scheduled), state]));
+}
+
+export async function readOpenTimes(cluster: Simulated, name: string): Promise<Review> {
+  const { api, time, say } = cluster.stage;
+  const periods = await readPeriods(cluster, name);
+  const { status } = api.get("lockedcronjobs", placeOf(name)) as LockedCronJob;
+  const others = [...periods].filter(([, state]) => state !== "Done");
+  if (others.length > 0)
+    say?.(`PERIODS ${name}: ${others.map(([at, state]) => `${stamp(at)} ${state}`).join(", ")}`);
+  return { name, at: time.now, periods, count: status?.openTimes?.count };
 }

@@ -4,14 +4,25 @@ import type { Job } from "../../../src/api/types.ts";
 import { messageOf } from "../../../src/base/text.ts";
 import { diceOf, type Work } from "../plan.ts";
 import type { Tell } from "../world/stage.ts";
-import { emptyBooks, jobOf, runsOf, writesOf, type Books, type BookedJob } from "./books/books.ts";
-import { INCIDENTS } from "./incidents.ts";
+import { stamp } from "../world/time.ts";
+import {
+  emptyBooks,
+  jobOf,
+  OPEN,
+  runsOf,
+  timesWith,
+  writesOf,
+  type BookedJob,
+  type Books,
+} from "./books/books.ts";
+import { isCovered } from "./books/times.ts";
+import { INCIDENTS, OF_OPEN_TIMES } from "./incidents.ts";
 import { createJob, placeOf, TEAM } from "./manifests.ts";
 import { operatorOf } from "./operator.ts";
 import type { Pipeline, QuarterPlan, QuarterStep } from "./plan.ts";
 import { createTerminal } from "./terminal.ts";
 import { DAY, HOUR, timesIn } from "./timetable.ts";
-import { readHistory, watchJobs, watchStatus } from "./witness.ts";
+import { readHistory, readOpenTimes, readPeriods, watchJobs, watchStatus } from "./witness.ts";
 
 /** A follower waits a day for a repair. */
 const LAST_WAIT_MS = DAY + HOUR;
@@ -42,9 +53,29 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
   const type = createTerminal(cluster, books);
   const booked = ({ jobs }: Pipeline) => jobs.map(({ name }) => jobOf(books, name));
 
-  async function review(pipeline: Pipeline): Promise<void> {
+  async function review(pipeline: Pipeline, isLast = false): Promise<void> {
     await operator.rest();
-    for (const job of booked(pipeline)) await readHistory(cluster, job);
+    for (const job of booked(pipeline)) {
+      await readHistory(cluster, job);
+      books.reviews.push({ ...(await readOpenTimes(cluster, job.name)), isLast });
+    }
+  }
+
+  /** No run fails any more. The team has found that no run in doubt has done its work. */
+  async function repairAll(pipeline: Pipeline): Promise<void> {
+    for (const { name } of pipeline.jobs) {
+      const periods = await readPeriods(cluster, name);
+      if (timesWith(periods, OPEN).length === 0) continue;
+      const checked = timesWith(periods, new Set(["InDoubt"])).filter(
+        (time) => !isCovered(books, jobOf(books, name), time, stage.time.now),
+      );
+      if (checked.length > 0)
+        await type(`retry ${name} --all --unfinished --run ${checked.map(stamp).join(" --run ")}`);
+      await type(`retry ${name} --all`);
+      await type(`retry ${name} --all`);
+      await operator.rest();
+    }
+    await review(pipeline, true);
   }
 
   async function open({ jobs }: Pipeline): Promise<void> {
@@ -56,7 +87,7 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     const dice = diceOf(seed);
     await (dice.chance(0.75) ? review(pipeline) : operator.wait(dice.between(1, 5_000)));
     stage.say?.(`INCIDENT ${incident}`);
-    await INCIDENTS[incident]({
+    await { ...INCIDENTS, ...OF_OPEN_TIMES }[incident]({
       ...dice,
       stage,
       books,
@@ -85,6 +116,7 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
         { at: next + HOUR / 12, act: () => review(pipeline) },
         { at: next + LAST_WAIT_MS, act: () => remove(pipeline) },
       );
+    await repairAll(pipeline);
     for (const { name } of pipeline.jobs) stage.api.delete("lockedcronjobs", placeOf(name));
     await operator.wait(1_000);
   }

@@ -8,6 +8,7 @@ export interface Books {
   /** In the order of their creation. */
   runs: Run[];
   commands: Command[];
+  reviews: Review[];
   /** When no replica ran. */
   outages: { from: number; to: number }[];
   end: number;
@@ -24,6 +25,26 @@ export interface BookedJob extends Omit<TeamJob, "timetable"> {
   history: HistoryLine[];
   /** The last that `status.requests` has said of each id. */
   shown: Map<string, ShownRequest>;
+}
+
+/** The state of each scheduled time, as `history --periods` shows it. */
+export type Periods = Map<number, string>;
+
+export const REPEATABLE = new Set(["Failed", "Stopped", "Missed", "Outdated"]);
+export const OPEN = new Set([...REPEATABLE, "InDoubt", "MayHaveRun"]);
+
+export const timesWith = (periods: Periods, states: ReadonlySet<string>): number[] =>
+  [...periods].flatMap(([time, state]) => (states.has(state) ? time : []));
+
+/** What the product has said of one job at a quiet moment. */
+export interface Review {
+  name: string;
+  at: number;
+  periods: Periods;
+  /** `status.openTimes.count` */
+  count: number | undefined;
+  /** It follows the repairs at the end of the quarter. */
+  isLast?: boolean;
 }
 
 /** One Job. */
@@ -53,6 +74,8 @@ export interface Command {
   wroteAt?: number;
   /** The id that it has made up and written. A killed command prints none. */
   writtenId?: string | undefined;
+  /** What the person saw before a `retry --all`. */
+  periods?: Periods;
   /** The command whose output has recommended it. */
   advisedBy?: Command | undefined;
 }
@@ -78,7 +101,14 @@ export interface ShownRequest {
   endedAt?: number;
 }
 
-export const emptyBooks = (): Books => ({ jobs: [], runs: [], commands: [], outages: [], end: 0 });
+export const emptyBooks = (): Books => ({
+  jobs: [],
+  runs: [],
+  commands: [],
+  reviews: [],
+  outages: [],
+  end: 0,
+});
 
 export const jobOf = ({ jobs }: Books, name: string): BookedJob =>
   jobs.find((job) => job.name === name)!;
@@ -115,11 +145,32 @@ export const writesOf = ({ commands }: Books, verb: string, name?: string) =>
       one.wroteAt !== undefined && one.argv[0] === verb && (name ?? one.argv[1]) === one.argv[1],
   );
 
+/** The one scheduled time that a command is about. */
+export function timeOf({ runs }: Books, command: Command): number {
+  const named = flagOf(command, "--run") ?? "";
+  if (named.endsWith("Z")) return Date.parse(named);
+  const told = /the run of (\S+Z)/.exec(command.output)?.[1] ?? "";
+  return runs.find(({ job }) => job === named)?.time ?? Date.parse(told);
+}
+
+/** The confirmations and skips of one time that were not refused, and not taken back. */
+export const closingsOf = (books: Books, name: string, time: number, verbs = ["confirm", "skip"]) =>
+  verbs
+    .flatMap((verb) => writesOf(books, verb, name))
+    .filter((one) => one.code === 0 && timeOf(books, one) === time)
+    .filter((one, i, all) =>
+      all.slice(i).every(({ argv }) => argv[0] !== one.argv[0] || !argv.includes("--undo")),
+    );
+
 /** Since when the run counts as a success; Infinity if it does not. */
 export function succeededAt(books: Books, run: Run): number {
   if (run.outcome === "succeeded") return run.endedAt;
   const confirm = writesOf(books, "confirm", run.name).find(
-    (one) => flagOf(one, "--run") === run.job,
+    (one) =>
+      flagOf(one, "--run") === run.job ||
+      (timeOf(books, one) === run.time &&
+        runsOf(books, run.name, run.time).findLast(({ createdAt }) => createdAt < one.wroteAt) ===
+          run),
   );
   return confirm?.wroteAt ?? Infinity;
 }

@@ -1,11 +1,16 @@
 /** What each `retry` and `backfill` has asked of each job, by the command line and the team's own timetables. */
+import { stamp } from "../../world/time.ts";
 import { timesIn } from "../timetable.ts";
 import {
   flagOf,
   isOrFollows,
   jobOf,
+  OPEN,
   originOf,
+  REPEATABLE,
   runsOf,
+  timeOf,
+  timesWith,
   writesOf,
   type BookedJob,
   type Books,
@@ -13,7 +18,14 @@ import {
   type Run,
 } from "./books.ts";
 import { knownBy } from "./order.ts";
-import { dueTimes, sorted, startedTimes, timesBehind, timetablesOf } from "./times.ts";
+import {
+  dueTimes,
+  skippedTimes,
+  sorted,
+  startedTimes,
+  timesBehind,
+  timetablesOf,
+} from "./times.ts";
 
 /** The two lists differ where the answer depends on the order of an edit and the request, or on a time that never had a Job. */
 export interface Part {
@@ -45,18 +57,22 @@ export function firstUseOf(books: Books, command: Command): Command | undefined 
   );
 }
 
-function retriedTime({ runs }: Books, command: Command): number {
-  const named = flagOf(command, "--run") ?? "";
-  if (named.endsWith("Z")) return Date.parse(named);
-  const told = /the run of (\S+Z)/.exec(command.output)?.[1] ?? "";
-  return runs.find(({ job }) => job === named)?.time ?? Date.parse(told);
-}
-
 /** The part of the job that the command names. */
 export function firstPart(books: Books, command: Command): Part {
   const { argv, startedAt, wroteAt = startedAt } = command;
+  if (command.periods !== undefined) {
+    const named = (states: ReadonlySet<string>) =>
+      timesWith(command.periods!, states).filter(
+        (time) => !argv.includes("--run") || argv.includes(stamp(time)),
+      );
+    const states = argv.includes("--unfinished") ? OPEN : REPEATABLE;
+    return {
+      must: command.output.includes("under way") ? [] : named(states),
+      may: named(new Set([...states, "Active", "Waiting"])),
+    };
+  }
   if (argv[0] === "retry") {
-    const times = [retriedTime(books, command)];
+    const times = [timeOf(books, command)];
     return { must: times, may: times };
   }
   const job = jobOf(books, argv[1]!);
@@ -66,6 +82,7 @@ export function firstPart(books: Books, command: Command): Part {
   // A single time that has had a Job stays a time of the job after an edit.
   if (from === to && runsOf(books, job.name, to).some(({ createdAt }) => createdAt < startedAt))
     return { must: [to], may: [to] };
+  if (from === to && skippedTimes(books, job).includes(to)) return { must: [], may: [to] };
   if (job.timetables.length === 0) {
     return {
       must: startedTimes(books, job, startedAt).filter((time) => from <= time && time <= to),

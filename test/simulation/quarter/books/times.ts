@@ -1,6 +1,18 @@
 /** Which scheduled times a job has had, through all edits. */
 import { timeBefore, timesIn, type Timetable, hasTime } from "../timetable.ts";
-import { originOf, runsOf, type BookedJob, type Books } from "./books.ts";
+import {
+  closingsOf,
+  flagOf,
+  isOrFollows,
+  jobOf,
+  originOf,
+  runsOf,
+  succeededAt,
+  timeOf,
+  writesOf,
+  type BookedJob,
+  type Books,
+} from "./books.ts";
 import { knownBy } from "./order.ts";
 
 export const sorted = (times: Iterable<number>): number[] =>
@@ -34,6 +46,13 @@ export const startedTimes = (books: Books, job: BookedJob, by: number): number[]
 
 /** Where the period of this time may begin: at the time before it, by a timetable or as the job has really had it. */
 export function periodStarts(books: Books, job: BookedJob, time: number, by: number): number[] {
+  const skipped = skippedTimes(books, job);
+  return timesBefore(books, job, time, by).flatMap((start) =>
+    skipped.includes(start) ? [start, ...periodStarts(books, job, start, by)] : start,
+  );
+}
+
+function timesBefore(books: Books, job: BookedJob, time: number, by: number): number[] {
   const origin = originOf(books, job);
   const recorded = runsOf(books, origin.name, time).find(({ cause }) => cause === "schedule");
   const tables = timetablesOf(books, job, 0, by);
@@ -76,3 +95,49 @@ export function isPassedOn(books: Books, job: BookedJob, time: number): boolean 
     )
   );
 }
+
+/** After an edit or a skip, the success of another time has had a part of this time's period. */
+export function isCovered(books: Books, job: BookedJob, time: number, by = books.end): boolean {
+  const start = Math.min(
+    time,
+    ...runsOf(books, job.name, time).map(({ previous }) => previous),
+    ...periodStarts(books, job, time, by),
+  );
+  return runsOf(books, job.name).some(
+    (run) =>
+      run.time !== time && succeededAt(books, run) <= by && run.previous < time && start < run.time,
+  );
+}
+
+/** The cure of `DateDropped`: a backfill of a time that an edit has put into the past, and that is later than each scheduled run. */
+export function isDroppedTime(books: Books, job: BookedJob, time: number): boolean {
+  const origin = originOf(books, job);
+  return writesOf(books, "backfill", origin.name).some((command) => {
+    const [from, to] = ["--from", "--to"].map((flag) => Date.parse(flagOf(command, flag)!));
+    return (
+      startedTimes(books, job, command.startedAt).every((one) => one < time) &&
+      origin.timetables
+        .slice(1)
+        .some(
+          (table) =>
+            knownBy(books, table.since) > time &&
+            table.since <= command.wroteAt &&
+            timesIn(table, from!, Math.min(to!, command.wroteAt)).join() === String(time),
+        )
+    );
+  });
+}
+
+/** The times that a person has skipped, in this job or in one that it has its times from. */
+export const skippedTimes = (books: Books, job: BookedJob): number[] =>
+  writesOf(books, "skip").flatMap((command) => {
+    const [name, time] = [command.argv[1]!, timeOf(books, command)];
+    const isOwn =
+      isOrFollows(books, job.name, name) &&
+      originOf(books, jobOf(books, name)) === originOf(books, job);
+    return isOwn &&
+      command.output.includes(" is skipped, ") &&
+      closingsOf(books, name, time).includes(command)
+      ? time
+      : [];
+  });

@@ -2,9 +2,10 @@
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import { adviceIn } from "../books/advice.ts";
-import { flagOf, runsOf, type Books, type Command } from "../books/books.ts";
+import { closingsOf, flagOf, jobOf, runsOf, type Books, type Command } from "../books/books.ts";
 import { knownBy } from "../books/order.ts";
 import { firstPart, firstUseOf, isRequest } from "../books/requests.ts";
+import { isCovered } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
 
 /** The operator has recorded the end of a Job by then. */
@@ -20,6 +21,8 @@ function isValid(books: Books, command: Command): boolean {
   return (
     argv.includes("--run") &&
     runs.length > 0 &&
+    !isCovered(books, jobOf(books, argv[1]!), time!, endedAt) &&
+    closingsOf(books, argv[1]!, time!, ["confirm"]).length === 0 &&
     runs.every(
       (run) => run.outcome === "failed" && knownBy(books, run.endedAt + RECORD_MS) < startedAt,
     )
@@ -45,8 +48,10 @@ function faultOf(books: Books, command: Command): string | undefined {
     const isAskedAgain = books.commands.some(
       (one) =>
         one.startedAt > knownBy(books, endedAt) + RECORD_MS &&
-        adviceIn(one).some((line) =>
-          line.includes(`--run ${flagOf(command, "--run")} --unfinished`),
+        adviceIn(one).some(
+          (line) =>
+            line.startsWith(`retry ${argv[1]} `) &&
+            line.includes(`--run ${flagOf(command, "--run")} --unfinished`),
         ),
     );
     return isAskedAgain ? "a confirmed run is still in doubt" : undefined;

@@ -1,6 +1,8 @@
 /** Rule 1: each Job was asked for by the schedule, a try, or a request that was still open. */
 import type { Violation } from "../../judge/seen.ts";
+import { stamp } from "../../world/time.ts";
 import {
+  closingsOf,
   jobOf,
   mayBeDone,
   originOf,
@@ -12,7 +14,7 @@ import {
 } from "../books/books.ts";
 import { isClaimedAfter, knownBy } from "../books/order.ts";
 import { cancelsOf, idOf, requestOfRun, type Request } from "../books/requests.ts";
-import { timetablesOf, isPassedOn } from "../books/times.ts";
+import { isDroppedTime, isPassedOn, timetablesOf } from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofRun } from "./violations.ts";
 
@@ -35,7 +37,12 @@ function faultOfScheduled(books: Books, run: Run): string | undefined {
     job.createdAt < run.time &&
     run.time <= run.createdAt &&
     timetablesOf(books, job, run.time).some((table) => hasTime(table, run.time));
-  if (!isDue) return "the schedule starts a time that it never had";
+  if (!isDue && !isDroppedTime(books, job, run.time))
+    return "the schedule starts a time that it never had";
+  if (
+    closingsOf(books, run.name, run.time).some(({ wroteAt }) => isClaimedAfter(books, run, wroteAt))
+  )
+    return "the schedule starts a skipped time";
   if (runsBefore(books, run).length > 0) return "the schedule starts a time that has had a Job";
   return isSuspended(books, run) ? "the schedule starts a Job during a suspension" : undefined;
 }
@@ -69,11 +76,18 @@ function faultOfRequested(
   if (isCancelled) return "a cancelled request starts a Job";
   if (earlier.some((one) => mayBeDone(one) && isClaimedAfter(books, one, request.at)))
     return "a request repeats a time that has succeeded since";
-  const { argv } = request.command;
+  const { argv, periods } = request.command;
+  if (periods !== undefined && run.name === request.name) {
+    const last = earlier.at(-1);
+    const isDone = last && isClaimedAfter(books, run, succeededAt(books, last));
+    return isDone && periods.get(run.time) !== "Outdated" ? "a retry repeats a success" : undefined;
+  }
   const isRepair = argv[0] === "retry" && !argv.includes("--downstream");
   // "If the work is not done, use retry --unfinished." That word is newer than the successes before its Job.
-  const checked = earlier.findIndex(
-    ({ job }) => argv.includes("--unfinished") && argv.includes(job),
+  const checked = earlier.findLastIndex(
+    ({ job, time, createdAt }) =>
+      argv.includes("--unfinished") &&
+      (argv.includes(job) || (argv.includes(stamp(time)) && createdAt < request.at)),
   );
   if (
     isRepair &&
@@ -102,7 +116,11 @@ function lacksUpstream(books: Books, run: Run, request: Request | undefined): bo
     const since = part === undefined ? 0 : request!.command.startedAt;
     const counts = (one: Run): boolean =>
       one.createdAt >= since && succeededAt(books, one) <= run.createdAt;
-    return times.some((time) => !runsOf(books, name, time).some(counts));
+    const isConfirmed = (time: number): boolean =>
+      closingsOf(books, name, time, ["confirm"]).some(
+        ({ wroteAt }) => since <= wroteAt && wroteAt <= run.createdAt,
+      );
+    return times.some((time) => !runsOf(books, name, time).some(counts) && !isConfirmed(time));
   });
 }
 

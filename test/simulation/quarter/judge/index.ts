@@ -5,6 +5,7 @@ import { requestsIn } from "../books/requests.ts";
 import { failedAdvice } from "./advice.ts";
 import { falseAnswers } from "./answers.ts";
 import { unaskedJobs } from "./asked.ts";
+import { wrongOpenTimes } from "./open-times.ts";
 import { wrongPeriods } from "./periods.ts";
 import { lostRuns } from "./served.ts";
 
@@ -12,7 +13,7 @@ export function judgeQuarter(books: Books): Violation[] {
   const { error, end } = books;
   if (error !== undefined) return [{ kind: "the quarter breaks off", at: end, text: error }];
   const requests = requestsIn(books);
-  return [unaskedJobs, wrongPeriods, lostRuns, falseAnswers, failedAdvice].flatMap((rule) => [
-    ...rule(books, requests),
-  ]);
+  return [unaskedJobs, wrongPeriods, lostRuns, falseAnswers, failedAdvice, wrongOpenTimes].flatMap(
+    (rule) => [...rule(books, requests)],
+  );
 }

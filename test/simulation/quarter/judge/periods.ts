@@ -2,7 +2,7 @@
 import type { Violation } from "../../judge/seen.ts";
 import { jobOf, runsOf, type Books, type Run } from "../books/books.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
-import { periodStarts } from "../books/times.ts";
+import { periodStarts, skippedTimes } from "../books/times.ts";
 import { ofRun } from "./violations.ts";
 
 function faultOf(books: Books, run: Run, request: Request | undefined): string | undefined {
@@ -13,7 +13,12 @@ function faultOf(books: Books, run: Run, request: Request | undefined): string |
   if (run.cause === "try")
     return differsFrom(earlier.at(-1)) ? "a try has another period than the failed run" : undefined;
   const failed = earlier.findLast(({ createdAt }) => createdAt < (request?.at ?? 0));
-  if (request?.command.argv[0] === "retry" && request.name === run.name && failed !== undefined)
+  if (
+    request?.command.argv[0] === "retry" &&
+    request.name === run.name &&
+    failed !== undefined &&
+    request.command.periods?.get(run.time) !== "Outdated"
+  )
     return differsFrom(failed) ? "a retry has another period than the failed run" : undefined;
   const leader =
     job.timetables.length > 0
@@ -21,6 +26,17 @@ function faultOf(books: Books, run: Run, request: Request | undefined): string |
       : runsOf(books, job.after[0]!.name, run.time).find(
           ({ id, cause }) => id === run.id && cause === run.cause,
         );
+  const skipped = skippedTimes(books, job);
+  if (
+    leader !== undefined &&
+    run.cause === "schedule" &&
+    skipped.includes(leader.previous) &&
+    runsOf(books, run.name, leader.previous).every(({ createdAt }) => createdAt > run.createdAt)
+  )
+    return run.previous < leader.previous &&
+      periodStarts(books, job, run.time, run.createdAt).includes(run.previous)
+      ? undefined
+      : "the period of a skipped time is lost";
   if (leader !== undefined)
     return differsFrom(leader) ? "a follower has another period than the job before it" : undefined;
   if (request === undefined) return undefined;

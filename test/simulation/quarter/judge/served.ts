@@ -2,8 +2,10 @@
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import {
+  closingsOf,
   jobOf,
   mayBeDone,
+  OPEN,
   originOf,
   runsOf,
   writesOf,
@@ -11,8 +13,9 @@ import {
   type Books,
   type HistoryLine,
 } from "../books/books.ts";
+import { knownBy } from "../books/order.ts";
 import { cancelsOf, type Request } from "../books/requests.ts";
-import { dueTimes, timesBehind, isPassedOn } from "../books/times.ts";
+import { dueTimes, isCovered, isPassedOn, timesBehind } from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofCommand } from "./violations.ts";
 
@@ -77,6 +80,14 @@ const isEditedAway = (wanted: Wanted): boolean =>
 /** At some moment between the request and `by`, the time had no success that counts and no try to come. */
 function lacksSuccess(wanted: Wanted, by: number): boolean {
   const { books, request, job, time } = wanted;
+  // Rule 4 checks what a review shows.
+  const around = books.reviews.filter(
+    ({ name, at }, i, all) =>
+      name === job.name &&
+      at < by + 1_000 &&
+      !all.slice(i + 1).some((one) => one.name === name && one.at < request.at),
+  );
+  if (around.some(({ periods }) => OPEN.has(periods.get(time) ?? ""))) return true;
   const results = runsOf(books, job.name, time).filter(
     (run, i, all) => run.createdAt < by && all[i + 1]?.cause !== "try",
   );
@@ -113,7 +124,24 @@ function hasFailedUpstream(wanted: Wanted): boolean {
   );
 }
 
-const ENDS = [hasRun, hasRunOtherwise, isCancelled, isStopped, isEditedAway, hasFailedUpstream];
+const isNoLongerOpen = (wanted: Wanted): boolean => {
+  const { books, job, time, request } = wanted;
+  return (
+    (shownOf(wanted)?.skipped ?? 0) > 0 &&
+    ((request.command.argv[0] === "retry" && isCovered(books, job, time)) ||
+      closingsOf(books, job.name, time).some(({ wroteAt }) => knownBy(books, wroteAt) > request.at))
+  );
+};
+
+const ENDS = [
+  hasRun,
+  isNoLongerOpen,
+  hasRunOtherwise,
+  isCancelled,
+  isStopped,
+  isEditedAway,
+  hasFailedUpstream,
+];
 
 function* lostOfRequest(books: Books, requests: Request[], request: Request): Iterable<Violation> {
   const { command, parts, id = "" } = request;
@@ -141,7 +169,8 @@ const MISSES = new Set(["UpstreamFailed", "UpstreamSkipped", "StopRequested", "B
 function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
   const { timetables } = originOf(books, job);
   for (const time of dueTimes(books, job, job.closedAt)) {
-    if (runsOf(books, job.name, time).length > 0) continue;
+    if (runsOf(books, job.name, time).length + closingsOf(books, job.name, time).length > 0)
+      continue;
     if (timetables.some((table) => table.since > time && !hasTime(table, time))) continue;
     if (job.history.some((line) => covers(line, time) && MISSES.has(line.reason ?? ""))) continue;
     yield {

@@ -1,0 +1,30 @@
+/** The jobs that come after the one that a command names. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { commandFor } from "../../client/reader.ts";
+import { openText } from "../../client/view/open-times.ts";
+import { jobsAfter } from "../../client/view/requests.ts";
+import { resources } from "../../kube/kinds.ts";
+import type { Io } from "../framework/command.ts";
+import type { Named } from "./cluster.ts";
+
+export const readFollowers = async (
+  { client, namespace }: Named,
+  object: LockedCronJob,
+): Promise<LockedCronJob[]> =>
+  jobsAfter(object, (await client.list(resources.lockedCronJobs, { namespace })).items);
+
+/** A time that a later job has missed stays open there when its cause is repaired. */
+export async function tellOpenFollowers(
+  named: Named,
+  object: LockedCronJob,
+  io: Io,
+): Promise<void> {
+  // The request is written. A script that saw a failure would send it again.
+  for (const { metadata, status } of await readFollowers(named, object).catch(() => [])) {
+    const { count = 0 } = status?.openTimes ?? {};
+    if (count > 0)
+      await io.out(
+        `In ${metadata.name}, ${openText(count)}. For what stays open there: ${commandFor(metadata, "retry", "--all")}\n`,
+      );
+  }
+}

@@ -1,0 +1,82 @@
+/** What `confirm` and `skip` share: the note, the write, and the answer of the operator. */
+import { randomUUID } from "node:crypto";
+import { retryConflicts } from "../../client/cluster.ts";
+import type { Word } from "../../client/requests/close.ts";
+import type { Records } from "../../client/view/may-have-run.ts";
+import { toListPeriods } from "../../client/view/periods.ts";
+import { knownLedger } from "../../client/view/requests.ts";
+import type { Seen } from "../../client/view/runs.ts";
+import { isResolved } from "../../domain/ledger/requests-done.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { MAX_NOTE, queuedResolutions } from "../../domain/manual/queued-request.ts";
+import { objectKey } from "../../kube/resources.ts";
+import { tellOpenFollowers } from "../cluster/followers.ts";
+import { warnIfUnheard } from "../cluster/presence.ts";
+import { writeAsked } from "../cluster/write.ts";
+import {
+  quote,
+  type Call,
+  type Cluster,
+  type ExitCode,
+  type Flag,
+  type Io,
+  type Mistake,
+} from "../framework/command.ts";
+import { recordsOf } from "./history.ts";
+import { spanProblems } from "./span-flags.ts";
+
+export const NOTE: Flag = {
+  name: "note",
+  value: "TEXT",
+  help: `Why, for the history. One line of at most ${MAX_NOTE} characters.`,
+};
+
+export function wordProblems(call: Call): Mistake[] {
+  const { from, to, note = "" } = call.values;
+  return [
+    ...spanProblems(call),
+    (from === undefined) !== (to === undefined) &&
+      "--from and --to go together. Add the other one.",
+    note.length > MAX_NOTE && `--note has ${note.length} characters. Use at most ${MAX_NOTE}.`,
+    /\p{Cc}/u.test(note) &&
+      `--note: ${quote(note)} has a line break or another control character. Write one line.`,
+  ];
+}
+
+/**
+ * A run may be faster than the request, so the result is printed only after the operator's answer.
+ * @param changeOf has no body once the records have what the person wants
+ */
+export async function recordWord(
+  cluster: Cluster,
+  { operands: [name = ""], values }: Call,
+  io: Io,
+  changeOf: (records: Records, word: Word) => Change,
+): Promise<ExitCode> {
+  const word = {
+    id: randomUUID(),
+    run: values.run,
+    from: values.from,
+    to: values.to,
+    note: values.note || undefined,
+  };
+  const read = (): Promise<Records> =>
+    recordsOf({ ...cluster, name }, "The command finds the time in the history");
+  const { object, text, body } = await retryConflicts(async () => {
+    const records = await read();
+    const change = changeOf(records, word);
+    if (change.body) await writeAsked(cluster.client, records.object, change.body, io);
+    return { ...records, ...change };
+  });
+  const isWaiting = (seen: Seen): boolean =>
+    queuedResolutions(seen.object).some((one) => !isResolved(seen.object, knownLedger(seen), one));
+  const isUnheard = await warnIfUnheard(cluster, [object], io, isWaiting);
+  if (body && !isUnheard && changeOf(await read(), word).body)
+    throw new Refusal(
+      `the operator has not recorded all of it, because a run or another person came between. ${toListPeriods(object)}`,
+    );
+  await io.out(`${objectKey(object)}: ${text}\n`);
+  if (body && object.status?.openTimes?.count)
+    await tellOpenFollowers({ ...cluster, name }, object, io);
+  return 0;
+}

@@ -1,0 +1,100 @@
+/** `retry --wait` for several times, and for the jobs after the first one. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { LockedCronJob } from "../../api/types.ts";
+import { readSeen } from "../../client/cluster.ts";
+import { unknownIn } from "../../client/requests/retry-all.ts";
+import type { Records, Span } from "../../client/view/may-have-run.ts";
+import { openText } from "../../client/view/open-times.ts";
+import { toListPeriods } from "../../client/view/periods.ts";
+import { knownLedger } from "../../client/view/requests.ts";
+import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { countOf, openAt } from "../../domain/open-times/list.ts";
+import { isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
+import { runsAtWork } from "../../domain/open-times/resolve.ts";
+import { isOpenIn } from "../../domain/requests/adopt.ts";
+import { selectedIn, type Selection } from "../../domain/requests/open-times.ts";
+import { periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
+import { findRequest, isCancellable, isOpenRequest } from "../../domain/requests/request.ts";
+import type { Named } from "../cluster/cluster.ts";
+import { readFollowers } from "../cluster/followers.ts";
+import type { ExitCode, Io } from "../framework/command.ts";
+import { recordsOf } from "./history.ts";
+
+const LOOK_MS = 1_000;
+
+/** Says why the job waits, unless it is for its own runs. */
+async function untilIdle(
+  named: Named,
+  io: Io,
+  isBusy: (object: LockedCronJob, ledger: Ledger) => boolean,
+): Promise<Records> {
+  for (let told: string | undefined; ; await sleep(LOOK_MS)) {
+    const { object, ledger } = await readSeen(named.client, named);
+    if (ledger === undefined || !isBusy(object, ledger)) return recordsOf(named);
+    const wait = object.status?.waiting?.find(({ on }) => on.kind !== "Job");
+    if (wait && wait.reason !== told) io.error(`Waiting for ${named.name}: ${wait.message}\n`);
+    told = wait?.reason ?? told;
+  }
+}
+
+/** @returns 0 when none of the selected times is open any more */
+export async function awaitOpenTimes(
+  named: Named,
+  selection: Selection,
+  io: Io,
+): Promise<ExitCode> {
+  const { object, ledger } = await untilIdle(named, io, (owner, newest) => {
+    const open = { ranges: selectedIn(newest, selection) };
+    const requested = (newest.requests ?? [])
+      .filter(isOpenRequest)
+      .flatMap((request) => periodsLeft(newest, request));
+    return (
+      unacceptedBackfills(owner, newest).some(({ onlyOpen }) => onlyOpen) ||
+      [...runsAtWork(newest), ...(newest.retries ?? []), ...requested].some(({ tick }) =>
+        openAt(open, tick),
+      )
+    );
+  });
+  const left = countOf(selectedIn(ledger, selection)) + (unknownIn(ledger, selection)?.count ?? 0);
+  return tellResult(object, left, io);
+}
+
+async function tellResult(object: LockedCronJob, left: number, io: Io): Promise<ExitCode> {
+  const { name } = object.metadata;
+  if (left > 0) io.error(`${name}: ${openText(left)}. ${toListPeriods(object)}\n`);
+  else await io.out(`${name}: none of these times is open.\n`);
+  return left > 0 ? 1 : 0;
+}
+
+/** Follows the requests with `--downstream` that have times of the span. @returns 0 when each later job has done its part */
+export async function awaitFollowers(named: Named, { from, to }: Span, io: Io): Promise<ExitCode> {
+  const seen = await readSeen(named.client, named);
+  const shared = (knownLedger(seen).requests ?? []).filter(
+    (one) => one.downstream && one.from <= to && from <= one.to,
+  );
+  const isOfRequest = (ledger: Ledger, tick: number): boolean =>
+    shared.some(({ id }) => {
+      const part = findRequest(ledger, id);
+      return part !== undefined && part.total > 0 && part.from <= tick && tick <= part.to;
+    });
+  for (const { metadata } of await readFollowers(named, seen.object)) {
+    const { object, ledger, past } = await untilIdle(
+      { ...named, name: metadata.name },
+      io,
+      (owner, newest) =>
+        shared.some(
+          (request) => isCancellable(request) && isOpenIn({ owner, ledger: newest }, request),
+        ) ||
+        [...runsAtWork(newest), ...(newest.retries ?? [])].some(({ tick }) =>
+          isOfRequest(newest, tick),
+        ),
+    );
+    const left = [...outcomesOf({ owner: object, ledger, past })].filter(
+      ([tick, { state, listed }]) =>
+        isOpenState(state) && (isOfRequest(ledger, tick) || (listed && from <= tick && tick <= to)),
+    );
+    const { remaining = 0 } = findRequest(ledger, shared.at(-1)?.id ?? "") ?? {};
+    if ((await tellResult(object, left.length || remaining, io)) !== 0) return 1;
+  }
+  return 0;
+}

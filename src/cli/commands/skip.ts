@@ -1,0 +1,48 @@
+/** `lockedcron skip`: leaves out a coming run, or gives up past times. */
+import { rfc3339 } from "../../base/text.ts";
+import { comingTime, skipRequested, unskipRequested } from "../../client/requests/skip.ts";
+import { withCluster } from "../cluster/cluster.ts";
+import type { CommandSpec } from "../framework/command.ts";
+import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
+import { NOTE, recordWord, wordProblems } from "./resolve.ts";
+import { SPAN_FLAGS } from "./span-flags.ts";
+
+export const skip: CommandSpec = {
+  example: "lockedcron skip report --namespace team --next --note stocktaking",
+  details: `A time that has not started gets no Job, and the next run gets its period. Until that time, --undo takes the skip back.
+
+A time that failed, was stopped or was missed is given up. It is no longer open, and no run gets its period.
+
+In both cases, the jobs that have their times from this one skip it too. The history keeps your name and the note.`,
+  operand: NAME,
+  flags: [
+    RUN,
+    { name: "next", help: "The next scheduled time." },
+    ...SPAN_FLAGS,
+    NOTE,
+    { name: "undo", help: "Take back the skip of a coming time." },
+    ...CLUSTER,
+  ],
+  problems(call) {
+    const {
+      values: { run, from, to },
+      switches,
+    } = call;
+    if ([run, from ?? to, switches.has("next")].filter(Boolean).length !== 1)
+      return ["Choose the times in one way: --run TIME, or --next, or --from TIME --to TIME."];
+    return [
+      ...wordProblems(call),
+      switches.has("undo") &&
+        from !== undefined &&
+        "--undo takes back one coming time. Use --run or --next.",
+    ];
+  },
+  run: withCluster((cluster, call, io) => {
+    const changeOf = call.switches.has("undo") ? unskipRequested : skipRequested;
+    let { run } = call.values;
+    return recordWord(cluster, call, io, (records, word) => {
+      if (call.switches.has("next")) run ??= rfc3339(comingTime(records, io.now()));
+      return changeOf(records, { ...word, run }, io.now());
+    });
+  }),
+};

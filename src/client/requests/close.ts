@@ -1,0 +1,126 @@
+/** Closes past times without a run: a person has done their work, or gives them up. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
+import { rfc3339 } from "../../base/text.ts";
+import type { Requested, TimeRange } from "../../domain/history/past-run.ts";
+import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
+import {
+  MAX_QUEUED_REQUESTS,
+  queuedRequests,
+  type Resolution,
+} from "../../domain/manual/queued-request.ts";
+import { between, countOf, lastOf, openAt } from "../../domain/open-times/list.ts";
+import { closableIn, isUndecided } from "../../domain/open-times/resolve.ts";
+import { timesText } from "../../domain/restore/review.ts";
+import { commandFor } from "../reader.ts";
+import type { Records } from "../view/may-have-run.ts";
+import { requireList } from "../view/open-times.ts";
+import { periodRowAt, timeNamed, toListPeriods } from "../view/periods.ts";
+import { lacksQueue } from "../view/requests.ts";
+import { spanIn, type SpanTexts } from "../view/span.ts";
+import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
+
+export interface Word extends SpanTexts {
+  id: string;
+  /** The name of a Job, or a scheduled time. */
+  run?: string | undefined;
+  note?: string | undefined;
+}
+
+/** @throws Refusal if the operator would not read it */
+export function resolutionBody(
+  { object, ledger }: Records,
+  { id, note }: Word,
+  what: Pick<Resolution, "action" | "from" | "to" | "isUnlisted">,
+  now: number,
+): NonNullable<Change["body"]> {
+  if (lacksQueue(object)) throw new Refusal(`${OLDER}, and cannot record this. Upgrade it`);
+  if (queuedRequests(object).length >= MAX_QUEUED_REQUESTS) refuseFull({ object, ledger });
+  const asked: Resolution = {
+    uid: object.metadata.uid,
+    id,
+    token: ledger.token,
+    ...what,
+    ...present({ note }),
+  };
+  return { annotations: { [requestAnnotation(id, now)]: JSON.stringify(asked) } };
+}
+
+type Closing = "Confirm" | "GiveUp";
+
+const TEXTS: Readonly<Record<Closing, (times: string) => string>> = {
+  Confirm: (times) =>
+    `confirmed ${times}. That counts as a success, also for the jobs after this one`,
+  GiveUp: (times) =>
+    `gave up ${times}. No run gets that period, and the jobs after this one do not wait for it`,
+};
+
+/** @throws Refusal if a run has done the work, or may still do it */
+export function closeRequested(records: Records, action: Closing, word: Word, now: number): Change {
+  if (word.run === undefined) return spanClosed(records, action, word, now);
+  const { object, ledger } = records;
+  const tick = timeNamed(records, word.run);
+  const [{ state, line }, time] = [periodRowAt(records, tick, now), rfc3339(tick)];
+  if (state === (action === "Confirm" ? "Confirmed" : "Skipped"))
+    return { text: `the time ${time} is ${state.toLowerCase()} already${byText(line?.requested)}` };
+  if (state === "Active") throw new Refusal(activeText(object, tick));
+  if (isUndecided(ledger, tick))
+    throw new Refusal(
+      `the schedule has still to start ${time}, so it is not open. To see why: ${commandFor(object.metadata, "status")}`,
+    );
+  if (state === "Done" || (state === "Repeated" && action === "GiveUp"))
+    throw new Refusal(
+      `the run of ${time} has succeeded, as Job ${line?.job}, so it is not open. ${toListPeriods(object)}`,
+    );
+  if (state === "PassedOn" || line?.reason === Reason.SkipRequested)
+    throw new Refusal(
+      `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
+    );
+  return {
+    text: TEXTS[action](`the time ${time}`),
+    body: resolutionBody(records, word, { action, ...oneTime(ledger, tick) }, now),
+  };
+}
+
+export const oneTime = (
+  { openTimes }: Ledger,
+  tick: number,
+): Pick<Resolution, "from" | "to" | "isUnlisted"> => ({
+  from: tick,
+  to: tick,
+  ...(openAt(openTimes, tick) === undefined && { isUnlisted: true }),
+});
+
+export const byText = ({ unverifiedUser: user, note }: Requested = {}): string =>
+  `${user ? `, by ${user}` : ""}${note ? `: ${note}` : ""}`;
+
+export const activeText = ({ metadata }: LockedCronJob, tick: number): string =>
+  `the run of ${rfc3339(tick)} is active. Wait for its result, or end it first: ${commandFor(metadata, "stop", "--run", rfc3339(tick), "--wait")}`;
+
+function spanClosed(records: Records, action: Closing, word: Word, now: number): Change {
+  const { unknown, ranges: all } = requireList(records);
+  const { from, to } = spanIn(records.object, word);
+  const ranges = closableIn(records.ledger, from, to);
+  const active = countOf(between(all, from, to)) - countOf(ranges);
+  const rest =
+    active > 0 ? `\nLeft out, because a run is active: ${active} of the open times.` : "";
+  const spans: TimeRange[] = ranges.map((range) => ({ ...range, last: lastOf(range) }));
+  if (unknown && from <= unknown.first && unknown.last <= to) spans.push(unknown);
+  if (spans.length === 0) return { text: `this span has no open time to close${rest}` };
+  // The request must not close a later time, which fails while it waits.
+  const seen = {
+    from: Math.min(...spans.map(({ first }) => first)),
+    to: Math.max(...spans.map(({ last }) => last)),
+  };
+  const times = timesText(
+    spans.reduce((sum, { count }) => sum + count, 0),
+    rfc3339(seen.from),
+    rfc3339(seen.to),
+  );
+  return {
+    text: TEXTS[action](times) + rest,
+    body: resolutionBody(records, word, { action, ...seen }, now),
+  };
+}

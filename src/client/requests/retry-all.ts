@@ -1,0 +1,137 @@
+/** Repeats the open times of a job, and no others. */
+import { present } from "../../base/present.ts";
+import { rfc3339 } from "../../base/text.ts";
+import type { TimeRange } from "../../domain/history/past-run.ts";
+import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { Refusal } from "../../domain/manual/change.ts";
+import {
+  countOf,
+  isRepeatable,
+  lastOf,
+  MAX_LISTED_TIMES,
+  openAt,
+} from "../../domain/open-times/list.ts";
+import { isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
+import { periodsToRetry, selectedIn, type Selection } from "../../domain/requests/open-times.ts";
+import { timesText } from "../../domain/restore/review.ts";
+import { commandFor } from "../reader.ts";
+import { actionsText } from "../view/actions.ts";
+import { waitsForTurn } from "../view/fleet.ts";
+import type { Records } from "../view/may-have-run.ts";
+import { choicesAt, rangesText, requireList, unknownTimesText } from "../view/open-times.ts";
+import { periodRowAt, timeNamed } from "../view/periods.ts";
+import { spanIn, type SpanTexts } from "../view/span.ts";
+import { refuseStuck } from "./manual-runs.ts";
+import { queueRequested, type RunsChange } from "./queue.ts";
+import type { Retry } from "./retry.ts";
+
+/** They have to fit into one annotation. */
+export const MOST_NAMED = 50;
+
+export interface RetryAll extends SpanTexts, Omit<Retry, "run"> {
+  /** Names of Jobs, or scheduled times. Default: all open times of the span. */
+  runs?: readonly string[] | undefined;
+}
+
+export interface RetriedAll extends RunsChange {
+  /** It ends with the newest time that is open now. */
+  selection: Selection;
+}
+
+/** @throws Refusal if the job keeps no list, or if the list says nothing of a named time */
+export function retryAllRequested(records: Records, wanted: RetryAll, now: number): RetriedAll {
+  const [{ object, ledger }, { id, runs, hasDownstream, isUnfinished }] = [records, wanted];
+  refuseStuck(object);
+  const list = requireList(records);
+  const times =
+    runs && [...new Set(runs.map((run) => timeNamed(records, run)))].toSorted((a, b) => a - b);
+  const span = times
+    ? { from: Math.min(...times), to: Math.max(...times) }
+    : spanIn(object, wanted);
+  const selection: Selection = {
+    from: span.from,
+    to: Math.min(span.to, Math.max(list.unknown?.last ?? 0, ...(list.ranges ?? []).map(lastOf))),
+    ...present({
+      times,
+      downstream: hasDownstream || undefined,
+      unfinished: isUnfinished || undefined,
+    }),
+  };
+  const periods = periodsToRetry(object, ledger, selection);
+  const notes = [
+    ...(times ?? [])
+      .filter((tick) => !openAt(list, tick))
+      .map((tick) => notOpenText(records, tick, now)),
+    ...leftOut(records, selection, periods.length),
+  ];
+  const [first, last] = [periods[0]?.tick, periods.at(-1)?.tick];
+  if (first === undefined || last === undefined)
+    return {
+      selection,
+      text: [
+        `nothing to repeat${notes.length > 0 ? "" : `. No ${(wanted.from ?? wanted.to) ? "time of this span" : "time"} is open`}`,
+        ...notes,
+      ].join("\n"),
+    };
+  const outcomes = outcomesOf({ owner: object, past: records.past });
+  const repeated = periods.filter(({ tick }) => outcomes.get(tick)?.successes).length;
+  const text = [
+    `retry requested for ${timesText(periods.length, rfc3339(first), rfc3339(last))} (id ${id})`,
+    repeated > 0 &&
+      `${repeated} of them had succeeded, and opened again because a requested repetition did not.`,
+    ...notes,
+    waitsForTurn(object),
+  ];
+  const asked = {
+    ...selection,
+    id,
+    from: first,
+    to: last,
+    policy: "Forbid",
+    onlyOpen: true,
+  } as const;
+  return {
+    ...queueRequested(records, asked, now),
+    selection,
+    text: text.filter(Boolean).join("\n"),
+  };
+}
+
+function notOpenText(records: Records, tick: number, now: number): string {
+  const row = periodRowAt(records, tick, now);
+  if (!isOpenState(row.state)) return `${rfc3339(tick)} is not open. Its state is ${row.state}.`;
+  throw new Refusal(
+    `--run: ${rfc3339(tick)} is older than the list of open times. Repeat it alone: ${commandFor(records.object.metadata, "retry", "--run", rfc3339(tick))}`,
+  );
+}
+
+export function unknownIn(
+  { openTimes }: Ledger,
+  { from, to, times }: Selection,
+): TimeRange | undefined {
+  const { unknown } = openTimes ?? {};
+  return unknown && !times && unknown.first <= to && from <= unknown.last ? unknown : undefined;
+}
+
+/** The selected times that the request does not have, and why. */
+function leftOut({ object, ledger }: Records, selection: Selection, requested: number): string[] {
+  const ranges = selectedIn(ledger, selection);
+  const idle = periodsToRetry(object, ledger, { ...selection, unfinished: true });
+  const doubts = idle
+    .flatMap(({ tick }) => openAt({ ranges }, tick) ?? [])
+    .filter((range) => !selection.unfinished && !isRepeatable(range));
+  const [rest, unknown] = [
+    countOf(ranges) - countOf(doubts) - requested,
+    unknownIn(ledger, selection),
+  ];
+  const why =
+    requested < MAX_LISTED_TIMES
+      ? "a run or a request is under way"
+      : "one request has no room for more";
+  return [
+    rest > 0 && `Left out, because ${why}: ${rest} open ${rest === 1 ? "time" : "times"}.`,
+    doubts[0] &&
+      `Left out, because the work may be done: ${rangesText(doubts)}. Check the results.${actionsText(object, choicesAt(doubts[0]))}`,
+    unknown && unknownTimesText(object, unknown),
+  ].filter((text) => typeof text === "string");
+}

@@ -1,0 +1,173 @@
+/** Why `retry` does not repeat one time. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
+import { jobsToStop } from "../../domain/manual/manual.ts";
+import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
+import { hasStarted, isResolution, type PastRun } from "../../domain/history/past-run.ts";
+import { isRepeatable } from "../../domain/open-times/list.ts";
+import {
+  isDone,
+  isOpenState,
+  stateOfLine,
+  type TimeOutcome,
+} from "../../domain/open-times/outcome.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { startedSince, type Records } from "../view/may-have-run.ts";
+import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
+import { Refusal } from "../../domain/manual/change.ts";
+import { keepsTime, isPassedOn } from "./backfill.ts";
+import { here } from "../view/fleet.ts";
+import { commandFor, shownTime } from "../reader.ts";
+import { actionsText, choicesFor } from "../view/actions.ts";
+import { catchUpOf } from "../../domain/gates/lateness.ts";
+
+/** A run that is over, or active. */
+export interface Run extends Omit<PastRun, "outcome" | "reason" | "replica"> {
+  outcome: PastRun["outcome"] | "Active" | "Ending";
+  reason?: string;
+  /** It is a trigger, or a try of one. */
+  isTriggered?: boolean;
+}
+
+export const isBroken = ({ outcome }: Run): boolean =>
+  ["Failed", "Stopped", "Ending"].includes(outcome);
+
+export function refuseTriggered(object: LockedCronJob, run: Run): void {
+  if (!run.isTriggered) return;
+  if (!isConfirmed(object, run)) refuseDoubt(object, [run], undefined);
+  const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");
+  const first = run.outcome === "Active" ? ` ${stop}, then` : "";
+  throw new Refusal(
+    `Job ${run.job} was started by trigger, so it has no scheduled time to run again. ` +
+      `To start another one:${first} ${commandFor(object.metadata, "trigger")}`,
+  );
+}
+
+export function refuseActive(object: LockedCronJob, same: readonly Run[]): void {
+  const { tick, job = "" } = same.find(({ outcome }) => outcome === "Active") ?? {};
+  if (tick === undefined) return;
+  throw new Refusal(
+    jobsToStop(object).includes(job)
+      ? `the operator has not begun to stop Job ${job}, so it may still succeed. Try again when it has`
+      : `the run of ${shownTime(tick)} is still active, as Job ${job}. To end it first: ${commandFor(object.metadata, "stop", "--run", job)}`,
+  );
+}
+
+/** @param mayRepeat a success is no obstacle if a repetition after it has not succeeded */
+export function refuseDone(
+  object: LockedCronJob,
+  outcome: TimeOutcome,
+  same: readonly Run[],
+  mayRepeat: boolean,
+): void {
+  const { state, line, listed } = outcome;
+  const time = shownTime(line.tick);
+  const refuse = (why: string): never => {
+    const open = listed && (isRepeatable(listed) ? "--all" : "--unfinished");
+    throw new Refusal(
+      `${why}. To run it anyway: ${open ? commandFor(object.metadata, "retry", "--run", rfc3339(line.tick), open) : backfillOfTime(object, line.tick)}`,
+    );
+  };
+  const done =
+    isDone(outcome) && isResolution(line)
+      ? line
+      : same.findLast((run) => run.outcome === "Succeeded" || isConfirmed(object, run));
+  const later = done !== undefined && same.includes(done) ? same.slice(same.indexOf(done) + 1) : [];
+  if (
+    done &&
+    !(mayRepeat && (listed ?? later.some((run) => isBroken(run) || run.outcome === "Missed")))
+  )
+    refuse(
+      done.outcome === "Succeeded" && !isResolution(done)
+        ? `the run of ${time} has succeeded, as Job ${done.job}`
+        : `a person has confirmed that the work of ${time} is done`,
+    );
+  if (listed !== undefined) return;
+  const deleted = same.find((run) => run.outcome === "Stopped" && run.exitCode === 0);
+  if (deleted) refuse(`Job ${deleted.job} was deleted, but a pod of it has succeeded`);
+  if (same.some(({ reason }) => reason === Reason.OtherCluster))
+    refuse(`another cluster of the fleet may have run ${time}. Look there`);
+  if (line.reason === Reason.SkipRequested && !same.some(hasStarted))
+    refuse(`a person has skipped ${time}, so its period belongs to the next run`);
+  if (state === "Unknown" && isOpenState(stateOfLine(line)))
+    refuse(`${time} is not open any more, although the history${here(object)} lacks its repair`);
+}
+
+/** Without the list of open times, the history and the schedule have to show that the time needs a run. */
+export function refuseUnlisted(
+  records: Records,
+  newestRun: Run,
+  same: readonly Run[],
+  isRemoved: boolean,
+): void {
+  const [{ object }, { tick }] = [records, newestRun];
+  refuseRestored(records, tick);
+  refuseLost(records, newestRun);
+  if (catchUpOf(object.spec) === "All" && isPassedOn(same)) {
+    throw new Refusal(
+      `an edit removed ${shownTime(tick)} before it started, so the next scheduled run got its period. To see that run: ${commandFor(object.metadata, "history")}`,
+    );
+  }
+  // With `All`, each time has its own work, which no later run does.
+  if (isRemoved && !(catchUpOf(object.spec) === "All" && keepsTime(object, same))) {
+    throw new Refusal(
+      `${shownTime(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
+    );
+  }
+}
+
+/**
+ * A run that began after the one in doubt was a person's decision.
+ * @param same the runs of one time
+ * @param isRequested another request repeats it, so it cannot be confirmed
+ */
+export function refuseDoubt(
+  object: LockedCronJob,
+  same: readonly Run[],
+  checked: Run | undefined,
+  isRequested = false,
+): void {
+  const doubt = same.findLast(mayHaveFinished);
+  if (doubt === undefined || doubt === checked) return;
+  const { job = "", startedAt = Infinity, seconds = 0, isTriggered = false } = doubt;
+  if (same.some((run) => run !== doubt && (run.startedAt ?? 0) >= startedAt + seconds * 1000))
+    return;
+  const choices = choicesFor(job, isTriggered).filter(
+    ({ verb }) => !isRequested || verb !== "confirm",
+  );
+  throw new Refusal(
+    `Job ${job} failed, but may have done its work. Check its results.${actionsText(object, choices)}`,
+  );
+}
+
+/** It may have run before a restore, and no person has started it since. */
+export function refuseRestored(records: Records, tick: number): void {
+  const { object, ledger } = records;
+  const range = ledger.mayHaveRun?.findLast(({ first, last }) => first <= tick && tick <= last);
+  if (range === undefined) return;
+  if (startedSince(records, range.at).some(({ from, to }) => from <= tick && tick <= to)) return;
+  const command =
+    range.at > reviewedAt(object)
+      ? commandFor(object.metadata, "restored", "--start", "--run", rfc3339(tick))
+      : backfillOfTime(object, tick);
+  throw new Refusal(lostText(tick, command));
+}
+
+/** @param run the newest one of its time. If a person has started the time since the restore, that run can be retried. */
+function refuseLost({ object, ledger }: Records, { tick, reason, token = tick }: Run): void {
+  const command = backfillOfTime(object, tick);
+  if (isLostInRestore(reason)) throw new Refusal(lostText(tick, command));
+  // After a restore, tokens go on from the clock.
+  if (token < restoredAt(ledger)) {
+    throw new Refusal(
+      `the run of ${shownTime(tick)} is older than a restore, and a retry since the backup would not show. To run it anyway: ${command}`,
+    );
+  }
+}
+
+const lostText = (tick: number, command: string): string =>
+  `the run of ${shownTime(tick)} may have succeeded, because its record was lost in a restore. To run it anyway: ${command}`;
+
+export const backfillOfTime = (object: LockedCronJob, tick: number): string =>
+  commandFor(object.metadata, "backfill", "--from", rfc3339(tick), "--to", rfc3339(tick));

@@ -1,0 +1,127 @@
+/** Leaves out a time that the schedule has still to start, takes that back, or gives up past times. */
+import { Reason } from "../../api/reasons.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import { isSkippedByPerson } from "../../domain/history/past-run.ts";
+import { backlogOf } from "../../domain/ledger/backlog.ts";
+import { isResolved } from "../../domain/ledger/requests-done.ts";
+import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { queuedResolutions } from "../../domain/manual/queued-request.ts";
+import { isUndecided, MAX_SKIPS } from "../../domain/open-times/resolve.ts";
+import { commandFor } from "../reader.ts";
+import type { Records } from "../view/may-have-run.ts";
+import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../view/moved.ts";
+import { periodRowAt, timeNamed } from "../view/periods.ts";
+import { openBackfills } from "../view/requests.ts";
+import { hasHiddenTimes } from "../view/runs.ts";
+import { byText, closeRequested, resolutionBody, type Word } from "./close.ts";
+import { scheduleOf } from "./manual-runs.ts";
+import { cancelCommand } from "./queue.ts";
+
+/** @throws Refusal if the time is none of the schedule, or has a run */
+export function skipRequested(records: Records, word: Word, now: number): Change {
+  const { object, ledger } = records;
+  const tick = word.run === undefined ? undefined : timeNamed(records, word.run);
+  if (tick === undefined || !isUndecided(ledger, tick))
+    return closeRequested(records, "GiveUp", word, now);
+  const time = rfc3339(tick);
+  if (isPlanned(records, tick))
+    return {
+      text: `the run of ${time} is skipped already${byText(ledger.openTimes?.skips?.find((one) => one.tick === tick)?.by)}`,
+    };
+  refuseSkip(records, tick);
+  const next = scheduleOf(object).next(tick);
+  const text = [
+    `the run of ${time} is skipped, also in the jobs that have their times from this one`,
+    next === null
+      ? "No later run gets its period."
+      : "The next run gets its period: its LOCKEDCRON_PREVIOUS_TIME is the time before the skipped one.",
+    tick > dueUpTo(object, now) &&
+      `To take it back until then: ${commandFor(object.metadata, "skip", "--run", time, "--undo")}`,
+    object.spec.cronJobRef?.fallback &&
+      "If the operator is down then, cronJobRef.fallback starts the run anyway.",
+  ];
+  return {
+    text: text.filter(Boolean).join("\n"),
+    body: resolutionBody(records, word, { action: "Skip", from: tick, to: tick }, now),
+  };
+}
+
+/** @throws Refusal if the time has passed */
+export function unskipRequested(records: Records, word: Word, now: number): Change {
+  const { object, ledger } = records;
+  const tick = timeNamed(records, word.run ?? "");
+  const time = rfc3339(tick);
+  if (isUndecided(ledger, tick)) {
+    if (isPlanned(records, tick))
+      return {
+        text: `the run of ${time} starts as scheduled`,
+        body: resolutionBody(records, word, { action: "Unskip", from: tick, to: tick }, now),
+      };
+    refuseOtherTime(records, tick);
+    return { text: `the run of ${time} is not skipped` };
+  }
+  const { reason } = periodRowAt(records, tick, now).line ?? {};
+  if (!isSkippedByPerson(reason)) return { text: `the run of ${time} was not skipped in this job` };
+  const wayOut =
+    reason === Reason.GivenUp
+      ? `To run it after all: ${commandFor(object.metadata, "retry", "--run", time)}`
+      : "Its period belongs to the next run";
+  throw new Refusal(`${time} has passed, so its skip cannot be taken back. ${wayOut}`);
+}
+
+/** Also by a request that the operator has not seen yet. */
+function isPlanned({ object, ledger }: Records, tick: number): boolean {
+  const last = queuedResolutions(object).findLast(
+    (one) => one.from === tick && !isResolved(object, ledger, one),
+  );
+  return last
+    ? last.action === "Skip"
+    : ledger.openTimes?.skips?.some((one) => one.tick === tick) === true;
+}
+
+function refuseOtherTime({ object, ledger }: Records, tick: number): void {
+  const { from, schedule } = backlogOf(ledger, scheduleOf(object));
+  const before = schedule.lastFire(from, tick);
+  const isWaiting = object.status?.waiting?.some(
+    ({ scheduledTime }) => parseTime(scheduledTime) === tick,
+  );
+  if (before === tick || isWaiting) return;
+  const near = [before ?? [], schedule.next(before ?? from) ?? []]
+    .flat()
+    .map((time) => rfc3339(time));
+  const moved = schedule.isMoved ? " With businessDays, name a run by its unmoved time." : "";
+  throw new Refusal(
+    `--run: ${rfc3339(tick)} is no scheduled time of ${object.metadata.name}.${moved} ${near.length > 0 ? `Use ${near.join(" or ")}` : "It has no coming one"}`,
+  );
+}
+
+function refuseSkip(records: Records, tick: number): void {
+  const { object, ledger } = records;
+  refuseOtherTime(records, tick);
+  const request = openBackfills(records, Infinity).find(({ has }) => has(tick));
+  if (request !== undefined)
+    throw new Refusal(
+      `request ${request.id} is going to run ${rfc3339(tick)}. Cancel it first: ${cancelCommand(object, request.id)}`,
+    );
+  if ((ledger.openTimes?.skips?.length ?? 0) >= MAX_SKIPS)
+    throw new Refusal(
+      `${MAX_SKIPS} skips wait already, which is the limit. For more times, use spec.excludes`,
+    );
+}
+
+/** The first scheduled time that is not due yet, also if it is skipped. So the same command, typed twice, skips one run. @throws Refusal */
+export function comingTime({ object, ledger }: Records, now: number): number {
+  const { from, schedule } = backlogOf(ledger, scheduleOf(object));
+  const written = schedule.next(schedule.lastDue(from, now) ?? from);
+  const { metadata, status } = object;
+  if (written === null) throw new Refusal(`--next: ${metadata.name} has no coming scheduled time`);
+  if (!hasHiddenTimes(object) && !hasHiddenMoves(object)) return written;
+  if (
+    status?.observedGeneration === metadata.generation &&
+    parseTime(status?.nextScheduleTime) > now
+  )
+    return parseTime(nextScheduledTime(object));
+  throw new Refusal(
+    `--next: the status of ${metadata.name} does not have its next time now. Name it, such as --run ${rfc3339(written)}`,
+  );
+}
