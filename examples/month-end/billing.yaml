@@ -4,6 +4,9 @@
 #   kubectl apply -f examples/month-end/
 # To bill October and November 2026 now, or again after rows have come late:
 #   lockedcron backfill book --from 2026-11-01T00:00:00+01:00 --to 2026-12-01T00:00:00+01:00 --downstream
+# To repeat only the months that are not done, and to prove that each is done once:
+#   lockedcron retry book --all --downstream --wait
+#   lockedcron history invoice --periods --check
 apiVersion: lockedcron.io/v1alpha1
 kind: LockedCronJob
 metadata:

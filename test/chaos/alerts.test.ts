@@ -13,8 +13,11 @@ import { triggeredJob } from "../../src/domain/manual/manual.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { ensureProgram } from "../../tools/cluster/packages.ts";
 import { blockWith } from "../../tools/docs/blocks.ts";
+import { call } from "../../tools/lab/call.ts";
+import { PAST_YEARS } from "../../tools/lab/minutes.ts";
 import { freePort, spawnGuarded } from "../../tools/redis/server.ts";
 import { until } from "../../tools/until.ts";
+import { itInAll } from "../harness/long.ts";
 import { NEVER, useWorld } from "./world.ts";
 
 const RULES = resolve(import.meta.dirname, "../../charts/lockedcron/files/alerts.yaml");
@@ -54,6 +57,44 @@ test("a job that never starts, one that fails once and tells its team in Slack, 
   await replica.kill();
   expect(await alerts.of("LockedCronNoReplica")).toMatchObject([{ severity: "critical" }]);
 });
+
+// The rule keeps firing for two minutes.
+itInAll(
+  "the alert for an open time outlasts a later success, and ends with its repair",
+  async () => {
+    await using lab = await world().lab();
+    const [{ client, cluster }, { namespace }] = [world(), lab];
+    await using alerts = await watchAlerts((await lab.replica("a")).url);
+    const key = { namespace, name: "billing" };
+    const edit = (spec: object) =>
+      client.patch(resources.lockedCronJobs, key, { type: "merge", body: { spec } });
+    async function command(...argv: string[]): Promise<void> {
+      const where = ["-n", namespace, "--kubeconfig", cluster.kubeconfigPath];
+      expect(await call([...argv, ...where], "", Date.now)).toMatchObject({ code: 0 });
+    }
+    await lab.create("billing", { schedule: NEVER, job: { activeDeadlineSeconds: 1 } });
+    await edit({ ...PAST_YEARS, concurrencyPolicy: "Queue" });
+    await command(
+      "backfill",
+      "billing",
+      "--from=2026-01-01T00:00:00Z",
+      "--to=2026-01-01T00:00:00Z",
+    );
+    await alerts.of("LockedCronJobFailed");
+
+    await edit({
+      jobTemplate: { spec: { activeDeadlineSeconds: null, completions: 0, parallelism: 0 } },
+    });
+    await command("trigger", "billing", "--wait");
+    await alerts.endOf("LockedCronJobFailed");
+    expect(await alerts.of("LockedCronJobOpenTimes")).toMatchObject([
+      { namespace, lockedcronjob: "billing", severity: "warning" },
+    ]);
+
+    await command("retry", "billing", "--all", "--wait");
+    await alerts.endOf("LockedCronJobOpenTimes");
+  },
+);
 
 /** Prometheus with the rules of the chart, and with the labels that it gives to pods. Alertmanager has the route of the manual. */
 async function watchAlerts(url: string) {
@@ -112,6 +153,10 @@ async function watchAlerts(url: string) {
         `${name} reaches Alertmanager`,
         async () => (await received()).filter(({ alertname }) => alertname === name),
         (found) => found.length > 0,
+      ),
+    endOf: (name: string) =>
+      until(`${name} ends`, async () =>
+        (await received()).every(({ alertname }) => alertname !== name),
       ),
     async [Symbol.asyncDispose]() {
       for (const { guard } of servers) {

@@ -120,6 +120,13 @@ const ALL_ROWS: Row[] = [
     ["LockedCronJobNeedsReview"],
   ],
   [
+    "a time is open, and later ones have succeeded",
+    { ...FINE, [JOB("open_times")]: "1x70" },
+    65,
+    ["LockedCronJobOpenTimes"],
+  ],
+  ["the last open time is closed", { ...FINE, [JOB("open_times")]: "1x10 stale" }, 15, []],
+  [
     "a run may have finished, and the next one has succeeded",
     { ...FINE, [JOB("may_have_finished_info")]: "1x70" },
     1,

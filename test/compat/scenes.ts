@@ -372,6 +372,22 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"Cancelled"');
     },
   },
+  // One time is open, one is confirmed, and a skip waits.
+  "open-times": {
+    needs: "openTimes",
+    async play(s) {
+      await s.create(
+        { schedule: "@yearly", concurrencyPolicy: "Queue" },
+        { activeDeadlineSeconds: 1 },
+      );
+      await s.ledgerHas('"anchor"');
+      await s.command("backfill", "--from=2024-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      await s.ledgerHas('"consecutiveFailures":2');
+      await s.command("confirm", "--run=2024-01-01T00:00:00Z", "--note=by hand");
+      await s.command("skip", "--next");
+      await s.ledgerHas('"skips"');
+    },
+  },
   restored: {
     needs: "restore",
     async play(s) {

@@ -132,12 +132,10 @@ describe.concurrent("the role", () => {
     ["metadata.finalizers", { metadata: { finalizers: ["example.com/keep"] } }],
     ["the annotation note", annotate({ note: "b" })],
     ["the annotation note", { metadata: { annotations: null } }],
-    ...["taken", "done-until", "confirmed", "restore-reviewed", "stop-x"].map(
-      (name): [string, object] => [
-        `the annotation lockedcron.io/${name}`,
-        annotate({ [`lockedcron.io/${name}`]: "x" }),
-      ],
-    ),
+    ...["taken", "done-until", "restore-reviewed", "stop-x"].map((name): [string, object] => [
+      `the annotation lockedcron.io/${name}`,
+      annotate({ [`lockedcron.io/${name}`]: "x" }),
+    ]),
     ["which tool owns a field", { metadata: { managedFields: [{}] } }],
   ])("cannot change %s, and older roles can", async (what, patch) => {
     expect(await refusal(patch)).toContain(`not change ${what}`);
@@ -200,6 +198,48 @@ describe.concurrent("the role", () => {
     ).toContain("suspended");
     expect(await alice("status", "now")).toContain("database");
     expect((await deploy("now")).spec.suspend).toBe(true);
+  });
+
+  test("stops, confirms, skips and repeats all open times, each under its own name", async () => {
+    await deploy("open", 1);
+    await kubectl(
+      "patch",
+      "lcj",
+      "open",
+      "--type=merge",
+      '-p={"spec":{"concurrencyPolicy":"Queue"}}',
+    );
+    const [first, second] = ["2024-01-01T00:00:00Z", "2025-01-01T00:00:00Z"];
+    await kubectl(
+      "annotate",
+      "lcj",
+      "open",
+      `lockedcron.io/backfill=${JSON.stringify({ id: "b", from: first, to: DAY, policy: "Allow" })}`,
+    );
+    await until(
+      "it has its Jobs",
+      async () =>
+        (await kubectl("get", "jobs", `-l=${NAME_LABEL}=open`, "-oname")).match(/^job/gm)
+          ?.length === 3,
+    );
+    await alice("stop", "open", "--all", "--wait");
+    const periods = async () =>
+      JSON.parse(await alice("history", "open", "--periods", "-o", "json"));
+    const byAlice = (state: string) => ({ state, person: ALICE, verified: true });
+    expect(await periods()).toMatchObject(["Stopped", "Stopped", "Stopped"].map(byAlice));
+
+    await kubectl(
+      "patch",
+      "lcj",
+      "open",
+      "--type=merge",
+      '-p={"spec":{"jobTemplate":{"spec":{"completions":0}}}}',
+    );
+    await alice("confirm", "open", "--run", first, "--note", "by hand");
+    await alice("skip", "open", "--run", second);
+    await alice("retry", "open", "--all", "--wait");
+    expect(await periods()).toMatchObject(["Confirmed", "Skipped", "Done"].map(byAlice));
+    expect(await refusal(annotate({ "lockedcron.io/confirmed": "a-job" }))).toBe("");
   });
 
   test("backfills, cancels, stops and retries", async () => {

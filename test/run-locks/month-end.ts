@@ -29,7 +29,7 @@ const TROUBLE = `CREATE TABLE trouble AS VALUES (300), (1000);
 
 export function monthEnd(scene: () => Scene): void {
   describe("examples/month-end", () => {
-    it("books each row once, through a failure, a drain and a backfill", async () => {
+    it("books each row once, through a failure, a drain, a backfill and a repair of all open months", async () => {
       await using own = await openScene({ within: scene(), namespace: NAMESPACE });
       const { cluster } = own;
       const kubectl = (args: string[], stdin = "") =>
@@ -104,6 +104,37 @@ export function monthEnd(scene: () => Scene): void {
       await outcomes("invoice", 3);
       expect(await postgres.sql("SELECT invoice_date, total FROM invoice ORDER BY 1")).toBe(
         "2025-11-01|745\n2025-12-01|1720",
+      );
+
+      // June and August fail for good, and July succeeds between them.
+      await kubectl(["patch", "lcj", "book", "--type=merge", '-p={"spec":{"retry":null}}']);
+      await postgres.sql(`TRUNCATE offer;
+        INSERT INTO usage (customer, used_at, amount) VALUES ('a', '2025-06-15', 6), ('a', '2025-07-15', 7), ('a', '2025-08-15', 8);
+        ALTER TABLE booking ADD CONSTRAINT closed CHECK (invoice_date NOT IN ('2025-07-01', '2025-09-01'))`);
+      await command(
+        "backfill",
+        "book",
+        "--from=2025-07-01T00:00:00+02:00",
+        "--to=2025-09-01T00:00:00+02:00",
+        "--downstream",
+      );
+      await outcomes("invoice", 6);
+      const check = (name: string) =>
+        command("history", name, "--periods", "--check", "--from=2025-07-01", "--to=2025-09-01");
+      expect(await check("book")).toMatchObject({
+        code: 1,
+        out: expect.stringContaining("3 periods: 2 Failed, 1 Done."),
+      });
+
+      await postgres.sql("ALTER TABLE booking DROP CONSTRAINT closed");
+      const repair = () => command("retry", "book", "--all", "--downstream", "--wait");
+      const results = [await repair(), await repair(), await check("book"), await check("invoice")];
+      expect(results).toMatchObject([{ code: 0 }, { code: 0 }, { code: 0 }, { code: 0 }]);
+      expect(await postgres.sql("SELECT count(*), count(DISTINCT usage_id) FROM offer")).toBe(
+        "3|3",
+      );
+      expect(await postgres.sql("SELECT total FROM invoice ORDER BY invoice_date LIMIT 3")).toBe(
+        "6\n7\n8",
       );
     });
   });

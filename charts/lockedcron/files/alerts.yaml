@@ -222,7 +222,6 @@ groups:
           runbook: docs/on-call.md#lockedcronjobsuspended
       - alert: LockedCronJobOpenTimes
         expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_open_times) > 0
-        for: 15m
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:

@@ -72,8 +72,10 @@ export async function awaitFollowers(named: Named, { from, to }: Span, io: Io): 
   const shared = (knownLedger(seen).requests ?? []).filter(
     (one) => one.downstream && one.from <= to && from <= one.to,
   );
-  const isOfRequest = (ledger: Ledger, tick: number): boolean =>
-    shared.some(({ id }) => {
+  // An older request may have had other times too, so only the result of the newest one counts.
+  const newestRequest = shared.slice(-1);
+  const isOfRequest = (ledger: Ledger, tick: number, requests = shared): boolean =>
+    requests.some(({ id }) => {
       const part = findRequest(ledger, id);
       return part !== undefined && part.total > 0 && part.from <= tick && tick <= part.to;
     });
@@ -91,7 +93,8 @@ export async function awaitFollowers(named: Named, { from, to }: Span, io: Io): 
     );
     const left = [...outcomesOf({ owner: object, ledger, past })].filter(
       ([tick, { state, listed }]) =>
-        isOpenState(state) && (isOfRequest(ledger, tick) || (listed && from <= tick && tick <= to)),
+        isOpenState(state) &&
+        (isOfRequest(ledger, tick, newestRequest) || (listed && from <= tick && tick <= to)),
     );
     const { remaining = 0 } = findRequest(ledger, shared.at(-1)?.id ?? "") ?? {};
     if ((await tellResult(object, left.length || remaining, io)) !== 0) return 1;

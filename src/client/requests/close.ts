@@ -1,9 +1,8 @@
 /** Closes past times without a run: a person has done their work, or gives them up. */
-import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
-import type { Requested, TimeRange } from "../../domain/history/past-run.ts";
+import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/history/past-run.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import {
@@ -54,7 +53,7 @@ const TEXTS: Readonly<Record<Closing, (times: string) => string>> = {
   Confirm: (times) =>
     `confirmed ${times}. That counts as a success, also for the jobs after this one`,
   GiveUp: (times) =>
-    `gave up ${times}. No run gets that period, and the jobs after this one do not wait for it`,
+    `gave up ${times}. No run gets that period, and the jobs after this one treat it as skipped`,
 };
 
 /** @throws Refusal if a run has done the work, or may still do it */
@@ -74,7 +73,7 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
     throw new Refusal(
       `the run of ${time} has succeeded, as Job ${line?.job}, so it is not open. ${toListPeriods(object)}`,
     );
-  if (state === "PassedOn" || line?.reason === Reason.SkipRequested)
+  if (state === "PassedOn" || (line && passesPeriodOn(line)))
     throw new Refusal(
       `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
     );

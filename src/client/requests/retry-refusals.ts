@@ -4,7 +4,12 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
-import { hasStarted, isResolution, type PastRun } from "../../domain/history/past-run.ts";
+import {
+  hasStarted,
+  isResolution,
+  passesPeriodOn,
+  type PastRun,
+} from "../../domain/history/past-run.ts";
 import { isRepeatable } from "../../domain/open-times/list.ts";
 import {
   isDone,
@@ -88,7 +93,7 @@ export function refuseDone(
   if (deleted) refuse(`Job ${deleted.job} was deleted, but a pod of it has succeeded`);
   if (same.some(({ reason }) => reason === Reason.OtherCluster))
     refuse(`another cluster of the fleet may have run ${time}. Look there`);
-  if (line.reason === Reason.SkipRequested && !same.some(hasStarted))
+  if (passesPeriodOn(line) && !same.some(hasStarted))
     refuse(`a person has skipped ${time}, so its period belongs to the next run`);
   if (state === "Unknown" && isOpenState(stateOfLine(line)))
     refuse(`${time} is not open any more, although the history${here(object)} lacks its repair`);

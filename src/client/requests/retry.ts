@@ -78,7 +78,8 @@ export function retryRequested(
   const listed = isEnding ? undefined : known?.listed;
   const isChecked =
     isUnfinished === true &&
-    (listed ? !isRepeatable(listed) : mayHaveFinished(run) && run === same.findLast(hasStarted));
+    (listed ? !isRepeatable(listed) : mayHaveFinished(run)) &&
+    (!hasStarted(run) || run === same.findLast(hasStarted));
   refuseActive(object, same);
   if (known) refuseDone(object, known, same, hasDownstream === true || isChecked);
   const waiting = openBackfills(records, now).filter(({ next }) => next === tick);
@@ -196,7 +197,7 @@ function newest(records: Records, runs: readonly Run[], now: number): Run {
   const run = (isClosed && runs.findLast(({ tick }) => tick === newestOpen(records))) || failed;
   if (run === failed && outcome && isResolution(outcome.line) && !isDone(outcome))
     throw new Refusal(
-      `a person has given up ${shownTime(run.tick)}. To run it after all: ${commandFor(object.metadata, "retry", "--run", rfc3339(run.tick))}`,
+      `a person has given up ${shownTime(run.tick)}. To run it after all, name it with --run`,
     );
   refuseOlder(records, run, now);
   const later = runs.slice(runs.indexOf(run));

@@ -3,6 +3,7 @@ import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/name
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom, type TimesSpec } from "../../domain/after/graph.ts";
+import { skipBehind } from "../../domain/gates/skips.ts";
 import { anchorAt, backlogOf, carryOver, hasTime, type Edit } from "../../domain/ledger/backlog.ts";
 import { withEndIfExhausted, withOpenState } from "../../domain/ledger/backfill-end.ts";
 import { present } from "../../base/present.ts";
@@ -21,6 +22,7 @@ import {
   ticksFrom,
   type Ledger,
 } from "../../domain/ledger/ledger.ts";
+import { withList } from "../../domain/open-times/list.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   allTimes,
@@ -36,7 +38,7 @@ import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
 import { previousTime, withLastLine, withMissedPeriod } from "../../domain/ledger/period.ts";
-import { endsPeriod } from "../../domain/history/past-run.ts";
+import { endsPeriod, type PastRun } from "../../domain/history/past-run.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
 
@@ -250,7 +252,11 @@ export async function resume(
   return startFromNow(context, input, known, end);
 }
 
-export const recordMiss: Step<"miss", Writes | "jobs"> = async (context, input, missed) => {
+export const recordMiss: Step<"miss", Writes | "jobs" | "relations"> = async (
+  context,
+  input,
+  missed,
+) => {
   const { behind } = missed;
   // A miss is final, and the watch may be seconds behind, as after a restart of the API server.
   const live = behind && (await context.jobs.read(behind.namespace, behind.name));
@@ -259,9 +265,10 @@ export const recordMiss: Step<"miss", Writes | "jobs"> = async (context, input, 
   }
   if (await isUpstreamNewer(context, input, missed.upstream))
     return decideAgain("the other job has changed");
+  const skip = skipBehind(input.ledger, missed, context.relations?.upstreamOf(input.key));
   return (
     awaitHistory(context, input) ??
-    (await writeMissed(context, input, input.ledger, missed)) ??
+    (await writeMissed(context, input, input.ledger, { ...missed, skip })) ??
     decideAgain("missed")
   );
 };
@@ -283,26 +290,33 @@ async function writeMissed(
   context: Needs<Writes>,
   input: StepInput,
   ledger: Ledger,
-  { tick, count, reason, message, event }: Omit<DecisionTo<"miss">, "do">,
+  {
+    tick,
+    count,
+    reason,
+    message,
+    event,
+    skip,
+  }: Omit<DecisionTo<"miss">, "do"> & { skip?: Pick<PastRun, "requested"> | undefined },
   decided = tick,
 ): Promise<StepResult | undefined> {
   const entry = entryOf(context, tick, "Missed", { reason, message });
   const { owner, calendar } = input;
   const missed = miss(ledger, decided, count, entry);
-  const keepsPeriod = owner !== undefined && calendar?.ok === true && endsPeriod({ reason });
+  const keepsPeriod =
+    owner !== undefined && calendar?.ok === true && (skip !== undefined || endsPeriod({ reason }));
   const previous = keepsPeriod
     ? previousTime({ owner, ledger: missed, schedule: calendar.schedule }, tick)
     : undefined;
-  const skip =
-    reason === Reason.SkipRequested
-      ? ledger.openTimes?.skips?.find((one) => one.tick === tick)
-      : undefined;
   const next = skip
-    ? withLastLine(missed, present({ previous, requested: skip.by }))
+    ? withLastLine(
+        withList(missed, { lines: ledger.openTimes?.lines ?? ledger.past?.count ?? 0 }),
+        present({ previous, ...skip }),
+      )
     : withMissedPeriod(missed, previous);
   const { lost } = await writeLedger(context, input, next);
   if (lost !== undefined) return lost;
-  if (reason !== Reason.Backfill && !skip)
+  if (reason !== Reason.Backfill && reason !== Reason.SkipRequested)
     context.observe.missed({ key: input.key, reason, count });
   if (event === undefined) warn(context, input, EventReason.MissSchedule, message);
   else recordEvent(context, input, event.type, event.reason, event.message);

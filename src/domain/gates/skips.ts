@@ -1,5 +1,8 @@
 /** `lockedcron skip`: a time that a person has left out gets no Job from the schedule, and a line of its own. */
 import { Reason } from "../../api/reasons.ts";
+import { present } from "../../base/present.ts";
+import type { Upstreams } from "../after/upstream.ts";
+import { passesPeriodOn, type PastRun } from "../history/past-run.ts";
 import type { Due } from "../ledger/backlog.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { PlannedSkip } from "../open-times/list.ts";
@@ -27,4 +30,19 @@ export function plannedSkip({ due, tick }: Candidate, { ledger }: GateInput): An
 export function beforeSkip(ledger: Ledger, due: Due, tick: number): number {
   const skip = firstSkipIn(ledger, due, tick);
   return (skip && due.schedule.lastFire(due.from, skip.tick - 1)) ?? tick;
+}
+
+/** The person whose skip, here or in a job with the same times, is the cause of a miss; undefined for another cause. */
+export function skipBehind(
+  { openTimes }: Ledger,
+  { tick, reason, count }: { tick: number; reason: Reason; count: number },
+  upstream: Upstreams | undefined,
+): Pick<PastRun, "requested"> | undefined {
+  if (reason === Reason.SkipRequested)
+    return present({ requested: openTimes?.skips?.find((one) => one.tick === tick)?.by });
+  if (reason !== Reason.UpstreamSkipped || count > 1 || upstream?.ok !== true) return undefined;
+  const line = upstream.jobs
+    .flatMap(({ hasSameTimes, lines }) => (hasSameTimes && lines.get(tick)) || [])
+    .find(passesPeriodOn);
+  return line && present({ requested: line.requested });
 }

@@ -65,6 +65,11 @@ export const isSkipped = (reason: string): boolean =>
 export const isSkippedByPerson = (reason: string | undefined): boolean =>
   reason === Reason.SkipRequested || reason === Reason.GivenUp;
 
+/** A person has skipped the time before its start, in this job or in one before it. So the next period begins at `previous`. */
+export const passesPeriodOn = ({ reason, job, previous }: PastRun): boolean =>
+  reason === Reason.SkipRequested ||
+  (reason === Reason.UpstreamSkipped && job === undefined && previous !== undefined);
+
 /** The line is no run, but a person's word on past times. `startedAt` is when it was recorded. */
 export const isResolution = ({ reason }: { reason?: string | undefined }): boolean =>
   reason === Reason.Confirmed || reason === Reason.GivenUp;

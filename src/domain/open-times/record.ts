@@ -1,5 +1,4 @@
 /** The list of open times follows the lines that a write adds to the ledger, in that same write. Pure. */
-import { Reason } from "../../api/reasons.ts";
 import type { OpenState } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { orNone } from "../../base/present.ts";
@@ -8,6 +7,7 @@ import { mayHaveFinished } from "../history/doubt.ts";
 import {
   hasStarted,
   isResolution,
+  passesPeriodOn,
   runsOfLines,
   type PastRun,
   type TimeRange,
@@ -75,8 +75,8 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
 const ownerNameOf = (job: string): string => job.slice(0, job.lastIndexOf("-"));
 
 function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): OpenTimes {
-  const { tick, job = "", previous, reason } = line;
-  if (reason === Reason.SkipRequested && previous !== undefined)
+  const { tick, job = "", previous } = line;
+  if (passesPeriodOn(line) && previous !== undefined)
     return { ...list, passedOn: { tick, previous } };
   const run = facts.before?.runs.find(({ jobName }) => jobName === job);
   const kind = manualKindOf(ownerNameOf(job), job);

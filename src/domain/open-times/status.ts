@@ -5,19 +5,33 @@ import { orNone, present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { isOfSchedule, workOfTry } from "../ledger/retries.ts";
-import { countOf, lastOf, withoutSpan, type OpenRange, type SharedTimes } from "./list.ts";
+import { periodsLeft } from "../requests/open.ts";
+import { isOpenRequest } from "../requests/request.ts";
+import { countOf, lastOf, openAt, withoutSpan, type OpenRange, type SharedTimes } from "./list.ts";
 
 /** Each change of the status carries them. */
 const MOST_SHOWN = 20;
 
-/** Without the times that the schedule is still at work on, with its first Job or a try of spec.retry. */
-export function shownRanges({ openTimes, runs, retries = [] }: Ledger): OpenRange[] {
+/** Without the times that the schedule has still to finish: by their first Job, by a try of spec.retry, or by a backfill that it has left them to. */
+export function shownRanges(ledger: Ledger): OpenRange[] {
+  const { openTimes, runs, retries = [], requests = [] } = ledger;
   if (openTimes?.ranges === undefined) return [];
-  return [...runs.filter(({ ended }) => !ended), ...retries.map(workOfTry)]
-    .filter(
-      ({ manual }) => manual === undefined || (manual.kind === "retry" && isOfSchedule(manual)),
-    )
-    .reduce((ranges, { tick }) => withoutSpan(ranges, tick), openTimes.ranges);
+  const work = [...runs.filter(({ ended }) => !ended), ...retries.map(workOfTry)];
+  const scheduled = work.filter(
+    ({ manual }) => manual === undefined || (manual.kind === "retry" && isOfSchedule(manual)),
+  );
+  const requested = requests.flatMap((request) => {
+    const { id, decided } = request;
+    if (decided === undefined) return [];
+    return [
+      ...work.filter(({ manual }) => manual?.id === id),
+      ...(isOpenRequest(request) ? periodsLeft(ledger, request) : []),
+    ].filter(({ tick }) => tick > decided && openAt(openTimes, tick)?.state === "Missed");
+  });
+  return [...scheduled, ...requested].reduce(
+    (ranges, { tick }) => withoutSpan(ranges, tick),
+    openTimes.ranges,
+  );
 }
 
 export const openCount = (ledger: Ledger): number =>

@@ -150,8 +150,8 @@ describe("a stored ledger", () => {
     expect(parseLedger(storedWith("runs.0.waiting", waiting))).toMatchObject(corrupt);
   });
 
-  it("is newer from version 7 on", () => {
-    expect(parseLedger(storedWith("version", 7))).toMatchObject({ reason: "newer" });
+  it("is newer from version 8 on", () => {
+    expect(parseLedger(storedWith("version", 8))).toMatchObject({ reason: "newer" });
   });
 
   it("calls the former owner of a run `of`, as older releases do", () => {
@@ -163,6 +163,12 @@ describe("a stored ledger", () => {
     [1, "a plain run", { runs: [aRun()], version: 4 }],
     [2, "a run that waits", { runs: [aRun(), aRun({ waiting })] }],
     [2, "a run that keeps its lock", { runs: [aRun({ keptUntil: 1 })] }],
+    [
+      1,
+      "open times",
+      { openTimes: { lines: 1, ranges: [{ first: 1, ms: 1, count: 1, state: "Failed" }] } },
+    ],
+    [7, "a skip that waits", { openTimes: { lines: 0, skips: [{ tick: 1, by: {} }] } }],
     [4, "a turn", { turn: { n: 1, is: "over" } }],
     [5, "fields that coordinate runs", { coordinated: 1 }],
     [5, "a try that waits", { retries: [{ id: "1-2", tick: 1, at: 2 }] }],

@@ -1,7 +1,7 @@
 /** Each rule of the checker can fail: right books get one mistake each. */
 import { expect, it } from "vitest";
 import { stamp } from "../world/time.ts";
-import { emptyBooks, type BookedJob, type Command, type Run } from "./books/books.ts";
+import { emptyBooks, type BookedJob, type Command, type Review, type Run } from "./books/books.ts";
 import { judgeQuarter } from "./judge/index.ts";
 import { DAY, HOUR } from "./timetable.ts";
 
@@ -62,7 +62,18 @@ function repairedDay() {
     books.runs.pop();
     mail.history.push({ ...missed, seenAt: minute(20) });
   }
-  return { books, run, type, missAgain, load, mail, failed, retry, loaded, mailed };
+  function review(name: string, at: number, state: string, more: Partial<Review> = {}): void {
+    books.reviews.push({
+      name,
+      at: minute(at),
+      periods: new Map([[TIME, state]]),
+      count: Number(state !== "Done"),
+      ...more,
+    });
+  }
+  review("load", 5, "Failed");
+  review("mail", 5, "Missed");
+  return { books, review, run, type, missAgain, load, mail, failed, retry, loaded, mailed };
 }
 
 const MISTAKES: [kind: string, make: (day: ReturnType<typeof repairedDay>) => unknown][] = [
@@ -81,6 +92,25 @@ const MISTAKES: [kind: string, make: (day: ReturnType<typeof repairedDay>) => un
   ],
   ["a Job runs that no command has asked for", ({ retry }) => retry.argv.pop()],
   ["a Job runs that no command has asked for", ({ run }) => run("load", 20, { time: TIME - DAY })],
+  ["a finished time is open", ({ review }) => review("load", 30, "Failed")],
+  ["a time without success is not open", ({ review }) => review("load", 6, "Done")],
+  ["a missed time is not open", ({ review }) => review("mail", 6, "Done")],
+  ["a time in doubt counts as not done", ({ failed }) => (failed.outcome = "inDoubt")],
+  [
+    "a time that nobody wanted is open",
+    ({ review }) => review("load", 30, "Missed", { periods: new Map([[TIME - DAY, "Missed"]]) }),
+  ],
+  [
+    "an outdated time is not open",
+    ({ review, type, run }) => [
+      type(`${BACKFILL} --id b --downstream`, 20),
+      run("load", 21, { id: "b" }),
+      review("mail", 30, "Done"),
+    ],
+  ],
+  ["the status counts other open times", ({ review }) => review("load", 6, "Failed", { count: 0 })],
+  ["retry --all leaves a time open", ({ review }) => review("load", 6, "Failed", { isLast: true })],
+  ["the schedule starts a skipped time", ({ type }) => type(`skip load --run ${stamp(TIME)}`, -5)],
   ["a request starts a time twice", ({ run }) => run("load", 20)],
   ["a cancelled request starts a Job", ({ type }) => type("cancel load --id a", 13)],
   [

@@ -9,6 +9,7 @@ import {
   emptyBooks,
   jobOf,
   OPEN,
+  originOf,
   runsOf,
   timesWith,
   writesOf,
@@ -38,9 +39,16 @@ function workOf(plan: QuarterPlan, books: Books, { metadata }: Job, broken: Set<
   return { lastsMs: pick(200, 1_000, 4_000, 15_000), stopsMs: 100, fails, exitCode };
 }
 
-/** After an edit has dropped a time, the jobs with other times wait for the next run. undefined if that has come. */
-function runAfterDropped(books: Books, { name, history, timetables }: BookedJob, now: number) {
-  const dropped = history.findLast(({ reason }) => reason === "ScheduleChanged");
+/** After an edit or a person has left a time out, the jobs with other times wait for the next run. undefined if that has come. */
+function runAfterDropped(books: Books, jobs: BookedJob[], now: number) {
+  const { name, timetables } = jobs[0]!;
+  const dropped = jobs
+    .filter((job) => originOf(books, job).name === name)
+    .flatMap(({ history }) => history)
+    .toSorted((a, b) => a.time - b.time)
+    .findLast(({ reason = "" }) =>
+      ["ScheduleChanged", "SkipRequested", "GivenUp"].includes(reason),
+    );
   const hasCome = runsOf(books, name).some(
     ({ cause, time }) => cause === "schedule" && time > (dropped?.time ?? 0),
   );
@@ -110,7 +118,7 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
   async function remove(pipeline: Pipeline): Promise<void> {
     await review(pipeline);
     const next =
-      pipeline.jobs.length > 1 && runAfterDropped(books, booked(pipeline)[0]!, stage.time.now);
+      pipeline.jobs.length > 1 && runAfterDropped(books, booked(pipeline), stage.time.now);
     if (next)
       return void agenda.push(
         { at: next + HOUR / 12, act: () => review(pipeline) },

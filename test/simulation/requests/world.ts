@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import { NAME_LABEL } from "../../../src/api/names.ts";
 import type { Job, JobTemplate, LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
-import { withSimulated, type Simulated } from "../world/command-line.ts";
+import { withSimulated, type Simulated, type SimulatedOptions } from "../world/command-line.ts";
 
 const keyOf = (name: string) => ({ namespace: "team", name });
 const containers = [{ name: "main", image: "work" }];
@@ -73,13 +73,17 @@ function worldOf(cluster: Simulated, work: Record<string, { seconds: number; fai
 
 export type World = ReturnType<typeof worldOf>;
 
-export function withJobs(specs: Record<string, object>, play: (world: World) => Promise<unknown>) {
+export function withJobs(
+  specs: Record<string, object>,
+  play: (world: World) => Promise<unknown>,
+  options: Pick<SimulatedOptions, "stepMs"> = {},
+) {
   const work: Parameters<typeof worldOf>[1] = {};
   function workOf({ metadata }: Job) {
     const { seconds = 1, fails = false } = work[metadata.labels![NAME_LABEL]!] ?? {};
     return { lastsMs: seconds * 1000, stopsMs: 100, fails };
   }
-  return withSimulated({ namespace: "team", workOf }, async (cluster) => {
+  return withSimulated({ namespace: "team", workOf, ...options }, async (cluster) => {
     const world = worldOf(cluster, work);
     for (const [name, spec] of Object.entries(specs)) world.create(name, spec);
     await world.wait(3);

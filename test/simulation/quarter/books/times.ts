@@ -89,7 +89,7 @@ export function isPassedOn(books: Books, job: BookedJob, time: number): boolean 
   const origin = originOf(books, job);
   return (
     origin.timetables.some((table) => table.since > time && !hasTime(table, time)) &&
-    dueTimes(books, origin, time).includes(time) &&
+    (dueTimes(books, origin, time).includes(time) || isDroppedTime(books, job, time)) &&
     runsOf(books, origin.name).every(
       (run) => run.cause !== "schedule" || (run.time !== time && run.previous !== time),
     )
@@ -141,3 +141,10 @@ export const skippedTimes = (books: Books, job: BookedJob): number[] =>
       ? time
       : [];
   });
+
+/** A person has skipped or given up the time, in this job or in one before it. */
+export const isWaived = (books: Books, { name }: BookedJob, time: number): boolean =>
+  books.jobs.some(
+    (one) =>
+      isOrFollows(books, name, one.name) && closingsOf(books, one.name, time, ["skip"]).length > 0,
+  );

@@ -48,6 +48,9 @@ function faultOf(books: Books, command: Command): string | undefined {
     const isAskedAgain = books.commands.some(
       (one) =>
         one.startedAt > knownBy(books, endedAt) + RECORD_MS &&
+        !runsOf(books, argv[1]!, Date.parse(flagOf(command, "--run")!)).some(
+          ({ createdAt }) => createdAt > endedAt,
+        ) &&
         adviceIn(one).some(
           (line) =>
             line.startsWith(`retry ${argv[1]} `) &&

@@ -14,7 +14,7 @@ import {
 } from "../books/books.ts";
 import { isClaimedAfter, knownBy } from "../books/order.ts";
 import { cancelsOf, idOf, requestOfRun, type Request } from "../books/requests.ts";
-import { isDroppedTime, isPassedOn, timetablesOf } from "../books/times.ts";
+import { isDroppedTime, isPassedOn, isWaived, timetablesOf } from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofRun } from "./violations.ts";
 
@@ -111,6 +111,7 @@ function lacksUpstream(books: Books, run: Run, request: Request | undefined): bo
             (time) =>
               run.previous < time &&
               time <= run.time &&
+              !isWaived(books, jobOf(books, name), time) &&
               !isPassedOn(books, jobOf(books, name), time),
           ) ?? []);
     const since = part === undefined ? 0 : request!.command.startedAt;

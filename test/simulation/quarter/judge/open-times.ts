@@ -17,6 +17,7 @@ import {
   dueTimes,
   isCovered,
   isPassedOn,
+  isWaived,
   sorted,
   startedTimes,
   timesBehind,
@@ -69,6 +70,7 @@ function isOutdated(moment: Moment, since: number, how: "must" | "may"): boolean
       momentsBehind(moment).some(
         (one) =>
           one.time > previous &&
+          !isWaived(one.books, one.job, one.time) &&
           runsUntil(one).some((run) => run.id === id && run.createdAt > since),
       )
     );

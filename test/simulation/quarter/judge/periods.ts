@@ -31,6 +31,7 @@ function faultOf(books: Books, run: Run, request: Request | undefined): string |
     leader !== undefined &&
     run.cause === "schedule" &&
     skipped.includes(leader.previous) &&
+    job.history.find(({ time }) => time === leader.previous)?.outcome === "Skipped" &&
     runsOf(books, run.name, leader.previous).every(({ createdAt }) => createdAt > run.createdAt)
   )
     return run.previous < leader.previous &&
