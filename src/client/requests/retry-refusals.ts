@@ -1,7 +1,6 @@
 /** Why `retry` does not repeat one time. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { present } from "../../base/present.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import {

@@ -16,7 +16,7 @@ import { listOfStatus } from "../../domain/open-times/status.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
 import { choicesFor, type Action } from "./actions.ts";
-import type { Records } from "./may-have-run.ts";
+import type { Seen } from "./runs.ts";
 
 export const openText = (count: number): string =>
   `${count} scheduled ${count === 1 ? "time is" : "times are"} not done`;
@@ -52,7 +52,7 @@ export const unknownTimesText = (
   `Up to ${count} further times from ${rfc3339(first)} to ${rfc3339(last)} are open, and the list does not say which. Repair them by your own books. Then close the span: ${commandFor(metadata, "confirm", "--from", rfc3339(first), "--to", rfc3339(last))}`;
 
 /** @throws Refusal if the job keeps no list */
-export function requireList({ object: { metadata, spec }, ledger }: Records): OpenTimes {
+export function requireList({ object: { metadata, spec }, ledger }: Seen): OpenTimes {
   const list = currentList(ledger);
   if (list !== undefined && (list.since ?? list.ranges ?? list.unknown) !== undefined) return list;
   const why = needsEachTime(spec)

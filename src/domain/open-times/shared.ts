@@ -42,8 +42,8 @@ export function withClaimsNoted(ledger: Ledger, before: Ledger | undefined): Led
   const active = timesAtWork(ledger);
   const ranges = [...timesAtWork(before), ...active]
     .flatMap((tick) => openAt(list, tick) ?? [])
-    .map(({ isClaimed: _, ...range }): OpenRange =>
-      active.includes(range.first) ? { ...range, isClaimed: true } : range,
+    .map((range): OpenRange =>
+      present({ ...range, isClaimed: active.includes(range.first) || undefined }),
     );
   return { ...ledger, openTimes: opened(list, ranges) };
 }

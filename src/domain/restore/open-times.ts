@@ -1,5 +1,6 @@
 /** The list of open times in a checkpoint, and after a ledger has lost versions. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
 import { hasUnsettled, type Ledger } from "../ledger/ledger.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { asRanges, doubted, isBehind, openAt, opened, type OpenTimes } from "../open-times/list.ts";
@@ -24,7 +25,8 @@ export function listForMark(ledger: Ledger): OpenTimes | undefined {
 }
 
 /** The next write notes from when the list is complete again. */
-const withLostLines = ({ since: _, ...list }: OpenTimes): OpenTimes => doubted(list, "MayHaveRun");
+const withLostLines = (list: OpenTimes): OpenTimes =>
+  doubted(present({ ...list, since: undefined }), "MayHaveRun");
 
 /**
  * ORDER: before the restore adds its lines.

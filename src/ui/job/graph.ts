@@ -2,6 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { graphTrouble, namesAfter, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { counts } from "../../domain/after/results.ts";
+import { isResultOfTime } from "../runs/run.ts";
 import type { Run } from "../runs/runs.ts";
 
 export interface Node {
@@ -90,7 +91,9 @@ function columnsOf(
 
 /** The runs that count for spec.after. */
 export const countedRuns = ({ object }: Node, runs: readonly Run[]): Run[] =>
-  runs.filter(({ manual }) => object !== undefined && counts(object, manual === "trigger"));
+  runs
+    .filter(isResultOfTime)
+    .filter(({ manual }) => object !== undefined && counts(object, manual === "trigger"));
 
 /** The newest run of a job for this time of the job in the middle. @param runs see countedRuns; oldest first */
 export function runFor({ match }: Node, runs: readonly Run[], time: number): Run | undefined {

@@ -2,6 +2,7 @@ import type { WaitingStatus } from "../../api/status.ts";
 import type { Manual } from "../../domain/manual/manual.ts";
 import { OUTCOMES, type PastRun } from "../../domain/history/past-run.ts";
 import type { Try } from "../../domain/history/tries.ts";
+import { isDone, type OutcomeState } from "../../domain/open-times/outcome.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 
 export const STATES = [...OUTCOMES, "Running", "Waiting", "Planned"] as const;
@@ -11,6 +12,8 @@ export interface Run extends Omit<PastRun, "outcome"> {
   state: State;
   /** What the operator or the cluster says of it. */
   message?: string;
+  /** What has become of its scheduled time, in a job with a list of open times. */
+  timeState?: OutcomeState;
   /** What it waits for. */
   on?: WaitingStatus["on"];
   /** Its place in a run with several tries. */
@@ -27,3 +30,7 @@ export const labelOf = ({ state, reason }: Run): string =>
 
 export const isBroken = (run: Run | undefined): boolean =>
   run?.state === "Failed" || run?.state === "Stopped" || run?.state === "Missed";
+
+/** A request that was missed does not hide the result of a time that is done. */
+export const isResultOfTime = ({ state, timeState }: Run): boolean =>
+  (state !== "Missed" && state !== "Skipped") || !isDone(timeState && { state: timeState });

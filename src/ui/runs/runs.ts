@@ -3,12 +3,13 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
+import { outcomesOf } from "../../domain/open-times/outcome.ts";
 import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { addRuns, type History } from "../../domain/history/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
 import { manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
-import { runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
+import { isResolution, runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
 import { triesOf } from "../../domain/history/tries.ts";
 import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { present } from "../../base/present.ts";
@@ -46,7 +47,7 @@ export interface Known {
 
 export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
   const lines = addRuns(history, ledger?.past?.lines ?? []).runs;
-  const past = runsOfLines(lines).map((run) => pastRun(object, withConfirmation(object, run)));
+  const past = pastRuns(object, ledger, runsOfLines(lines));
   const known = ledger === undefined ? [...past, ...runsOfStatus(object, past)] : past;
   // The locks of a run that is over may be kept. The history has such a run already.
   const active = (ledger === undefined ? [] : activeRuns(ledger))
@@ -61,6 +62,24 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
   const here = [...known.filter((run) => !isCancelledRepeat(run, known)), ...active];
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
   return withTries(object, runs).toSorted((a, b) => a.tick - b.tick);
+}
+
+/** A time that a person has closed with others, or whose success is outdated, gets a further run that says so. */
+function pastRuns(
+  object: LockedCronJob,
+  ledger: Ledger | undefined,
+  past: readonly PastRun[],
+): Run[] {
+  const runs = past.map((run) => pastRun(object, withConfirmation(object, run)));
+  if (ledger?.openTimes === undefined) return runs;
+  const outcomes = outcomesOf({ owner: object, ledger, past }, { most: 1 });
+  const newest = new Map(past.map((run) => [run.tick, run]));
+  for (const [tick, { line, listed }] of outcomes) {
+    const own = newest.get(tick);
+    if (own && (listed ? own.outcome === "Succeeded" : isResolution(line) && !isResolution(own)))
+      runs.push(pastRun(object, line));
+  }
+  return runs.map((run) => present({ ...run, timeState: outcomes.get(run.tick)?.state }));
 }
 
 /** An older operator records a cancelled backfill as a miss, also of a time that has succeeded. */

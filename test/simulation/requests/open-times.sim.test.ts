@@ -206,3 +206,28 @@ describe("confirm", () => {
       expect(w.times("load").slice(5)).toEqual(["12:01"]);
     }));
 });
+
+it("history says what it has forgotten, and still has an open time of that span", () =>
+  withJobs({ load: { schedule: "*/10 * * * * *", timeZone: "Pacific/Auckland" } }, async (w) => {
+    w.pods("load", { fails: true });
+    await w.until("12:00:15");
+    w.pods("load", {});
+    await w.until("12:02:15");
+    w.api.delete("histories", w.keyOf("load"));
+    expect((await w.run("history load --to 2027-01-14T12:00:30Z")).error).toBe(
+      "No record matches.\nThe records begin at 2027-01-14T12:00:40Z. Earlier runs are forgotten.\n",
+    );
+    expect((await statesOf(w, "load", "--to 2027-01-15")).slice(0, 4)).toEqual([
+      "Failed",
+      "Unknown",
+      "Unknown",
+      "Done",
+    ]);
+    // It is the next day in Auckland.
+    expect(await w.ask("retry load --all --to 2027-01-14")).toContain("nothing to repeat");
+    await w.ask("retry load --all --from 2027-01-15 --wait");
+    expect(await w.run("history load --periods --check")).toMatchObject({
+      code: 1,
+      out: expect.stringContaining("Unknown"),
+    });
+  }));

@@ -22,3 +22,9 @@ export const statesOf = async (w: World, name: string, flags = ""): Promise<stri
   JSON.parse(await w.ask(`history ${name} --periods -o json ${flags}`.trim())).map(
     ({ state }: { state: string }) => state,
   );
+
+/** An idle replica would cost seconds of CPU time for each day. */
+export async function skipTo(w: World, time: string) {
+  await w.withoutOperator(() => w.wait((Date.parse(time) - w.stage.time.now) / 1000));
+  await w.wait();
+}

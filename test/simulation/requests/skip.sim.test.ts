@@ -1,7 +1,7 @@
 /** `lockedcron skip`, and the edits that need it. */
 import { describe, expect, it } from "vitest";
-import { at, failAt, MINUTELY, statesOf } from "./open-times.ts";
-import { withJobs, type World } from "./world.ts";
+import { at, failAt, MINUTELY, skipTo, statesOf } from "./open-times.ts";
+import { withJobs } from "./world.ts";
 
 const after = (...names: string[]) => ({ after: names.map((name) => ({ name })) });
 
@@ -101,11 +101,6 @@ describe("skip", () => {
         });
     }));
 });
-
-async function skipTo(w: World, time: string) {
-  await w.withoutOperator(() => w.wait((Date.parse(time) - w.stage.time.now) / 1000));
-  await w.wait();
-}
 
 describe("an edit", () => {
   it.each([

@@ -5,7 +5,6 @@ import {
   closingsOf,
   jobOf,
   mayBeDone,
-  OPEN,
   originOf,
   runsOf,
   writesOf,
@@ -87,7 +86,11 @@ function lacksSuccess(wanted: Wanted, by: number): boolean {
       at < by + 1_000 &&
       !all.slice(i + 1).some((one) => one.name === name && one.at < request.at),
   );
-  if (around.some(({ periods }) => OPEN.has(periods.get(time) ?? ""))) return true;
+  if (
+    around.some(({ periods }) => ["Outdated", "InDoubt"].includes(periods.get(time) ?? "")) &&
+    runsOf(books, job.name, time).findLast(({ createdAt }) => createdAt < by)?.id !== request.id
+  )
+    return true;
   const results = runsOf(books, job.name, time).filter(
     (run, i, all) => run.createdAt < by && all[i + 1]?.cause !== "try",
   );

@@ -1,0 +1,144 @@
+import { describe, expect, it } from "vitest";
+import type { OpenState } from "../../../src/api/status.ts";
+import { addPast } from "../../../src/domain/history/past-run.ts";
+import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import {
+  closed,
+  countOf,
+  currentList,
+  isCompleteAt,
+  lastOf,
+  openAt,
+  opened,
+  periodsOf,
+  type OpenRange,
+  type SharedTimes,
+} from "../../../src/domain/open-times/list.ts";
+import { withOpenTimes } from "../../../src/domain/open-times/record.ts";
+import { withResolution } from "../../../src/domain/open-times/resolve.ts";
+import { merged } from "../../../src/domain/open-times/shared.ts";
+import { listOfStatus, openCount, openTimesStatus } from "../../../src/domain/open-times/status.ts";
+import { periodsToRetry } from "../../../src/domain/requests/open-times.ts";
+import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
+import { diceOf } from "../../simulation/plan.ts";
+
+const hour = (count: number) => NOON + count * HOUR;
+const range = (first: number, count = 1, state: OpenState = "Failed"): OpenRange => ({
+  first: hour(first),
+  ms: HOUR,
+  count,
+  state,
+});
+const owner = aLockedCronJob({ schedule: "0 * * * *", concurrencyPolicy: "Queue" });
+
+/** As a replica of an older release writes it. */
+const withLine = (ledger: Ledger, time: number, outcome: "Failed" | "Succeeded"): Ledger => ({
+  ...ledger,
+  past: addPast(ledger.past, {
+    tick: hour(time),
+    previous: hour(time - 1),
+    outcome,
+    reason: "",
+    replica: "a",
+    job: `report-${time}`,
+  }),
+});
+const written = (before: Ledger, after = before, now = NOON) =>
+  withOpenTimes(after, { owner, before, schedule: undefined, now });
+const ended = (ledger: Ledger, time: number, outcome: "Failed" | "Succeeded") =>
+  written(ledger, withLine(ledger, time, outcome));
+
+describe("the list of open times", () => {
+  it("has the same times, periods and states as a plain map", () => {
+    const dice = diceOf(1);
+    const model = new Map<number, OpenRange>();
+    let list: SharedTimes = {};
+    for (let step = 0; step < 500; step++) {
+      const added = {
+        ...range(dice.between(0, 40), dice.between(1, 6), dice.pick<OpenState>("Failed", "Missed")),
+        ms: dice.pick(HOUR, HOUR, 2 * HOUR),
+      };
+      if (dice.chance(0.6)) {
+        list = opened(list, [added]);
+        for (const { tick } of periodsOf([added]))
+          model.set(tick, { ...added, first: tick, count: 1 });
+      } else {
+        list = closed(list, added.first, lastOf(added));
+        for (let tick = added.first; tick <= lastOf(added); tick += HOUR) model.delete(tick);
+      }
+      expect([...model.keys()].map((tick) => openAt(list, tick))).toEqual([...model.values()]);
+      expect(countOf(list.ranges ?? [])).toBe(model.size);
+    }
+  });
+
+  it("counts what it has no room for, repeats none of that, and lets a person close the span", () => {
+    let ledger = aLedger({ lastTick: hour(406) });
+    for (let time = 1; time <= 406; time++)
+      ledger = ended(ledger, time, time % 2 === 1 ? "Failed" : "Succeeded");
+    expect(openTimesStatus(ledger)).toMatchObject({ count: 203, unknown: { count: 3 } });
+    expect(listOfStatus({ openTimes: openTimesStatus(ledger)! }).unknown?.count).toBe(183);
+    expect([1, 5, 6].map((time) => isCompleteAt(ledger.openTimes, hour(time)))).toEqual([
+      false,
+      false,
+      true,
+    ]);
+    expect(periodsToRetry(owner, ledger, { from: 0, to: hour(9) }).map(({ tick }) => tick)).toEqual(
+      [hour(7), hour(9)],
+    );
+    const leftAfter = (from: number, to: number) =>
+      openCount(
+        withResolution(
+          ledger,
+          { uid: "", id: "a", action: "Confirm", from: hour(from), to: hour(to), token: 0 },
+          { by: {}, now: NOON, replica: "a" },
+        ).ledger,
+      );
+    expect([leftAfter(2, 5), leftAfter(1, 4), leftAfter(1, 5)]).toEqual([203, 203, 200]);
+  });
+
+  it("has no failure from before the upgrade", () => {
+    expect(ended(withLine(aLedger(), -1, "Failed"), 1, "Failed").openTimes).toEqual({
+      since: NOON,
+      lines: 2,
+      ranges: [range(1)],
+    });
+  });
+
+  it("follows what an older replica has recorded, and doubts when lines are gone", () => {
+    let ledger = withLine(withLine(ended(aLedger(), 1, "Failed"), 1, "Succeeded"), 2, "Failed");
+    expect(currentList(ledger)).toBeUndefined();
+    ledger = written(ledger);
+    expect(currentList(ledger)?.ranges).toEqual([range(2)]);
+    for (let time = 3; time < 14; time++) ledger = withLine(ledger, time, "Succeeded");
+    expect(written(ledger, ledger, hour(14)).openTimes).toMatchObject({
+      since: hour(14),
+      ranges: [range(2, 1, "InDoubt")],
+    });
+  });
+
+  it("doubts a time when another one has done most of its period", () => {
+    const stateAfter = (time: number) =>
+      ended(ended(aLedger(), 1, "Failed"), time, "Succeeded").openTimes?.ranges?.[0]?.state;
+    expect([0.25, 0.75, 1, 1.25, 1.75].map(stateAfter)).toEqual([
+      "Failed",
+      "InDoubt",
+      undefined,
+      "InDoubt",
+      "Failed",
+    ]);
+  });
+
+  it("of two clusters is the newer one, or else doubts where they differ", () => {
+    const old = { ranges: [range(1, 3)], changes: { a: 1 } };
+    const [a, b] = [
+      { ranges: [range(1, 2)], changes: { a: 2 } },
+      { ranges: [range(2, 2)], changes: { a: 1, b: 1 } },
+    ];
+    expect([merged(old, b), merged(b, old)]).toEqual([b, b]);
+    const both = {
+      ranges: [range(1, 1, "InDoubt"), range(2), range(3, 1, "InDoubt")],
+      changes: { a: 2, b: 1 },
+    };
+    expect([merged(a, b), merged(b, a)]).toEqual([both, both]);
+  });
+});
