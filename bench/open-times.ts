@@ -37,7 +37,7 @@ for (const [name, { policy, fails }] of Object.entries(JOBS)) {
     fails: ++count.runs <= 7 * DAY_RUNS && fails(count.runs),
   });
   await withSimulated(
-    { ...KEY, workOf, stepMs: 60_000 },
+    { ...KEY, workOf, stepMs: 60_000, mostTimers: Infinity },
     async ({ stage: { api, time }, command }) => {
       const minutes = (length: number): Promise<void> =>
         new Promise((resolve) => void time.after(length * 60_000, resolve));

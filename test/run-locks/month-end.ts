@@ -41,7 +41,7 @@ export function monthEnd(scene: () => Scene): void {
           `${name} has ${count} results`,
           async () =>
             (await command("history", name, "-o", "csv")).out.match(
-              /Succeeded|Failed|Stopped|Missed/g,
+              /\b(Succeeded|Failed|Stopped|Missed)\b/g,
             ) ?? [],
           ({ length }) => length >= count,
         );

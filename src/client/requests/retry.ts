@@ -90,7 +90,12 @@ export function retryRequested(
     const text = `the run of ${shownTime(tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
     return { id: earlier.id, job: earlier.job, tick, text };
   }
-  refuseDoubt(object, same, isUnfinished === true ? run : undefined, waiting.length > 0);
+  refuseDoubt(
+    object,
+    same,
+    isChecked ? same.findLast(hasStarted) : isUnfinished ? run : undefined,
+    waiting.length > 0,
+  );
   const isRemoved =
     timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
   if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);

@@ -8,7 +8,7 @@ import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { isScheduled } from "../../domain/ledger/period.ts";
 import { isOfTrigger, requestOf } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
-import { isCompleteAt, MAX_LISTED_TIMES } from "../../domain/open-times/list.ts";
+import { isCompleteAt, MAX_LISTED_TIMES, openAt } from "../../domain/open-times/list.ts";
 import {
   isOpenState,
   linesOfTimes,
@@ -19,6 +19,7 @@ import {
   type TimeOutcome,
 } from "../../domain/open-times/outcome.ts";
 import { runsAtWork } from "../../domain/open-times/resolve.ts";
+import { shownRanges } from "../../domain/open-times/status.ts";
 import { parseInstant } from "../../domain/schedule/rfc3339.ts";
 import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
 import { commandFor } from "../reader.ts";
@@ -74,6 +75,7 @@ function recordedRows(
   span: Span,
 ): Map<number, PeriodRow> {
   const rows = new Map<number, PeriodRow>();
+  const shown = { ranges: shownRanges(ledger) };
   const linesAt = Map.groupBy(linesOfTimes(owner, past), ({ tick }) => tick);
   for (const [tick, outcome] of outcomesOf({ owner, ledger, past }, { ...span, most: MOST })) {
     const [{ state, line, successes, listed }, lines = []] = [outcome, linesAt.get(tick)];
@@ -90,7 +92,14 @@ function recordedRows(
       : (line.previous ?? lines.findLast((one) => one.previous !== undefined)?.previous);
     const isRepeated =
       state === "Done" && (successes > 1 || lines.some((one) => stateOfLine(one) === "Confirmed"));
-    rows.set(tick, { tick, previous, state: isRepeated ? "Repeated" : state, successes, line });
+    const isWaiting = listed !== undefined && openAt(shown, tick) === undefined;
+    rows.set(tick, {
+      tick,
+      previous,
+      state: isRepeated ? "Repeated" : isWaiting ? "Waiting" : state,
+      successes,
+      line,
+    });
   }
   const tries = (ledger.retries ?? []).filter((retry) => !isOfTrigger(requestOf(retry)));
   for (const [state, runs] of [

@@ -13,7 +13,7 @@ import {
   type TimeRange,
 } from "../history/past-run.ts";
 import { backlogOf, listTimes, MAX_COUNTED, type Backlog } from "../ledger/backlog.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger, Run } from "../ledger/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../ledger/period-ranges.ts";
 import { previousTime } from "../ledger/period.ts";
 import { isOfTrigger, isSameWork } from "../ledger/retries.ts";
@@ -197,12 +197,16 @@ function backlogBefore(schedule: Schedule, { tick, count = 1 }: PastRun): Backlo
 function withoutPastSkips(ledger: Ledger): Ledger {
   const { skips, passedOn } = ledger.openTimes ?? {};
   if ((skips ?? passedOn) === undefined) return ledger;
-  // A backfill has taken the period back before the next run got it.
-  const isTakenBack =
-    passedOn?.tick === ledger.lastTick &&
-    ledger.runs.some((run) => isSameWork(run, passedOn) && run.jobUID !== undefined);
   return withList(ledger, {
     skips: skips && orNone(skips.filter(({ tick }) => tick > ledger.lastTick)),
-    passedOn: isTakenBack ? undefined : passedOn,
+    passedOn: ledger.runs.reduce(withoutPeriodOf, passedOn),
   });
+}
+
+/** A backfill of a skipped time takes its period back from the next run. */
+function withoutPeriodOf(passedOn: OpenTimes["passedOn"], run: Run): OpenTimes["passedOn"] {
+  if (passedOn === undefined || run.jobUID === undefined || run.tick > passedOn.tick)
+    return passedOn;
+  if (isSameWork(run, passedOn)) return undefined;
+  return run.previous === passedOn.previous ? { ...passedOn, previous: run.tick } : passedOn;
 }

@@ -46,7 +46,8 @@ const isAtWork = (ledger: Ledger, time: number): boolean =>
 
 /** The schedule has still to start or to skip it. */
 export const isUndecided = (ledger: Ledger, tick: number): boolean =>
-  tick > ticksFrom(ledger) || (tick > ledger.lastTick && ledger.carried?.includes(tick) === true);
+  openAt(ledger.openTimes, tick) === undefined &&
+  (tick > ticksFrom(ledger) || (tick > ledger.lastTick && ledger.carried?.includes(tick) === true));
 
 /** The open times of a span, without those whose run may still give them a result. */
 export const closableIn = (ledger: Ledger, from: number, to: number): OpenRange[] =>

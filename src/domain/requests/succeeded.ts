@@ -54,7 +54,13 @@ export function whyServed(
   const runs = linesOfTimes(
     owner,
     past.filter((run) => run.tick === tick),
-  ).filter((run) => hasStarted(run) || isResolution(run));
+  )
+    .filter((run) => hasStarted(run) || isResolution(run))
+    // The confirmation of a Job is as old as that Job.
+    .filter(
+      (run, index, all) =>
+        run.reason !== Reason.Confirmed || !isConfirmed(owner, all[index - 1] ?? {}),
+    );
   const [last, run] = [runs.at(-1), `run ${rfc3339(tick)}`];
   const isRetry = kind === "Retry" && source !== "Upstream";
   if (last && isResolution(last) && isNew(last))

@@ -51,6 +51,15 @@ describe("skip", () => {
       expect((await w.run(`skip load --run ${at(2)} --undo`)).error).toContain("has passed");
     }));
 
+  it("leaves the next run only the periods that no backfill has taken", () =>
+    withJobs({ load: MINUTELY }, async (w) => {
+      for (const minute of [1, 2]) await w.ask(`skip load --run ${at(minute)}`);
+      await w.until("12:02:10");
+      await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
+      await w.until("12:03:10");
+      expect(w.periods("load")).toEqual(["12:00 12:01", "12:01 12:03"]);
+    }));
+
   it("gives up a failed time, whose period no run gets", () =>
     withJobs({ load: MINUTELY, mail: after("load") }, async (w) => {
       await failAt(w, "load", [1], 1);

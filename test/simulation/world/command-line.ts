@@ -11,6 +11,7 @@ import { createHost } from "./host.ts";
 import { startNodes } from "./nodes.ts";
 import { createReplicas } from "./replicas.ts";
 import { createStage, type Tell } from "./stage.ts";
+import { createTime } from "./time.ts";
 
 export interface SimulatedOptions {
   /** That of a command without `-n`. */
@@ -22,6 +23,8 @@ export interface SimulatedOptions {
   seed?: number;
   /** Time passes in such steps, also beyond the end of `play`. Long ones make idle weeks cheap. */
   stepMs?: number;
+  /** For a play that keeps its replica for days. */
+  mostTimers?: number;
 }
 
 export type Simulated = ReturnType<typeof createSimulated>;
@@ -37,8 +40,14 @@ for (const entry of COMMANDS) {
   Object.assign(entry, { load: async () => loaded });
 }
 
-function createSimulated({ namespace, workOf = () => ENDLESS, tell, seed = 1 }: SimulatedOptions) {
-  const stage = createStage(seed, tell);
+function createSimulated({
+  namespace,
+  workOf = () => ENDLESS,
+  tell,
+  seed = 1,
+  mostTimers,
+}: SimulatedOptions) {
+  const stage = createStage(seed, tell, createTime(mostTimers));
   const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
   const { client } = createClient(stage, createHost(stage.time, "person", PERSON_SLOT), () => {});
   // Commands ask for the name and the rights of their user.

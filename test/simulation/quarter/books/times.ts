@@ -61,7 +61,7 @@ function timesBefore(books: Books, job: BookedJob, time: number, by: number): nu
     .map((table) => timeBefore(table, time));
   if (recorded !== undefined) return [recorded.previous, ...written];
   const due = dueTimes(books, job, time);
-  if (!due.includes(time)) return written;
+  if (!due.includes(time) && !isDroppedTime(books, job, time)) return written;
   const started = startedTimes(books, job, by).findLast((one) => one < time) ?? 0;
   return [...written, ...due.filter((one) => started <= one && one < time)];
 }

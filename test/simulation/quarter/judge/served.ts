@@ -38,13 +38,13 @@ const linesOf = ({ job, time, request }: Wanted, ...reasons: string[]): HistoryL
     (line) => covers(line, time) && line.seenAt > request.at && reasons.includes(line.reason ?? ""),
   );
 
-/** A command that writes nothing has said that the time is requested already. */
+/** A command that writes nothing has said that the time is requested already. `retry --all` leaves such a time out. */
 const hasRun = ({ books, request: { id, command }, job, time }: Wanted): boolean =>
   runsOf(books, job.name, time).some(
     (run) =>
       run.createdAt >= command.startedAt &&
       run.cause === "request" &&
-      (run.id === id || command.wroteAt === undefined),
+      (run.id === id || command.wroteAt === undefined || command.argv.includes("--all")),
   );
 
 const hasRunOtherwise = ({ books, request, job, time }: Wanted): boolean =>
