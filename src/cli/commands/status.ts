@@ -2,15 +2,7 @@
 import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
-import { cancelCommand } from "../../client/requests/queue.ts";
-import { unknownTimesText } from "../../client/view/open-times.ts";
-import {
-  openBackfills,
-  progressText,
-  rangeText,
-  shownRequests,
-} from "../../client/view/requests.ts";
-import { isOpenRequest } from "../../domain/requests/request.ts";
+import { openBackfills } from "../../client/view/requests.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { confirmedJobs } from "../../domain/history/doubt.ts";
@@ -27,7 +19,7 @@ import { inWords, movesInWords } from "../../client/view/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf, offered, type State } from "../../client/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
-import { ago, parseTime, rfc3339 } from "../../base/text.ts";
+import { ago, rfc3339 } from "../../base/text.ts";
 import {
   activeIn,
   goesOnElsewhere,
@@ -59,6 +51,7 @@ import { runInDoubt } from "../../domain/status/last-runs.ts";
 import { lastDueTime } from "../../client/view/moved.ts";
 import { find } from "../../client/find.ts";
 import { refusalOfRetry } from "./retry-advice.ts";
+import { openTimesSection, requestsSection, section, skipsSection } from "./status-sections.ts";
 
 const LAST_RUNS = 10;
 
@@ -141,17 +134,7 @@ export function describe(
     openTimesSection(object),
     section("Next", nextRows(object, now)),
     back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
-    told.skips
-      ? section(
-          "Skips",
-          told.skips.map(({ scheduledTime, user = "-", note = "-" }) => [
-            scheduledTime,
-            user,
-            note,
-          ]),
-          ["SCHEDULED", "BY", "NOTE"],
-        )
-      : "",
+    skipsSection(object),
     section(
       "Conditions",
       (told.conditions ?? []).map((c) => [c.type, c.status, c.reason, c.message]),
@@ -172,45 +155,6 @@ export function describe(
     ),
     flags && `\n${flags}`,
   ].join("");
-}
-
-function openTimesSection(object: LockedCronJob): string {
-  const { count = 0, ranges = [], unknown } = object.status?.openTimes ?? {};
-  if (count === 0) return "";
-  const older = ranges.reduce((rest, range) => rest - range.count, count - (unknown?.count ?? 0));
-  const rows = ranges.map((range) => [
-    rangeText({ from: range.first, to: range.last }),
-    String(range.count),
-    range.state,
-  ]);
-  const span = unknown && {
-    ...unknown,
-    first: parseTime(unknown.first),
-    last: parseTime(unknown.last),
-  };
-  return (
-    section(
-      "Open times",
-      [...(older > 0 ? [["older ones", String(older), "-"]] : []), ...rows],
-      ["SCHEDULED", "COUNT", "STATE"],
-    ) + (span ? `  ${unknownTimesText(object, span)}\n` : "")
-  );
-}
-
-/** The newest first. */
-function requestsSection(object: LockedCronJob): string {
-  const requests = shownRequests({ object }).toReversed();
-  if (requests.length === 0) return "";
-  const rows = requests.map((one) => [
-    one.id,
-    one.origin === undefined ? one.kind : `${one.kind} of ${one.origin}`,
-    one.state,
-    rangeText(one),
-    [progressText(one), one.message].filter(Boolean).join("; "),
-  ]);
-  const open = requests.find(isOpenRequest);
-  const cancel = open ? `  To cancel one: ${cancelCommand(object, open.id)}\n` : "";
-  return section("Requests", rows, ["ID", "KIND", "STATE", "TIMES", "PROGRESS"]) + cancel;
 }
 
 /** The choices for a run of an earlier job in spec.after that may have finished. A plain retry would be refused. */
@@ -405,15 +349,6 @@ function rowOf(object: LockedCronJob, job: Job, found: Found, now: number): stri
   return conditionOf(job, "Suspended")?.status === "True"
     ? [name, "Suspended", age, trouble || "spec.suspend of the Job is true"]
     : [name, "Running", age, trouble];
-}
-
-function section(
-  title: string,
-  rows: readonly (readonly string[])[],
-  head?: readonly string[],
-): string {
-  const body = rows.length === 0 ? "none\n" : table(head === undefined ? rows : [head, ...rows]);
-  return `\n${title}:\n${body.replaceAll(/^/gm, "  ").trimEnd()}\n`;
 }
 
 function nextRows(object: LockedCronJob, now: number): string[][] {

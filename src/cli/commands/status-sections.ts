@@ -1,0 +1,65 @@
+/** The sections of `lockedcron status` about what people have asked for, or have still to decide. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { cancelCommand } from "../../client/requests/queue.ts";
+import { unknownTimesText } from "../../client/view/open-times.ts";
+import { progressText, rangeText, shownRequests } from "../../client/view/requests.ts";
+import { isOpenRequest } from "../../domain/requests/request.ts";
+import { parseTime } from "../../base/text.ts";
+import { table } from "../cluster/cluster.ts";
+
+export function section(
+  title: string,
+  rows: readonly (readonly string[])[],
+  head?: readonly string[],
+): string {
+  const body = rows.length === 0 ? "none\n" : table(head === undefined ? rows : [head, ...rows]);
+  return `\n${title}:\n${body.replaceAll(/^/gm, "  ").trimEnd()}\n`;
+}
+
+export function openTimesSection(object: LockedCronJob): string {
+  const { count = 0, ranges = [], unknown } = object.status?.openTimes ?? {};
+  if (count === 0) return "";
+  const older = ranges.reduce((rest, range) => rest - range.count, count - (unknown?.count ?? 0));
+  const rows = ranges.map((range) => [
+    rangeText({ from: range.first, to: range.last }),
+    String(range.count),
+    range.state,
+  ]);
+  const span = unknown && {
+    ...unknown,
+    first: parseTime(unknown.first),
+    last: parseTime(unknown.last),
+  };
+  return (
+    section(
+      "Open times",
+      [...(older > 0 ? [["older ones", String(older), "-"]] : []), ...rows],
+      ["SCHEDULED", "COUNT", "STATE"],
+    ) + (span ? `  ${unknownTimesText(object, span)}\n` : "")
+  );
+}
+
+/** The newest first. */
+export function requestsSection(object: LockedCronJob): string {
+  const requests = shownRequests({ object }).toReversed();
+  if (requests.length === 0) return "";
+  const rows = requests.map((one) => [
+    one.id,
+    one.origin === undefined ? one.kind : `${one.kind} of ${one.origin}`,
+    one.state,
+    rangeText(one),
+    [progressText(one), one.message].filter(Boolean).join("; "),
+  ]);
+  const open = requests.find(isOpenRequest);
+  const cancel = open ? `  To cancel one: ${cancelCommand(object, open.id)}\n` : "";
+  return section("Requests", rows, ["ID", "KIND", "STATE", "TIMES", "PROGRESS"]) + cancel;
+}
+
+export function skipsSection({ status }: LockedCronJob): string {
+  const rows = status?.skips?.map(({ scheduledTime, user = "-", note = "-" }) => [
+    scheduledTime,
+    user,
+    note,
+  ]);
+  return rows ? section("Skips", rows, ["SCHEDULED", "BY", "NOTE"]) : "";
+}
