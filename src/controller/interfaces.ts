@@ -97,6 +97,8 @@ export type JobRef = Pick<JobView, "namespace" | "name" | "uid">;
 
 /** Only for runs with spec.retry. */
 export interface PodEnds {
+  /** Has an exit if a pod has succeeded and was removed then; undefined while its pods are being looked for. */
+  removedSuccessOf(job: JobRef): Evidence | undefined;
   /** Notes the pods that a Job has now, because a deleted Job no longer counts them. */
   expect(job: JobRef): Promise<void>;
   /** Of a Job without live pods; undefined while the end of a pod is being looked for. A success has no `work`. */

@@ -53,6 +53,42 @@ export function doubts(scene: () => Scene): void {
 
   describe.concurrent("a person decides about a run that may have finished", () => {
     it.each([
+      { name: "stopped-done", last: "true", state: "InDoubt" },
+      { name: "stopped-undone", last: "false", state: "Stopped" },
+      { name: "deleted-done", last: "true", state: "InDoubt" },
+    ])(
+      "$name: a pod that ends in its grace period leaves its time $state",
+      async ({ name, last, state }) => {
+        const { cluster, namespace } = scene();
+        const object = manifest(name, {
+          script: `${SCRIPT}; ${last}`,
+          job: { backoffLimit: 0 },
+          pod: { ...ON_NODE_1, terminationGracePeriodSeconds: 3_600 },
+        });
+        const schedule = `@at ${new Date(Date.now() + 10_000).toISOString().slice(0, 19)}Z`;
+        Object.assign(object.spec, { schedule, suspend: false, concurrencyPolicy: "Queue" });
+        object.metadata.annotations = {};
+        const { jobName } = (await scene().beginOnce(object)).run;
+        await until("the program waits", async () => (await scene().written(name, "began")) !== "");
+        const pods = ["pod", "-n", namespace, "-l", `job-name=${jobName}`];
+        if (name.startsWith("stopped"))
+          await lockedcron(`stop ${name} -n ${namespace} --kubeconfig ${cluster.kubeconfigPath}`);
+        else await cluster.kubectl(["delete", ...pods, "--wait=false"]);
+        await until(
+          "Kubernetes has given the pod up",
+          () => cluster.kubectl(["get", ...pods, "-oyaml"]),
+          (text) => text.includes("deletionTimestamp") && !text.includes("job-tracking"),
+        );
+        await scene().release(name);
+        const ranges = await until(
+          "the time is open",
+          async () => (await read(name)).status?.openTimes?.ranges,
+        );
+        expect(ranges).toMatchObject([{ state }]);
+      },
+    );
+
+    it.each([
       { name: "done", isManual: false, verb: "confirm", pods: 1 },
       { name: "not-done", isManual: false, verb: "retry", pods: 2 },
       { name: "manual-done", isManual: true, verb: "confirm", pods: 1 },

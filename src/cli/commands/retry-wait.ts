@@ -31,7 +31,9 @@ async function untilIdle(
   for (let told: string | undefined; ; await sleep(LOOK_MS)) {
     const { object, ledger } = await readSeen(named.client, named);
     if (ledger === undefined || !isBusy(object, ledger)) return recordsOf(named);
-    const wait = object.status?.waiting?.find(({ on }) => on.kind !== "Job");
+    const wait = object.status?.waiting?.find(
+      ({ on, source }) => source !== "Schedule" && on.kind !== "Job",
+    );
     if (wait && wait.reason !== told) io.error(`Waiting for ${named.name}: ${wait.message}\n`);
     told = wait?.reason ?? told;
   }
@@ -62,7 +64,7 @@ export async function awaitOpenTimes(
 async function tellResult(object: LockedCronJob, left: number, io: Io): Promise<ExitCode> {
   const { name } = object.metadata;
   if (left > 0) io.error(`${name}: ${openText(left)}. ${toListPeriods(object)}\n`);
-  else await io.out(`${name}: none of these times is open.\n`);
+  else await io.out(`${name}: done. None of these times is open now.\n`);
   return left > 0 ? 1 : 0;
 }
 

@@ -64,7 +64,7 @@ export function unskipRequested(records: Records, word: Word, now: number): Chan
   if (!isSkippedByPerson(reason)) return { text: `the run of ${time} was not skipped in this job` };
   const wayOut =
     reason === Reason.GivenUp
-      ? `To run it after all: ${commandFor(object.metadata, "retry", "--run", time)}`
+      ? `To run it after all: ${commandFor(object.metadata, "retry", "--run", time, "--downstream")}`
       : "Its period belongs to the next run";
   throw new Refusal(`${time} has passed, so its skip cannot be taken back. ${wayOut}`);
 }

@@ -201,7 +201,7 @@ function withGaps(
           ? last - stepMs * Math.ceil((last - to) / stepMs)
           : schedule.lastFire(floor, to);
     for (const tick of timesBack(schedule, newest, floor, MOST).toReversed())
-      if (hasTime(schedule, tick) || (tick === last && tick > created))
+      if (hasTime(schedule, tick) || (tick === last && (tick > created || rows.length === 0)))
         rows.push({ tick, state: "Unknown", successes: 0 });
   }
   for (const row of known) {

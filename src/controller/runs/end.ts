@@ -24,7 +24,7 @@ import { reportHold, type HoldEnd } from "../locks/held.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { discard } from "./delete.ts";
 import { replicaOf } from "../membership/lease.ts";
-import type { Evidence } from "../interfaces.ts";
+import type { Evidence, JobRef } from "../interfaces.ts";
 import { putLabel } from "./record.ts";
 
 /** Between two looks for pods that outlive their Job, ms. */
@@ -263,6 +263,21 @@ async function judge(
   return [failed, failed.outcome === "Failed" ? evidence : {}];
 }
 
+/** A deleted pod may finish its work within its grace period, and `retry --all` must not repeat that. */
+function withRemovedPods(
+  { jobs }: Needs<"jobs">,
+  { ledger }: StepInput,
+  job: JobRef,
+  { outcome, why }: Pick<How, "outcome" | "why">,
+  evidence: Evidence,
+): Evidence | undefined {
+  const opensTime =
+    ledger.openTimes?.since !== undefined && outcome !== "Succeeded" && why !== Reason.Replaced;
+  return opensTime && (evidence.exit ?? evidence.work) === undefined
+    ? jobs.podEnds.removedSuccessOf(job)
+    : evidence;
+}
+
 export async function finish(
   context: Needs<Ends>,
   input: StepInput,
@@ -274,7 +289,9 @@ export async function finish(
   const at = job.finishedAt ?? context.correctedClock.now();
   const ended = await judge(context, run, job, at);
   if (ended === undefined) return awaitPodEnds(context);
-  const [{ outcome, why, ...told }, evidence] = ended;
+  const [{ outcome, why, ...told }] = ended;
+  const evidence = withRemovedPods(context, input, job, ...ended);
+  if (evidence === undefined) return awaitPodEnds(context);
   const past = pastOf(run, { outcome, why }, evidence, { startedAt: job.startedAt, endedAt: at });
   const isDeleted = job.deleting && run.stop === undefined;
   const lost = await runEnded(context, input, run, { ...told, ...evidence, past, isDeleted });
@@ -313,11 +330,13 @@ export const lookForJob: Step<"lookForJob", Ends> = async (context, input, { run
   if (job?.placeholder !== undefined) return neverHadJob(context, input, run, job.placeholder);
   const endedAt = context.correctedClock.now();
   const { outcome, why, ...told } = howItStopped(run, endedAt);
-  const evidence = needsPodEnds(run, outcome)
-    ? await context.jobs.podEnds.of({ namespace, name: run.jobName, uid: jobUID })
+  const ref = { namespace, name: run.jobName, uid: jobUID };
+  const seen = needsPodEnds(run, outcome)
+    ? await context.jobs.podEnds.of(ref)
     : {
         exit: why === Reason.Replaced ? undefined : await context.jobs.successOf(namespace, jobUID),
       };
+  const evidence = seen && withRemovedPods(context, input, ref, { outcome, why }, seen);
   if (evidence === undefined) return awaitPodEnds(context);
   const startedAt = createdAt(context, input, run);
   const past = pastOf(run, { outcome, why }, evidence, { startedAt, endedAt });

@@ -30,7 +30,7 @@ import { isNewer } from "../caches/latest.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
 import type { JobRef, Jobs, PodEnds } from "../interfaces.ts";
 import type { SharedOptions } from "../options.ts";
-import { firstExitOf, JOB_UID_LABEL, newestExit, type TimedExit } from "./pods.ts";
+import { firstExitOf, JOB_UID_LABEL, newestExit, successExit, type TimedExit } from "./pods.ts";
 
 export interface PodEndStore extends PodEnds, AsyncDisposable {
   /** A job of this namespace has spec.retry. Until then, no pod is watched. */
@@ -116,6 +116,14 @@ export function createPodEnds(
       reflector.start();
     },
     expect: async (job) => void (await read(job)),
+    removedSuccessOf(ref) {
+      const seen = pods.of(ref);
+      const pod = seen.find(({ report }) => report.hasSucceeded);
+      if (pod !== undefined) return { exit: successExit(pod) };
+      return (seen.length > 0 && seen.every(({ report }) => report.isFinal)) || searches(ref).isOver
+        ? {}
+        : undefined;
+    },
     async of(ref) {
       const [seen, job] = await Promise.all([read(ref), readJob(client, ref)]);
       const reports = seen.map(({ report }) => report);

@@ -1,7 +1,7 @@
 /** What the pods of a Job tell: whether one still runs, and how the last one failed. */
 import { LIVE_PODS, NAME_LABEL, splitKey, type Key } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
-import type { Event, Pod } from "../../api/types.ts";
+import type { Event, KubeObject, Pod } from "../../api/types.ts";
 import { containersOf } from "../../domain/job/pods.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import type { Trace } from "../../domain/restore/mark.ts";
@@ -96,8 +96,15 @@ export async function successOf(
   const pods = await endedPods(client, namespace, jobUid, "Succeeded");
   // A program that is told to stop may end with 0 as well.
   const pod = pods.find(({ metadata }) => metadata.deletionTimestamp === undefined);
-  return pod && { pod: pod.metadata.name, container: "", exitCode: 0, exitReason: "Completed" };
+  return pod && successExit(pod);
 }
+
+export const successExit = ({ metadata }: KubeObject): Exit => ({
+  pod: metadata.name,
+  container: "",
+  exitCode: 0,
+  exitReason: "Completed",
+});
 
 /** How the newest failed pod of a Job ended. */
 export async function exitOf(

@@ -4,6 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { hasStarted, runsOfLines } from "../history/past-run.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { backlogOf, hasTime, listTimes } from "./backlog.ts";
 import { ticksFrom, type Ledger } from "./ledger.ts";
@@ -55,6 +56,10 @@ function warningOf(
   const last = Math.max(
     lastLaunched,
     lastMissed,
+    // The checkpoint of a deleted job has only its lines.
+    ...runsOfLines(lastLaunched === 0 ? before.past?.lines : [])
+      .filter((run) => hasStarted(run) && hasTime(old, run.tick))
+      .map(({ tick }) => tick),
     ...carried,
     ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
   );
@@ -64,7 +69,8 @@ function warningOf(
   if (next === null || unit === undefined) return undefined;
   const nameOf = (schedule: Schedule, tick: number): string =>
     unit(dateOf(schedule.timestamp(tick)));
-  if (nameOf(old, last) === nameOf(edited, next) && openTimes?.passedOn?.tick !== last)
+  const lastRun = openTimes?.passedOn?.tick === last ? openTimes.passedOn.previous : last;
+  if (nameOf(old, lastRun) === nameOf(edited, next))
     return { reason: Reason.DateRepeated, tick: next, span: nameOf(edited, next) };
   const { editWarning: earlier } = before;
   const expected =

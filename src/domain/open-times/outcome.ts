@@ -76,7 +76,7 @@ export function stateOfLine(line: PastRun): OutcomeState {
   if (reason === Reason.Restored) return hasStarted(line) ? "MayHaveRun" : "Unknown";
   if (reason === Reason.MayHaveRun) return "MayHaveRun";
   if (reason === Reason.StartedByCronJob || reason === Reason.OtherCluster) return "Unknown";
-  if (mayHaveFinished(line) || (outcome === "Stopped" && exitCode === 0)) return "InDoubt";
+  if (mayHaveFinished(line) || exitCode === 0) return "InDoubt";
   return outcome === "Skipped" ? "Missed" : outcome;
 }
 

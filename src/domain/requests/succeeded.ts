@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isConfirmed } from "../history/doubt.ts";
-import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
+import { hasStarted, isResolution, passesPeriodOn, type PastRun } from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
@@ -32,6 +32,11 @@ export function successCheck(
   );
   const sorted = [...times.keys()].toSorted((a, b) => a - b);
   return ({ tick, previous = tick }) => {
+    const { line } = times.get(tick) ?? {};
+    if (line && passesPeriodOn(line))
+      return past.some(
+        (run) => run.outcome === "Succeeded" && (run.previous ?? tick) < tick && tick < run.tick,
+      );
     const half = (tick - previous) / 2;
     const nearest = times.has(tick) ? tick : sorted[bisect(sorted, (time) => time > tick - half)];
     const outcome =

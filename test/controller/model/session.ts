@@ -144,7 +144,11 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       // A Job of the model fails only when its program does.
       jobs: {
         ...jobs,
-        podEnds: { expect: async () => undefined, of: async () => ({ work: "Unfinished" }) },
+        podEnds: {
+          removedSuccessOf: () => ({}),
+          expect: async () => undefined,
+          of: async () => ({ work: "Unfinished" }),
+        },
       },
       owners: {
         cached() {

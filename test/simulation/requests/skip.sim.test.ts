@@ -58,6 +58,9 @@ describe("skip", () => {
       await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
       await w.until("12:03:10");
       expect(w.periods("load")).toEqual(["12:00 12:01", "12:01 12:03"]);
+      expect(await w.ask(`backfill load --from ${at(2)} --to ${at(2)}`)).toContain(
+        "has succeeded before",
+      );
     }));
 
   it("gives up a failed time, whose period no run gets", () =>
@@ -112,6 +115,20 @@ describe("skip", () => {
 });
 
 describe("an edit", () => {
+  it.each(["a skip", "a re-creation"])("warns of a second run also after %s", (how) =>
+    withJobs({ load: { schedule: "1 12 * * *" } }, async (w) => {
+      await w.until("12:01:20");
+      if (how === "a skip") {
+        w.edit("load", { schedule: "2 12 * * *" });
+        await w.ask("skip load --next");
+      } else w.api.delete("lockedcronjobs", w.keyOf("load"));
+      await w.until("12:02:20");
+      (how === "a skip" ? w.edit : w.create)("load", { schedule: "9 12 * * *" });
+      await w.wait(10);
+      expect(await w.ask("status load")).toContain(`gets a second run at ${at(9)}`);
+    }),
+  );
+
   it.each([
     {
       old: "0 2 * * *",
