@@ -136,7 +136,7 @@ bench-calendars: deps ## holiday calendars: time and memory for ten times the in
 
 .PHONY: bench-open-times
 bench-open-times: deps ## a job that has failed each minute for a week, beside a healthy one
-	@node bench/open-times.ts
+	@node test/simulation/week.ts
 
 .PHONY: bench-manifests
 bench-manifests: deps ## lint and convert: CPU time and memory for ten times the input (bench/out/manifests.json)

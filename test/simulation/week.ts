@@ -2,13 +2,13 @@
  * What open times cost after a week of one run each minute: `make bench-open-times`. The real controller and the real commands run on
  * the simulated API server, so sizes and writes are exact, and CPU times are ratios that include the simulation.
  */
-import "../test/simulation/world/stand-ins.ts";
-import type { OpenTimesStatus } from "../src/api/status.ts";
-import type { LockedCronJob, StoredRecord } from "../src/api/types.ts";
-import { resources } from "../src/kube/kinds.ts";
-import type { Work } from "../test/simulation/plan.ts";
+import "./world/stand-ins.ts";
+import type { OpenTimesStatus } from "../../src/api/status.ts";
+import type { LockedCronJob, StoredRecord } from "../../src/api/types.ts";
+import { resources } from "../../src/kube/kinds.ts";
+import type { Work } from "./plan.ts";
 
-const { withSimulated } = await import("../test/simulation/world/command-line.ts");
+const { withSimulated } = await import("./world/command-line.ts");
 
 const DAY_RUNS = 1_440;
 const KEY = { namespace: "team", name: "load" };
