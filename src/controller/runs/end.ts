@@ -17,6 +17,7 @@ import type { PastRun } from "../../domain/history/past-run.ts";
 import { isInDoubt } from "../../domain/job/pod-end.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
+import { isOfTrigger } from "../../domain/ledger/retries.ts";
 import type { Basics, Ends, Needs, Step, Writes } from "../context.ts";
 import { recordEvent, reportMissed, warn } from "../events.ts";
 import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
@@ -263,17 +264,21 @@ async function judge(
   return [failed, failed.outcome === "Failed" ? evidence : {}];
 }
 
+const opensTime = (
+  { ledger }: StepInput,
+  { outcome, why }: Pick<How, "outcome" | "why">,
+): boolean =>
+  ledger.openTimes?.since !== undefined && outcome !== "Succeeded" && why !== Reason.Replaced;
+
 /** A deleted pod may finish its work within its grace period, and `retry --all` must not repeat that. */
 function withRemovedPods(
   { jobs }: Needs<"jobs">,
-  { ledger }: StepInput,
+  input: StepInput,
   job: JobRef,
-  { outcome, why }: Pick<How, "outcome" | "why">,
+  how: Pick<How, "outcome" | "why">,
   evidence: Evidence,
 ): Evidence | undefined {
-  const opensTime =
-    ledger.openTimes?.since !== undefined && outcome !== "Succeeded" && why !== Reason.Replaced;
-  return opensTime && (evidence.exit ?? evidence.work) === undefined
+  return opensTime(input, how) && (evidence.exit ?? evidence.work) === undefined
     ? jobs.podEnds.removedSuccessOf(job)
     : evidence;
 }
@@ -339,7 +344,22 @@ export const lookForJob: Step<"lookForJob", Ends> = async (context, input, { run
   const evidence = seen && withRemovedPods(context, input, ref, { outcome, why }, seen);
   if (evidence === undefined) return awaitPodEnds(context);
   const startedAt = createdAt(context, input, run);
-  const past = pastOf(run, { outcome, why }, evidence, { startedAt, endedAt });
+  // The Job has gone before this replica began to watch, so the watch cache may have forgotten its pods.
+  const isUnseen =
+    job === undefined &&
+    !context.jobs.sawDeleted(jobUID) &&
+    context.jobs.cached(input.key).every(({ uid }) => uid !== jobUID);
+  const isDoubted =
+    isUnseen &&
+    outcome === "Stopped" &&
+    opensTime(input, { outcome, why }) &&
+    !isOfTrigger(run.manual);
+  const past = pastOf(
+    run,
+    { outcome, why },
+    isDoubted ? { ...evidence, work: "Unseen" } : evidence,
+    { startedAt, endedAt },
+  );
   const lost = await runEnded(context, input, run, { ...told, ...evidence, past });
   if (lost !== undefined) return lost;
   if (run.stop === undefined) {

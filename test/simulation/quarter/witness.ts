@@ -59,6 +59,7 @@ export function watchJobs({ stage }: Simulated, books: Books, doubtful: Readonly
     const has = (type: string) => status?.conditions?.some((one) => one.type === type) === true;
     // A Job that is being deleted may still complete.
     if (run.outcome !== "active" && !(run.outcome === "stopped" && has("Complete"))) return;
+    run.isDoneAfterStop = run.outcome === "stopped";
     if (has("Complete")) run.outcome = "succeeded";
     else if (has("Failed")) run.outcome = doubtful.has(run.job) ? "inDoubt" : "failed";
     else if (after === undefined || metadata.deletionTimestamp !== undefined)

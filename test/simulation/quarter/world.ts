@@ -69,9 +69,12 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     }
   }
 
-  /** No run fails any more. The team has found that no run in doubt has done its work. */
+  /** No run fails any more. The team looks up each time in doubt in its books. */
   async function repairAll(pipeline: Pipeline): Promise<void> {
     for (const { name } of pipeline.jobs) {
+      for (const time of timesWith(await readPeriods(cluster, name), new Set(["InDoubt"])))
+        if (runsOf(books, name, time).at(-1)?.isDoneAfterStop)
+          await type(`confirm ${name} --run ${stamp(time)}`);
       const periods = await readPeriods(cluster, name);
       if (timesWith(periods, OPEN).length === 0) continue;
       const checked = timesWith(periods, new Set(["InDoubt"])).filter(

@@ -149,6 +149,25 @@ describe("retry --all", () => {
       });
     }));
 
+  it("repeats a stopped run, but none whose end no replica has seen", () =>
+    withJobs({ load: MINUTELY }, async (w) => {
+      w.pods("load", { seconds: 50 });
+      await w.until("12:01:05");
+      await w.ask("stop load --wait");
+      await w.until("12:02:05");
+      w.pods("load", {});
+      await w.withoutOperator(async () => {
+        w.api.delete("jobs", w.keyOf(JSON.parse(w.ledgerText("load")).runs[0].jobName), {
+          propagationPolicy: "Background",
+        });
+        await w.wait(5);
+      });
+      await w.until("12:03:20");
+      expect(openOf(w, "load")).toEqual(["12:01 Stopped", "12:02 InDoubt"]);
+      expect((await w.run("retry load --all --wait")).code).toBe(1);
+      expect(w.times("load").slice(3)).toEqual(["12:01"]);
+    }));
+
   it("leaves out a finished time whose backfill a person has stopped", () =>
     withJobs({ load: MINUTELY }, async (w) => {
       await w.until("12:01:05");

@@ -61,6 +61,8 @@ export interface Run {
   createdAt: number;
   endedAt: number;
   outcome: "active" | "succeeded" | "failed" | "inDoubt" | "stopped";
+  /** It has succeeded while its Job was being deleted. */
+  isDoneAfterStop?: boolean;
 }
 
 export interface Command {

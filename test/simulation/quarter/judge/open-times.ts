@@ -86,6 +86,7 @@ function faultOf(moment: Moment, state = "absent"): string | undefined {
   const doneAt = closing?.wroteAt ?? (last?.outcome === "succeeded" ? last.createdAt : undefined);
   const isDue =
     dueTimes(books, job, at).includes(time) || startedTimes(books, job, at).includes(time);
+  if (state === "InDoubt" && last?.isDoneAfterStop && closing === undefined) return undefined;
   if (OPEN.has(state)) {
     if (doneAt !== undefined)
       return isOutdated(moment, doneAt, "may") ? undefined : "a finished time is open";

@@ -130,7 +130,9 @@ function hasFailedUpstream(wanted: Wanted): boolean {
 const isNoLongerOpen = (wanted: Wanted): boolean => {
   const { books, job, time, request } = wanted;
   return (
-    ((shownOf(wanted)?.skipped ?? 0) > 0 || shownOf(wanted)?.state === "Refused") &&
+    ((shownOf(wanted)?.skipped ?? 0) > 0 ||
+      shownOf(wanted)?.state === "Refused" ||
+      request.command.argv.includes("--all")) &&
     ((request.command.argv[0] === "retry" && isCovered(books, job, time)) ||
       closingsOf(books, job.name, time).some(({ wroteAt }) => knownBy(books, wroteAt) > request.at))
   );
