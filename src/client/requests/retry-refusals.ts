@@ -20,6 +20,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { Refusal } from "../../domain/manual/change.ts";
+import { toListPeriods } from "../view/periods.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../view/fleet.ts";
 import { commandFor, shownTime } from "../reader.ts";
@@ -93,7 +94,9 @@ export function refuseDone(
   if (same.some(({ reason }) => reason === Reason.OtherCluster))
     refuse(`another cluster of the fleet may have run ${time}. Look there`);
   if (passesPeriodOn(line) && !same.some(hasStarted))
-    refuse(`a person has skipped ${time}, so its period belongs to the next run`);
+    throw new Refusal(
+      `a person has skipped ${time}, so its period belongs to the next run. ${toListPeriods(object)}`,
+    );
   if (state === "Unknown" && isOpenState(stateOfLine(line)))
     refuse(`${time} is not open any more, although the history${here(object)} lacks its repair`);
 }

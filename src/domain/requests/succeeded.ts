@@ -70,15 +70,16 @@ export function whyServed(
   const isRetry = kind === "Retry" && source !== "Upstream";
   if (last && isResolution(last) && isNew(last))
     return `a person has confirmed or given up ${run} meanwhile`;
+  const listed = openAt(ledger.openTimes, tick);
   // A person may confirm the old run while its retry waits.
-  const isConfirmedSince = isRetry && last !== undefined && isConfirmed(owner, last);
+  const isConfirmedSince =
+    isRetry && listed?.state !== "Outdated" && last !== undefined && isConfirmed(owner, last);
   const success = isConfirmedSince
     ? last
     : runs.find((one) => isNew(one) && one.outcome === "Succeeded");
   if (success !== undefined) return `${run} has succeeded meanwhile, as Job ${success.job}`;
   if (last && isNew(last) && stateOfLine(last) === "InDoubt")
     return `${run} may have finished meanwhile, as Job ${last.job}`;
-  const listed = openAt(ledger.openTimes, tick);
   if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
   const middle = tick - (listed?.ms ?? 0) / 2;
   const hasCovered = (one: PastRun): boolean =>
