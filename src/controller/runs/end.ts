@@ -345,15 +345,15 @@ export const lookForJob: Step<"lookForJob", Ends> = async (context, input, { run
   if (evidence === undefined) return awaitPodEnds(context);
   const startedAt = createdAt(context, input, run);
   // The Job has gone before this replica began to watch, so the watch cache may have forgotten its pods.
-  const isUnseen =
+  const isUnseen = (): boolean =>
     job === undefined &&
     !context.jobs.sawDeleted(jobUID) &&
     context.jobs.cached(input.key).every(({ uid }) => uid !== jobUID);
   const isDoubted =
-    isUnseen &&
     outcome === "Stopped" &&
     opensTime(input, { outcome, why }) &&
-    !isOfTrigger(run.manual);
+    !isOfTrigger(run.manual) &&
+    isUnseen();
   const past = pastOf(
     run,
     { outcome, why },
