@@ -109,6 +109,8 @@ export interface Evidence {
   work?: WorkOfRun | undefined;
   /** Of the container whose log tells why it failed. */
   exit?: Exit | undefined;
+  /** No end of a pod was found. That puts an open time in doubt, and changes nothing else about the run. */
+  isForgotten?: boolean;
   /** Why the end of a pod could not be looked for. */
   error?: string | undefined;
 }

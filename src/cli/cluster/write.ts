@@ -12,19 +12,29 @@ import type { Io } from "../framework/command.ts";
 import { change, FIELD_MANAGER, lockedCronJobs, type Named } from "./cluster.ts";
 import { objectKey } from "../../kube/resources.ts";
 
-/** Decides by what it reads, writes the change and says so. After a conflict it reads again. */
+/** Decides by what it reads, and writes the change. After a conflict it reads again. */
+export function writeDecided<Read extends Seen, Result extends Change>(
+  client: KubeClient,
+  io: Io,
+  read: () => Promise<Read>,
+  changeOf: (seen: Read) => Result | Promise<Result>,
+): Promise<Read & Result> {
+  return retryConflicts(async () => {
+    const seen = await read();
+    const result = await changeOf(seen);
+    if (result.body !== undefined) await writeAsked(client, seen.object, result.body, io);
+    return { ...seen, ...result };
+  });
+}
+
+/** Also prints what it has written. */
 export async function carryOut<Read extends Seen, Result extends Change>(
   { client, namespace, name }: Named,
   io: Io,
   read: () => Promise<Read>,
   changeOf: (seen: Read) => Result | Promise<Result>,
 ): Promise<Read & Result> {
-  const done = await retryConflicts(async () => {
-    const seen = await read();
-    const result = await changeOf(seen);
-    if (result.body !== undefined) await writeAsked(client, seen.object, result.body, io);
-    return { ...seen, ...result };
-  });
+  const done = await writeDecided(client, io, read, changeOf);
   await io.out(`${keyOf(namespace, name)}: ${done.text}\n`);
   return done;
 }

@@ -1,6 +1,5 @@
 /** What `confirm` and `skip` share: the note, the write, and the answer of the operator. */
 import { randomUUID } from "node:crypto";
-import { retryConflicts } from "../../client/cluster.ts";
 import type { Word } from "../../client/requests/close.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { toListPeriods } from "../../client/view/periods.ts";
@@ -12,7 +11,7 @@ import { MAX_NOTE, queuedResolutions } from "../../domain/manual/queued-request.
 import { objectKey } from "../../kube/resources.ts";
 import { tellOpenFollowers } from "../cluster/followers.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
-import { writeAsked } from "../cluster/write.ts";
+import { writeDecided } from "../cluster/write.ts";
 import {
   quote,
   type Call,
@@ -62,12 +61,9 @@ export async function recordWord(
   };
   const read = (): Promise<Records> =>
     recordsOf({ ...cluster, name }, "The command finds the time in the history");
-  const { object, text, body } = await retryConflicts(async () => {
-    const records = await read();
-    const change = changeOf(records, word);
-    if (change.body) await writeAsked(cluster.client, records.object, change.body, io);
-    return { ...records, ...change };
-  });
+  const { object, text, body } = await writeDecided(cluster.client, io, read, (records) =>
+    changeOf(records, word),
+  );
   const isWaiting = (seen: Seen): boolean =>
     queuedResolutions(seen.object).some((one) => !isResolved(seen.object, knownLedger(seen), one));
   const isUnheard = await warnIfUnheard(cluster, [object], io, isWaiting);

@@ -1,5 +1,5 @@
 /** A command recommends `retry` only if the history allows it. The status alone does not show an earlier or a later success. */
-import { retryRequested } from "../../client/requests/retry.ts";
+import { whyNoRetry } from "../../client/requests/retry.ts";
 import type { Named } from "../cluster/cluster.ts";
 import type { Action } from "../../client/view/actions.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -15,15 +15,12 @@ export async function refusalOfRetry(
   const { verb, name = named.name, job, tick, words = [] } = action;
   if (verb !== "retry" || words.includes("--all")) return undefined;
   const wanted = {
-    id: "advice",
     run: job ?? (tick === undefined ? undefined : rfc3339(tick)),
     hasDownstream: words.includes("--downstream"),
     isUnfinished: words.includes("--unfinished"),
   };
-  try {
-    retryRequested(await recordsOf({ ...named, name }), wanted, now);
-    return undefined;
-  } catch (error) {
-    return error instanceof Refusal ? error.message : undefined;
-  }
+  return recordsOf({ ...named, name }).then(
+    (records) => whyNoRetry(records, wanted, now),
+    (error: unknown) => (error instanceof Refusal ? error.message : undefined),
+  );
 }

@@ -8,40 +8,51 @@ import { openText } from "../../client/view/open-times.ts";
 import { toListPeriods } from "../../client/view/periods.ts";
 import { knownLedger } from "../../client/view/requests.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { workUnderWay } from "../../domain/ledger/retries.ts";
 import { countOf, openAt } from "../../domain/open-times/list.ts";
 import { isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
-import { runsAtWork } from "../../domain/open-times/resolve.ts";
 import { isOpenIn } from "../../domain/requests/adopt.ts";
 import { selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
 import { findRequest, isCancellable, isOpenRequest } from "../../domain/requests/request.ts";
-import type { Named } from "../cluster/cluster.ts";
+import type { Cluster, Named } from "../cluster/cluster.ts";
 import { readFollowers } from "../cluster/followers.ts";
+import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
 import type { ExitCode, Io } from "../framework/command.ts";
 import { recordsOf } from "./history.ts";
 
 const LOOK_MS = 1_000;
+/** After so many looks, it checks again whether an operator works. */
+const LOOKS_PER_CHECK = 15;
 
 /** Says why the job waits, unless it is for its own runs. */
 async function untilIdle(
-  named: Named,
+  named: Cluster & Named,
   io: Io,
   isBusy: (object: LockedCronJob, ledger: Ledger) => boolean,
 ): Promise<Records> {
-  for (let told: string | undefined; ; await sleep(LOOK_MS)) {
+  const told = new Set<string>();
+  const tell = (reason: string, text: string): void => {
+    if (!told.has(reason)) io.error(text);
+    told.add(reason);
+  };
+  for (let looks = 1; ; looks++) {
     const { object, ledger } = await readSeen(named.client, named);
     if (ledger === undefined || !isBusy(object, ledger)) return recordsOf(named);
-    const wait = object.status?.waiting?.find(
-      ({ on, source }) => source !== "Schedule" && on.kind !== "Job",
-    );
-    if (wait && wait.reason !== told) io.error(`Waiting for ${named.name}: ${wait.message}\n`);
-    told = wait?.reason ?? told;
+    const wait = object.status?.waiting?.find(({ on }) => on.kind !== "Job");
+    if (wait) tell(wait.reason, `Waiting for ${named.name}: ${wait.message}\n`);
+    if (looks % LOOKS_PER_CHECK === 0) {
+      const presence = presenceFor(object, await workingReplicas(named), io.now());
+      if (isMissing(presence))
+        tell(presence, absenceText(presence, "The command goes on waiting."));
+    }
+    await sleep(LOOK_MS);
   }
 }
 
 /** @returns 0 when none of the selected times is open any more */
 export async function awaitOpenTimes(
-  named: Named,
+  named: Cluster & Named,
   selection: Selection,
   io: Io,
 ): Promise<ExitCode> {
@@ -52,9 +63,7 @@ export async function awaitOpenTimes(
       .flatMap((request) => periodsLeft(newest, request));
     return (
       unacceptedBackfills(owner, newest).some(({ onlyOpen }) => onlyOpen) ||
-      [...runsAtWork(newest), ...(newest.retries ?? []), ...requested].some(({ tick }) =>
-        openAt(open, tick),
-      )
+      [...workUnderWay(newest), ...requested].some(({ tick }) => openAt(open, tick))
     );
   });
   const left = countOf(selectedIn(ledger, selection)) + (unknownIn(ledger, selection)?.count ?? 0);
@@ -69,7 +78,11 @@ async function tellResult(object: LockedCronJob, left: number, io: Io): Promise<
 }
 
 /** Follows the requests with `--downstream` that have times of the span. @returns 0 when each later job has done its part */
-export async function awaitFollowers(named: Named, { from, to }: Span, io: Io): Promise<ExitCode> {
+export async function awaitFollowers(
+  named: Cluster & Named,
+  { from, to }: Span,
+  io: Io,
+): Promise<ExitCode> {
   const seen = await readSeen(named.client, named);
   const shared = (knownLedger(seen).requests ?? []).filter(
     (one) => one.downstream && one.from <= to && from <= one.to,
@@ -88,10 +101,7 @@ export async function awaitFollowers(named: Named, { from, to }: Span, io: Io): 
       (owner, newest) =>
         shared.some(
           (request) => isCancellable(request) && isOpenIn({ owner, ledger: newest }, request),
-        ) ||
-        [...runsAtWork(newest), ...(newest.retries ?? [])].some(({ tick }) =>
-          isOfRequest(newest, tick),
-        ),
+        ) || workUnderWay(newest).some(({ tick }) => isOfRequest(newest, tick)),
     );
     const left = [...outcomesOf({ owner: object, ledger, past })].filter(
       ([tick, { state, listed }]) =>

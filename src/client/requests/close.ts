@@ -1,7 +1,7 @@
 /** Closes past times without a run: a person has done their work, or gives them up. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { rfc3339 } from "../../base/text.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
 import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/history/past-run.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
@@ -10,12 +10,12 @@ import {
   queuedRequests,
   type Resolution,
 } from "../../domain/manual/queued-request.ts";
-import { between, countOf, lastOf, openAt } from "../../domain/open-times/list.ts";
+import { between, countOf, isRepeatable, lastOf, openAt } from "../../domain/open-times/list.ts";
 import { closableIn, isUndecided } from "../../domain/open-times/resolve.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
 import type { Records } from "../view/may-have-run.ts";
-import { requireList } from "../view/open-times.ts";
+import { rangesText, requireList } from "../view/open-times.ts";
 import { periodRowAt, timeNamed, toListPeriods } from "../view/periods.ts";
 import { lacksQueue } from "../view/requests.ts";
 import { spanIn, type SpanTexts } from "../view/span.ts";
@@ -77,8 +77,13 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
     throw new Refusal(
       `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
     );
+  const created = parseTime(object.metadata.creationTimestamp);
+  const early =
+    line === undefined && tick < created
+      ? `\nCheck the date: that time was not open, because the job exists only since ${rfc3339(created)}.`
+      : "";
   return {
-    text: TEXTS[action](`the time ${time}`),
+    text: TEXTS[action](`the time ${time}`) + early,
     body: resolutionBody(records, word, { action, ...oneTime(ledger, tick) }, now),
   };
 }
@@ -118,8 +123,13 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
     rfc3339(seen.from),
     rfc3339(seen.to),
   );
+  const doubts = action === "GiveUp" ? ranges.filter((range) => !isRepeatable(range)) : [];
+  const doubt =
+    doubts.length > 0
+      ? `\nA run may have done the work of ${rangesText(doubts)}. If so, confirm each with --run.`
+      : "";
   return {
-    text: TEXTS[action](times) + rest,
+    text: TEXTS[action](times) + doubt + rest,
     body: resolutionBody(records, word, { action, ...seen }, now),
   };
 }

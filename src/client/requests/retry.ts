@@ -222,11 +222,20 @@ function olderText(records: Records, { tick, outcome }: Run, now: number): strin
     rfc3339(tick),
     `For the older run of ${shownTime(tick)}, which ${ENDS[outcome]}`,
   ];
+  return `${lead}: ${whyNoRetry(records, { run }, now) ?? commandFor(records.object.metadata, "retry", "--run", run)}`;
+}
+
+/** undefined if this retry would be requested. */
+export function whyNoRetry(
+  records: Records,
+  wanted: Omit<Retry, "id">,
+  now: number,
+): string | undefined {
   try {
-    retryRequested(records, { id: "advice", run }, now);
-    return `${lead}: ${commandFor(records.object.metadata, "retry", "--run", run)}`;
+    retryRequested(records, { ...wanted, id: "advice" }, now);
+    return undefined;
   } catch (error) {
-    if (error instanceof Refusal) return `${lead}: ${error.message}`;
+    if (error instanceof Refusal) return error.message;
     throw error;
   }
 }

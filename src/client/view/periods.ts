@@ -6,7 +6,7 @@ import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { backlogOf, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
 import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { isScheduled } from "../../domain/ledger/period.ts";
-import { isOfTrigger, requestOf } from "../../domain/ledger/retries.ts";
+import { isOfTrigger, requestOf, runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { isCompleteAt, MAX_LISTED_TIMES, openAt } from "../../domain/open-times/list.ts";
 import {
@@ -18,7 +18,6 @@ import {
   type OutcomeState,
   type TimeOutcome,
 } from "../../domain/open-times/outcome.ts";
-import { runsAtWork } from "../../domain/open-times/resolve.ts";
 import { shownRanges } from "../../domain/open-times/status.ts";
 import { parseInstant } from "../../domain/schedule/rfc3339.ts";
 import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";

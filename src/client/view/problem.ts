@@ -164,6 +164,7 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
     success === undefined && ready.reason === Reason.JobAlreadyActive && told(ready),
     missed !== undefined && ofRun(object, "Missed", "a run was missed", miss),
     open > 0 && { reason: "OpenTimes", text: openText(open), actions: openTimesActions(object) },
+    told(conditionOf(object, "ScheduleEditSafe")),
     slots?.status === "False" && told(slots),
     told(disagreement(object)),
   ].filter((problem) => problem !== undefined && problem !== false);
@@ -210,7 +211,9 @@ function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decide
   // That repair also repeats this job.
   if (words && first[0]?.verb === "retry")
     return { reason, text, job, tick, actions: first.with(0, { ...first[0], ...words }) };
-  const purpose = first.length === 0 ? "repeat it" : "repeat it after that";
+  const obstacle =
+    first[0]?.name === undefined ? "that is free" : "the jobs before it have succeeded";
+  const purpose = first.length === 0 ? "repeat it" : `repeat it once ${obstacle}`;
   const again = hasNoTime ? TRIGGER : { purpose, verb: "retry", job, tick, ...words };
   const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
   // That problem has its own choices.

@@ -111,7 +111,7 @@ function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun
 function pastOf(
   { tick, token, jobName, attempts }: Run,
   { outcome, why: reason }: Pick<How, "outcome" | "why">,
-  { exit, work }: Evidence,
+  { exit, work, isForgotten }: Evidence,
   { startedAt, endedAt }: { startedAt: number | undefined; endedAt: number },
 ): PastRun {
   const { n, by = "" } = attempts.at(-1) ?? {};
@@ -125,7 +125,7 @@ function pastOf(
     ...present({ startedAt, seconds, attempt: n, token, job: jobName }),
     ...present({
       exitCode: exit?.exitCode,
-      exitReason: isInDoubt(work) ? Reason.MayHaveFinished : exit?.exitReason,
+      exitReason: isInDoubt(work) || isForgotten ? Reason.MayHaveFinished : exit?.exitReason,
     }),
   };
 }
@@ -274,13 +274,19 @@ const opensTime = (
 function withRemovedPods(
   { jobs }: Needs<"jobs">,
   input: StepInput,
-  job: JobRef,
+  { run, job }: { run: Run; job: JobRef & Partial<Pick<JobView, "podless" | "outcome">> },
   how: Pick<How, "outcome" | "why">,
   evidence: Evidence,
 ): Evidence | undefined {
-  return opensTime(input, how) && (evidence.exit ?? evidence.work) === undefined
-    ? jobs.podEnds.removedSuccessOf(job)
-    : evidence;
+  if (!opensTime(input, how) || (evidence.exit ?? evidence.work) !== undefined) return evidence;
+  const found = jobs.podEnds.removedSuccessOf(job);
+  if (found?.isForgotten !== true) return found;
+  // The pods of a Job whose deletion this replica has watched would still be in the watch cache, so it had none.
+  const mayHaveHadPods =
+    job.outcome === undefined
+      ? !jobs.sawDeleted(job.uid) && jobs.cached(input.key).every(({ uid }) => uid !== job.uid)
+      : !job.podless;
+  return mayHaveHadPods && how.why !== Reason.NeverStarted && !isOfTrigger(run.manual) ? found : {};
 }
 
 export async function finish(
@@ -295,7 +301,7 @@ export async function finish(
   const ended = await judge(context, run, job, at);
   if (ended === undefined) return awaitPodEnds(context);
   const [{ outcome, why, ...told }] = ended;
-  const evidence = withRemovedPods(context, input, job, ...ended);
+  const evidence = withRemovedPods(context, input, { run, job }, ...ended);
   if (evidence === undefined) return awaitPodEnds(context);
   const past = pastOf(run, { outcome, why }, evidence, { startedAt: job.startedAt, endedAt: at });
   const isDeleted = job.deleting && run.stop === undefined;
@@ -341,25 +347,11 @@ export const lookForJob: Step<"lookForJob", Ends> = async (context, input, { run
     : {
         exit: why === Reason.Replaced ? undefined : await context.jobs.successOf(namespace, jobUID),
       };
-  const evidence = seen && withRemovedPods(context, input, ref, { outcome, why }, seen);
+  const evidence =
+    seen && withRemovedPods(context, input, { run, job: ref }, { outcome, why }, seen);
   if (evidence === undefined) return awaitPodEnds(context);
   const startedAt = createdAt(context, input, run);
-  // The Job has gone before this replica began to watch, so the watch cache may have forgotten its pods.
-  const isUnseen = (): boolean =>
-    job === undefined &&
-    !context.jobs.sawDeleted(jobUID) &&
-    context.jobs.cached(input.key).every(({ uid }) => uid !== jobUID);
-  const isDoubted =
-    outcome === "Stopped" &&
-    opensTime(input, { outcome, why }) &&
-    !isOfTrigger(run.manual) &&
-    isUnseen();
-  const past = pastOf(
-    run,
-    { outcome, why },
-    isDoubted ? { ...evidence, work: "Unseen" } : evidence,
-    { startedAt, endedAt },
-  );
+  const past = pastOf(run, { outcome, why }, evidence, { startedAt, endedAt });
   const lost = await runEnded(context, input, run, { ...told, ...evidence, past });
   if (lost !== undefined) return lost;
   if (run.stop === undefined) {

@@ -120,9 +120,8 @@ export function createPodEnds(
       const seen = pods.of(ref);
       const pod = seen.find(({ report }) => report.hasSucceeded);
       if (pod !== undefined) return { exit: successExit(pod) };
-      return (seen.length > 0 && seen.every(({ report }) => report.isFinal)) || searches(ref).isOver
-        ? {}
-        : undefined;
+      if (seen.length > 0 && seen.every(({ report }) => report.isFinal)) return {};
+      return searches(ref).isOver ? { isForgotten: true } : undefined;
     },
     async of(ref) {
       const [seen, job] = await Promise.all([read(ref), readJob(client, ref)]);

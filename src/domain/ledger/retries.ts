@@ -45,6 +45,16 @@ export function isSameWork(one: Work, other: Work): boolean {
 
 export const workOfTry = (retry: Retry): Work => ({ tick: retry.tick, manual: requestOf(retry) });
 
+/** The runs of scheduled times that have no result yet. */
+export const runsAtWork = ({ runs }: Ledger): Run[] =>
+  runs.filter(({ ended, manual }) => !ended && !isOfTrigger(manual));
+
+/** Those runs, and the tries that wait. */
+export const workUnderWay = (ledger: Ledger): Work[] => [
+  ...runsAtWork(ledger),
+  ...(ledger.retries ?? []).map(workOfTry).filter(({ manual }) => !isOfTrigger(manual)),
+];
+
 /**
  * The Jobs of triggers and of their tries. The history has only names, and that of a try follows from the Job before it.
  * @param name of the LockedCronJob

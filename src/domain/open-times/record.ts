@@ -88,8 +88,8 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   const told = stateOfLine(line);
   if (told === "Done")
     return listed?.state === "Outdated" && listed.job === job ? list : withSuccess(list, line);
-  if (told === "Skipped")
-    return listed?.state === "Missed" || listed?.state === "Outdated" ? closed(list, tick) : list;
+  // An outdated time has a result, which only a person can accept or give up.
+  if (told === "Skipped") return listed?.state === "Missed" ? closed(list, tick) : list;
   if (!isOpenState(told) || (list.since ?? listed) === undefined) return list;
 
   const followsUpstream = findRequest(ledger, run?.manual?.id ?? "")?.source === "Upstream";

@@ -11,9 +11,9 @@ import {
   type PastRun,
   type Requested,
 } from "../history/past-run.ts";
-import { ticksFrom, type Entry, type Ledger, type Run } from "../ledger/ledger.ts";
+import { ticksFrom, type Entry, type Ledger } from "../ledger/ledger.ts";
 import { digestOf, isResolved, withDone } from "../ledger/requests-done.ts";
-import { isOfTrigger, requestOf, withoutRetries } from "../ledger/retries.ts";
+import { isOfTrigger, requestOf, runsAtWork, withoutRetries } from "../ledger/retries.ts";
 import { queuedResolutions, type Resolution } from "../manual/queued-request.ts";
 import { asManual } from "../requests/request.ts";
 import { timesText } from "../restore/review.ts";
@@ -39,8 +39,6 @@ export function nextResolution(owner: LockedCronJob, ledger: Ledger): Resolution
     : { uid: ledger.owner, id: job, action: "Confirm", from: tick, to: tick, token: ledger.token };
 }
 
-export const runsAtWork = ({ runs }: Ledger): Run[] =>
-  runs.filter(({ ended, manual }) => !ended && !isOfTrigger(manual));
 const isAtWork = (ledger: Ledger, time: number): boolean =>
   runsAtWork(ledger).some(({ tick }) => tick === time);
 

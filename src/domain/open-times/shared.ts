@@ -1,7 +1,7 @@
 /** Several ledgers keep the same list of open times, and a version vector tells which of two lists is newer. Pure. */
 import { orNone, present } from "../../base/present.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-import { isOfTrigger } from "../ledger/retries.ts";
+import { runsAtWork } from "../ledger/retries.ts";
 import { restoredAt } from "../restore/review.ts";
 import {
   between,
@@ -31,9 +31,7 @@ export const hasChangesOf = (
 ): boolean => Object.entries(changes).every(([writer, at]) => at <= (own[writer] ?? 0));
 
 const timesAtWork = (ledger: Ledger | undefined): number[] =>
-  (ledger?.runs ?? [])
-    .filter(({ manual, ended }) => !ended && !isOfTrigger(manual))
-    .map(({ tick }) => tick);
+  ledger === undefined ? [] : runsAtWork(ledger).map(({ tick }) => tick);
 
 /** The others do not see the runs of this ledger, and must not repeat a time beside them. */
 export function withClaimsNoted(ledger: Ledger, before: Ledger | undefined): Ledger {

@@ -4,7 +4,7 @@ import type { LockedCronJobStatus } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-import { isOfSchedule, workOfTry } from "../ledger/retries.ts";
+import { isOfSchedule, workUnderWay } from "../ledger/retries.ts";
 import { periodsLeft } from "../requests/open.ts";
 import { isOpenRequest } from "../requests/request.ts";
 import { countOf, lastOf, openAt, withoutSpan, type OpenRange, type SharedTimes } from "./list.ts";
@@ -14,9 +14,9 @@ const MOST_SHOWN = 20;
 
 /** Without the times that the schedule has still to finish: by their first Job, by a try of spec.retry, or by a backfill that it has left them to. */
 export function shownRanges(ledger: Ledger): OpenRange[] {
-  const { openTimes, runs, retries = [], requests = [] } = ledger;
+  const { openTimes, requests = [] } = ledger;
   if (openTimes?.ranges === undefined) return [];
-  const work = [...runs.filter(({ ended }) => !ended), ...retries.map(workOfTry)];
+  const work = workUnderWay(ledger);
   const scheduled = work.filter(
     ({ manual }) => manual === undefined || (manual.kind === "retry" && isOfSchedule(manual)),
   );
@@ -34,12 +34,13 @@ export function shownRanges(ledger: Ledger): OpenRange[] {
   );
 }
 
-export const openCount = (ledger: Ledger): number =>
-  countOf(shownRanges(ledger)) + (ledger.openTimes?.unknown?.count ?? 0);
+export const openCount = (ledger: Ledger, ranges = shownRanges(ledger)): number =>
+  countOf(ranges) + (ledger.openTimes?.unknown?.count ?? 0);
 
 export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
   const { since, unknown } = ledger.openTimes ?? {};
-  const [ranges, count] = [shownRanges(ledger), openCount(ledger)];
+  const ranges = shownRanges(ledger);
+  const count = openCount(ledger, ranges);
   if (since === undefined && count === 0) return undefined;
   return present({
     since: since === undefined ? undefined : rfc3339(since),

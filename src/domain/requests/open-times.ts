@@ -2,7 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
-import { isSameWork, workOfTry } from "../ledger/retries.ts";
+import { isSameWork, workUnderWay } from "../ledger/retries.ts";
 import type { QueuedBackfill } from "../manual/queued-request.ts";
 import {
   between,
@@ -28,10 +28,7 @@ export function periodsToRetry(
   ledger: Ledger,
   selection: Selection,
 ): RunPeriod[] {
-  const work = [
-    ...ledger.runs.filter(({ ended }) => !ended),
-    ...(ledger.retries ?? []).map(workOfTry),
-  ];
+  const work = workUnderWay(ledger);
   const requests = pendingBackfills(owner, ledger, undefined).filter(
     ({ request, downstream }) =>
       (downstream ?? !selection.downstream) && request && !whyCancelled(owner, request, undefined),

@@ -6,11 +6,10 @@ import { backfillsWith, type Upstream } from "../after/progress.ts";
 import { earlierJobs, pairOf, type Upstreams } from "../after/upstream.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { periodsIn, type RunPeriod } from "../ledger/period-ranges.ts";
-import { isSameWork } from "../ledger/retries.ts";
+import { isSameWork, runsAtWork } from "../ledger/retries.ts";
 import type { Rerun } from "../manual/manual.ts";
 import { cancellationOf } from "../manual/queued-request.ts";
 import { asRanges, openAt, opened } from "../open-times/list.ts";
-import { runsAtWork } from "../open-times/resolve.ts";
 import { findRequest, isCancellable, type RunRequest } from "./request.ts";
 
 /** @param periods those that the request leaves without a run, and that the schedule has decided */

@@ -24,10 +24,10 @@ export function successCheck(
   owner: LockedCronJob,
   past: readonly PastRun[],
 ): (period: RunPeriod) => boolean {
+  const missed = new Set(past.filter(({ job }) => job === undefined).map(({ tick }) => tick));
   const times = new Map(
     [...outcomesOf({ owner, past })].filter(
-      ([tick, { line }]) =>
-        hasStarted(line) || past.some((run) => run.tick === tick && run.job === undefined),
+      ([tick, { line }]) => hasStarted(line) || missed.has(tick),
     ),
   );
   const sorted = [...times.keys()].toSorted((a, b) => a - b);

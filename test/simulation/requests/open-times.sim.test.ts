@@ -1,5 +1,6 @@
 /** Which times are open, and how people close them. */
 import { describe, expect, it } from "vitest";
+import { resources } from "../../../src/kube/kinds.ts";
 import { at, failAt, MINUTELY, statesOf, openOf } from "./open-times.ts";
 import { withJobs } from "./world.ts";
 
@@ -102,6 +103,10 @@ describe("an open time", () => {
       await w.until("12:01:50");
       expect(openOf(w, "mail")).toEqual(["12:01 Outdated"]);
       expect((await w.run(`retry load --run ${at(1)}`)).error).toContain(`--run ${at(1)} --all`);
+      await w.ask(`skip load --run ${at(1)}`);
+      expect((await w.run("retry mail --all --wait")).code).toBe(1);
+      await w.ask(`skip mail --run ${at(1)}`);
+      expect((await statesOf(w, "mail"))[0]).toBe("Skipped");
     }));
 });
 
@@ -160,12 +165,43 @@ describe("retry --all", () => {
         w.api.delete("jobs", w.keyOf(JSON.parse(w.ledgerText("load")).runs[0].jobName), {
           propagationPolicy: "Background",
         });
-        await w.wait(5);
+        await w.wait(100);
       });
-      await w.until("12:03:20");
+      await w.until("12:04:40");
       expect(openOf(w, "load")).toEqual(["12:01 Stopped", "12:02 InDoubt"]);
       expect((await w.run("retry load --all --wait")).code).toBe(1);
-      expect(w.times("load").slice(3)).toEqual(["12:01"]);
+      expect(w.times("load").slice(4)).toEqual(["12:01"]);
+    }));
+
+  it("leaves out a failed run whose deleted pod the watch cache has forgotten", () =>
+    withJobs({ load: { schedule: "1 * * * *" } }, async (w) => {
+      w.pods("load", { seconds: 50 });
+      await w.until("12:01:05");
+      await w.withoutOperator(async () => {
+        const { items } = await w.client.list(resources.pods, { namespace: "team" });
+        await w.client.delete(resources.pods, items[0]!.metadata);
+        await w.wait(300);
+      });
+      await w.wait();
+      expect(await w.outcomes("load")).toEqual(["Failed"]);
+      expect(await w.ask("retry load --all")).toContain("the work may be done");
+      expect(await w.ask(`skip load --from ${at(0)} --to ${at(2)}`)).toContain(
+        "A run may have done the work",
+      );
+      expect(w.times("load")).toEqual(["12:01"]);
+    }));
+
+  it("--wait says so when the operator ends meanwhile", () =>
+    withJobs({ load: { schedule: "1 * * * *" } }, async (w) => {
+      await failAt(w, "load", [1], 1);
+      w.pods("load", { seconds: 20 });
+      const waiting = w.run("retry load --all --wait");
+      await w.wait(10);
+      await w.withoutOperator(() => w.wait(120));
+      expect(await waiting).toMatchObject({
+        code: 0,
+        error: expect.stringContaining("goes on waiting"),
+      });
     }));
 
   it("leaves out a finished time whose backfill a person has stopped", () =>
