@@ -93,6 +93,8 @@ export interface LockedCronJobStatus {
   nextScheduleTimes?: string[];
   /** Only where spec.businessDays moves runs: the last time, those that wait, and the next ones. */
   movedTimes?: { scheduledTime: string; time: string }[];
+  /** The moved time of `lastScheduleTime`, if it is the earlier one. */
+  lastEarlyTime?: string;
   /** The schedules with numbers for each `H`. */
   resolvedSchedules?: { schedule: string; timeZone: string; name?: string }[];
   /** The newest fencing token given to a run. */

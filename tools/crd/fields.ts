@@ -124,6 +124,9 @@ function calendarFields(): Fields {
       }),
       "x-kubernetes-list-type": "atomic",
     },
+    lastEarlyTime: time(
+      "Only if businessDays has moved the run of lastScheduleTime to an earlier time: that time.",
+    ),
     resolvedSchedules: {
       description:
         "The schedules as the operator reads them, with a number for each H. Absent when spec says the same.",
@@ -380,8 +383,8 @@ export const COLUMNS: PrinterColumn[] = [
   column(
     "Last Schedule",
     "date",
-    ".status.lastScheduleTime",
-    "Time since the latest scheduled time that has started",
+    ".status['lastEarlyTime','lastScheduleTime']",
+    "Time since the latest scheduled time that has started, or since its earlier moved time",
   ),
   column("Age", "date", ".metadata.creationTimestamp", "Time since the object was created"),
   // A string, because kubectl prints a date in the future as <invalid>.

@@ -37,7 +37,7 @@ const PAGES: Readonly<Record<"spec" | "status", Page>> = {
     groups: {
       Health: "conditions observedGeneration restore",
       "Active and past runs":
-        "active activeCount waiting decisions lastScheduleTime lastSuccessfulTime lastFailureTime consecutiveFailures lastResult usualRunSeconds successDeadline",
+        "active activeCount waiting decisions lastScheduleTime lastEarlyTime lastSuccessfulTime lastFailureTime consecutiveFailures lastResult usualRunSeconds successDeadline",
       "Next runs": "nextScheduleTime nextScheduleTimes movedTimes resolvedSchedules cronJob tzdata",
       "Requested runs": "requests lastTrigger backfill",
       "Open times": "openTimes skips",

@@ -46,3 +46,6 @@
 - why: The time of `@at` may be a local one. All that was accepted still is.
   entries:
     - 'v1alpha1 LockedCronJob.spec.schedule rule = "self.matches(''^(?:(?:CRON_)?TZ=[\\\\s\\\\S]*|@(?:yearly|ann…#da1f620c'
+- why: After a run that businessDays had moved to an earlier day, the column showed `<invalid>`. It is the same for all other runs.
+  entries:
+    - "v1alpha1 LockedCronJob column Last Schedule = .status.lastScheduleTime"

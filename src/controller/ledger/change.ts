@@ -22,6 +22,7 @@ import {
   ticksFrom,
   type Ledger,
 } from "../../domain/ledger/ledger.ts";
+import { withFixedMoves } from "../../domain/ledger/moved-periods.ts";
 import { withList } from "../../domain/open-times/list.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
@@ -63,12 +64,16 @@ export async function rebase(
   const { ledger: fromNow, dropped, old } = await editOf(context, input, owner, calendar.schedule);
   const catchesUp = owner.spec.onScheduleChange === "CatchUp";
   const { backfill, backfills } = fromNow;
-  const next = withEditWarning(
+  const warned = withEditWarning(
     ledger,
     catchesUp ? { ...edited, ...present({ backfill, backfills }) } : fromNow,
     old,
     calendar.schedule,
   );
+  const next =
+    old && (old.isMoved || calendar.schedule.isMoved)
+      ? withFixedMoves(warned, old, context.correctedClock.now())
+      : warned;
   const outcome = catchesUp ? "rebased" : "runs count from now on";
   const done = (): StepResult => {
     warnOfEdit(context, owner, next, calendar.schedule);

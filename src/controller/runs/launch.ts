@@ -9,6 +9,7 @@ import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
 import { addAttempt, findRun, settle, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf, locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import { hasMovedPeriods, withFixedMoves } from "../../domain/ledger/moved-periods.ts";
 import type { Basics, Candidate, Election, Ends, Needs, Sends, Step } from "../context.ts";
 import { recordEvent, reportMissed } from "../events.ts";
 import { passIfNeedless } from "../ledger/requests.ts";
@@ -77,7 +78,10 @@ export const launch: Step<
 
   const wanted = claimOf(context, input, due, candidate, election, mutexes.mutexes);
   const previous = periodStart(input, due);
-  const claimed = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
+  const next = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
+  const claimed = hasMovedPeriods(next, input.schedule)
+    ? withFixedMoves(next, input.schedule, context.correctedClock.now())
+    : next;
   const { written, lost } = await writeLedger(context, input, claimed);
   if (written === undefined) {
     giveUp();

@@ -46,6 +46,7 @@ const FIELDS = {
   nextScheduleTime: true,
   nextScheduleTimes: true,
   movedTimes: true,
+  lastEarlyTime: true,
   resolvedSchedules: true,
   token: true,
   lock: LOCK,

@@ -21,6 +21,7 @@ const OF_EACH_RUN: ReadonlySet<string> = new Set<keyof LockedCronJobStatus>([
   "lock",
   "decisions",
   "lastScheduleTime",
+  "lastEarlyTime",
   "lastSuccessfulTime",
   "lastResult",
   "usualRunSeconds",

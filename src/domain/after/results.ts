@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { runsOfLines, type PastRun, endsPeriod } from "../history/past-run.ts";
 import { withListed, hasTime } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { fixedMove } from "../ledger/moved-periods.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { outcomesOf, type TimeOutcome } from "../open-times/outcome.ts";
 import { pendingBackfills, timesLeft } from "../requests/open.ts";
@@ -74,6 +75,7 @@ export function resultsOf(
       (ledger &&
         previousTime({ owner, ledger, schedule: own ?? NO_TIMES, past: recorded }, tick)) ??
       null,
+    fixedMove: (tick: number): number => fixedMove(ledger ?? {}, own ?? NO_TIMES, tick),
     origin: timesFrom(owner.spec) === undefined ? own : own?.origin,
     intervalSeconds: null,
     subMinute: true,

@@ -1,4 +1,11 @@
 /** The few facts of a Job template that can conflict with a field of the spec. */
+import {
+  LAST_SUCCESS_TIME_ENV,
+  MOVED_TIME_ENV,
+  PREVIOUS_MOVED_TIME_ENV,
+  PREVIOUS_TIME_ENV,
+  SCHEDULED_TIME_ENV,
+} from "../../api/names.ts";
 import type { JobTemplate } from "../../api/types.ts";
 import type { FailureRule } from "../job/pod-end.ts";
 
@@ -12,6 +19,8 @@ export interface TemplateFacts {
   /** podFailurePolicy fails the Job for each exit code but 0. */
   isEachExitFinal: boolean;
   activeDeadlineSeconds: number | undefined;
+  /** The variables of a period that it names anywhere, such as in a script. */
+  variables: readonly string[];
 }
 
 interface JobFields {
@@ -23,6 +32,13 @@ interface JobFields {
 }
 
 const DEFAULT_BACKOFF_LIMIT = 6;
+const PERIOD_VARIABLES = [
+  SCHEDULED_TIME_ENV,
+  PREVIOUS_TIME_ENV,
+  MOVED_TIME_ENV,
+  PREVIOUS_MOVED_TIME_ENV,
+  LAST_SUCCESS_TIME_ENV,
+];
 
 export function templateFactsOf({ spec }: JobTemplate): TemplateFacts {
   const job = spec as JobFields;
@@ -32,7 +48,9 @@ export function templateFactsOf({ spec }: JobTemplate): TemplateFacts {
   const decisive = podFailurePolicy?.rules?.find(
     (rule) => rule.action === "Count" || matchesEachExit(rule, containers),
   );
+  const text = JSON.stringify(spec.template.spec);
   return {
+    variables: PERIOD_VARIABLES.filter((name) => text.includes(name)),
     backoff:
       backoffLimitPerIndex === undefined || backoffLimit === 0
         ? { field: "backoffLimit", limit: backoffLimit }

@@ -5,30 +5,32 @@ import {
   CHECK_PODS_ANNOTATION,
   INSTANTIATE_ANNOTATION,
   KIND,
+  LAST_SUCCESS_TIME_ENV,
   LAUNCH_FINALIZER,
   LOCK_KEY_ANNOTATION,
   LOCK_KEY_ENV,
   LOCK_TERMS_ANNOTATION,
   LOCK_VALUE_ANNOTATION,
   MANUAL_ANNOTATION,
+  MOVED_TIME_ENV,
   NAME_LABEL,
   PENDING_BACKFILL_ANNOTATION,
   PLACEHOLDER_ANNOTATION,
+  PREVIOUS_MOVED_TIME_ENV,
+  PREVIOUS_TIME_ENV,
   RUN_ID_ANNOTATION,
   RUN_ID_ENV,
-  SCHEDULED_TIMESTAMP_ANNOTATION,
-  SCHEDULED_TIME_ENV,
   SCHEDULE_NAMES_ANNOTATION,
   SCHEDULE_NAMES_ENV,
+  SCHEDULED_DATE_ENV,
+  SCHEDULED_TIME_ENV,
+  SCHEDULED_TIMESTAMP_ANNOTATION,
+  splitKey,
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
   TOKEN_ENV,
   TRY_ENV,
   TRY_LABEL,
-  splitKey,
-  LAST_SUCCESS_TIME_ENV,
-  PREVIOUS_TIME_ENV,
-  SCHEDULED_DATE_ENV,
   type Key,
 } from "../../api/names.ts";
 import type {
@@ -41,10 +43,11 @@ import type {
   PodTemplate,
 } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
+import { fixedMove, hasMovedPeriods } from "../ledger/moved-periods.ts";
 import { pendingBackfills } from "../requests/open.ts";
 import { withValues } from "./container-changes.ts";
 import type { Run } from "../ledger/ledger.ts";
-import { tryOf } from "../ledger/retries.ts";
+import { isOfTrigger, tryOf } from "../ledger/retries.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { lastSuccessBefore, periodStart, type PeriodFacts } from "../ledger/period.ts";
 
@@ -57,6 +60,9 @@ export interface Occasion {
   /** Earlier scheduled times, ms: see ledger/period.ts. */
   previous?: number | undefined;
   lastSuccess?: number | undefined;
+  /** Where the scheduled time and `previous` have moved to, ms: see ledger/moved-periods.ts. */
+  moved?: number | undefined;
+  previousMoved?: number | undefined;
   /** The id of a backfill that has this time too. A replica may record the Job much later, and then only this tells which came first. */
   backfill?: string | undefined;
 }
@@ -73,11 +79,17 @@ export function occasionOf(
 /** A claim of an older release has no period. */
 export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
   const previous = run.previous ?? periodStart(facts, run);
+  const { ledger, schedule } = facts;
+  const isMoved = hasMovedPeriods(ledger, schedule) && !isOfTrigger(run.manual);
   return {
-    ...occasionOf(run, facts.schedule),
+    ...occasionOf(run, schedule),
+    ...(isMoved && {
+      moved: fixedMove(ledger, schedule, run.tick),
+      previousMoved: previous && fixedMove(ledger, schedule, previous),
+    }),
     previous,
     lastSuccess: lastSuccessBefore(facts, run),
-    backfill: pendingBackfills(facts.owner, facts.ledger, facts.schedule).find(
+    backfill: pendingBackfills(facts.owner, ledger, schedule).find(
       ({ has, request }) => has(run.tick) && request?.claimed?.includes(run.jobName) !== true,
     )?.id,
   };
@@ -217,7 +229,10 @@ function deadlineOf(spec: Record<string, unknown>, { lock }: Run): object {
 const timeEnv = (name: string, ms: number | undefined): EnvVar[] =>
   ms === undefined ? [] : [{ name, value: new Date(ms).toISOString() }];
 
-function runEnv(run: Run, { timestamp, names, previous, lastSuccess }: Occasion): EnvVar[] {
+function runEnv(
+  run: Run,
+  { timestamp, names, previous, lastSuccess, moved, previousMoved }: Occasion,
+): EnvVar[] {
   return [
     { name: RUN_ID_ENV, value: run.runId },
     { name: TOKEN_ENV, value: String(run.token) },
@@ -230,6 +245,8 @@ function runEnv(run: Run, { timestamp, names, previous, lastSuccess }: Occasion)
     { name: SCHEDULED_DATE_ENV, value: timestamp.slice(0, "2027-01-04".length) },
     ...timeEnv(PREVIOUS_TIME_ENV, previous),
     ...timeEnv(LAST_SUCCESS_TIME_ENV, lastSuccess),
+    ...timeEnv(MOVED_TIME_ENV, moved),
+    ...timeEnv(PREVIOUS_MOVED_TIME_ENV, previousMoved),
   ];
 }
 

@@ -278,6 +278,7 @@ const LEDGER = openObject<Ledger>()({
   coordinated: v.optional(number),
   needsVersion: v.optional(number),
   moved: v.optional(flag),
+  movedTimes: v.optional(v.array(v.tuple([number, number]))),
   unknownUntil: v.optional(number),
   decisions: v.array(ENTRY),
   past: v.optional(openObject<Past>()({ count: number, lines: v.pipe(texts, v.readonly()) })),

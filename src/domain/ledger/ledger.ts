@@ -134,6 +134,8 @@ export interface Entry extends Pick<DecisionRecord, "job" | "outcome"> {
   recordedBy?: string;
 }
 
+export type MovedTime = [tick: number, moved: number];
+
 export interface Ledger extends FleetPart, Queue {
   version: number;
   /** uid of the LockedCronJob. */
@@ -161,6 +163,8 @@ export interface Ledger extends FleetPart, Queue {
   needsVersion?: number;
   /** spec.businessDays moves its times, or has done so. Then `anchor` is an unmoved time, and times of the future may be decided. */
   moved?: true;
+  /** The moved times that runs have got, oldest first: see moved-periods.ts. */
+  movedTimes?: MovedTime[];
   /** A restore has still to hold back the moved times that were due until then, ms: see restore/moved.ts. */
   unknownUntil?: number;
   decisions: Entry[];

@@ -13,6 +13,7 @@ import {
   ticksFrom,
   withClaims,
   type Ledger,
+  type MovedTime,
   type Run,
 } from "../ledger/ledger.ts";
 import type { JobView } from "../job/job.ts";
@@ -51,6 +52,7 @@ export interface Mark extends Position {
   suspended?: boolean;
   /** As in the ledger. */
   moved?: boolean;
+  movedTimes?: MovedTime[];
   /** Digests of the requests that were carried out. */
   done: string[];
   /** The newest backfill, which may go on. */
@@ -120,6 +122,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     ...present({
       retries: orNone(retriesIn(ledger, unsent)),
       open: openIn(ledger),
+      movedTimes: ledger.movedTimes,
       openTimes: listForMark(ledger),
     }),
     ...(backfill && { backfill: progressOf(backfill, unsent) }),
@@ -197,6 +200,7 @@ const MARK = openObject<Omit<Mark, "past" | "isHere" | "active">>()({
   failures: count,
   suspended: v.optional(v.boolean()),
   moved: v.optional(v.boolean()),
+  movedTimes: v.optional(v.array(v.tuple([number, number]))),
   done: texts,
   backfill: v.optional(openObject<Mark["backfill"]>()({ digest: text, cursor: number })),
   open: v.optional(texts),

@@ -3,6 +3,7 @@ import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
 import { adopt } from "../ledger/ahead.ts";
 import { withEndIfExhausted } from "../ledger/backfill-end.ts";
 import { nameTaken } from "../ledger/end.ts";
@@ -273,6 +274,7 @@ function withFacts(before: Ledger, mark: Mark): Ledger {
   return {
     ...withDone(before, mark.done),
     token: Math.max(token, before.token),
+    ...(token >= before.token && present({ movedTimes: mark.movedTimes })),
     // The schedule of the mark may have had other times.
     lastTick: Math.max(before.lastTick, tried),
     ...(launched > (before.lastLaunched ?? 0) && { lastLaunched: launched }),

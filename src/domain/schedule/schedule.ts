@@ -93,6 +93,8 @@ export interface Schedule {
   readonly isMoved: boolean;
   /** Where spec.businessDays moves a tick; without that field, the tick. */
   movedAt(tickMs: number): number;
+  /** Its ticks come from another job, whose run has got this moved time, whatever the calendar says now. */
+  readonly fixedMove?: (tickMs: number) => number;
   /** What ticks are compared with in place of an instant: exactly those up to the answer move to that instant or an earlier one. */
   unmovedAt(instantMs: number): number;
   /** When a tick is due: its moved time, and jitter. This is never after the next tick is due. */

@@ -1,7 +1,9 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
+import { fixedMove } from "../ledger/moved-periods.ts";
 import { openTimesStatus, skipsStatus } from "../open-times/status.ts";
 import { requestsStatus } from "../requests/status.ts";
+import { NO_TIMES } from "../schedule/schedule.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "../replicas/election.ts";
 import { addedFields } from "./extensions.ts";
@@ -33,6 +35,7 @@ const OF_LEDGER = [
   "skips",
   "backfill",
   "lastScheduleTime",
+  "lastEarlyTime",
   "lastFailureTime",
   "consecutiveFailures",
   "decisions",
@@ -87,6 +90,20 @@ function nextTicks(
   return [...carried, ...later].slice(0, NEXT_TIMES);
 }
 
+/** With its jitter. No later edit of a calendar changes it. */
+function wasDueAt({ schedule: parsed }: StatusFacts, ledger: Ledger, tick: number): number {
+  const schedule = parsed.ok ? parsed.schedule : NO_TIMES;
+  return fixedMove(ledger, schedule, tick) + schedule.dueAt(tick) - schedule.movedAt(tick);
+}
+
+/** kubectl prints a time of the future as `<invalid>`, so its column takes this one first. */
+function lastEarlyTime({ schedule }: StatusFacts, ledger: Ledger): string | undefined {
+  const { lastLaunched: tick, moved } = ledger;
+  if (tick === undefined || !moved) return undefined;
+  const time = fixedMove(ledger, schedule.ok ? schedule.schedule : NO_TIMES, tick);
+  return time < tick ? rfc3339(time) : undefined;
+}
+
 /** Only the operator can read the calendars, so the views get the moved times from here. */
 function movedTimes(
   facts: StatusFacts,
@@ -100,7 +117,9 @@ function movedTimes(
   return orNone(
     [...ticks].map((tick) => ({
       scheduledTime: rfc3339(tick),
-      time: rfc3339(dueAtOf(facts, tick)),
+      time: rfc3339(
+        tick === ledger?.lastLaunched ? wasDueAt(facts, ledger, tick) : dueAtOf(facts, tick),
+      ),
     })),
   );
 }
@@ -129,6 +148,7 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
     skips: skipsStatus(ledger),
     backfill: backfill && { id: backfill.id, cursor: rfc3339(lastTimeOf(backfill)) },
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
+    lastEarlyTime: lastEarlyTime(facts, ledger),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),
     consecutiveFailures: ledger.consecutiveFailures,
     lock: lockOf(facts, runs),

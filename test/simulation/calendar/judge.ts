@@ -29,6 +29,24 @@ function dueAt(version: Version, time: number): number {
   return time + (open[(goesBack ? before : next) + offset]! - day) * DAY_MS;
 }
 
+function faultsOfMovedPeriod(start: Start, starts: Start[], versions: Version[]): string[] {
+  const { name, time, at, previous, moved, previousMoved } = start;
+  if (Number.isNaN(moved))
+    return name !== "sum" && versions.every(({ businessDays }) => businessDays)
+      ? ["no moved time"]
+      : [];
+  const endsOf = (job: string, of: number): number[] =>
+    starts
+      .filter((one) => one.name === job && one.time === of && one.at <= at)
+      .map((one) => one.moved || one.time);
+  return [
+    !(previousMoved <= moved && moved <= at) && "the moved period is not over",
+    endsOf(name, previous).some((end) => end !== previousMoved) && "moved periods do not join",
+    endsOf("bill", time).some((end) => end !== moved) && "a time has two moved times",
+    versions.length === 1 && moved !== dueAt(versions[0]!, time) && "wrong moved time",
+  ].filter((kind) => kind !== false);
+}
+
 export function judgeCalendar(
   plan: CalendarPlan,
   { starts, versions, objects, errors }: CalendarSeen,
@@ -73,6 +91,7 @@ export function judgeCalendar(
     if (same.some((one) => one.try === start.try || one.succeededAt < at))
       wrong("duplicate", start);
     if (same.some((one) => one.previous !== previous)) wrong("a try has another period", start);
+    for (const kind of faultsOfMovedPeriod(start, starts, versions)) wrong(kind, start);
     if (start.date !== stamp(time).slice(0, 10)) wrong("wrong date", start);
     const before = Math.max(
       ...of(name)

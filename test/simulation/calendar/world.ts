@@ -22,6 +22,8 @@ export interface Start {
   /** NaN: the variable is absent. */
   previous: number;
   lastSuccess: number;
+  moved: number;
+  previousMoved: number;
   try: number;
   succeededAt: number;
 }
@@ -96,10 +98,14 @@ function watchStarts({ api, time, say }: Stage): Start[] {
       date: valueOf("SCHEDULED_DATE"),
       previous: Date.parse(valueOf("PREVIOUS_TIME") ?? ""),
       lastSuccess: Date.parse(valueOf("LAST_SUCCESS_TIME") ?? ""),
+      moved: Date.parse(valueOf("MOVED_TIME") ?? ""),
+      previousMoved: Date.parse(valueOf("PREVIOUS_MOVED_TIME") ?? ""),
       try: Number(valueOf("TRY") ?? 1),
       succeededAt: Infinity,
     };
-    say?.(`PERIOD of ${start.name}: ${valueOf("PREVIOUS_TIME")} to ${valueOf("SCHEDULED_TIME")}`);
+    say?.(
+      `PERIOD of ${start.name}: ${valueOf("PREVIOUS_TIME")} to ${valueOf("SCHEDULED_TIME")}, moved ${valueOf("PREVIOUS_MOVED_TIME")} to ${valueOf("MOVED_TIME")}`,
+    );
     starts.push(start);
     byUid.set(after.metadata.uid, start);
   });
