@@ -1,6 +1,7 @@
 /** Valid expressions that hardly mean what their author thinks. Each text names a way to write the same times without a doubt. */
 import type { ScheduleSpec } from "../../api/types.ts";
 import { atMistake, atOffsetMismatch } from "./at-advice.ts";
+import { forTheseTimes, missingDay, monthDayStep, weekdayStep, written } from "./day-doubts.ts";
 import {
   dialectOf,
   dialectText,
@@ -47,8 +48,11 @@ export function doubtOf(expression: string, timeZone = "UTC"): ExpressionDoubt |
     strayComma(words) ??
     weekdayNumbers(words) ??
     bothDayFields(words) ??
+    weekdayStep(words) ??
     layout.map((bounds, i) => longStep(words, i, bounds)).find((one) => one !== undefined) ??
-    openFirstField(words, layout);
+    openFirstField(words, layout) ??
+    monthDayStep(words) ??
+    missingDay(words);
   return text === undefined ? undefined : { isMistake: false, message: `${quoted} ${text}` };
 }
 
@@ -58,8 +62,6 @@ function atDoubt(expression: string, timeZone: string): ExpressionDoubt | undefi
   const mismatch = atOffsetMismatch(expression, timeZone);
   return mismatch?.isMeant === false ? { isMistake: false, message: mismatch.text } : undefined;
 }
-
-const written = (words: readonly string[]): string => JSON.stringify(words.join(" "));
 
 function strayComma(words: readonly string[]): string | undefined {
   return /, | ,/.test(words.join(" "))
@@ -81,12 +83,12 @@ function weekdayNumbers(words: readonly string[]): string | undefined {
 function bothDayFields(words: readonly string[]): string | undefined {
   const [days = "", month = "", weekday = ""] = words.slice(-3);
   if ([days, weekday].some((word) => /^[*?](\/1)?$/.test(word))) return undefined;
-  const nth = ["1-7", "8-14", "15-21", "22-28"].indexOf(days) + 1;
-  const isNth = nth > 0 && /^\w+$/.test(weekday);
+  const weeks = days.split(",").map((week) => ["1-7", "8-14", "15-21", "22-28"].indexOf(week) + 1);
+  const isNth = !weeks.includes(0) && /^\w+$/.test(weekday);
   const isJenkins = words.some((word) => /(?:^|,)H(?![A-Z])/i.test(word));
   if (!isNth && !isJenkins && words.length < 6) return undefined;
   const both = isNth
-    ? `write ${written([...words.slice(0, -3), "*", month, `${weekday}#${nth}`])}`
+    ? `write ${written([...words.slice(0, -3), "*", month, weeks.map((nth) => `${weekday}#${nth}`).join(",")])}`
     : `as in ${isJenkins ? "Jenkins" : "Spring"}, let the job check one of them`;
   return `runs on the days ${days} of the month, and also on each weekday ${weekday}. To run only where both match, ${both}. For these times, make two schedules`;
 }
@@ -116,8 +118,8 @@ function longStep(words: readonly string[], i: number, bounds: Bounds): string |
   const but = isAlone ? "" : ", which has no place for the other fields";
   const interval =
     seconds === undefined ? "" : `For a fixed pause, write "${every(step * seconds)}"${but}. `;
-  const same = written(words.with(i, values.join(",")));
-  return `runs only at ${label} ${values.join(" and ")} of each ${whole}, because a step begins again there. ${interval}For these times, write ${same}`;
+  const same = forTheseTimes(words.with(i, values.join(",")));
+  return `runs only at ${label} ${values.join(" and ")} of each ${whole}, because a step begins again there. ${interval}${same}`;
 }
 
 /** Single values or steps. A range, such as 9-17, is a period in which people do want each minute. */
