@@ -1,8 +1,8 @@
-/** What ends the wait of spec.after too soon. */
+/** What ends the wait of spec.after too soon, or lets it wait in vain. */
 import { timesFrom } from "../after/graph.ts";
 import { catchUpOf } from "../gates/lateness.ts";
 import { isManual } from "../schedule/index.ts";
-import { latenessLimit, ON_TIME_SECONDS, waitCutShort } from "./late-runs.ts";
+import { latenessLimit, ON_TIME_SECONDS, runsEachTime, waitCutShort } from "./late-runs.ts";
 import { conflictAt, type Conflict, type ConflictFacts } from "./rule.ts";
 import { nextDueWithin, scheduleOwner, siblingOf, recurringTimes, SAMPLE_START } from "./times.ts";
 import { listTimes } from "../ledger/backlog.ts";
@@ -66,4 +66,25 @@ export function periodTooLong(facts: ConflictFacts): Conflict[] {
     const message = `${name} has more than ${MAX_PERIOD_TIMES} times in a period of this job, so such a run is missed. Put a job with a shorter period between the two`;
     return ticks.some(isTooLong) ? [{ path: ["after", index, "require"], message }] : [];
   });
+}
+
+/** A job that inherits its times lacks those that any job before it has dropped, so the rule follows them to their schedule. */
+export function requiredTimeDropped(facts: ConflictFacts): Conflict[] {
+  const { key, spec } = facts;
+  return (spec.after ?? []).flatMap(({ name, require }, index) => {
+    if (require !== "All") return [];
+    const [ours, theirs] = [key, siblingOf(key, name)].map((job) => scheduleOwner(facts, job));
+    if (ours === undefined || theirs === undefined || ours.key === theirs.key) return [];
+    const dropping = droppingJobs(facts, name).join(" and ");
+    if (dropping === "" || recurringTimes(theirs) === undefined) return [];
+    const message = `All needs a success for each time of ${name}, but ${dropping} can drop a time after an outage or a long run, and this job then waits for a backfill. Give ${dropping} concurrencyPolicy Queue, without catchUp`;
+    return [{ path: ["after", index, "require"], message }];
+  });
+}
+
+/** Only for a job whose times lead to a schedule. */
+function droppingJobs(facts: ConflictFacts, name: string | undefined): string[] {
+  if (name === undefined) return [];
+  const spec = facts.specOf(siblingOf(facts.key, name)) ?? {};
+  return [...droppingJobs(facts, timesFrom(spec)), ...(runsEachTime(spec) ? [] : [name])];
 }

@@ -1,10 +1,11 @@
 /** Scheduled times that spec.businessDays moves to one day. */
 import { present } from "../../base/present.ts";
-import { catchUpOf } from "../gates/lateness.ts";
 import { listTimes } from "../ledger/backlog.ts";
 import { parseSpec, type Schedule } from "../schedule/index.ts";
+import { runsEachTime } from "./late-runs.ts";
 import { conflictAt, type Conflict, type ConflictFacts } from "./rule.ts";
 import { SAMPLE_START, scheduleOwner } from "./times.ts";
+import { movedWeekend, type MovedWeekend } from "./weekends.ts";
 
 const DAY_MS = 86_400_000;
 /** Each day of the week meets each day of the month in so many days with runs. */
@@ -36,13 +37,27 @@ function withSharedDay(facts: ConflictFacts): Schedule | undefined {
   return undefined;
 }
 
+/** With businessDays, the run of a holiday would still move. */
+const onlyBusinessDays = ({ only }: MovedWeekend): string =>
+  `To run only on business days, write ${only} and remove businessDays`;
+
 export function movedTimeDropped(facts: ConflictFacts): Conflict[] {
   const { spec } = facts;
-  const keepsEach = catchUpOf(spec) === "All" && spec.concurrencyPolicy !== "Skip";
-  if (keepsEach || withSharedDay(facts) === undefined) return [];
+  if (runsEachTime(spec) || withSharedDay(facts) === undefined) return [];
+  const weekend = movedWeekend(facts);
+  const more = weekend ? ` and write ${weekend.each}. ${onlyBusinessDays(weekend)}` : "";
   return conflictAt(
     spec.businessDays === undefined ? "after" : "businessDays",
-    "businessDays can move the times of several days to one day, and then only one of them runs. To run each, set concurrencyPolicy to Queue",
+    `businessDays can move the times of several days to one day, and then only one of them runs. To run each, set concurrencyPolicy to Queue${more}`,
+  );
+}
+
+export function weekendRunsMoved(facts: ConflictFacts): Conflict[] {
+  const weekend = runsEachTime(facts.spec) ? movedWeekend(facts) : undefined;
+  if (weekend === undefined) return [];
+  return conflictAt(
+    "businessDays",
+    `it moves runs and drops none, so each week the runs of ${weekend.days} days start on one day. ${onlyBusinessDays(weekend)}. To keep the runs of each calendar day, write ${weekend.each}`,
   );
 }
 

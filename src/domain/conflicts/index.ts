@@ -2,7 +2,13 @@
  * Fields of a valid spec that defeat each other. `lockedcron lint` and the condition FieldsConflict both report these rules. A rule
  * reads only specs, so its answer stays the same until an edit. Pure.
  */
-import { noTimeForUpstream, noWaitForTrigger, repairWaitCutShort, periodTooLong } from "./after.ts";
+import {
+  noTimeForUpstream,
+  noWaitForTrigger,
+  repairWaitCutShort,
+  periodTooLong,
+  requiredTimeDropped,
+} from "./after.ts";
 import {
   catchUpLimitUnused,
   catchUpSkipped,
@@ -31,7 +37,8 @@ import {
 } from "./retry.ts";
 import type { Conflict, ConflictFacts, Rule } from "./rule.ts";
 import { orderChangesWithClocks } from "./zones.ts";
-import { movedTimeDelayed, movedTimeDropped } from "./business-days.ts";
+import { movedTimeDelayed, movedTimeDropped, weekendRunsMoved } from "./business-days.ts";
+import { dueBeforeUpstream } from "./moved-order.ts";
 
 export type { Conflict, ConflictFacts, Spec } from "./rule.ts";
 
@@ -39,7 +46,10 @@ export type { Conflict, ConflictFacts, Spec } from "./rule.ts";
 export const CONFLICT_RULES = {
   withoutScheduledTimes,
   periodTooLong,
+  dueBeforeUpstream,
+  requiredTimeDropped,
   movedTimeDropped,
+  weekendRunsMoved,
   movedTimeDelayed,
   delayAboveMaximum,
   nextTimeCancelsTries,

@@ -5,6 +5,9 @@ import { intervalsIfAll, jitterOf } from "./times.ts";
 
 export const ON_TIME_SECONDS = ON_TIME_MS / 1000;
 
+export const runsEachTime = (spec: Spec): boolean =>
+  catchUpOf(spec) === "All" && spec.concurrencyPolicy !== "Skip";
+
 /** How late a scheduled run may start, and the setting that says so. */
 export function latenessLimit(spec: Spec): { seconds: number; setting: string } {
   const { startingDeadlineSeconds: seconds = Infinity } = spec;

@@ -21,7 +21,7 @@ export interface ConflictFacts extends NamedSpec {
   specOf(key: Key): Spec | undefined;
   /** Whether any job has a semaphore with this `namespace/name`. */
   isSemaphore(name: string): boolean;
-  /** Whose clock changes count. A finer time would let replicas disagree, and repeat the event. */
+  /** Whose clock changes and weekends count. A finer time would let replicas disagree, and repeat the event. */
   year: number;
 }
 

@@ -80,3 +80,20 @@ export function nextDueWithin(facts: ConflictFacts, limit: number): number | und
   const intervals = intervalsIfAll(facts, (seconds) => withJitter(seconds) <= limit);
   return intervals && withJitter(intervals.longest);
 }
+
+const HOUR_MS = 3_600_000;
+const YEAR_MS = 366 * 24 * HOUR_MS;
+/** Less than the week by which Europe and America differ in autumn. The samples meet each hour and each weekday. */
+const TICK_STRIDE_MS = 97 * HOUR_MS;
+
+/** At most 91 times of a year, however often the schedule runs. */
+export function sampledTicks(schedule: Schedule, from: number): number[] {
+  const ticks: number[] = [];
+  for (let instant = from; instant < from + YEAR_MS; instant += TICK_STRIDE_MS) {
+    if (instant < (ticks.at(-1) ?? 0)) continue;
+    const tick = schedule.next(instant);
+    if (tick === null) break;
+    ticks.push(tick);
+  }
+  return ticks;
+}

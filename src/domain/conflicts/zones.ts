@@ -1,12 +1,9 @@
 /** spec.after between two time zones whose clocks change on different days. */
 import { loadZone, type Schedule, type Zone } from "../schedule/index.ts";
 import type { Conflict, ConflictFacts, NamedSpec } from "./rule.ts";
-import { recurringTimes, scheduleOwner, siblingOf } from "./times.ts";
+import { recurringTimes, sampledTicks, scheduleOwner, siblingOf } from "./times.ts";
 
 const HOUR_MS = 3_600_000;
-const YEAR_MS = 366 * 24 * HOUR_MS;
-/** Less than the week by which Europe and America differ in autumn. The samples meet each hour and each weekday. */
-const STRIDE_MS = 97 * HOUR_MS;
 /** If either job runs this often, their order matters no more than the clock change itself. */
 const FREQUENT_MS = 3 * HOUR_MS;
 
@@ -52,15 +49,4 @@ function changesOrder(own: ZonedTimes, upstream: ZonedTimes, year: number): bool
       own.schedule.lastFire(tick, tick + FREQUENT_MS) === null
     );
   });
-}
-
-function sampledTicks(schedule: Schedule, from: number): number[] {
-  const ticks: number[] = [];
-  for (let instant = from; instant < from + YEAR_MS; instant += STRIDE_MS) {
-    if (instant < (ticks.at(-1) ?? 0)) continue;
-    const tick = schedule.next(instant);
-    if (tick === null) break;
-    ticks.push(tick);
-  }
-  return ticks;
 }

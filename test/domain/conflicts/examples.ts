@@ -19,11 +19,16 @@ const BERLIN = { timeZone: "Europe/Berlin" };
 const after = (name: string, waitSeconds?: number): Spec => ({
   after: [{ name, ...(waitSeconds !== undefined && { waitSeconds }) }],
 });
+const afterAll = (name: string): Spec => ({ after: [{ name, require: "All" }] });
 
 const OTHERS: Readonly<Record<string, Spec>> = {
   "team/daily": DAILY,
   "team/hourly": { schedule: "@hourly" },
-  "team/minutely": { schedule: "* * * * *" },
+  "team/minutely": { schedule: "* * * * *", concurrencyPolicy: "Queue" },
+  "team/queued": { schedule: "@hourly", concurrencyPolicy: "Queue" },
+  "team/queued-follower": { ...after("follower"), concurrencyPolicy: "Queue" },
+  "team/third-day": { schedule: "0 2 1 * *", businessDays: { offset: 2 } },
+  "team/after-third-day": after("third-day"),
   "team/monthly": { schedule: "0 2 1 * *" },
   "team/london": { ...DAILY, timeZone: "Europe/London" },
   "team/new-york": { ...DAILY, timeZone: "America/New_York" },
@@ -118,8 +123,55 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
       ],
     ],
     sound: [
-      { schedule: "0 2 1 * *", after: [{ name: "hourly", require: "All" }] },
+      { schedule: "0 2 1 * *", after: [{ name: "queued", require: "All" }] },
       { ...DAILY, ...after("minutely") },
+    ],
+  },
+  dueBeforeUpstream: {
+    broken: [
+      [
+        { schedule: "0 8 1 * *", ...after("third-day") },
+        "before third-day each time, as on 2027-01-01",
+      ],
+      [{ schedule: "0 8 4 * *", ...after("after-third-day") }, "at times, as on 2027-01-04"],
+      [{ after: [{ name: "monthly" }, { name: "third-day" }] }, "spec.after[1]: "],
+    ],
+    sound: [
+      after("third-day"),
+      ...["0 8 5 * *", "0 8 * * *", "0 8 * * MON", "* * * * * *", "@every 720h"].map(
+        (schedule) => ({ schedule, ...after("third-day") }),
+      ),
+      { schedule: "0 8 * * 1-5", ...after("moved") },
+      { schedule: "0 8 L * *", businessDays: { roll: "Preceding" }, ...after("daily") },
+      { schedule: "0 8 1 * *", businessDays: {}, ...after("hourly") },
+    ],
+  },
+  requiredTimeDropped: {
+    broken: [
+      [{ ...DAILY, ...afterAll("hourly") }, "Give hourly concurrencyPolicy Queue"],
+      [{ schedule: "@monthly", ...afterAll("queued-follower") }, "Give daily and follower "],
+    ],
+    sound: [
+      afterAll("hourly"),
+      ...["queued", "left", "loop", "unknown"].map((name) => ({ ...DAILY, ...afterAll(name) })),
+    ],
+  },
+  weekendRunsMoved: {
+    broken: [
+      [{ businessDays: {}, ...QUEUE }, "the runs of 3 days start on one day"],
+      [
+        {
+          schedules: [{ schedule: "0 2 1 * *" }, DAILY],
+          businessDays: { weekdays: "MON-SAT" },
+          ...ALL,
+        },
+        'write "0 2 * * 1-6"',
+      ],
+    ],
+    sound: [
+      { businessDays: { weekdays: "SUN-SAT" }, ...QUEUE },
+      { schedule: "0 2 28-31 * *", businessDays: {}, ...QUEUE },
+      { ...after("moved"), ...QUEUE },
     ],
   },
   movedTimeDropped: {
@@ -133,14 +185,14 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
       [after("moved"), "spec.after: "],
     ],
     sound: [
-      { businessDays: {}, ...QUEUE },
+      { schedule: "0 2 * * 0-6", businessDays: {}, ...QUEUE },
       { schedule: "0 2 * * 1-5", businessDays: { offset: 2 } },
       { schedule: "0 2,14 1,15 * *", businessDays: {}, excludes: [{ calendar: "holidays" }] },
     ],
   },
   movedTimeDelayed: {
     broken: [
-      [{ schedule: "0 2,14 * * *", businessDays: {}, ...QUEUE }, "one job for each time of day"],
+      [{ schedule: "0 2,14 * * 0-6", businessDays: {}, ...QUEUE }, "one job for each time of day"],
     ],
     sound: [{ schedule: "0 2,14 1 * *", businessDays: {}, ...QUEUE }],
   },
